@@ -67,7 +67,7 @@ export { type GatewayReference, ServiceIngress, type ServiceIngressArgs } from "
 export { Ingresses, type IngressesArgs } from "./workload/ingresses.ts";
 export { Workload } from "./workload/workload.ts";
 export type { ProbeArgs } from "../plan/workload/index.ts";
-export type { ContainerFields, PodFields } from "./workload/kubernetes-fields.ts";
+export type { ContainerFields, PodFields } from "./types/kubernetes-fields.ts";
 export type {
   PlacementArgs,
   ResourceArgs,

@@ -3,7 +3,7 @@ import type { Problem } from "../plan/texts/index.ts";
 import { completeJob, completeService, type Job, type Service } from "./complete.ts";
 import { knownImages } from "./read-known-images.ts";
 import { inheritFrom } from "./inherit.ts";
-import { sections } from "./schema.ts";
+import { sections } from "./schema/sections.ts";
 import { jobName, jobSchema } from "./schema/jobs.ts";
 import { serviceName, serviceSchema } from "./schema/services.ts";
 import { resolveAliases } from "./aliases.ts";

@@ -1,7 +1,7 @@
 import type { z } from "zod";
 import { type ClusterRecord, cniFoldersOf, istiodOf } from "../plan/cluster/index.ts";
 import type { NamespaceNames } from "./complete.ts";
-import type { EditionDefaults } from "./editions.ts";
+import type { EditionDefaults } from "./schema/editions.ts";
 import type { controlPlaneSchema } from "./schema/control-plane.ts";
 import type { meshSchema } from "./schema/mesh.ts";
 import type { ingressSchema } from "./schema/platform.ts";

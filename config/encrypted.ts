@@ -1,5 +1,5 @@
 import { parseJson } from "../plan/texts/index.ts";
-import { sections } from "./schema.ts";
+import { sections } from "./schema/sections.ts";
 import { sectionPrefix } from "./stack-keys.ts";
 import { isMapping, type Raw, valueAt } from "./values.ts";
 

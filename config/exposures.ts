@@ -1,6 +1,6 @@
 import { exposedParts, type PresentParts } from "../plan/parts/index.ts";
 import type { Exposure } from "../plan/features/index.ts";
-import type { Ingress, Mesh, Monitoring, RegistryConfig, Ui } from "./schema.ts";
+import type { Ingress, Mesh, Monitoring, RegistryConfig, Ui } from "./schema/sections.ts";
 
 /** Sections other than services that can expose ports; undefined if a section has problems. */
 export interface Exposing {

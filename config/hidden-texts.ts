@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { encryptedTexts, type StoredConfig, type ValuePath } from "./encrypted.ts";
-import { type SectionName, sections } from "./schema.ts";
+import { type SectionName, sections } from "./schema/sections.ts";
 import { formsOf, schemasAt } from "./schema-walk.ts";
 import { isSecretKey } from "./secret-keys.ts";
 

@@ -3,15 +3,15 @@ import {
   type BalancedCluster,
   loadBalancerProblems,
   type LoadBalancerSettings,
-  metallbChart,
   metallbObjects,
   metallbValues,
 } from "../plan/platform/index.ts";
 import type { Problem } from "../plan/texts/index.ts";
+import { metallbChart } from "../plan/choices/index.ts";
 import type { Sections } from "./checks.ts";
 import { otherExposures } from "./exposures.ts";
 import { chartsSchema } from "./schema/additions.ts";
-import type { ChartSettings } from "./schema.ts";
+import type { ChartSettings } from "./schema/sections.ts";
 
 /** An entry of `quorum:charts`, or a chart that another section installs. */
 export type ChartEntry = ChartSettings[string] & {

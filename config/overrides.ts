@@ -1,5 +1,5 @@
-import type { DeliveryTool } from "../plan/delivery/index.ts";
 import { kindOf } from "../plan/texts/index.ts";
+import type { DeliveryTool } from "../plan/choices/index.ts";
 
 /** Settings that override a stack file, depending on where it is run. */
 export interface Overrides {

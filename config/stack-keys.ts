@@ -1,5 +1,5 @@
 import { didYouMean, type Problem } from "../plan/texts/index.ts";
-import { sections } from "./schema.ts";
+import { sections } from "./schema/sections.ts";
 
 /** Namespace of the program's configuration keys, regardless of the name of a copy of this project. */
 export const sectionPrefix = "quorum";

@@ -1,27 +1,21 @@
 import { formatProblem, glob } from "../plan/texts/index.ts";
+import type { ValueOf } from "../config/schema/slice.ts";
+import type { policySchema } from "../config/schema/policy.ts";
 import { unknownNamespace } from "./objects.ts";
 import { rules as allRules } from "./rules.ts";
-import type { RuleName } from "../plan/security/index.ts";
 import type { Finding, PolicyFacts, PolicyInput, StackRule } from "./types.ts";
 import { userKey } from "./user-keys.ts";
 
 export type Enforcement = "advisory" | "mandatory";
 
 /** `quorum:policy` of a stack. */
-export interface PolicySettings {
-  readonly enforcement?: Enforcement | undefined;
-  readonly mandatory: readonly RuleName[];
+export type PolicySettings = Omit<ValueOf<typeof policySchema>, "exceptions"> & {
   readonly exceptions: readonly PolicyException[];
-}
+};
 
-export interface PolicyException {
+export type PolicyException = Omit<ValueOf<typeof policySchema>["exceptions"][number], "rule"> & {
   readonly rule: string;
-  readonly object: string;
-  readonly field?: string | undefined;
-  readonly reason: string;
-  /** Last day on which it applies, such as 2027-06-30, in UTC. */
-  readonly until?: string | undefined;
-}
+};
 
 export interface Violation extends Finding {
   readonly rule: string;

@@ -7,7 +7,6 @@ import {
   type EndpointSlice,
   enforcerOf,
   hasDockerLogs,
-  knownApis,
   type KubeletConfig,
   type LiveClaim,
   type LiveClass,
@@ -26,6 +25,7 @@ import {
 import type { InjectionWebhook } from "../plan/mesh/index.ts";
 import { countOf, signsItself } from "../plan/monitoring/scrape/index.ts";
 import { type RecordedCluster, recordFormat } from "../config/cluster-record.ts";
+import { knownApis } from "../plan/choices/index.ts";
 import { findMonitoring } from "./existing-monitoring.ts";
 import { findIstio } from "./read-istio.ts";
 import {

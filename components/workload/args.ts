@@ -15,7 +15,7 @@ import type {
 } from "../../plan/workload/index.ts";
 import type { AccountArgs } from "./account.ts";
 import type { ExposureArgs } from "../platform/exposure.ts";
-import type { ContainerFields, PodFields } from "./kubernetes-fields.ts";
+import type { ContainerFields, PodFields } from "../types/kubernetes-fields.ts";
 
 type Texts = Readonly<Record<string, pulumi.Input<string>>>;
 

@@ -5,7 +5,6 @@ import { type MergedPod, mergePod, type PodChanges } from "../../plan/objects/in
 import {
   planProbes,
   planTermination,
-  podGraceSeconds,
   podSelector,
   podTolerations,
   portsOf,
@@ -17,6 +16,7 @@ import {
 import { containerResources } from "../platform/container-resources.ts";
 import { derive } from "../platform/derive.ts";
 import { firstUnprivilegedPort, foreignContainer } from "../platform/restricted.ts";
+import { podGraceSeconds } from "../../plan/choices/index.ts";
 import { needsToken } from "./account.ts";
 import type { PlacementArgs, WorkloadArgs } from "./args.ts";
 import { environment } from "./environment.ts";

@@ -1,5 +1,6 @@
 import { z } from "zod";
-import { metallbChart, parseRange } from "../../plan/platform/index.ts";
+import { metallbChart } from "../../plan/choices/index.ts";
+import { parseRange } from "../../plan/texts/index.ts";
 import { allowed, fields, list, localName, mapping, text } from "./shapes.ts";
 
 const rangeWords = allowed(

@@ -28,7 +28,7 @@ const originate = mapping({
 });
 
 /** An external host that services can call by its name here. */
-const external = mapping({
+export const external = mapping({
   host: hostnameOrWildcard("api.example.com")
     .optional()
     .describe('Its DNS name, or for https and tls `"*.example.com"` for every name below. Instead of address.'),
@@ -56,7 +56,7 @@ const external = mapping({
 });
 
 /** Authentication of external requests with tokens of this issuer. */
-const jwt = mapping({
+export const jwt = mapping({
   issuer: text("the issuer, as in the `iss` claim", "https://id.example.com", /^\S+$/, 1024).describe(
     "Value of `iss` in the tokens.",
   ),

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import type { ContainerFields, PodFields } from "../../components/workload/kubernetes-fields.ts";
+import type { ContainerFields, PodFields } from "../../components/types/kubernetes-fields.ts";
 import { asMapping } from "./shapes.ts";
 
 const types = new WeakMap<z.ZodType, string>();

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { fileText } from "../file-text.ts";
+import { fileText } from "./file-text.ts";
 import { parseAddress, parseSubnet, UnreadableBytes } from "../../plan/texts/index.ts";
 
 export const dnsLabel = /^[a-z]([a-z0-9-]*[a-z0-9])?$/;

@@ -133,7 +133,7 @@ const handling = {
   fault: fault.optional().describe("Fault injection for tests."),
 };
 
-const match = mapping({
+export const match = mapping({
   headers: named(headerName, textMatch, "headers")
     .default({})
     .describe("Headers of the requests, which must all match."),

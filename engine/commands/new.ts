@@ -1,7 +1,7 @@
 import { existsSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { stringify } from "yaml";
-import { newestEdition } from "../../config/editions.ts";
+import { newestEdition } from "../../config/schema/editions.ts";
 import { writePrivate } from "../../machine/files.ts";
 import { ask, canAsk } from "../options/ask.ts";
 import { workspace } from "../stack/load-stack.ts";

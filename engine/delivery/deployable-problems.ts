@@ -1,9 +1,10 @@
 import type { Config } from "../../config/parse.ts";
-import { deliveryNamespaces, type DeliveryTool, type Placeholders, toolTitles } from "../../plan/delivery/index.ts";
+import { deliveryNamespaces, type Placeholders, toolTitles } from "../../plan/delivery/index.ts";
 import { clusterWideName } from "../../plan/security/index.ts";
 import { formatProblem, list } from "../../plan/texts/index.ts";
 import { describe, type DesiredObject, identityOf } from "../program/objects.ts";
 import { hasUnknown } from "../program/registration.ts";
+import type { DeliveryTool } from "../../plan/choices/index.ts";
 import { zeroDigest } from "./delivery-images.ts";
 
 /** Reasons in a stack's configuration why its manifests could not be applied. */

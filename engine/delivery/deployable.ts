@@ -7,7 +7,6 @@ import {
   type DeliveredObject,
   deliveryAnnotations,
   type DeliverySource,
-  type DeliveryTool,
   entryObjects,
   type ExpectedSecret,
   type DeliveryLayer,
@@ -27,6 +26,7 @@ import { evaluateWith } from "../program/session.ts";
 import { loadStack, workspace } from "../stack/load-stack.ts";
 import { enforce, judge } from "../stack/policy.ts";
 import { readStack } from "../stack/stack.ts";
+import type { DeliveryTool } from "../../plan/choices/index.ts";
 import { objectProblems, pathProblems, stackProblems } from "./deployable-problems.ts";
 import { deliverSecret } from "./deliver-secret.ts";
 import { DeliveryImages } from "./delivery-images.ts";

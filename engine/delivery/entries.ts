@@ -1,7 +1,8 @@
-import { type DeliveryTool, toolTitles } from "../../plan/delivery/index.ts";
+import { toolTitles } from "../../plan/delivery/index.ts";
 import type { Kubectl } from "../cluster/kubectl.ts";
 import type { KubeObject } from "../program/objects.ts";
 import { parseJson } from "../../plan/texts/index.ts";
+import type { DeliveryTool } from "../../plan/choices/index.ts";
 
 /** An Application or a Kustomization that applies objects of a stack. */
 export interface FoundEntry {

@@ -1,9 +1,9 @@
-import { type DeliveryTool, deliveryTools } from "../../plan/delivery/index.ts";
 import { ask, canAsk } from "../options/ask.ts";
 import { chooseEngine } from "../options/choose-engine.ts";
 import type { Options } from "../options/options.ts";
 import { readVerb } from "../options/verbs.ts";
 import { openCli, say } from "../commands/common.ts";
+import { type DeliveryTool, deliveryTools } from "../../plan/choices/index.ts";
 
 /** `npm run handover -- argocd | flux | kubectl | quorum`: transfers a running stack to another tool, or back. */
 export async function handover(argv: string[]): Promise<number> {

@@ -1,7 +1,7 @@
-import type { DeliveryTool } from "../../plan/delivery/index.ts";
 import { openStackCluster } from "../cluster/stack-cluster.ts";
 import { DeliveredError, readDelivery } from "../inventory/delivered.ts";
 import type { Options } from "../options/options.ts";
+import type { DeliveryTool } from "../../plan/choices/index.ts";
 
 /**
  * Rejects a command whose changes a GitOps tool would revert.

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { sections } from "../../config/schema.ts";
+import { sections } from "../../config/schema/sections.ts";
 import { kubernetesTypeOf } from "../../config/schema/pod.ts";
 import { aliasesIn, alternativesOf, respelledOf } from "../../config/schema/shapes.ts";
 import { formsOf, schemasAt } from "../../config/schema-walk.ts";

@@ -2,7 +2,7 @@ import { basename } from "node:path";
 import { namedImages } from "../../plan/features/index.ts";
 import { hasDigest, type NamedImage } from "../../plan/images/index.ts";
 import { list } from "../../plan/texts/index.ts";
-import { defaultsOf } from "../../config/editions.ts";
+import { defaultsOf } from "../../config/schema/editions.ts";
 import type { Config } from "../../config/parse.ts";
 import { type Log, usesLocalRegistry } from "../commands/common.ts";
 import type { Options } from "../options/options.ts";

@@ -1,7 +1,8 @@
-import { type DeliveryTool, deliveryTools, fieldManagers, toolTitles } from "../../plan/delivery/index.ts";
+import { fieldManagers, toolTitles } from "../../plan/delivery/index.ts";
 import type { Kubectl } from "../cluster/kubectl.ts";
 import type { KubeObject, ObjectIdentity } from "../program/objects.ts";
 import { stackLabel } from "../../components/platform/managed-labels.ts";
+import { type DeliveryTool, deliveryTools } from "../../plan/choices/index.ts";
 import { appliersOf } from "./adopt.ts";
 
 /**

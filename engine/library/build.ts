@@ -43,6 +43,8 @@ export async function buildLibrary(root: string, out: string, options: BuildOpti
 ${compiled.stdout}`);
   for (const file of globSync("components/**/*.{mjs,d.mts,sh}", { cwd: root })) copy(root, out, file);
   for (const path of ["data", "LICENSE"]) copy(root, out, path);
+  // Types of `plan/` are derived from the schema, whose code the package never runs.
+  for (const file of globSync("config/**/*.js", { cwd: out })) rmSync(join(out, file));
   placeMovedModules(out);
   const source = parseJson(readFileSync(join(root, "package.json"), "utf8"), "package.json") as Package;
   const manifest = manifestOf({ ...source, version: await buildVersion(root, source.version) }, out, options);
@@ -61,7 +63,7 @@ function placeMovedModules(out: string): void {
   const nameOf = (path: string) => (renamed.includes(path) ? `${path}.own` : path);
   for (const path of renamed)
     for (const ending of endings) renameSync(join(out, `${path}${ending}`), join(out, `${nameOf(path)}${ending}`));
-  for (const file of globSync("{components,plan}/**/*.{js,d.ts}", { cwd: out })) {
+  for (const file of globSync("{components,config,plan}/**/*.{js,d.ts}", { cwd: out })) {
     const text = readFileSync(join(out, file), "utf8");
     // The compiler does not rewrite import extensions in declarations.
     const changed = text.replaceAll(
@@ -90,7 +92,7 @@ function copy(root: string, out: string, path: string): void {
 /** Packages that the compiled files import. */
 export function importedPackages(out: string): string[] {
   const found = new Set<string>();
-  for (const file of globSync("{components,plan}/**/*.{js,mjs,d.ts}", { cwd: out })) {
+  for (const file of globSync("{components,config,plan}/**/*.{js,mjs,d.ts}", { cwd: out })) {
     const text = readFileSync(join(out, file), "utf8");
     for (const { fileName: name } of ts.preProcessFile(text).importedFiles) {
       if (name.startsWith(".")) continue;

@@ -238,7 +238,7 @@ export const movedModules: Readonly<Record<string, string | readonly string[]>> 
   "plan/platform/priorities": "plan/parts/priorities",
   "plan/platform/quota": "plan/security/quota",
   "plan/platform/registry": ["plan/platform/registry", "components/earlier/parts"],
-  "plan/platform/rule-names": "plan/security/rule-names",
+  "plan/platform/rule-names": "plan/choices/rule-names",
   "plan/platform/security": "plan/security/security",
   "plan/platform/security-checks": ["plan/security/security-checks", "components/earlier/names"],
   "plan/platform/volume-backup": ["plan/platform/volume-backup", "components/earlier/workloads"],
@@ -266,4 +266,5 @@ export const movedModules: Readonly<Record<string, string | readonly string[]>> 
   "plan/workload/pod-security-checks": "plan/security/pod-security-checks",
   "plan/workload/root-users": ["plan/security/root-users", "components/earlier/workloads"],
   "plan/workload/services": "plan/features/services",
+  "plan/workload/termination": ["plan/workload/termination", "plan/choices/defaults"],
 };

@@ -1,6 +1,6 @@
 import { parseArgs } from "node:util";
-import { type DeliveryTool, deliveryTools } from "../../plan/delivery/index.ts";
 import { didYouMean, list } from "../../plan/texts/index.ts";
+import { type DeliveryTool, deliveryTools } from "../../plan/choices/index.ts";
 import type { EngineName } from "./choose-engine.ts";
 import { commands } from "../command-table.ts";
 import type { ExistingAnswer } from "../inventory/find-home.ts";

@@ -7,12 +7,12 @@ import {
   elsewhereOf,
   isLimited,
   objectsOf,
-  type Place,
   podsOf,
   undeclared,
 } from "../calls/index.ts";
 import { type ChartObject, describe, replacementOf } from "../objects/index.ts";
 import type { Problem } from "../texts/index.ts";
+import type { Slice, StackFile } from "../../config/schema/slice.ts";
 import { annotationProblems, type ControllerSettings } from "./ingress-annotations.ts";
 import { createdNamespaces } from "./namespaces.ts";
 import { calledServices, servicesOf } from "./services.ts";
@@ -22,12 +22,10 @@ interface Caller {
 }
 
 /** Other stack settings that manifests and charts are checked against. */
-export interface AdditionSurroundings {
-  readonly platform: "owned" | "shared";
+export interface AdditionSurroundings extends Slice<StackFile, "platform" | "namespaces.*"> {
   readonly services: Readonly<Record<string, Caller>>;
   readonly jobs: Readonly<Record<string, Caller>>;
   readonly mesh: { readonly external: Readonly<Record<string, unknown>> };
-  readonly namespaces: Readonly<Record<Place, string>>;
   readonly ingress: ControllerSettings;
 }
 

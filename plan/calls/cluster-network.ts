@@ -1,6 +1,7 @@
-import type { DnsPods, PolicyEnforcerName } from "../cluster/index.ts";
 import { apiPort, type ControlPlaneLayout } from "../control-plane/layout/index.ts";
 import { overlap, parseSubnet } from "../texts/index.ts";
+import type { PolicyEnforcerName } from "../choices/index.ts";
+import type { DnsPods } from "./parties.ts";
 
 /** Known facts about the cluster's network. */
 export interface ClusterNetwork {

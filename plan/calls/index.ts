@@ -29,6 +29,7 @@ export { clusterDomain, type ClusterDomainParts, serviceHost } from "./names.ts"
 export {
   addition,
   type Connection,
+  type DnsPods,
   type Endpoint,
   type Graph,
   isParty,

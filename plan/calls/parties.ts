@@ -1,4 +1,3 @@
-import type { DnsPods } from "../cluster/index.ts";
 import { additionLabel, type Labels } from "./addition.ts";
 import { placeOf, type SecuredPods } from "./app-places.ts";
 import type { Asked, Elsewhere } from "./calls.ts";
@@ -144,4 +143,12 @@ export function isParty(endpoint: Endpoint): endpoint is Party {
 
 export function sameParty(a: Endpoint, b: Endpoint): boolean {
   return isParty(a) && isParty(b) && a.place === b.place && a.app === b.app;
+}
+
+/** Pods that serve DNS. */
+export interface DnsPods {
+  readonly namespace: string;
+  readonly labels: Readonly<Record<string, string>>;
+  /** Container port: policies match the packets that reach the pod. */
+  readonly port: number;
 }

@@ -1,5 +1,6 @@
+import type { DnsPods } from "../calls/index.ts";
 import type { LivePod, LiveService } from "./answers.ts";
-import type { DnsPods, DnsServers } from "./record.ts";
+import type { DnsServers } from "./record.ts";
 
 /** Value of the label k8s-app by which every policy of a stack allows DNS servers in kube-system. */
 const usualApp = "kube-dns";

@@ -1,5 +1,6 @@
+import type { PlatformName, PolicyEnforcerName } from "../choices/index.ts";
 import type { EndpointSlice, LiveClass, LiveConfigMap, LiveDaemonSet, LiveNode } from "./answers.ts";
-import type { CiliumSettings, Classes, PlatformName, PolicyEnforcerName } from "./record.ts";
+import type { CiliumSettings, Classes } from "./record.ts";
 
 /** DaemonSets of network plugins that enforce NetworkPolicies. */
 const enforcers: Readonly<Record<string, PolicyEnforcerName>> = {

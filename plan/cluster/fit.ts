@@ -1,14 +1,12 @@
 import { list, type Problem } from "../texts/index.ts";
+import type { PlatformName } from "../choices/index.ts";
+import type { ServiceKeys, Slice } from "../../config/schema/slice.ts";
 import { ciliumWarnings, type MeshNeeds, meshProblems } from "./mesh-fit.ts";
-import type { ClusterRecord, PlatformName } from "./record.ts";
+import type { ClusterRecord } from "./record.ts";
 
 /** Service settings that depend on cluster features. */
-interface ClusterService {
-  readonly expose?:
-    | { readonly port?: number | undefined; readonly annotations?: Readonly<Record<string, string>> | undefined }
-    | undefined;
+interface ClusterService extends Slice<ServiceKeys, "expose?.port?" | "expose?.annotations?" | "autoscale?.{}"> {
   readonly ingress?: { readonly api?: string | undefined } | undefined;
-  readonly autoscale?: object | undefined;
 }
 
 /** Stack settings that depend on features of an existing cluster. */

@@ -18,15 +18,4 @@ export { apiPortsOf, ciliumSettings, classesOf, enforcerOf, hasDockerLogs, minor
 export { type ClasslessClaims, clusterProblems, clusterWarnings } from "./fit.ts";
 export { istiodOf, withoutCni } from "./mesh-fit.ts";
 export { cniFoldersOf, istioProfileOf, limitsCriticalPods, nodePools, platformOf } from "./platforms.ts";
-export {
-  type Classes,
-  type ClusterRecord,
-  type DnsPods,
-  type DnsServers,
-  knownApis,
-  type PlatformName,
-  platforms,
-  type PolicyEnforcerName,
-  policyEnforcers,
-  type RecordedIstio,
-} from "./record.ts";
+export type { Classes, ClusterRecord, DnsServers, RecordedIstio } from "./record.ts";

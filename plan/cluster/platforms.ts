@@ -1,5 +1,6 @@
+import type { PlatformName } from "../choices/index.ts";
 import type { LiveNode, LiveWebhooks } from "./answers.ts";
-import type { ClusterRecord, PlatformName } from "./record.ts";
+import type { ClusterRecord } from "./record.ts";
 
 /** Facts that identify a platform. */
 export interface PlatformSigns {

@@ -25,24 +25,22 @@ import {
   service,
   tcp,
 } from "../calls/index.ts";
+import type { Slice, StackFile } from "../../config/schema/slice.ts";
 import { type ExternalHosts, gatewayToExternal } from "./external-connections.ts";
 
 /** Settings of a mesh that determine network access in it. */
-interface MeshSettings extends MeshMode, ExternalHosts {
-  readonly jwt?:
-    { readonly jwksUri?: string | undefined; readonly subnets?: readonly string[] | undefined } | undefined;
-  readonly kiali?: { readonly enabled: boolean; readonly expose?: object | undefined } | undefined;
-}
+type MeshSettings = MeshMode &
+  ExternalHosts &
+  Slice<StackFile["mesh"], "jwt?.jwksUri?" | "jwt?.subnets?" | "kiali?.enabled" | "kiali?.expose?.{}">;
 
 /** Stack settings that determine network access of the mesh's own components. */
-export interface MeshConnectionNeeds {
+export interface MeshConnectionNeeds extends Slice<
+  StackFile,
+  "ingress.controller" | "ingress.expose?.httpPort" | "ingress.expose?.httpsPort"
+> {
   readonly mesh?: MeshSettings | undefined;
   readonly services?: Readonly<Record<string, SecuredPods & { readonly mesh?: boolean | undefined }>> | undefined;
   readonly namespaces?: (Readonly<Partial<Record<Place, string>>> & { readonly mesh: string }) | undefined;
-  readonly ingress: {
-    readonly controller: "traefik" | "istio" | "existing";
-    readonly expose?: { readonly httpPort: number; readonly httpsPort: number } | undefined;
-  };
   readonly monitoring: {
     readonly prometheus: { readonly enabled: boolean };
     readonly collector?: { readonly gateway: { readonly enabled: boolean } } | undefined;

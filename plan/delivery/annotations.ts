@@ -1,5 +1,5 @@
+import type { DeliveryTool } from "../choices/index.ts";
 import type { DeliveredObject, DeliveryLayer } from "./layout.ts";
-import type { DeliveryTool } from "./tools.ts";
 
 /** Information about an object that the tools need in addition to its manifest. */
 export interface Care {

@@ -1,7 +1,7 @@
 import { groupOf } from "../objects/index.ts";
+import type { DeliveryTool } from "../choices/index.ts";
 import { ignoredFields } from "./annotations.ts";
 import type { DeliveredObject, DeliveryLayer } from "./layout.ts";
-import type { DeliveryTool } from "./tools.ts";
 
 /** Where a tool reads the manifests of a stack. */
 export interface DeliverySource {

@@ -1,6 +1,5 @@
-/** The tools that can apply the manifests of `render --for`. */
-export const deliveryTools = ["argocd", "flux", "kubectl"] as const;
-export type DeliveryTool = (typeof deliveryTools)[number];
+import type { DeliveryTool } from "../choices/index.ts";
+import type { Slice, StackFile } from "../../config/schema/slice.ts";
 
 /** Field manager with which each tool applies objects. */
 export const fieldManagers: Readonly<Record<DeliveryTool, string>> = {
@@ -23,11 +22,9 @@ const usualNamespaces: Readonly<Record<DeliveryTool, string | undefined>> = {
 };
 
 /** Where the manifests of a stack go, and which tool applies them. */
-export interface DeliverySettings {
-  readonly tool?: DeliveryTool | undefined;
-  readonly namespace?: string | undefined;
+export type DeliverySettings = Slice<StackFile["delivery"], "tool?" | "namespace?"> & {
   readonly secrets?: { readonly kind: string; readonly namespace?: string | undefined } | undefined;
-}
+};
 
 /** Namespace of the tool's own pods; undefined for a tool without any. */
 export function toolNamespace({ tool, namespace }: DeliverySettings): string | undefined {

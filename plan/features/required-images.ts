@@ -6,12 +6,11 @@ import type { EnforcedNetwork } from "../platform/index.ts";
 import { type Mapping, podImages } from "../objects/index.ts";
 import { controlPlaneImages, type ImageCatalog } from "../images/index.ts";
 import { type ServiceImages, workloadEntries } from "../workloads/index.ts";
+import type { JobKeys, Slice } from "../../config/schema/slice.ts";
 import { platformImages } from "./platform-images.ts";
 
 /** Settings of a job that determine which image it needs. */
-export interface JobImages {
-  readonly call?: string | undefined;
-  readonly image?: string | undefined;
+export interface JobImages extends Slice<JobKeys, "call?" | "image?"> {
   readonly pod?: Mapping | undefined;
 }
 

@@ -1,6 +1,7 @@
 import { imageNameProblem, type ImageSources } from "../images/index.ts";
 import { imagesByKey } from "../workloads/index.ts";
 import type { Problem } from "../texts/index.ts";
+import type { ServiceKeys, Slice } from "../../config/schema/slice.ts";
 
 /** The external address and ports of a Service. */
 export interface Exposure {
@@ -13,9 +14,7 @@ export interface Exposure {
 }
 
 /** Service settings that are checked against the rest of the stack. */
-export interface ServiceSettings {
-  readonly image: string;
-  readonly versions?: Readonly<Record<string, { readonly image?: string | undefined }>> | undefined;
+export interface ServiceSettings extends Slice<ServiceKeys, "image" | "versions?.*.image?"> {
   readonly expose?: Exposure | undefined;
   /** Protocol of the main port. */
   readonly protocol?: string | undefined;

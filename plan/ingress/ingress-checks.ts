@@ -1,4 +1,5 @@
 import { longestPasswordBytes } from "../workload/index.ts";
+import type { ServiceKeys, Slice } from "../../config/schema/slice.ts";
 import { pathProblems } from "./ingress-path-checks.ts";
 import { annotationProblems } from "./ingress-annotations.ts";
 import {
@@ -13,10 +14,8 @@ import { type IngressPorts, platformParts } from "../parts/index.ts";
 import type { Problem } from "../texts/index.ts";
 import { ignoredProtection } from "./traefik-annotations.ts";
 
-interface CheckedService {
-  readonly headless: boolean;
+interface CheckedService extends Slice<ServiceKeys, "headless" | "affinitySeconds?"> {
   readonly protocol?: string | undefined;
-  readonly affinitySeconds?: number | undefined;
   readonly ingress?:
     (IngressSettings & { readonly basicAuth?: Readonly<Record<string, string>> | undefined }) | undefined;
 }

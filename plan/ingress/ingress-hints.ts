@@ -1,16 +1,11 @@
+import type { Slice, StackFile } from "../../config/schema/slice.ts";
 import type { IngressConfig } from "./ingress-checks.ts";
 
 /** Settings of a configuration that determine which hints there are. */
-export interface HintedIngresses {
-  readonly services: Readonly<
-    Record<
-      string,
-      {
-        readonly affinitySeconds?: number | undefined;
-        readonly ingress?: { readonly api: "Ingress" | "HTTPRoute"; readonly tls?: object | undefined } | undefined;
-      }
-    >
-  >;
+export interface HintedIngresses extends Slice<
+  StackFile,
+  "services.*.affinitySeconds?" | "services.*.ingress?.api" | "services.*.ingress?.tls?.{}"
+> {
   readonly ingress: Pick<IngressConfig["ingress"], "annotations" | "controller" | "gateway">;
 }
 

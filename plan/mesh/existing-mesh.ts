@@ -2,14 +2,13 @@ import { withoutCni } from "../cluster/index.ts";
 import { type Selector, selects } from "../objects/index.ts";
 import { list, type Problem } from "../texts/index.ts";
 import { injectionLabels, isMember, isMeshed, type MeshMode } from "../parts/index.ts";
+import type { Slice, StackFile } from "../../config/schema/slice.ts";
 import { gatewayApi, networking, security } from "./routes/index.ts";
 
 /** Settings that depend on the cluster's existing mesh. */
-export interface ExistingMeshNeeds {
+export interface ExistingMeshNeeds extends Slice<StackFile, "jobs?.*.mesh?" | "namespaces.mesh"> {
   readonly mesh: MeshMode & { readonly trustDomain: string; readonly proxyImages?: readonly string[] | undefined };
   readonly services: Readonly<Record<string, { readonly route?: { readonly api: string } | undefined }>>;
-  readonly jobs?: Readonly<Record<string, { readonly mesh?: boolean | undefined }>>;
-  readonly namespaces: { readonly mesh: string };
 }
 
 /** Required kinds, by API version. */

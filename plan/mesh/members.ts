@@ -1,11 +1,10 @@
 import { type Endpoint, isParty, type Party } from "../calls/index.ts";
 import { ingressGateway, isMember, isMeshed, type MeshMode, parts } from "../parts/index.ts";
+import type { Slice, StackFile } from "../../config/schema/slice.ts";
 
 /** Settings that determine which pods are in the mesh. */
-export interface MembershipNeeds {
+export interface MembershipNeeds extends Slice<StackFile, "services.*.mesh?" | "jobs.*.mesh?"> {
   readonly mesh: MeshMode;
-  readonly services: Readonly<Record<string, { readonly mesh?: boolean | undefined }>>;
-  readonly jobs: Readonly<Record<string, { readonly mesh?: boolean | undefined }>>;
 }
 
 /** Whether the pods of a peer have a proxy: services and jobs, unless they opt out. Platform components have none. */

@@ -1,15 +1,9 @@
 import { type ImageCatalog, imageReference } from "../images/index.ts";
 import { pageImage } from "../parts/index.ts";
+import type { StackFile } from "../../config/schema/slice.ts";
 
 /** Build settings of an image, as in the stack file. */
-interface Build {
-  readonly context: string;
-  readonly digest?: string | undefined;
-  readonly network?: "default" | "host" | "none" | undefined;
-  readonly platform: string;
-  readonly args: Readonly<Record<string, string>>;
-  readonly credentials?: { readonly username: string; readonly password: string } | undefined;
-}
+type Build = StackFile["images"]["builds"][string];
 
 interface Images<One extends Build> {
   readonly builds: Readonly<Record<string, One>>;

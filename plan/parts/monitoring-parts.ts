@@ -1,6 +1,6 @@
 import { part, type Party } from "../calls/index.ts";
 
-/** Rules of plan/security/rule-names.ts that a platform component cannot comply with. */
+/** Rules of plan/choices/rule-names.ts that a platform component cannot comply with. */
 export type ExceptedRule =
   | "restricted-security"
   | "default-deny"

@@ -23,10 +23,8 @@ export {
   type BalancedCluster,
   loadBalancerProblems,
   type LoadBalancerSettings,
-  metallbChart,
   metallbObjects,
   metallbValues,
-  parseRange,
 } from "./load-balancer.ts";
 export { namespaceProblems, platformProblems } from "./platform-checks.ts";
 export {

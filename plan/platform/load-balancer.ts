@@ -1,21 +1,13 @@
 import type { ChartObject } from "../objects/index.ts";
-import { formatAddress, parseAddress, parseSubnet, type Problem, size } from "../texts/index.ts";
-
-export const metallbChart = {
-  name: "metallb",
-  version: "0.16.1",
-  repository: "https://metallb.github.io/metallb",
-  namespace: "metallb-system",
-} as const;
+import { type AddressRange, formatAddress, parseRange, type Problem } from "../texts/index.ts";
+import { metallbChart } from "../choices/index.ts";
+import type { ValueOf } from "../../config/schema/slice.ts";
+import type { loadBalancerSchema } from "../../config/schema/load-balancer.ts";
 
 const key = "quorum:loadBalancer";
 
 /** `quorum:loadBalancer`: MetalLB in layer 2 mode. */
-export interface LoadBalancerSettings {
-  readonly addresses: readonly string[];
-  readonly chart?: string | undefined;
-  readonly values: Readonly<Record<string, unknown>>;
-}
+export type LoadBalancerSettings = ValueOf<typeof loadBalancerSchema>;
 
 /** Settings of a control plane that have addresses, or decide which nodes announce those of Services. */
 export type BalancedCluster =
@@ -31,21 +23,7 @@ export type BalancedCluster =
       readonly network: { readonly podSubnet: string; readonly serviceSubnet: string };
     };
 
-interface Range {
-  readonly first: number;
-  readonly last: number;
-}
-
-/** An address, `FIRST-LAST` or a CIDR; undefined if the text is none of them. */
-export function parseRange(text: string): Range | undefined {
-  const subnet = parseSubnet(text);
-  if (subnet !== undefined) return { first: subnet.base, last: subnet.base + size(subnet) - 1 };
-  const [from = "", to = from, ...rest] = text.split("-");
-  const [first, last] = [parseAddress(from.trim()), parseAddress(to.trim())];
-  return first === undefined || last === undefined || first > last || rest.length > 0 ? undefined : { first, last };
-}
-
-const overlaps = (a: Range | undefined, b: Range | undefined) =>
+const overlaps = (a: AddressRange | undefined, b: AddressRange | undefined) =>
   a !== undefined && b !== undefined && a.first <= b.last && b.first <= a.last;
 
 /** quorum's values of the chart. */

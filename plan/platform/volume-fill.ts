@@ -1,5 +1,6 @@
 import { parseImage, postgresData, postgresHome, postgresNeeds } from "../images/index.ts";
 import { shellText } from "../texts/index.ts";
+import type { ServiceKeys, Slice } from "../../config/schema/slice.ts";
 import { untouchedExitCode } from "./volume-backup-script.ts";
 
 /** Mount path of a volume while it is filled. */
@@ -9,10 +10,8 @@ export const fillMountPath = "/data";
 export const volumeFillScript = shellText("volume-fill.sh", { data: fillMountPath, untouched: untouchedExitCode });
 
 /** Settings of a service that determine where existing files belong. */
-export interface FilledService {
-  readonly image: string;
+export interface FilledService extends Slice<ServiceKeys, "image" | "secrets.generated"> {
   readonly env: Readonly<Record<string, string>>;
-  readonly secrets: { readonly generated: Readonly<Record<string, string>> };
 }
 
 /** Variables of databases that only apply while their data directory is empty. */

@@ -1,16 +1,16 @@
 import { isTrusted } from "../images/index.ts";
+import type { Slice, StackFile } from "../../config/schema/slice.ts";
 
 /** Settings that make a stack rely on third-party workloads whose images admission may reject. */
-export interface AdmissionReliance {
-  readonly platform: "owned" | "shared";
-  readonly images: { readonly trusted: readonly string[] };
-  readonly security: { readonly exemptNamespaces: readonly string[] };
+export interface AdmissionReliance extends Slice<
+  StackFile,
+  "platform" | "images.trusted" | "security.exemptNamespaces" | "charts?.*.namespace?"
+> {
   readonly controlPlane:
     { readonly mode: "existing" } | { readonly mode: "kubeadm"; readonly network: { readonly plugin: string } };
   readonly services: unknown;
   readonly monitoring: unknown;
   readonly registry?: unknown;
-  readonly charts?: Readonly<Record<string, { readonly namespace?: string | undefined }>>;
 }
 
 const exemptKey = "quorum:security.exemptNamespaces";

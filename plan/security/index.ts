@@ -20,6 +20,5 @@ export {
 export { podSecurityProblems } from "./pod-security-checks.ts";
 export { agentResources, type ContainerRange, needOf, type Quantities, type Quota, type QuotaNeeds } from "./quota.ts";
 export { hasUserNamespaces, rootProblems, rootWorkloads, type RuntimeNode } from "./root-users.ts";
-export { type RuleName, ruleNames } from "./rule-names.ts";
 export { securityProblems } from "./security-checks.ts";
 export { admits, planSecurity, refusalsElsewhere } from "./security.ts";

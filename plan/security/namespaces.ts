@@ -1,6 +1,7 @@
 import { isAppPlace, type Place, type PodSecurityLevel } from "../calls/index.ts";
 import { injectionLabels, type MeshMode } from "../parts/index.ts";
 import { namespacesWithVolumes, type WorkloadSources } from "../workloads/index.ts";
+import type { Slice, StackFile } from "../../config/schema/slice.ts";
 
 /** The namespaces whose pods need more than `restricted` allows, and why. All others are `restricted`. */
 export const lessRestricted = {
@@ -26,11 +27,9 @@ export const digestsLabel = "quorum.dev/digests";
 export const signaturesLabel = "policy.sigstore.dev/include";
 
 /** Settings of a configuration for its namespaces. */
-export interface NamespaceNeeds extends WorkloadSources {
-  readonly images: { readonly digests: "required" | "allowed" };
+export interface NamespaceNeeds
+  extends WorkloadSources, Slice<StackFile, "images.digests" | "storage.retain" | "monitoring.prometheus.enabled"> {
   readonly security: NonNullable<WorkloadSources["security"]> & { readonly signatures?: unknown };
-  readonly storage: { readonly retain: boolean };
-  readonly monitoring: { readonly prometheus: { readonly enabled: boolean } };
   readonly mesh?: MeshMode | undefined;
 }
 

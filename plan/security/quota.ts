@@ -5,6 +5,7 @@ import { hasEgressGateway, isMeshed, type MeshMode } from "../parts/index.ts";
 import { type CareControlPlane, careNeeds } from "../control-plane/care/index.ts";
 import type { ContainerNeeds } from "../objects/index.ts";
 import { type StackWorkload, stackWorkloads, type WorkloadSources } from "../workloads/index.ts";
+import type { StackFile } from "../../config/schema/slice.ts";
 
 /** The ResourceQuota of a namespace. */
 export interface Quota {
@@ -56,11 +57,7 @@ interface MeshPods extends MeshMode {
   readonly proxy: { readonly cpuMillis: number; readonly cpuLimitMillis: number; readonly memoryLimitMiB: number };
 }
 
-interface ReplicatedPods {
-  readonly replicas: number;
-  readonly cpuMillis: number;
-  readonly memoryMiB: number;
-}
+type ReplicatedPods = StackFile["mesh"]["istiod"];
 
 /** The user's overrides of a quota; the other values are computed. */
 export type QuotaOverrides = { readonly [Key in keyof Quota]?: Quota[Key] | undefined };

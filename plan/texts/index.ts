@@ -8,11 +8,13 @@ export { didYouMean, formatProblem, InputError, list, type Problem, problemsBelo
 export { secretIn, secretName } from "./secrets.ts";
 export { asRoot, indent, lines, prelude, putFile, shellQuote, shellText, soleRun } from "./shell.ts";
 export {
+  type AddressRange,
   contains,
   formatAddress,
   formatSubnet,
   overlap,
   parseAddress,
+  parseRange,
   parseSubnet,
   part,
   size,

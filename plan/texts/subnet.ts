@@ -58,3 +58,17 @@ export function without(subnet: Subnet, others: readonly Subnet[]): Subnet[] {
   if (taken.some(({ prefix }) => prefix <= subnet.prefix)) return [];
   return [0, 1].flatMap((half) => without(part(subnet, subnet.prefix + 1, half), taken));
 }
+
+export interface AddressRange {
+  readonly first: number;
+  readonly last: number;
+}
+
+/** An address, `FIRST-LAST` or a CIDR; undefined if the text is none of them. */
+export function parseRange(text: string): AddressRange | undefined {
+  const subnet = parseSubnet(text);
+  if (subnet !== undefined) return { first: subnet.base, last: subnet.base + size(subnet) - 1 };
+  const [from = "", to = from, ...rest] = text.split("-");
+  const [first, last] = [parseAddress(from.trim()), parseAddress(to.trim())];
+  return first === undefined || last === undefined || first > last || rest.length > 0 ? undefined : { first, last };
+}

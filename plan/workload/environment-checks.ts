@@ -1,14 +1,14 @@
 import { didYouMean, list, type Problem } from "../texts/index.ts";
+import type { JobKeys, Slice } from "../../config/schema/slice.ts";
 
 type Texts = Readonly<Record<string, string>>;
 
 /** Environment and files of a service or a job. */
-export interface EnvironmentSettings {
+export interface EnvironmentSettings extends Slice<
+  JobKeys,
+  "config?" | "secrets?.env?" | "secrets?.files?" | "secrets?.generated?"
+> {
   readonly env?: Texts | undefined;
-  readonly config?: Texts | undefined;
-  readonly secrets?:
-    | { readonly env?: Texts | undefined; readonly files?: Texts | undefined; readonly generated?: Texts | undefined }
-    | undefined;
 }
 
 /** quorum:security.generatedSecrets. */

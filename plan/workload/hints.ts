@@ -1,11 +1,9 @@
 import { parseImage, postgresData, postgresHome, postgresNeeds } from "../images/index.ts";
+import type { ServiceKeys, Slice } from "../../config/schema/slice.ts";
 
 /** Settings of a service that determine which hints there are. */
-interface HintedService {
-  readonly image: string;
-  readonly role?: string | undefined;
+interface HintedService extends Slice<ServiceKeys, "image" | "role?" | "volumes?.*.mountPath"> {
   readonly user?: string | undefined;
-  readonly volumes?: Readonly<Record<string, { readonly mountPath: string }>> | undefined;
   readonly config?: Readonly<Record<string, unknown>> | undefined;
   readonly env?: Readonly<Record<string, unknown>> | undefined;
 }

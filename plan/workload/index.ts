@@ -37,7 +37,7 @@ export {
   type WorkloadKind,
 } from "./scaling.ts";
 export { planSpread, type PodHost, podHosts, type Spreading } from "./spread.ts";
-export { planTermination, podGraceSeconds } from "./termination.ts";
+export { planTermination } from "./termination.ts";
 export { podTolerations, type TolerationSettings } from "./tolerations.ts";
 export { userOf } from "./user.ts";
 export { podSelector, slugOf, versionedName, type VersionSettings, workloadsOf } from "./versions.ts";

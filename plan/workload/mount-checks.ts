@@ -1,13 +1,11 @@
 import type { Problem } from "../texts/index.ts";
+import type { JobKeys, Slice } from "../../config/schema/slice.ts";
 import { workloadNames } from "./workload.ts";
 
 /** The mounts in the container of a service or a job. */
-export interface MountedFolders {
-  readonly volumes?: Readonly<Record<string, { readonly mountPath: string }>> | undefined;
+export interface MountedFolders extends Slice<JobKeys, "volumes?.*.mountPath" | "writable?" | "tmp?"> {
   /** Its volumes other than PersistentVolumeClaims. */
   readonly mounts?: Readonly<Record<string, { readonly mountPath: string }>> | undefined;
-  readonly writable?: readonly string[] | undefined;
-  readonly tmp?: "empty" | "image" | undefined;
   readonly config?: Readonly<Record<string, unknown>> | undefined;
   readonly secrets?: { readonly files?: Readonly<Record<string, unknown>> | undefined } | undefined;
 }

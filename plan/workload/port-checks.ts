@@ -1,17 +1,15 @@
 import { type Call, calleeOf } from "../calls/index.ts";
 import { list, type Problem } from "../texts/index.ts";
+import type { ServiceKeys, Slice } from "../../config/schema/slice.ts";
 import { type PortedService, portsOf } from "./ports.ts";
 import type { ProbeArgs } from "./probes.ts";
 
 /** Service settings that need a port, and the ports that it has. */
-export interface ListeningService extends PortedService {
-  readonly servicePort?: number | undefined;
-  readonly expose?: object | undefined;
-  readonly ingress?: object | undefined;
-  readonly route?: object | undefined;
+export interface ListeningService
+  extends
+    PortedService,
+    Slice<ServiceKeys, "servicePort?" | "expose?.{}" | "ingress?.{}" | "route?.{}" | "headless?" | "affinitySeconds?"> {
   readonly scrape?: boolean | undefined;
-  readonly headless?: boolean | undefined;
-  readonly affinitySeconds?: number | undefined;
   readonly exposedTo?: readonly string[] | undefined;
   readonly calledFrom?: readonly object[] | undefined;
   readonly probes?: ProbeArgs | false | undefined;

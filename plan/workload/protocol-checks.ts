@@ -1,14 +1,12 @@
-import type { Protocol } from "./ports.ts";
+import type { ServiceKeys, Slice } from "../../config/schema/slice.ts";
 import type { Problem } from "../texts/index.ts";
 import type { ProbeArgs } from "./probes.ts";
 
 /** The protocol of a service, and settings that require HTTP. */
-export interface SpokenSettings {
-  readonly protocol?: Protocol | undefined;
+export interface SpokenSettings extends Slice<ServiceKeys, "protocol?" | "ingress?.{}"> {
   /** @default true if it serves HTTP */
   readonly scrape?: boolean | undefined;
   readonly probes?: ProbeArgs | false | undefined;
-  readonly ingress?: object | undefined;
 }
 
 /** Settings that send HTTP requests to a service without HTTP; a gRPC server may support both. */

@@ -1,3 +1,5 @@
+import type { ServiceKeys, Slice } from "../../config/schema/slice.ts";
+
 export type WorkloadKind = "Deployment" | "StatefulSet" | "DaemonSet";
 
 export interface AutoscaleSettings {
@@ -18,11 +20,9 @@ export interface AutoscaleSettings {
 }
 
 /** Settings of a service that determine how many pods it has. */
-export interface ScaleSettings {
+export interface ScaleSettings extends Slice<ServiceKeys, "kind?" | "replicas?"> {
   /** Set for applications that follow the sample app's conventions, whose replicas share their work. */
   readonly role?: string | undefined;
-  readonly kind?: WorkloadKind | undefined;
-  readonly replicas?: number | undefined;
   readonly autoscale?: AutoscaleSettings | undefined;
   readonly volumes?: Readonly<Record<string, unknown>> | undefined;
 }

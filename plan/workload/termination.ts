@@ -8,9 +8,6 @@ export interface Termination {
   readonly finishSeconds: number;
 }
 
-/** Kubernetes' default terminationGracePeriodSeconds. */
-export const podGraceSeconds = 30;
-
 const preStopSeconds = 5;
 const longestDrainSeconds = 5;
 /** Time for the process to exit, so that it is not killed while it writes its last log lines. */

@@ -1,4 +1,5 @@
 import type { PodChanges } from "../objects/index.ts";
+import type { ServiceKeys, Slice } from "../../config/schema/slice.ts";
 import type { AutoscaleSettings } from "./scaling.ts";
 
 /** The settings that a version overrides; undefined: as in the service. */
@@ -10,10 +11,8 @@ export interface VersionSettings extends PodChanges {
   readonly resources?: object | undefined;
 }
 
-interface Versioned extends PodChanges {
-  readonly replicas?: number | undefined;
+interface Versioned extends PodChanges, Slice<ServiceKeys, "replicas?" | "resources?.{}"> {
   readonly autoscale?: AutoscaleSettings | undefined;
-  readonly resources?: object | undefined;
   readonly versions?: Readonly<Record<string, VersionSettings>> | undefined;
 }
 

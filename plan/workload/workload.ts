@@ -1,4 +1,5 @@
 import type { Priority } from "../parts/index.ts";
+import type { ServiceKeys, Slice } from "../../config/schema/slice.ts";
 import { budgetOf, type Scale, scaleOf, type ScaleSettings, type WorkloadKind } from "./scaling.ts";
 import { type VersionSettings, workloadsOf } from "./versions.ts";
 import { type PlacementSettings, planSpread, type PodHost, type Spread } from "./spread.ts";
@@ -28,11 +29,9 @@ export interface VolumeSettings {
 type PlannedVolume = Omit<VolumeSettings, "storageGiB" | "className"> & { readonly storageGiB: unknown };
 
 /** Settings of a service that its plan needs. */
-export interface WorkloadSettings extends ScaleSettings {
+export interface WorkloadSettings extends ScaleSettings, Slice<ServiceKeys, "strategy?" | "resources?.{}"> {
   readonly placement?: PlacementSettings | undefined;
-  readonly strategy?: "Recreate" | "RollingUpdate" | undefined;
   readonly volumes?: Readonly<Record<string, PlannedVolume>> | undefined;
-  readonly resources?: object | undefined;
   readonly priority?: Priority | undefined;
   readonly versions?: Readonly<Record<string, VersionSettings>> | undefined;
 }

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { ControlPlane, type ControlPlaneArgs, type SshArgs } from "../../components/control-plane/control-plane.ts";
 import type { HostSettings } from "../../plan/control-plane/layout/hosts.ts";
 import { kubeadmDefaults } from "../../plan/control-plane/layout/defaults.ts";
-import { sections } from "../../config/schema.ts";
+import { sections } from "../../config/schema/sections.ts";
 import { record, type Recording } from "../recorder.ts";
 import { members, settings } from "../plan/control-plane/settings.ts";
 

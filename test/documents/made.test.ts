@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { parse } from "yaml";
 import { describe, expect, it } from "vitest";
 import { z } from "zod";
-import { sections } from "../../config/schema.ts";
+import { sections } from "../../config/schema/sections.ts";
 import { formsOf } from "../../config/schema-walk.ts";
 import { descriptionOf, type JsonSchema, stackSchema } from "../../engine/documents/stack-schema.ts";
 import { between } from "../../engine/documents/configuration.ts";

@@ -24,7 +24,15 @@ const compile = (...args: string[]) => runProcess(process.execPath, [tsc, ...arg
 
 it("has compiled modules and their data, in a few megabytes", () => {
   const { library } = installed;
-  expect(readdirSync(library).sort()).toEqual(["LICENSE", "README.md", "components", "data", "package.json", "plan"]);
+  expect(readdirSync(library).sort()).toEqual([
+    "LICENSE",
+    "README.md",
+    "components",
+    "config",
+    "data",
+    "package.json",
+    "plan",
+  ]);
   const files = readdirSync(library, { recursive: true, withFileTypes: true }).filter((file) => file.isFile());
   expect(files.filter(({ name }) => name.endsWith(".ts") && !name.endsWith(".d.ts"))).toEqual([]);
   const bytes = files.reduce((sum, { parentPath, name }) => sum + statSync(join(parentPath, name)).size, 0);

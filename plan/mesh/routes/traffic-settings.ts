@@ -1,5 +1,8 @@
 import type { Call } from "../../calls/index.ts";
 import type { Protocol, ReachedService } from "../../workload/index.ts";
+import type { ValueOf } from "../../../config/schema/slice.ts";
+import type { canarySchema, match, routeSchema } from "../../../config/schema/traffic.ts";
+import type { external, jwt } from "../../../config/schema/mesh.ts";
 
 /** A string match; set one of the three fields. */
 export interface TextMatch {
@@ -30,12 +33,8 @@ export interface Handling {
   readonly fault?: FaultSettings | undefined;
 }
 
-export interface MatchSettings extends Handling {
-  readonly headers: Readonly<Record<string, TextMatch>>;
-  readonly path?: TextMatch | undefined;
+export interface MatchSettings extends Handling, Omit<ValueOf<typeof match>, keyof Handling | "methods"> {
   readonly methods?: readonly string[] | undefined;
-  readonly to?: string | undefined;
-  readonly weights?: Readonly<Record<string, number>> | undefined;
 }
 
 export interface ConnectionLimits {
@@ -61,26 +60,11 @@ export type LocalityWeights = Readonly<Record<string, Readonly<Record<string, nu
 
 export type Locality = "zone" | "region" | "none" | LocalityWeights;
 
-export interface RouteSettings extends Handling {
-  readonly api: "istio" | "gateway";
+export interface RouteSettings extends Handling, Omit<ValueOf<typeof routeSchema>, keyof Handling | "matches"> {
   readonly matches: readonly MatchSettings[];
-  readonly mirror?: { readonly to: string; readonly percent: number } | undefined;
-  readonly connections?: ConnectionLimits | undefined;
-  readonly outliers?: OutlierSettings | undefined;
-  readonly locality?: Locality | undefined;
 }
 
-export interface CanarySettings {
-  readonly to: string;
-  readonly steps: readonly number[];
-  /** 0: not started. */
-  readonly at: number;
-  readonly judged: boolean;
-  readonly windowMinutes: number;
-  readonly minRequests: number;
-  readonly moreErrorsPercent: number;
-  readonly slowerPercent: number;
-}
+export type CanarySettings = ValueOf<typeof canarySchema>;
 
 /** Settings of a service that determine how requests are routed to it. */
 export interface TrafficService extends ReachedService {
@@ -104,25 +88,6 @@ export interface EdgeAddress {
   readonly rewritePath?: string | undefined;
 }
 
-export interface ExternalHost {
-  readonly host?: string | undefined;
-  readonly address?: string | undefined;
-  readonly port: number;
-  readonly protocol: "http" | "http2" | "grpc" | "https" | "tls" | "tcp";
-  readonly tls?: { readonly plainPort: number; readonly sni?: string | undefined } | undefined;
-  readonly subnets?: readonly string[] | undefined;
-  readonly gateway: boolean;
-  readonly timeoutMillis?: number | undefined;
-  readonly retries?: RetrySettings | undefined;
-  readonly connections?: ConnectionLimits | undefined;
-  readonly outliers?: OutlierSettings | undefined;
-}
+export type ExternalHost = Omit<ValueOf<typeof external>, "retries"> & Pick<Handling, "retries">;
 
-export interface JwtSettings {
-  readonly issuer: string;
-  readonly jwksUri?: string | undefined;
-  readonly jwks?: string | undefined;
-  readonly subnets?: readonly string[] | undefined;
-  readonly audiences: readonly string[];
-  readonly except: readonly string[];
-}
+export type JwtSettings = ValueOf<typeof jwt>;

@@ -1,4 +1,5 @@
 import { portsOf, type ProbeArgs } from "../../workload/index.ts";
+import type { ServiceKeys, Slice } from "../../../config/schema/slice.ts";
 import { movesPaths } from "./edge-routes.ts";
 import { isMember, isMeshed, type MeshMode } from "../../parts/index.ts";
 import type {
@@ -16,11 +17,8 @@ export interface TrafficWishes {
   readonly ingress: { readonly controller: "traefik" | "istio" | "existing" };
 }
 
-interface SpokenService extends TrafficService {
-  readonly kind: "Deployment" | "StatefulSet" | "DaemonSet";
-  readonly replicas?: number | undefined;
+interface SpokenService extends TrafficService, Slice<ServiceKeys, "kind" | "replicas?" | "image"> {
   readonly known?: object | undefined;
-  readonly image: string;
   readonly scrape: boolean;
   readonly probes?: ProbeArgs | false | undefined;
 }

@@ -1,23 +1,13 @@
-import type { Endpoint, Labels, OutboundSettings } from "../../calls/index.ts";
+import type { Endpoint, Labels } from "../../calls/index.ts";
 import { parseAddress, type Problem } from "../../texts/index.ts";
-import type { OperatorPrometheus } from "./existing-prometheus.ts";
+import type { ValueOf } from "../../../config/schema/slice.ts";
+import type { existingMonitoring } from "../../../config/schema/existing-monitoring.ts";
 
 /** Pods of an agent that scrapes pods with the annotations `prometheus.io/*`. */
-export interface ExistingAgent {
-  readonly namespace: string;
-  readonly labels: Labels;
-}
+export type ExistingAgent = NonNullable<ExistingMonitoring["agent"]>;
 
 /** Monitoring that a cluster already has. */
-export interface ExistingMonitoring {
-  readonly prometheus?: OperatorPrometheus | undefined;
-  /** Labels of the ConfigMaps that Grafana reads dashboards from. */
-  readonly dashboards?: { readonly labels: Labels } | undefined;
-  /** Not used if there is a Prometheus. */
-  readonly agent?: ExistingAgent | undefined;
-  /** A collector that receives the services' telemetry instead of the stack's gateway. */
-  readonly otlp?: { readonly endpoint: string; readonly outbound?: OutboundSettings | undefined } | undefined;
-}
+export type ExistingMonitoring = ValueOf<typeof existingMonitoring>;
 
 /** Settings of a stack that determine how it uses that monitoring. */
 export interface ExistingNeeds {

@@ -1,14 +1,9 @@
 import type { Labels } from "../../calls/index.ts";
 import { type Selector, selects } from "../../objects/index.ts";
+import type { ExistingMonitoring } from "./existing-monitoring.ts";
 
 /** A Prometheus of the Prometheus operator that is not the stack's. */
-export interface OperatorPrometheus {
-  readonly namespace: string;
-  /** Name of the Prometheus object. */
-  readonly name: string;
-  /** Labels by which it selects PodMonitors and PrometheusRules. */
-  readonly labels: Labels;
-}
+export type OperatorPrometheus = NonNullable<ExistingMonitoring["prometheus"]>;
 
 /** The selectors of a Prometheus object. */
 export interface LivePrometheus {

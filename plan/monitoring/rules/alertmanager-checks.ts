@@ -1,5 +1,6 @@
 import { calledService } from "../../calls/index.ts";
 import { didYouMean, list, type Problem } from "../../texts/index.ts";
+import type { Slice, StackFile } from "../../../config/schema/slice.ts";
 import { severities } from "./alertmanager-config.ts";
 
 interface Present {
@@ -11,19 +12,17 @@ interface Target {
   readonly call?: string | undefined;
 }
 
-interface ReceiverWanted {
+interface ReceiverWanted extends Slice<
+  StackFile["monitoring"]["alertmanager"]["receivers"][string],
+  | "email?.smarthost"
+  | "email?.username?"
+  | "email?.password?"
+  | "slack?.apiUrl"
+  | "pagerduty?.routingKey"
+  | "severities?"
+  | "match?.{}"
+> {
   readonly webhook?: (Target & { readonly bearerToken?: string | undefined }) | undefined;
-  readonly email?:
-    | {
-        readonly smarthost: string;
-        readonly username?: string | undefined;
-        readonly password?: string | undefined;
-      }
-    | undefined;
-  readonly slack?: { readonly apiUrl: string } | undefined;
-  readonly pagerduty?: { readonly routingKey: string } | undefined;
-  readonly severities?: readonly string[] | undefined;
-  readonly match?: object | undefined;
 }
 
 /** Settings of the monitoring that determine the receivers of alerts. */

@@ -1,5 +1,6 @@
 import { stringify } from "yaml";
 import { didYouMean, list, parseYaml, type Problem } from "../../texts/index.ts";
+import type { StackFile } from "../../../config/schema/slice.ts";
 import { watchdog } from "./alertmanager-config.ts";
 import type { RuleText } from "./rule-files.ts";
 import { withThreshold } from "./thresholds.ts";
@@ -10,12 +11,7 @@ export interface RuleChanges {
   readonly customRules: Readonly<Record<string, CustomRule>>;
 }
 
-interface CustomRule {
-  readonly threshold?: number | undefined;
-  readonly for?: string | undefined;
-  readonly keepFiringFor?: string | undefined;
-  readonly severity?: string | undefined;
-}
+type CustomRule = StackFile["monitoring"]["prometheus"]["customRules"][string];
 
 interface Rule {
   readonly alert?: string;

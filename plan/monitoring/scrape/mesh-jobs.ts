@@ -1,4 +1,4 @@
-import type { Party, Place } from "../../calls/index.ts";
+import type { Party } from "../../calls/index.ts";
 import {
   cniAgent,
   egressGateway,
@@ -9,13 +9,12 @@ import {
   meshPorts,
   proxyStatsPath,
 } from "../../parts/index.ts";
+import type { Slice, StackFile } from "../../../config/schema/slice.ts";
 import { cniFamilies, istiodFamilies, proxyFamilies } from "./kept-series.ts";
 import { keep, podJob, type Relabelling, type ScrapeJob, selectedJob } from "./scrape-job.ts";
 
 /** Settings of a stack that determine which parts of its mesh are scraped. */
-export interface MeshJobNeeds {
-  readonly namespaces: Readonly<Record<Place, string>>;
-  readonly ingress: { readonly controller: "traefik" | "istio" | "existing" };
+export interface MeshJobNeeds extends Slice<StackFile, "namespaces.*" | "ingress.controller"> {
   readonly mesh?: MeshOfJobs | undefined;
 }
 

@@ -1,29 +1,12 @@
 import { type Connection, type Party, tcp, toAddress } from "../../calls/index.ts";
+import type { ValueOf } from "../../../config/schema/slice.ts";
+import type { scrape } from "../../../config/schema/prometheus.ts";
 import { credentialFields, type Credentials } from "./credentials.ts";
 import { type Relabelling, type ScrapeJob, selectedJob } from "./scrape-job.ts";
 
 /** An additional scrape target outside the stack: addresses, or pods in other namespaces. */
-export interface OwnTarget extends Credentials {
-  /** The `job` label of its series, which alerts use as its name. */
-  readonly job: string;
-  /** host:port of each. */
-  readonly targets?: readonly string[] | undefined;
-  readonly pods?:
-    | {
-        readonly namespace: string;
-        /** @default all pods */
-        readonly labels?: Readonly<Record<string, string>> | undefined;
-        readonly port: number;
-      }
-    | undefined;
-  readonly path: string;
-  readonly scheme: "http" | "https";
-  readonly params: Readonly<Record<string, readonly string[]>>;
-  /** Added to all of its series. */
-  readonly labels: Readonly<Record<string, string>>;
-  readonly insecureSkipVerify: boolean;
-  /** Whether its own labels win if they conflict with those that Prometheus adds. */
-  readonly honorLabels: boolean;
+export interface OwnTarget
+  extends Credentials, Omit<ValueOf<typeof scrape>, keyof Credentials | "fallbackScrapeProtocol"> {
   /** Format of responses without a known Content-Type. @default PrometheusText0.0.4 */
   readonly fallbackScrapeProtocol?: string | undefined;
   /** Whether it was detected, and is not configured: then it may disappear without an alert. */

@@ -1,4 +1,5 @@
-import { type Additions, type Place, placeOf, type SecuredPods } from "../../calls/index.ts";
+import { type Additions, placeOf, type SecuredPods } from "../../calls/index.ts";
+import type { Slice, StackFile } from "../../../config/schema/slice.ts";
 import { additionJobs } from "./scraping.ts";
 import {
   isMeshed,
@@ -23,9 +24,7 @@ import { type OwnTarget, ownTargetJobs } from "./own-targets.ts";
 import { labelled, podJob, podLabels, type Relabelling, type ScrapeJob } from "./scrape-job.ts";
 
 /** Settings of a stack that determine what is scraped. */
-export interface ScrapeNeeds {
-  readonly platform: "owned" | "shared";
-  readonly namespaces: Readonly<Record<Place, string>>;
+export interface ScrapeNeeds extends Slice<StackFile, "platform" | "namespaces.*" | "ingress.controller"> {
   readonly services: Readonly<
     Record<
       string,
@@ -40,7 +39,6 @@ export interface ScrapeNeeds {
   >;
   /** The user's own manifests, and charts. @default none */
   readonly additions?: Additions | undefined;
-  readonly ingress: { readonly controller: "traefik" | "istio" | "existing" };
   readonly mesh?: MeshMode | undefined;
   readonly monitoring: ClusterNeeds["monitoring"] &
     ScrapedNeeds & {

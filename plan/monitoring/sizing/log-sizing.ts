@@ -1,12 +1,12 @@
 import type { Problem } from "../../texts/index.ts";
+import type { Slice, StackFile } from "../../../config/schema/slice.ts";
 import { type CountNeeds, nodesOf, podsOfCluster, servingPods } from "./pod-counts.ts";
 
 /** Loki's storage settings. */
-export interface LogStorage {
-  readonly enabled: boolean;
-  readonly retentionDays: number;
-  readonly storageGiB: number;
-  readonly expectedMiBPerDay?: number | undefined;
+export interface LogStorage extends Slice<
+  StackFile["monitoring"]["loki"],
+  "enabled" | "retentionDays" | "storageGiB" | "expectedMiBPerDay?"
+> {
   /** Object storage for the logs, instead of the volume. */
   readonly s3?: object | undefined;
 }

@@ -1,3 +1,4 @@
+import type { Slice, StackFile } from "../../../config/schema/slice.ts";
 import {
   type CountNeeds,
   nodesOf,
@@ -36,20 +37,14 @@ export interface SizingNeeds extends CountNeeds {
   };
 }
 
-interface MeshOfSizing extends MeshMode {
-  readonly istiod: { readonly replicas: number };
-  readonly egress?: { readonly replicas: number } | undefined;
-  readonly external?: Readonly<Record<string, { readonly gateway?: boolean | undefined }>> | undefined;
-}
+type MeshOfSizing = MeshMode &
+  Slice<StackFile["mesh"], "istiod.replicas" | "egress?.replicas" | "external?.*.gateway?">;
 
 /** Storage settings of a Prometheus server. */
-export interface StorageSettings {
-  readonly retentionDays: number;
-  readonly storageGiB: number;
-  readonly scrapeIntervalSeconds: number;
-  readonly memoryMiB: number;
-  readonly expectedSeries?: number | undefined;
-}
+export type StorageSettings = Slice<
+  StackFile["monitoring"]["prometheus"],
+  "retentionDays" | "storageGiB" | "scrapeIntervalSeconds" | "memoryMiB" | "expectedSeries?"
+>;
 
 /** Resource requirements of a stack's series. */
 export interface Sizing {

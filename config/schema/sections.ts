@@ -1,21 +1,21 @@
 import type { z } from "zod";
 import { editionSchema } from "./editions.ts";
-import { chartsSchema, manifestsSchema } from "./schema/additions.ts";
-import { controlPlaneSchema } from "./schema/control-plane.ts";
-import { deliverySchema } from "./schema/delivery.ts";
-import { imagesSchema } from "./schema/images.ts";
-import { jobName, jobSchema } from "./schema/jobs.ts";
-import { loadBalancerSchema } from "./schema/load-balancer.ts";
-import { meshSchema } from "./schema/mesh.ts";
-import { monitoringSchema } from "./schema/monitoring.ts";
-import { patchesSchema } from "./schema/patches.ts";
-import { ingressSchema, namespacesSchema, ownerSchema, platformSchema, uiSchema } from "./schema/platform.ts";
-import { policySchema } from "./schema/policy.ts";
-import { registrySchema } from "./schema/registry.ts";
-import { securitySchema } from "./schema/security.ts";
-import { serviceName, serviceSchema } from "./schema/services.ts";
-import { named } from "./schema/shapes.ts";
-import { backupSchema, storageSchema } from "./schema/storage.ts";
+import { chartsSchema, manifestsSchema } from "./additions.ts";
+import { controlPlaneSchema } from "./control-plane.ts";
+import { deliverySchema } from "./delivery.ts";
+import { imagesSchema } from "./images.ts";
+import { jobName, jobSchema } from "./jobs.ts";
+import { loadBalancerSchema } from "./load-balancer.ts";
+import { meshSchema } from "./mesh.ts";
+import { monitoringSchema } from "./monitoring.ts";
+import { patchesSchema } from "./patches.ts";
+import { ingressSchema, namespacesSchema, ownerSchema, platformSchema, uiSchema } from "./platform.ts";
+import { policySchema } from "./policy.ts";
+import { registrySchema } from "./registry.ts";
+import { securitySchema } from "./security.ts";
+import { serviceName, serviceSchema } from "./services.ts";
+import { named } from "./shapes.ts";
+import { backupSchema, storageSchema } from "./storage.ts";
 
 /** Every section of the configuration: `quorum:<name>` in Pulumi.<stack>.yaml. */
 export const sections = {
@@ -84,18 +84,12 @@ export const sections = {
 } as const;
 
 export type SectionName = keyof typeof sections;
-export type PlatformMode = z.infer<typeof platformSchema>;
 export type Images = z.infer<typeof imagesSchema>;
-export type { ControlPlaneConfig } from "./by-cluster.ts";
-export type { Job, NamespaceNames, Service } from "./complete.ts";
-export type ManifestSettings = z.infer<typeof manifestsSchema>;
 export type ChartSettings = z.infer<typeof chartsSchema>;
 export type Security = z.infer<typeof securitySchema>;
 export type StorageConfig = z.infer<typeof storageSchema>;
 export type Backup = z.infer<typeof backupSchema>;
 export type Ingress = z.infer<typeof ingressSchema>;
-export type LoadBalancer = z.infer<typeof loadBalancerSchema>;
-export type Delivery = z.infer<typeof deliverySchema>;
 export type PolicyConfig = z.infer<typeof policySchema>;
 export type RegistryConfig = z.infer<typeof registrySchema>;
 export type Monitoring = z.infer<typeof monitoringSchema>;

@@ -1,8 +1,8 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { decodeText } from "../plan/texts/index.ts";
+import { decodeText } from "../../plan/texts/index.ts";
 
-const project = join(import.meta.dirname, "..");
+const project = join(import.meta.dirname, "..", "..");
 
 /**
  * Content of a UTF-8 file, by its path relative to the project's directory, where the stack files are; undefined if it does not exist.

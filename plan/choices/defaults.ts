@@ -1,0 +1,9 @@
+/** Kubernetes' default terminationGracePeriodSeconds. */
+export const podGraceSeconds = 30;
+
+export const metallbChart = {
+  name: "metallb",
+  version: "0.16.1",
+  repository: "https://metallb.github.io/metallb",
+  namespace: "metallb-system",
+} as const;
