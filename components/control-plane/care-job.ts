@@ -6,6 +6,7 @@ import { figuresFolder } from "../../plan/monitoring/index.ts";
 import { containerResources } from "../platform/container-resources.ts";
 import { restrictedContainer } from "../platform/restricted.ts";
 import { programText } from "../programs/program-text.ts";
+import { partAccount } from "../platform/part-pods.ts";
 
 type PodSpec = k8s.types.input.core.v1.PodSpec;
 type Volume = k8s.types.input.core.v1.Volume;
@@ -64,17 +65,13 @@ export function careJob(name: string, args: CareJobArgs, job: CareJob, parent: p
   const jobName = careNames[job.task];
   const labels = { app: jobName, "quorum.dev/job": jobName };
   const metadata = { name: jobName, namespace: args.namespace, labels };
-  const account = new k8s.core.v1.ServiceAccount(
-    `${name}-account`,
-    { metadata, automountServiceAccountToken: false },
-    { parent },
-  );
+  const account = partAccount(name, metadata, { parent });
   const program = new k8s.core.v1.ConfigMap(
     `${name}-program`,
     { metadata, data: Object.fromEntries(job.files.map((file) => [file, programText(join("etcd-care", file))])) },
     { parent },
   );
-  const spec = podSpec(args, job, { account: account.metadata.name, program: program.metadata.name });
+  const spec = podSpec(args, job, { account, program: program.metadata.name });
   return new k8s.batch.v1.CronJob(
     `${name}-cronjob`,
     {

@@ -1,4 +1,3 @@
-import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { platformParts } from "../../plan/parts/index.ts";
 import {
@@ -11,8 +10,16 @@ import {
   tokenReviews,
 } from "../../plan/mesh/index.ts";
 import { contentHash } from "../../plan/texts/index.ts";
-import { exposure, type ExposureArgs } from "../platform/exposure.ts";
-import { partAccount, partDeployment, partMetadata, type PartPod } from "../platform/part-pods.ts";
+import type { ExposureArgs } from "../platform/exposure.ts";
+import {
+  exposedService,
+  partAccount,
+  partConfig,
+  partDeployment,
+  partMetadata,
+  type PartPod,
+} from "../platform/part-pods.ts";
+import { accountSubjects, grantClusterRole, grantRole } from "../platform/rbac.ts";
 
 export interface KialiArgs extends KialiSettings {
   /** The namespace, as an output that waits for the Secret with its signing key. */
@@ -31,7 +38,6 @@ export interface KialiArgs extends KialiSettings {
 
 const { pods, port } = platformParts.kiali;
 const selector = { app: pods.app };
-const rbacGroup = "rbac.authorization.k8s.io";
 const clusterName = "quorum-kiali";
 /** User of the image. @see https://github.com/kiali/kiali/blob/master/deploy/docker/Dockerfile-multi-arch-distroless */
 const userId = 1000;
@@ -46,76 +52,27 @@ export class Kiali extends pulumi.ComponentResource {
     const metadata = partMetadata(pods, namespace);
     const account = partAccount(name, metadata, parent);
     const text = kialiConfig(args);
-    const config = new k8s.core.v1.ConfigMap(`${name}-config`, { metadata, data: { "config.yaml": text } }, parent);
+    const config = partConfig(name, metadata, text, parent);
+    const subjects = accountSubjects(account, namespace);
+    const clusterWide = { name: clusterName, labels: selector };
+    const inMesh = { ...clusterWide, namespace: args.meshNamespace ?? args.namespaces.mesh };
     const grants = [
-      this.grant(name, namespace, account),
-      this.grantIstiod(name, args.meshNamespace ?? args.namespaces.mesh, { namespace, account }),
+      grantClusterRole(name, { metadata: clusterWide, rules: [...kialiRules, tokenReviews], subjects }, parent),
+      // It reads istiod's status through the API server, as `kubectl port-forward` does: the permission is limited to istiod's namespace.
+      grantRole(`${name}-istiod`, { metadata: inMesh, rules: [istiodRules], subjects }, parent),
     ];
     partDeployment(
       name,
       {
-        ...podOf(args, config.metadata.name),
+        ...podOf(args, config),
         metadata,
         account,
         annotations: { "quorum.dev/config-hash": contentHash({ text }) },
       },
       { parent: this, dependsOn: grants },
     );
-    const { type, annotations: ofService, ...fields } = exposure(args.expose);
-    new k8s.core.v1.Service(
-      `${name}-service`,
-      {
-        metadata: { ...metadata, ...(ofService && { annotations: ofService }) },
-        spec: {
-          type,
-          selector,
-          ...fields,
-          ports: [{ name: "http", port: args.expose?.port ?? port, protocol: "TCP", targetPort: "http" }],
-        },
-      },
-      parent,
-    );
+    exposedService(name, { metadata, expose: args.expose, port: args.expose?.port ?? port }, parent);
     this.registerOutputs({});
-  }
-
-  private grant(
-    name: string,
-    namespace: pulumi.Input<string>,
-    account: pulumi.Output<string>,
-  ): k8s.rbac.v1.ClusterRoleBinding {
-    const role = new k8s.rbac.v1.ClusterRole(
-      `${name}-role`,
-      { metadata: { name: clusterName, labels: selector }, rules: [...kialiRules, tokenReviews] },
-      { parent: this },
-    );
-    return new k8s.rbac.v1.ClusterRoleBinding(
-      `${name}-binding`,
-      {
-        metadata: { name: clusterName, labels: selector },
-        roleRef: { apiGroup: rbacGroup, kind: "ClusterRole", name: role.metadata.name },
-        subjects: [{ kind: "ServiceAccount", name: account, namespace }],
-      },
-      { parent: this },
-    );
-  }
-
-  /** It reads istiod's status through the API server, as `kubectl port-forward` does: the permission is limited to istiod's namespace. */
-  private grantIstiod(
-    name: string,
-    meshNamespace: pulumi.Input<string>,
-    { namespace, account }: { readonly namespace: pulumi.Input<string>; readonly account: pulumi.Output<string> },
-  ): k8s.rbac.v1.RoleBinding {
-    const metadata = { name: clusterName, namespace: meshNamespace, labels: selector };
-    const role = new k8s.rbac.v1.Role(`${name}-istiod-role`, { metadata, rules: [istiodRules] }, { parent: this });
-    return new k8s.rbac.v1.RoleBinding(
-      `${name}-istiod-binding`,
-      {
-        metadata,
-        roleRef: { apiGroup: rbacGroup, kind: "Role", name: role.metadata.name },
-        subjects: [{ kind: "ServiceAccount", name: account, namespace }],
-      },
-      { parent: this },
-    );
   }
 }
 

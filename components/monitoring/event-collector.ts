@@ -3,8 +3,8 @@ import * as pulumi from "@pulumi/pulumi";
 import { parts } from "../../plan/parts/index.ts";
 import { contentHash } from "../../plan/texts/index.ts";
 import { eventsConfig } from "../../plan/monitoring/logs/index.ts";
-import { partDeployment, partMetadata } from "../platform/part-pods.ts";
-import { collectorPod, type LogCollectorArgs, readingAccount } from "./log-collector.ts";
+import { partConfig, partDeployment, partMetadata } from "../platform/part-pods.ts";
+import { collectorPod, collectorSettings, type LogCollectorArgs, readingAccount } from "./log-collector.ts";
 
 const name = parts.eventCollector.pods.app;
 
@@ -20,27 +20,17 @@ export class EventCollector extends pulumi.ComponentResource {
 
   constructor(resourceName: string, args: LogCollectorArgs, opts?: pulumi.ComponentResourceOptions) {
     super("quorum:monitoring:EventCollector", resourceName, {}, opts);
-    const { namespace, lokiNamespace, stores, redact = [], memoryMiB } = { ...parts.logAgent.usual, ...args };
+    const { namespace } = args;
     const metadata = partMetadata(parts.eventCollector.pods, namespace);
     const { account, binding } = readingAccount(resourceName, parts.eventCollector.pods, namespace, "events", {
       parent: this,
     });
-    const text = eventsConfig({
-      ...(stores && { stores }),
-      namespace: lokiNamespace,
-      tls: args.tls !== undefined,
-      memoryMiB,
-      redact,
-    });
-    const config = new k8s.core.v1.ConfigMap(
-      `${resourceName}-config`,
-      { metadata, data: { "config.yaml": text } },
-      { parent: this },
-    );
+    const text = eventsConfig(collectorSettings(args));
+    const config = partConfig(resourceName, metadata, text, { parent: this });
     this.deployment = partDeployment(
       resourceName,
       {
-        ...collectorPod(name, args, config.metadata.name),
+        ...collectorPod(name, args, config),
         metadata,
         account,
         strategy: { type: "Recreate" },

@@ -4,6 +4,7 @@ import { parts, type PartTls, ports, webConfigFile, webConfigFolder } from "../.
 import { namespacedResources, serviceFlags, watchedResources, watchRules } from "../../plan/monitoring/index.ts";
 import { containerResources } from "../platform/container-resources.ts";
 import { partAccount, partDeployment, partMetadata, type PartPod, partService } from "../platform/part-pods.ts";
+import { accountSubjects, type GrantArgs, grantClusterRole, grantRole } from "../platform/rbac.ts";
 import { probeScheme, webConfigMap, webVolume } from "./tls-files.ts";
 
 export interface KubeStateMetricsArgs {
@@ -43,10 +44,12 @@ export class KubeStateMetrics extends pulumi.ComponentResource {
     const metadata = partMetadata(pods, args.namespace);
     const account = partAccount(name, metadata, { parent: this });
     const web = webConfigMap(name, args.tls, metadata, { parent: this });
+    const subjects = accountSubjects(account, args.namespace);
+    const clusterWide = { name: "quorum-kube-state-metrics", labels: selector };
     const bindings =
       args.namespaces === undefined
-        ? [this.grant(name, args, account)]
-        : Object.entries(args.namespaces).map(([place, there]) => this.grantIn(name, place, there, args, account));
+        ? [grantClusterRole(name, { metadata: clusterWide, rules: watchRules(), subjects }, { parent: this })]
+        : Object.entries(args.namespaces).map(([place, namespace]) => this.grantIn(name, place, namespace, subjects));
     partDeployment(
       name,
       {
@@ -67,46 +70,10 @@ export class KubeStateMetrics extends pulumi.ComponentResource {
   }
 
   /** Permissions in one of the namespaces that it reads. */
-  private grantIn(
-    name: string,
-    place: string,
-    namespace: pulumi.Input<string>,
-    args: KubeStateMetricsArgs,
-    account: pulumi.Output<string>,
-  ): k8s.rbac.v1.RoleBinding {
+  private grantIn(name: string, place: string, namespace: pulumi.Input<string>, subjects: GrantArgs["subjects"]) {
     const metadata = { name: pods.app, namespace, labels: selector };
-    const role = new k8s.rbac.v1.Role(
-      `${name}-role-${place}`,
-      { metadata, rules: watchRules(namespacedResources) },
-      { parent: this },
-    );
-    return new k8s.rbac.v1.RoleBinding(
-      `${name}-binding-${place}`,
-      {
-        metadata,
-        roleRef: { apiGroup: "rbac.authorization.k8s.io", kind: "Role", name: role.metadata.name },
-        subjects: [{ kind: "ServiceAccount", name: account, namespace: args.namespace }],
-      },
-      { parent: this },
-    );
-  }
-
-  private grant(
-    name: string,
-    args: KubeStateMetricsArgs,
-    account: pulumi.Output<string>,
-  ): k8s.rbac.v1.ClusterRoleBinding {
-    const metadata = { name: "quorum-kube-state-metrics", labels: selector };
-    const role = new k8s.rbac.v1.ClusterRole(`${name}-role`, { metadata, rules: watchRules() }, { parent: this });
-    return new k8s.rbac.v1.ClusterRoleBinding(
-      `${name}-binding`,
-      {
-        metadata,
-        roleRef: { apiGroup: "rbac.authorization.k8s.io", kind: "ClusterRole", name: role.metadata.name },
-        subjects: [{ kind: "ServiceAccount", name: account, namespace: args.namespace }],
-      },
-      { parent: this },
-    );
+    const names = { role: `${name}-role-${place}`, binding: `${name}-binding-${place}` };
+    return grantRole(name, { metadata, rules: watchRules(namespacedResources), subjects }, { parent: this }, names);
   }
 }
 

@@ -3,9 +3,9 @@ import * as pulumi from "@pulumi/pulumi";
 import { parts } from "../../plan/parts/index.ts";
 import { contentHash } from "../../plan/texts/index.ts";
 import { agentConfig, agentSince, agentState, hostLogs } from "../../plan/monitoring/logs/index.ts";
-import { type Mounted, partDaemonSet, partMetadata } from "../platform/part-pods.ts";
+import { type Mounted, partConfig, partDaemonSet, partMetadata } from "../platform/part-pods.ts";
 import { restrictedContainer } from "../platform/restricted.ts";
-import { collectorPod, type LogCollectorArgs, readingAccount } from "./log-collector.ts";
+import { collectorPod, collectorSettings, type LogCollectorArgs, readingAccount } from "./log-collector.ts";
 
 const name = parts.logAgent.pods.app;
 /** Directory on the node that persists between the agent's pods: read offsets, and logs that have not been delivered yet. */
@@ -51,23 +51,13 @@ export class LogAgent extends pulumi.ComponentResource {
 
   constructor(resourceName: string, args: LogAgentArgs, opts?: pulumi.ComponentResourceOptions) {
     super("quorum:monitoring:LogAgent", resourceName, {}, opts);
-    const { namespace, lokiNamespace, stores, redact = [], memoryMiB } = { ...parts.logAgent.usual, ...args };
+    const { namespace } = args;
     const metadata = partMetadata(parts.logAgent.pods, namespace);
     const { account, binding } = readingAccount(resourceName, parts.logAgent.pods, namespace, "pods", { parent: this });
-    const text = agentConfig({
-      ...(stores && { stores }),
-      namespace: lokiNamespace,
-      tls: args.tls !== undefined,
-      memoryMiB,
-      redact,
-    });
-    const config = new k8s.core.v1.ConfigMap(
-      `${resourceName}-config`,
-      { metadata, data: { "config.yaml": text } },
-      { parent: this },
-    );
+    const text = agentConfig(collectorSettings(args));
+    const config = partConfig(resourceName, metadata, text, { parent: this });
     const capabilities = { drop: ["ALL"], ...(args.readsOnly !== true && { add: ["DAC_READ_SEARCH"] }) };
-    const pod = collectorPod(name, args, config.metadata.name, foldersOf(args), {
+    const pod = collectorPod(name, args, config, foldersOf(args), {
       [agentSince]: "metadata.annotations['kubernetes.io/config.seen']",
     });
     this.daemonSet = partDaemonSet(

@@ -6,6 +6,7 @@ import type { Party } from "../../plan/calls/index.ts";
 import type { LogStore } from "../../plan/monitoring/logs/index.ts";
 import { containerResources } from "../platform/container-resources.ts";
 import { type Mounted, partAccount, partMetadata, type PartPod } from "../platform/part-pods.ts";
+import { accountSubjects, grantClusterRole } from "../platform/rbac.ts";
 import { tlsVolume } from "./tls-files.ts";
 
 /** Common arguments of the log agent and the event collector. */
@@ -40,24 +41,10 @@ export function readingAccount(
 ): { readonly account: pulumi.Output<string>; readonly binding: k8s.rbac.v1.ClusterRoleBinding } {
   const labels = { app };
   const account = partAccount(resourceName, partMetadata({ app }, namespace), parent);
-  const role = new k8s.rbac.v1.ClusterRole(
-    `${resourceName}-role`,
-    {
-      metadata: { name: `quorum:${app}`, labels },
-      rules: [{ apiGroups: [""], resources: [resource], verbs: ["get", "list", "watch"] }],
-    },
-    parent,
-  );
-  const binding = new k8s.rbac.v1.ClusterRoleBinding(
-    `${resourceName}-binding`,
-    {
-      metadata: { name: `quorum:${app}`, labels },
-      roleRef: { apiGroup: "rbac.authorization.k8s.io", kind: "ClusterRole", name: role.metadata.name },
-      subjects: [{ kind: "ServiceAccount", name: account, namespace }],
-    },
-    parent,
-  );
-  return { account, binding };
+  const metadata = { name: `quorum:${app}`, labels };
+  const rules = [{ apiGroups: [""], resources: [resource], verbs: ["get", "list", "watch"] }];
+  const subjects = accountSubjects(account, namespace);
+  return { account, binding: grantClusterRole(resourceName, { metadata, rules, subjects }, parent) };
 }
 
 /** The pod of a collector, with its ConfigMap and the host directories that it reads. */
@@ -100,4 +87,10 @@ export function collectorPod(
       resources: containerResources({ cpuMillis, memoryMiB, ephemeralMiB: 64 }),
     },
   };
+}
+
+/** What the configuration of a collector needs of its arguments. */
+export function collectorSettings(args: LogCollectorArgs) {
+  const { lokiNamespace, stores, redact = [], memoryMiB, tls } = { ...parts.logAgent.usual, ...args };
+  return { ...(stores && { stores }), namespace: lokiNamespace, tls: tls !== undefined, memoryMiB, redact };
 }

@@ -5,7 +5,7 @@ import { contentHash } from "../../plan/texts/index.ts";
 import { lokiConfig, lokiData, type LokiSettings } from "../../plan/monitoring/logs/index.ts";
 import { containerResources } from "../platform/container-resources.ts";
 import type { ExposureArgs } from "../platform/exposure.ts";
-import { partAccount, type PartMetadata, partMetadata, type PartPod } from "../platform/part-pods.ts";
+import { partAccount, partConfig, type PartMetadata, partMetadata, type PartPod } from "../platform/part-pods.ts";
 import { shownHash } from "../platform/shown-hash.ts";
 import { goMemoryLimit } from "./go-memory-limit.ts";
 import { logStore } from "./log-store.ts";
@@ -65,16 +65,12 @@ export class Loki extends pulumi.ComponentResource {
     const metadata = partMetadata(parts.loki.pods, namespace);
     const account = partAccount(resourceName, metadata, parent);
     const text = lokiConfig({ retentionDays, memoryMiB, tls: args.tls !== undefined, s3, streams });
-    const config = new k8s.core.v1.ConfigMap(
-      `${resourceName}-config`,
-      { metadata, data: { "config.yaml": text } },
-      parent,
-    );
+    const config = partConfig(resourceName, metadata, text, parent);
     const key = this.objectStoreKey(resourceName, metadata, s3);
     const { service, statefulSet } = logStore(
       resourceName,
       {
-        ...podOf(args, config.metadata.name, key?.metadata.name),
+        ...podOf(args, config, key?.metadata.name),
         metadata,
         account,
         port: parts.loki.port,

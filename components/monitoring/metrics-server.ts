@@ -3,6 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { parts } from "../../plan/parts/index.ts";
 import { binaryQuantity, cpuQuantity } from "../platform/container-resources.ts";
 import { restrictedContainer, restrictedPod } from "../platform/restricted.ts";
+import { accountSubjects, grantClusterRole, rbacGroup } from "../platform/rbac.ts";
 
 export interface MetricsServerArgs {
   /** Official image of metrics-server (registry.k8s.io/metrics-server/metrics-server), or a copy of it. */
@@ -24,7 +25,6 @@ export interface MetricsServerArgs {
 const namespace = "kube-system";
 const selector = { "k8s-app": "metrics-server" };
 const securePort = 10_250;
-const rbacGroup = "rbac.authorization.k8s.io";
 
 /**
  * The resource metrics API: `kubectl top` and autoscaling by CPU and memory.
@@ -86,7 +86,7 @@ export class MetricsServer extends pulumi.ComponentResource {
 
   private grant(name: string, account: pulumi.Output<string>): pulumi.CustomResource[] {
     const parent = { parent: this };
-    const subjects = [{ kind: "ServiceAccount", name: account, namespace }];
+    const subjects = accountSubjects(account, namespace);
     const read = ["get", "list", "watch"];
     const reader = new k8s.rbac.v1.ClusterRole(
       `${name}-reader`,
@@ -104,31 +104,23 @@ export class MetricsServer extends pulumi.ComponentResource {
       },
       parent,
     );
-    const role = new k8s.rbac.v1.ClusterRole(
-      `${name}-role`,
-      {
-        metadata: { name: "system:metrics-server", labels: selector },
-        rules: [
-          { apiGroups: [""], resources: ["nodes/metrics"], verbs: ["get"] },
-          { apiGroups: [""], resources: ["pods", "nodes"], verbs: read },
-        ],
-      },
-      parent,
-    );
-    const bindCluster = (suffix: string, metadataName: string, roleName: pulumi.Input<string>) =>
+    const metadata = { name: "system:metrics-server", labels: selector };
+    const rules = [
+      { apiGroups: [""], resources: ["nodes/metrics"], verbs: ["get"] },
+      { apiGroups: [""], resources: ["pods", "nodes"], verbs: read },
+    ];
+    return [
+      reader,
+      grantClusterRole(name, { metadata, rules, subjects }, parent),
       new k8s.rbac.v1.ClusterRoleBinding(
-        `${name}-${suffix}`,
+        `${name}-delegator`,
         {
-          metadata: { name: metadataName, labels: selector },
-          roleRef: { apiGroup: rbacGroup, kind: "ClusterRole", name: roleName },
+          metadata: { name: "metrics-server:system:auth-delegator", labels: selector },
+          roleRef: { apiGroup: rbacGroup, kind: "ClusterRole", name: "system:auth-delegator" },
           subjects,
         },
         parent,
-      );
-    return [
-      reader,
-      bindCluster("binding", "system:metrics-server", role.metadata.name),
-      bindCluster("delegator", "metrics-server:system:auth-delegator", "system:auth-delegator"),
+      ),
       new k8s.rbac.v1.RoleBinding(
         `${name}-auth-reader`,
         {

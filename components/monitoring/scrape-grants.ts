@@ -1,6 +1,7 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import { type ScrapeJob, scrapeRights } from "../../plan/monitoring/scrape/index.ts";
+import { accountSubjects, grantClusterRole, rbacGroup } from "../platform/rbac.ts";
 
 /** The ServiceAccount that discovers targets, the scrape jobs, and their namespaces. */
 interface ScrapeGrantsArgs {
@@ -13,8 +14,6 @@ interface ScrapeGrantsArgs {
   readonly labels: Readonly<Record<string, string>>;
 }
 
-const rbacGroup = "rbac.authorization.k8s.io";
-
 /**
  * RBAC permissions for service discovery: in the namespaces of the jobs, and cluster-wide only for resources without a namespace.
  *
@@ -26,7 +25,7 @@ export function scrapeGrants(
   parent: { readonly parent: pulumi.Resource },
 ): pulumi.CustomResource[] {
   const rights = scrapeRights(jobs);
-  const subjects = [{ kind: "ServiceAccount", name: account, namespace }];
+  const subjects = accountSubjects(account, namespace);
   // A longer name, to avoid conflicts with cluster-wide objects of others.
   const clusterName = `quorum-${name}`;
   const bindings: pulumi.CustomResource[] = Object.entries(rights.namespaces).map(([namespaceName, rules]) => {
@@ -52,14 +51,6 @@ export function scrapeGrants(
   });
   if (rights.cluster.length === 0) return bindings;
   const metadata = { name: clusterName, labels };
-  const role = new k8s.rbac.v1.ClusterRole(
-    `${name}-cluster-role`,
-    { metadata, rules: rights.cluster.map((rule) => ({ ...rule })) },
-    parent,
-  );
-  const roleRef = { apiGroup: rbacGroup, kind: "ClusterRole", name: role.metadata.name };
-  return [
-    ...bindings,
-    new k8s.rbac.v1.ClusterRoleBinding(`${name}-cluster-binding`, { metadata, roleRef, subjects }, parent),
-  ];
+  const rules = rights.cluster.map((rule) => ({ ...rule }));
+  return [...bindings, grantClusterRole(`${name}-cluster`, { metadata, rules, subjects }, parent)];
 }

@@ -6,7 +6,7 @@ import { contentHash } from "../../plan/texts/index.ts";
 import { gatewayConfig, gatewayPodVariable, type MetricsStore } from "../../plan/monitoring/logs/index.ts";
 import { containerResources } from "../platform/container-resources.ts";
 import { softSpread } from "../platform/soft-spread.ts";
-import { partAccount, partDeployment, partMetadata, type PartPod } from "../platform/part-pods.ts";
+import { partAccount, partConfig, partDeployment, partMetadata, type PartPod } from "../platform/part-pods.ts";
 import { tlsVolume } from "./tls-files.ts";
 
 export interface TraceGatewayArgs {
@@ -59,15 +59,11 @@ export class TraceGateway extends pulumi.ComponentResource {
     const metadata = partMetadata(pods, args.namespace);
     const account = partAccount(resourceName, metadata, parent);
     const text = gatewayConfig({ ...usual, redact: [], ...args, tls: args.tls !== undefined });
-    const config = new k8s.core.v1.ConfigMap(
-      `${resourceName}-config`,
-      { metadata, data: { "config.yaml": text } },
-      parent,
-    );
+    const config = partConfig(resourceName, metadata, text, parent);
     this.deployment = partDeployment(
       resourceName,
       {
-        ...podOf(args, config.metadata.name),
+        ...podOf(args, config),
         metadata,
         account,
         replicas: args.replicas ?? usual.replicas,

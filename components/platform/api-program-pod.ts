@@ -1,6 +1,6 @@
-import type * as k8s from "@pulumi/kubernetes";
+import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
-import { partPod } from "./part-pods.ts";
+import { type PartMetadata, partPod } from "./part-pods.ts";
 
 export interface ApiProgramArgs {
   /** Name of the container. */
@@ -38,4 +38,18 @@ export function apiProgramPod(args: ApiProgramArgs): k8s.types.input.core.v1.Pod
       },
     },
   });
+}
+
+/** Deadline of the Job in seconds, including retries. */
+const deadlineSeconds = 240;
+
+/** A Job that runs such a program once. */
+export function apiProgramJob(
+  name: string,
+  { metadata, ...program }: ApiProgramArgs & { readonly metadata: PartMetadata },
+  opts: pulumi.CustomResourceOptions,
+): k8s.batch.v1.Job {
+  const template = { metadata: { labels: metadata.labels }, spec: apiProgramPod(program) };
+  const spec = { backoffLimit: 6, activeDeadlineSeconds: deadlineSeconds, template };
+  return new k8s.batch.v1.Job(`${name}-job`, { metadata, spec }, opts);
 }

@@ -2,9 +2,10 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { viewerAccount } from "../../plan/platform/index.ts";
 import { platformParts } from "../../plan/parts/index.ts";
-import { exposure, type ExposureArgs } from "./exposure.ts";
-import { partAccount, partDeployment, partMetadata, type PartPod, tmpVolume } from "./part-pods.ts";
+import type { ExposureArgs } from "./exposure.ts";
+import { exposedService, partAccount, partDeployment, partMetadata, type PartPod, tmpVolume } from "./part-pods.ts";
 import { restrictedPod } from "./restricted.ts";
+import { accountSubjects, rbacGroup } from "./rbac.ts";
 
 export interface ClusterUiArgs {
   /** Namespace of its pod, and of the ServiceAccount for signing in. */
@@ -19,7 +20,6 @@ export interface ClusterUiArgs {
 
 const { pods, port } = platformParts.headlamp;
 const selector = { app: pods.app };
-const rbacGroup = "rbac.authorization.k8s.io";
 /** User and group of the image. @see https://github.com/kubernetes-sigs/headlamp/blob/main/charts/headlamp/values.yaml */
 const userId = 100;
 const groupId = 101;
@@ -38,20 +38,7 @@ export class ClusterUi extends pulumi.ComponentResource {
     const account = partAccount(name, metadata, { parent: this });
     this.view(`${name}-viewer`, args, this.account(`${name}-viewer`, viewerAccount, namespace));
     partDeployment(name, { ...podOf(args), metadata, account }, { parent: this });
-    const { type, annotations, ...fields } = exposure(args.expose);
-    new k8s.core.v1.Service(
-      `${name}-service`,
-      {
-        metadata: { ...metadata, ...(annotations && { annotations }) },
-        spec: {
-          type,
-          selector,
-          ...fields,
-          ports: [{ name: "http", port: args.expose?.port ?? 80, protocol: "TCP", targetPort: "http" }],
-        },
-      },
-      { parent: this },
-    );
+    exposedService(name, { metadata, expose: args.expose, port: args.expose?.port ?? 80 }, { parent: this });
     this.registerOutputs({});
   }
 
@@ -67,7 +54,7 @@ export class ClusterUi extends pulumi.ComponentResource {
    * Kubernetes' built-in ClusterRole `view` excludes Secrets, and exists in every cluster: stacks that share a cluster need not create it.
    */
   private view(name: string, args: ClusterUiArgs, account: pulumi.Output<string>): void {
-    const subjects = [{ kind: "ServiceAccount", name: account, namespace: args.namespace }];
+    const subjects = accountSubjects(account, args.namespace);
     const parent = { parent: this };
     const roleRef = (roleName: pulumi.Input<string>) => ({ apiGroup: rbacGroup, kind: "ClusterRole", name: roleName });
     if (args.only !== undefined) {

@@ -2,8 +2,9 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { generatedLabel, type GeneratedSecret, generatorName } from "../../plan/platform/index.ts";
 import { contentHash } from "../../plan/texts/index.ts";
-import { apiProgramPod } from "./api-program-pod.ts";
+import { apiProgramJob } from "./api-program-pod.ts";
 import { programText } from "../programs/program-text.ts";
+import { accountSubjects, grantRole } from "./rbac.ts";
 
 /** Location of a Job that writes Secrets in other namespaces. */
 export interface JobPlace {
@@ -24,9 +25,6 @@ export interface GeneratedSecretsArgs {
   /** The stack's name, as a label of the Secrets. */
   readonly stack: string;
 }
-
-/** Deadline of the Job in seconds, including retries. */
-const deadlineSeconds = 240;
 
 /**
  * Randomly generated Secrets. A Job creates them once in the cluster: their values are never in the state, in manifests or in
@@ -61,25 +59,16 @@ export class GeneratedSecrets extends pulumi.ComponentResource {
     });
     // Jobs are immutable: any change of the content changes the name.
     const hash = contentHash({ script, image: args.image, secrets: JSON.stringify(args.secrets) });
-    const job = new k8s.batch.v1.Job(
-      `${name}-job`,
+    const job = apiProgramJob(
+      name,
       {
         metadata: { ...metadata, name: `${place.name}-${hash.slice(0, 8)}` },
-        spec: {
-          backoffLimit: 6,
-          activeDeadlineSeconds: deadlineSeconds,
-          template: {
-            metadata: { labels },
-            spec: apiProgramPod({
-              name: generatorName,
-              image: args.image,
-              file: "generate-secrets.mjs",
-              program: program.metadata.name,
-              account: account.metadata.name,
-              env: [{ name: "PLAN", value: plan }],
-            }),
-          },
-        },
+        name: generatorName,
+        image: args.image,
+        file: "generate-secrets.mjs",
+        program: program.metadata.name,
+        account: account.metadata.name,
+        env: [{ name: "PLAN", value: plan }],
       },
       { parent: this, dependsOn: [binding] },
     );
@@ -97,30 +86,12 @@ export class GeneratedSecrets extends pulumi.ComponentResource {
     // A colon is not allowed in services' names, so the Role cannot belong to one.
     const roleName = job === undefined ? generatorName : `quorum:${generatorName}`;
     const metadata = { name: roleName, namespace, labels: { app: generatorName } };
-    const role = new k8s.rbac.v1.Role(
-      `${name}-role`,
-      {
-        metadata,
-        rules: [
-          { apiGroups: [""], resources: ["secrets"], verbs: ["create"] },
-          {
-            apiGroups: [""],
-            resources: ["secrets"],
-            resourceNames: secrets.map((secret) => secret.name),
-            verbs: ["get", "update"],
-          },
-        ],
-      },
-      { parent: this },
-    );
-    return new k8s.rbac.v1.RoleBinding(
-      `${name}-binding`,
-      {
-        metadata,
-        roleRef: { apiGroup: "rbac.authorization.k8s.io", kind: "Role", name: role.metadata.name },
-        subjects: [{ kind: "ServiceAccount", name: account.name, namespace: account.namespace }],
-      },
-      { parent: this },
-    );
+    const resourceNames = secrets.map((secret) => secret.name);
+    const rules = [
+      { apiGroups: [""], resources: ["secrets"], verbs: ["create"] },
+      { apiGroups: [""], resources: ["secrets"], resourceNames, verbs: ["get", "update"] },
+    ];
+    const subjects = accountSubjects(account.name, account.namespace);
+    return grantRole(name, { metadata, rules, subjects }, { parent: this });
   }
 }

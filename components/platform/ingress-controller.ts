@@ -3,10 +3,9 @@ import * as pulumi from "@pulumi/pulumi";
 import { exposure } from "./exposure.ts";
 import { partAccount, partDeployment, partMetadata } from "./part-pods.ts";
 import { classLabel, controllerOf, type IngressControllerArgs, selector, traefikPod } from "./traefik-pod.ts";
+import { accountSubjects, grantClusterRole, grantRole } from "./rbac.ts";
 
 export type { IngressControllerArgs } from "./traefik-pod.ts";
-
-const rbacGroup = "rbac.authorization.k8s.io";
 
 /**
  * Traefik as ingress controller: routes external requests to the stack's services by hostname and path, including TLS.
@@ -88,40 +87,15 @@ export class IngressController extends pulumi.ComponentResource {
 
   private grant(name: string, args: IngressControllerArgs, account: pulumi.Output<string>): pulumi.CustomResource[] {
     const gatewayApi = args.gatewayApi ?? false;
-    const subjects = [{ kind: "ServiceAccount", name: account, namespace: args.namespace }];
+    const subjects = accountSubjects(account, args.namespace);
     const parent = { parent: this };
-    const clusterRole = new k8s.rbac.v1.ClusterRole(
-      `${name}-cluster-role`,
-      { metadata: { name: "quorum-traefik", labels: selector }, rules: clusterRules(gatewayApi) },
-      parent,
-    );
+    const clusterWide = { metadata: { name: "quorum-traefik", labels: selector }, rules: clusterRules(gatewayApi) };
     // It also reads its own namespace, for the Service whose address it writes into the status of Ingresses.
     const bindings = Object.entries({ own: args.namespace, ...args.served }).map(([place, namespace]) => {
-      const role = new k8s.rbac.v1.Role(
-        `${name}-${place}-role`,
-        { metadata: { name: "traefik", namespace, labels: selector }, rules: namespaceRules(gatewayApi) },
-        parent,
-      );
-      return new k8s.rbac.v1.RoleBinding(
-        `${name}-${place}-binding`,
-        {
-          metadata: { name: "traefik", namespace, labels: selector },
-          roleRef: { apiGroup: rbacGroup, kind: "Role", name: role.metadata.name },
-          subjects,
-        },
-        parent,
-      );
+      const metadata = { name: "traefik", namespace, labels: selector };
+      return grantRole(`${name}-${place}`, { metadata, rules: namespaceRules(gatewayApi), subjects }, parent);
     });
-    const clusterBinding = new k8s.rbac.v1.ClusterRoleBinding(
-      `${name}-cluster-binding`,
-      {
-        metadata: { name: "quorum-traefik", labels: selector },
-        roleRef: { apiGroup: rbacGroup, kind: "ClusterRole", name: clusterRole.metadata.name },
-        subjects,
-      },
-      parent,
-    );
-    return [clusterBinding, ...bindings];
+    return [grantClusterRole(`${name}-cluster`, { ...clusterWide, subjects }, parent), ...bindings];
   }
 }
 

@@ -2,6 +2,7 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { lessRestricted, podSecurityLabels } from "../../plan/security/index.ts";
 import { restrictedContainer, restrictedPod } from "./restricted.ts";
+import { accountSubjects, grantClusterRole, grantRole } from "./rbac.ts";
 
 export interface LocalPathArgs {
   /** Image of rancher/local-path-provisioner. */
@@ -88,53 +89,23 @@ export class LocalPath extends pulumi.ComponentResource {
     account: pulumi.Output<string>,
   ): pulumi.CustomResource[] {
     const parent = { parent: this };
-    const subjects = [{ kind: "ServiceAccount", name: account, namespace }];
-    const apiGroup = "rbac.authorization.k8s.io";
+    const binding = { subjects: accountSubjects(account, namespace), bindingName: "local-path-provisioner-bind" };
+    const metadata = { name: "local-path-provisioner-role" };
     const all = ["get", "list", "watch", "create", "patch", "update", "delete"];
     const read = ["get", "list", "watch"];
-    const role = new k8s.rbac.v1.Role(
-      `${name}-role`,
-      {
-        metadata: { name: "local-path-provisioner-role", namespace },
-        rules: [
-          { apiGroups: [""], resources: ["pods"], verbs: all },
-          { apiGroups: [""], resources: ["pods/log", "configmaps"], verbs: read },
-        ],
-      },
-      parent,
-    );
-    const clusterRole = new k8s.rbac.v1.ClusterRole(
-      `${name}-cluster-role`,
-      {
-        metadata: { name: "local-path-provisioner-role" },
-        rules: [
-          { apiGroups: [""], resources: ["nodes", "persistentvolumeclaims"], verbs: read },
-          { apiGroups: [""], resources: ["persistentvolumes"], verbs: all },
-          { apiGroups: [""], resources: ["events"], verbs: ["create", "patch"] },
-          { apiGroups: ["storage.k8s.io"], resources: ["storageclasses"], verbs: read },
-        ],
-      },
-      parent,
-    );
+    const rules = [
+      { apiGroups: [""], resources: ["pods"], verbs: all },
+      { apiGroups: [""], resources: ["pods/log", "configmaps"], verbs: read },
+    ];
+    const clusterRules = [
+      { apiGroups: [""], resources: ["nodes", "persistentvolumeclaims"], verbs: read },
+      { apiGroups: [""], resources: ["persistentvolumes"], verbs: all },
+      { apiGroups: [""], resources: ["events"], verbs: ["create", "patch"] },
+      { apiGroups: ["storage.k8s.io"], resources: ["storageclasses"], verbs: read },
+    ];
     return [
-      new k8s.rbac.v1.RoleBinding(
-        `${name}-binding`,
-        {
-          metadata: { name: "local-path-provisioner-bind", namespace },
-          roleRef: { apiGroup, kind: "Role", name: role.metadata.name },
-          subjects,
-        },
-        parent,
-      ),
-      new k8s.rbac.v1.ClusterRoleBinding(
-        `${name}-cluster-binding`,
-        {
-          metadata: { name: "local-path-provisioner-bind" },
-          roleRef: { apiGroup, kind: "ClusterRole", name: clusterRole.metadata.name },
-          subjects,
-        },
-        parent,
-      ),
+      grantRole(name, { ...binding, metadata: { ...metadata, namespace }, rules }, parent),
+      grantClusterRole(`${name}-cluster`, { ...binding, metadata, rules: clusterRules }, parent),
     ];
   }
 }

@@ -2,6 +2,8 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { apiProgramPod } from "./api-program-pod.ts";
 import { programText } from "../programs/program-text.ts";
+import { accountSubjects, grantRole } from "./rbac.ts";
+import { partAccount } from "./part-pods.ts";
 
 export interface PodRestartArgs {
   /** Namespace of the pod, in which the CronJob runs too. */
@@ -27,28 +29,9 @@ export class PodRestart extends pulumi.ComponentResource {
     const parent = { parent: this };
     const labels = { app: jobName, "quorum.dev/job": jobName };
     const metadata = { name: jobName, namespace, labels };
-    const account = new k8s.core.v1.ServiceAccount(
-      `${name}-account`,
-      { metadata, automountServiceAccountToken: false },
-      parent,
-    );
-    const role = new k8s.rbac.v1.Role(
-      `${name}-role`,
-      {
-        metadata,
-        rules: [{ apiGroups: [""], resources: ["pods"], resourceNames: [args.pod], verbs: ["get", "delete"] }],
-      },
-      parent,
-    );
-    const binding = new k8s.rbac.v1.RoleBinding(
-      `${name}-binding`,
-      {
-        metadata,
-        roleRef: { apiGroup: "rbac.authorization.k8s.io", kind: "Role", name: role.metadata.name },
-        subjects: [{ kind: "ServiceAccount", name: account.metadata.name, namespace }],
-      },
-      parent,
-    );
+    const account = partAccount(name, metadata, parent);
+    const rules = [{ apiGroups: [""], resources: ["pods"], resourceNames: [args.pod], verbs: ["get", "delete"] }];
+    const binding = grantRole(name, { metadata, rules, subjects: accountSubjects(account, namespace) }, parent);
     const script = programText("restart-pod.mjs");
     const program = new k8s.core.v1.ConfigMap(
       `${name}-program`,
@@ -79,7 +62,7 @@ export class PodRestart extends pulumi.ComponentResource {
                   image: args.image,
                   file: "restart-pod.mjs",
                   program: program.metadata.name,
-                  account: account.metadata.name,
+                  account,
                   env: [
                     { name: "POD", value: args.pod },
                     { name: "NAMESPACE", valueFrom: { fieldRef: { fieldPath: "metadata.namespace" } } },

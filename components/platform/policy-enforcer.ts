@@ -1,10 +1,10 @@
-import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { goMemoryLimit } from "../monitoring/go-memory-limit.ts";
 import { policyEnforcer } from "../../plan/platform/index.ts";
 import { containerResources } from "./container-resources.ts";
 import { partAccount, partDaemonSet, partMetadata, type PartPod } from "./part-pods.ts";
 import { restrictedContainer } from "./restricted.ts";
+import { accountSubjects, grantClusterRole } from "./rbac.ts";
 
 export interface PolicyEnforcerArgs {
   /** Official image of kube-network-policies (registry.k8s.io/networking/kube-network-policies), or a copy of it. */
@@ -34,26 +34,12 @@ export class PolicyEnforcer extends pulumi.ComponentResource {
     const metadata = partMetadata({ app: policyEnforcer }, namespace);
     const account = partAccount(name, metadata, parent);
     const clusterWide = { name: policyEnforcer, labels: metadata.labels };
-    const role = new k8s.rbac.v1.ClusterRole(
-      `${name}-role`,
-      {
-        metadata: clusterWide,
-        rules: [
-          { apiGroups: [""], resources: ["pods", "namespaces"], verbs: ["list", "watch"] },
-          { apiGroups: ["networking.k8s.io"], resources: ["networkpolicies"], verbs: ["list", "watch"] },
-        ],
-      },
-      parent,
-    );
-    const binding = new k8s.rbac.v1.ClusterRoleBinding(
-      `${name}-binding`,
-      {
-        metadata: clusterWide,
-        roleRef: { apiGroup: "rbac.authorization.k8s.io", kind: "ClusterRole", name: role.metadata.name },
-        subjects: [{ kind: "ServiceAccount", name: account, namespace }],
-      },
-      parent,
-    );
+    const rules = [
+      { apiGroups: [""], resources: ["pods", "namespaces"], verbs: ["list", "watch"] },
+      { apiGroups: ["networking.k8s.io"], resources: ["networkpolicies"], verbs: ["list", "watch"] },
+    ];
+    const subjects = accountSubjects(account, namespace);
+    const binding = grantClusterRole(name, { metadata: clusterWide, rules, subjects }, parent);
     partDaemonSet(name, { ...podOf(args), metadata, account }, { ...parent, dependsOn: [binding] });
     this.registerOutputs({});
   }

@@ -5,10 +5,10 @@ import { registryConfig, registryPaths, registryRestartName } from "../../plan/p
 import { platformParts } from "../../plan/parts/index.ts";
 import { certificate } from "./certificate.ts";
 import { dataVolume } from "./data-volume.ts";
-import { exposure } from "./exposure.ts";
 import { PodRestart } from "./pod-restart.ts";
 import { restrictedContainer, restrictedPod } from "./restricted.ts";
 import { shownHash } from "./shown-hash.ts";
+import { exposedService, partAccount } from "./part-pods.ts";
 
 export interface RegistryArgs {
   /** Namespace of its pod, which must contain the Secret of `tls`. */
@@ -60,11 +60,7 @@ export class Registry extends pulumi.ComponentResource {
     const { namespace } = args;
     const parent = { parent: this };
     const metadata = { name: pods.app, namespace, labels: selector };
-    const account = new k8s.core.v1.ServiceAccount(
-      `${name}-account`,
-      { metadata, automountServiceAccountToken: false },
-      parent,
-    );
+    const account = partAccount(name, metadata, parent);
     const text = registryConfig();
     const config = new k8s.core.v1.ConfigMap(`${name}-config`, { metadata, data: { "config.yml": text } }, parent);
     const users = new k8s.core.v1.Secret(
@@ -82,7 +78,9 @@ export class Registry extends pulumi.ComponentResource {
         parent,
       );
     }
-    this.service = this.expose(name, args);
+    const publicPort = args.port ?? 443;
+    const reached = { metadata, expose: { port: publicPort }, port: publicPort, portName: "https" };
+    this.service = exposedService(name, reached, parent);
     // distribution reads its users only at startup: a change restarts the pod.
     const annotations = {
       "quorum.dev/config-hash": contentHash({ text }),
@@ -98,7 +96,7 @@ export class Registry extends pulumi.ComponentResource {
           selector: { matchLabels: selector },
           template: {
             metadata: { labels: selector, annotations },
-            spec: podSpec(args, account.metadata.name, config.metadata.name, users.metadata.name),
+            spec: podSpec(args, account, config.metadata.name, users.metadata.name),
           },
           ...dataVolume({ ...args, labels: selector, storageGiB: args.storageGiB ?? 100, retain: args.retainVolume }),
         },
@@ -117,24 +115,6 @@ export class Registry extends pulumi.ComponentResource {
       parent,
     );
     this.registerOutputs({});
-  }
-
-  private expose(name: string, args: RegistryArgs): k8s.core.v1.Service {
-    const port = args.port ?? 443;
-    const { annotations, ...reach } = exposure({ port });
-    return new k8s.core.v1.Service(
-      `${name}-service`,
-      {
-        metadata: {
-          name: pods.app,
-          namespace: args.namespace,
-          labels: selector,
-          ...(annotations && { annotations }),
-        },
-        spec: { ...reach, selector, ports: [{ name: "https", protocol: "TCP", port, targetPort: "https" }] },
-      },
-      { parent: this },
-    );
   }
 }
 

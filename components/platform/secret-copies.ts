@@ -2,9 +2,10 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { contentHash } from "../../plan/texts/index.ts";
 import { generatorName } from "../../plan/platform/index.ts";
-import { apiProgramPod } from "./api-program-pod.ts";
+import { apiProgramJob } from "./api-program-pod.ts";
 import type { JobPlace } from "./generated-secrets.ts";
 import { programText } from "../programs/program-text.ts";
+import { accountSubjects, grantRole } from "./rbac.ts";
 
 export interface SecretCopiesArgs {
   /** Namespace of the original Secrets, as an output that waits for them. */
@@ -21,7 +22,6 @@ export interface SecretCopiesArgs {
 
 const name = "secret-copies";
 const files = ["copy-secrets.mjs", "generate-secrets.mjs"];
-const rbacGroup = "rbac.authorization.k8s.io";
 
 /** Copies generated Secrets to other namespaces. A Job copies them inside the cluster, so that no value leaves it. */
 export class SecretCopies extends pulumi.ComponentResource {
@@ -57,25 +57,16 @@ export class SecretCopies extends pulumi.ComponentResource {
     const wanted = Object.entries(copies).map(([place, { secrets }]) => [place, secrets]);
     // Jobs are immutable: any change of the content changes the name.
     const hash = contentHash({ ...data, image: args.image, copies: JSON.stringify(wanted) });
-    const job = new k8s.batch.v1.Job(
-      `${resource}-job`,
+    const job = apiProgramJob(
+      resource,
       {
         metadata: { ...metadata, name: `${name}-${hash.slice(0, 8)}` },
-        spec: {
-          backoffLimit: 6,
-          activeDeadlineSeconds: 240,
-          template: {
-            metadata: { labels },
-            spec: apiProgramPod({
-              name,
-              image: args.image,
-              file: "copy-secrets.mjs",
-              program: program.metadata.name,
-              account: account.metadata.name,
-              env: [{ name: "PLAN", value: plan }],
-            }),
-          },
-        },
+        name,
+        image: args.image,
+        file: "copy-secrets.mjs",
+        program: program.metadata.name,
+        account: account.metadata.name,
+        env: [{ name: "PLAN", value: plan }],
       },
       { parent: this, dependsOn: grants },
     );
@@ -89,11 +80,8 @@ export class SecretCopies extends pulumi.ComponentResource {
     account: k8s.core.v1.ServiceAccount,
     rules: k8s.types.input.rbac.v1.PolicyRule[],
   ): k8s.rbac.v1.RoleBinding {
-    const metadata = { name, namespace };
-    const role = new k8s.rbac.v1.Role(`${resource}-role`, { metadata, rules }, { parent: this });
-    const roleRef = { apiGroup: rbacGroup, kind: "Role", name: role.metadata.name };
-    const subjects = [{ kind: "ServiceAccount", name: account.metadata.name, namespace: account.metadata.namespace }];
-    return new k8s.rbac.v1.RoleBinding(`${resource}-binding`, { metadata, roleRef, subjects }, { parent: this });
+    const subjects = accountSubjects(account.metadata.name, account.metadata.namespace);
+    return grantRole(resource, { metadata: { name, namespace }, rules, subjects }, { parent: this });
   }
 }
 

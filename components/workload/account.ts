@@ -1,6 +1,7 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { type ApiRights, rightsRules } from "../../plan/workload/index.ts";
+import { accountSubjects, grantRole } from "../platform/rbac.ts";
 
 export interface AccountArgs {
   /** RBAC permissions in the namespace: resource to verbs. If set, the process gets a token. @default none */
@@ -42,15 +43,7 @@ export function makeAccount(
         ).metadata.name
       : pulumi.output(serviceAccount.name);
   if (Object.keys(access).length === 0) return account;
-  const role = new k8s.rbac.v1.Role(`${name}-role`, { metadata, rules: rightsRules(access) }, opts);
-  const binding = new k8s.rbac.v1.RoleBinding(
-    `${name}-role-binding`,
-    {
-      metadata,
-      roleRef: { apiGroup: "rbac.authorization.k8s.io", kind: "Role", name: role.metadata.name },
-      subjects: [{ kind: "ServiceAccount", name: account, namespace: metadata.namespace }],
-    },
-    opts,
-  );
+  const grant = { metadata, rules: rightsRules(access), subjects: accountSubjects(account, metadata.namespace) };
+  const binding = grantRole(name, grant, opts, { role: `${name}-role`, binding: `${name}-role-binding` });
   return pulumi.all([account, binding.metadata.name]).apply(([made]) => made);
 }
