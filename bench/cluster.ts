@@ -7,7 +7,7 @@ import { readUnavailable } from "../engine/stack/unavailable.ts";
 import { hostState, madeHosts } from "../local/hosts.ts";
 import { stateDir } from "../machine/paths.ts";
 import { toolPath } from "../local/tools.ts";
-import { type MeasuredCommand, measureInTurn, runCommand } from "./measure.ts";
+import { type BenchOptions, type MeasuredCommand, measureInTurn, runCommand } from "./measure.ts";
 import { countByKind, type ManifestObject, readManifests } from "./objects.ts";
 import { benchDir, launcher, root } from "./paths.ts";
 import { type Row, toRow } from "./table.ts";
@@ -17,11 +17,6 @@ const stack = "dev";
 const aimedSeconds = 5;
 export const kubeconfig = join(stateDir, `${stack}.kubeconfig`);
 const manifestsFile = join(benchDir, "cluster-objects.yaml");
-
-export interface ClusterOptions {
-  readonly rounds: number | undefined;
-  readonly log: (line: string) => void;
-}
 
 /** Why the local cluster cannot be measured now; undefined when it can. */
 export function clusterProblem(): string | undefined {
@@ -41,7 +36,7 @@ export function leftOutRow(problem: string): Row {
 }
 
 /** Measures a no-op `up`, compared with a server-side apply of the same objects by kubectl. */
-export async function benchCluster({ rounds = 5, log }: ClusterOptions): Promise<Row[]> {
+export async function benchCluster({ rounds = 5, log }: BenchOptions): Promise<Row[]> {
   refuseWithoutCluster();
   const up = quorum("up", "--stack", stack);
   log(`up of ${stack}, until there is nothing to change`);

@@ -8,7 +8,7 @@ import { dockerHost, toolPath } from "../local/tools.ts";
 import { stateDir } from "../machine/paths.ts";
 import { pause, runProcess } from "../machine/process.ts";
 import { provideBases } from "./dev-bases.ts";
-import { median, runCommand } from "./measure.ts";
+import { type BenchOptions, median, runCommand } from "./measure.ts";
 import { launcher, root } from "./paths.ts";
 import { type Row, time } from "./table.ts";
 
@@ -25,13 +25,7 @@ type AppName = keyof typeof apps;
 const answerSeconds = 300;
 
 /** Time from saving a change until the cluster serves it: with `npm run dev`, and manually with Docker and kubectl. */
-export async function benchDev({
-  rounds = 5,
-  log,
-}: {
-  readonly rounds?: number | undefined;
-  readonly log: (line: string) => void;
-}): Promise<Row[]> {
+export async function benchDev({ rounds = 5, log }: BenchOptions): Promise<Row[]> {
   await provideBases(log);
   const rows: Row[] = [];
   for (const name of Object.keys(apps) as AppName[]) {

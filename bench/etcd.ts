@@ -10,14 +10,9 @@ import { archivesOf, openStore } from "../components/programs/etcd-care/store.mj
 import { ensurePart } from "../local/toolchain/index.ts";
 import { programs, RealEtcd } from "../test/components/care/real-etcd.ts";
 import { freePort } from "../test/free-port.ts";
-import { median } from "./measure.ts";
+import { type BenchOptions, median } from "./measure.ts";
 import { benchDir } from "./paths.ts";
 import type { Row } from "./table.ts";
-
-export interface EtcdBenchOptions {
-  readonly rounds: number | undefined;
-  readonly log: (line: string) => void;
-}
 
 const sizes = [10_000, 100_000];
 /** Roughly the size of a Kubernetes object. */
@@ -26,7 +21,7 @@ const usualRounds = 3;
 const mebibyte = 1024 * 1024;
 
 /** Duration of a backup of etcd, a restore and a restore drill, compared with etcd's own tools on the same member at the same time. */
-export async function benchEtcd({ rounds = usualRounds, log }: EtcdBenchOptions): Promise<Row[]> {
+export async function benchEtcd({ rounds = usualRounds, log }: BenchOptions): Promise<Row[]> {
   await ensurePart("etcd", log);
   const rows: Row[] = [];
   for (const keys of sizes) rows.push(...(await benchSize(keys, rounds, log)));

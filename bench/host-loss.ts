@@ -3,15 +3,10 @@ import { type OwnHosts, withOwnHosts } from "../test/cluster/own-hosts.ts";
 import { eventually } from "../test/cluster/quorum.ts";
 import { row } from "./control-plane.ts";
 import type { Row } from "./table.ts";
+import type { BenchOptions } from "./measure.ts";
 
-interface HostLossOptions {
-  /** Number of consecutive host failures. @default 20 */
-  readonly rounds: number | undefined;
-  readonly log: (line: string) => void;
-}
-
-/** How long writes pause when the etcd leader's host loses power. The three hosts fail in turn; one of them has the virtual IP. */
-export async function benchHostLoss({ rounds = 20, log }: HostLossOptions): Promise<Row[]> {
+/** How long writes pause when the etcd leader's host loses power. The three hosts fail in turn; one of them has the virtual IP. A round is one host failure. */
+export async function benchHostLoss({ rounds = 20, log }: BenchOptions): Promise<Row[]> {
   return withOwnHosts(behindBalancer("bench"), async (own) => {
     await own.up();
     await recovered(own);

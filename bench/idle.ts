@@ -5,6 +5,7 @@ import { anonymousMiB, cpuSeconds } from "./container-cpu.ts";
 import { admission, compared, copiesOf, copyLabel, renderDev } from "./idle-copies.ts";
 import { Cluster } from "./monitoring-cluster.ts";
 import type { Row } from "./table.ts";
+import type { BenchOptions } from "./measure.ts";
 
 /** The release before every workload was monitored. */
 const baseline = "ff2fb6a";
@@ -21,14 +22,8 @@ interface Usage {
   readonly memoryMiB: number;
 }
 
-export interface IdleOptions {
-  /** Minutes that are measured. */
-  readonly rounds: number | undefined;
-  readonly log: (line: string) => void;
-}
-
 /** CPU time and memory of stack dev's Prometheus, collectors and page, side by side with those of the baseline. */
-export async function benchIdle({ rounds: minutes = 10, log }: IdleOptions): Promise<Row[]> {
+export async function benchIdle({ rounds: minutes = 10, log }: BenchOptions): Promise<Row[]> {
   refuseWithoutCluster();
   const cluster = new Cluster(await toolPath("kubectl"));
   const items = [

@@ -4,6 +4,12 @@ import { pathToFileURL } from "node:url";
 import { lastLines, type ProcessResult, runProcess } from "../machine/process.ts";
 import { benchDir, root } from "./paths.ts";
 
+export interface BenchOptions {
+  /** Number of repetitions; for `idle`, minutes. @default that of the benchmark */
+  readonly rounds: number | undefined;
+  readonly log: (line: string) => void;
+}
+
 /** A command whose run is measured. */
 export interface MeasuredCommand {
   readonly file: string;

@@ -4,15 +4,9 @@ import { type OwnHosts, withOwnHosts } from "../test/cluster/own-hosts.ts";
 import { declared, Msgd, pay, PayChain, paySections, times } from "../test/cluster/pay-chain.ts";
 import { containersOf, cpuSeconds } from "./container-cpu.ts";
 import { type LoadResult, putLoad } from "./load.ts";
-import { median, quantile } from "./measure.ts";
+import { type BenchOptions, median, quantile } from "./measure.ts";
 import { benchRoutes } from "./mesh-routes.ts";
 import type { Row } from "./table.ts";
-
-export interface MeshBenchOptions {
-  /** Rounds of the load tests and of planning. @default 5 */
-  readonly rounds: number | undefined;
-  readonly log: (line: string) => void;
-}
 
 const perSecond = 200;
 const loadSeconds = 10;
@@ -25,8 +19,8 @@ const watchedSeconds = 90;
 const old = { "v0.1": { weight: 100 }, "v0.2": { weight: 0 } };
 const moved = { "v0.1": { weight: 0 }, "v0.2": { weight: 100 } };
 
-/** Measures the mesh's request and resource overhead, how quickly new weights take effect, and planning of a large mesh. */
-export async function benchMesh({ rounds = 5, log }: MeshBenchOptions): Promise<Row[]> {
+/** Measures the mesh's request and resource overhead, how quickly new weights take effect, and planning of a large mesh. Rounds are those of the load tests and of planning. */
+export async function benchMesh({ rounds = 5, log }: BenchOptions): Promise<Row[]> {
   // Check before measuring: a machine's hosts can only belong to one checkout.
   await refuseForeignBridge();
   const rows = benchRoutes(rounds);

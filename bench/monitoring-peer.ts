@@ -1,4 +1,5 @@
 import { parse, stringify } from "yaml";
+import { withoutKeys } from "../plan/texts/index.ts";
 import { type Cluster, namespace } from "./monitoring-cluster.ts";
 
 /** Name of the baseline Prometheus. */
@@ -22,11 +23,7 @@ export async function peerObjects(cluster: Cluster): Promise<object> {
     global: { scrape_interval: string };
     scrape_configs: Record<string, unknown>[];
   };
-  const bare = scrape_configs.map((job) =>
-    Object.fromEntries(
-      Object.entries(job).filter(([key]) => !["metric_relabel_configs", "sample_limit"].includes(key)),
-    ),
-  );
+  const bare = scrape_configs.map((job) => withoutKeys(job, "metric_relabel_configs", "sample_limit"));
   const self = { job_name: "self", static_configs: [{ targets: ["localhost:9090"] }] };
   // Only the interval: the stack's limits would reject targets with all of their series.
   const { scrape_interval } = global;

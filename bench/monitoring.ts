@@ -4,8 +4,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { parse, stringify } from "yaml";
 import { sizeOf } from "../plan/monitoring/sizing/index.ts";
 import { toolPath } from "../local/tools.ts";
-import { clusterProblem } from "./cluster.ts";
-import { median, runCommand } from "./measure.ts";
+import { refuseWithoutCluster } from "./cluster.ts";
+import { type BenchOptions, median, runCommand } from "./measure.ts";
 import { Cluster, namespace, type MetricSample, stack } from "./monitoring-cluster.ts";
 import { morePods, pauseImage, peer, peerObjects, podObjects, podsNamespace } from "./monitoring-peer.ts";
 import { benchDir, launcher, root } from "./paths.ts";
@@ -15,15 +15,9 @@ import type { Row } from "./table.ts";
 const settleSeconds = 90;
 const mebibyte = 1024 * 1024;
 
-export interface MonitoringOptions {
-  readonly rounds: number | undefined;
-  readonly log: (line: string) => void;
-}
-
 /** Resource usage of stack dev's monitoring compared with a plain Prometheus, and the time until a new rule takes effect. */
-export async function benchMonitoring({ rounds = 3, log }: MonitoringOptions): Promise<Row[]> {
-  const problem = clusterProblem();
-  if (problem !== undefined) throw new Error(problem);
+export async function benchMonitoring({ rounds = 3, log }: BenchOptions): Promise<Row[]> {
+  refuseWithoutCluster();
   const cluster = new Cluster(await toolPath("kubectl"));
   const times = await timesOf(cluster);
   const sizes = await measureSizes(cluster, log);

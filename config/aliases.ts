@@ -1,7 +1,6 @@
-import type { Problem } from "../plan/texts/index.ts";
+import { isMapping, type Problem } from "../plan/texts/index.ts";
+import type { Mapping } from "../plan/objects/index.ts";
 import { respellResources } from "./resource-spelling.ts";
-
-type Mapping = Readonly<Record<string, unknown>>;
 
 /** A service or a job in the schema's canonical form, and the keys that were moved. */
 export interface Spelled {
@@ -103,7 +102,3 @@ function splitAt(text: string, index: number): [string, string] {
 }
 
 const asList = (value: unknown): readonly unknown[] | undefined => (Array.isArray(value) ? value : undefined);
-
-function isMapping(value: unknown): value is Mapping {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
-}

@@ -1,5 +1,6 @@
 import { z } from "zod";
-import type { Problem } from "../plan/texts/index.ts";
+import { isMapping, mapValues, type Problem } from "../plan/texts/index.ts";
+import type { Mapping } from "../plan/objects/index.ts";
 import { completeJob, completeService, type Job, type Service } from "./complete.ts";
 import { knownImages } from "./read-known-images.ts";
 import { inheritFrom } from "./inherit.ts";
@@ -8,8 +9,6 @@ import { jobName, jobSchema } from "./schema/jobs.ts";
 import { serviceName, serviceSchema } from "./schema/services.ts";
 import { resolveAliases } from "./aliases.ts";
 import { withoutCommonKeys } from "./version-keys.ts";
-
-type Mapping = Readonly<Record<string, unknown>>;
 
 /** Parses a value with its schema; problems are recorded, and the result is then undefined. */
 export type ParseSection = <Value>(
@@ -84,13 +83,5 @@ function readEach<Value>(
 
 function mapEach(value: unknown = {}, map: (name: string, value: unknown) => unknown): unknown {
   if (!isMapping(value)) return value;
-  return Object.fromEntries(Object.entries(value).map(([name, one]) => [name, map(name, one)]));
-}
-
-function mapValues<From, To>(record: Readonly<Record<string, From>>, map: (value: From) => To): Record<string, To> {
-  return Object.fromEntries(Object.entries(record).map(([key, value]) => [key, map(value)]));
-}
-
-function isMapping(value: unknown): value is Mapping {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
+  return mapValues(value, (one, name) => map(name, one));
 }

@@ -1,15 +1,13 @@
 import type { z } from "zod";
 import { type ClusterRecord, cniFoldersOf, istiodOf } from "../plan/cluster/index.ts";
+import { valueAt } from "../plan/texts/index.ts";
 import type { NamespaceNames } from "./complete.ts";
 import type { EditionDefaults } from "./schema/editions.ts";
 import type { controlPlaneSchema } from "./schema/control-plane.ts";
-import type { meshSchema } from "./schema/mesh.ts";
-import type { ingressSchema } from "./schema/platform.ts";
-import { type Raw, valueAt } from "./values.ts";
+import type { Raw } from "./values.ts";
+import type { Ingress, Mesh } from "./schema/sections.ts";
 
 type GivenControlPlane = z.infer<typeof controlPlaneSchema>;
-type GivenIngress = z.infer<typeof ingressSchema>;
-type GivenMesh = z.infer<typeof meshSchema>;
 
 /** A control plane with the defaults of the stack file's edition, and the recorded network of its cluster. */
 export function completeControlPlane(
@@ -38,7 +36,7 @@ export function completeControlPlane(
 export type ControlPlaneConfig = ReturnType<typeof completeControlPlane>;
 
 /** Fills in the settings of the cluster's own ingress controller that the stack file omits. */
-export function completeIngress(given: GivenIngress, cluster: ClusterRecord | undefined): GivenIngress {
+export function completeIngress(given: Ingress, cluster: ClusterRecord | undefined): Ingress {
   if (given.controller !== "existing" || cluster === undefined) return given;
   const { ingressClasses: classes, ingressOnHosts } = cluster;
   const [only, another] = classes?.names ?? [];
@@ -56,10 +54,10 @@ export function completeIngress(given: GivenIngress, cluster: ClusterRecord | un
  * @param raw the stack file's sections
  */
 export function withRecordedIstio(
-  { mesh, namespaces }: { readonly mesh: GivenMesh; readonly namespaces: NamespaceNames },
+  { mesh, namespaces }: { readonly mesh: Mesh; readonly namespaces: NamespaceNames },
   raw: Raw,
   cluster: ClusterRecord,
-): { readonly mesh: GivenMesh; readonly namespaces: NamespaceNames } {
+): { readonly mesh: Mesh; readonly namespaces: NamespaceNames } {
   const istiod = istiodOf(cluster, mesh);
   if (istiod === undefined) return { mesh, namespaces };
   const { revision, namespace = namespaces.mesh, trustDomain = mesh.trustDomain, proxyImages } = istiod;
@@ -76,7 +74,7 @@ export function withRecordedIstio(
 }
 
 /** The host directories for Istio's CNI plugin. */
-export function completeCni({ cni }: GivenMesh, local: boolean, cluster: ClusterRecord | undefined) {
+export function completeCni({ cni }: Mesh, local: boolean, cluster: ClusterRecord | undefined) {
   const recorded = cniFoldersOf(cluster?.platform);
   return {
     // Debian's package, which provides the local hosts' plugins, uses a different directory.

@@ -3,6 +3,7 @@ import { knownImage, type KnownImages } from "../plan/images/index.ts";
 import { answersHttp, homeOf, portsOf, serviceResources, withExposedPorts } from "../plan/workload/index.ts";
 import { placeOf } from "../plan/calls/index.ts";
 import { boundedName } from "../plan/platform/index.ts";
+import { mapValues } from "../plan/texts/index.ts";
 import type { jobSchema } from "./schema/jobs.ts";
 import type { namespacesSchema } from "./schema/platform.ts";
 import type { serviceSchema } from "./schema/services.ts";
@@ -144,8 +145,4 @@ type Claim = Pick<
 function defined<Value extends object>(value: Value): { [Key in keyof Value]: Exclude<Value[Key], undefined> } {
   const entries = Object.entries(value).filter(([, one]) => one !== undefined);
   return Object.fromEntries(entries) as { [Key in keyof Value]: Exclude<Value[Key], undefined> };
-}
-
-function mapValues<From, To>(record: Readonly<Record<string, From>>, map: (value: From) => To): Record<string, To> {
-  return Object.fromEntries(Object.entries(record).map(([key, value]) => [key, map(value)]));
 }

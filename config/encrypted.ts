@@ -1,7 +1,7 @@
-import { parseJson } from "../plan/texts/index.ts";
+import { isMapping, parseJson, valueAt } from "../plan/texts/index.ts";
 import { sections } from "./schema/sections.ts";
 import { sectionPrefix } from "./stack-keys.ts";
-import { isMapping, type Raw, valueAt } from "./values.ts";
+import type { Raw } from "./values.ts";
 
 /** The path of keys to a value, such as `["services", "web", "args", "1"]`. */
 export type ValuePath = readonly string[];

@@ -1,6 +1,5 @@
-import type { Problem } from "../plan/texts/index.ts";
-
-type Mapping = Readonly<Record<string, unknown>>;
+import { isMapping, type Problem } from "../plan/texts/index.ts";
+import type { Mapping } from "../plan/objects/index.ts";
 
 /** Keys that determine how a process is run: not its external access, replicas or data. */
 const taken = [
@@ -52,7 +51,3 @@ function atPaths(files: Mapping, folder: string): Mapping {
 }
 
 const mappingOf = (value: unknown): Mapping => (isMapping(value) ? value : {});
-
-function isMapping(value: unknown): value is Mapping {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
-}

@@ -6,7 +6,7 @@ import {
   metallbObjects,
   metallbValues,
 } from "../plan/platform/index.ts";
-import type { Problem } from "../plan/texts/index.ts";
+import { mapValues, type Problem } from "../plan/texts/index.ts";
 import { metallbChart } from "../plan/choices/index.ts";
 import type { Sections } from "./checks.ts";
 import { otherExposures } from "./exposures.ts";
@@ -37,9 +37,7 @@ export function loadBalancerCharts(
     values: merge(metallbValues(cluster), settings.values),
   };
   const more = { key: "quorum:loadBalancer", objects: metallbObjects(settings) };
-  return Object.fromEntries(
-    Object.entries(chartsSchema.parse({ [name]: entry })).map(([each, chart]) => [each, { ...chart, ...more }]),
-  );
+  return mapValues(chartsSchema.parse({ [name]: entry }), (chart) => ({ ...chart, ...more }));
 }
 
 /** Problems of `quorum:loadBalancer` with the other sections. */

@@ -1,4 +1,4 @@
-import { kindOf } from "../plan/texts/index.ts";
+import { isMapping, kindOf, withoutKeys } from "../plan/texts/index.ts";
 import type { DeliveryTool } from "../plan/choices/index.ts";
 
 /** Settings that override a stack file, depending on where it is run. */
@@ -33,8 +33,8 @@ export function applyOverrides(sections: Values, overrides: Overrides): Record<s
   if (context !== undefined) {
     const before = result["quorum:controlPlane"];
     result["quorum:controlPlane"] = { mode: "existing", context };
-    if (localRegistryRuns === false && isMap(before) && before["local"] === true)
-      result["quorum:images"] = Object.fromEntries(Object.entries(given()).filter(([key]) => key !== "mirror"));
+    if (localRegistryRuns === false && isMapping(before) && before["local"] === true)
+      result["quorum:images"] = withoutKeys(given(), "mirror");
   }
   if (deliveryTool !== undefined)
     result["quorum:delivery"] = {
@@ -54,12 +54,14 @@ export function applyOverrides(sections: Values, overrides: Overrides): Record<s
 /** Nodes on this machine have its architecture, regardless of those in other clusters. */
 function loadedImages(images: Record<string, unknown>): Record<string, unknown> {
   const platform = `linux/${process.arch === "x64" ? "amd64" : process.arch}`;
-  const builds = Object.entries(isMap(images["builds"]) ? images["builds"] : {});
+  const builds = Object.entries(isMapping(images["builds"]) ? images["builds"] : {});
   return {
     digests: "allowed",
     ...images,
     ...(builds.length > 0 && {
-      builds: Object.fromEntries(builds.map(([name, build]) => [name, isMap(build) ? { platform, ...build } : build])),
+      builds: Object.fromEntries(
+        builds.map(([name, build]) => [name, isMapping(build) ? { platform, ...build } : build]),
+      ),
     }),
   };
 }
@@ -69,12 +71,8 @@ export function flatten(value: unknown): string {
   return typeof value === "object" && value !== null ? JSON.stringify(value) : String(value);
 }
 
-export function isMap(value: unknown): value is Record<string, unknown> {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
-}
-
 /** @throws with `what` if the value is not a mapping */
 export function asMap(value: unknown, what: string): Record<string, unknown> {
-  if (!isMap(value)) throw new Error(`${what} is ${kindOf(value)}, but it must be a mapping; write KEY: value`);
+  if (!isMapping(value)) throw new Error(`${what} is ${kindOf(value)}, but it must be a mapping; write KEY: value`);
   return value;
 }

@@ -1,8 +1,8 @@
 import { z } from "zod";
-import type { Problem } from "../plan/texts/index.ts";
+import { isMapping, type Problem, valueAt } from "../plan/texts/index.ts";
 import { aliasesIn } from "./schema/shapes.ts";
 import { mapMappings } from "./schema-walk.ts";
-import { isMapping, type Raw, valueAt } from "./values.ts";
+import type { Raw } from "./values.ts";
 
 /** A configuration with only the schema's own keys. */
 export interface OwnKeys {

@@ -4,6 +4,7 @@ import {
   isMapping,
   type KubernetesSources,
   type Mapping,
+  mappingOf,
   podImages,
   podProblems,
   sourceProblems,
@@ -68,5 +69,3 @@ export function podFieldProblems(raw: Mapping, { images, mesh }: Surroundings): 
     }),
   );
 }
-
-const mappingOf = (value: unknown): Mapping => (isMapping(value) ? value : {});

@@ -1,8 +1,7 @@
 import type { z } from "zod";
 import { placeOfField } from "../plan/objects/index.ts";
-import { didYouMean, type Problem } from "../plan/texts/index.ts";
+import { didYouMean, type Problem, valueAt } from "../plan/texts/index.ts";
 import { otherKey, otherValue } from "./other-names.ts";
-import { valueAt } from "./values.ts";
 
 /** Path segments below which a value may be secret. Messages never show one. */
 const secretParts = /^(credentials|env|config|privateKey|basicAuth|url|apiUrl|routingKey)$|pass|secret|token/i;

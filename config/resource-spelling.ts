@@ -1,7 +1,5 @@
-import { parseQuantity } from "../plan/objects/index.ts";
+import { type Mapping, parseQuantity } from "../plan/objects/index.ts";
 import { resources as schema } from "./schema/containers.ts";
-
-type Mapping = Readonly<Record<string, unknown>>;
 
 /** quorum's keys for Kubernetes' own, each with the size of its unit. */
 const keys = {

@@ -1,6 +1,7 @@
 import { z } from "zod";
+import { isMapping, mapValues } from "../plan/texts/index.ts";
 import { alternativesOf } from "./schema/shapes.ts";
-import { isMapping, type Raw } from "./values.ts";
+import type { Raw } from "./values.ts";
 
 type Schemas = readonly z.core.$ZodType[];
 
@@ -21,7 +22,7 @@ export function mapMappings(
   const below = (one: unknown, key: string) =>
     mapMappings(one, schemasAt(forms, key), change, at === "" ? `quorum:${key}` : `${at}.${key}`);
   if (!isMapping(value)) return (value as unknown[]).map((one, index) => below(one, String(index)));
-  return Object.fromEntries(Object.entries(change(value, forms, at)).map(([key, one]) => [key, below(one, key)]));
+  return mapValues(change(value, forms, at), (one, key) => below(one, key));
 }
 
 /** The possible schemas of a key's value. */

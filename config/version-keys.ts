@@ -1,6 +1,4 @@
-import type { Problem } from "../plan/texts/index.ts";
-
-type Mapping = Readonly<Record<string, unknown>>;
+import { isMapping, type Problem } from "../plan/texts/index.ts";
 
 /** Why a key of a service cannot differ between its versions. */
 const reasons: readonly (readonly [reason: string, keys: readonly string[]])[] = [
@@ -62,8 +60,4 @@ function reasonOf(name: string, given: unknown): string | undefined {
   if (name === "volumes" && isMapping(given) && Object.values(given).some(isClaim))
     return "a claim with storageGiB can only be used by one pod";
   return reasons.find(([, keys]) => keys.includes(name))?.[0];
-}
-
-function isMapping(value: unknown): value is Mapping {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }

@@ -1,5 +1,6 @@
 import { resourceWarnings } from "../plan/workload/index.ts";
-import { isMapping, type Raw } from "./values.ts";
+import { isMapping } from "../plan/texts/index.ts";
+import type { Raw } from "./values.ts";
 
 /** Warnings that depend on how the stack file is written, before defaults are filled in. */
 export function writtenWarnings(raw: Raw): string[] {

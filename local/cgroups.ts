@@ -2,6 +2,7 @@ import { existsSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from 
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { ensureDir } from "../machine/paths.ts";
+import { attempt } from "../plan/texts/index.ts";
 
 const root = "/sys/fs/cgroup";
 
@@ -34,11 +35,8 @@ export function makeCgroups(name: string): string[] {
       if (hierarchy === root) {
         const controllers = readFileSync(join(parent, "cgroup.controllers"), "utf8").trim().split(/\s+/);
         for (const controller of controllers) {
-          try {
-            writeFileSync(join(parent, "cgroup.subtree_control"), `+${controller}`);
-          } catch {
-            // A cgroup that contains processes cannot delegate this controller; the kubelet reports it if it is missing.
-          }
+          // A cgroup that contains processes cannot delegate this controller; the kubelet reports it if it is missing.
+          attempt(() => writeFileSync(join(parent, "cgroup.subtree_control"), `+${controller}`));
         }
       }
       parent = folder;
@@ -83,11 +81,8 @@ export async function endHostProcesses(name: string): Promise<void> {
     const processes = hostProcesses(name);
     if (processes.length === 0) return;
     for (const pid of processes) {
-      try {
-        process.kill(pid, "SIGKILL");
-      } catch {
-        // The process has already exited.
-      }
+      // The process may have exited already.
+      attempt(() => process.kill(pid, "SIGKILL"));
     }
     await sleep(100);
   }
@@ -107,11 +102,8 @@ function tryRemove(name: string): void {
   const remove = (folder: string) => {
     if (!existsSync(folder)) return;
     subfolders(folder).forEach(remove);
-    try {
-      rmdirSync(folder);
-    } catch {
-      // Busy; the caller retries.
-    }
+    // If it is busy, the caller retries.
+    attempt(() => rmdirSync(folder));
   };
   for (const hierarchy of allHierarchies()) {
     remove(join(hierarchy, "quorum", name));

@@ -1,4 +1,4 @@
-import { existsSync, mkdtempSync, readdirSync, rmSync, statSync } from "node:fs";
+import { existsSync, readdirSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { fullName, parseImage } from "../plan/images/index.ts";
@@ -6,6 +6,7 @@ import { imageInArchive } from "../oci/archive.ts";
 import type { ImageOrigin } from "../oci/copy.ts";
 import { root } from "../machine/paths.ts";
 import { run, tryRun } from "../machine/run.ts";
+import { inTemporaryFolder } from "../machine/files.ts";
 import { runningDocker } from "./tools.ts";
 
 type Docker = NonNullable<Awaited<ReturnType<typeof runningDocker>>>;
@@ -32,15 +33,12 @@ export class ImagesHere {
     }
     const found = await (this.#docker ??= imagesOfDocker());
     if (found?.names.has(name) !== true) return undefined;
-    const folder = mkdtempSync(join(tmpdir(), "quorum-image-"));
-    try {
+    return inTemporaryFolder(join(tmpdir(), "quorum-image-"), async (folder) => {
       const file = join(folder, "image.tar");
       await run(found.docker.path, ["save", "--output", file, name], { env: environment(found.docker) });
       const origin = await imageInArchive(file, name);
       return origin && (await use(origin));
-    } finally {
-      rmSync(folder, { recursive: true, force: true });
-    }
+    });
   }
 }
 

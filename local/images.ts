@@ -1,6 +1,5 @@
 import { spawn } from "node:child_process";
 import { createHash } from "node:crypto";
-import { mkdtempSync, rmSync } from "node:fs";
 import { basename, join } from "node:path";
 import { type CatalogImage, type ImageCatalog, imageReference } from "../plan/images/index.ts";
 import { ensureDir, stateDir } from "../machine/paths.ts";
@@ -10,6 +9,7 @@ import { copyImage, type ImageOrigin } from "../oci/copy.ts";
 import { whyUnreachable } from "../oci/reach.ts";
 import { parseReference } from "../oci/reference.ts";
 import { Repository } from "../oci/repository.ts";
+import { inTemporaryFolder } from "../machine/files.ts";
 import { debianLayer } from "./debian-layer.ts";
 import { putFile, type Recipe, recipes } from "./image-recipes.ts";
 import { ImagesHere } from "./image-sources.ts";
@@ -53,9 +53,8 @@ async function buildByRecipe(
   log: (line: string) => void,
 ): Promise<void> {
   const { part, debian, programs = [], prepare, settings } = recipeOf(name);
-  const folder = mkdtempSync(join(ensureDir(join(stateDir, "build")), `${name}-`));
-  const image = ensureDir(join(folder, "image"));
-  try {
+  await inTemporaryFolder(join(ensureDir(join(stateDir, "build")), `${name}-`), async (folder) => {
+    const image = ensureDir(join(folder, "image"));
     if (part !== undefined) {
       await ensurePart(part, log);
       for (const path of programs) putFile(image, path, binaryPath(part, basename(path)));
@@ -65,9 +64,7 @@ async function buildByRecipe(
     if (programs.length > 0 || prepare !== undefined)
       layers.push(await makeLayer(archiveOf(image), join(folder, "layer.tar.gz")));
     await putImage(repository, { layers, settings, platform: machinePlatform, tags });
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+  });
 }
 
 /** Packs a directory as a layer: reproducible, and readable for every user of the image. */

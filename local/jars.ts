@@ -1,8 +1,9 @@
 import { createHash } from "node:crypto";
-import { mkdtempSync, readFileSync, renameSync, rmSync } from "node:fs";
+import { readFileSync, renameSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { ensureDir, cacheDir } from "../machine/paths.ts";
 import { run } from "../machine/run.ts";
+import { inTemporaryFolder } from "../machine/files.ts";
 
 /** A release in the Maven repositories. */
 interface Jar {
@@ -28,8 +29,7 @@ const copyGoal = "org.apache.maven.plugins:maven-dependency-plugin:3.6.1:copy";
 export async function fetchJar({ coordinates, file, sha256 }: Jar, target: string): Promise<void> {
   const logFile = join(ensureDir(join(cacheDir, "logs")), "maven.log");
   // On the same file system as the target, so that it can be renamed; in a separate directory, as Maven would use an existing pom.xml.
-  const folder = mkdtempSync(join(dirname(target), "maven-"));
-  try {
+  await inTemporaryFolder(join(dirname(target), "maven-"), async (folder) => {
     await run(
       "mvn",
       [
@@ -47,7 +47,5 @@ export async function fetchJar({ coordinates, file, sha256 }: Jar, target: strin
     if (found !== sha256)
       throw new Error(`${coordinates} has the checksum ${found}, but ${sha256} is pinned in local/jars.ts`);
     renameSync(fetched, target);
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+  });
 }

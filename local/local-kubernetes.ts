@@ -1,6 +1,7 @@
 import { catalogRelease, controlPlaneImages, type ImageCatalog } from "../plan/images/index.ts";
 import { imageCatalog } from "../config/catalog.ts";
 import type { Config } from "../config/parse.ts";
+import { mapValues } from "../plan/texts/index.ts";
 import { partVersion, runsPackaged } from "./toolchain/index.ts";
 
 /** The Kubernetes version of this checkout's hosts, without the leading v. */
@@ -25,9 +26,7 @@ export function localCatalog(packaged = runsPackaged()): ImageCatalog {
     ...Object.fromEntries(ofRelease.map((name) => [name, `v${localRelease(packaged)}`])),
     pause: packagedPause,
   };
-  return Object.fromEntries(
-    Object.entries(catalog).map(([name, entry]) => [name, { ...entry, tag: tags[name] ?? entry.tag }]),
-  );
+  return mapValues(catalog, (entry, name) => ({ ...entry, tag: tags[name] ?? entry.tag }));
 }
 
 /** A stack on local hosts uses their Kubernetes version; etcd and CoreDNS always have the shipped versions. */

@@ -1,5 +1,6 @@
 import type { ImageCatalog } from "../plan/images/index.ts";
 import { imageCatalog } from "../config/parse.ts";
+import { mapValues } from "../plan/texts/index.ts";
 import { ensureImages } from "./images.ts";
 import { binaryPath, ensurePart, partVersion } from "./toolchain/index.ts";
 
@@ -16,12 +17,7 @@ function previousCatalog(): ImageCatalog {
     etcd: `${partVersion("etcd-previous").slice(1)}-0`,
     coredns: partVersion("coredns-previous"),
   };
-  return Object.fromEntries(
-    Object.entries(tags).map(([name, tag]) => [
-      name,
-      { image: catalog[name]?.image ?? "", tag, recipe: `${name}-previous` },
-    ]),
-  );
+  return mapValues(tags, (tag, name) => ({ image: catalog[name]?.image ?? "", tag, recipe: `${name}-previous` }));
 }
 
 /** Adds the previous release to the local registry and the cache: hosts of upgrade tests start with it. */

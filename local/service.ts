@@ -11,7 +11,7 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { parseJson } from "../plan/texts/index.ts";
+import { attempt, parseJson } from "../plan/texts/index.ts";
 import { ensureDir, stateDir } from "../machine/paths.ts";
 import { processBeginning, processLives } from "../machine/lock.ts";
 import { lastLines } from "../machine/process.ts";
@@ -42,11 +42,7 @@ export const logFile = (name: string) => join(ensureDir(join(stateDir, "logs")),
 
 function readRecord(file: string): ProcessRecord | undefined {
   if (!existsSync(file)) return undefined;
-  try {
-    return parseJson(readFileSync(file, "utf8"), file) as ProcessRecord;
-  } catch {
-    return undefined;
-  }
+  return attempt(() => parseJson(readFileSync(file, "utf8"), file) as ProcessRecord);
 }
 
 function livingPid(file: string): number | undefined {
@@ -92,12 +88,8 @@ export function serviceListens(name: string, port: number): boolean {
 }
 
 function linkTarget(path: string): string {
-  try {
-    return readlinkSync(path);
-  } catch {
-    // Closed since the directory was read.
-    return "";
-  }
+  // It may have been closed since the directory was read.
+  return attempt(() => readlinkSync(path)) ?? "";
 }
 
 /** The last lines of a service's log, for the error message when it exits. */

@@ -1,9 +1,10 @@
-import { existsSync, mkdtempSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseJson } from "../plan/texts/index.ts";
 import { cacheDir, ensureDir, root } from "../machine/paths.ts";
 import { tryRun } from "../machine/run.ts";
+import { inTemporaryFolder } from "../machine/files.ts";
 import { placeOfImage } from "./images.ts";
 import { localCatalog } from "./local-kubernetes.ts";
 import { taggedDigest } from "./registry.ts";
@@ -48,8 +49,7 @@ export async function keepUnpacked(containerd: string): Promise<void> {
   const images = Object.entries(imagesOfRegistry()).filter(([, digest]) => has(containerd, digest));
   if (images.every(([, digest]) => has(unpacked, digest))) return;
   if (statSync(containerd).dev !== statSync(cacheDir).dev) return;
-  const work = mkdtempSync(join(cacheDir, ".unpacked-"));
-  try {
+  return inTemporaryFolder(join(cacheDir, ".unpacked-"), async (work) => {
     const next = join(work, "next");
     renameSync(containerd, next);
     const kept = Object.fromEntries(images);
@@ -57,22 +57,17 @@ export async function keepUnpacked(containerd: string): Promise<void> {
     writeFileSync(join(next, listFile), JSON.stringify(kept));
     if (existsSync(unpacked)) renameSync(unpacked, join(work, "before"));
     renameSync(next, unpacked);
-  } finally {
-    rmSync(work, { recursive: true, force: true });
-  }
+  });
 }
 
 /** Removes all other images from a containerd directory. @returns whether it succeeded */
 async function keepOnly(containerd: string, names: readonly string[]): Promise<boolean> {
-  const state = mkdtempSync(join(tmpdir(), "quorum-images-"));
-  const logFile = join(ensureDir(join(cacheDir, "logs")), "unpacked.log");
-  const input = names.map((name) => `${name}\n`).join("");
-  try {
+  return inTemporaryFolder(join(tmpdir(), "quorum-images-"), async (state) => {
+    const logFile = join(ensureDir(join(cacheDir, "logs")), "unpacked.log");
+    const input = names.map((name) => `${name}\n`).join("");
     const script = join(root, "local", "host", "keep-images.sh");
     return (await tryRun("/bin/bash", [script, containerd, state], { input, logFile })).code === 0;
-  } finally {
-    rmSync(state, { recursive: true, force: true });
-  }
+  });
 }
 
 /**

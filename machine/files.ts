@@ -1,4 +1,4 @@
-import { mkdirSync, renameSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 
 /** Locations of a checkout's program and state. */
@@ -20,4 +20,14 @@ export function writeWhole(path: string, content: string, mode = 0o666): void {
   const temporary = `${path}.${process.pid}.new`;
   writeFileSync(temporary, content, { mode });
   renameSync(temporary, path);
+}
+
+/** Runs work in a new directory, whose path starts with a prefix, and deletes that directory afterwards. */
+export async function inTemporaryFolder<Result>(prefix: string, work: (folder: string) => Result | Promise<Result>) {
+  const folder = mkdtempSync(prefix);
+  try {
+    return await work(folder);
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
 }

@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { hostname, userInfo } from "node:os";
 import { join } from "node:path";
-import { parseJson } from "../plan/texts/index.ts";
+import { attempt, parseJson } from "../plan/texts/index.ts";
 import type { Workspace } from "./files.ts";
 import { pause } from "./process.ts";
 
@@ -66,11 +66,7 @@ export function runIdentity(): string {
 
 /** Identifies this boot of this machine, the scope in which PIDs are valid; undefined outside Linux. Hostnames are not unique enough. */
 export function machineToken(): string | undefined {
-  try {
-    return readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim();
-  } catch {
-    return undefined;
-  }
+  return attempt(() => readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim());
 }
 
 /** Whether the run with this identity and machine token was a process on this machine that has exited. */
@@ -105,12 +101,8 @@ function lives(holder: Holder): boolean {
 }
 
 function readHolder(file: string): Holder | undefined {
-  try {
-    return parseJson(readFileSync(file, "utf8"), file) as Holder;
-  } catch {
-    // The owner died while writing the file, or has just released it; either way, the lock is free.
-    return undefined;
-  }
+  // If it fails, the owner died while writing the file, or has just released it; either way, the lock is free.
+  return attempt(() => parseJson(readFileSync(file, "utf8"), file) as Holder);
 }
 
 /**
@@ -128,10 +120,6 @@ export function processBeginning(pid: number): string | undefined {
 }
 
 function userName(): string {
-  try {
-    return userInfo().username;
-  } catch {
-    // A container's user may have a UID but no name.
-    return String(process.getuid?.() ?? "unknown");
-  }
+  // A container's user may have a UID but no name.
+  return attempt(() => userInfo().username) ?? String(process.getuid?.() ?? "unknown");
 }

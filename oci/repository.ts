@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
-import { parseJson } from "../plan/texts/index.ts";
+import { buffer } from "node:stream/consumers";
+import { attempt, parseJson } from "../plan/texts/index.ts";
 import { type Chunks, type RegistryRequest, RegistryClient, type RequestLimits } from "./client.ts";
 import { type RegistryCredentials, dockerCredentials } from "./credentials.ts";
 import { registryUrl } from "./reference.ts";
@@ -118,9 +119,7 @@ export class Repository {
 
   /** @throws if the content does not match the digest */
   async blob(digest: string): Promise<Buffer> {
-    const chunks: Uint8Array[] = [];
-    for await (const chunk of await this.stream(digest)) chunks.push(chunk);
-    const bytes = Buffer.concat(chunks);
+    const bytes = await buffer(await this.stream(digest));
     if (digestOfBytes(bytes) !== digest)
       throw new Error(`registry ${this.#registry} returned different data for ${this.#name(digest)}; do not trust it`);
     return bytes;
@@ -239,11 +238,7 @@ function readManifest(bytes: Buffer, otherwise: string): Manifest {
 
 /** The manifests of an index; undefined if the string is not an index. */
 function listOf(text: string): readonly Descriptor[] | undefined {
-  try {
-    return (parseJson(text, "the answer") as Manifest).manifests;
-  } catch {
-    return undefined;
-  }
+  return attempt(() => (parseJson(text, "the answer") as Manifest).manifests);
 }
 
 /** @see https://github.com/opencontainers/distribution-spec/blob/v1.1.1/spec.md#referrers-tag-schema */

@@ -1,5 +1,6 @@
 import { createReadStream } from "node:fs";
 import { type FileHandle, open } from "node:fs/promises";
+import { buffer } from "node:stream/consumers";
 import { block, extended, isHeader, linkIn, nameIn, type NextFile, paddedTo, sizeIn, typeIn } from "./tar-header.ts";
 
 /** Position of a file in an archive. */
@@ -38,9 +39,7 @@ export class TarIndex {
   }
 
   async read(name: string): Promise<Buffer> {
-    const chunks: Uint8Array[] = [];
-    for await (const chunk of this.stream(name)) chunks.push(chunk);
-    return Buffer.concat(chunks);
+    return buffer(this.stream(name));
   }
 
   #place(name: string): Place {

@@ -1,6 +1,5 @@
+import { count } from "../plan/texts/index.ts";
 import { refusals, type PolicyReport, type Violation } from "./check.ts";
-
-const plural = (number: number, thing: string) => `${number} ${thing}${number === 1 ? "" : "s"}`;
 
 /** A one-line summary of a stack's report. */
 export function policySummary(report: PolicyReport): string {
@@ -9,11 +8,11 @@ export function policySummary(report: PolicyReport): string {
   const used = exceptions.filter(({ passed }) => passed.length > 0);
   const passed = used.reduce((sum, exception) => sum + exception.passed.length, 0);
   const counts = [
-    plural(mandatory, "violation"),
+    count(mandatory, "violation"),
     ...(violations.length > mandatory ? [`${violations.length - mandatory} advisory`] : []),
-    `${plural(used.length, "exception")} with a reason (${plural(passed, "finding")})`,
+    `${count(used.length, "exception")} with a reason (${count(passed, "finding")})`,
   ];
-  return `policy: ${plural(rules.length, "rule")}, ${plural(objects, "object")}: ${counts.join(", ")}`;
+  return `policy: ${count(rules.length, "rule")}, ${count(objects, "object")}: ${counts.join(", ")}`;
 }
 
 /** A finding in one line: `probes: Deployment apps/web: spec.… is missing, but …; add one`. */
@@ -58,9 +57,9 @@ function aboutException({ object, field }: Exception): string {
 }
 
 function stateOf({ own, ended, until, passed }: Exception): string {
-  if (own) return `${plural(passed.length, "finding")}, its part's own`;
+  if (own) return `${count(passed.length, "finding")}, its part's own`;
   if (ended) return `ended on ${until?.slice(0, 10) ?? ""}; fix it, or set a later date with a reason`;
-  return passed.length === 0 ? "no violations, so remove it" : plural(passed.length, "finding");
+  return passed.length === 0 ? "no violations, so remove it" : count(passed.length, "finding");
 }
 
 /** Escapes characters that would end a cell or a line. */

@@ -12,7 +12,7 @@ import { namedImages } from "../plan/features/index.ts";
 import { repositoryOf } from "../plan/images/index.ts";
 import type { ChartObject } from "../plan/objects/index.ts";
 import { podSecurityLabels } from "../plan/security/index.ts";
-import { refuse } from "../plan/texts/index.ts";
+import { mapValues, refuse } from "../plan/texts/index.ts";
 import { volumeHolders } from "../plan/workloads/index.ts";
 import { Manifests } from "../components/platform/manifests.ts";
 import { PullSecret } from "../components/platform/pull-secrets.ts";
@@ -48,9 +48,7 @@ export async function withAdditions(config: StackConfig): Promise<StackConfig> {
   return {
     ...config,
     images: { ...images, trusted: [...new Set([...images.trusted, ...named])] },
-    additions: Object.fromEntries(
-      Object.entries(placed).map(([name, one]) => [name, settled(name, one, config, places, known)]),
-    ),
+    additions: mapValues(placed, (one, name) => settled(name, one, config, places, known)),
   };
 }
 

@@ -22,6 +22,7 @@ import { VolumeBackup } from "../components/platform/volume-backup.ts";
 import { Ingresses } from "../components/workload/ingresses.ts";
 import { type VersionArgs, Workload } from "../components/workload/workload.ts";
 import { isCi } from "../machine/facts.ts";
+import { mapValues } from "../plan/texts/index.ts";
 import type { StackContext } from "./context.ts";
 import { takesMetrics } from "./monitoring/traces.ts";
 import type { Platform } from "./platform.ts";
@@ -121,10 +122,6 @@ function namespaceOf(one: SecuredPods & Pick<Service, "secrets">, platform: Plat
   return generated ? platform.withSecrets(placeOf(one)) : platform.nameOf(placeOf(one));
 }
 
-function mapValues<From, To>(record: Readonly<Record<string, From>>, map: (one: From, name: string) => To) {
-  return Object.fromEntries(Object.entries(record).map(([name, one]) => [name, map(one, name)]));
-}
-
 function makeServices(context: StackContext, platform: Platform): Map<string, Workload> {
   const { services, jobs } = context.config;
   const workloads = new Map<string, Workload>();
@@ -207,12 +204,11 @@ function makeService(
 type Versions = NonNullable<Service["versions"]>;
 
 function versionsOf(versions: Versions, images: StackContext["images"]): Record<string, VersionArgs> {
-  return Object.fromEntries(
-    Object.entries(versions).map(([name, { image, pod, ...version }]) => [
-      name,
-      { ...version, pod: withImages(pod, images.of), ...(image !== undefined && { image: images.of(image) }) },
-    ]),
-  );
+  return mapValues(versions, ({ image, pod, ...version }) => ({
+    ...version,
+    pod: withImages(pod, images.of),
+    ...(image !== undefined && { image: images.of(image) }),
+  }));
 }
 
 function makeIngress(

@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { join, resolve } from "node:path";
-import type { IgnoreRules } from "../plan/texts/index.ts";
+import { attempt, type IgnoreRules } from "../plan/texts/index.ts";
 import { ignoreRules } from "../components/image/ignore-rules.ts";
 
 const root = resolve(import.meta.dirname, "..");
@@ -76,13 +76,11 @@ export function originUrl(folder: string): string | undefined {
 }
 
 function git(cwd: string, ...args: string[]): string | undefined {
-  try {
-    return execFileSync("git", ["-c", "core.quotePath=off", ...args], {
+  return attempt(() =>
+    execFileSync("git", ["-c", "core.quotePath=off", ...args], {
       cwd,
       encoding: "utf8",
       stdio: ["ignore", "pipe", "ignore"],
-    }).trim();
-  } catch {
-    return undefined;
-  }
+    }).trim(),
+  );
 }

@@ -2,12 +2,12 @@ import { existsSync } from "node:fs";
 import { basename, join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import type { LocalNodes } from "../components/image/app-image.ts";
-import { refuse } from "../plan/texts/index.ts";
+import { isMapping, mapValues, refuse } from "../plan/texts/index.ts";
 import { overwriteConfig } from "../config.ts";
 import { encryptedPaths, withEncrypted } from "../config/encrypted.ts";
 import { fromHome } from "../config/home-path.ts";
 import { isOffline } from "../config/offline.ts";
-import { applyOverrides, flatten, isMap } from "../config/overrides.ts";
+import { applyOverrides, flatten } from "../config/overrides.ts";
 import { encryptedProblems, parseValue } from "../config/parse.ts";
 import { runnerOf } from "../config/runner.ts";
 import { readStackFile } from "../config/stack-file.ts";
@@ -32,7 +32,7 @@ export async function prepareByHand(stack: string, folder = root): Promise<Local
   if (runner === "direct" || isOffline(pulumi.runtime.allConfig())) return undefined;
   if (runner === undefined) readByHand(join(folder, `Pulumi.${stack}.yaml`), pulumi.runtime.allConfig());
   const values = pulumi.runtime.allConfig();
-  const typed = Object.fromEntries(Object.entries(values).map(([key, value]) => [key, parseValue(value)]));
+  const typed = mapValues(values, (value) => parseValue(value));
   const found = await findCluster(stack, typed);
   if (found === undefined) return undefined;
   const { sections, cluster } = found;
@@ -70,7 +70,7 @@ async function findCluster(
   sections: Sections,
 ): Promise<{ readonly sections: Sections; readonly cluster: tools.ToolCluster | undefined } | undefined> {
   const controlPlane = sections["quorum:controlPlane"];
-  if (!isMap(controlPlane)) return undefined;
+  if (!isMapping(controlPlane)) return undefined;
   const { mode, local, context, kubeconfig } = controlPlane;
   if (mode === "existing") {
     const view = await tools.readKubeconfig(typeof kubeconfig === "string" ? fromHome(kubeconfig) : undefined);
@@ -97,6 +97,6 @@ async function findCluster(
 /** These sections are not validated yet; the schema reports their problems later. */
 async function needsLoading(cluster: tools.ToolCluster, sections: Sections): Promise<boolean> {
   const images = sections["quorum:images"];
-  if (!isMap(images) || typeof images["registry"] !== "string" || !isMap(images["builds"])) return false;
+  if (!isMapping(images) || typeof images["registry"] !== "string" || !isMapping(images["builds"])) return false;
   return tools.needsLoading(cluster, images as unknown as tools.BuiltImages);
 }

@@ -1,8 +1,7 @@
 import { type ChartPlan, titleOf } from "../plan/objects/index.ts";
-import type { Problem } from "../plan/texts/index.ts";
+import { attempt, isMapping, type Problem } from "../plan/texts/index.ts";
 import type { ValuePath } from "../config/encrypted.ts";
 import { notSecret } from "../config/problems.ts";
-import { isMapping } from "../config/values.ts";
 
 type Values = Readonly<Record<string, unknown>>;
 
@@ -25,12 +24,8 @@ export function namingProblems(
   { values, objects, render }: RenderedChart,
 ): Problem[] {
   const isNaming = (path: ValuePath): boolean => {
-    try {
-      return namesOf(render(withText(values, path) as Values)) !== namesOf(objects);
-    } catch {
-      // The chart rejects another string there, which shows nothing about names.
-      return false;
-    }
+    // If it fails, the chart rejects another string there, which shows nothing about names.
+    return attempt(() => namesOf(render(withText(values, path) as Values)) !== namesOf(objects)) ?? false;
   };
   return encrypted.filter(isNaming).map((path) => ({ key: `${key}.values.${path.join(".")}`, text: notSecret }));
 }

@@ -1,9 +1,10 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseJson } from "../plan/texts/index.ts";
 import { KubectlClient, KubectlError, resourceName } from "../machine/kubectl.ts";
 import { toolPath } from "../local/tools.ts";
+import { inTemporaryFolder } from "../machine/files.ts";
 
 /** Connection settings of a stack's cluster. */
 export interface StackCluster {
@@ -23,15 +24,12 @@ export async function withCluster<Result>(
   const path = await toolPath("kubectl");
   const isText = kubeconfig?.includes("\n") === true || kubeconfig?.trimStart().startsWith("{") === true;
   if (!isText) return use(new KubectlClient({ path, access: { kubeconfig, context }, timeoutSeconds }));
-  const directory = mkdtempSync(join(tmpdir(), "quorum-"));
-  try {
+  return inTemporaryFolder(join(tmpdir(), "quorum-"), async (directory) => {
     const file = join(directory, "kubeconfig");
     writeFileSync(file, kubeconfig, { mode: 0o600 });
     const access = { kubeconfig: file, context };
     return await use(new KubectlClient({ path, access, timeoutSeconds, cluster: "the stack's cluster" }));
-  } finally {
-    rmSync(directory, { recursive: true, force: true });
-  }
+  });
 }
 
 /** The result of `kubectl get`; undefined if the object, its kind or the path does not exist. */

@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { isMapping, type Mapping } from "../plan/objects/index.ts";
+import { mapValues } from "../plan/texts/index.ts";
 
 /** Fields that identify an object: everyone who can list objects can read them. */
 const names = ["apiVersion", "kind", "metadata.name", "metadata.namespace"];
@@ -23,9 +24,7 @@ export function hideTexts(secrets: readonly string[], isMeant: (type: string) =>
       return pulumi.output(value as pulumi.Input<object>).apply((known: unknown) => hide(known, path));
     if (Array.isArray(value)) return value.map((one: unknown) => hide(one, `${path}[]`));
     if (!isMapping(value)) return value;
-    return Object.fromEntries(
-      Object.entries(value).map(([key, one]) => [key, hide(one, path === "" ? key : `${path}.${key}`)]),
-    );
+    return mapValues(value, (one, key) => hide(one, path === "" ? key : `${path}.${key}`));
   };
   pulumi.runtime.registerStackTransformation(({ type, props, opts }) =>
     isMeant(type) ? { props: hide(props, "") as Mapping, opts } : undefined,

@@ -1,6 +1,7 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { careResources, type EtcdMaintenanceSettings } from "../../plan/control-plane/care/index.ts";
+import { pki } from "../../plan/control-plane/layout/index.ts";
 import { careJob, type CareJobArgs } from "./care-job.ts";
 
 export interface EtcdMaintenanceArgs extends CareJobArgs, Omit<EtcdMaintenanceSettings, "enabled"> {
@@ -13,7 +14,6 @@ export interface EtcdMaintenanceArgs extends CareJobArgs, Omit<EtcdMaintenanceSe
 /** Files of programs/etcd-care that the script consists of. */
 export const maintenanceFiles = ["maintenance.mjs", "etcd.mjs", "programs.mjs"];
 
-const pki = "/etc/kubernetes/pki";
 /** The only keys and certificates of the host that are mounted. */
 const files = {
   "etcd-ca.crt": `${pki}/etcd/ca.crt`,

@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { mapValues } from "../../plan/texts/index.ts";
 import { AppImage, type AppImageArgs, type LocalNodes } from "./app-image.ts";
 
 export interface AppImagesArgs {
@@ -21,9 +22,9 @@ export class AppImages extends pulumi.ComponentResource {
   constructor(name: string, args: AppImagesArgs, opts?: pulumi.ComponentResourceOptions) {
     super("quorum:image:AppImages", name, {}, opts);
     const { base, builds, repository, tag, nodes } = args;
-    this.images = Object.fromEntries(
-      Object.entries(builds).map(([image, build]) => [
-        image,
+    this.images = mapValues(
+      builds,
+      (build, image) =>
         new AppImage(
           image,
           {
@@ -35,7 +36,6 @@ export class AppImages extends pulumi.ComponentResource {
           },
           { parent: this },
         ),
-      ]),
     );
     this.registerOutputs({});
   }

@@ -1,4 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
+import { isMapping } from "../../plan/texts/index.ts";
 import { change } from "./managed-labels.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -21,7 +22,7 @@ export function assignUsers(): pulumi.ResourceTransformation {
 
 /** Removes users and groups from a pod spec, or from a spec with a nested pod template. */
 function withoutUsers(spec: Fields): Fields {
-  const below = ["template", "jobTemplate", "spec"].filter((field) => isFields(spec[field]));
+  const below = ["template", "jobTemplate", "spec"].filter((field) => isMapping(spec[field]));
   const pods = ["containers", "initContainers"].filter((field) => Array.isArray(spec[field]));
   return {
     ...withoutChosen(spec),
@@ -32,11 +33,7 @@ function withoutUsers(spec: Fields): Fields {
 
 function withoutChosen(owner: Fields): Fields {
   const { securityContext } = owner;
-  if (!isFields(securityContext)) return owner;
+  if (!isMapping(securityContext)) return owner;
   const kept = Object.entries(securityContext).filter(([field]) => !chosen.includes(field));
   return { ...owner, securityContext: Object.fromEntries(kept) };
-}
-
-function isFields(value: unknown): value is Fields {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }

@@ -1,5 +1,6 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
+import { mapValues } from "../../plan/texts/index.ts";
 
 type Texts = Readonly<Record<string, pulumi.Input<string>>>;
 type EnvVar = k8s.types.input.core.v1.EnvVar;
@@ -53,12 +54,7 @@ export function allVariables(plain: Texts, secret: readonly EnvVar[]): EnvVar[] 
 
 /** As `data`, not `stringData`: with server-side apply, a key that is removed from `stringData` stays in the Secret. */
 function encoded(texts: Texts): Record<string, pulumi.Output<string>> {
-  return Object.fromEntries(
-    Object.entries(texts).map(([key, text]) => [
-      key,
-      pulumi.secret(text).apply((plain) => Buffer.from(plain).toString("base64")),
-    ]),
-  );
+  return mapValues(texts, (text) => pulumi.secret(text).apply((plain) => Buffer.from(plain).toString("base64")));
 }
 
 function fromSecret(variable: string, name: pulumi.Input<string>, key: string): EnvVar {

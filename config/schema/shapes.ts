@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { fileText } from "./file-text.ts";
-import { parseAddress, parseSubnet, UnreadableBytes } from "../../plan/texts/index.ts";
+import { isMapping, mapValues, parseAddress, parseSubnet, UnreadableBytes } from "../../plan/texts/index.ts";
 
 export const dnsLabel = /^[a-z]([a-z0-9-]*[a-z0-9])?$/;
 export const repository = /^[a-z0-9]([a-z0-9.-]*[a-z0-9])?(:\d{1,5})?(\/[a-z0-9]+([._-]+[a-z0-9]+)*)*$/;
@@ -190,7 +190,7 @@ function withTruthValues(value: unknown): unknown {
   if (typeof value === "string") return /^(yes|on)$/i.test(value) ? true : /^(no|off)$/i.test(value) ? false : value;
   if (Array.isArray(value)) return value.map(withTruthValues);
   if (typeof value !== "object" || value === null) return value;
-  return Object.fromEntries(Object.entries(value).map(([name, one]) => [name, withTruthValues(one)]));
+  return mapValues(value, (one) => withTruthValues(one));
 }
 
 export const texts = (what: string) =>
@@ -272,7 +272,3 @@ export const words = (what: string) =>
   });
 export const list = <Item extends z.ZodType>(item: Item, what: string) =>
   z.array(item, { error: `a list of ${what}; ${asList}` });
-
-function isMapping(value: unknown): boolean {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
-}

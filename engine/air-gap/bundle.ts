@@ -1,4 +1,4 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseJson } from "../../plan/texts/index.ts";
@@ -7,6 +7,7 @@ import { render } from "../program/render.ts";
 import { sectionPrefix } from "../../config/stack-keys.ts";
 import type { PulumiConfig } from "../stack/stack.ts";
 import { withObjects } from "../stack/with-objects.ts";
+import { inTemporaryFolder } from "../../machine/files.ts";
 import { findImages, type FoundImage } from "./images.ts";
 import { checksums, layoutEntries, pushList, textEntry } from "./layout.ts";
 import { bundledManifests, imagesOf, workloadList } from "./manifests.ts";
@@ -89,16 +90,13 @@ async function renderAtSite(
   const key = `${sectionPrefix}:images`;
   const images = parseJson(stack.values[key] ?? "{}", key) as Record<string, unknown>;
   const values = { ...stack.values, [key]: JSON.stringify(atSite(images, digests)) };
-  const folder = mkdtempSync(join(tmpdir(), "quorum-bundle-"));
-  try {
+  return inTemporaryFolder(join(tmpdir(), "quorum-bundle-"), async (folder) => {
     await render({ config: { ...stack, values }, program, log }, folder);
     const files = readdirSync(folder)
       .filter((name) => name.endsWith(".yaml"))
       .sort();
     return new Map(files.map((name) => [name, readFileSync(join(folder, name), "utf8")]));
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
+  });
 }
 
 function readme(stack: string, secrets: readonly string[]): string {

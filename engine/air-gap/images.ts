@@ -1,14 +1,9 @@
 import { createHash } from "node:crypto";
 import { type Descriptor, type FoundManifest, Repository } from "../../oci/repository.ts";
+import type { BundledReference } from "./references.ts";
 
 /** Source of a bundled image, and its name in the target environment. */
-export interface ImageToBundle {
-  /** Reference in the manifests. */
-  readonly named: string;
-  /** Repository in the target environment's registry. */
-  readonly repository: string;
-  readonly tag: string | undefined;
-  readonly digest: string | undefined;
+export interface ImageToBundle extends BundledReference {
   /** Host of the source registry. */
   readonly host: string;
   /** Repository in the source registry. */

@@ -1,3 +1,5 @@
+import { block, paddedTo } from "../../oci/tar-header.ts";
+
 /** A file of an archive. */
 export interface TarEntry {
   readonly name: string;
@@ -6,7 +8,6 @@ export interface TarEntry {
   readonly content: () => AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
 }
 
-const block = 512;
 /** Largest size that fits in the header's twelve-byte octal field. */
 const mostBytes = 8 ** 11 - 1;
 
@@ -36,7 +37,7 @@ export async function* tarOf(entries: Iterable<TarEntry>): AsyncGenerator<Uint8A
 
 /** Length of an archive with these files. */
 export const tarSize = (entries: readonly Pick<TarEntry, "size">[]) =>
-  entries.reduce((sum, { size }) => sum + block + Math.ceil(size / block) * block, 2 * block);
+  entries.reduce((sum, { size }) => sum + block + paddedTo(size), 2 * block);
 
 function header({ name, size, executable = false }: TarEntry): Buffer {
   if (Buffer.byteLength(name) > 100)

@@ -2,6 +2,7 @@ import { balancerImages } from "../../plan/control-plane/balancer/index.ts";
 import { catalogRelease, controlPlaneImages, imageReference, repositoryOf } from "../../plan/images/index.ts";
 import { namedImages } from "../../plan/features/index.ts";
 import type { Config } from "../../config/parse.ts";
+import { compareText } from "../../plan/texts/index.ts";
 import type { ImageToBundle } from "./images.ts";
 import { type BundledReference, siteRegistry } from "./references.ts";
 
@@ -65,7 +66,7 @@ export function wantedImages(config: Config, manifests: readonly BundledReferenc
         return { ...one, host: host ?? place(images.registry).host, from: one.repository };
       return { ...one, ...from(images.mirror, one.repository) };
     })
-    .sort((a, b) => (a.named < b.named ? -1 : a.named > b.named ? 1 : 0));
+    .sort((a, b) => compareText(a.named, b.named));
 }
 
 function from(registry: string, repository: string): { host: string; from: string } {

@@ -1,13 +1,14 @@
 import { contentName } from "../../plan/images/index.ts";
 import { describe, type DesiredObject, identityOf, type KubeObject } from "../program/objects.ts";
 import { selects } from "./stuck-pods.ts";
+import { specOf } from "./live-fields.ts";
 
 /** Time after which a process is reported as slow to terminate. */
 const slowSeconds = 10;
 
 /** Whether the new pods of a workload start only after the old ones have ended. */
 function waitsForOldPods(object: KubeObject): boolean {
-  const { strategy } = (object["spec"] ?? {}) as { strategy?: { type?: string } };
+  const { strategy } = specOf(object);
   return object.kind === "StatefulSet" || object.kind === "DaemonSet" || strategy?.type === "Recreate";
 }
 

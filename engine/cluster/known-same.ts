@@ -1,8 +1,7 @@
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
-import { parseJson } from "../../plan/texts/index.ts";
+import { attempt, parseJson, withoutKeys } from "../../plan/texts/index.ts";
 import { writePrivate } from "../../machine/files.ts";
-import { without } from "./last-good.ts";
 import type { KubeObject } from "../program/objects.ts";
 
 /** Maximum age of a result: a cluster's admission and defaults may change too. */
@@ -44,12 +43,10 @@ export class KnownSame {
 }
 
 function readTimes(file: string): [hash: string, time: number][] {
-  try {
-    return existsSync(file) ? (parseJson(readFileSync(file, "utf8"), file) as [string, number][]) : [];
-  } catch {
-    // A damaged cache only costs a second.
-    return [];
-  }
+  // A damaged cache only costs a second.
+  return (
+    attempt(() => (existsSync(file) ? (parseJson(readFileSync(file, "utf8"), file) as [string, number][]) : [])) ?? []
+  );
 }
 
 const hashes = new WeakMap<KubeObject, { readonly live: KubeObject; readonly hash: string }>();
@@ -67,9 +64,9 @@ function hashOf({ live, trial }: Pair): string {
 function withoutState(object: KubeObject): object {
   const managers = (object.metadata["managedFields"] ?? []) as readonly Readonly<Record<string, unknown>>[];
   const others = managers.filter(({ subresource }) => subresource !== "status");
-  const managedFields = others.map((manager) => without(manager, "time"));
+  const managedFields = others.map((manager) => withoutKeys(manager, "time"));
   return {
-    ...without(object, "status"),
-    metadata: { ...without(object.metadata, "resourceVersion"), managedFields },
+    ...withoutKeys(object, "status"),
+    metadata: { ...withoutKeys(object.metadata, "resourceVersion"), managedFields },
   };
 }

@@ -1,8 +1,10 @@
+import { withoutKeys } from "../../plan/texts/index.ts";
 import type { Kubectl } from "./kubectl.ts";
 import { identityOf, keyOf, type KubeObject, type ObjectIdentity } from "../program/objects.ts";
 import { getMany } from "./read-objects.ts";
 import { readinessOf } from "./readiness.ts";
 import { readyContainers } from "./stuck-pods.ts";
+import { annotationsOf, statusOf } from "./live-fields.ts";
 
 export type Template = Readonly<Record<string, unknown>>;
 
@@ -16,9 +18,8 @@ export interface GoodState {
 export const rollbackAnnotation = "quorum.dev/rollback";
 const workloadKinds = new Set(["Deployment", "StatefulSet", "DaemonSet"]);
 
-export function goesBack({ kind, metadata }: KubeObject): boolean {
-  const annotations = metadata["annotations"] as Record<string, string> | undefined;
-  return workloadKinds.has(kind) && annotations?.[rollbackAnnotation] === "true";
+export function goesBack(object: KubeObject): boolean {
+  return workloadKinds.has(object.kind) && annotationsOf(object)[rollbackAnnotation] === "true";
 }
 
 /** The state of every ready workload among these, by key, as a rollback target. */
@@ -34,11 +35,6 @@ export async function readGoodStates(kubectl: Kubectl, live: readonly KubeObject
       return [keyOf(identityOf(object)), state];
     }),
   );
-}
-
-/** A copy without the given fields. */
-export function without<Value>(fields: Readonly<Record<string, Value>>, ...names: string[]): Record<string, Value> {
-  return Object.fromEntries(Object.entries(fields).filter(([name]) => !names.includes(name)));
 }
 
 export function templateOf(workload: KubeObject): Template {
@@ -101,10 +97,9 @@ export async function servingTemplate(kubectl: Kubectl, workload: KubeObject): P
 }
 
 function servingReplicaSet(replicaSets: readonly KubeObject[]): Template | undefined {
-  const revision = ({ metadata }: KubeObject) =>
-    Number((metadata["annotations"] as Record<string, string> | undefined)?.["deployment.kubernetes.io/revision"] ?? 0);
+  const revision = (set: KubeObject) => Number(annotationsOf(set)["deployment.kubernetes.io/revision"] ?? 0);
   const [, ...earlier] = [...replicaSets].sort((a, b) => revision(b) - revision(a));
-  const serving = earlier.find(({ status }) => Number((status as { readyReplicas?: number }).readyReplicas ?? 0) > 0);
+  const serving = earlier.find((set) => (statusOf(set).readyReplicas ?? 0) > 0);
   return serving === undefined ? undefined : withoutHash(templateOf(serving));
 }
 
@@ -122,11 +117,11 @@ function servingRevision(
   );
   const template = (serving?.["data"] as { spec?: { template?: Record<string, unknown> } } | undefined)?.spec?.template;
   if (template === undefined) return undefined;
-  return without(template, "$patch");
+  return withoutKeys(template, "$patch");
 }
 
 /** Removes the label that a Deployment adds to distinguish its ReplicaSets. */
 function withoutHash(template: Template): Template {
   const metadata = (template["metadata"] ?? {}) as { labels?: Record<string, string> };
-  return { ...template, metadata: { ...metadata, labels: without(metadata.labels ?? {}, "pod-template-hash") } };
+  return { ...template, metadata: { ...metadata, labels: withoutKeys(metadata.labels ?? {}, "pod-template-hash") } };
 }

@@ -1,4 +1,5 @@
 import type { KubeObject } from "../program/objects.ts";
+import type { LiveCondition } from "./live-fields.ts";
 
 /** Readiness of an object. */
 export interface Readiness {
@@ -145,13 +146,6 @@ function condition(status: Fields, type: string, reason: string): Readiness {
   return no(found?.message === undefined || found.message === "" ? reason : `${reason} (${found.message})`);
 }
 
-interface Condition {
-  readonly type: string;
-  readonly status: string;
-  readonly reason?: string;
-  readonly message?: string;
-}
-
 type Fields = Readonly<Record<string, unknown>>;
 
 function no(reason: string): Readiness {
@@ -162,8 +156,8 @@ function observed(object: KubeObject, status: Fields): boolean {
   return count(status["observedGeneration"], 0) >= count(object.metadata["generation"], 0);
 }
 
-function conditions(status: Fields): Condition[] {
-  return (status["conditions"] ?? []) as Condition[];
+function conditions(status: Fields): LiveCondition[] {
+  return (status["conditions"] ?? []) as LiveCondition[];
 }
 
 function count(value: unknown, otherwise: number): number {

@@ -1,4 +1,4 @@
-import { count } from "../../machine/words.ts";
+import { count } from "../../plan/texts/index.ts";
 import type { KubectlError } from "./kubectl.ts";
 import { describe, groupOf, identityOf, type KubeObject } from "../program/objects.ts";
 

@@ -1,5 +1,6 @@
 import { additionLabel } from "../../plan/calls/index.ts";
 import { describe, identityOf, type KubeObject } from "../program/objects.ts";
+import { type ContainerEnd, type ContainerStatus, specOf, statusOf } from "./live-fields.ts";
 
 /** A problem that blocks a pod. */
 export interface Trouble {
@@ -13,22 +14,6 @@ export interface Trouble {
   readonly restarts?: number;
   /** Whether the problem is permanent: a pull has just failed because the registry does not have the image. */
   readonly isFinal?: boolean;
-}
-
-interface Ended {
-  readonly exitCode?: number;
-  readonly reason?: string;
-  /** The last log lines, which the stack's containers request as their termination message. */
-  readonly message?: string;
-}
-
-interface ContainerStatus {
-  readonly name: string;
-  readonly image?: string;
-  readonly ready?: boolean;
-  readonly restartCount?: number;
-  readonly state?: { readonly waiting?: { readonly reason?: string; readonly message?: string } };
-  readonly lastState?: { readonly terminated?: Ended };
 }
 
 const fixes: Readonly<Record<string, string>> = {
@@ -49,7 +34,7 @@ const passing = /node\.kubernetes\.io\/not-ready|unbound immediate PersistentVol
 export function selects(owner: KubeObject, { metadata }: KubeObject): boolean {
   if (owner.metadata.namespace !== metadata.namespace) return false;
   if (owner.kind === "Pod") return owner.metadata.name === metadata.name;
-  const { selector } = (owner["spec"] ?? {}) as { selector?: { matchLabels?: Readonly<Record<string, string>> } };
+  const { selector } = specOf(owner);
   const wanted = owner.kind === "Job" ? { "batch.kubernetes.io/job-name": owner.metadata.name } : selector?.matchLabels;
   if (wanted === undefined) return false;
   return Object.entries(wanted).every(([key, value]) => metadata.labels?.[key] === value);
@@ -68,11 +53,7 @@ export function podsOf(owner: KubeObject, pods: readonly KubeObject[]): KubeObje
 
 /** A pod's problems: an image that cannot be pulled, a container that cannot start or is in a crash loop, or being unschedulable. */
 export function troublesOf(pod: KubeObject): Trouble[] {
-  const status = (pod["status"] ?? {}) as {
-    containerStatuses?: ContainerStatus[];
-    initContainerStatuses?: ContainerStatus[];
-    conditions?: { type: string; status: string; reason?: string; message?: string }[];
-  };
+  const status = statusOf(pod);
   const name = `pod ${pod.metadata.namespace ?? ""}/${pod.metadata.name}`;
   const containers = [...(status.initContainerStatuses ?? []), ...(status.containerStatuses ?? [])];
   const troubles = containers.flatMap((container) => containerTrouble(pod, name, container));
@@ -85,7 +66,7 @@ export function troublesOf(pod: KubeObject): Trouble[] {
 }
 
 /** The fix for a crash with a recognized cause. */
-function fixOfEnd(pod: KubeObject, ended: Ended | undefined): string | undefined {
+function fixOfEnd(pod: KubeObject, ended: ContainerEnd | undefined): string | undefined {
   const isAdded = pod.metadata.labels?.[additionLabel] !== undefined;
   if (ended?.reason === "OOMKilled" && isAdded)
     return "it needs more memory than its limit: increase resources.limits.memory of the container, in the manifest or with quorum:patches";
@@ -155,8 +136,7 @@ export function closedFolder(lastWords: string): string | undefined {
 
 /** Names of the containers of a pod that are ready. */
 export function readyContainers(pod: KubeObject): string[] {
-  const status = (pod["status"] ?? {}) as { containerStatuses?: ContainerStatus[] };
-  return (status.containerStatuses ?? []).filter(({ ready }) => ready === true).map(({ name }) => name);
+  return (statusOf(pod).containerStatuses ?? []).filter(({ ready }) => ready === true).map(({ name }) => name);
 }
 
 function keyOfTrouble({ pod, container, family }: Trouble): string {
@@ -213,10 +193,9 @@ export class TroubleClock {
  * @param why a more specific reason than the Deployment's own status
  */
 export function deadlineExceeded(owner: KubeObject, why?: string): string | undefined {
-  const status = owner["status"] as { conditions?: { type: string; reason?: string; message?: string }[] } | undefined;
-  const progress = status?.conditions?.find(({ type }) => type === "Progressing");
+  const progress = statusOf(owner).conditions?.find(({ type }) => type === "Progressing");
   if (progress?.reason !== "ProgressDeadlineExceeded") return undefined;
-  const { progressDeadlineSeconds } = (owner["spec"] ?? {}) as { progressDeadlineSeconds?: number };
+  const { progressDeadlineSeconds } = specOf(owner);
   return `${describe(identityOf(owner))} does not become ready: no progress for ${progressDeadlineSeconds ?? 600} s (${why ?? progress.message ?? "no message given"}); see kubectl describe pod and kubectl logs of its pods, fix the cause and run up again`;
 }
 

@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { loadStack, workspace } from "../stack/load-stack.ts";
 import { readOptions } from "../options/options.ts";
 import { readStack } from "../stack/stack.ts";
-import { count } from "../../machine/words.ts";
+import { count } from "../../plan/texts/index.ts";
 import { say, stackOptions } from "./common.ts";
 
 /** `npm run bundle`: a stack, its images included, as one file for an air-gapped cluster. */

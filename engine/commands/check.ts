@@ -1,5 +1,5 @@
 import { checkSteps, runStep } from "../check-steps.ts";
-import { count } from "../../machine/words.ts";
+import { count } from "../../plan/texts/index.ts";
 import { say } from "./common.ts";
 
 /**

@@ -1,4 +1,4 @@
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Config } from "../../config/parse.ts";
@@ -13,6 +13,7 @@ import { type ControlPlaneReport, diffMarkdown } from "../rendered-diff/markdown
 import { emptyRender, readRendered, type Rendered } from "../rendered-diff/rendered.ts";
 import { alertFacts, imageFacts, policyFacts, routeFacts } from "../rendered-diff/topics.ts";
 import { readStack } from "../stack/stack.ts";
+import { inTemporaryFolder } from "../../machine/files.ts";
 import { say, sayAside } from "./common.ts";
 
 /** Exit code of --exit-code if there is a difference; 1 means failure for every command. */
@@ -130,11 +131,6 @@ async function headName(): Promise<string> {
   return edited === "" ? commit : `${commit} with uncommitted changes`;
 }
 
-async function withFolder<T>(work: (folder: string) => Promise<T>): Promise<T> {
-  const folder = mkdtempSync(join(tmpdir(), "quorum-diff-"));
-  try {
-    return await work(folder);
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+function withFolder<T>(work: (folder: string) => Promise<T>): Promise<T> {
+  return inTemporaryFolder(join(tmpdir(), "quorum-diff-"), work);
 }

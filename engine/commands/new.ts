@@ -21,8 +21,7 @@ import { type Options, readOptions, readWords } from "../options/options.ts";
 import { runProcess } from "../../machine/process.ts";
 import { stackFile } from "../stack/stack.ts";
 import { kubectl, readKubeconfig, toolCluster } from "../../local/tool-clusters.ts";
-import { list } from "../../plan/texts/index.ts";
-import { count } from "../../machine/words.ts";
+import { count, list } from "../../plan/texts/index.ts";
 import { say } from "./common.ts";
 import { inspectStack } from "./inspect.ts";
 

@@ -1,4 +1,4 @@
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { planConnections } from "../../plan/connections/index.ts";
@@ -22,6 +22,7 @@ import { formatExisting, reportExisting } from "../hosts/existing-report.ts";
 import { loadStack, workspace } from "../stack/load-stack.ts";
 import { type Options, readOptions } from "../options/options.ts";
 import { runProcess } from "../../machine/process.ts";
+import { inTemporaryFolder } from "../../machine/files.ts";
 import { say, sayAside } from "./common.ts";
 
 /**
@@ -91,13 +92,10 @@ async function planAt(base: string, options: Options): Promise<ControlPlanePlan 
   const file = `Pulumi.${options.stack}.yaml`;
   const { code, stdout, stderr } = await runProcess("git", ["show", `${base}:./${file}`], { cwd: workspace.root });
   if (code !== 0) throw new Error(`--base is "${base}", but ${file} cannot be read there: ${stderr.trim()}`);
-  const folder = mkdtempSync(join(tmpdir(), "quorum-plan-"));
-  try {
+  return inTemporaryFolder(join(tmpdir(), "quorum-plan-"), (folder) => {
     const copy = join(folder, file);
     writeFileSync(copy, stdout);
     const { controlPlane } = loadStack(options.stack, { configFile: copy });
     return controlPlane.mode === "existing" ? undefined : planControlPlane(controlPlane);
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
+  });
 }

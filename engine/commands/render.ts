@@ -3,7 +3,7 @@ import type { ExpectedSecret } from "../../plan/delivery/index.ts";
 import { loadStack, workspace } from "../stack/load-stack.ts";
 import { type Options, readOptions } from "../options/options.ts";
 import { readStack } from "../stack/stack.ts";
-import { count } from "../../machine/words.ts";
+import { count } from "../../plan/texts/index.ts";
 import { type Log, say, sayAside } from "./common.ts";
 
 /** `npm run render`: the stack as manifests, to review or to apply. */

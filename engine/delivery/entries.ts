@@ -3,6 +3,7 @@ import type { Kubectl } from "../cluster/kubectl.ts";
 import type { KubeObject } from "../program/objects.ts";
 import { parseJson } from "../../plan/texts/index.ts";
 import type { DeliveryTool } from "../../plan/choices/index.ts";
+import { annotationsOf } from "../cluster/live-fields.ts";
 
 /** An Application or a Kustomization that applies objects of a stack. */
 export interface FoundEntry {
@@ -16,14 +17,11 @@ const flux = "kustomize.toolkit.fluxcd.io";
 
 /** The entry object that applied an object, as recorded in that object's metadata. */
 export function entryOf({ metadata }: Pick<KubeObject, "metadata">): FoundEntry | undefined {
-  const { labels = {}, annotations = {} } = metadata as {
-    labels?: Readonly<Record<string, string>>;
-    annotations?: Readonly<Record<string, string>>;
-  };
+  const { labels = {} } = metadata;
   const kustomization = labels[`${flux}/name`];
   if (kustomization !== undefined) return { tool: "flux", name: kustomization, namespace: labels[`${flux}/namespace`] };
   // NAME:GROUP/KIND:NAMESPACE/NAME, with `NAMESPACE_` before the name of an Application outside of Argo CD's namespace.
-  const [application] = annotations["argocd.argoproj.io/tracking-id"]?.split(":") ?? [];
+  const [application] = annotationsOf({ metadata })["argocd.argoproj.io/tracking-id"]?.split(":") ?? [];
   if (application === undefined) return undefined;
   const [, namespace, name = application] = /^([^_]+)_(.+)$/.exec(application) ?? [];
   return { tool: "argocd", name, namespace };

@@ -1,5 +1,4 @@
-import { list } from "../../plan/texts/index.ts";
-import { count } from "../../machine/words.ts";
+import { count, list } from "../../plan/texts/index.ts";
 import { type Kubectl, LiveObjects } from "../cluster/kubectl.ts";
 import { diffObjects } from "../program/diff.ts";
 import { describe, identityOf, keyOf, type KubeObject } from "../program/objects.ts";

@@ -1,6 +1,5 @@
 import { join } from "node:path";
 import { fieldManagers, toolTitles } from "../../plan/delivery/index.ts";
-import { count } from "../../machine/words.ts";
 import { takeLock } from "../../machine/lock.ts";
 import type { Kubectl } from "../cluster/kubectl.ts";
 import { openStackCluster } from "../cluster/stack-cluster.ts";
@@ -19,6 +18,7 @@ import { claimOf } from "../program/session.ts";
 import { workspace } from "../stack/load-stack.ts";
 import { readStack } from "../stack/stack.ts";
 import type { DeliveryTool } from "../../plan/choices/index.ts";
+import { count } from "../../plan/texts/index.ts";
 import { type Deployable, renderDeployable } from "./deployable.ts";
 import { refuseEntries } from "./entries.ts";
 import { firstSync, syncLines } from "./first-sync.ts";

@@ -1,6 +1,6 @@
-import { count } from "../../machine/words.ts";
 import { pause } from "../../machine/process.ts";
 import { handOver, isPulumiManaged, replaceAll } from "../inventory/adopt.ts";
+import { count } from "../../plan/texts/index.ts";
 import type { ChangePlan, ObjectChange } from "./changes.ts";
 import type { StackHome } from "../inventory/home.ts";
 import { type InventoryEntry, inventoryObject, sameInventory, unionOf } from "../inventory/inventory.ts";

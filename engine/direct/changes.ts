@@ -3,6 +3,7 @@ import { deliveredBy, DeliveredError, deliveryFix } from "../inventory/delivered
 import { refuseForeign } from "../inventory/foreign.ts";
 import { isOurs, type StackHome } from "../inventory/home.ts";
 import { planRemovals, type Removal } from "../inventory/removals.ts";
+import { mapValues, valueAt } from "../../plan/texts/index.ts";
 import { chooseTargets } from "./choose-targets.ts";
 import { diffObjects, type FieldChange } from "../program/diff.ts";
 import { keepLive, parsePath, showPath } from "../program/field-path.ts";
@@ -162,7 +163,7 @@ function fillUnknowns(value: unknown, live: unknown): unknown {
     );
   if (typeof value !== "object" || value === null) return value;
   const fields = (live ?? {}) as Record<string, unknown>;
-  return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, fillUnknowns(item, fields[key])]));
+  return mapValues(value, (item, key) => fillUnknowns(item, fields[key]));
 }
 
 /**
@@ -254,11 +255,4 @@ function position(part: string): string {
 /** A list position may have another element in the cluster than in the program, so all elements count as secret. */
 function withoutPositions(path: readonly string[]): string[] {
   return path.filter((part) => !/^\d+$/.test(part));
-}
-
-function valueAt(value: unknown, path: readonly string[]): unknown {
-  return path.reduce(
-    (at: unknown, part) => (typeof at === "object" && at !== null ? (at as Record<string, unknown>)[part] : undefined),
-    value,
-  );
 }

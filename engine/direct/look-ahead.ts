@@ -1,6 +1,5 @@
 import { existsSync } from "node:fs";
-import { list } from "../../plan/texts/index.ts";
-import { count } from "../../machine/words.ts";
+import { count, list } from "../../plan/texts/index.ts";
 import { isEmptyPlan } from "./apply.ts";
 import { type ChangePlan, planChanges } from "./changes.ts";
 import { kubeconfigFile } from "../cluster/cluster-access.ts";

@@ -1,4 +1,4 @@
-import { count } from "../../machine/words.ts";
+import { count } from "../../plan/texts/index.ts";
 import type { ChangePlan } from "./changes.ts";
 import { showChange } from "../program/diff.ts";
 import type { HostStepResult } from "../hosts/host-step.ts";

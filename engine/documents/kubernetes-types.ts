@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Field, KubernetesTypes, ObjectType } from "../../plan/objects/index.ts";
-import { parseJson } from "../../plan/texts/index.ts";
+import { mapValues, parseJson } from "../../plan/texts/index.ts";
 import { cacheDir, ensureDir, root } from "../../machine/paths.ts";
 import { goProgram, partVersion } from "../../local/toolchain/index.ts";
 import { runProcess } from "../../machine/process.ts";
@@ -199,13 +199,6 @@ export async function kubernetesFiles(): Promise<Record<string, string>> {
     "types.json": linesOf(all),
     "descriptions.json": linesOf({ source, license, types: podDescriptions(definitions, types) }),
   };
-}
-
-function mapValues<From, To>(
-  record: Readonly<Record<string, From>>,
-  map: (value: From, key: string) => To,
-): Record<string, To> {
-  return Object.fromEntries(Object.entries(record).map(([key, value]) => [key, map(value, key)]));
 }
 
 const sorted = <Value>(record: Readonly<Record<string, Value>>) =>

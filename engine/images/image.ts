@@ -1,6 +1,6 @@
-import { appendFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { appendFileSync, mkdirSync, writeFileSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
-import type { Workspace } from "../../machine/files.ts";
+import { inTemporaryFolder, type Workspace } from "../../machine/files.ts";
 import { removeLeftovers } from "../../machine/lock.ts";
 import { lastLines, type ProcessResult, runProcess } from "../../machine/process.ts";
 import { type RegistryCredentials, serverName } from "../../oci/credentials.ts";
@@ -155,8 +155,7 @@ export class ImageMaker {
     mkdirSync(join(workspace.stateDir, "logs"), { recursive: true });
     writeFileSync(logFile, "", { mode: 0o600 });
     removeLeftovers(workspace.stateDir, "docker");
-    const folder = mkdtempSync(join(workspace.stateDir, `docker-${process.pid}-`));
-    try {
+    return inTemporaryFolder(join(workspace.stateDir, `docker-${process.pid}-`), async (folder) => {
       const env = dockerEnvironment(docker, job, folder);
       const run = (args: readonly string[], extra: Readonly<Record<string, string>> = {}) => {
         const keep = (text: string) => appendFileSync(logFile, text);
@@ -179,9 +178,7 @@ export class ImageMaker {
       });
       if (build.code !== 0) throw new Error(buildMessage(job, build));
       return await use(run, names);
-    } finally {
-      rmSync(folder, { recursive: true, force: true });
-    }
+    });
   }
 }
 

@@ -1,5 +1,5 @@
 import { contentName } from "../../plan/images/index.ts";
-import { count } from "../../machine/words.ts";
+import { count } from "../../plan/texts/index.ts";
 import { ImageMaker } from "./image.ts";
 import type { Kubectl } from "../cluster/kubectl.ts";
 import type { KubeObject } from "../program/objects.ts";

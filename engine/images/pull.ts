@@ -1,8 +1,8 @@
-import { count } from "../../machine/words.ts";
 import { readOptions } from "../options/options.ts";
 import { loadStack, workspace } from "../stack/load-stack.ts";
 import { stackFile } from "../stack/stack.ts";
 import { say } from "../commands/common.ts";
+import { count } from "../../plan/texts/index.ts";
 import { imagesIn, resolveTag, shortDigest, unresolvedLines, writeDigests } from "./stack-digests.ts";
 
 /** `npm run pull`: pins the third-party images of a stack to the digests that their tags have now. */

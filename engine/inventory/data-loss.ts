@@ -1,4 +1,5 @@
 import { list } from "../../plan/texts/index.ts";
+import { annotationsOf, specOf } from "../cluster/live-fields.ts";
 import { appliedFields } from "./adopt.ts";
 import type { ObjectChange } from "../direct/index.ts";
 import { claimsOf } from "./keep-claims.ts";
@@ -83,10 +84,6 @@ export async function findLosses(
   });
 }
 
-interface RetainingSpec {
-  readonly persistentVolumeClaimRetentionPolicy?: { readonly whenDeleted?: string };
-}
-
 /**
  * The StatefulSets among deleted objects, each treated as scaled to zero under its claim retention policy for deletion.
  * Skips those in a deleted namespace, whose claims are all deleted anyway. An `up` of the direct engine keeps these claims.
@@ -95,7 +92,7 @@ export async function goingSets(kubectl: Kubectl, gone: readonly ObjectIdentity[
   const spaces = new Set(gone.filter(({ kind }) => kind === "Namespace").map(({ name }) => name));
   const sets = gone.filter(({ kind, namespace = "" }) => kind === "StatefulSet" && !spaces.has(namespace));
   return (await kubectl.get(sets)).map((live): Resizing => {
-    const spec = live["spec"] as RetainingSpec;
+    const spec = specOf(live);
     const whenScaled = spec.persistentVolumeClaimRetentionPolicy?.whenDeleted ?? "Retain";
     const object = { ...live, spec: { ...spec, replicas: 0, persistentVolumeClaimRetentionPolicy: { whenScaled } } };
     return { desired: { object, ignoreChanges: [] }, object, live };
@@ -137,7 +134,7 @@ async function heldBy(kubectl: Kubectl, object: KubeObject, gone: readonly Objec
     case "PersistentVolumeClaim":
       return { object, claims: [object] };
     case "PersistentVolume": {
-      const { persistentVolumeReclaimPolicy: policy, capacity } = object["spec"] as VolumeSpec;
+      const { persistentVolumeReclaimPolicy: policy, capacity } = specOf(object);
       return { object, others: policy === "Delete" ? [`${capacity?.storage ?? "all"} of data`] : [] };
     }
     case "Secret": {
@@ -206,7 +203,7 @@ function valuesMadeElsewhere(secret: KubeObject): string[] {
     readonly type?: string;
     readonly data?: Readonly<Record<string, string>>;
   };
-  const annotations = (secret.metadata["annotations"] ?? {}) as Readonly<Record<string, string>>;
+  const annotations = annotationsOf(secret);
   const isRemade =
     ownersOf(secret).length > 0 ||
     remadeTypes.test(type) ||
@@ -216,15 +213,10 @@ function valuesMadeElsewhere(secret: KubeObject): string[] {
   return Object.keys(data).filter((key) => !Object.hasOwn(written, `f:${key}`));
 }
 
-interface ScaledSpec {
-  readonly replicas?: number;
-  readonly persistentVolumeClaimRetentionPolicy?: { readonly whenScaled?: string };
-}
-
 /** Whether a StatefulSet is scaled in and deletes the claims of the removed pods. */
 function dropsClaims({ desired, object, live }: Resizing): boolean {
   if (object.kind !== "StatefulSet" || live === undefined || leavesReplicas(desired)) return false;
-  const [before, after] = [live["spec"], object["spec"]] as [ScaledSpec, ScaledSpec];
+  const [before, after] = [specOf(live), specOf(object)];
   return (
     after.persistentVolumeClaimRetentionPolicy?.whenScaled === "Delete" &&
     (after.replicas ?? 1) < (before.replicas ?? 1)
@@ -235,11 +227,6 @@ async function droppedBy(kubectl: Kubectl, { object, live = object }: Resizing):
   const stays = new Set(claimsOf(object).map(({ name }) => name));
   const claims = await kubectl.get(claimsOf(live).filter(({ name }) => !stays.has(name)));
   return { object, claims };
-}
-
-interface VolumeSpec {
-  readonly persistentVolumeReclaimPolicy?: string;
-  readonly capacity?: { readonly storage?: string };
 }
 
 /**
@@ -254,14 +241,12 @@ async function volumesThatStay(kubectl: Kubectl, claims: readonly KubeObject[]):
     if (error instanceof KubectlError) return [];
     throw error;
   });
-  const stay = volumes.filter(
-    ({ spec }) => (spec as VolumeSpec | undefined)?.persistentVolumeReclaimPolicy === "Retain",
-  );
+  const stay = volumes.filter((volume) => specOf(volume).persistentVolumeReclaimPolicy === "Retain");
   return new Set(stay.map(({ metadata }) => metadata.name));
 }
 
-function volumeOf({ spec }: KubeObject): string {
-  return (spec as { volumeName?: string } | undefined)?.volumeName ?? "";
+function volumeOf(claim: KubeObject): string {
+  return specOf(claim).volumeName ?? "";
 }
 
 /** A claim that was never bound has no data. */

@@ -1,6 +1,6 @@
 import { ownerLabel, stackLabel } from "../../components/platform/managed-labels.ts";
-import { count } from "../../machine/words.ts";
 import { describe, type DesiredObject, identityOf, keyOf, type KubeObject } from "../program/objects.ts";
+import { count } from "../../plan/texts/index.ts";
 import { isOurs, type StackHome } from "./home.ts";
 import type { Inventory } from "./inventory.ts";
 

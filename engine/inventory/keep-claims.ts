@@ -1,14 +1,8 @@
 import { pause } from "../../machine/process.ts";
+import { specOf } from "../cluster/live-fields.ts";
 import type { InventoryEntry } from "./inventory.ts";
 import { type Kubectl, KubectlError } from "../cluster/kubectl.ts";
 import { identityOf, type KubeObject, type ObjectIdentity, ownersOf } from "../program/objects.ts";
-
-interface StatefulSpec {
-  readonly replicas?: number;
-  readonly ordinals?: { readonly start?: number };
-  readonly persistentVolumeClaimRetentionPolicy?: { readonly whenDeleted?: string };
-  readonly volumeClaimTemplates?: readonly { readonly metadata: { readonly name: string } }[];
-}
 
 /**
  * Detaches the claims of StatefulSets before `up` deletes the sets: Kubernetes would delete the claims too, without any preview listing
@@ -22,7 +16,7 @@ export async function keepClaims(
   const spaces = new Set(entries.filter(({ kind }) => kind === "Namespace").map(({ name }) => name));
   const asked = entries.filter(({ kind, namespace }) => kind === "StatefulSet" && !spaces.has(namespace ?? ""));
   const sets = (await kubectl.get(asked)).filter(
-    ({ spec }) => (spec as StatefulSpec).persistentVolumeClaimRetentionPolicy?.whenDeleted === "Delete",
+    (set) => specOf(set).persistentVolumeClaimRetentionPolicy?.whenDeleted === "Delete",
   );
   const claims = sets.flatMap(claimsOf);
   if (claims.length === 0) return;
@@ -52,7 +46,7 @@ export async function keepClaims(
 
 /** The claims of a StatefulSet's pods, whether or not they exist. */
 export function claimsOf(set: KubeObject): ObjectIdentity[] {
-  const { replicas = 1, ordinals, volumeClaimTemplates = [] } = set["spec"] as StatefulSpec;
+  const { replicas = 1, ordinals, volumeClaimTemplates = [] } = specOf(set);
   const { name, namespace } = identityOf(set);
   return volumeClaimTemplates.flatMap((template) =>
     Array.from({ length: replicas }, (_, index) => ({

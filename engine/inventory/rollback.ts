@@ -1,8 +1,9 @@
 import type { ObjectChange } from "../direct/index.ts";
 import { type Kubectl, KubectlError, LiveObjects } from "../cluster/kubectl.ts";
-import { type GoodState, goesBack, servingTemplate, type Template, templateOf, without } from "../cluster/last-good.ts";
+import { type GoodState, goesBack, servingTemplate, type Template, templateOf } from "../cluster/last-good.ts";
 import { describe, identityOf, keyOf, type KubeObject } from "../program/objects.ts";
 import { NotReadyError, type WaitSettings, waitUntilReady } from "../cluster/wait.ts";
+import { withoutKeys } from "../../plan/texts/index.ts";
 
 export interface RollbackSettings extends WaitSettings {
   /** Workloads that were good before the run, by key. */
@@ -135,7 +136,7 @@ export function restoreByReplace(kubectl: Kubectl): RollbackSettings["restore"] 
 }
 
 function withContent(file: KubeObject, then: KubeObject): KubeObject {
-  return { ...(without(file, "data", "binaryData") as unknown as KubeObject), ...contentOf(then) };
+  return { ...(withoutKeys(file, "data", "binaryData") as unknown as KubeObject), ...contentOf(then) };
 }
 
 function contentOf(file: KubeObject): { data?: unknown; binaryData?: unknown } {

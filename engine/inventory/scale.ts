@@ -1,7 +1,8 @@
+import { withoutKeys } from "../../plan/texts/index.ts";
+import { type LiveSpec, specOf } from "../cluster/live-fields.ts";
 import { appliedFields } from "./adopt.ts";
 import type { ObjectChange } from "../direct/index.ts";
 import { type Kubectl, KubectlError, LiveObjects } from "../cluster/kubectl.ts";
-import { without } from "../cluster/last-good.ts";
 import { describe, type DesiredObject, identityOf, type KubeObject } from "../program/objects.ts";
 
 /** Field manager that keeps the number of replicas after quorum has given it up, until another one sets it. */
@@ -9,12 +10,10 @@ const scaleManager = "quorum-scale";
 const scalable = /^apps\/v1 (Deployment|StatefulSet)$/;
 const replicasPath = "spec.replicas";
 
-type Spec = Readonly<Record<string, unknown>>;
-
 /** Whether the program leaves the number of replicas to another controller, such as a HorizontalPodAutoscaler. */
 export function leavesReplicas({ object, ignoreChanges }: Pick<DesiredObject, "object" | "ignoreChanges">): boolean {
   if (!scalable.test(`${object.apiVersion} ${object.kind}`)) return false;
-  return ignoreChanges.includes(replicasPath) || specOf(object)["replicas"] === undefined;
+  return ignoreChanges.includes(replicasPath) || specOf(object).replicas === undefined;
 }
 
 /** Whether quorum owns an existing object's `replicas`. If so, omitting the field would reset it to 1. */
@@ -24,12 +23,12 @@ export function claimsReplicas(live: KubeObject): boolean {
 }
 
 export function withoutReplicas(object: KubeObject): KubeObject {
-  return { ...object, spec: without(specOf(object), "replicas") };
+  return { ...object, spec: withoutKeys(specOf(object), "replicas") };
 }
 
 /** The result of omitting `replicas` after the field is handed over: the live value is kept. */
 export function withLiveReplicas(object: KubeObject, live: KubeObject): KubeObject {
-  return { ...object, spec: { ...specOf(object), replicas: specOf(live)["replicas"] } };
+  return { ...object, spec: { ...specOf(object), replicas: specOf(live).replicas } };
 }
 
 /**
@@ -51,7 +50,7 @@ export async function releaseReplicas(kubectl: Kubectl, changes: readonly Object
       apiVersion,
       kind,
       metadata: namespace === undefined ? { name } : { name, namespace },
-      spec: { replicas: (spec as Spec)["replicas"] },
+      spec: { replicas: (spec as LiveSpec).replicas },
     }));
     try {
       // Without force: if the number has been set since it was read, it already belongs to another manager.
@@ -67,8 +66,4 @@ export async function releaseReplicas(kubectl: Kubectl, changes: readonly Object
       asked = ours.map(identityOf);
     }
   }
-}
-
-function specOf(object: KubeObject): Spec {
-  return (object["spec"] ?? {}) as Spec;
 }

@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, renameSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { makeIdentity } from "../../components/programs/etcd-care/age.mjs";
@@ -12,6 +12,8 @@ import type { Kubectl } from "../cluster/kubectl.ts";
 import type { KubeObject } from "../program/objects.ts";
 import { getMany, getOne } from "../cluster/read-objects.ts";
 import { ExitError } from "../../machine/errors.ts";
+import { inTemporaryFolder } from "../../machine/files.ts";
+import { statusOf } from "../cluster/live-fields.ts";
 import { archiveSource, openArchive } from "./etcd-archive.ts";
 import { waitForJob } from "./job-end.ts";
 import type { Options } from "../options/options.ts";
@@ -59,15 +61,12 @@ export async function open(
 
 /** Verifies on this machine that the environment's key decrypts an archive, and that a cluster can be restored from it. */
 export async function drillHere(archive: string, key: string | undefined): Promise<number> {
-  const work = mkdtempSync(join(tmpdir(), "quorum-drill-"));
-  try {
+  return inTemporaryFolder(join(tmpdir(), "quorum-drill-"), async (work) => {
     const source = archiveSource(archive, key);
     const { snapshot, time } = await drill({ source, programs: programsHere(), work });
     say(`the drill succeeded: ${snapshot.keys} keys at revision ${snapshot.revision}, of ${time}`);
     return 0;
-  } finally {
-    rmSync(work, { recursive: true, force: true });
-  }
+  });
 }
 
 /** etcd's binaries on this machine: from PATH, or else those built for the local cluster. */
@@ -138,11 +137,8 @@ async function runningPod(kubectl: Kubectl, namespace: string, job: string, time
   const ends = performance.now() + timeoutSeconds * 1000;
   for (;;) {
     const [pod] = await getMany(kubectl, "pods", namespace, `batch.kubernetes.io/job-name=${job}`);
-    const { phase, containerStatuses } = (pod?.["status"] ?? {}) as {
-      phase?: string;
-      containerStatuses?: { state: { running?: object } }[];
-    };
-    if (pod !== undefined && containerStatuses?.some(({ state }) => state.running !== undefined))
+    const { phase, containerStatuses } = statusOf(pod);
+    if (pod !== undefined && containerStatuses?.some(({ state }) => state?.running !== undefined))
       return pod.metadata.name;
     if (performance.now() > ends || phase === "Failed")
       throw new Error(`the pod of Job ${namespace}/${job} is not running; see kubectl describe pod -n ${namespace}`);

@@ -54,14 +54,11 @@ export async function rotateSecret(run: SecretRun, name: string): Promise<void> 
     metadata: { name, namespace },
     data: Object.fromEntries(data) as Record<string, string>,
   };
-  await kubectl.call(["apply", "--server-side", "--force-conflicts", "--field-manager=quorum-rotate", "-f", "-"], {
-    input: JSON.stringify(secret),
-  });
+  const apply = ["apply", "--server-side", "--force-conflicts", "--field-manager=quorum-rotate", "-f", "-"];
+  await kubectl.call(apply, { input: JSON.stringify(secret) });
   log(`${namespace}/${name}: new values for ${list(keys)}`);
   for (const other of await copiesOf(run, name)) {
-    await kubectl.call(["apply", "--server-side", "--force-conflicts", "--field-manager=quorum-rotate", "-f", "-"], {
-      input: JSON.stringify({ ...secret, metadata: { name, namespace: other } }),
-    });
+    await kubectl.call(apply, { input: JSON.stringify({ ...secret, metadata: { name, namespace: other } }) });
     log(`${other}/${name}: the same`);
     await replaceUsers(run, other, name);
   }

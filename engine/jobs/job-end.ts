@@ -2,6 +2,7 @@ import type { Kubectl } from "../cluster/kubectl.ts";
 import type { KubeObject } from "../program/objects.ts";
 import { getItems, getMany, getOne } from "../cluster/read-objects.ts";
 import { pause } from "../../machine/process.ts";
+import { statusOf } from "../cluster/live-fields.ts";
 
 export interface JobEnd {
   readonly succeeded: boolean;
@@ -40,7 +41,7 @@ export async function waitForJob(kubectl: Kubectl, job: KubeObject, { timeoutSec
 
 /** Conditions of an object that are true. */
 export function conditionsOf(object: KubeObject): string[] {
-  const { conditions = [] } = (object["status"] ?? {}) as { conditions?: { type: string; status: string }[] };
+  const { conditions = [] } = statusOf(object);
   return conditions.filter(({ status }) => status === "True").map(({ type }) => type);
 }
 
@@ -51,18 +52,14 @@ async function lastPod(kubectl: Kubectl, namespace: string, job: string): Promis
   const created = (pod: KubeObject) => String(pod.metadata["creationTimestamp"]);
   const last = pods.sort((a, b) => (created(a) < created(b) ? -1 : 1)).at(-1);
   if (last === undefined) return { exitCode: undefined, lines: [] };
-  const { containerStatuses = [] } = last["status"] as {
-    containerStatuses?: { state: { terminated?: { exitCode: number } } }[];
-  };
+  const { containerStatuses = [] } = statusOf(last);
   const log = (await kubectl.call(["logs", last.metadata.name, "-n", namespace]).catch(() => "")).trimEnd();
-  return { exitCode: containerStatuses[0]?.state.terminated?.exitCode, lines: log === "" ? [] : log.split("\n") };
+  return { exitCode: containerStatuses[0]?.state?.terminated?.exitCode, lines: log === "" ? [] : log.split("\n") };
 }
 
 /** Kubernetes' reason for a failed Job, and the last warning about its pods: events still exist for deleted pods. */
 async function whyFailed(kubectl: Kubectl, namespace: string, job: KubeObject): Promise<string[]> {
-  const { conditions = [] } = job["status"] as {
-    conditions?: { type: string; reason?: string; message?: string }[];
-  };
+  const { conditions = [] } = statusOf(job);
   const failed = conditions.find(({ type }) => type === "Failed");
   const ofPod = await lastWarning(kubectl, namespace, job.metadata.name);
   return [
@@ -101,16 +98,8 @@ async function lastWarning(kubectl: Kubectl, namespace: string, job: string): Pr
 async function whyPending(kubectl: Kubectl, namespace: string, job: string): Promise<string> {
   const [pod] = await getMany(kubectl, "pods", namespace, podsOf(job)).catch(() => []);
   if (pod === undefined) return " (it has no pod: see kubectl describe job)";
-  const {
-    phase,
-    conditions = [],
-    containerStatuses = [],
-  } = pod["status"] as {
-    phase: string;
-    conditions?: { message?: string }[];
-    containerStatuses?: { state: { waiting?: { reason?: string; message?: string } } }[];
-  };
-  const waiting = containerStatuses[0]?.state.waiting;
+  const { phase, conditions = [], containerStatuses = [] } = statusOf(pod);
+  const waiting = containerStatuses[0]?.state?.waiting;
   const reason = waiting?.message ?? waiting?.reason ?? conditions.find(({ message }) => message)?.message;
   return ` (its pod is ${phase}${reason === undefined ? "" : `: ${reason}`})`;
 }

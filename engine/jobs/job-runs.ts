@@ -5,6 +5,7 @@ import type { Config } from "../../config/parse.ts";
 import type { Kubectl } from "../cluster/kubectl.ts";
 import type { KubeObject } from "../program/objects.ts";
 import { getMany, getOne } from "../cluster/read-objects.ts";
+import { specOf, statusOf } from "../cluster/live-fields.ts";
 import { conditionsOf, waitForJob } from "./job-end.ts";
 
 /** Context of the job commands. */
@@ -95,7 +96,7 @@ interface Scheduled {
 
 function scheduledRow(name: string, { schedule, timeZone }: Scheduled, cronJobs: readonly KubeObject[], now: Date) {
   const cronJob = cronJobs.find(({ metadata }) => metadata.name === name);
-  const { suspend } = (cronJob?.["spec"] ?? {}) as { suspend?: boolean };
+  const { suspend } = specOf(cronJob);
   const { lastSuccessfulTime, lastScheduleTime } = (cronJob?.["status"] ?? {}) as Record<string, string | undefined>;
   const shown = (time: string | undefined) => (time === undefined ? "never" : showRun(new Date(time), timeZone));
   const from = schedule.startsWith("@every") && lastScheduleTime !== undefined ? new Date(lastScheduleTime) : now;
@@ -114,7 +115,7 @@ function onceRow(name: string, jobs: readonly KubeObject[]): string[] {
   const own = jobs.filter(({ metadata }) => metadata.labels?.[jobLabel] === name);
   const created = (job: KubeObject) => String(job.metadata["creationTimestamp"]);
   const last = own.sort((a, b) => (created(a) < created(b) ? -1 : 1)).at(-1);
-  const { completionTime } = (last?.["status"] ?? {}) as { completionTime?: string };
+  const { completionTime } = statusOf(last);
   const conditions = last === undefined ? [] : conditionsOf(last);
   const state =
     last === undefined

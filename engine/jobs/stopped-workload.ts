@@ -4,6 +4,7 @@ import { getMany, getOne } from "../cluster/read-objects.ts";
 import { say } from "../commands/common.ts";
 import type { KubeObject } from "../program/objects.ts";
 import { pause } from "../../machine/process.ts";
+import { annotationsOf, specOf, statusOf } from "../cluster/live-fields.ts";
 
 /** A workload whose pods are stopped while its volumes change. */
 export interface StoppedWorkload {
@@ -37,10 +38,7 @@ export async function findWorkload(
   const object = await getOne(kubectl, kind, namespace, name);
   if (object === undefined)
     throw new Error(`${kind} ${namespace}/${name} does not exist in the cluster; create it with npm run up`);
-  const { replicas = 1, persistentVolumeClaimRetentionPolicy: policy } = object["spec"] as {
-    replicas?: number;
-    persistentVolumeClaimRetentionPolicy?: { whenScaled?: string };
-  };
+  const { replicas = 1, persistentVolumeClaimRetentionPolicy: policy } = specOf(object);
   if (policy?.whenScaled === "Delete")
     throw new Error(
       `${kind} ${namespace}/${name} deletes its claims when it is scaled down, so it cannot be stopped for a restore; set persistentVolumeClaimRetentionPolicy.whenScaled to Retain`,
@@ -50,7 +48,7 @@ export async function findWorkload(
     throw new Error(
       `Argo CD syncs ${kind} ${namespace}/${name} automatically, and would start its pods again; turn automated sync off until this command has ended (argocd app set APPLICATION --sync-policy none)`,
     );
-  const before = (object.metadata["annotations"] as Readonly<Record<string, string>> | undefined)?.[replicasAnnotation];
+  const before = annotationsOf(object)[replicasAnnotation];
   const interrupted = replicas === 0 && before !== undefined;
   const byFlux = entryOf(object)?.tool === "flux";
   return { kind, name, object, replicas: interrupted ? Number(before) : replicas, interrupted, byFlux };
@@ -79,9 +77,7 @@ export async function startWorkload(run: WorkloadRun, workload: StoppedWorkload,
   await scaleBack(run, workload);
   const ends = performance.now() + timeoutSeconds * 1000;
   for (;;) {
-    const { readyReplicas = 0 } = ((await getOne(kubectl, kind, namespace, name))?.["status"] ?? {}) as {
-      readyReplicas?: number;
-    };
+    const { readyReplicas = 0 } = statusOf(await getOne(kubectl, kind, namespace, name));
     if (readyReplicas >= replicas) break;
     if (performance.now() > ends)
       throw new Error(
@@ -93,7 +89,7 @@ export async function startWorkload(run: WorkloadRun, workload: StoppedWorkload,
 }
 
 function selectorOf({ object, name }: StoppedWorkload): string {
-  const { selector } = object["spec"] as { readonly selector?: { readonly matchLabels?: object } };
+  const { selector } = specOf(object);
   return Object.entries(selector?.matchLabels ?? { app: name })
     .map((label) => label.join("="))
     .join(",");
@@ -131,7 +127,7 @@ export async function waitUntilUnused(
 
 /** An unscheduled pod has not mounted anything: for example, a backup that waits for the service's pod. */
 function usesClaim(pod: KubeObject, claim: string): boolean {
-  const { nodeName } = pod["spec"] as { nodeName?: string };
+  const { nodeName } = specOf(pod);
   return nodeName !== undefined && namesClaim(pod["spec"] as PodSpec, claim) && !isFinished(pod);
 }
 
@@ -144,6 +140,6 @@ export function namesClaim({ volumes = [] }: PodSpec, claim: string): boolean {
 }
 
 export function isFinished(pod: KubeObject): boolean {
-  const { phase } = pod["status"] as { phase: string };
+  const { phase } = statusOf(pod);
   return phase === "Succeeded" || phase === "Failed";
 }

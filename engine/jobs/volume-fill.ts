@@ -19,6 +19,7 @@ import { say } from "../commands/common.ts";
 import { findHome } from "../inventory/find-home.ts";
 import { Lease } from "../inventory/lease.ts";
 import type { Options } from "../options/options.ts";
+import { statusOf } from "../cluster/live-fields.ts";
 import { type FillSource, openFillSource } from "./fill-source.ts";
 import {
   findWorkload,
@@ -276,7 +277,7 @@ async function hasStarted(
   const ends = performance.now() + timeoutSeconds * 1000;
   for (;;) {
     const pod = await getOne(kubectl, "pod", namespace, name);
-    const { phase, containerStatuses: [container] = [] } = (pod?.["status"] ?? {}) as PodStatus;
+    const { phase, containerStatuses: [container] = [] } = statusOf(pod);
     if (phase === "Running") return true;
     const reason = container?.state?.waiting?.reason ?? container?.state?.terminated?.reason;
     const hasFailed =
@@ -288,14 +289,4 @@ async function hasStarted(
       );
     await pause(500);
   }
-}
-
-interface PodStatus {
-  readonly phase?: string;
-  readonly containerStatuses?: readonly {
-    readonly state?: {
-      readonly waiting?: { readonly reason?: string };
-      readonly terminated?: { readonly reason?: string };
-    };
-  }[];
 }

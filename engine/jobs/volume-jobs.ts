@@ -1,4 +1,5 @@
 import type { KubeObject } from "../program/objects.ts";
+import { annotationsOf } from "../cluster/live-fields.ts";
 
 /** The task of a Job that is created from a backup's CronJob. */
 export interface VolumeJobRequest {
@@ -79,7 +80,7 @@ export function requestText({ mode, snapshot, overwrite, into }: VolumeJobReques
 }
 
 export function requestOf(job: KubeObject): string | undefined {
-  return (job.metadata["annotations"] as Readonly<Record<string, string>> | undefined)?.[requestAnnotation];
+  return annotationsOf(job)[requestAnnotation];
 }
 
 function withEnvironment(spec: PodSpec, values: Readonly<Record<string, string>>): PodSpec {

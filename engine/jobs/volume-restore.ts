@@ -1,5 +1,6 @@
 import { boundedName, untouchedExitCode, type VolumeBackupPlan } from "../../plan/platform/index.ts";
 import { managedLabels } from "../../components/platform/managed-labels.ts";
+import { specOf } from "../cluster/live-fields.ts";
 import { type BackupRun, cronJobOf, nameOf } from "./volume-backups.ts";
 import { say } from "../commands/common.ts";
 import { findHome } from "../inventory/find-home.ts";
@@ -199,11 +200,6 @@ async function removeFinishedPods({ kubectl, namespace }: BackupRun, claim: stri
   if (names.length > 0) await kubectl.call(["delete", "pod", ...names, "-n", namespace, "--ignore-not-found"]);
 }
 
-interface ClaimTemplate {
-  readonly metadata: { readonly name: string; readonly labels?: Readonly<Record<string, string>> };
-  readonly spec: object;
-}
-
 /** The claim as its StatefulSet or the stack would create it. */
 function claimObject(
   { config, namespace, options }: BackupRun,
@@ -216,14 +212,11 @@ function claimObject(
     const { metadata } = each.declared;
     return { ...each.declared, metadata: { ...metadata, labels: { ...(metadata["labels"] as object), ...managed } } };
   }
-  const { volumeClaimTemplates = [], selector } = (workload?.object["spec"] ?? {}) as {
-    volumeClaimTemplates?: ClaimTemplate[];
-    selector: { matchLabels: Readonly<Record<string, string>> };
-  };
+  const { volumeClaimTemplates = [], selector } = specOf(workload?.object);
   const template = volumeClaimTemplates.find(({ metadata }) => metadata.name === each.volume);
   if (template !== undefined) {
-    const labels = { ...template.metadata.labels, ...selector.matchLabels };
-    return { ...base, metadata: { name: each.claim, namespace, labels }, spec: template.spec };
+    const labels = { ...template.metadata.labels, ...selector?.matchLabels };
+    return { ...base, metadata: { name: each.claim, namespace, labels }, spec: template["spec"] };
   }
   const { storageGiB, className } = each;
   const ours = config.storage.provisioner === "local-path" ? "local-path" : undefined;

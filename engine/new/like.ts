@@ -1,4 +1,5 @@
 import { parseImage } from "../../plan/images/index.ts";
+import { isMapping } from "../../plan/texts/index.ts";
 
 type Workload = Readonly<Record<string, unknown>>;
 type Workloads = Readonly<Record<string, Workload>>;
@@ -19,9 +20,7 @@ const inherited = [
 const leastVariables = 4;
 
 const same = (one: unknown, other: unknown) => JSON.stringify(one) === JSON.stringify(other);
-const isObject = (value: unknown): value is Record<string, unknown> =>
-  typeof value === "object" && value !== null && !Array.isArray(value);
-const envOf = ({ env }: Workload): Record<string, unknown> => (isObject(env) ? env : {});
+const envOf = ({ env }: Workload): Record<string, unknown> => (isMapping(env) ? env : {});
 
 /**
  * Lets workers and jobs refer to the service that they share their configuration with, so that each variable is in the stack file once.
@@ -81,7 +80,7 @@ function canInherit({ key, one }: Named, base: Named, secrets: Texts): boolean {
   // The same names with other values would be replaced by the base's.
   if (hasSecrets && !same(valuesOf(key), valuesOf(base.key))) return false;
   const shared = Object.entries(others).filter(([name, value]) => same(own[name], value)).length;
-  const groups = hasSecrets && isObject(one["secrets"]) ? Object.values(one["secrets"]).filter(isObject) : [];
+  const groups = hasSecrets && isMapping(one["secrets"]) ? Object.values(one["secrets"]).filter(isMapping) : [];
   return shared + groups.reduce((sum, names) => sum + Object.keys(names).length, 0) >= leastVariables;
 }
 

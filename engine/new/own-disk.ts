@@ -1,3 +1,5 @@
+import { mapValues } from "../../plan/texts/index.ts";
+
 type Sections = Readonly<Record<string, unknown>>;
 type Workloads = Readonly<Record<string, Workload>>;
 
@@ -26,12 +28,7 @@ const smallRequest = 20;
 /** Lowers CPU requests so that the stack fits next to others on this machine; limits are unchanged. */
 export function withSmallRequests(sections: Sections): Sections {
   const smaller = (workloads: Workloads): Workloads =>
-    Object.fromEntries(
-      Object.entries(workloads).map(([name, one]) => [
-        name,
-        { ...one, resources: { cpuMillis: smallRequest, ...one.resources } },
-      ]),
-    );
+    mapValues(workloads, (one) => ({ ...one, resources: { cpuMillis: smallRequest, ...one.resources } }));
   return mapWorkloads(sections, smaller);
 }
 

@@ -1,3 +1,4 @@
+import { isMapping } from "../../plan/texts/index.ts";
 import { showPath } from "./field-path.ts";
 import { isSecret, unknown } from "./registration.ts";
 import type { KubeObject } from "./objects.ts";
@@ -48,7 +49,7 @@ function compare(
   changes: FieldChange[],
 ): void {
   if (from === to || ignored.has(path.join("."))) return;
-  if (isMap(from) && isMap(to)) {
+  if (isMapping(from) && isMapping(to)) {
     for (const key of new Set([...Object.keys(from), ...Object.keys(to)]))
       compare(field(from, key), field(to, key), [...path, key], secretPaths, changes);
     return;
@@ -58,7 +59,7 @@ function compare(
     return;
   }
   // An added or removed map is shown in full, unless that would reveal a secret.
-  const present = isMap(from) ? from : isMap(to) ? to : undefined;
+  const present = isMapping(from) ? from : isMapping(to) ? to : undefined;
   if (present !== undefined && (from === undefined || to === undefined) && holdsSecret(secretPaths, path)) {
     for (const key of Object.keys(present))
       compare(field(from, key), field(to, key), [...path, key], secretPaths, changes);
@@ -69,7 +70,7 @@ function compare(
 
 /** A map's own field: a ConfigMap may have a key such as `constructor`, which every JavaScript object seems to have. */
 function field(value: unknown, key: string): unknown {
-  return isMap(value) && Object.hasOwn(value, key) ? value[key] : undefined;
+  return isMapping(value) && Object.hasOwn(value, key) ? value[key] : undefined;
 }
 
 /** A secret's position in a list may differ between the program and the cluster, so all elements count as secret. */
@@ -112,15 +113,11 @@ function compareLists(
 function byName(list: readonly unknown[]): Map<string, unknown> | undefined {
   const names = new Map<string, unknown>();
   for (const item of list) {
-    const name = isMap(item) ? item["name"] : undefined;
+    const name = isMapping(item) ? item["name"] : undefined;
     if (typeof name !== "string" || names.has(name)) return undefined;
     names.set(name, item);
   }
   return names;
-}
-
-function isMap(value: unknown): value is Record<string, unknown> {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
 /** `spec.replicas: 2 → 3`. For long strings, shows the context of the first difference; for multi-line strings, the lines that differ. */

@@ -5,6 +5,7 @@ import type {
   RegisterResourceOutputsRequest,
   RegisterResourceRequest,
 } from "@pulumi/pulumi/proto/resource_pb.js";
+import { mapValues } from "../../plan/texts/index.ts";
 import { compute, type OnlyByCli, refuseOptions, unsupported } from "./only-by-cli.ts";
 import {
   decode,
@@ -263,9 +264,7 @@ function setOutcome(
 /** Marks outputs as secret if the input was, or if the resource's options list them as secret. */
 function withSecrets(resource: Registration, outputs: Readonly<Record<string, unknown>>): Record<string, unknown> {
   const secret = new Set([...resource.additionalSecretOutputs, ...resource.secretPaths.map(([key]) => key)]);
-  return Object.fromEntries(
-    Object.entries(outputs).map(([key, value]) => [key, secret.has(key) ? new SecretValue(value) : value]),
-  );
+  return mapValues(outputs, (value, key) => (secret.has(key) ? new SecretValue(value) : value));
 }
 
 function readOutputs(request: RegisterResourceOutputsRequest): Record<string, unknown> {

@@ -1,7 +1,7 @@
 import { clusterScopedGroups, groupOf, isClusterScoped, type ObjectIdentity } from "../../plan/objects/index.ts";
 import { stackLabel } from "../../components/platform/managed-labels.ts";
 import { jobLabel } from "../../plan/jobs/index.ts";
-import { count } from "../../machine/words.ts";
+import { count, withoutKeys } from "../../plan/texts/index.ts";
 import { isKubernetesObject, type LeaveOut } from "./monitor.ts";
 import { type Registration, unknown } from "./registration.ts";
 
@@ -158,7 +158,7 @@ function nameUntilKnown({ type, inputs }: Registration): string | undefined {
 
 /** The object for kubectl: without status, with Secrets in their stored form, and with a namespace where one is required. */
 function toObject(resource: Registration): KubeObject {
-  const inputs = Object.fromEntries(Object.entries(resource.inputs).filter(([field]) => field !== "status"));
+  const inputs = withoutKeys(resource.inputs, "status");
   const name = nameUntilKnown(resource);
   const given = inputs as unknown as KubeObject;
   const object = name === undefined ? given : { ...given, metadata: { ...given.metadata, name } };

@@ -1,5 +1,4 @@
-import { list, parseJson } from "../../plan/texts/index.ts";
-import { count } from "../../machine/words.ts";
+import { count, list, mapValues, parseJson } from "../../plan/texts/index.ts";
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { offline } from "../../config/offline.ts";
@@ -104,7 +103,7 @@ function withPlaceholders({ object }: DesiredObject): Readonly<Record<string, un
     if (value === unknown) return `unset:${path}`;
     if (Array.isArray(value)) return value.map((item, index) => fill(item, `${path}.${index}`));
     if (typeof value !== "object" || value === null) return value;
-    return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, fill(item, `${path}.${key}`)]));
+    return mapValues(value, (item, key) => fill(item, `${path}.${key}`));
   };
   return fill(object, describe(identityOf(object)).replaceAll(" ", "/")) as Record<string, unknown>;
 }

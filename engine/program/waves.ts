@@ -1,3 +1,4 @@
+import { compareText } from "../../plan/texts/index.ts";
 import type { DesiredObject, KubeObject } from "./objects.ts";
 import { groupOf } from "./objects.ts";
 
@@ -59,9 +60,9 @@ export function planWaves(objects: readonly DesiredObject[]): Wave[] {
       a.wave - b.wave ||
       a.level - b.level ||
       rankOf(a.desired.object) - rankOf(b.desired.object) ||
-      compare(a.desired.object.metadata.namespace ?? "", b.desired.object.metadata.namespace ?? "") ||
-      compare(a.desired.object.metadata.name, b.desired.object.metadata.name) ||
-      compare(a.desired.key, b.desired.key),
+      compareText(a.desired.object.metadata.namespace ?? "", b.desired.object.metadata.namespace ?? "") ||
+      compareText(a.desired.object.metadata.name, b.desired.object.metadata.name) ||
+      compareText(a.desired.key, b.desired.key),
   );
   const gates = new Set<DesiredObject>();
   // A StorageClass needs no ordering: PersistentVolumeClaims wait for their provisioner anyway.
@@ -133,8 +134,4 @@ function isGate(node: Node): boolean {
 
 function rankOf(object: KubeObject): number {
   return ranks.get(object.kind) ?? defaultRank;
-}
-
-function compare(a: string, b: string): number {
-  return a < b ? -1 : a > b ? 1 : 0;
 }

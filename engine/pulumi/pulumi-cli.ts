@@ -1,6 +1,6 @@
 import { rmSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { parseJson } from "../../plan/texts/index.ts";
+import { count, parseJson } from "../../plan/texts/index.ts";
 import { kubeconfigFile } from "../cluster/cluster-access.ts";
 import { removeSystemNamespace } from "../inventory/system-namespace.ts";
 import { stackLabel } from "../../components/platform/managed-labels.ts";
@@ -32,7 +32,6 @@ import { targetFlags } from "./pulumi-targets.ts";
 import { parseReference } from "../../oci/reference.ts";
 import { Repository } from "../../oci/repository.ts";
 import type { Target } from "../options/target-option.ts";
-import { count } from "../../machine/words.ts";
 
 /** The Pulumi CLI on a stack that exists. */
 export interface Pulumi {

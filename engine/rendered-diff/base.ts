@@ -1,8 +1,9 @@
-import { existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
+import { existsSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { createHash } from "node:crypto";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { lastLines, runProcess } from "../../machine/process.ts";
+import { inTemporaryFolder } from "../../machine/files.ts";
 
 /** A revision's files in a separate directory. */
 export interface Checkout {
@@ -22,8 +23,7 @@ export async function withRevision<T>(
   work: (checkout: Checkout) => Promise<T>,
 ): Promise<T> {
   const commit = await commitOf(root, revision);
-  const folder = mkdtempSync(join(tmpdir(), "quorum-diff-"));
-  try {
+  return inTemporaryFolder(join(tmpdir(), "quorum-diff-"), async (folder) => {
     const archive = join(folder, "base.tar");
     const checkout = join(folder, "base");
     await git(root, ["archive", "--format=tar", "--prefix=base/", `--output=${archive}`, commit]);
@@ -31,9 +31,7 @@ export async function withRevision<T>(
     if (code !== 0) throw new Error(`the files of ${revision} could not be unpacked: ${stderr.trim()}`);
     rmSync(archive);
     return await work({ folder: checkout, commit });
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+  });
 }
 
 /** @throws with the revision, and the fix if the clone is too shallow to contain it */

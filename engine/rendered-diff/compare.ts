@@ -1,6 +1,7 @@
 import { jobLabel } from "../../plan/jobs/index.ts";
 import { diffObjects, type FieldChange } from "../program/diff.ts";
 import { identityOf, type KubeObject, type ObjectIdentity } from "../program/objects.ts";
+import { compareText } from "../../plan/texts/index.ts";
 import { redactChange } from "./redact.ts";
 import type { Rendered } from "./rendered.ts";
 import { fixedFieldsOf, lossByChange, lossByRemoval } from "./replacement.ts";
@@ -133,4 +134,3 @@ function difference(before: KubeObject, after: KubeObject): RenderedChange | und
 }
 
 const nameOf = ({ identity: { kind, namespace = "", name } }: RenderedChange) => `${kind}/${namespace}/${name}`;
-const compareText = (a: string, b: string) => (a < b ? -1 : a > b ? 1 : 0);

@@ -1,5 +1,5 @@
 import { showChange } from "../program/diff.ts";
-import { count } from "../../machine/words.ts";
+import { count } from "../../plan/texts/index.ts";
 import { type RenderedChange, type Risk, risks } from "./compare.ts";
 import type { Fact } from "./topics.ts";
 

@@ -1,4 +1,4 @@
-import { parseYaml } from "../../plan/texts/index.ts";
+import { attempt, parseYaml } from "../../plan/texts/index.ts";
 import type { KubeObject } from "../program/objects.ts";
 import type { RenderedChange } from "./compare.ts";
 import { redactText } from "./redact.ts";
@@ -122,12 +122,8 @@ function ruleGroupsOf(object: KubeObject): (readonly unknown[])[] {
   if (object.kind !== "ConfigMap") return [];
   return Object.values(tree(object["data"])).flatMap((file) => {
     if (typeof file !== "string" || !/^groups:/m.test(file)) return [];
-    try {
-      return [list(at(parseYaml(file, "a rule file"), "groups"))];
-    } catch {
-      // A file that only looks like rules has no alerts; the field's own change is still shown.
-      return [];
-    }
+    // A file that only looks like rules has no alerts; the field's own change is still shown.
+    return attempt(() => [list(at(parseYaml(file, "a rule file"), "groups"))]) ?? [];
   });
 }
 

@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { basename } from "node:path";
-import { parseJson, parseYaml } from "../../plan/texts/index.ts";
+import { mapValues, parseJson, parseYaml } from "../../plan/texts/index.ts";
 import { chooseEngine } from "../options/choose-engine.ts";
 import type { Workspace } from "../../machine/files.ts";
 import { lastLines } from "../../machine/process.ts";
@@ -100,5 +100,5 @@ function hidden(value: unknown): unknown {
   if (value === secretMark || value === unknownMark) return { secure: "in an environment" };
   if (Array.isArray(value)) return value.map(hidden);
   if (typeof value !== "object" || value === null) return value;
-  return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, hidden(item)]));
+  return mapValues(value, (item) => hidden(item));
 }

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import { basename, join } from "node:path";
-import { didYouMean, list, parseYaml, refuse } from "../../plan/texts/index.ts";
-import { applyOverrides, asMap, flatten, isMap, type Overrides } from "../../config/overrides.ts";
+import { didYouMean, isMapping, list, parseYaml, refuse } from "../../plan/texts/index.ts";
+import { applyOverrides, asMap, flatten, type Overrides } from "../../config/overrides.ts";
 import { recordFile, withRecord } from "../../config/cluster-record.ts";
 import { encryptedPaths, mapSecrets, type ValuePath, withEncrypted } from "../../config/encrypted.ts";
 import type { Workspace } from "../../machine/files.ts";
@@ -124,7 +124,7 @@ function readProject(workspace: Workspace): { name: string; defaults: Record<str
   if (typeof name !== "string") throw new Error("Pulumi.yaml has no name, but a Pulumi project must have one");
   const defaults: Record<string, string> = {};
   for (const [key, declared] of Object.entries(asMap(document["config"] ?? {}, "Pulumi.yaml: config"))) {
-    const value = isMap(declared) ? (declared["value"] ?? declared["default"]) : declared;
+    const value = isMapping(declared) ? (declared["value"] ?? declared["default"]) : declared;
     if (value !== undefined) defaults[key.includes(":") ? key : `${name}:${key}`] = flatten(value);
   }
   return { name, defaults };

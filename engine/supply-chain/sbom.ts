@@ -1,9 +1,10 @@
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { parseJson } from "../../plan/texts/index.ts";
 import { root } from "../../machine/paths.ts";
+import { inTemporaryFolder } from "../../machine/files.ts";
 import { remembered } from "./remembered.ts";
 import { lastLines, runProcess } from "../../machine/process.ts";
 import type { Descriptor, Repository } from "../../oci/repository.ts";
@@ -125,9 +126,8 @@ function npmSbom(context: string): Promise<Sbom> {
 
 /** Reads the packages with CycloneDX's own tool. */
 async function readPackages(context: string): Promise<Sbom> {
-  const folder = mkdtempSync(join(tmpdir(), "quorum-sbom-"));
-  const file = join(folder, "sbom.json");
-  try {
+  return inTemporaryFolder(join(tmpdir(), "quorum-sbom-"), async (folder) => {
+    const file = join(folder, "sbom.json");
     const tool = join(root, "node_modules/@cyclonedx/cyclonedx-npm/bin/cyclonedx-npm-cli.js");
     const options = ["--package-lock-only", "--omit", "dev", "--output-reproducible", "--no-validate"];
     const args = [tool, ...options, "--spec-version", "1.6", "--output-file", file, join(context, "package.json")];
@@ -137,9 +137,7 @@ async function readPackages(context: string): Promise<Sbom> {
         `the SBOM of ${context} failed: ${lastLines(ended.stderr, 5).join("\n")}; fix its package-lock.json`,
       );
     return parseJson(readFileSync(file, "utf8"), file) as Sbom;
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+  });
 }
 
 const databases = /^var\/lib\/dpkg\/status(\.d\/[^/.]+)?$/;

@@ -1,11 +1,10 @@
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { parseJson } from "../../plan/texts/index.ts";
+import { count, parseJson } from "../../plan/texts/index.ts";
 import type { Config } from "../../config/parse.ts";
 import { root } from "../../machine/paths.ts";
 import { parseReference } from "../../oci/reference.ts";
 import { type Descriptor, Repository } from "../../oci/repository.ts";
-import { count } from "../../machine/words.ts";
 import { attach } from "./attach.ts";
 import { makeSbom, type Sbom, sbomType } from "./sbom.ts";
 import { signatureProblem, signImage } from "./signature.ts";

@@ -1,8 +1,9 @@
-import { chmodSync, existsSync, mkdtempSync, renameSync, rmSync } from "node:fs";
+import { chmodSync, existsSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { lastLines } from "../../machine/process.ts";
 import { tryRun } from "../../machine/run.ts";
 import { findProgram } from "../packages.ts";
+import { inTemporaryFolder } from "../../machine/files.ts";
 
 const clients = ["micromamba", "mamba", "conda"];
 
@@ -20,8 +21,7 @@ export async function fetchFromCondaForge(
 ): Promise<string | undefined> {
   const client = clients.map((name) => findProgram(name)).find((path) => path !== undefined);
   if (client === undefined) return `none of ${clients.join(", ")} is on the PATH`;
-  const work = mkdtempSync(join(folder, ".conda-"));
-  try {
+  return inTemporaryFolder(join(folder, ".conda-"), async (work) => {
     const environment = join(work, "environment");
     // Leave nothing in the user's package cache.
     const env = { CONDA_PKGS_DIRS: join(work, "packages"), MAMBA_ROOT_PREFIX: join(work, "root") };
@@ -37,7 +37,5 @@ export async function fetchFromCondaForge(
       renameSync(installed(program), join(folder, program));
     }
     return undefined;
-  } finally {
-    rmSync(work, { recursive: true, force: true });
-  }
+  });
 }

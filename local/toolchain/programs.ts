@@ -1,8 +1,9 @@
 import { createHash } from "node:crypto";
-import { existsSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { oneAtATime } from "../../machine/lock.ts";
 import { cacheDir, ensureDir } from "../../machine/paths.ts";
+import { inTemporaryFolder } from "../../machine/files.ts";
 import { fetchFromCondaForge } from "./conda-forge.ts";
 import { patchedModFile, patchFiles } from "./module-patch.ts";
 import { findProgram } from "../packages.ts";
@@ -91,12 +92,9 @@ export async function fetchPart(name: ToolchainPartName, log: Log): Promise<bool
 async function inOnePiece(name: ToolchainPartName, make: (work: string) => Promise<boolean>): Promise<void> {
   const bin = ensureDir(join(cacheDir, "bin"));
   await madeOnce(partDir(name), async () => {
-    const work = mkdtempSync(join(bin, `.${name}-`));
-    try {
+    await inTemporaryFolder(join(bin, `.${name}-`), async (work) => {
       if (await make(work)) renameSync(work, partDir(name));
-    } finally {
-      rmSync(work, { recursive: true, force: true });
-    }
+    });
   });
 }
 

@@ -1,7 +1,6 @@
 import { type Labels, podsOf, withPods } from "../calls/index.ts";
-import type { ChartObject } from "../objects/index.ts";
-
-type Fields = Readonly<Record<string, unknown>>;
+import type { ChartObject, Mapping } from "../objects/index.ts";
+import { withoutKeys } from "../texts/index.ts";
 
 /** Metadata that the API server writes, and would reject or ignore in another cluster. */
 const serverFields = ["creationTimestamp", "generation", "managedFields", "resourceVersion", "selfLink", "uid"];
@@ -20,7 +19,7 @@ export function withoutServerFields(given: ChartObject): ChartObject | undefined
   if (!isExported(given)) return object;
   if (isCreatedByCluster(given)) return undefined;
   const { spec, ...rest } = withMetadata(object, ["finalizers", "ownerReferences"]);
-  return spec === undefined ? rest : { ...rest, spec: withoutAssignments(given, spec as Fields) };
+  return spec === undefined ? rest : { ...rest, spec: withoutAssignments(given, spec as Mapping) };
 }
 
 function isExported({ metadata, status }: ChartObject): boolean {
@@ -46,30 +45,30 @@ function withMetadata(object: ChartObject, dropped: readonly string[]): ChartObj
   return {
     ...object,
     metadata: {
-      ...(without(metadata, dropped) as ChartObject["metadata"]),
+      ...(withoutKeys(metadata, ...dropped) as ChartObject["metadata"]),
       ...(kept.length > 0 && { annotations: Object.fromEntries(kept) }),
     },
   };
 }
 
 /** Removes the addresses, volumes and nodes that the source cluster assigned. */
-function withoutAssignments({ kind, metadata }: ChartObject, spec: Fields): Fields {
-  const drop = (...fields: readonly string[]) => without(spec, fields);
+function withoutAssignments({ kind, metadata }: ChartObject, spec: Mapping): Mapping {
+  const drop = (...fields: readonly string[]) => withoutKeys(spec, ...fields);
   if (kind === "Service" && spec["clusterIP"] !== "None")
     return drop("clusterIP", "clusterIPs", "ipFamilies", "ipFamilyPolicy", "healthCheckNodePort");
   if (kind === "PersistentVolumeClaim" && metadata.annotations?.["pv.kubernetes.io/bind-completed"] !== undefined)
     return drop("volumeName");
   if (kind === "PersistentVolume" && spec["claimRef"] !== undefined) {
-    return { ...spec, claimRef: without(spec["claimRef"] as Fields, serverFields) };
+    return { ...spec, claimRef: withoutKeys(spec["claimRef"] as Mapping, ...serverFields) };
   }
   return kind === "Pod" ? drop("nodeName") : spec;
 }
 
 /** Removes the selector and labels that Kubernetes generates for a Job; it rejects values from another Job. */
 function withoutJobSelector(object: ChartObject): ChartObject {
-  const spec = object["spec"] as Fields | undefined;
+  const spec = object["spec"] as Mapping | undefined;
   if (object.kind !== "Job" || spec === undefined || spec["manualSelector"] === true) return object;
-  const job: ChartObject = { ...object, spec: without(spec, ["selector"]) };
+  const job: ChartObject = { ...object, spec: withoutKeys(spec, "selector") };
   const labels = job.metadata["labels"] as Labels | undefined;
   const relabelled = labels === undefined ? job : { ...job, metadata: { ...job.metadata, labels: ownLabels(labels) } };
   return podsOf(job)?.metadata?.labels === undefined
@@ -80,8 +79,4 @@ function withoutJobSelector(object: ChartObject): ChartObject {
       }));
 }
 
-const ownLabels = (labels: Labels): Labels => without(labels, jobLabels);
-
-function without<Value>(fields: Readonly<Record<string, Value>>, names: readonly string[]): Record<string, Value> {
-  return Object.fromEntries(Object.entries(fields).filter(([name]) => !names.includes(name)));
-}
+const ownLabels = (labels: Labels): Labels => withoutKeys(labels, ...jobLabels);

@@ -1,5 +1,6 @@
 import { type ChartObject, type Patches, setsField } from "../objects/index.ts";
 import { type Additions, type Container, objectsOf, type PodTemplate, withPods } from "../calls/index.ts";
+import { mapValues } from "../texts/index.ts";
 
 interface Subject {
   readonly kind: string;
@@ -29,12 +30,7 @@ export function withAdmittedTokens(
     if (!covered.has(namespace) || isPatched) return object;
     return withPods(object, (pods) => withoutMount(pods, bound.has(namespace)));
   };
-  return Object.fromEntries(
-    Object.entries(additions).map(([name, one]) => [
-      name,
-      { ...one, objects: { ...one.objects, rest: one.objects.rest.map(admit) } },
-    ]),
-  );
+  return mapValues(additions, (one) => ({ ...one, objects: { ...one.objects, rest: one.objects.rest.map(admit) } }));
 }
 
 /** Namespaces whose ServiceAccount `default` gets permissions from a binding. */

@@ -2,7 +2,7 @@ import { parseAddress } from "../texts/index.ts";
 import { elsewhereOf } from "./calls.ts";
 import { type Connection, type Party, tcp } from "./parties.ts";
 
-const anywhere = "0.0.0.0/0";
+export const anywhere = "0.0.0.0/0";
 
 /**
  * Allows a peer to connect to host:port. The addresses behind a hostname are unknown in advance, so the port is open to

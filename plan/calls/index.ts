@@ -11,7 +11,7 @@ export {
   withIngressClass,
   withPods,
 } from "./addition.ts";
-export { toAddress } from "./addresses.ts";
+export { anywhere, toAddress } from "./addresses.ts";
 export { callsApiServer } from "./api-server.ts";
 export {
   type AppPlace,

@@ -22,6 +22,7 @@ import {
   tcp,
   toAddress,
 } from "../calls/index.ts";
+import { compareText } from "../texts/index.ts";
 import { additionParts } from "./addition-connections.ts";
 import { callsOf } from "./call-connections.ts";
 import type { Certified } from "./challenge-connections.ts";
@@ -231,11 +232,7 @@ function connectionsOfJob(name: string, one: JobConnections, settings: Connectio
 }
 
 function byPlaceAndApp(a: Party, b: Party): number {
-  return a.place === b.place ? compare(a.app, b.app) : compare(a.place, b.place);
-}
-
-function compare(a: string, b: string): number {
-  return a < b ? -1 : a > b ? 1 : 0;
+  return a.place === b.place ? compareText(a.app, b.app) : compareText(a.place, b.place);
 }
 
 /** Finds the connections of a peer as source or as destination, without those of its whole namespace; indexed, for many lookups. */

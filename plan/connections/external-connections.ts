@@ -1,5 +1,5 @@
 import { egressGateway, egressPortOf } from "../parts/index.ts";
-import { type Connection, type Endpoint, type Party, tcp } from "../calls/index.ts";
+import { anywhere, type Connection, type Endpoint, type Party, tcp } from "../calls/index.ts";
 
 /** Network location of a host outside the mesh. */
 export interface ExternalPlace {
@@ -16,8 +16,6 @@ export interface ExternalPlace {
 export interface ExternalHosts {
   readonly external?: Readonly<Record<string, ExternalPlace>> | undefined;
 }
-
-const anywhere = "0.0.0.0/0";
 
 /** Address ranges of an external host. */
 function rangesOf({ address, subnets }: ExternalPlace): readonly string[] {

@@ -1,4 +1,5 @@
 import {
+  anywhere,
   callsApiServer,
   type ClusterNetwork,
   type Connection,
@@ -90,7 +91,6 @@ export interface MonitoringNeeds {
 
 const outside: Endpoint = { kind: "outside" };
 const key = "quorum:monitoring";
-const anywhere = "0.0.0.0/0";
 
 /**
  * All connections to and from the monitoring components. The services themselves declare whether Prometheus scrapes

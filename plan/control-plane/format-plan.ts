@@ -1,6 +1,6 @@
 import type { BalancerPlan, ControlPlanePlan, Loss, Requirement } from "./layout/index.ts";
 import { formatOperation } from "./operations/index.ts";
-import { list, type PlanFormat, planTable } from "../texts/index.ts";
+import { count, list, type PlanFormat, planTable } from "../texts/index.ts";
 import type { Graph } from "../calls/index.ts";
 import { differenceLines } from "./cluster-differences.ts";
 import type { MemberStep } from "./members/index.ts";
@@ -236,8 +236,4 @@ function gathered(losses: readonly Loss[]): [string, Loss][] {
 
 function sizeOf(size: Requirement["reserved"]): string {
   return size === undefined ? "-" : `${size.cpuMillis}m, ${size.memoryMiB} MiB`;
-}
-
-function count(number: number, noun: string): string {
-  return `${number} ${noun}${number === 1 ? "" : "s"}`;
 }

@@ -1,10 +1,9 @@
 import { connectionIndex, type ConnectionPlan } from "../connections/index.ts";
 import { meshPorts, parts, proxyStatsPath } from "../parts/index.ts";
 import { type Connection, type Party, type Place, sameParty } from "../calls/index.ts";
+import type { Mapping } from "../objects/index.ts";
 import { hasIdentity, hasProxy, type MembershipNeeds } from "./members.ts";
 import { type MeshObject, present, security } from "./routes/index.ts";
-
-type Fields = Readonly<Record<string, unknown>>;
 
 /** Settings that the authorization policies depend on. */
 export interface AuthorizationNeeds extends MembershipNeeds {
@@ -76,7 +75,7 @@ function policiesOf(party: Party, taken: readonly Connection[], needs: Authoriza
 }
 
 /** One rule for all callers that are allowed the same requests. */
-function rulesOf(taken: readonly Connection[], needs: AuthorizationNeeds): Fields[] {
+function rulesOf(taken: readonly Connection[], needs: AuthorizationNeeds): Mapping[] {
   const rules = taken.map((connection) => ({
     source: sourceOf(connection, needs),
     namespaces: namespacesOf(connection, needs),
@@ -122,7 +121,7 @@ export function principalOf({ place, account }: Party, { mesh, namespaces }: Aut
   return `${mesh.trustDomain}/ns/${namespaces[place]}/sa/${account}`;
 }
 
-function operationOf({ from, port, asked = {} }: Connection): Fields {
+function operationOf({ from, port, asked = {} }: Connection): Mapping {
   const series = port === meshPorts.secureStats ? proxyStatsPath : metricsPath;
   const limits = sameParty(from, parts.prometheus.pods) ? { methods: ["GET"], paths: asked.paths ?? [series] } : asked;
   const sorted = (texts: readonly string[] | undefined) => texts && [...new Set(texts)].sort();

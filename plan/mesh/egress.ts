@@ -1,5 +1,6 @@
 import type { ConnectionPlan } from "../connections/index.ts";
 import { isParty, type Place, sameParty, serviceHost } from "../calls/index.ts";
+import type { Mapping } from "../objects/index.ts";
 import { type AuthorizationNeeds, principalOf } from "./authorization.ts";
 import {
   calledPort,
@@ -19,7 +20,6 @@ import {
 import { hasProxy } from "./members.ts";
 import { egressGateway, egressPortOf, gatewaySelector } from "../parts/index.ts";
 
-type Fields = Readonly<Record<string, unknown>>;
 type Names = Readonly<Record<Place, string>>;
 
 /** An external host that is reached through the egress gateway. */
@@ -33,8 +33,8 @@ interface Hops {
   /** Port of the gateway. */
   readonly port: number;
   /** Destinations of the first and the second hop. */
-  readonly first: Fields;
-  readonly second: Fields;
+  readonly first: Mapping;
+  readonly second: Mapping;
 }
 
 function hopsOf(name: string, external: ExternalHost, namespaces: Names): Hops {
@@ -100,7 +100,7 @@ function opaque(external: ExternalHost): ExternalHost {
 
 const byAddress = ({ address }: ExternalHost) => address !== undefined;
 
-function routesOf(hops: Hops): Fields {
+function routesOf(hops: Hops): Mapping {
   const { external, gateway, host, port, first, second } = hops;
   if (isReadable(external)) return { http: requestRoutes(hops) };
   const inside = { gateways: ["mesh"], port: calledPort(external) };
@@ -115,7 +115,7 @@ function routesOf(hops: Hops): Fields {
  * The gateway distinguishes requests by their host, which cannot be an address: between the hops, such a request uses
  * the host's name in the mesh.
  */
-function requestRoutes({ external, gateway, host, port, first, second }: Hops): Fields[] {
+function requestRoutes({ external, gateway, host, port, first, second }: Hops): Mapping[] {
   const { address, retries, timeoutMillis } = external;
   const number = calledPort(external);
   const authority = address === undefined ? undefined : number === 80 ? address : `${address}:${number}`;
@@ -185,7 +185,7 @@ export function egressGateObjects(plan: ConnectionPlan, needs: EgressNeeds): Mes
   ];
 }
 
-function ruleOf({ name, host, port }: Hops, plan: ConnectionPlan, needs: EgressNeeds): Fields[] {
+function ruleOf({ name, host, port }: Hops, plan: ConnectionPlan, needs: EgressNeeds): Mapping[] {
   const principals = plan.connections.flatMap(({ from, to, external }) =>
     external === name && sameParty(to, egressGateway) && isParty(from) && hasProxy(from, needs)
       ? [principalOf(from, needs)]

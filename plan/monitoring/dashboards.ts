@@ -1,4 +1,4 @@
-import { list, parseJson, type Problem, type UnreadableText } from "../texts/index.ts";
+import { isMapping, list, parseJson, type Problem, type UnreadableText } from "../texts/index.ts";
 
 /** A dashboard as it was read. */
 export interface DashboardFile {
@@ -182,8 +182,4 @@ function packed(name: string, files: readonly DashboardFile[]): DashboardFolder[
 function titleOf(folder: string): string {
   const words = folder.replaceAll("-", " ");
   return `${words.charAt(0).toUpperCase()}${words.slice(1)}`;
-}
-
-function isMapping(value: unknown): value is Record<string, unknown> {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }

@@ -1,6 +1,6 @@
 import { createdObjects, withRunNames } from "./hooks.ts";
 import { isClusterScoped, type ObjectIdentity } from "./kinds.ts";
-import { list, parseYamlStream } from "../texts/index.ts";
+import { list, parseYamlStream, withoutKeys } from "../texts/index.ts";
 
 /** An object as a chart renders it. */
 export interface ChartObject {
@@ -106,7 +106,7 @@ function named(object: Partial<ChartObject>): ChartObject {
 
 /** Helm puts objects without a namespace into the release's; the chart's CRDs determine the scope of its own kinds. */
 function placed(object: ChartObject, namespace: string, all: readonly ChartObject[]): ChartObject {
-  const kept = Object.fromEntries(Object.entries(object).filter(([field]) => field !== "status")) as ChartObject;
+  const kept = withoutKeys(object, "status") as ChartObject;
   if (kept.metadata.namespace !== undefined || isClusterScoped(identityOf(kept)) || isClusterScopedBy(all, kept))
     return kept;
   return { ...kept, metadata: { ...kept.metadata, namespace } };

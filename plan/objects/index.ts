@@ -11,7 +11,7 @@ export {
 } from "./chart.ts";
 export { hookPhases, runsOnlyOnce } from "./hooks.ts";
 export { clusterScopedGroups, groupOf, isBuiltIn, isClusterScoped, type ObjectIdentity } from "./kinds.ts";
-export { type ChangeLater, directive, isMapping, type Mapping, merge } from "./merge.ts";
+export { type ChangeLater, directive, isMapping, type Mapping, mappingOf, merge } from "./merge.ts";
 export { placeOfField } from "./misplaced-field.ts";
 export {
   isFor,

@@ -102,3 +102,6 @@ export function isMapping(value: unknown): value is Mapping {
 function isOpaque(value: unknown): boolean {
   return typeof value === "object" && value !== null && !isMapping(value) && !Array.isArray(value);
 }
+
+/** The value if it is a mapping, otherwise an empty one. */
+export const mappingOf = (value: unknown): Mapping => (isMapping(value) ? value : {});

@@ -1,5 +1,5 @@
 import { didYouMean, glob, type Problem } from "../texts/index.ts";
-import { isMapping, type Mapping } from "./merge.ts";
+import { type Mapping, mappingOf } from "./merge.ts";
 import { typeProblems } from "./type-problems.ts";
 import { kubernetesTypes } from "./types.ts";
 
@@ -100,5 +100,3 @@ export function unmetProblem(pattern: string, objects: readonly PatchedObject[])
 function valueAt(value: unknown, path: string): Mapping | undefined {
   return path.split(".").reduce((place, part) => mappingOf(place)[part], value) as Mapping | undefined;
 }
-
-const mappingOf = (value: unknown): Mapping => (isMapping(value) ? value : {});

@@ -1,5 +1,5 @@
 import type { Problem } from "../texts/index.ts";
-import { directive, isMapping, type Mapping } from "./merge.ts";
+import { directive, type Mapping, mappingOf } from "./merge.ts";
 import { shortKeys } from "./short-keys.ts";
 import { typeProblems } from "./type-problems.ts";
 
@@ -104,5 +104,3 @@ const twice = (short: string) => `is set, but ${short} is the same; remove one o
 function valueAt(value: unknown, path: string): unknown {
   return path.split(".").reduce((place, part) => mappingOf(place)[part], value);
 }
-
-const mappingOf = (value: unknown): Mapping => (isMapping(value) ? value : {});

@@ -1,4 +1,4 @@
-import { type ChangeLater, directive, isMapping, type Mapping, merge } from "./merge.ts";
+import { type ChangeLater, directive, isMapping, type Mapping, mappingOf, merge } from "./merge.ts";
 import { parseQuantity } from "./quantity.ts";
 
 /** Kubernetes' own fields that a service or a job adds to its pods. */
@@ -86,8 +86,6 @@ function withinLimits(container: Mapping, change: unknown): Mapping {
   });
   return moved.reduce<Mapping>((one, next) => merge(one, { resources: next }, containerType) as Mapping, container);
 }
-
-const mappingOf = (value: unknown): Mapping => (isMapping(value) ? value : {});
 
 const listOf = (value: unknown): readonly Mapping[] => (Array.isArray(value) ? value.filter(isMapping) : []);
 

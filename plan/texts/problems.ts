@@ -15,8 +15,8 @@ export class InputError extends Error {
   readonly problems: readonly Problem[];
 
   constructor(subject: string, problems: readonly Problem[]) {
-    const count = problems.length === 1 ? "1 problem" : `${problems.length} problems`;
-    super(`${subject} has ${count}:\n${problems.map((problem) => `  ${formatProblem(problem)}`).join("\n")}`);
+    const lines = problems.map((problem) => `  ${formatProblem(problem)}`);
+    super(`${subject} has ${count(problems.length, "problem")}:\n${lines.join("\n")}`);
     this.name = "InputError";
     this.subject = subject;
     this.problems = problems;
@@ -54,6 +54,11 @@ export function didYouMean(name: string, known: readonly string[]): string | und
     .filter(({ distance }) => distance <= limit)
     .sort((a, b) => a.begins - b.begins || a.distance - b.distance || a.candidate.localeCompare(b.candidate));
   return ranked[0]?.candidate;
+}
+
+/** "1 object", "2 objects". */
+export function count(number: number, thing: string): string {
+  return `${number} ${thing}${number === 1 ? "" : "s"}`;
 }
 
 /** "a", "a and b", "a, b and c". */

@@ -1,4 +1,4 @@
-import { isMapping, type Mapping, parseQuantity } from "../objects/index.ts";
+import { mappingOf, parseQuantity } from "../objects/index.ts";
 import { planResources } from "./resources.ts";
 
 /** A `resources` mapping of a stack file, with its key. */
@@ -120,5 +120,3 @@ function amountOf(name: keyof typeof kinds, part: "requests" | "limits", places:
   });
   return found[0];
 }
-
-const mappingOf = (value: unknown): Mapping => (isMapping(value) ? value : {});

@@ -8,6 +8,7 @@ import { stackUrls } from "../../plan/urls/index.ts";
 import type { StackConfig } from "../../config.ts";
 import type { StackContext } from "../context.ts";
 import type { Platform } from "../platform.ts";
+import { mapValues } from "../../plan/texts/index.ts";
 
 /** Creates Alertmanager with its receivers. */
 export function makeAlerting({ config, provider, images }: StackContext, platform: Platform): void {
@@ -40,12 +41,10 @@ function stackKind({ platform, controlPlane }: StackConfig) {
 }
 
 function receiverArgs(config: StackConfig): Record<string, ReceiverArgs> {
-  return Object.fromEntries(
-    Object.entries(config.monitoring.alertmanager.receivers).map(([name, { webhook, ...receiver }]) => [
-      name,
-      { ...receiver, webhook: webhook && { url: addressOf(webhook, config), bearerToken: webhook.bearerToken } },
-    ]),
-  );
+  return mapValues(config.monitoring.alertmanager.receivers, ({ webhook, ...receiver }) => ({
+    ...receiver,
+    webhook: webhook && { url: addressOf(webhook, config), bearerToken: webhook.bearerToken },
+  }));
 }
 
 /** Alertmanager is in another namespace than the services that it calls. */

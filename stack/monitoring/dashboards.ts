@@ -10,6 +10,7 @@ import { placeOf } from "../../plan/calls/index.ts";
 import { pageUrls } from "../../plan/urls/index.ts";
 import type { StackContext } from "../context.ts";
 import type { Platform } from "../platform.ts";
+import { mapValues } from "../../plan/texts/index.ts";
 import { rulesOf } from "./metrics.ts";
 
 /** Creates the dashboards for all metrics. */
@@ -76,9 +77,7 @@ function makeGrafana({ config, provider, images }: StackContext, platform: Platf
       tls: partTls("grafana", monitoring),
       datasources: Object.fromEntries(datasources.map((uid) => [uid, insideUrl(uid, monitoring.tls !== undefined)])),
       ownDatasources: grafana.datasources,
-      serviceNamespaces: Object.fromEntries(
-        Object.entries(config.services).map(([name, one]) => [name, config.namespaces[placeOf(one)]]),
-      ),
+      serviceNamespaces: mapValues(config.services, (one) => config.namespaces[placeOf(one)]),
       scrapeIntervalSeconds: steadyInterval(monitoring.prometheus.scrapeIntervalSeconds),
       signIn,
       storageClassName: platform.storageClassName,

@@ -1,9 +1,8 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type ImageName, parseImage } from "../../../plan/images/index.ts";
-import { parseJson } from "../../../plan/texts/index.ts";
+import { attempt, count, parseJson } from "../../../plan/texts/index.ts";
 import { cacheDir, ensureDir } from "../../../machine/paths.ts";
-import { count } from "../../../machine/words.ts";
 import { type ConfiguredImage, readImageConfig, readUsers, type UserFiles } from "../../../oci/image-config.ts";
 import { whyUnreachable } from "../../../oci/reach.ts";
 import { Repository } from "../../../oci/repository.ts";
@@ -166,12 +165,8 @@ type Cached = Pick<Found, "read" | "files">;
 
 function readCache(file: string): Cached | undefined {
   if (!existsSync(file)) return undefined;
-  try {
-    return parseJson(readFileSync(file, "utf8"), file) as Cached;
-  } catch {
-    // Another run is writing it, or was interrupted.
-    return undefined;
-  }
+  // If it fails, another run is writing it, or was interrupted.
+  return attempt(() => parseJson(readFileSync(file, "utf8"), file) as Cached);
 }
 
 function writeCache(file: string, cached: Cached): void {

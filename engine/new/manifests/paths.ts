@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { join, relative } from "node:path";
-import { parseYamlStream } from "../../../plan/texts/index.ts";
+import { attempt, parseYamlStream } from "../../../plan/texts/index.ts";
 import { readTextFile } from "../../../config/text-file.ts";
 import { isKustomization } from "../../../stack/manifest-files.ts";
 
@@ -42,12 +42,8 @@ export function manifestsBesideCode(directory: string): string[] {
 const isYaml = (path: string) => /\.(ya?ml|json)$/i.test(path);
 
 function hasObjects(path: string): boolean {
-  try {
-    return parseYamlStream(readTextFile(path), path).some(isObject);
-  } catch {
-    // A template, or a file that is not for Kubernetes.
-    return false;
-  }
+  // It may be a template, or a file that is not for Kubernetes.
+  return attempt(() => parseYamlStream(readTextFile(path), path).some(isObject)) ?? false;
 }
 
 function isObject(document: unknown): boolean {

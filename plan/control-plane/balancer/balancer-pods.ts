@@ -1,4 +1,5 @@
 import { stringify } from "yaml";
+import type { Mapping } from "../../objects/index.ts";
 import { balancerHealthPort } from "./balancer.ts";
 import type { BalancerPlan } from "../layout/index.ts";
 import { kubeconfigPlaceholder } from "./balancer-files.ts";
@@ -12,14 +13,12 @@ interface Mount {
   readonly mountPath: string;
 }
 
-type Fields = Readonly<Record<string, unknown>>;
-
 function staticPod(
   name: string,
   image: string,
-  container: Fields,
+  container: Mapping,
   mounts: readonly Mount[],
-  more: Fields = {},
+  more: Mapping = {},
 ): string {
   const pod = {
     apiVersion: "v1",

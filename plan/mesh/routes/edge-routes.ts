@@ -1,10 +1,9 @@
 import { hostnamesOf } from "../../ingress/index.ts";
+import type { Mapping } from "../../objects/index.ts";
 import { httpRule, matchesOf } from "./istio-routes.ts";
 import { type MeshObject, networking, present } from "./mesh-object.ts";
 import { planRoutes, type RouteTable, type Rule } from "./routes.ts";
 import type { EdgeAddress, TextMatch, TrafficService } from "./traffic-settings.ts";
-
-type Fields = Readonly<Record<string, unknown>>;
 
 /** The gateway for external requests. */
 export interface EdgeGateway {
@@ -64,7 +63,7 @@ export function edgeName(hostname: string): string {
 }
 
 /** A route rule for the ingress gateway: below the service's external path, for each form of it. */
-function edgeRules(table: RouteTable, rule: Rule, address: EdgeAddress): Fields[] {
+function edgeRules(table: RouteTable, rule: Rule, address: EdgeAddress): Mapping[] {
   return placesOf(address)
     .flatMap((place) => urisOf(rule.match?.path, place))
     .map(({ uri, rewritten, suffix, pattern }) => {
@@ -72,7 +71,7 @@ function edgeRules(table: RouteTable, rule: Rule, address: EdgeAddress): Fields[
       const match = (base.length === 0 ? [{}] : base).map((one) => ({
         ...one,
         uri,
-        ...(pattern !== undefined && { headers: { ...(one["headers"] as Fields | undefined), ":path": pattern } }),
+        ...(pattern !== undefined && { headers: { ...(one["headers"] as Mapping | undefined), ":path": pattern } }),
       }));
       return present({
         ...httpRule(table, { ...rule, name: `${table.service}-${rule.name}${suffix}` }, match),
@@ -110,12 +109,12 @@ export function movesPaths(address: EdgeAddress): boolean {
 }
 
 interface Uri {
-  readonly uri: Fields;
+  readonly uri: Mapping;
   /** Replacement for the part that `uri` matches; undefined: no rewrite. */
   readonly rewritten: string | undefined;
   readonly suffix: string;
   /** Additional condition for the path, together with its query. */
-  readonly pattern?: Fields;
+  readonly pattern?: Mapping;
 }
 
 /** The edge paths that correspond to a match inside the mesh; empty if no external request can match. */

@@ -1,5 +1,5 @@
 import { calleeOf, within } from "../../calls/index.ts";
-import { list, parseJson, type Problem } from "../../texts/index.ts";
+import { attempt, list, parseJson, type Problem } from "../../texts/index.ts";
 import { calledPort, externalHostName, isReadable, isWildcard } from "./external.ts";
 import { retryProblems } from "./handling-checks.ts";
 import { isMember, isMeshed, type MeshMode } from "../../parts/index.ts";
@@ -266,9 +266,5 @@ function tokenProblems({ jwt, mode }: CheckedMesh, { services, controller, insid
 }
 
 function isKeySet(text: string): boolean {
-  try {
-    return Array.isArray((parseJson(text, "the key set") as { readonly keys?: unknown }).keys);
-  } catch {
-    return false;
-  }
+  return attempt(() => Array.isArray((parseJson(text, "the key set") as { readonly keys?: unknown }).keys)) ?? false;
 }

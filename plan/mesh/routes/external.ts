@@ -1,11 +1,10 @@
 import { contentHash, formatSubnet, parseSubnet, without } from "../../texts/index.ts";
 import type { Connection } from "../../calls/index.ts";
+import type { Mapping } from "../../objects/index.ts";
 import { retryPolicy, trafficPolicy } from "./istio-routes.ts";
 import { type MeshObject, networking, present, seconds } from "./mesh-object.ts";
 import type { Policy } from "./routes.ts";
 import type { ExternalHost } from "./traffic-settings.ts";
-
-type Fields = Readonly<Record<string, unknown>>;
 
 /** Suffix of names in the mesh for destinations without a DNS name. */
 const suffix = "external.quorum.internal";
@@ -58,7 +57,7 @@ export function externalObjects(name: string, external: ExternalHost): MeshObjec
   ];
 }
 
-export function entryOf(name: string, external: ExternalHost): Fields {
+export function entryOf(name: string, external: ExternalHost): Mapping {
   const { address, port, protocol, tls } = external;
   return {
     hosts: [externalHostName(name, external)],
@@ -79,7 +78,7 @@ export function entryOf(name: string, external: ExternalHost): Fields {
 }
 
 /** At most one rule, with the host's traffic policy. */
-export function rulesOf(name: string, external: ExternalHost): Fields[] {
+export function rulesOf(name: string, external: ExternalHost): Mapping[] {
   const { connections, outliers, retries, tls } = external;
   const policy: Policy = { connections, outliers, locality: undefined, retryBudget: retries?.budget };
   const fields = {
@@ -93,11 +92,11 @@ export function rulesOf(name: string, external: ExternalHost): Fields[] {
  * TLS origination to a hostname that the host's certificate must contain. Istio only checks that automatically if `sni`
  * is not set; with it, any certificate of a known CA would be accepted.
  */
-function originated(name: string): Fields {
+function originated(name: string): Mapping {
   return { mode: "SIMPLE", sni: name, subjectAltNames: [name], caCertificates: systemAuthorities };
 }
 
-function routesOf(name: string, external: ExternalHost): Fields[] {
+function routesOf(name: string, external: ExternalHost): Mapping[] {
   const { timeoutMillis, retries } = external;
   if (timeoutMillis === undefined && retries === undefined) return [];
   return [

@@ -1,10 +1,9 @@
 import type { Problem } from "../../texts/index.ts";
 import { versionedName } from "../../workload/index.ts";
+import type { Mapping } from "../../objects/index.ts";
 import { gatewayApi, type MeshObject, present, seconds } from "./mesh-object.ts";
 import type { Match, RouteTable, Rule } from "./routes.ts";
 import type { MatchSettings, RouteSettings, TextMatch } from "./traffic-settings.ts";
-
-type Fields = Readonly<Record<string, unknown>>;
 
 /** Name of the route for requests inside the mesh; the dot avoids a conflict with the route of the service's ingress. */
 export function gatewayRouteName(service: string): string {
@@ -32,7 +31,7 @@ export function gatewayRoute(table: RouteTable): MeshObject {
   };
 }
 
-function ruleOf({ service, port }: RouteTable, { match, shares, mirror, timeoutMillis }: Rule): Fields {
+function ruleOf({ service, port }: RouteTable, { match, shares, mirror, timeoutMillis }: Rule): Mapping {
   const backend = (version?: string) => ({ name: versionedName(service, version), port });
   return present({
     matches: match && matchesOf(match),
@@ -47,7 +46,7 @@ function ruleOf({ service, port }: RouteTable, { match, shares, mirror, timeoutM
   });
 }
 
-function matchesOf({ headers, path, methods }: Match): Fields[] {
+function matchesOf({ headers, path, methods }: Match): Mapping[] {
   const named = Object.entries(headers).map(([name, { exact, regex }]) =>
     exact === undefined ? { type: "RegularExpression", name, value: regex } : { type: "Exact", name, value: exact },
   );

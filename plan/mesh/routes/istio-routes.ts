@@ -1,9 +1,8 @@
 import { versionedName } from "../../workload/index.ts";
+import type { Mapping } from "../../objects/index.ts";
 import { type MeshObject, networking, present, seconds } from "./mesh-object.ts";
 import { type Affinity, hasRules, type Policy, type RouteTable, type Rule } from "./routes.ts";
 import type { ConnectionLimits, Locality, OutlierSettings, RetrySettings, TextMatch } from "./traffic-settings.ts";
-
-type Fields = Readonly<Record<string, unknown>>;
 
 /** The objects of a route table, in the order in which they must exist. */
 export interface IstioRoutes {
@@ -37,7 +36,7 @@ export const neverArrived = { attempts: 2, retryOn: "connect-failure,refused-str
 export function istioRoutes(table: RouteTable, visibleIn: readonly string[] = ["."]): IstioRoutes {
   const { annotations, service, host, subsets, policy } = table;
   const exportTo = [...visibleIn];
-  const rule = (name: string, spec: Fields): MeshObject => ({
+  const rule = (name: string, spec: Mapping): MeshObject => ({
     apiVersion: networking,
     kind: "DestinationRule",
     name,
@@ -65,7 +64,7 @@ export function istioRoutes(table: RouteTable, visibleIn: readonly string[] = ["
 }
 
 /** One rule in the form of a VirtualService. */
-export function httpRule(table: RouteTable, rule: Rule, match: readonly Fields[] = matchesOf(rule)): Fields {
+export function httpRule(table: RouteTable, rule: Rule, match: readonly Mapping[] = matchesOf(rule)): Mapping {
   const { mirror, timeoutMillis, retries, fault } = rule;
   return present({
     name: rule.name,
@@ -83,18 +82,18 @@ export function httpRule(table: RouteTable, rule: Rule, match: readonly Fields[]
   });
 }
 
-function routeOf(table: RouteTable, { shares }: Rule): Fields[] {
+function routeOf(table: RouteTable, { shares }: Rule): Mapping[] {
   if (shares.length === 0) return [{ destination: destination(table) }];
   return shares.map(({ version, percent }) => ({ destination: destination(table, version), weight: percent }));
 }
 
-function destination({ host, port, subsets }: RouteTable, version?: string): Fields {
+function destination({ host, port, subsets }: RouteTable, version?: string): Mapping {
   const subset = subsets.find((one) => one.version === version)?.name;
   return { host, ...(subset !== undefined && { subset }), port: { number: port } };
 }
 
 /** The conditions of a rule: with several methods one alternative for each. */
-export function matchesOf({ match }: Pick<Rule, "match">): Fields[] {
+export function matchesOf({ match }: Pick<Rule, "match">): Mapping[] {
   if (match === undefined) return [];
   const { headers, path, methods = [undefined] } = match;
   return methods.map((method) =>
@@ -109,11 +108,11 @@ export function matchesOf({ match }: Pick<Rule, "match">): Fields[] {
   );
 }
 
-export function textMatch({ exact, prefix, regex }: TextMatch): Fields {
+export function textMatch({ exact, prefix, regex }: TextMatch): Mapping {
   return present({ exact, prefix, regex });
 }
 
-export function retryPolicy({ attempts, perTryMillis, on }: RetrySettings): Fields {
+export function retryPolicy({ attempts, perTryMillis, on }: RetrySettings): Mapping {
   if (attempts === 0) return { attempts };
   return present({
     attempts,
@@ -123,7 +122,7 @@ export function retryPolicy({ attempts, perTryMillis, on }: RetrySettings): Fiel
 }
 
 /** How a caller's proxy treats a host. */
-export function trafficPolicy({ affinity, connections, outliers, locality, retryBudget }: Policy): Fields {
+export function trafficPolicy({ affinity, connections, outliers, locality, retryBudget }: Policy): Mapping {
   const balancer = present({
     consistentHash: affinity && consistentHash(affinity),
     localityLbSetting: locality && localitySetting(locality),
@@ -137,13 +136,13 @@ export function trafficPolicy({ affinity, connections, outliers, locality, retry
 }
 
 /** A proxy connects to pods directly, so the Service's session affinity has no effect. */
-function consistentHash({ by, seconds }: Affinity): Fields {
+function consistentHash({ by, seconds }: Affinity): Mapping {
   return by === "address"
     ? { useSourceIp: true }
     : { httpCookie: { name: "quorum-affinity", path: "/", ttl: `${seconds}s` } };
 }
 
-function connectionPool(limits: ConnectionLimits): Fields {
+function connectionPool(limits: ConnectionLimits): Mapping {
   const { max, pending, requests, requestsEach, retries, connectMillis, idleSeconds } = limits;
   const tcp = present({
     maxConnections: max,
@@ -162,7 +161,7 @@ function connectionPool(limits: ConnectionLimits): Fields {
   };
 }
 
-function outlierDetection(settings: OutlierSettings): Fields {
+function outlierDetection(settings: OutlierSettings): Mapping {
   return {
     consecutive5xxErrors: settings.consecutive5xx,
     interval: `${settings.intervalSeconds}s`,
@@ -178,7 +177,7 @@ const places = {
   region: ["topology.kubernetes.io/region"],
 } as const;
 
-function localitySetting(locality: Locality): Fields {
+function localitySetting(locality: Locality): Mapping {
   if (typeof locality === "object") {
     return { enabled: true, distribute: Object.entries(locality).map(([from, to]) => ({ from, to })) };
   }

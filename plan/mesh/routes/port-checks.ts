@@ -1,4 +1,4 @@
-import { type Call, calleeOf, type OutboundSettings } from "../../calls/index.ts";
+import { anywhere, type Call, calleeOf, type OutboundSettings } from "../../calls/index.ts";
 import { overlap, parseSubnet, type Problem } from "../../texts/index.ts";
 import { calledPort, isReadable } from "./external.ts";
 import type { ExternalHost } from "./traffic-settings.ts";
@@ -9,8 +9,6 @@ export interface PortUser {
   readonly calls: readonly Call[];
   readonly outbound?: readonly OutboundSettings[] | undefined;
 }
-
-const anywhere = "0.0.0.0/0";
 
 /**
  * Destinations that a caller's proxy cannot distinguish. For TCP it sees an address and a port, and for a host without

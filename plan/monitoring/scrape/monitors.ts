@@ -1,9 +1,7 @@
-import { selects } from "../../objects/index.ts";
+import { type Selector, selects } from "../../objects/index.ts";
+import type { Labels } from "../../calls/index.ts";
 import { foundTarget } from "./found-cluster.ts";
 import type { OwnTarget } from "./own-targets.ts";
-
-type Labels = Readonly<Record<string, string>>;
-type Selector = Parameters<typeof selects>[0];
 
 interface Metadata {
   readonly name: string;

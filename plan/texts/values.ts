@@ -1,0 +1,39 @@
+/** Whether a value is an object, and not a list. That of `plan/objects` also rejects instances of classes, such as outputs. */
+export function isMapping(value: unknown): value is Record<string, unknown> {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}
+
+/** The value at a path of keys; undefined if it does not exist. */
+export function valueAt(value: unknown, path: readonly string[]): unknown {
+  return path.reduce<unknown>(
+    (node, part) => (typeof node === "object" && node !== null ? (node as Record<string, unknown>)[part] : undefined),
+    value,
+  );
+}
+
+/** A mapping with the same keys and other values. */
+export function mapValues<From, To>(
+  record: Readonly<Record<string, From>> | object,
+  map: (value: From, key: string) => To,
+): Record<string, To> {
+  return Object.fromEntries(Object.entries(record).map(([key, value]) => [key, map(value as From, key)]));
+}
+
+/** A copy without the given keys. */
+export function withoutKeys<Value>(record: Readonly<Record<string, Value>>, ...keys: string[]): Record<string, Value> {
+  return Object.fromEntries(Object.entries(record).filter(([key]) => !keys.includes(key)));
+}
+
+/** Orders strings by their code units, which is the same in every locale. */
+export function compareText(a: string, b: string): number {
+  return a < b ? -1 : a > b ? 1 : 0;
+}
+
+/** The result of work that can fail for a reason that does not matter; undefined if it throws. */
+export function attempt<Result>(work: () => Result): Result | undefined {
+  try {
+    return work();
+  } catch {
+    return undefined;
+  }
+}
