@@ -11,7 +11,7 @@ import {
   undeclared,
 } from "../calls/index.ts";
 import { type ChartObject, describe, replacementOf } from "../objects/index.ts";
-import type { Problem } from "../texts/index.ts";
+import { oneProblem, type Problem } from "../texts/index.ts";
 import type { Slice, StackFile } from "../../config/schema/slice.ts";
 import { annotationProblems, type ControllerSettings } from "./ingress-annotations.ts";
 import { createdNamespaces } from "./namespaces.ts";
@@ -79,37 +79,25 @@ function objectProblems(
     const own = Object.values(appPlaces).some((place) => metadata.namespace === namespaces[place]);
     const app = own ? podsOf(object)?.metadata?.labels?.["app"] : undefined;
     const outside = mayBeOutside ? undefined : placeOutside(object, inside, addition);
-    if (outside !== undefined)
-      return [
-        {
-          key,
-          text: `has ${describe(object)}, which is ${outside}`,
-        },
-      ];
+    if (outside !== undefined) return oneProblem(key, `has ${describe(object)}, which is ${outside}`);
     const replacement = replacementOf(object);
     if (replacement !== undefined)
-      return [
-        {
-          key,
-          text: `has ${describe(object)} of ${object.apiVersion}, which Kubernetes no longer serves; use ${replacement}, whose fields may differ`,
-        },
-      ];
+      return oneProblem(
+        key,
+        `has ${describe(object)} of ${object.apiVersion}, which Kubernetes no longer serves; use ${replacement}, whose fields may differ`,
+      );
     if (kind === "Namespace" && Object.values(namespaces).includes(metadata.name))
       return [{ key, text: `has ${describe(object)}, which the stack creates itself; remove it` }];
     if (own && ofServices.includes(kind) && Object.hasOwn(services, metadata.name))
-      return [
-        {
-          key,
-          text: `has ${describe(object)}, but quorum:services.${metadata.name} creates an object with that name; rename one of them`,
-        },
-      ];
+      return oneProblem(
+        key,
+        `has ${describe(object)}, but quorum:services.${metadata.name} creates an object with that name; rename one of them`,
+      );
     if (app !== undefined && Object.hasOwn(taken, app))
-      return [
-        {
-          key,
-          text: `has ${describe(object)}, whose pods have the label app=${app}, which also selects those of ${Object.hasOwn(services, app) ? "quorum:services" : "quorum:jobs"}.${app}; change one of them`,
-        },
-      ];
+      return oneProblem(
+        key,
+        `has ${describe(object)}, whose pods have the label app=${app}, which also selects those of ${Object.hasOwn(services, app) ? "quorum:services" : "quorum:jobs"}.${app}; change one of them`,
+      );
     return [];
   });
 }
@@ -142,17 +130,13 @@ function callProblems(key: string, call: Call, additions: Additions, stack: Addi
     return [undeclared(key, callee, callee, { declared, external, added })];
   }
   if (isLimited(call))
-    return [
-      {
-        key,
-        text: `restricts requests to ${callee}, but that is not in the mesh, and NetworkPolicies cannot do that; write only its name`,
-      },
-    ];
-  if (called.some(({ selector }) => selector !== undefined)) return [];
-  return [
-    {
+    return oneProblem(
       key,
-      text: `is "${callee}", but that Service has no selector, so its pods are unknown; add its endpoints to outbound, or call another Service`,
-    },
-  ];
+      `restricts requests to ${callee}, but that is not in the mesh, and NetworkPolicies cannot do that; write only its name`,
+    );
+  if (called.some(({ selector }) => selector !== undefined)) return [];
+  return oneProblem(
+    key,
+    `is "${callee}", but that Service has no selector, so its pods are unknown; add its endpoints to outbound, or call another Service`,
+  );
 }

@@ -1,4 +1,4 @@
-import { didYouMean, list, type Problem } from "../texts/index.ts";
+import { didYouMean, list, oneProblem, type Problem } from "../texts/index.ts";
 import { type Call, calleeOf } from "./calls.ts";
 import { elsewhereProblems } from "./elsewhere-checks.ts";
 import type { Place } from "./parties.ts";
@@ -29,12 +29,10 @@ export function callProblems(
     const elsewhere = elsewhereProblems(`${key}.calls.${index}`, call, namespaces);
     if (elsewhere !== undefined) return elsewhere;
     if (external.includes(callee) && typeof call !== "string" && !declared.includes(callee))
-      return [
-        {
-          key: at,
-          text: `is "${callee}", which is in quorum:mesh.external, but requests to external hosts cannot be restricted; write only its name`,
-        },
-      ];
+      return oneProblem(
+        at,
+        `is "${callee}", which is in quorum:mesh.external, but requests to external hosts cannot be restricted; write only its name`,
+      );
     const known = unread || [...declared, ...external].includes(callee);
     return known ? [] : [undeclared(at, callee, callee, { declared, external })];
   });

@@ -1,5 +1,5 @@
 import { isAppPlace } from "./app-places.ts";
-import type { Problem } from "../texts/index.ts";
+import { oneProblem, type Problem } from "../texts/index.ts";
 import { type Call, elsewhereOf, isLimited } from "./calls.ts";
 import type { Place } from "./parties.ts";
 
@@ -20,12 +20,10 @@ export function elsewhereProblems(
   const at = typeof call === "string" ? key : `${key}.namespace`;
   const got = typeof call === "string" ? call : namespace;
   if (place !== undefined && isAppPlace(place as Place))
-    return [
-      {
-        key: at,
-        text: `is "${got}", but ${namespace} is the namespace of the services; write ${service ?? "the service's name"}`,
-      },
-    ];
+    return oneProblem(
+      at,
+      `is "${got}", but ${namespace} is the namespace of the services; write ${service ?? "the service's name"}`,
+    );
   if (place !== undefined) {
     const text = `is "${got}", but that is quorum:namespaces.${place}, which allows only clients that the stack declares; remove it`;
     return [{ key: at, text }];

@@ -1,5 +1,5 @@
 import type { Connection, Elsewhere, Party, Place } from "../calls/index.ts";
-import type { Problem } from "../texts/index.ts";
+import { oneProblem, type Problem } from "../texts/index.ts";
 
 /** Pods in a namespace outside the stack that connect to pods of the stack. */
 export type Client = Omit<Elsewhere, "service">;
@@ -35,11 +35,9 @@ export function clientProblems(
   return clients.flatMap(({ namespace }, index) => {
     const [place] = Object.entries(namespaces).find(([, name]) => name === namespace) ?? [];
     if (place === undefined) return [];
-    return [
-      {
-        key: `${key}.calledFrom.${index}`,
-        text: `is "${namespace}", but that is quorum:namespaces.${place}, where callers declare their calls; remove it, and add calls to the caller`,
-      },
-    ];
+    return oneProblem(
+      `${key}.calledFrom.${index}`,
+      `is "${namespace}", but that is quorum:namespaces.${place}, where callers declare their calls; remove it, and add calls to the caller`,
+    );
   });
 }

@@ -13,7 +13,7 @@ import { type Client, clientProblems } from "./client-connections.ts";
 import { type ConnectionSettings, exposedTo, type JobConnections, type ServiceConnections } from "./connections.ts";
 import { workloadEntries } from "../workloads/index.ts";
 import { platformConnections } from "./platform-connections.ts";
-import type { Problem } from "../texts/index.ts";
+import { oneProblem, type Problem } from "../texts/index.ts";
 
 /** Context that declared connections are checked against. */
 export interface ConnectionSurroundings {
@@ -78,12 +78,10 @@ function jobCallProblems(name: string, { call, calls }: JobConnections, declared
 function selfProblems(name: string, { calls, kind }: CheckedService): Problem[] {
   const index = calls.map(calleeOf).indexOf(name);
   if (index < 0 || kind === "StatefulSet") return [];
-  return [
-    {
-      key: `quorum:services.${name}.calls.${index}`,
-      text: `is "${name}", but only pods of a StatefulSet connect to each other, and a pod can always connect to itself; remove it`,
-    },
-  ];
+  return oneProblem(
+    `quorum:services.${name}.calls.${index}`,
+    `is "${name}", but only pods of a StatefulSet connect to each other, and a pod can always connect to itself; remove it`,
+  );
 }
 
 function placeProblems(
@@ -128,12 +126,10 @@ function outboundProblems(key: string, outbound: readonly OutboundSettings[], in
     const at = `${key}.outbound.${index}`;
     const own = inside.find((one) => within(subnet, one));
     if (own !== undefined) {
-      return [
-        {
-          key: `${at}.subnet`,
-          text: `is "${subnet}", but that is within the cluster's own ${own}; add the service to calls instead, as NAME.NAMESPACE:${port} for another namespace`,
-        },
-      ];
+      return oneProblem(
+        `${at}.subnet`,
+        `is "${subnet}", but that is within the cluster's own ${own}; add the service to calls instead, as NAME.NAMESPACE:${port} for another namespace`,
+      );
     }
     return shown.indexOf(shown[index] ?? "") < index
       ? [{ key: at, text: `is ${shown[index] ?? ""}, but it is already listed; remove it` }]
@@ -144,12 +140,10 @@ function outboundProblems(key: string, outbound: readonly OutboundSettings[], in
 function repositoryProblems(subnet: string | undefined, inside: readonly string[]): Problem[] {
   const own = subnet === undefined ? undefined : inside.find((one) => within(subnet, one));
   if (own === undefined) return [];
-  return [
-    {
-      key: "quorum:backup.outbound.subnet",
-      text: `is "${subnet ?? ""}", but that is within the cluster's own ${own}, and backups must be stored outside the cluster; set the subnet of an external repository`,
-    },
-  ];
+  return oneProblem(
+    "quorum:backup.outbound.subnet",
+    `is "${subnet ?? ""}", but that is within the cluster's own ${own}, and backups must be stored outside the cluster; set the subnet of an external repository`,
+  );
 }
 
 /** Pods are distinguished only by their label `app`. */

@@ -20,6 +20,7 @@ import {
   contains,
   formatSubnet,
   list,
+  oneProblem,
   overlap,
   parseAddress,
   parseSubnet,
@@ -62,12 +63,10 @@ function memberProblems(settings: KubeadmSettings, placements: readonly Placemen
   const dedicated = names("etcd");
   const count = controlPlane.length;
   if (count === 0) {
-    return [
-      {
-        key: hostsKey,
-        text: "has no control-plane host, but at least one is required; remove `role` or set it to control-plane for one host",
-      },
-    ];
+    return oneProblem(
+      hostsKey,
+      "has no control-plane host, but at least one is required; remove `role` or set it to control-plane for one host",
+    );
   }
   // Each cluster is counted separately.
   const holders = hosts.filter(([, { role }]) => role !== "events");
@@ -107,20 +106,16 @@ function countProblems(names: readonly string[], role: string, fix: string): Pro
   const are = `has ${count} ${role} hosts (${list(names)})`;
   if (count > maximumMembers) {
     const surplus = role === "control-plane" ? "set role: worker for" : "remove";
-    return [
-      {
-        key: hostsKey,
-        text: `${are}, but etcd supports at most ${maximumMembers} voting members; ${surplus} ${count - maximumMembers} or more`,
-      },
-    ];
+    return oneProblem(
+      hostsKey,
+      `${are}, but etcd supports at most ${maximumMembers} voting members; ${surplus} ${count - maximumMembers} or more`,
+    );
   }
   if (count === 2 || count % 2 === 1) return [];
-  return [
-    {
-      key: hostsKey,
-      text: `${are}, but it must be an odd number: ${count} members tolerate the failure of ${toleranceOf(count)}, like ${count - 1}, but more can fail; ${fix}`,
-    },
-  ];
+  return oneProblem(
+    hostsKey,
+    `${are}, but it must be an odd number: ${count} members tolerate the failure of ${toleranceOf(count)}, like ${count - 1}, but more can fail; ${fix}`,
+  );
 }
 
 /** Checks the member counts that the user sets: their sum, and whether the failure of one host loses the quorum. */
@@ -128,12 +123,10 @@ function givenMemberProblems(hosts: readonly (readonly [string, HostSettings])[]
   const holders = hosts.filter(([, { etcdMembers }]) => (etcdMembers ?? 0) > 0);
   const total = holders.reduce((sum, [, { etcdMembers }]) => sum + (etcdMembers ?? 0), 0);
   if (total === 0 || total > maximumMembers || total % 2 === 0) {
-    return [
-      {
-        key: hostsKey,
-        text: `has ${total} etcd members in total, but it must be 1, 3, 5 or 7; change etcdMembers of one host`,
-      },
-    ];
+    return oneProblem(
+      hostsKey,
+      `has ${total} etcd members in total, but it must be 1, 3, 5 or 7; change etcdMembers of one host`,
+    );
   }
   return holders.flatMap(([name, { etcdMembers = 0, role }]): Problem[] => {
     const key = `${hostsKey}.${name}.etcdMembers`;
@@ -141,12 +134,10 @@ function givenMemberProblems(hosts: readonly (readonly [string, HostSettings])[]
       return [{ key, text: `is ${etcdMembers}, but ${name} is a worker; set its role to control-plane or etcd` }];
     }
     if (holders.length === 1 || total - etcdMembers >= quorumOf(total)) return [];
-    return [
-      {
-        key,
-        text: `is ${etcdMembers}, but ${etcdMembers} of ${total} members on one host lose the quorum when it fails; put all ${total} on the most reliable host, or one on each of ${total} hosts`,
-      },
-    ];
+    return oneProblem(
+      key,
+      `is ${etcdMembers}, but ${etcdMembers} of ${total} members on one host lose the quorum when it fails; put all ${total} on the most reliable host, or one on each of ${total} hosts`,
+    );
   });
 }
 
@@ -154,12 +145,10 @@ function goalProblems(settings: KubeadmSettings, placements: readonly Placement[
   if (settings.goal !== "storage-redundancy") return [];
   return placements.flatMap(({ host, etcd, redundantStorage }): Problem[] => {
     if (etcd === 0 || redundantStorage) return [];
-    return [
-      {
-        key: `${hostsKey}.${host}.storage`,
-        text: `is single, but goal storage-redundancy needs redundant storage under etcd; mirror the disk and set it to redundant, or set goal to minimal`,
-      },
-    ];
+    return oneProblem(
+      `${hostsKey}.${host}.storage`,
+      `is single, but goal storage-redundancy needs redundant storage under etcd; mirror the disk and set it to redundant, or set goal to minimal`,
+    );
   });
 }
 
@@ -203,12 +192,10 @@ function podSubnetProblems(settings: KubeadmSettings): Problem[] {
   const names = Object.keys(settings.hosts);
   const slots = slotsOf(whole);
   if (slots < names.length) {
-    return [
-      {
-        key: "quorum:controlPlane.network.podSubnet",
-        text: `is ${settings.network.podSubnet}, but it must fit a /${hostSubnetPrefix} for each of ${names.length} hosts and fits ${slots}; set a larger range, for example 10.244.0.0/16`,
-      },
-    ];
+    return oneProblem(
+      "quorum:controlPlane.network.podSubnet",
+      `is ${settings.network.podSubnet}, but it must fit a /${hostSubnetPrefix} for each of ${names.length} hosts and fits ${slots}; set a larger range, for example 10.244.0.0/16`,
+    );
   }
   const problems: Problem[] = [];
   const taken: { name: string; subnet: Subnet }[] = [];

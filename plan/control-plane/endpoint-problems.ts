@@ -1,7 +1,7 @@
 import { compareCluster } from "./cluster-differences.ts";
 import type { StepContext } from "./layout/index.ts";
 import { endpointHost, type ClusterState } from "./operations/index.ts";
-import type { Problem } from "../texts/index.ts";
+import { oneProblem, type Problem } from "../texts/index.ts";
 
 const key = "quorum:controlPlane";
 
@@ -30,11 +30,9 @@ export function endpointProblems({ settings, plan }: StepContext, found: Cluster
     ...unready,
     ...(certified.includes(name)
       ? []
-      : [
-          {
-            key: `${key}.certSans`,
-            text: `does not have ${name}, but clients use that until they have the new endpoint; add it, and remove it once none does`,
-          },
-        ]),
+      : oneProblem(
+          `${key}.certSans`,
+          `does not have ${name}, but clients use that until they have the new endpoint; add it, and remove it once none does`,
+        )),
   ];
 }

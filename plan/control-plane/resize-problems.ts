@@ -1,7 +1,7 @@
 import { compareCluster } from "./cluster-differences.ts";
 import type { ControlPlanePlan } from "./layout/index.ts";
 import { type ClusterState, leavingHosts, machinesOf, movedHosts, type Residents } from "./operations/index.ts";
-import { list, type Problem } from "../texts/index.ts";
+import { list, oneProblem, type Problem } from "../texts/index.ts";
 
 const key = "quorum:controlPlane.hosts";
 
@@ -25,12 +25,10 @@ export function resizeProblems(
     ...deadProblems(plan, found, dead),
     ...leaving.flatMap(({ name, down }) =>
       down && !dead.includes(name)
-        ? [
-            {
-              key: `${key}.${name}`,
-              text: `is not in the file, and the host is down; start it, or add --dead ${name} if it never starts again with its disks`,
-            },
-          ]
+        ? oneProblem(
+            `${key}.${name}`,
+            `is not in the file, and the host is down; start it, or add --dead ${name} if it never starts again with its disks`,
+          )
         : [],
     ),
     ...stayingProblems(plan, found, new Set([...differences.map(({ host }) => host), ...moved])),
@@ -65,12 +63,10 @@ function deadProblems(plan: ControlPlanePlan, found: ClusterState, dead: readonl
   return dead.flatMap((name) => {
     const host = leaving.find((one) => one.name === name);
     if (planned.has(name))
-      return [
-        {
-          key: "--dead",
-          text: `lists ${name}, but it is in the stack file; run \`npm run control-plane -- replace ${name}\``,
-        },
-      ];
+      return oneProblem(
+        "--dead",
+        `lists ${name}, but it is in the stack file; run \`npm run control-plane -- replace ${name}\``,
+      );
     // An interrupted run may have removed it already.
     return host?.down !== false
       ? []

@@ -11,7 +11,7 @@ import {
   tlsSecretName,
 } from "./ingress.ts";
 import { type IngressPorts, platformParts } from "../parts/index.ts";
-import type { Problem } from "../texts/index.ts";
+import { oneProblem, type Problem } from "../texts/index.ts";
 import { ignoredProtection } from "./traefik-annotations.ts";
 
 interface CheckedService extends Slice<ServiceKeys, "headless" | "affinitySeconds?"> {
@@ -173,12 +173,10 @@ function grpcProblems(
   if (protocol !== "grpc" || controller !== "existing" || annotations === "nginx") return [];
   const fix =
     "set quorum:ingress.annotations to nginx if the controller supports those of nginx, or use api: HTTPRoute";
-  return [
-    {
-      key,
-      text: `is "grpc", but an Ingress needs annotations for it, and other controllers would use HTTP/1.1 for the service; ${fix}`,
-    },
-  ];
+  return oneProblem(
+    key,
+    `is "grpc", but an Ingress needs annotations for it, and other controllers would use HTTP/1.1 for the service; ${fix}`,
+  );
 }
 
 /**
@@ -194,12 +192,10 @@ export function tlsPortProblem(
   otherwise = "",
 ): Problem[] {
   if (controller === "existing" || tls === undefined || expose.httpsPort === redirectPort) return [];
-  return [
-    {
-      key: `${key}.tls`,
-      text: `is set, but requests without TLS are redirected to port ${redirectPort}, and quorum:ingress.expose.httpsPort is ${expose.httpsPort}; set that to ${redirectPort}${otherwise}`,
-    },
-  ];
+  return oneProblem(
+    `${key}.tls`,
+    `is set, but requests without TLS are redirected to port ${redirectPort}, and quorum:ingress.expose.httpsPort is ${expose.httpsPort}; set that to ${redirectPort}${otherwise}`,
+  );
 }
 
 /** No message shows a password. */
@@ -275,12 +271,10 @@ function mixedCertificateProblems(entries: readonly NamedEntry[]): Problem[] {
         one.api === "Ingress" && one.hostname !== ingress.hostname && tlsSecretName(service, one) === secret,
     );
     if (other === undefined) return [];
-    return [
-      {
-        key: `quorum:services.${name}.ingress.tls.secretName`,
-        text: `is "${secret}", but that of the Ingress of quorum:services.${other[0]} is the same, and no certificate has the names of both kinds; remove it, or set both api to the same`,
-      },
-    ];
+    return oneProblem(
+      `quorum:services.${name}.ingress.tls.secretName`,
+      `is "${secret}", but that of the Ingress of quorum:services.${other[0]} is the same, and no certificate has the names of both kinds; remove it, or set both api to the same`,
+    );
   });
 }
 
@@ -301,29 +295,23 @@ function gatewayProblems(entries: readonly NamedEntry[], { ingress }: IngressCon
       // Two services of one name are told of each other above.
       ...(tls?.issuer === issuer || hostname === secure[0]?.[1].hostname
         ? []
-        : [
-            {
-              key: `quorum:services.${name}.ingress.tls.issuer`,
-              text: differs(tls?.issuer, `quorum:services.${secure[0]?.[0] ?? ""}`, issuer),
-            },
-          ]),
+        : oneProblem(
+            `quorum:services.${name}.ingress.tls.issuer`,
+            differs(tls?.issuer, `quorum:services.${secure[0]?.[0] ?? ""}`, issuer),
+          )),
       ...(httpsListener(hostname).length <= longestListener
         ? []
-        : [
-            {
-              key: `quorum:services.${name}.ingress.hostname`,
-              text: `has ${hostname.length} characters, but with TLS on a Gateway the maximum is ${hostname.length - httpsListener(hostname).length + longestListener}; set a shorter one, or use api: Ingress`,
-            },
-          ]),
+        : oneProblem(
+            `quorum:services.${name}.ingress.hostname`,
+            `has ${hostname.length} characters, but with TLS on a Gateway the maximum is ${hostname.length - httpsListener(hostname).length + longestListener}; set a shorter one, or use api: Ingress`,
+          )),
     ]),
     ...(hostnames.size < mostListeners
       ? []
-      : [
-          {
-            key: "quorum:ingress.gateway",
-            text: `has ${hostnames.size} hostnames with TLS, but a Gateway supports ${mostListeners - 1}; use api: Ingress for some`,
-          },
-        ]),
+      : oneProblem(
+          "quorum:ingress.gateway",
+          `has ${hostnames.size} hostnames with TLS, but a Gateway supports ${mostListeners - 1}; use api: Ingress for some`,
+        )),
   ];
 }
 

@@ -1,4 +1,4 @@
-import type { Problem } from "../texts/index.ts";
+import { oneProblem, type Problem } from "../texts/index.ts";
 import type { IngressSettings } from "./ingress.ts";
 
 /** A service's name, with its ingress settings. */
@@ -22,12 +22,10 @@ function samePathProblems(entries: readonly Entry[]): Problem[] {
     const other = taken.get(place);
     taken.set(place, other ?? name);
     if (other === undefined) return [];
-    return [
-      {
-        key: `quorum:services.${name}.ingress.path`,
-        text: `is "${path}", but quorum:services.${other}.ingress already has that path of ${hostname}; set another, or another hostname`,
-      },
-    ];
+    return oneProblem(
+      `quorum:services.${name}.ingress.path`,
+      `is "${path}", but quorum:services.${other}.ingress already has that path of ${hostname}; set another, or another hostname`,
+    );
   });
 }
 
@@ -47,12 +45,10 @@ function mixedKindProblems(entries: readonly Entry[]): Problem[] {
     );
     if (above === undefined) return [];
     const [other, { path }] = above;
-    return [
-      {
-        key: `quorum:services.${name}.ingress.api`,
-        text: `is "Ingress", but quorum:services.${other}.ingress is an HTTPRoute for ${path}, which would get all requests for ${one.path} too; set both to the same`,
-      },
-    ];
+    return oneProblem(
+      `quorum:services.${name}.ingress.api`,
+      `is "Ingress", but quorum:services.${other}.ingress is an HTTPRoute for ${path}, which would get all requests for ${one.path} too; set both to the same`,
+    );
   });
 }
 
@@ -70,12 +66,10 @@ function wildcardProblems(entries: readonly Entry[]): Problem[] {
     if (below === undefined || (path === "/" && rewritePath === undefined)) return [];
     const [other, { hostname: exact }] = below;
     const [field, value] = rewritePath === undefined ? ["path", path] : ["rewritePath", rewritePath];
-    return [
-      {
-        key: `quorum:services.${name}.ingress.${field}`,
-        text: `is "${value}", but ${hostname} also matches ${exact}, which belongs to quorum:services.${other}; remove it, or set a hostname without overlap`,
-      },
-    ];
+    return oneProblem(
+      `quorum:services.${name}.ingress.${field}`,
+      `is "${value}", but ${hostname} also matches ${exact}, which belongs to quorum:services.${other}; remove it, or set a hostname without overlap`,
+    );
   });
 }
 

@@ -1,5 +1,5 @@
 import type { Call } from "../calls/index.ts";
-import { didYouMean, type Problem } from "../texts/index.ts";
+import { didYouMean, oneProblem, type Problem, problemsBelow } from "../texts/index.ts";
 import { imageNameProblem, type ImageSources } from "../images/index.ts";
 import {
   callsWithoutPort,
@@ -119,12 +119,10 @@ function secretNameProblems(name: string, { secrets }: CheckedJob, generated: Ge
   const secret = workloadNames(name).secretEnv;
   if (Object.keys(secrets.env).length === 0 || generated[secret]?.namespace !== "apps") return [];
   const owner = `quorum:security.generatedSecrets.${secret}`;
-  return [
-    {
-      key: `quorum:jobs.${name}`,
-      text: `is a name that is not allowed: its Secret ${secret} is that of ${owner} too; give one of them another name`,
-    },
-  ];
+  return oneProblem(
+    `quorum:jobs.${name}`,
+    `is a name that is not allowed: its Secret ${secret} is that of ${owner} too; give one of them another name`,
+  );
 }
 
 function indexProblems(key: string, { completions, completionMode }: CheckedJob): Problem[] {
@@ -172,33 +170,27 @@ export function scheduleTextProblems(
 }
 
 function deadlineProblems(key: string, job: CheckedJob): Problem[] {
-  const problems: Problem[] = [];
-  if (job.schedule === undefined && job.ttlSeconds !== undefined && job.ttlSeconds < leastTtlSeconds) {
-    problems.push({
-      key: `${key}.ttlSeconds`,
-      text: `is ${job.ttlSeconds}, but a job that runs once must be kept for at least ${leastTtlSeconds}, so that up can read its result; set it to that`,
-    });
-  }
   const longest = longestCallSeconds(job.callTimeoutSeconds, job.callRetries);
-  if (job.call !== undefined && longest > job.activeDeadlineSeconds) {
-    problems.push({
-      key: `${key}.activeDeadlineSeconds`,
-      text: `is ${job.activeDeadlineSeconds}, but a request with ${job.callRetries} retries of ${job.callTimeoutSeconds} s each and their backoff takes up to ${longest} s; set it to at least that, or reduce callRetries or callTimeoutSeconds`,
-    });
-  }
-  return problems;
+  return problemsBelow(key, [
+    job.schedule === undefined &&
+      job.ttlSeconds !== undefined &&
+      job.ttlSeconds < leastTtlSeconds && [
+        "ttlSeconds",
+        `is ${job.ttlSeconds}, but a job that runs once must be kept for at least ${leastTtlSeconds}, so that up can read its result; set it to that`,
+      ],
+    job.call !== undefined &&
+      longest > job.activeDeadlineSeconds && [
+        "activeDeadlineSeconds",
+        `is ${job.activeDeadlineSeconds}, but a request with ${job.callRetries} retries of ${job.callTimeoutSeconds} s each and their backoff takes up to ${longest} s; set it to at least that, or reduce callRetries or callTimeoutSeconds`,
+      ],
+  ]);
 }
 
 /** A backup runs next to the pod that has the volume, and a job's pods are short-lived. */
 function backupProblems(key: string, { volumes = {} }: CheckedJob): Problem[] {
   return Object.entries(volumes).flatMap(([name, { backup = false }]) =>
     backup
-      ? [
-          {
-            key: `${key}.volumes.${name}.backup`,
-            text: "is true, but only volumes of services are backed up; remove it",
-          },
-        ]
+      ? oneProblem(`${key}.volumes.${name}.backup`, "is true, but only volumes of services are backed up; remove it")
       : [],
   );
 }

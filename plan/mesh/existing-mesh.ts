@@ -1,6 +1,6 @@
 import { withoutCni } from "../cluster/index.ts";
 import { type Selector, selects } from "../objects/index.ts";
-import { list, type Problem } from "../texts/index.ts";
+import { list, oneProblem, type Problem } from "../texts/index.ts";
 import { injectionLabels, isMember, isMeshed, type MeshMode } from "../parts/index.ts";
 import type { Slice, StackFile } from "../../config/schema/slice.ts";
 import { gatewayApi, networking, security } from "./routes/index.ts";
@@ -152,23 +152,19 @@ function injectionProblems({ mesh, namespaces }: ExistingMeshNeeds, { webhooks }
   if (own.length === 0) {
     const key = mesh.revision === undefined ? "quorum:mesh.mode" : "quorum:mesh.revision";
     const value = mesh.revision === undefined ? "existing" : mesh.revision;
-    return [
-      {
-        key,
-        text: `is "${value}", but no webhook of the cluster injects proxies in namespaces with ${shown}; set quorum:mesh.revision to a revision that \`kubectl get mutatingwebhookconfigurations -L istio.io/rev\` shows`,
-      },
-    ];
+    return oneProblem(
+      key,
+      `is "${value}", but no webhook of the cluster injects proxies in namespaces with ${shown}; set quorum:mesh.revision to a revision that \`kubectl get mutatingwebhookconfigurations -L istio.io/rev\` shows`,
+    );
   }
   const places = new Set(own.flatMap(({ clientConfig }) => clientConfig?.service?.namespace ?? []));
   // An istiod outside the cluster has no namespace to compare.
   if (places.size === 0 || places.has(namespaces.mesh)) return [];
   const [place] = places;
-  return [
-    {
-      key: "quorum:namespaces.mesh",
-      text: `is "${namespaces.mesh}", but the istiod of the pods' proxies is in ${place ?? ""}, to which their NetworkPolicies would not allow connections; set it to ${place ?? ""}`,
-    },
-  ];
+  return oneProblem(
+    "quorum:namespaces.mesh",
+    `is "${namespaces.mesh}", but the istiod of the pods' proxies is in ${place ?? ""}, to which their NetworkPolicies would not allow connections; set it to ${place ?? ""}`,
+  );
 }
 
 /** Service accounts are identified by their trust domain: with another one every request would be denied. */
@@ -176,12 +172,10 @@ function trustProblems({ mesh }: ExistingMeshNeeds, { meshConfig }: FoundMesh): 
   if (meshConfig === undefined) return [];
   const { trustDomain = defaultTrustDomain } = meshConfig;
   if (trustDomain === mesh.trustDomain) return [];
-  return [
-    {
-      key: "quorum:mesh.trustDomain",
-      text: `is "${mesh.trustDomain}", but the mesh's own is "${trustDomain}", so every declared call would be denied; set it to ${trustDomain}`,
-    },
-  ];
+  return oneProblem(
+    "quorum:mesh.trustDomain",
+    `is "${mesh.trustDomain}", but the mesh's own is "${trustDomain}", so every declared call would be denied; set it to ${trustDomain}`,
+  );
 }
 
 /** Pods could not start: the stack's admission policies only know the proxies of data/images.yaml, and configured ones. */
@@ -190,10 +184,8 @@ function imageProblems({ mesh }: ExistingMeshNeeds, { refusedImages }: FoundMesh
   const { proxyImages = [] } = mesh;
   const refused = list(refusedImages);
   const got = proxyImages.length === 0 ? "missing" : list(proxyImages);
-  return [
-    {
-      key: "quorum:mesh.proxyImages",
-      text: `is ${got}, but the cluster's istiod injects the image ${refused}, which this stack's admission policies reject; ${proxyImages.length === 0 ? "set it to" : "add"} ${refused}`,
-    },
-  ];
+  return oneProblem(
+    "quorum:mesh.proxyImages",
+    `is ${got}, but the cluster's istiod injects the image ${refused}, which this stack's admission policies reject; ${proxyImages.length === 0 ? "set it to" : "add"} ${refused}`,
+  );
 }

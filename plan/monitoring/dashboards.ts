@@ -1,4 +1,4 @@
-import { isMapping, list, parseJson, type Problem, type UnreadableText } from "../texts/index.ts";
+import { isMapping, list, oneProblem, parseJson, type Problem, type UnreadableText } from "../texts/index.ts";
 
 /** A dashboard as it was read. */
 export interface DashboardFile {
@@ -48,12 +48,10 @@ export function dashboardProblems(files: readonly DashboardFile[], own: readonly
   return files.flatMap(({ file, text }): Problem[] => {
     const bytes = Buffer.byteLength(text);
     if (bytes > roomBytes)
-      return [
-        {
-          key: file,
-          text: `has ${Math.ceil(bytes / 1024)} KiB, but the maximum size of a dashboard is ${roomBytes / 1024} KiB; split it`,
-        },
-      ];
+      return oneProblem(
+        file,
+        `has ${Math.ceil(bytes / 1024)} KiB, but the maximum size of a dashboard is ${roomBytes / 1024} KiB; split it`,
+      );
     const dashboard = parsed(text);
     if (typeof dashboard === "string") return [{ key: file, text: dashboard }];
     return [
@@ -107,9 +105,10 @@ function panelProblems(file: string, { panels }: Dashboard): Problem[] {
     const other = titles.get(id);
     titles.set(id, other ?? name);
     if (other === undefined) return [];
-    return [
-      { key: `${file}: panels`, text: `has id ${JSON.stringify(id)} for ${other} and for ${name}; change one of them` },
-    ];
+    return oneProblem(
+      `${file}: panels`,
+      `has id ${JSON.stringify(id)} for ${other} and for ${name}; change one of them`,
+    );
   });
 }
 

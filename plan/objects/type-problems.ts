@@ -1,4 +1,4 @@
-import { didYouMean, list, type Problem } from "../texts/index.ts";
+import { didYouMean, list, oneProblem, type Problem } from "../texts/index.ts";
 import { directive, fieldOf, identityOf, isMapping, keysOf, type Mapping } from "./merge.ts";
 import { parseQuantity } from "./quantity.ts";
 import { alternativesOf, type Field, fieldsOf } from "./types.ts";
@@ -76,9 +76,10 @@ function listProblems(
     const how = isMapping(item) ? item[directive] : undefined;
     if (how === "replace") return [];
     if (how === "delete" && keys === undefined)
-      return [
-        { key: at, text: "cannot be deleted, as items of this list have no name; write the complete list without it" },
-      ];
+      return oneProblem(
+        at,
+        "cannot be deleted, as items of this list have no name; write the complete list without it",
+      );
     const missing = isMapping(item) && keys !== undefined && identityOf(item, keys) === undefined;
     const named = keys?.filter((one) => one !== "protocol") ?? [];
     return [

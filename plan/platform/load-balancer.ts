@@ -1,5 +1,5 @@
 import type { ChartObject } from "../objects/index.ts";
-import { type AddressRange, formatAddress, parseRange, type Problem } from "../texts/index.ts";
+import { type AddressRange, formatAddress, oneProblem, parseRange, type Problem } from "../texts/index.ts";
 import { metallbChart } from "../choices/index.ts";
 import type { ValueOf } from "../../config/schema/slice.ts";
 import type { loadBalancerSchema } from "../../config/schema/load-balancer.ts";
@@ -78,12 +78,10 @@ export function loadBalancerProblems(
   { platform, controlPlane, namesakes, exposures }: LoadBalancerSurroundings,
 ): Problem[] {
   if (platform === "shared")
-    return [
-      {
-        key,
-        text: "is set, but MetalLB serves the whole cluster and quorum:platform is shared; remove it, or set quorum:platform to owned",
-      },
-    ];
+    return oneProblem(
+      key,
+      "is set, but MetalLB serves the whole cluster and quorum:platform is shared; remove it, or set quorum:platform to owned",
+    );
   if (controlPlane.mode === "kubeadm" && controlPlane.local)
     return [{ key, text: "is set, but Services of local hosts are forwarded from this machine's ports; remove it" }];
   const taken = takenAddresses(controlPlane);
@@ -106,12 +104,10 @@ export function loadBalancerProblems(
       loadBalancerClass !== undefined ||
       addresses.some((text) => overlaps(parseRange(text), parseRange(address)))
         ? []
-        : [
-            {
-              key: `${at}.address`,
-              text: `is ${address}, but it must be in ${key}.addresses (${addresses.join(", ")}); add it there, or set one of those`,
-            },
-          ],
+        : oneProblem(
+            `${at}.address`,
+            `is ${address}, but it must be in ${key}.addresses (${addresses.join(", ")}); add it there, or set one of those`,
+          ),
     ),
   ];
 }

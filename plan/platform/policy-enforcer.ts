@@ -1,4 +1,4 @@
-import type { Problem } from "../texts/index.ts";
+import { oneProblem, type Problem } from "../texts/index.ts";
 
 /** Name of the image in data/images.yaml, and of the workload that runs it. */
 export const policyEnforcer = "kube-network-policies";
@@ -43,10 +43,8 @@ export function policyEnforcerProblems(controlPlane: EnforcedNetwork): Problem[]
   if (controlPlane.mode === "existing") return [];
   const { plugin, enforcePolicies } = controlPlane.network ?? {};
   if (plugin !== "none" || enforcePolicies !== true) return [];
-  return [
-    {
-      key: "quorum:controlPlane.network.enforcePolicies",
-      text: 'is true, but with network.plugin "none" the site\'s own plugin is what enforces NetworkPolicies; remove it, or set plugin to routed',
-    },
-  ];
+  return oneProblem(
+    "quorum:controlPlane.network.enforcePolicies",
+    'is true, but with network.plugin "none" the site\'s own plugin is what enforces NetworkPolicies; remove it, or set plugin to routed',
+  );
 }

@@ -1,5 +1,5 @@
 import { placeOf, type SecuredPods } from "../calls/index.ts";
-import type { Problem } from "../texts/index.ts";
+import { oneProblem, type Problem } from "../texts/index.ts";
 
 interface SecuredWorkload extends SecuredPods {
   readonly mesh?: boolean | undefined;
@@ -28,12 +28,10 @@ export function podSecurityProblems(
         ? [{ key: `${key}.mesh`, text: `is true, but ${why}, which is not in the mesh; remove one of them` }]
         : []),
       ...(ingress?.api === "HTTPRoute" && controller !== "existing"
-        ? [
-            {
-              key: `${key}.ingress.api`,
-              text: `is "HTTPRoute", but ${why}, from which the stack's Gateway accepts no routes; use api: Ingress`,
-            },
-          ]
+        ? oneProblem(
+            `${key}.ingress.api`,
+            `is "HTTPRoute", but ${why}, from which the stack's Gateway accepts no routes; use api: Ingress`,
+          )
         : []),
     ];
   });

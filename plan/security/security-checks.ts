@@ -1,7 +1,7 @@
 import { monitoringSecretNames } from "../monitoring/index.ts";
 import { type GeneratedSecretSettings, pullSecretName } from "../platform/index.ts";
 import type { Place } from "../calls/index.ts";
-import { list, type Problem } from "../texts/index.ts";
+import { list, oneProblem, type Problem } from "../texts/index.ts";
 import { needOf, type Quota, type QuotaNeeds } from "./quota.ts";
 import { beginsWithHost } from "../images/index.ts";
 
@@ -45,12 +45,10 @@ function hostProblems({ registry, mirror, trusted = [] }: SecurityNeeds["images"
   return entries.flatMap(([key, value]) =>
     value === undefined || beginsWithHost(value)
       ? []
-      : [
-          {
-            key: `quorum:images.${key}`,
-            text: `is "${value}", but it must start with a host that has a dot or a port, or is localhost, since others are repositories of Docker Hub; write the full name`,
-          },
-        ],
+      : oneProblem(
+          `quorum:images.${key}`,
+          `is "${value}", but it must start with a host that has a dot or a port, or is localhost, since others are repositories of Docker Hub; write the full name`,
+        ),
   );
 }
 
@@ -68,12 +66,10 @@ function quotaProblems(needs: SecurityNeeds): Problem[] {
     return Object.entries(needs.security.quota[place] ?? {}).flatMap(([key, given]) => {
       const least = need[key as keyof Quota];
       if (given === undefined || given >= least) return [];
-      return [
-        {
-          key: `quorum:security.quota.${place}.${key}`,
-          text: `is ${given}, but the stack's own pods there need up to ${least} ${units[key as keyof Quota]}, including rollouts and jobs; set it to at least ${least}, or remove it`,
-        },
-      ];
+      return oneProblem(
+        `quorum:security.quota.${place}.${key}`,
+        `is ${given}, but the stack's own pods there need up to ${least} ${units[key as keyof Quota]}, including rollouts and jobs; set it to at least ${least}, or remove it`,
+      );
     });
   });
 }
@@ -83,12 +79,10 @@ function accessProblems(access: Readonly<Record<string, readonly string[]>>): Pr
     groups.flatMap((group, index) => {
       const key = `quorum:security.access.${role}.${index}`;
       if (group.startsWith("system:")) {
-        return [
-          {
-            key,
-            text: `is "${group}", but that is a built-in group of Kubernetes; use one of your identity provider`,
-          },
-        ];
+        return oneProblem(
+          key,
+          `is "${group}", but that is a built-in group of Kubernetes; use one of your identity provider`,
+        );
       }
       return groups.indexOf(group) === index ? [] : [{ key, text: `is "${group}" again; remove it` }];
     }),
@@ -100,12 +94,10 @@ function exemptProblems({ mesh, namespaces, security }: SecurityNeeds): Problem[
     const key = `quorum:security.exemptNamespaces.${index}`;
     const [own] = Object.entries(namespaces).find(([place, each]) => each === name && isOwn(place, mesh?.mode)) ?? [];
     if (own !== undefined) {
-      return [
-        {
-          key,
-          text: `is "${name}", but the admission policies are for this stack's own namespaces (namespaces.${own}); remove it`,
-        },
-      ];
+      return oneProblem(
+        key,
+        `is "${name}", but the admission policies are for this stack's own namespaces (namespaces.${own}); remove it`,
+      );
     }
     return name === "kube-system" ? [{ key, text: `is "${name}", which is already exempt; remove it` }] : [];
   });
@@ -113,12 +105,10 @@ function exemptProblems({ mesh, namespaces, security }: SecurityNeeds): Problem[
 
 function signatureProblems(signatures: { readonly publicKey: string } | undefined): Problem[] {
   if (signatures === undefined || /-----END PUBLIC KEY-----\s*$/.test(signatures.publicKey)) return [];
-  return [
-    {
-      key: "quorum:security.signatures.publicKey",
-      text: 'has no end, but a key in PEM form ends with "-----END PUBLIC KEY-----"; copy all of its lines',
-    },
-  ];
+  return oneProblem(
+    "quorum:security.signatures.publicKey",
+    'has no end, but a key in PEM form ends with "-----END PUBLIC KEY-----"; copy all of its lines',
+  );
 }
 
 function generatedProblems({ images, security }: SecurityNeeds): Problem[] {

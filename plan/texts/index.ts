@@ -4,7 +4,17 @@ export { glob } from "./glob.ts";
 export { contentHash, secretHash } from "./hash.ts";
 export { parseJson } from "./json.ts";
 export { type PlanFormat, planTable } from "./plan-table.ts";
-export { count, didYouMean, formatProblem, InputError, list, type Problem, problemsBelow, refuse } from "./problems.ts";
+export {
+  count,
+  didYouMean,
+  formatProblem,
+  InputError,
+  list,
+  oneProblem,
+  type Problem,
+  problemsBelow,
+  refuse,
+} from "./problems.ts";
 export { secretIn, secretName } from "./secrets.ts";
 export { asRoot, indent, lines, prelude, putFile, shellQuote, shellText, soleRun } from "./shell.ts";
 export {

@@ -23,6 +23,11 @@ export class InputError extends Error {
   }
 }
 
+/** The result of a check that has found one problem. */
+export function oneProblem(key: string, text: string): Problem[] {
+  return [{ key, text }];
+}
+
 /** The problems below a key, from rows of field and text; false rows are skipped. */
 export function problemsBelow(
   key: string,

@@ -1,4 +1,4 @@
-import { didYouMean, list, type Problem } from "../texts/index.ts";
+import { didYouMean, list, oneProblem, type Problem } from "../texts/index.ts";
 import type { JobKeys, Slice } from "../../config/schema/slice.ts";
 
 type Texts = Readonly<Record<string, string>>;
@@ -49,12 +49,7 @@ function twiceProblems(key: string, places: Readonly<Record<string, Texts>>, res
       const at = `${key}.${place}.${variable}`;
       const setting = reserved[variable];
       if (setting !== undefined) {
-        return [
-          {
-            key: at,
-            text: `is set, but ${key}.${setting} sets ${variable} of the process; remove it and set that`,
-          },
-        ];
+        return oneProblem(at, `is set, but ${key}.${setting} sets ${variable} of the process; remove it and set that`);
       }
       const other = taken.get(variable);
       taken.set(variable, other ?? place);
@@ -73,39 +68,31 @@ function referenceProblems(at: string, reference: string, known: GeneratedSecret
     const near = didYouMean(secret, names);
     const fix =
       near !== undefined && near !== secret ? `did you mean ${near}?` : "declare it there or use another as secret/key";
-    return [
-      {
-        key: at,
-        text: `is "${reference}", but it must be secret/key of quorum:security.generatedSecrets (${list(names, "or") || "none yet"}); ${fix}`,
-      },
-    ];
+    return oneProblem(
+      at,
+      `is "${reference}", but it must be secret/key of quorum:security.generatedSecrets (${list(names, "or") || "none yet"}); ${fix}`,
+    );
   }
   if (found.namespace !== "apps") {
-    return [
-      {
-        key: at,
-        text: `is "${reference}", but ${secret} is created in the namespace of ${found.namespace}, where services and jobs cannot read it; set quorum:security.generatedSecrets.${secret}.namespace to apps`,
-      },
-    ];
+    return oneProblem(
+      at,
+      `is "${reference}", but ${secret} is created in the namespace of ${found.namespace}, where services and jobs cannot read it; set quorum:security.generatedSecrets.${secret}.namespace to apps`,
+    );
   }
   if (found.keys.includes(secretKey)) return [];
-  return [
-    {
-      key: at,
-      text: `is "${reference}", but ${secret} has the keys ${list(found.keys)}; use one of them as ${secret}/${found.keys[0] ?? "key"} or add ${secretKey || "the key"} there`,
-    },
-  ];
+  return oneProblem(
+    at,
+    `is "${reference}", but ${secret} has the keys ${list(found.keys)}; use one of them as ${secret}/${found.keys[0] ?? "key"} or add ${secretKey || "the key"} there`,
+  );
 }
 
 function sizeProblems(key: string, places: Readonly<Record<string, Texts>>): Problem[] {
   return Object.entries(places).flatMap(([place, texts]): Problem[] => {
     const bytes = Object.entries(texts).reduce((sum, [name, text]) => sum + name.length + Buffer.byteLength(text), 0);
     if (bytes <= mostBytes) return [];
-    return [
-      {
-        key: `${key}.${place}`,
-        text: `has ${bytes} bytes, but Kubernetes stores at most ${mostBytes} in total; put large files in the image or on a volume`,
-      },
-    ];
+    return oneProblem(
+      `${key}.${place}`,
+      `has ${bytes} bytes, but Kubernetes stores at most ${mostBytes} in total; put large files in the image or on a volume`,
+    );
   });
 }

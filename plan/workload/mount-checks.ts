@@ -1,4 +1,4 @@
-import type { Problem } from "../texts/index.ts";
+import { oneProblem, type Problem } from "../texts/index.ts";
 import type { JobKeys, Slice } from "../../config/schema/slice.ts";
 import { workloadNames } from "./workload.ts";
 
@@ -54,12 +54,7 @@ export function mountProblems(key: string, name: string, one: MountedFolders, ch
   ];
   const hidden: Problem[] =
     one.tmp === "image" && !writable.includes("/")
-      ? [
-          {
-            key: `${key}.tmp`,
-            text: "is image, but writable does not include the image; add / to writable, or remove tmp",
-          },
-        ]
+      ? oneProblem(`${key}.tmp`, "is image, but writable does not include the image; add / to writable, or remove tmp")
       : [];
   const twice = places.flatMap(([at, path], index): Problem[] => {
     const other = checked && index < Object.keys(volumes).length ? undefined : taken.get(path);

@@ -1,4 +1,4 @@
-import type { Problem } from "../texts/index.ts";
+import { oneProblem, type Problem } from "../texts/index.ts";
 import type { ScaleSettings } from "./scaling.ts";
 
 /** A live StatefulSet; undefined if the cluster has none. */
@@ -24,10 +24,8 @@ export function podsWithDataProblems(name: string, volumes: readonly string[], l
   const runs = live?.spec?.replicas ?? 0;
   if (runs < 2) return [];
   const others = volumes.flatMap((volume) => [`${volume}-${name}-1`, ...(runs > 2 ? ["…"] : [])]).join(", ");
-  return [
-    {
-      key: `quorum:services.${name}.replicas`,
-      text: `is missing, but the cluster runs ${runs} pods of it, each with its own data, and the default is one; set replicas: ${runs} to keep them, or replicas: 1 after checking the data of the others (${others}): no volume is deleted`,
-    },
-  ];
+  return oneProblem(
+    `quorum:services.${name}.replicas`,
+    `is missing, but the cluster runs ${runs} pods of it, each with its own data, and the default is one; set replicas: ${runs} to keep them, or replicas: 1 after checking the data of the others (${others}): no volume is deleted`,
+  );
 }

@@ -1,5 +1,5 @@
 import { type Call, calleeOf } from "../calls/index.ts";
-import { list, type Problem } from "../texts/index.ts";
+import { list, oneProblem, type Problem } from "../texts/index.ts";
 import type { ServiceKeys, Slice } from "../../config/schema/slice.ts";
 import { type PortedService, portsOf } from "./ports.ts";
 import type { ProbeArgs } from "./probes.ts";
@@ -69,11 +69,9 @@ export function callsWithoutPort(
   return named.flatMap(({ at, name }): Problem[] => {
     const callee = Object.hasOwn(services, name) ? services[name] : undefined;
     if (callee === undefined || portsOf(callee).length > 0 || key === `quorum:services.${name}`) return [];
-    return [
-      {
-        key: at,
-        text: `refers to ${name}, which has no port; set quorum:services.${name}.port to the port that it listens on, or remove it`,
-      },
-    ];
+    return oneProblem(
+      at,
+      `refers to ${name}, which has no port; set quorum:services.${name}.port to the port that it listens on, or remove it`,
+    );
   });
 }

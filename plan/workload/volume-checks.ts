@@ -1,6 +1,6 @@
 import { authoritySecret } from "../parts/index.ts";
 import { fileFolders } from "./mount-checks.ts";
-import type { Problem } from "../texts/index.ts";
+import { oneProblem, type Problem } from "../texts/index.ts";
 import type { EnvironmentSettings } from "./environment-checks.ts";
 import { scaleOf } from "./scaling.ts";
 import { hasOneUser, type WorkloadSettings } from "./workload.ts";
@@ -37,12 +37,10 @@ function kindProblems(key: string, service: WorkloadSettings): Problem[] {
   const [first = ""] = Object.keys(volumes);
   const share = `set accessMode: ReadWriteMany for each, such as volumes.${first}, if their StorageClass supports it`;
   if (kind === "DaemonSet") {
-    return [
-      {
-        key: `${key}.volumes`,
-        text: `is set, but all pods of a DaemonSet would need the same claim; ${share}, or use hostPath or emptyDir instead of storageGiB`,
-      },
-    ];
+    return oneProblem(
+      `${key}.volumes`,
+      `is set, but all pods of a DaemonSet would need the same claim; ${share}, or use hostPath or emptyDir instead of storageGiB`,
+    );
   }
   const fix = `${share}, or remove it; with kind: StatefulSet each pod has its own volumes and data`;
   const shared = "the pods of a Deployment share its volumes, which only one pod can use at a time";
@@ -66,12 +64,10 @@ function nameProblems(key: string, { kind, volumes = {}, config = {}, secrets }:
   return Object.keys(volumes).flatMap((volume): Problem[] => {
     const use = taken.get(volume);
     if (use === undefined) return [];
-    return [
-      {
-        key: `${key}.volumes.${volume}`,
-        text: `is a name that is not allowed: each pod already has a volume ${volume} ${use}, which this one would replace; rename it`,
-      },
-    ];
+    return oneProblem(
+      `${key}.volumes.${volume}`,
+      `is a name that is not allowed: each pod already has a volume ${volume} ${use}, which this one would replace; rename it`,
+    );
   });
 }
 
@@ -100,12 +96,10 @@ function pathProblems(
     const other = taken.find(([path]) => within(mountPath, path) || within(path, mountPath));
     taken.push([mountPath, `${mountPath} of ${volume}`]);
     if (other === undefined) return [];
-    return [
-      {
-        key: `quorum:services.${name}.volumes.${volume}.mountPath`,
-        text: `is "${mountPath}", but it overlaps with ${other[1]}, so one would hide the other; set a separate directory`,
-      },
-    ];
+    return oneProblem(
+      `quorum:services.${name}.volumes.${volume}.mountPath`,
+      `is "${mountPath}", but it overlaps with ${other[1]}, so one would hide the other; set a separate directory`,
+    );
   });
 }
 

@@ -1,5 +1,5 @@
 import type { Call } from "../calls/index.ts";
-import { type Problem, problemsBelow } from "../texts/index.ts";
+import { oneProblem, type Problem, problemsBelow } from "../texts/index.ts";
 import { planResources } from "./resources.ts";
 import { scaleOf } from "./scaling.ts";
 import { hostsOf, type PodHost, zonesHold } from "./spread.ts";
@@ -199,12 +199,10 @@ function nameProblems(services: Readonly<Record<string, CheckedWorkload>>, gener
       const owner = owners.get(object);
       owners.set(object, owner ?? key);
       if (owner === undefined) return [];
-      return [
-        {
-          key,
-          text: `is a name that is not allowed: its ${object} is that of ${owner} too; give one of them another name`,
-        },
-      ];
+      return oneProblem(
+        key,
+        `is a name that is not allowed: its ${object} is that of ${owner} too; give one of them another name`,
+      );
     });
   });
 }

@@ -12,7 +12,15 @@ import {
 } from "../layout/index.ts";
 import { healthPath } from "../members/index.ts";
 import { type ImageCatalog, imageReference } from "../../images/index.ts";
-import { contains, formatSubnet, list, parseAddress, parseSubnet, type Problem } from "../../texts/index.ts";
+import {
+  contains,
+  formatSubnet,
+  list,
+  oneProblem,
+  parseAddress,
+  parseSubnet,
+  type Problem,
+} from "../../texts/index.ts";
 
 /** Priority of the first host by name. */
 const highestPriority = 101;
@@ -107,12 +115,10 @@ export function balancerImageProblems(
   const missing = balancerImages(balancer).filter((image) => unavailable.includes(image));
   if (balancer === undefined || missing.length === 0) return [];
   const others = balancer.kind === "kube-vip" ? "haproxy, or to given with an endpoint" : "given with an endpoint";
-  return [
-    {
-      key: `${key}.kind`,
-      text: `is ${balancer.kind}, but its image ${list(missing)} is unavailable here; push it to the registry of quorum:images.mirror, or set kind to ${others}`,
-    },
-  ];
+  return oneProblem(
+    `${key}.kind`,
+    `is ${balancer.kind}, but its image ${list(missing)} is unavailable here; push it to the registry of quorum:images.mirror, or set kind to ${others}`,
+  );
 }
 
 /** Problems in the load balancer's settings that the schema does not find. */
@@ -131,12 +137,10 @@ function addressProblems(settings: KubeadmSettings, address: string): Problem[] 
   const owner = byName(settings).find(([, host]) => host.address === address)?.[0];
   const free = "set a free address of the hosts' network";
   if (owner !== undefined) {
-    return [
-      {
-        key: at,
-        text: `is ${address}, but that is the address of host ${owner}, but a virtual IP must not belong to a host; ${free}`,
-      },
-    ];
+    return oneProblem(
+      at,
+      `is ${address}, but that is the address of host ${owner}, but a virtual IP must not belong to a host; ${free}`,
+    );
   }
   const number = parseAddress(address);
   if (number === undefined) return [];
@@ -153,9 +157,8 @@ function addressProblems(settings: KubeadmSettings, address: string): Problem[] 
 function portProblems(settings: KubeadmSettings, balancer: OwnBalancer, placements: readonly Placement[]): Problem[] {
   if (balancer.kind !== "haproxy") return [];
   const { port } = balancer;
-  const problem = (why: string): Problem[] => [
-    { key: `${key}.port`, text: `is ${port}, but ${why}; set another, for example 8443` },
-  ];
+  const problem = (why: string): Problem[] =>
+    oneProblem(`${key}.port`, `is ${port}, but ${why}; set another, for example 8443`);
   if (port === apiPort || apiInstances(settings, placements).some(({ ports }) => ports.api === port))
     return problem(`HAProxy shares its hosts with API servers, which listen on port ${port} of all their addresses`);
   if (port >= nodePortRange.from && port <= nodePortRange.to)
@@ -173,10 +176,8 @@ function endpointProblems({ endpoint, balancer }: KubeadmSettings): Problem[] {
     ...(Number(port) === wanted ? [] : [`its port is ${wanted}`]),
   ];
   if (other.length === 0) return [];
-  return [
-    {
-      key: "quorum:controlPlane.endpoint",
-      text: `is ${endpoint}, but it must be the address of the load balancer, and ${list(other)}; remove it, or set it to ${balancer.address}:${wanted} or a DNS name for that address with port ${wanted}`,
-    },
-  ];
+  return oneProblem(
+    "quorum:controlPlane.endpoint",
+    `is ${endpoint}, but it must be the address of the load balancer, and ${list(other)}; remove it, or set it to ${balancer.address}:${wanted} or a DNS name for that address with port ${wanted}`,
+  );
 }

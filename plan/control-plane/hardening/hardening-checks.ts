@@ -1,6 +1,6 @@
 import { serviceAccountIssuer } from "./authentication.ts";
 import type { KubeadmSettings } from "../layout/index.ts";
-import type { Problem } from "../../texts/index.ts";
+import { oneProblem, type Problem } from "../../texts/index.ts";
 
 const root = "quorum:controlPlane";
 
@@ -36,9 +36,8 @@ const coreGroups = new Set(["core", "v1"]);
 
 function encryptionProblems({ encryption: { resources } }: KubeadmSettings): Problem[] {
   return resources.flatMap((resource, index): Problem[] => {
-    const problem = (why: string, fix: string) => [
-      { key: `${root}.encryption.resources[${index}]`, text: `is ${resource}, but ${why}; ${fix}` },
-    ];
+    const problem = (why: string, fix: string) =>
+      oneProblem(`${root}.encryption.resources[${index}]`, `is ${resource}, but ${why}; ${fix}`);
     const dot = resource.indexOf(".");
     const [kind, group] = dot < 0 ? [resource, ""] : [resource.slice(0, dot), resource.slice(dot + 1)];
     if (resources.indexOf(resource) < index) return problem("it is listed twice", "remove one of them");
@@ -66,12 +65,10 @@ function auditProblems({ audit: { enabled, maxBackups, maxSizeMiB }, hosts }: Ku
   return Object.entries(hosts).flatMap(([name, { role, diskGiB }]): Problem[] =>
     role !== "control-plane" || diskGiB === undefined || most <= diskGiB / 4
       ? []
-      : [
-          {
-            key: `${root}.audit`,
-            text: `can use ${most} GiB, but the maximum is a quarter of the ${diskGiB} GiB of ${name}; ${fix}`,
-          },
-        ],
+      : oneProblem(
+          `${root}.audit`,
+          `can use ${most} GiB, but the maximum is a quarter of the ${diskGiB} GiB of ${name}; ${fix}`,
+        ),
   );
 }
 
@@ -151,12 +148,10 @@ function flagProblems({ flags }: KubeadmSettings): Problem[] {
       const why = refused[part].find(([pattern]) => pattern.test(name))?.[1];
       if (why !== undefined) return [{ key: `${root}.flags.${part}.${name}`, text: why }];
       if (name === "authorization-mode" && /AlwaysAllow/.test(value))
-        return [
-          {
-            key: `${root}.flags.${part}.${name}`,
-            text: `is ${value}, but that grants all permissions to every user; remove it`,
-          },
-        ];
+        return oneProblem(
+          `${root}.flags.${part}.${name}`,
+          `is ${value}, but that grants all permissions to every user; remove it`,
+        );
       return [];
     }),
   );
@@ -164,33 +159,27 @@ function flagProblems({ flags }: KubeadmSettings): Problem[] {
 
 function certificateProblems({ certificates: { days, authorityDays } }: KubeadmSettings): Problem[] {
   if (days <= authorityDays) return [];
-  return [
-    {
-      key: `${root}.certificates.days`,
-      text: `is ${days}, but a certificate cannot expire after its CA, which is valid for ${authorityDays} days; set it to at most ${authorityDays}`,
-    },
-  ];
+  return oneProblem(
+    `${root}.certificates.days`,
+    `is ${days}, but a certificate cannot expire after its CA, which is valid for ${authorityDays} days; set it to at most ${authorityDays}`,
+  );
 }
 
 function requestProblems({
   apiServer: { maxRequestsInFlight, maxMutatingRequestsInFlight },
 }: KubeadmSettings): Problem[] {
   if (maxMutatingRequestsInFlight === undefined || maxRequestsInFlight !== undefined) return [];
-  return [
-    {
-      key: `${root}.apiServer.maxMutatingRequestsInFlight`,
-      text: "is set, but maxRequestsInFlight is not, and both limits are added; set both",
-    },
-  ];
+  return oneProblem(
+    `${root}.apiServer.maxMutatingRequestsInFlight`,
+    "is set, but maxRequestsInFlight is not, and both limits are added; set both",
+  );
 }
 
 /** A cloud controller manager would not find these machines, and would delete their nodes. */
 function cloudProblems({ cloudProvider, local }: KubeadmSettings): Problem[] {
   if (cloudProvider === undefined || !local) return [];
-  return [
-    {
-      key: `${root}.cloudProvider`,
-      text: `is ${cloudProvider}, but the hosts of local: true are not machines of a cloud; remove it`,
-    },
-  ];
+  return oneProblem(
+    `${root}.cloudProvider`,
+    `is ${cloudProvider}, but the hosts of local: true are not machines of a cloud; remove it`,
+  );
 }

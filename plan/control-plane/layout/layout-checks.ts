@@ -2,7 +2,7 @@ import { apiInstances, etcdMembers, etcdModeOf, portStep } from "./etcd-members.
 import { byName, type HostSettings, isNode, type KubeadmSettings } from "./hosts.ts";
 import { givenEndpoint } from "./endpoint.ts";
 import type { Placement } from "./failure-impact.ts";
-import { list, type Problem } from "../../texts/index.ts";
+import { list, oneProblem, type Problem } from "../../texts/index.ts";
 
 const key = "quorum:controlPlane";
 
@@ -57,12 +57,7 @@ function nodeKeyProblems(settings: KubeadmSettings): Problem[] {
       ),
       ...taints.flatMap(({ key: taint }) =>
         taint === controlPlaneRole
-          ? [
-              {
-                key: `${at}.taints`,
-                text: `has ${taint}, but schedulable sets that taint; set schedulable: false instead`,
-              },
-            ]
+          ? oneProblem(`${at}.taints`, `has ${taint}, but schedulable sets that taint; set schedulable: false instead`)
           : [],
       ),
     ];
@@ -83,15 +78,13 @@ function firstHostProblems(settings: KubeadmSettings, placements: readonly Place
   if (first === undefined || etcdModeOf(placements) === "stacked" || first.etcd > 0) return [];
   const holders = placements.filter(({ host, etcd }) => etcd > 0 && isNode(settings.hosts[host]?.role ?? "etcd"));
   if (holders.length === 0) return [];
-  return [
-    {
-      key: `${key}.firstHost`,
-      text: `is "${firstHost ?? ""}", but that host has no etcd member, and an API server needs etcd to start; set it to ${list(
-        holders.map(({ host }) => host),
-        "or",
-      )}, or remove it`,
-    },
-  ];
+  return oneProblem(
+    `${key}.firstHost`,
+    `is "${firstHost ?? ""}", but that host has no etcd member, and an API server needs etcd to start; set it to ${list(
+      holders.map(({ host }) => host),
+      "or",
+    )}, or remove it`,
+  );
 }
 
 /** Two API servers on one address are only useful behind a load balancer that has both ports. */
@@ -103,23 +96,19 @@ function balancerProblems(settings: KubeadmSettings, placements: readonly Placem
   const { balancer } = settings;
   const several = `${further.filter(({ host }) => host === one.host).length + 1} API servers on ${one.host}`;
   if (balancer?.kind === "kube-vip") {
-    return [
-      {
-        key: `${key}.balancer.kind`,
-        text: `is kube-vip, but it does not balance load and goal control-plane-redundancy has ${several}; set it to haproxy, or set goal to minimal`,
-      },
-    ];
+    return oneProblem(
+      `${key}.balancer.kind`,
+      `is kube-vip, but it does not balance load and goal control-plane-redundancy has ${several}; set it to haproxy, or set goal to minimal`,
+    );
   }
   if (balancer?.kind === "haproxy") return [];
   const ports = instances.map(({ ports: { api } }) => api);
   const endpoint = givenEndpoint(settings);
   if (endpoint !== undefined && !ports.some((port) => endpoint === `${one.address}:${port}`)) return [];
-  return [
-    {
-      key: `${key}.balancer`,
-      text: `is not set, but goal control-plane-redundancy has ${several}, at ports ${list(ports.map(String))}, which need a load balancer; set it to {kind: haproxy, address: a free address}, set endpoint to your own load balancer in front of both, or set goal to minimal`,
-    },
-  ];
+  return oneProblem(
+    `${key}.balancer`,
+    `is not set, but goal control-plane-redundancy has ${several}, at ports ${list(ports.map(String))}, which need a load balancer; set it to {kind: haproxy, address: a free address}, set endpoint to your own load balancer in front of both, or set goal to minimal`,
+  );
 }
 
 /** Conflicts between the ports of additional members and API servers and those of HAProxy on the same hosts. */
@@ -139,12 +128,10 @@ function portProblems(settings: KubeadmSettings, placements: readonly Placement[
   // The load balancer's own checks report conflicts with the ports of a host's first API server and member.
   const holder = taken.find(([port]) => port === balancer.port && port > firstEtcdPorts);
   if (holder === undefined) return [];
-  return [
-    {
-      key: `${key}.balancer.port`,
-      text: `is ${balancer.port}, but ${holder[1]} uses that port on the same hosts (additional ones are ${portStep} apart); set another, for example 8443`,
-    },
-  ];
+  return oneProblem(
+    `${key}.balancer.port`,
+    `is ${balancer.port}, but ${holder[1]} uses that port on the same hosts (additional ones are ${portStep} apart); set another, for example 8443`,
+  );
 }
 
 const firstEtcdPorts = 2381;

@@ -1,5 +1,5 @@
 import { byName, type KubeadmSettings } from "./hosts.ts";
-import { parseSubnet, type Problem } from "../../texts/index.ts";
+import { oneProblem, parseSubnet, type Problem } from "../../texts/index.ts";
 import { compareVersions, parseVersion } from "./versions.ts";
 
 const key = "quorum:controlPlane";
@@ -31,23 +31,16 @@ export function releaseProblems(settings: KubeadmSettings): Problem[] {
 function versionProblems({ kubernetesVersion }: KubeadmSettings): Problem[] {
   const [version, oldest] = [parseVersion(kubernetesVersion), parseVersion(oldestRelease)];
   if (version === undefined || oldest === undefined || compareVersions(version, oldest) >= 0) return [];
-  return [
-    {
-      key: `${key}.kubernetesVersion`,
-      text: `is ${kubernetesVersion}, but it must be ${oldestRelease} or later, as older releases do not support the configuration of the API server and etcd; set it to one of those`,
-    },
-  ];
+  return oneProblem(
+    `${key}.kubernetesVersion`,
+    `is ${kubernetesVersion}, but it must be ${oldestRelease} or later, as older releases do not support the configuration of the API server and etcd; set it to one of those`,
+  );
 }
 
 function hostCountProblems(settings: KubeadmSettings): Problem[] {
   const count = byName(settings).length;
   if (count <= mostHosts) return [];
-  return [
-    {
-      key: `${key}.hosts`,
-      text: `has ${count} hosts, but the maximum is ${mostHosts}; create several clusters`,
-    },
-  ];
+  return oneProblem(`${key}.hosts`, `has ${count} hosts, but the maximum is ${mostHosts}; create several clusters`);
 }
 
 function rangeProblems({ network, flags }: KubeadmSettings): Problem[] {

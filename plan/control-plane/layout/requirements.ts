@@ -1,6 +1,6 @@
 import type { HostSettings } from "./hosts.ts";
 import type { Placement } from "./failure-impact.ts";
-import type { Problem } from "../../texts/index.ts";
+import { oneProblem, type Problem } from "../../texts/index.ts";
 
 /** Minimum and recommended resources of a machine. */
 export interface Requirement {
@@ -100,12 +100,10 @@ export function requirementProblems(
     return (["cpus", "memoryMiB", "diskGiB"] as const).flatMap((resource): Problem[] => {
       const has = hosts[placement.host]?.[resource];
       if (has === undefined || has >= needs[resource].least) return [];
-      return [
-        {
-          key: `quorum:controlPlane.hosts.${placement.host}.${resource}`,
-          text: `is ${has}, but ${partOf(placement)} needs at least ${needs[resource].least}, typically ${needs[resource].usual}; use a larger machine, or set role: worker`,
-        },
-      ];
+      return oneProblem(
+        `quorum:controlPlane.hosts.${placement.host}.${resource}`,
+        `is ${has}, but ${partOf(placement)} needs at least ${needs[resource].least}, typically ${needs[resource].usual}; use a larger machine, or set role: worker`,
+      );
     });
   });
 }

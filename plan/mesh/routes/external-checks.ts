@@ -1,5 +1,5 @@
 import { calleeOf, within } from "../../calls/index.ts";
-import { attempt, list, parseJson, type Problem } from "../../texts/index.ts";
+import { attempt, list, oneProblem, parseJson, type Problem, problemsBelow } from "../../texts/index.ts";
 import { calledPort, externalHostName, isReadable, isWildcard } from "./external.ts";
 import { retryProblems } from "./handling-checks.ts";
 import { isMember, isMeshed, type MeshMode } from "../../parts/index.ts";
@@ -37,12 +37,10 @@ export function externalProblems(mesh: CheckedMesh, surroundings: ExternalSurrou
       ...requestProblems(`quorum:mesh.external.${name}`, external),
       ...gatewayProblems(`quorum:mesh.external.${name}.gateway`, external, mesh),
       ...(surroundings.services.includes(name)
-        ? [
-            {
-              key: `quorum:mesh.external.${name}`,
-              text: "is a name that is not allowed; it must differ from the names of services, as calls uses both",
-            },
-          ]
+        ? oneProblem(
+            `quorum:mesh.external.${name}`,
+            "is a name that is not allowed; it must differ from the names of services, as calls uses both",
+          )
         : []),
     ]),
     ...clashProblems(mesh.external),
@@ -56,12 +54,10 @@ export function externalProblems(mesh: CheckedMesh, surroundings: ExternalSurrou
 
 function offProblems(key: string, mesh: MeshMode): Problem[] {
   if (isMeshed(mesh)) return [];
-  return [
-    {
-      key,
-      text: "is set, but quorum:mesh.mode is off, so it has no effect; set that to install or existing, or use outbound of the services that call it",
-    },
-  ];
+  return oneProblem(
+    key,
+    "is set, but quorum:mesh.mode is off, so it has no effect; set that to install or existing, or use outbound of the services that call it",
+  );
 }
 
 function placeProblems(
@@ -97,18 +93,17 @@ function placeProblems(
 function wildcardProblems(key: string, external: ExternalHost): Problem[] {
   const { gateway, host = "", protocol } = external;
   if (!isWildcard(external)) return [];
-  const problems: Problem[] = [];
-  if (protocol !== "https" && protocol !== "tls")
-    problems.push({
-      key: `${key}.host`,
-      text: `is "${host}", but protocol is "${protocol}", and a wildcard needs the server name of the callers' TLS; set protocol to https, or list each host`,
-    });
-  if (gateway)
-    problems.push({
-      key: `${key}.gateway`,
-      text: `is true, but host is "${host}", and the gateway cannot resolve a wildcard; remove it, or list each host`,
-    });
-  return problems;
+  return problemsBelow(key, [
+    protocol !== "https" &&
+      protocol !== "tls" && [
+        "host",
+        `is "${host}", but protocol is "${protocol}", and a wildcard needs the server name of the callers' TLS; set protocol to https, or list each host`,
+      ],
+    gateway && [
+      "gateway",
+      `is true, but host is "${host}", and the gateway cannot resolve a wildcard; remove it, or list each host`,
+    ],
+  ]);
 }
 
 /** Ranges of external hosts that are inside the cluster. */
@@ -116,32 +111,28 @@ function insideProblems(key: string, subnets: readonly string[] | undefined, ins
   return (subnets ?? []).flatMap((subnet, index): Problem[] => {
     const range = inside.find((one) => within(subnet, one));
     if (range === undefined) return [];
-    return [
-      { key: `${key}.${index}`, text: `is "${subnet}", but that is within the cluster's own ${range}; remove it` },
-    ];
+    return oneProblem(`${key}.${index}`, `is "${subnet}", but that is within the cluster's own ${range}; remove it`);
   });
 }
 
 function tlsProblems(key: string, external: ExternalHost): Problem[] {
   const { host, tls, protocol, port } = external;
   if (tls === undefined) return [];
-  const problems: Problem[] = [];
-  if (!isReadable(external))
-    problems.push({
-      key: `${key}.tls`,
-      text: `is set, but protocol is "${protocol}"; set protocol to http, http2 or grpc, or remove tls`,
-    });
-  if (host === undefined && tls.sni === undefined)
-    problems.push({
-      key: `${key}.tls.sni`,
-      text: "is missing, but without host the expected name in the certificate is unknown; set it, for example to api.example.com",
-    });
-  if (tls.plainPort === port)
-    problems.push({
-      key: `${key}.tls.plainPort`,
-      text: `is ${tls.plainPort}, the same as port, but connections with and without TLS need different ports; set another, for example 80`,
-    });
-  return problems;
+  return problemsBelow(key, [
+    !isReadable(external) && [
+      "tls",
+      `is set, but protocol is "${protocol}"; set protocol to http, http2 or grpc, or remove tls`,
+    ],
+    host === undefined &&
+      tls.sni === undefined && [
+        "tls.sni",
+        "is missing, but without host the expected name in the certificate is unknown; set it, for example to api.example.com",
+      ],
+    tls.plainPort === port && [
+      "tls.plainPort",
+      `is ${tls.plainPort}, the same as port, but connections with and without TLS need different ports; set another, for example 80`,
+    ],
+  ]);
 }
 
 function requestProblems(key: string, external: ExternalHost): Problem[] {
@@ -159,12 +150,10 @@ function requestProblems(key: string, external: ExternalHost): Problem[] {
 
 function gatewayProblems(key: string, { gateway }: ExternalHost, { mode }: MeshMode): Problem[] {
   if (!gateway || mode !== "existing") return [];
-  return [
-    {
-      key,
-      text: "is true, but quorum:mesh.mode is existing, which installs no gateway; remove it: callers connect to the host through their own proxies",
-    },
-  ];
+  return oneProblem(
+    key,
+    "is true, but quorum:mesh.mode is existing, which installs no gateway; remove it: callers connect to the host through their own proxies",
+  );
 }
 
 /** Callers whose requests the egress gateway would deny. */
@@ -177,12 +166,10 @@ function callerProblems(
     const external = hosts[name];
     if (external === undefined) return [];
     if (!external.gateway || isMember({ mesh })) return [];
-    return [
-      {
-        key: `${key}.calls.${index}`,
-        text: `is "${name}", which needs the egress gateway with mutual TLS, but ${key} is outside the mesh, as mesh is false; remove mesh, or quorum:mesh.external.${name}.gateway`,
-      },
-    ];
+    return oneProblem(
+      `${key}.calls.${index}`,
+      `is "${name}", which needs the egress gateway with mutual TLS, but ${key} is outside the mesh, as mesh is false; remove mesh, or quorum:mesh.external.${name}.gateway`,
+    );
   });
 }
 
@@ -209,19 +196,15 @@ function clashProblems(hosts: Readonly<Record<string, ExternalHost>>): Problem[]
     const owner = taken.get(place);
     taken.set(place, owner ?? name);
     if (owner === undefined && same !== undefined && (isHandled(external) || isHandled(same[1])))
-      return [
-        {
-          key: `quorum:mesh.external.${name}.host`,
-          text: `is "${external.host ?? ""}", as that of quorum:mesh.external.${same[0]}, and the settings of one would also apply to the other port; remove ${list(ofHosts)} of both, or use outbound for one of them`,
-        },
-      ];
+      return oneProblem(
+        `quorum:mesh.external.${name}.host`,
+        `is "${external.host ?? ""}", as that of quorum:mesh.external.${same[0]}, and the settings of one would also apply to the other port; remove ${list(ofHosts)} of both, or use outbound for one of them`,
+      );
     if (owner === undefined) return [];
-    return [
-      {
-        key: `quorum:mesh.external.${name}.${external.host === undefined ? "address" : "host"}`,
-        text: `is "${external.host ?? external.address ?? ""}", but quorum:mesh.external.${owner} is the same host; use one name for it`,
-      },
-    ];
+    return oneProblem(
+      `quorum:mesh.external.${name}.${external.host === undefined ? "address" : "host"}`,
+      `is "${external.host ?? external.address ?? ""}", but quorum:mesh.external.${owner} is the same host; use one name for it`,
+    );
   });
 }
 
@@ -255,12 +238,7 @@ function tokenProblems({ jwt, mode }: CheckedMesh, { services, controller, insid
     ...jwt.except.flatMap((name, index): Problem[] =>
       services.includes(name)
         ? []
-        : [
-            {
-              key: `${key}.except.${index}`,
-              text: `is "${name}", but it must be one of quorum:services; remove it`,
-            },
-          ],
+        : oneProblem(`${key}.except.${index}`, `is "${name}", but it must be one of quorum:services; remove it`),
     ),
   ];
 }

@@ -1,4 +1,4 @@
-import type { Problem } from "../../texts/index.ts";
+import { oneProblem, type Problem } from "../../texts/index.ts";
 import { versionedName } from "../../workload/index.ts";
 import type { Mapping } from "../../objects/index.ts";
 import { gatewayApi, type MeshObject, present, seconds } from "./mesh-object.ts";
@@ -87,22 +87,18 @@ function matchProblems(at: string, { headers, path, retries, fault }: MatchSetti
     ...Object.entries(headers).flatMap(([name, { prefix }]) =>
       prefix === undefined
         ? []
-        : [
-            {
-              key: `${at}.headers.${name}.prefix`,
-              text: `is "${prefix}", but the Gateway API only compares complete header values; use a regex, or remove api: gateway`,
-            },
-          ],
+        : oneProblem(
+            `${at}.headers.${name}.prefix`,
+            `is "${prefix}", but the Gateway API only compares complete header values; use a regex, or remove api: gateway`,
+          ),
     ),
     ...(["prefix", "regex"] as const).flatMap((form) => {
       const value = path?.[form];
       if (value === undefined) return [];
-      return [
-        {
-          key: `${at}.path.${form}`,
-          text: `is "${value}", but the Gateway API matches other paths with it, or in another order; use an exact path, or remove api: gateway`,
-        },
-      ];
+      return oneProblem(
+        `${at}.path.${form}`,
+        `is "${value}", but the Gateway API matches other paths with it, or in another order; use an exact path, or remove api: gateway`,
+      );
     }),
   ];
 }
@@ -116,12 +112,10 @@ function orderProblems(key: string, matches: readonly MatchSettings[], index: nu
   if (later === undefined) return [];
   const first = matches.slice(0, index).findIndex((earlier) => comesBefore(later, earlier) && mayMeet(later, earlier));
   if (first < 0) return [];
-  return [
-    {
-      key: `${key}.matches.${index}`,
-      text: `is more specific than matches.${first}, so the Gateway API would apply it first; move it before that, or remove api: gateway`,
-    },
-  ];
+  return oneProblem(
+    `${key}.matches.${index}`,
+    `is more specific than matches.${first}, so the Gateway API would apply it first; move it before that, or remove api: gateway`,
+  );
 }
 
 /** @see https://gateway-api.sigs.k8s.io/reference/spec/#httprouterule "Precedence" */

@@ -1,4 +1,4 @@
-import type { Problem } from "../../texts/index.ts";
+import { oneProblem, type Problem } from "../../texts/index.ts";
 import type { Handling, RetrySettings, TextMatch } from "./traffic-settings.ts";
 
 /** Exactly one kind of string match must be set. */
@@ -13,20 +13,16 @@ export function textMatchProblems(at: string, match: TextMatch): Problem[] {
     // Nearly the same syntax as RE2; istiod rejects patterns that are only invalid in RE2.
     new RegExp(match.regex, "u");
     return /\(\?<?[=!]|\\[1-9]/.test(match.regex)
-      ? [
-          {
-            key: `${at}.regex`,
-            text: `is "${match.regex}", but RE2 supports neither lookarounds nor backreferences; remove them`,
-          },
-        ]
+      ? oneProblem(
+          `${at}.regex`,
+          `is "${match.regex}", but RE2 supports neither lookarounds nor backreferences; remove them`,
+        )
       : [];
   } catch (error) {
-    return [
-      {
-        key: `${at}.regex`,
-        text: `is "${match.regex}", but it must be a regular expression (${(error as Error).message}); correct it`,
-      },
-    ];
+    return oneProblem(
+      `${at}.regex`,
+      `is "${match.regex}", but it must be a regular expression (${(error as Error).message}); correct it`,
+    );
   }
 }
 

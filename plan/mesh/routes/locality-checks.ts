@@ -1,4 +1,4 @@
-import type { Problem } from "../../texts/index.ts";
+import { oneProblem, type Problem } from "../../texts/index.ts";
 import type { LocalityWeights, RouteSettings } from "./traffic-settings.ts";
 
 const whole = 100;
@@ -9,12 +9,10 @@ export function localityProblems(at: string, { locality, outliers }: RouteSettin
   if (locality === undefined || locality === "none") return [];
   if (typeof locality === "object") return weightProblems(key, locality);
   if (outliers !== undefined) return [];
-  return [
-    {
-      key,
-      text: `is "${locality}", but without outliers Istio cannot detect failed pods, and treats all localities equally; set ${at}.outliers`,
-    },
-  ];
+  return oneProblem(
+    key,
+    `is "${locality}", but without outliers Istio cannot detect failed pods, and treats all localities equally; set ${at}.outliers`,
+  );
 }
 
 /** @see https://istio.io/latest/docs/reference/config/networking/destination-rule/#LocalityLoadBalancerSetting */
@@ -28,12 +26,10 @@ function weightProblems(key: string, weights: LocalityWeights): Problem[] {
       return [
         ...(total === whole
           ? []
-          : [
-              {
-                key: `${key}.${from}`,
-                text: `has percentages with a sum of ${total}, but it must be ${whole}; change one of them`,
-              },
-            ]),
+          : oneProblem(
+              `${key}.${from}`,
+              `has percentages with a sum of ${total}, but it must be ${whole}; change one of them`,
+            )),
         ...overlaps(`${key}.${from}`, Object.keys(to)),
       ];
     }),

@@ -1,5 +1,5 @@
 import { anywhere, type Call, calleeOf, type OutboundSettings } from "../../calls/index.ts";
-import { overlap, parseSubnet, type Problem } from "../../texts/index.ts";
+import { oneProblem, overlap, parseSubnet, type Problem } from "../../texts/index.ts";
 import { calledPort, isReadable } from "./external.ts";
 import type { ExternalHost } from "./traffic-settings.ts";
 
@@ -36,12 +36,11 @@ export function sharedPortProblems(
     }),
     ...outbound.flatMap(({ subnet, port, protocol }, index): Problem[] => {
       if (protocol !== "TCP") return [];
-      const refuse = (name: string, why: string): Problem[] => [
-        {
-          key: `${key}.outbound.${index}`,
-          text: `is ${subnet} ${port}/TCP, but quorum:mesh.external.${name}, which it calls, has the same port, and ${why}`,
-        },
-      ];
+      const refuse = (name: string, why: string): Problem[] =>
+        oneProblem(
+          `${key}.outbound.${index}`,
+          `is ${subnet} ${port}/TCP, but quorum:mesh.external.${name}, which it calls, has the same port, and ${why}`,
+        );
       const hidden = byPortAlone.find(({ host }) => subnet === anywhere && host.port === port);
       if (hidden !== undefined)
         return refuse(

@@ -1,6 +1,6 @@
 import { localityProblems } from "./locality-checks.ts";
 import { type Call, calleeOf, isLimited, placeOf, type SecuredPods } from "../../calls/index.ts";
-import { list, type Problem } from "../../texts/index.ts";
+import { list, oneProblem, type Problem } from "../../texts/index.ts";
 import { gatewayProblems } from "./gateway-routes.ts";
 import { isMember, isMeshed, type MeshMode } from "../../parts/index.ts";
 import { handlingProblems, textMatchProblems } from "./handling-checks.ts";
@@ -105,12 +105,10 @@ function mirrorProblems(at: string, { mirror }: RouteSettings, { versions = {}, 
     canary === undefined &&
     givenWeights(versions).every(({ version, percent }) => percent === 0 || version === mirror.to);
   if (!alone) return [];
-  return [
-    {
-      key: `${at}.mirror.to`,
-      text: `is "${mirror.to}", but all requests already go there; use another version or remove mirror`,
-    },
-  ];
+  return oneProblem(
+    `${at}.mirror.to`,
+    `is "${mirror.to}", but all requests already go there; use another version or remove mirror`,
+  );
 }
 
 interface MatchSurroundings {
@@ -184,27 +182,18 @@ function callProblems(
     if (callee === undefined) return [];
     if (isLimited(call) && (!isMeshed(mesh) || !isMember(callee))) {
       const why = isMeshed(mesh) ? `${name} is outside the mesh` : "quorum:mesh.mode is off";
-      return [
-        {
-          key: at,
-          text: `restricts requests to ${name}, but ${why}, and NetworkPolicies cannot do that; write only its name`,
-        },
-      ];
+      return oneProblem(
+        at,
+        `restricts requests to ${name}, but ${why}, and NetworkPolicies cannot do that; write only its name`,
+      );
     }
     if (isLimited(call) && callee.protocol === "tcp")
-      return [
-        {
-          key: at,
-          text: `restricts requests to ${name}, but its protocol is tcp; write only its name`,
-        },
-      ];
+      return oneProblem(at, `restricts requests to ${name}, but its protocol is tcp; write only its name`);
     if (isMeshed(mesh) && isMember(callee) && !isMember(caller)) {
-      return [
-        {
-          key: at,
-          text: `is "${name}", which is in the mesh and requires mutual TLS, but ${key} is outside it, as ${placeOf(caller) === "apps" ? "mesh is false; remove mesh, or" : `podSecurity is ${caller.podSecurity ?? ""};`} set quorum:services.${name}.mesh to false too`,
-        },
-      ];
+      return oneProblem(
+        at,
+        `is "${name}", which is in the mesh and requires mutual TLS, but ${key} is outside it, as ${placeOf(caller) === "apps" ? "mesh is false; remove mesh, or" : `podSecurity is ${caller.podSecurity ?? ""};`} set quorum:services.${name}.mesh to false too`,
+      );
     }
     return [];
   });

@@ -1,4 +1,4 @@
-import { didYouMean, list, type Problem } from "../../texts/index.ts";
+import { didYouMean, list, oneProblem, type Problem } from "../../texts/index.ts";
 import { hasOutsideService, slugOf, versionedName, workloadNames } from "../../workload/index.ts";
 import { isMeshed } from "../../parts/index.ts";
 import { givenWeights, whole } from "./shares.ts";
@@ -46,9 +46,7 @@ function totalProblems(
   if (counted.length === 0 || total === whole) return [];
   const shown = counted.map(({ version, percent }) => `${version} ${percent}`).join(", ");
   const of = canary === undefined ? "weights" : `weights of the versions except ${canary.to}`;
-  return [
-    { key: at, text: `has ${of} with a sum of ${total} (${shown}), but it must be ${whole}; change one of them` },
-  ];
+  return oneProblem(at, `has ${of} with a sum of ${total} (${shown}), but it must be ${whole}; change one of them`);
 }
 
 type Versions = NonNullable<CheckedTraffic["versions"]>;
@@ -58,20 +56,13 @@ function workloadVersionProblems(at: string, versions: Versions): Problem[] {
     ...(["VERSION", "PORT", "ROLE"] as const).flatMap((variable) =>
       env[variable] === undefined
         ? []
-        : [
-            {
-              key: `${at}.${version}.env.${variable}`,
-              text: "is set, but another key sets it; remove it",
-            },
-          ],
+        : oneProblem(`${at}.${version}.env.${variable}`, "is set, but another key sets it; remove it"),
     ),
     ...(replicas !== undefined && autoscale !== undefined
-      ? [
-          {
-            key: `${at}.${version}.replicas`,
-            text: `is ${replicas}, but autoscale sets the number of pods; remove one of them`,
-          },
-        ]
+      ? oneProblem(
+          `${at}.${version}.replicas`,
+          `is ${replicas}, but autoscale sets the number of pods; remove one of them`,
+        )
       : []),
   ]);
 }
@@ -148,12 +139,10 @@ export function versionNameProblems(services: Readonly<Record<string, CheckedTra
       const owner = owners.get(made);
       owners.set(made, owner ?? key);
       if (owner === undefined) return [];
-      return [
-        {
-          key,
-          text: `is a name that is not allowed: its objects would have the name ${made} (${slugOf(version)} for the version), like those of ${owner}; rename one of them`,
-        },
-      ];
+      return oneProblem(
+        key,
+        `is a name that is not allowed: its objects would have the name ${made} (${slugOf(version)} for the version), like those of ${owner}; rename one of them`,
+      );
     }),
   );
 }

@@ -1,4 +1,4 @@
-import type { Problem } from "../../texts/index.ts";
+import { oneProblem, type Problem } from "../../texts/index.ts";
 import { memoryFor, spansIn, type ZipkinSettings } from "./zipkin.ts";
 
 /** The part of the monitoring that is checked here. */
@@ -18,12 +18,10 @@ export function zipkinProblems({ zipkin }: ZipkinWanted, complete: boolean): Pro
   if (elasticsearch !== undefined) return [...urlProblems(elasticsearch), ...signInProblems(elasticsearch, complete)];
   const room = spansIn(memoryMiB);
   if (maxSpans <= room) return [];
-  return [
-    {
-      key: "quorum:monitoring.zipkin.maxSpans",
-      text: `is ${maxSpans}, but memoryMiB ${memoryMiB} fits ${room}; reduce it, or increase memoryMiB to ${memoryFor(maxSpans)}`,
-    },
-  ];
+  return oneProblem(
+    "quorum:monitoring.zipkin.maxSpans",
+    `is ${maxSpans}, but memoryMiB ${memoryMiB} fits ${room}; reduce it, or increase memoryMiB to ${memoryFor(maxSpans)}`,
+  );
 }
 
 /** The URL is never shown: it may contain a password. */
@@ -41,12 +39,10 @@ function signInProblems(
 ): Problem[] {
   const key = "quorum:monitoring.zipkin.elasticsearch";
   if (username !== undefined && password === undefined) {
-    return [
-      {
-        key: `${key}.password`,
-        text: "is missing, but username is set; set it with `pulumi config set --secret --path`, or remove username",
-      },
-    ];
+    return oneProblem(
+      `${key}.password`,
+      "is missing, but username is set; set it with `pulumi config set --secret --path`, or remove username",
+    );
   }
   if (username === undefined && password !== undefined) {
     return [{ key: `${key}.username`, text: "is missing, but password is set; set it, or remove password" }];

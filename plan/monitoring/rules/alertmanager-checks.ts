@@ -1,5 +1,5 @@
 import { calledService } from "../../calls/index.ts";
-import { didYouMean, list, type Problem } from "../../texts/index.ts";
+import { didYouMean, list, oneProblem, type Problem } from "../../texts/index.ts";
 import type { Slice, StackFile } from "../../../config/schema/slice.ts";
 import { severities } from "./alertmanager-config.ts";
 
@@ -199,12 +199,10 @@ function silence({ enabled, receivers }: AlertmanagerWanted["alertmanager"]): Pr
     return [{ key: `${key}.enabled`, text: `is false, but alerts need a receiver; remove it, or set ${unattended}` }];
   }
   if (Object.keys(receivers).length === 0) {
-    return [
-      {
-        key: `${key}.receivers`,
-        text: `is empty, but alerts need a receiver; add a receiver, for example oncall: {webhook: {url: https://alerts.example.com/hook}}, or set ${unattended}`,
-      },
-    ];
+    return oneProblem(
+      `${key}.receivers`,
+      `is empty, but alerts need a receiver; add a receiver, for example oncall: {webhook: {url: https://alerts.example.com/hook}}, or set ${unattended}`,
+    );
   }
   if (isHeard("critical", receivers)) return [];
   const some = Object.entries(receivers).filter(([, one]) => one.severities?.includes("critical") ?? true);
@@ -212,12 +210,10 @@ function silence({ enabled, receivers }: AlertmanagerWanted["alertmanager"]): Pr
     const text = `has ${list(some.map(([name]) => name))} for critical alerts, but each of them only receives alerts of its match, and all critical alerts need a receiver; add a receiver without match`;
     return [{ key: `${key}.receivers`, text }];
   }
-  return [
-    {
-      key: `${key}.receivers`,
-      text: `has ${list(Object.keys(receivers))}, but none receives severity critical, and critical alerts need a receiver; add critical to the severities of one`,
-    },
-  ];
+  return oneProblem(
+    `${key}.receivers`,
+    `has ${list(Object.keys(receivers))}, but none receives severity critical, and critical alerts need a receiver; add critical to the severities of one`,
+  );
 }
 
 type Heard = Pick<ReceiverWanted, "severities" | "match">;

@@ -1,5 +1,5 @@
 import { stringify } from "yaml";
-import { didYouMean, list, parseYaml, type Problem } from "../../texts/index.ts";
+import { didYouMean, list, oneProblem, parseYaml, type Problem } from "../../texts/index.ts";
 import type { StackFile } from "../../../config/schema/slice.ts";
 import { watchdog } from "./alertmanager-config.ts";
 import type { RuleText } from "./rule-files.ts";
@@ -87,12 +87,10 @@ export function ruleChangeProblems(files: readonly RuleText[], { disabledRules, 
       if (threshold === undefined || meant.length === 0) return unknown(at, name);
       if (meant.length > 1) {
         const each = meant.map(nameOf);
-        return [
-          {
-            key: `${at}.threshold`,
-            text: `is ${threshold}, but each severity has a different one; write ${list(each, "or")}`,
-          },
-        ];
+        return oneProblem(
+          `${at}.threshold`,
+          `is ${threshold}, but each severity has a different one; write ${list(each, "or")}`,
+        );
       }
       if (withThreshold(meant[0]?.expr ?? "", threshold) !== undefined) return [];
       const text = `is ${threshold}, but this alert has no threshold; remove it, or replace the alert with your own rule`;

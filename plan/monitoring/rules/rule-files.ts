@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { kindOf, parseYaml, type Problem, type UnreadableText } from "../../texts/index.ts";
+import { kindOf, oneProblem, parseYaml, type Problem, type UnreadableText } from "../../texts/index.ts";
 import { expressionProblems } from "../promql/index.ts";
 import { templateFault } from "./rule-templates.ts";
 
@@ -102,12 +102,10 @@ function sizeProblems(sources: readonly RuleText[]): Problem[] {
   const size = sizeOf(sources);
   if (size <= roomKiB) return [];
   const own = sizeOf(sources.filter(({ shipped }) => !shipped));
-  return [
-    {
-      key: "quorum:monitoring.prometheus.rules",
-      text: `has files of ${own} KiB, but the maximum is ${roomKiB - (size - own)} KiB in addition to data/rules; remove some`,
-    },
-  ];
+  return oneProblem(
+    "quorum:monitoring.prometheus.rules",
+    `has files of ${own} KiB, but the maximum is ${roomKiB - (size - own)} KiB in addition to data/rules; remove some`,
+  );
 }
 
 interface ReadFile extends RuleText {

@@ -1,4 +1,4 @@
-import type { Problem } from "../../texts/index.ts";
+import { oneProblem, type Problem } from "../../texts/index.ts";
 import type { Slice, StackFile } from "../../../config/schema/slice.ts";
 import { type CountNeeds, nodesOf, podsOfCluster, servingPods } from "./pod-counts.ts";
 
@@ -78,12 +78,10 @@ export function logSizingProblems(needs: LogNeeds): Problem[] {
   if (!loki.enabled) return [];
   const size = logSizing(needs);
   if (size.storageGiB <= loki.storageGiB) return [];
-  return [
-    {
-      key: `${key}.retentionDays`,
-      text: `is ${loki.retentionDays}, but about ${size.mebibytesPerDay} MiB of logs per day fill a volume of ${loki.storageGiB} GiB in ${Math.floor(size.days)} days; set storageGiB to ${size.storageGiB} or more, or expectedMiBPerDay if there are fewer`,
-    },
-  ];
+  return oneProblem(
+    `${key}.retentionDays`,
+    `is ${loki.retentionDays}, but about ${size.mebibytesPerDay} MiB of logs per day fill a volume of ${loki.storageGiB} GiB in ${Math.floor(size.days)} days; set storageGiB to ${size.storageGiB} or more, or expectedMiBPerDay if there are fewer`,
+  );
 }
 
 /** Streams per container, including those of recently deleted pods. */

@@ -1,5 +1,5 @@
 import { parts } from "../../parts/index.ts";
-import type { Problem } from "../../texts/index.ts";
+import { type Problem, problemsBelow } from "../../texts/index.ts";
 import { sizing, type SizingNeeds } from "./sizing.ts";
 
 const key = "quorum:monitoring.prometheus";
@@ -11,23 +11,20 @@ export function prometheusProblems(needs: SizingNeeds): Problem[] {
   const size = sizing(needs);
   const { retentionDays, storageGiB, memoryMiB, scrapeIntervalSeconds } = prometheus;
   const series = `about ${size.series} series`;
-  const problems: Problem[] = [];
   const { usual } = parts.prometheus;
   // With the default retention, Prometheus keeps the days that fit: its volume limits the retention, too.
   const isDefault = retentionDays === usual.retentionDays && storageGiB === usual.storageGiB;
-  if (size.storageGiB > storageGiB && !isDefault) {
-    problems.push({
-      key: `${key}.retentionDays`,
-      text: `is ${retentionDays}, but ${series} every ${scrapeIntervalSeconds} s fill a volume of ${storageGiB} GiB in ${days(size.days)}; set storageGiB to ${size.storageGiB} or more, or expectedSeries if there are fewer`,
-    });
-  }
-  if (size.memoryMiB > memoryMiB) {
-    problems.push({
-      key: `${key}.memoryMiB`,
-      text: `is ${memoryMiB}, but ${series} need ${size.memoryMiB} MiB; set it to that or more, or expectedSeries if there are fewer`,
-    });
-  }
-  return problems;
+  return problemsBelow(key, [
+    size.storageGiB > storageGiB &&
+      !isDefault && [
+        "retentionDays",
+        `is ${retentionDays}, but ${series} every ${scrapeIntervalSeconds} s fill a volume of ${storageGiB} GiB in ${days(size.days)}; set storageGiB to ${size.storageGiB} or more, or expectedSeries if there are fewer`,
+      ],
+    size.memoryMiB > memoryMiB && [
+      "memoryMiB",
+      `is ${memoryMiB}, but ${series} need ${size.memoryMiB} MiB; set it to that or more, or expectedSeries if there are fewer`,
+    ],
+  ]);
 }
 
 function days(count: number): string {
