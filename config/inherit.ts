@@ -1,4 +1,4 @@
-import { isMapping, type Problem } from "../plan/texts/index.ts";
+import { isMapping, mapOf, type Problem } from "../plan/texts/index.ts";
 import type { Mapping } from "../plan/objects/index.ts";
 
 /** Keys that determine how a process is run: not its external access, replicas or data. */
@@ -28,7 +28,7 @@ export function inheritFrom(
   if (!isMapping(other)) return refuse("it must be the name of another service; declare it, or use another");
   if (typeof other["like"] === "string") return refuse(`that one has like: ${other["like"]} itself; use the same here`);
   const copied = Object.fromEntries(taken.flatMap((name) => (other[name] === undefined ? [] : [[name, other[name]]])));
-  const env = { ...mappingOf(copied["env"]), ...mappingOf(own["env"]) };
+  const env = { ...mapOf(copied["env"]), ...mapOf(own["env"]) };
   const placed = {
     ...(isMapping(copied["config"]) && { config: atPaths(copied["config"], `/etc/${like}`) }),
     ...(isMapping(copied["secrets"]) && {
@@ -49,5 +49,3 @@ function atPaths(files: Mapping, folder: string): Mapping {
     Object.entries(files).map(([file, text]) => [file.startsWith("/") ? file : `${folder}/${file}`, text]),
   );
 }
-
-const mappingOf = (value: unknown): Mapping => (isMapping(value) ? value : {});

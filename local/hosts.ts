@@ -1,8 +1,8 @@
 import { chmodSync, cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { connect } from "node:net";
 import { join } from "node:path";
+import { readJsonFile } from "../machine/files.ts";
 import { endHostProcesses, makeCgroups, removeCgroups } from "./cgroups.ts";
-import { parseJson } from "../plan/texts/index.ts";
 import { kernelSettings } from "../plan/control-plane/hardening/index.ts";
 import { cutLink, isForeign, makeHostNetwork, namespaceFile, removeHostNetwork } from "./network.ts";
 import { localCatalog } from "./local-kubernetes.ts";
@@ -209,8 +209,7 @@ export function noteOwner({ name, address }: LocalHost, stack: string): void {
 
 /** Undefined if no owner is recorded. */
 export function ownerOf(name: string): Owner | undefined {
-  const file = ownerFile(name);
-  return existsSync(file) ? (parseJson(readFileSync(file, "utf8"), file) as Owner) : undefined;
+  return readJsonFile<Owner>(ownerFile(name));
 }
 
 /** Stops the host and removes its network, cgroups and disks. */

@@ -1,5 +1,5 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { parseJson } from "../plan/texts/index.ts";
+import { readJsonFile } from "../machine/files.ts";
 
 /**
  * Machine-wide limits that several hosts would exceed: each host's kubelet, containers and other processes need one or two dozen inotify
@@ -38,5 +38,5 @@ export function restoreLimits(): void {
 }
 
 function readNote(): Record<string, number> {
-  return existsSync(noteFile) ? (parseJson(readFileSync(noteFile, "utf8"), noteFile) as Record<string, number>) : {};
+  return readJsonFile<Record<string, number>>(noteFile) ?? {};
 }

@@ -11,10 +11,11 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { attempt, parseJson } from "../plan/texts/index.ts";
+import { attempt } from "../plan/texts/index.ts";
 import { ensureDir, stateDir } from "../machine/paths.ts";
 import { processBeginning, processLives } from "../machine/lock.ts";
 import { lastLines } from "../machine/process.ts";
+import { readJsonFile } from "../machine/files.ts";
 
 /** A background process of `local/` that outlives the command that started it. */
 export interface BackgroundService {
@@ -41,8 +42,7 @@ const recordFile = (name: string) => join(ensureDir(join(stateDir, "services")),
 export const logFile = (name: string) => join(ensureDir(join(stateDir, "logs")), `${name}.log`);
 
 function readRecord(file: string): ProcessRecord | undefined {
-  if (!existsSync(file)) return undefined;
-  return attempt(() => parseJson(readFileSync(file, "utf8"), file) as ProcessRecord);
+  return attempt(() => readJsonFile<ProcessRecord>(file));
 }
 
 function livingPid(file: string): number | undefined {

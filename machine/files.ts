@@ -1,5 +1,6 @@
-import { mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
+import { parseJson } from "../plan/texts/index.ts";
 
 /** Locations of a checkout's program and state. */
 export interface Workspace {
@@ -30,4 +31,9 @@ export async function inTemporaryFolder<Result>(prefix: string, work: (folder: s
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
+}
+
+/** The content of a JSON file; undefined if it does not exist. */
+export function readJsonFile<Content>(file: string): Content | undefined {
+  return existsSync(file) ? (parseJson(readFileSync(file, "utf8"), file) as Content) : undefined;
 }

@@ -1,8 +1,6 @@
-import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { parseJson } from "../plan/texts/index.ts";
 import { ensureDir, stateDir } from "./paths.ts";
-import { writePrivate } from "./files.ts";
+import { readJsonFile, writePrivate } from "./files.ts";
 
 const file = () => join(ensureDir(stateDir), "phases.json");
 
@@ -11,7 +9,7 @@ let phases: Record<string, number> | undefined;
 
 /** Duration in seconds of each phase of the last `npm start`, in order; for the benchmark. */
 export function readPhases(): Record<string, number> {
-  return existsSync(file()) ? (parseJson(readFileSync(file(), "utf8"), file()) as Record<string, number>) : {};
+  return readJsonFile<Record<string, number>>(file()) ?? {};
 }
 
 /** Starts recording this process's phases, replacing those of an earlier run. */

@@ -38,3 +38,10 @@ export async function run(command: string, args: readonly string[], options: Run
   }
   return result.stdout;
 }
+
+/** Runs Git in a directory. @returns its output */
+export async function runGit(root: string, args: readonly string[]): Promise<string> {
+  const { code, stdout, stderr } = await runProcess("git", args, { cwd: root });
+  if (code !== 0) throw new Error(`git ${args[0] ?? ""} failed: ${stderr.trim()}`);
+  return stdout;
+}

@@ -1,3 +1,4 @@
+import { listOf, mapOf } from "../plan/texts/index.ts";
 import type { Finding, PolicyInput, PolicyObject, PolicyResource } from "./types.ts";
 
 export type Fields = Readonly<Record<string, unknown>>;
@@ -22,14 +23,6 @@ export interface PodPlace {
   readonly path: string;
   /** Whether its pods run until they are stopped. */
   readonly serves: boolean;
-}
-
-export function mapOf(value: unknown): Fields {
-  return typeof value === "object" && value !== null && !Array.isArray(value) ? (value as Fields) : {};
-}
-
-export function listOf(value: unknown): readonly unknown[] {
-  return Array.isArray(value) ? value : [];
 }
 
 export function textOf(value: unknown): string | undefined {

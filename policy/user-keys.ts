@@ -1,7 +1,7 @@
-import { glob } from "../plan/texts/index.ts";
+import { glob, mapOf } from "../plan/texts/index.ts";
 import type { SecuredPods } from "../plan/calls/index.ts";
 import { podVolumeName } from "../plan/workload/index.ts";
-import { type Fields, mapOf } from "./objects.ts";
+import type { Fields } from "./objects.ts";
 import type { Finding, PolicyFacts } from "./types.ts";
 
 /** The Kubernetes pod fields that a service, a job, a manifest or a chart sets. */

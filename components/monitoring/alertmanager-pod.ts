@@ -7,8 +7,8 @@ import {
   retentionHours,
 } from "../../plan/monitoring/rules/index.ts";
 import { containerResources } from "../platform/container-resources.ts";
-import { softSpread } from "../platform/soft-spread.ts";
 import type { PartPod } from "../platform/part-pods.ts";
+import { softSpread } from "../../plan/objects/index.ts";
 import type { AlertmanagerArgs } from "./alertmanager.ts";
 import { goMemoryLimit } from "./go-memory-limit.ts";
 import { probeScheme, tlsVolume } from "./tls-files.ts";

@@ -14,7 +14,7 @@ import {
 import { contentHash } from "../../plan/texts/index.ts";
 import { partAccount, partDeployment, partMetadata, type PartPod, partService } from "../platform/part-pods.ts";
 import { shownHash } from "../platform/shown-hash.ts";
-import { softSpread } from "../platform/soft-spread.ts";
+import { softSpread } from "../../plan/objects/index.ts";
 import { tlsVolume } from "./tls-files.ts";
 
 export interface SignInProxyArgs extends ProxySettings {

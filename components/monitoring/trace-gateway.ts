@@ -5,8 +5,8 @@ import { collectorConfigFile, collectorMemory, parts, type PartTls, ports } from
 import { contentHash } from "../../plan/texts/index.ts";
 import { gatewayConfig, gatewayPodVariable, type MetricsStore } from "../../plan/monitoring/logs/index.ts";
 import { containerResources } from "../platform/container-resources.ts";
-import { softSpread } from "../platform/soft-spread.ts";
 import { partAccount, partConfig, partDeployment, partMetadata, type PartPod } from "../platform/part-pods.ts";
+import { softSpread } from "../../plan/objects/index.ts";
 import { tlsVolume } from "./tls-files.ts";
 
 export interface TraceGatewayArgs {

@@ -1,9 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
 import { type IngressPorts, platformParts } from "../../plan/parts/index.ts";
 import { usualGraceSeconds } from "../../plan/ingress/index.ts";
+import { softSpread } from "../../plan/objects/index.ts";
 import { type PartPod, tmpVolume } from "./part-pods.ts";
 import { firstUnprivilegedPort, restrictedPod } from "./restricted.ts";
-import { softSpread } from "./soft-spread.ts";
 
 export interface IngressControllerArgs {
   /** Namespace of its pods. */

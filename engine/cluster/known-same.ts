@@ -1,7 +1,6 @@
 import { createHash } from "node:crypto";
-import { existsSync, readFileSync } from "node:fs";
-import { attempt, parseJson, withoutKeys } from "../../plan/texts/index.ts";
-import { writePrivate } from "../../machine/files.ts";
+import { attempt, withoutKeys } from "../../plan/texts/index.ts";
+import { readJsonFile, writePrivate } from "../../machine/files.ts";
 import type { KubeObject } from "../program/objects.ts";
 
 /** Maximum age of a result: a cluster's admission and defaults may change too. */
@@ -44,9 +43,7 @@ export class KnownSame {
 
 function readTimes(file: string): [hash: string, time: number][] {
   // A damaged cache only costs a second.
-  return (
-    attempt(() => (existsSync(file) ? (parseJson(readFileSync(file, "utf8"), file) as [string, number][]) : [])) ?? []
-  );
+  return attempt(() => readJsonFile<[string, number][]>(file)) ?? [];
 }
 
 const hashes = new WeakMap<KubeObject, { readonly live: KubeObject; readonly hash: string }>();

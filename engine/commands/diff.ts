@@ -32,7 +32,7 @@ export async function diff(argv: string[]): Promise<number> {
   if (headDir !== undefined && options.configFile === undefined)
     throw new Error("--head-dir has only manifests; set the stack file of that render with --config-file");
   const config = loadStack(options.stack, { configFile: options.configFile });
-  return withFolder(async (folder) => {
+  return inTemporaryFolder(join(tmpdir(), "quorum-diff-"), async (folder) => {
     const before = await readBase(options, config, folder);
     const head =
       headDir === undefined ? await renderHead(options, join(folder, "head")) : readRendered(headDir, "--head-dir");
@@ -129,8 +129,4 @@ async function headName(): Promise<string> {
   const commit = await ask("rev-parse", "--short=10", "HEAD");
   const edited = await ask("status", "--porcelain", "--untracked-files=no");
   return edited === "" ? commit : `${commit} with uncommitted changes`;
-}
-
-function withFolder<T>(work: (folder: string) => Promise<T>): Promise<T> {
-  return inTemporaryFolder(join(tmpdir(), "quorum-diff-"), work);
 }

@@ -136,23 +136,22 @@ function addOtherKeys(schema: z.ZodObject, json: JsonSchema): void {
 function addOtherForms(schema: z.ZodType, json: JsonSchema): void {
   const { forms = [] } = respelledOf(schema);
   if (forms.length === 0) return;
-  const { description, default: fallback, anyOf, ...own } = json;
-  for (const key of Object.keys(json)) delete json[key as keyof JsonSchema];
-  Object.assign(json, {
-    ...(description !== undefined && { description }),
-    ...(fallback !== undefined && { default: fallback }),
-    anyOf: [...(anyOf ?? [own]), ...forms.map(schemaOf)],
-  });
+  replaceByForms(json, ({ anyOf, ...own }) => [...(anyOf ?? [own]), ...forms.map(schemaOf)]);
 }
 
 /** A string that accepts the placeholder of an encrypted value may be a secret. */
 function orSecret(json: JsonSchema): void {
-  const { description, default: fallback, ...text } = { ...json };
+  replaceByForms(json, (text) => [text, { $ref: "#/definitions/secret" }]);
+}
+
+/** Replaces a schema by alternatives, and keeps its description and default. */
+function replaceByForms(json: JsonSchema, formsOf: (own: JsonSchema) => JsonSchema[]): void {
+  const { description, default: fallback, ...own } = json;
   for (const key of Object.keys(json)) delete json[key as keyof JsonSchema];
   Object.assign(json, {
     ...(description !== undefined && { description }),
     ...(fallback !== undefined && { default: fallback }),
-    anyOf: [text, { $ref: "#/definitions/secret" }],
+    anyOf: formsOf(own),
   });
 }
 

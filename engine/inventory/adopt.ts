@@ -1,4 +1,4 @@
-import { parseJson } from "../../plan/texts/index.ts";
+import { parseJson, valueAt } from "../../plan/texts/index.ts";
 import { stackLabel } from "../../components/platform/managed-labels.ts";
 import { isOurs, type StackHome } from "./home.ts";
 import type { InventoryEntry } from "./inventory.ts";
@@ -232,8 +232,4 @@ function partOf(key: string, value: unknown): string | undefined {
   return index === -1 ? undefined : String(index);
 }
 
-function child(value: unknown, part: string | undefined): unknown {
-  return part !== undefined && typeof value === "object" && value !== null
-    ? (value as Record<string, unknown>)[part]
-    : undefined;
-}
+const child = (value: unknown, part: string | undefined) => (part === undefined ? undefined : valueAt(value, [part]));

@@ -46,11 +46,10 @@ export async function openArchive(
   archive: string,
   identityFile: string | undefined,
   folder: string,
-  only: readonly string[] = [],
 ): Promise<ArchiveMetadata> {
   const { stream: source, keys, expected } = archiveSource(archive, identityFile);
   mkdirSync(folder, { recursive: true, mode: 0o700 });
-  return unpackArchive({ source, keys, expected, folder, only });
+  return unpackArchive({ source, keys, expected, folder, only: [] });
 }
 
 /** An archive file and its key. @throws ExitError if either is missing */

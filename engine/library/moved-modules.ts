@@ -4,6 +4,7 @@
  */
 export const movedModules: Readonly<Record<string, string | readonly string[]>> = {
   "components/monitoring/log-collector": ["components/monitoring/log-collector", "components/earlier/log-collector"],
+  "components/platform/soft-spread": "plan/objects/soft-spread",
   "components/workload/args": ["components/workload/args", "plan/workload/probes"],
   "components/workload/service": ["components/workload/service", "components/earlier/names"],
   "components/workload/volumes": ["components/workload/volumes", "plan/workload/workload"],

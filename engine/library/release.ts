@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseJson } from "../../plan/texts/index.ts";
-import { runProcess } from "../../machine/process.ts";
+import { runGit } from "../../machine/run.ts";
 import { git, nextVersion, tagOf } from "./version.ts";
 
 /** A commit since the last release. */
@@ -80,21 +80,15 @@ export async function makeRelease(root: string, { version, notes }: Release): Pr
     const [start, rest] = [text.slice(0, 600), text.slice(600)];
     writeFileSync(join(root, file), start.replaceAll(`"version": "${before}"`, `"version": "${version}"`) + rest);
   }
-  await succeed(root, "commit", "--quiet", "--message", `chore(release): ${version}`, "--", ...manifests);
-  await succeed(
-    root,
+  await runGit(root, ["commit", "--quiet", "--message", `chore(release): ${version}`, "--", ...manifests]);
+  await runGit(root, [
     "tag",
     "--annotate",
     "--cleanup=verbatim",
     "--message",
     `${tagOf(version)}\n\n${notes}`,
     tagOf(version),
-  );
-}
-
-async function succeed(root: string, ...args: string[]): Promise<void> {
-  const { code, stderr } = await runProcess("git", args, { cwd: root });
-  if (code !== 0) throw new Error(`git ${args[0] ?? ""} failed: ${stderr.trim()}`);
+  ]);
 }
 
 const readPackage = (root: string) =>

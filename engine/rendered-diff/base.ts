@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { lastLines, runProcess } from "../../machine/process.ts";
 import { inTemporaryFolder } from "../../machine/files.ts";
+import { runGit } from "../../machine/run.ts";
 
 /** A revision's files in a separate directory. */
 export interface Checkout {
@@ -26,7 +27,7 @@ export async function withRevision<T>(
   return inTemporaryFolder(join(tmpdir(), "quorum-diff-"), async (folder) => {
     const archive = join(folder, "base.tar");
     const checkout = join(folder, "base");
-    await git(root, ["archive", "--format=tar", "--prefix=base/", `--output=${archive}`, commit]);
+    await runGit(root, ["archive", "--format=tar", "--prefix=base/", `--output=${archive}`, commit]);
     const { code, stderr } = await runProcess("tar", ["-xf", archive, "-C", folder]);
     if (code !== 0) throw new Error(`the files of ${revision} could not be unpacked: ${stderr.trim()}`);
     rmSync(archive);
@@ -43,12 +44,6 @@ async function commitOf(root: string, revision: string): Promise<string> {
   throw new Error(
     `--base is "${revision}", but it must be a commit of this repository${why}; use a branch, a tag or a commit, and fetch it first if the clone is shallow (git fetch origin ${revision.replace(/^origin\//, "")})`,
   );
-}
-
-async function git(root: string, args: readonly string[]): Promise<string> {
-  const { code, stdout, stderr } = await runProcess("git", args, { cwd: root });
-  if (code !== 0) throw new Error(`git ${args[0] ?? ""} failed: ${stderr.trim()}`);
-  return stdout;
 }
 
 /**

@@ -1,15 +1,12 @@
-import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { parseJson } from "../../plan/texts/index.ts";
-import { type Workspace, writePrivate } from "../../machine/files.ts";
+import { readJsonFile, type Workspace, writePrivate } from "../../machine/files.ts";
 
 /**
  * Third-party images that this machine could not get for a stack on local hosts. `start` finds out, and every later command
  * must omit the same features, or a preview would show them as new.
  */
 export function readUnavailable(workspace: Workspace, stack: string): string[] {
-  const file = fileOf(workspace, stack);
-  return existsSync(file) ? (parseJson(readFileSync(file, "utf8"), file) as string[]) : [];
+  return readJsonFile<string[]>(fileOf(workspace, stack)) ?? [];
 }
 
 export function writeUnavailable(workspace: Workspace, stack: string, images: readonly string[]): void {

@@ -1,5 +1,6 @@
-import { type Addition, type Additions, objectsOf, type PodSecurityLevel } from "../calls/index.ts";
+import { type Additions, objectsOf, type PodSecurityLevel } from "../calls/index.ts";
 import { type ChartObject, isClusterScopedBy } from "../objects/index.ts";
+import { mapValues } from "../texts/index.ts";
 
 /** Namespaces that every cluster has. */
 const givenNamespaces = ["default", "kube-node-lease", "kube-public", "kube-system"];
@@ -20,7 +21,7 @@ export function withOwnNamespaces(
   labelsOf: (level: PodSecurityLevel) => Readonly<Record<string, string>>,
 ): Additions {
   const there = new Set([...givenNamespaces, ...createdNamespaces(additions)]);
-  return mapAdditions(additions, (one) => {
+  return mapValues(additions, (one) => {
     const { ownNamespace: name, podSecurity = "baseline", objects } = one;
     if (name === undefined || there.has(name)) return one;
     there.add(name);
@@ -60,7 +61,7 @@ export function withScopes(additions: Additions): Additions {
     .flatMap(({ objects }) => objects.first)
     .filter(({ kind }) => kind === "CustomResourceDefinition");
   if (definitions.length === 0) return additions;
-  return mapAdditions(additions, (one) => {
+  return mapValues(additions, (one) => {
     const placed = (object: ChartObject): ChartObject => {
       if (!isClusterScopedBy(definitions, object)) return object;
       const metadata = Object.entries(object.metadata).filter(([field]) => field !== "namespace");
@@ -68,8 +69,4 @@ export function withScopes(additions: Additions): Additions {
     };
     return { ...one, objects: { ...one.objects, rest: one.objects.rest.map(placed) } };
   });
-}
-
-function mapAdditions(additions: Additions, change: (one: Addition) => Addition): Additions {
-  return Object.fromEntries(Object.entries(additions).map(([name, one]) => [name, change(one)]));
 }

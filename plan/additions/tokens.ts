@@ -1,12 +1,8 @@
-import { type ChartObject, type Patches, setsField } from "../objects/index.ts";
+import { type ChartObject, type ObjectIdentity, type Patches, setsField } from "../objects/index.ts";
 import { type Additions, type Container, objectsOf, type PodTemplate, withPods } from "../calls/index.ts";
 import { mapValues } from "../texts/index.ts";
 
-interface Subject {
-  readonly kind: string;
-  readonly name: string;
-  readonly namespace?: string;
-}
+type Subject = Omit<ObjectIdentity, "apiVersion">;
 
 /**
  * Adapts pods of manifests and charts to the policy on tokens: the token of the ServiceAccount `default` must not be

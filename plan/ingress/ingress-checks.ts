@@ -1,5 +1,5 @@
 import { longestPasswordBytes } from "../workload/index.ts";
-import type { ServiceKeys, Slice } from "../../config/schema/slice.ts";
+import type { ServiceKeys, Slice, StackFile } from "../../config/schema/slice.ts";
 import { pathProblems } from "./ingress-path-checks.ts";
 import { annotationProblems } from "./ingress-annotations.ts";
 import {
@@ -23,15 +23,13 @@ interface CheckedService extends Slice<ServiceKeys, "headless" | "affinitySecond
 /** Settings of a configuration that determine its ingress. */
 export interface IngressConfig {
   readonly services: Readonly<Record<string, CheckedService>>;
-  readonly ingress: {
-    readonly controller: "traefik" | "istio" | "existing";
-    readonly controllerNamespace?: string | undefined;
-    readonly controllerNetwork?: "pods" | "outside" | undefined;
-    readonly migrateFrom?: string | undefined;
-    readonly annotations?: "nginx" | undefined;
-    readonly gateway: { readonly namespace?: string | undefined; readonly listeners?: object | undefined };
-    readonly expose: IngressPorts;
-  };
+  readonly ingress: Slice<
+    StackFile["ingress"],
+    "controller" | "controllerNamespace?" | "controllerNetwork?" | "migrateFrom?"
+  > &
+    Slice<StackFile["ingress"], "annotations?" | "gateway.namespace?" | "gateway.listeners?.{}"> & {
+      readonly expose: IngressPorts;
+    };
 }
 
 type Entry = readonly [name: string, ingress: NonNullable<CheckedService["ingress"]>];

@@ -8,6 +8,7 @@ import {
   type PortedService,
   workloadNames,
 } from "../workload/index.ts";
+import type { JobKeys, Slice } from "../../config/schema/slice.ts";
 import { scheduleProblem, timeZoneProblem } from "./schedule.ts";
 import { startOrder } from "./start-order.ts";
 
@@ -22,10 +23,7 @@ export interface CheckedJob {
   readonly image?: string | undefined;
   readonly command?: readonly string[] | undefined;
   readonly env: Readonly<Record<string, string>>;
-  readonly secrets: {
-    readonly env: Readonly<Record<string, string>>;
-    readonly generated: Readonly<Record<string, string>>;
-  };
+  readonly secrets: Slice<JobKeys["secrets"], "env" | "generated">;
   readonly volumes?: Readonly<Record<string, { readonly backup?: boolean | undefined }>> | undefined;
   readonly before?: readonly string[] | undefined;
   readonly suspend: boolean;

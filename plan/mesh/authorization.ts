@@ -2,6 +2,7 @@ import { connectionIndex, type ConnectionPlan } from "../connections/index.ts";
 import { meshPorts, parts, proxyStatsPath } from "../parts/index.ts";
 import { type Connection, type Party, type Place, sameParty } from "../calls/index.ts";
 import type { Mapping } from "../objects/index.ts";
+import type { Slice, StackFile } from "../../config/schema/slice.ts";
 import { hasIdentity, hasProxy, type MembershipNeeds } from "./members.ts";
 import { type MeshObject, present, security } from "./routes/index.ts";
 
@@ -11,12 +12,7 @@ export interface AuthorizationNeeds extends MembershipNeeds {
   readonly namespaces: Readonly<Record<Place, string>>;
   /** The cluster's existing ingress controller. */
   readonly ingress?:
-    | {
-        readonly controllerNamespace?: string | undefined;
-        readonly controllerNetwork?: "pods" | "outside" | undefined;
-        readonly gateway?: { readonly namespace?: string | undefined } | undefined;
-      }
-    | undefined;
+    Slice<StackFile["ingress"], "controllerNamespace?" | "controllerNetwork?" | "gateway?.namespace?"> | undefined;
 }
 
 /** Metrics path of the sample app, and of every scraped service. */

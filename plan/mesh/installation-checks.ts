@@ -1,35 +1,24 @@
 import { list, type Problem } from "../texts/index.ts";
 import type { MeshMode } from "../parts/index.ts";
+import type { ServiceKeys, Slice, StackFile } from "../../config/schema/slice.ts";
 
 /** Settings that determine how Istio is installed, and those that depend on it. */
 export interface InstallationNeeds {
-  readonly mesh: MeshMode & {
-    readonly proxyImages?: readonly string[] | undefined;
-    readonly charts?: string | undefined;
-    readonly build?: "official" | "stock" | undefined;
-    readonly proxy: {
-      readonly cpuMillis: number;
-      readonly cpuLimitMillis: number;
-      readonly memoryMiB: number;
-      readonly memoryLimitMiB: number;
-    };
-    readonly kiali: { readonly enabled: boolean };
-    readonly telemetry?: { readonly samplingPercent?: number | undefined } | undefined;
-  };
+  readonly mesh: MeshMode &
+    Slice<
+      StackFile["mesh"],
+      "proxyImages?" | "charts?" | "build?" | "proxy" | "kiali.enabled" | "telemetry?.samplingPercent?"
+    >;
   readonly ingress: { readonly controller: "traefik" | "istio" | "existing" };
   readonly services: Readonly<
-    Record<
-      string,
-      {
-        readonly mesh?: boolean | undefined;
-        readonly ingress?: { readonly api: string; readonly basicAuth?: object | undefined } | undefined;
-      }
-    >
+    Record<string, Slice<ServiceKeys, "mesh?"> & { readonly ingress?: ServiceRoute | undefined }>
   >;
   readonly monitoring: { readonly prometheus: { readonly enabled: boolean } } & Readonly<Record<string, unknown>>;
   /** Whether the hosts are processes of this machine, whose images may be built here. */
   readonly local: boolean;
 }
+
+type ServiceRoute = { readonly api: string; readonly basicAuth?: object | undefined };
 
 /** All contradictions in the settings of Istio's installation, or with other settings. Types are already checked. */
 export function installationProblems(needs: InstallationNeeds): Problem[] {

@@ -1,6 +1,7 @@
 import { agentResources } from "../security/index.ts";
 import { usualGraceSeconds } from "../ingress/index.ts";
 import { type ClusterDomainParts, serviceHost } from "../calls/index.ts";
+import { softSpread } from "../objects/index.ts";
 import { neverArrived } from "./routes/index.ts";
 import { cniAgent, drainFor, egressGateway, gatewaySelector, ingressGateway, meshPorts } from "../parts/index.ts";
 import { keptProxySeries } from "./proxy-series.ts";
@@ -276,13 +277,4 @@ function proxyResources({ cpuMillis, cpuLimitMillis, memoryMiB, memoryLimitMiB }
     requests: { cpu: `${cpuMillis}m`, memory: `${memoryMiB}Mi` },
     limits: { cpu: `${cpuLimitMillis}m`, memory: `${memoryLimitMiB}Mi` },
   };
-}
-
-function softSpread(labels: Readonly<Record<string, string>>): Values[] {
-  return ["kubernetes.io/hostname", "topology.kubernetes.io/zone"].map((topologyKey) => ({
-    maxSkew: 1,
-    topologyKey,
-    whenUnsatisfiable: "ScheduleAnyway",
-    labelSelector: { matchLabels: labels },
-  }));
 }

@@ -40,3 +40,4 @@ export {
   newestKubernetes,
   type ObjectType,
 } from "./types.ts";
+export { softSpread } from "./soft-spread.ts";

@@ -105,3 +105,8 @@ function isOpaque(value: unknown): boolean {
 
 /** The value if it is a mapping, otherwise an empty one. */
 export const mappingOf = (value: unknown): Mapping => (isMapping(value) ? value : {});
+
+/** The value at a path such as `spec.template`. */
+export function valueAtPath(value: unknown, path: string): unknown {
+  return path.split(".").reduce((place, part) => mappingOf(place)[part], value);
+}

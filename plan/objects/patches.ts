@@ -1,5 +1,5 @@
 import { didYouMean, glob, type Problem } from "../texts/index.ts";
-import { type Mapping, mappingOf } from "./merge.ts";
+import { type Mapping, mappingOf, valueAtPath } from "./merge.ts";
 import { typeProblems } from "./type-problems.ts";
 import { kubernetesTypes } from "./types.ts";
 
@@ -52,7 +52,7 @@ export function patchProblems(patches: Patches): Problem[] {
   return Object.entries(patches).flatMap(([pattern, change]) => {
     const key = `${section}.${pattern}`;
     const kept = Object.entries(fixed).flatMap(([path, what]) =>
-      valueAt(change, path) === undefined
+      valueAtPath(change, path) === undefined
         ? []
         : [{ key: `${key}.${path}`, text: `is set, but it ${what}, and other objects depend on it; remove it` }],
     );
@@ -76,14 +76,14 @@ function kindProblems(key: string, kind: string, change: Mapping): Problem[] {
 /** Fields that a patch must not set on an object, because another object determines them. */
 export function objectProblems(pattern: string, ours: Mapping, change: Mapping): Problem[] {
   const at = (path: string, text: string): Problem => ({ key: `${section}.${pattern}.${path}`, text });
-  const selected = mappingOf(valueAt(ours, "spec.selector.matchLabels"));
+  const selected = mappingOf(valueAtPath(ours, "spec.selector.matchLabels"));
   const labels = "spec.template.metadata.labels";
-  const autoscaled = valueAt(ours, "metadata.annotations")?.["quorum.dev/replicas"] !== undefined;
+  const autoscaled = mappingOf(valueAtPath(ours, "metadata.annotations"))["quorum.dev/replicas"] !== undefined;
   return [
-    ...Object.keys(mappingOf(valueAt(change, labels)))
+    ...Object.keys(mappingOf(valueAtPath(change, labels)))
       .filter((label) => label in selected)
       .map((label) => at(`${labels}.${label}`, "is set, but selectors use it; remove it")),
-    ...(autoscaled && valueAt(change, "spec.replicas") !== undefined
+    ...(autoscaled && valueAtPath(change, "spec.replicas") !== undefined
       ? [at("spec.replicas", "is set, but an autoscaler manages it; change autoscale of the service")]
       : []),
   ];
@@ -95,8 +95,4 @@ export function unmetProblem(pattern: string, objects: readonly PatchedObject[])
   const near = didYouMean(pattern, titles) ?? titles.find((title) => title.split(" ")[0] === pattern.split(" ")[0]);
   const fix = near === undefined ? "list all objects with npm run render" : `did you mean ${near}?`;
   return { key: `${section}.${pattern}`, text: `matches no object of this stack; ${fix}` };
-}
-
-function valueAt(value: unknown, path: string): Mapping | undefined {
-  return path.split(".").reduce((place, part) => mappingOf(place)[part], value) as Mapping | undefined;
 }

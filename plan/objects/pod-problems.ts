@@ -1,5 +1,5 @@
 import type { Problem } from "../texts/index.ts";
-import { directive, type Mapping, mappingOf } from "./merge.ts";
+import { directive, type Mapping, mappingOf, valueAtPath } from "./merge.ts";
 import { shortKeys } from "./short-keys.ts";
 import { typeProblems } from "./type-problems.ts";
 
@@ -72,7 +72,7 @@ function containerProblems(at: string, container: Mapping, given: Mapping): Prob
     ...saidTwice(at, container, given, shortKeys.container),
     ...variables.flatMap((one, index) => {
       const name = String(mappingOf(one)["name"]);
-      const place = variablePlaces.find((each) => hasVariable(valueAt(given, each), name));
+      const place = variablePlaces.find((each) => hasVariable(valueAtPath(given, each), name));
       return place === undefined ? [] : [{ key: `${at}.env.${index}`, text: twice(`${place}.${name}`) }];
     }),
   ];
@@ -93,14 +93,10 @@ function ownFields(at: string, value: Mapping, texts: Readonly<Record<string, st
 
 function saidTwice(at: string, value: Mapping, given: Mapping, keys: Readonly<Record<string, string>>): Problem[] {
   return Object.entries(keys).flatMap(([path, short]) =>
-    valueAt(value, path) === undefined || valueAt(given, short) === undefined
+    valueAtPath(value, path) === undefined || valueAtPath(given, short) === undefined
       ? []
       : [{ key: `${at}.${path}`, text: twice(short) }],
   );
 }
 
 const twice = (short: string) => `is set, but ${short} is the same; remove one of them`;
-
-function valueAt(value: unknown, path: string): unknown {
-  return path.split(".").reduce((place, part) => mappingOf(place)[part], value);
-}

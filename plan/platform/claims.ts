@@ -10,6 +10,7 @@ import {
   titleOf,
 } from "../parts/index.ts";
 import { scaleOf, type ScaleSettings, workloadNames } from "../workload/index.ts";
+import type { ServiceKeys, Slice } from "../../config/schema/slice.ts";
 
 type Replicated = Present & { readonly replicas?: number | undefined };
 
@@ -17,13 +18,7 @@ type Replicated = Present & { readonly replicas?: number | undefined };
 interface ClaimSources {
   readonly namespaces: Readonly<Record<Place, string>>;
   readonly services: Readonly<
-    Record<
-      string,
-      SecuredPods &
-        ScaleSettings & {
-          readonly volumes?: Readonly<Record<string, { readonly className?: string | undefined }>> | undefined;
-        }
-    >
+    Record<string, SecuredPods & ScaleSettings & Slice<ServiceKeys, "volumes?.*.className?">>
   >;
   readonly monitoring: PartSettings<Replicated>;
 }

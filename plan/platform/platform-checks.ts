@@ -1,5 +1,6 @@
 import type { Place } from "../calls/index.ts";
 import type { Problem } from "../texts/index.ts";
+import type { Slice, StackFile } from "../../config/schema/slice.ts";
 
 /** Settings that can require objects outside the stack's own namespaces. */
 export interface PlatformNeeds {
@@ -7,11 +8,10 @@ export interface PlatformNeeds {
   readonly namespaces: Readonly<Record<Place, string>>;
   readonly security: { readonly signatures?: unknown; readonly exemptNamespaces: readonly string[] };
   readonly storage: { readonly provisioner?: "local-path" | "existing" | undefined };
-  readonly monitoring: {
-    readonly metricsServer: { readonly enabled?: boolean | undefined };
-    readonly nodeExporter: { readonly enabled?: boolean | undefined };
-    readonly collector: { readonly agent: { readonly enabled?: boolean | undefined } };
-  };
+  readonly monitoring: Slice<
+    StackFile["monitoring"],
+    "metricsServer.enabled?" | "nodeExporter.enabled?" | "collector.agent.enabled?"
+  >;
   readonly ingress: { readonly controller: "traefik" | "istio" | "existing" };
   readonly controlPlane: { readonly mode: "existing" | "kubeadm" };
   readonly mesh?: { readonly mode: string } | undefined;

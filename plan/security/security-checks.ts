@@ -2,17 +2,14 @@ import { monitoringSecretNames } from "../monitoring/index.ts";
 import { type GeneratedSecretSettings, pullSecretName } from "../platform/index.ts";
 import type { Place } from "../calls/index.ts";
 import { list, oneProblem, type Problem } from "../texts/index.ts";
+import type { Slice, StackFile } from "../../config/schema/slice.ts";
 import { needOf, type Quota, type QuotaNeeds } from "./quota.ts";
 import { beginsWithHost } from "../images/index.ts";
 
 /** Settings that the security checks read. */
 export interface SecurityNeeds extends QuotaNeeds {
-  readonly images: {
-    readonly registry: string;
-    readonly mirror?: string | undefined;
+  readonly images: Slice<StackFile["images"], "registry" | "mirror?" | "trusted?" | "unavailable"> & {
     readonly builds: Readonly<Record<string, unknown>>;
-    readonly trusted?: readonly string[] | undefined;
-    readonly unavailable: readonly string[];
   };
   readonly namespaces: Readonly<Record<Place, string>>;
   readonly security: QuotaNeeds["security"] & {

@@ -1,3 +1,4 @@
+import type { Slice, StackFile } from "../../config/schema/slice.ts";
 import type { AccessGroups } from "./access-roles.ts";
 import { alwaysExempt } from "./admission.ts";
 import { createdNamespaces } from "../additions/index.ts";
@@ -20,11 +21,8 @@ import { type ContainerRange, containerRange, type Quota, type QuotaNeeds, quota
 /** Settings that determine which images admission allows. */
 export interface AdmissionSettings {
   readonly platform: "owned" | "shared";
-  readonly images: NamespaceNeeds["images"] & {
-    readonly mirror?: string | undefined;
-    readonly catalog: ImageCatalog;
-    readonly trusted: readonly string[];
-  };
+  readonly images: NamespaceNeeds["images"] &
+    Slice<StackFile["images"], "mirror?" | "trusted"> & { readonly catalog: ImageCatalog };
   readonly mesh?: (MeshMode & { readonly proxyImages?: readonly string[] | undefined }) | undefined;
 }
 
@@ -35,11 +33,8 @@ export interface SecuritySettings
   readonly mesh?: (AdmissionSettings["mesh"] & QuotaNeeds["mesh"]) | undefined;
   readonly ingress: { readonly controllerNamespace?: string | undefined };
   readonly delivery?: DeliverySettings | undefined;
-  readonly security: QuotaNeeds["security"] & {
-    readonly exemptNamespaces: readonly string[];
-    readonly access: AccessGroups;
-    readonly signatures?: { readonly publicKey: string } | undefined;
-  };
+  readonly security: QuotaNeeds["security"] &
+    Slice<StackFile["security"], "exemptNamespaces" | "access" | "signatures?.publicKey">;
   readonly controlPlane: CareControlPlane &
     (
       | { readonly mode: "existing"; readonly nodes?: number | undefined }

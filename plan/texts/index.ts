@@ -41,4 +41,4 @@ export {
   withUnixLines,
   yamlValue,
 } from "./yaml.ts";
-export { attempt, compareText, isMapping, mapValues, valueAt, withoutKeys } from "./values.ts";
+export { attempt, compareText, isMapping, listOf, mapOf, mapValues, valueAt, withoutKeys } from "./values.ts";

@@ -3,6 +3,12 @@ export function isMapping(value: unknown): value is Record<string, unknown> {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
+/** The value if it is a mapping, otherwise an empty one. */
+export const mapOf = (value: unknown): Readonly<Record<string, unknown>> => (isMapping(value) ? value : {});
+
+/** The value if it is a list, otherwise an empty one. */
+export const listOf = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
+
 /** The value at a path of keys; undefined if it does not exist. */
 export function valueAt(value: unknown, path: readonly string[]): unknown {
   return path.reduce<unknown>(

@@ -1,5 +1,6 @@
-import { at, finding, listOf, mapOf, objectsOf, show } from "../objects.ts";
+import { at, finding, objectsOf, show } from "../objects.ts";
 import type { Finding, PolicyObject, StackRule } from "../types.ts";
+import { listOf, mapOf } from "../../plan/texts/index.ts";
 
 /** Verbs with which a ServiceAccount can escalate its privileges. */
 const risingVerbs = ["escalate", "bind", "impersonate"];

@@ -1,6 +1,7 @@
 import { nextRuns } from "../../plan/jobs/index.ts";
-import { at, finding, listOf, objectsOf, show } from "../objects.ts";
+import { at, finding, objectsOf, show } from "../objects.ts";
 import type { Finding, PolicyFacts, PolicyInput, PolicyObject, PolicyResource, StackRule } from "../types.ts";
+import { listOf } from "../../plan/texts/index.ts";
 
 const etcdKey = "quorum:controlPlane.etcd";
 /** Maximum data loss: the changes of one day. */

@@ -1,6 +1,6 @@
-import { list } from "../../plan/texts/index.ts";
+import { list, listOf } from "../../plan/texts/index.ts";
 import { hasContentTag, hasDigest, isTrusted } from "../../plan/images/index.ts";
-import { at, containersOf, finding, listOf, type PodPlace, podsOf } from "../objects.ts";
+import { at, containersOf, finding, type PodPlace, podsOf } from "../objects.ts";
 import type { Finding, PolicyInput, StackRule } from "../types.ts";
 
 export const pinnedImages: StackRule = {

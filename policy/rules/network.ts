@@ -1,5 +1,6 @@
-import { at, finding, listOf, mapOf, objectsOf, podsOf, show } from "../objects.ts";
+import { at, finding, objectsOf, podsOf, show } from "../objects.ts";
 import type { Finding, PolicyInput, PolicyObject, StackRule } from "../types.ts";
+import { listOf, mapOf } from "../../plan/texts/index.ts";
 
 /** A range with a shorter prefix is not a specific destination, but a large part of the Internet. */
 const leastPrefix = 8;

@@ -1,5 +1,6 @@
-import { at, containersOf, type Fields, finding, listOf, mapOf, type PodPlace, show, textOf } from "../objects.ts";
+import { at, containersOf, type Fields, finding, type PodPlace, show, textOf } from "../objects.ts";
 import type { Finding } from "../types.ts";
+import { listOf, mapOf } from "../../plan/texts/index.ts";
 
 /**
  * Volume types that Pod Security `restricted` allows.

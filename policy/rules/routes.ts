@@ -1,5 +1,6 @@
-import { finding, listOf, mapOf, objectsOf, show } from "../objects.ts";
+import { finding, objectsOf, show } from "../objects.ts";
 import type { Finding, PolicyObject, StackRule } from "../types.ts";
+import { listOf, mapOf } from "../../plan/texts/index.ts";
 
 const total = 100;
 

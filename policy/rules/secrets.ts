@@ -1,5 +1,5 @@
-import { secretIn, secretName } from "../../plan/texts/index.ts";
-import { containersOf, finding, listOf, mapOf, objectsOf, podsOf, textOf } from "../objects.ts";
+import { listOf, mapOf, secretIn, secretName } from "../../plan/texts/index.ts";
+import { containersOf, finding, objectsOf, podsOf, textOf } from "../objects.ts";
 import type { Finding, PolicyInput, StackRule } from "../types.ts";
 
 export const noPlainSecrets: StackRule = {

@@ -1,5 +1,6 @@
-import { at, containersOf, type Fields, finding, listOf, mapOf, nameOf, objectsOf, podsOf, show } from "../objects.ts";
+import { at, containersOf, type Fields, finding, nameOf, objectsOf, podsOf, show } from "../objects.ts";
 import type { Finding, PolicyInput, PolicyObject, StackRule } from "../types.ts";
+import { listOf, mapOf } from "../../plan/texts/index.ts";
 
 /** No CPU limit: a pod that reaches one is throttled even while cores are idle. */
 const needed = [

@@ -1,11 +1,12 @@
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type ImageName, parseImage } from "../../../plan/images/index.ts";
-import { attempt, count, parseJson } from "../../../plan/texts/index.ts";
+import { attempt, count } from "../../../plan/texts/index.ts";
 import { cacheDir, ensureDir } from "../../../machine/paths.ts";
 import { type ConfiguredImage, readImageConfig, readUsers, type UserFiles } from "../../../oci/image-config.ts";
 import { whyUnreachable } from "../../../oci/reach.ts";
 import { Repository } from "../../../oci/repository.ts";
+import { readJsonFile } from "../../../machine/files.ts";
 import { type ImageFacts, imageFacts, isUserInFiles } from "./image-facts.ts";
 import { portsOf } from "./image-ports.ts";
 import { publicImageFacts } from "./public-images.ts";
@@ -164,9 +165,8 @@ async function openRepository(registry: string, path: string, signal: AbortSigna
 type Cached = Pick<Found, "read" | "files">;
 
 function readCache(file: string): Cached | undefined {
-  if (!existsSync(file)) return undefined;
   // If it fails, another run is writing it, or was interrupted.
-  return attempt(() => parseJson(readFileSync(file, "utf8"), file) as Cached);
+  return attempt(() => readJsonFile<Cached>(file));
 }
 
 function writeCache(file: string, cached: Cached): void {

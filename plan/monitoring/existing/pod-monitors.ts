@@ -1,7 +1,7 @@
 import { additionLabel, type Additions, type Labels, type SecuredPods } from "../../calls/index.ts";
 import { parts, ports } from "../../parts/index.ts";
-import { type PortedService, portsOf } from "../../workload/index.ts";
-import { scrapedPods } from "../scrape/index.ts";
+import { portsOf } from "../../workload/index.ts";
+import { scrapedPods, type ScrapedService } from "../scrape/index.ts";
 
 /** The spec of a PodMonitor, with its name and namespace. */
 export interface PodMonitorPlan<Namespace> {
@@ -12,16 +12,7 @@ export interface PodMonitorPlan<Namespace> {
 
 /** The parts of a stack that are scraped. */
 export interface MonitoredStack {
-  readonly services: Readonly<
-    Record<
-      string,
-      PortedService &
-        SecuredPods & {
-          readonly scrape: boolean;
-          readonly scrapeAt?: { readonly path?: string | undefined; readonly port?: number | undefined } | undefined;
-        }
-    >
-  >;
+  readonly services: Readonly<Record<string, ScrapedService>>;
   readonly additions?: Additions | undefined;
 }
 

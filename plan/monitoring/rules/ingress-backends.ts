@@ -10,6 +10,7 @@ import {
 } from "../../calls/index.ts";
 import type { ChartObject } from "../../objects/index.ts";
 import { type ReachedService, servicePortOf } from "../../workload/index.ts";
+import type { ServiceKeys, Slice } from "../../../config/schema/slice.ts";
 
 /** A workload behind the ingress controller, by the name that Traefik's metrics have for it. */
 export interface IngressBackend {
@@ -22,12 +23,7 @@ export interface IngressBackend {
 /** The fields of services and manifests that determine their routes from the ingress controller. */
 export interface RoutedStack {
   readonly namespaces: Readonly<Record<Place, string>>;
-  readonly services: Readonly<
-    Record<
-      string,
-      ReachedService & SecuredPods & { readonly ingress?: { readonly api: "Ingress" | "HTTPRoute" } | undefined }
-    >
-  >;
+  readonly services: Readonly<Record<string, ReachedService & SecuredPods & Slice<ServiceKeys, "ingress?.api">>>;
   /** @default none */
   readonly additions?: Additions | undefined;
 }

@@ -30,6 +30,6 @@ export {
 } from "./prometheus.ts";
 export { remoteName, type RemoteWrite, remoteWriteConnections } from "./remote-write.ts";
 export { oneOf, type Relabelling, type ScrapeJob } from "./scrape-job.ts";
-export { expectedJobs, scrapeJobs, type ScrapeNeeds } from "./scrape-jobs.ts";
+export { expectedJobs, type ScrapedService, scrapeJobs, type ScrapeNeeds } from "./scrape-jobs.ts";
 export { scrapeRights } from "./scrape-rights.ts";
 export { scrapedPods } from "./scraping.ts";

@@ -1,5 +1,5 @@
 import { type Additions, placeOf, type SecuredPods } from "../../calls/index.ts";
-import type { Slice, StackFile } from "../../../config/schema/slice.ts";
+import type { ServiceKeys, Slice, StackFile } from "../../../config/schema/slice.ts";
 import { additionJobs } from "./scraping.ts";
 import {
   isMeshed,
@@ -26,16 +26,7 @@ import { labelled, podJob, podLabels, type Relabelling, type ScrapeJob } from ".
 /** Settings of a stack that determine what is scraped. */
 export interface ScrapeNeeds extends Slice<StackFile, "platform" | "namespaces.*" | "ingress.controller"> {
   readonly services: Readonly<
-    Record<
-      string,
-      PortedService &
-        SecuredPods & {
-          readonly scrape: boolean;
-          readonly scrapeAt?: { readonly path?: string | undefined; readonly port?: number | undefined } | undefined;
-          readonly type: string;
-          readonly versions?: object | undefined;
-        }
-    >
+    Record<string, ScrapedService & { readonly type: string } & Slice<ServiceKeys, "versions?.{}">>
   >;
   /** The user's own manifests, and charts. @default none */
   readonly additions?: Additions | undefined;
@@ -50,6 +41,12 @@ export interface ScrapeNeeds extends Slice<StackFile, "platform" | "namespaces.*
       readonly grafana: { readonly enabled: boolean; readonly ingress?: object | undefined };
     };
   readonly controlPlane: ClusterNeeds["controlPlane"];
+}
+
+/** Settings of a service that determine whether and where it is scraped. */
+export interface ScrapedService extends PortedService, SecuredPods {
+  readonly scrape: boolean;
+  readonly scrapeAt?: { readonly path?: string | undefined; readonly port?: number | undefined } | undefined;
 }
 
 const serviceLabels = {
