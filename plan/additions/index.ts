@@ -3,7 +3,7 @@ export { foreignReferenceWarnings, referredNamespace } from "./foreign-reference
 export { imagesOfPods, mentionedRepositories } from "./images.ts";
 export { type ContainerLimits, defaultLimits } from "./limits.ts";
 export { type ManifestFile, readManifests } from "./manifests.ts";
-export { createdNamespaces, movedFromDefault, withOwnNamespaces, withScopes } from "./namespaces.ts";
+export { createdNamespaces, withOwnNamespaces, withScopes } from "./namespaces.ts";
 export { operatorOf, operatorsFirst } from "./operators.ts";
 export { settledPods } from "./pods.ts";
 export {

@@ -1,5 +1,5 @@
 export { deliveryAnnotations, settled, withoutDeliveryAnnotations } from "./annotations.ts";
-export { type DeliverySource, entryKinds, entryName, entryObjects } from "./entries.ts";
+export { type DeliverySource, entryObjects } from "./entries.ts";
 export { type DeliveredObject, type DeliveryLayer, layerOf, layers, layoutVersion, pathOf } from "./layout.ts";
 export { deliveryNamespaces, type DeliverySettings, fieldManagers, toolNamespace, toolTitles } from "./tools.ts";
 export { type ExpectedSecret, expectedSecret } from "./existing-secrets.ts";

@@ -1,11 +1,4 @@
-export {
-  buildNamed,
-  imageNameProblem,
-  type ImagePlaces,
-  type ImageSources,
-  type NamedImage,
-  thirdPartyImage,
-} from "./image-names.ts";
+export * from "./image-names.ts";
 export {
   builtReference,
   type CatalogImage,
@@ -18,16 +11,7 @@ export {
   imageReference,
   mirrorRepository,
 } from "./images.ts";
-export {
-  imageInNeedOfUser,
-  type ImageInNeedOfUser,
-  knownImage,
-  type KnownImage,
-  type KnownImages,
-  nameInTable,
-  protocolAt,
-  type SpokenPorts,
-} from "./known-images.ts";
+export * from "./known-images.ts";
 export { fullName, type ImageName, parseImage } from "./parse-image.ts";
 export { postgresData, postgresHome, postgresNeeds } from "./postgres-data.ts";
 export { beginsWithHost, hasDigest, isTrusted, repositoryOf, trustedReferences } from "./trusted-images.ts";

@@ -1,14 +1,5 @@
 export { type EdgePlan, planEdge } from "./edge.ts";
-export {
-  existingMeshProblems,
-  existingMeshWarnings,
-  type FoundMesh,
-  type InjectionWebhook,
-  injectors,
-  type MeshConfig,
-  neededKinds,
-  revisionEnding,
-} from "./existing-mesh.ts";
+export * from "./existing-mesh.ts";
 export { injectedImages, type InjectorValues } from "./injected-images.ts";
 export { hasNativeSidecars, usesCni } from "./injected-pods.ts";
 export { installationProblems } from "./installation-checks.ts";
@@ -23,15 +14,7 @@ export {
   type IstioSettings,
   type TraceSink,
 } from "./istio-values.ts";
-export {
-  istiodRules,
-  kialiConfig,
-  kialiRules,
-  kialiSecret,
-  kialiSecretFile,
-  type KialiSettings,
-  tokenReviews,
-} from "./kiali.ts";
+export * from "./kiali.ts";
 export { hasProxy } from "./members.ts";
 export { fieldsOfIstiod, rootPolicies, type RootTelemetry } from "./root-policies.ts";
 export { tracePorts } from "./trace-ports.ts";

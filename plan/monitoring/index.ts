@@ -1,13 +1,6 @@
 export { type DashboardFile, dashboardProblems, datasourceUids, ownFolder, planDashboards } from "./dashboards.ts";
 export { type DashboardSources, filledDashboards } from "./filled-dashboards.ts";
-export {
-  clientSecretFile,
-  grafanaAdminSecret,
-  grafanaEncryptionSecret,
-  grafanaFiles,
-  grafanaPaths,
-  type GrafanaSettings,
-} from "./grafana.ts";
+export * from "./grafana.ts";
 export { openedBy, serviceFlags, namespacedResources, watchedResources, watchRules } from "./kube-state-metrics.ts";
 export { monitoringSecretNames, monitoringSecrets } from "./made-secrets.ts";
 export { monitoringProblems } from "./monitoring-checks.ts";

@@ -1,29 +1,9 @@
-export {
-  arranged,
-  type ChartObject,
-  type ChartPlan,
-  describe,
-  isClusterScopedBy,
-  planChart,
-  resourceName,
-  resourceType,
-  twinsOf,
-} from "./chart.ts";
+export * from "./chart.ts";
 export { hookPhases, runsOnlyOnce } from "./hooks.ts";
 export { clusterScopedGroups, groupOf, isBuiltIn, isClusterScoped, type ObjectIdentity } from "./kinds.ts";
 export { type ChangeLater, directive, isMapping, type Mapping, mappingOf, merge } from "./merge.ts";
 export { placeOfField } from "./misplaced-field.ts";
-export {
-  isFor,
-  mayBeFor,
-  objectProblems,
-  type PatchedObject,
-  type Patches,
-  patchProblems,
-  setsField,
-  titleOf,
-  unmetProblem,
-} from "./patches.ts";
+export * from "./patches.ts";
 export { podImages, withImages } from "./pod-images.ts";
 export { containerNeeds, type ContainerNeeds } from "./pod-needs.ts";
 export { podProblems } from "./pod-problems.ts";

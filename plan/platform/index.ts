@@ -1,40 +1,10 @@
 export { classlessClaims } from "./claims.ts";
 export { viewerAccount } from "./cluster-ui.ts";
-export {
-  generatedLabel,
-  type GeneratedSecret,
-  type GeneratedSecretSettings,
-  generatorName,
-  generatorOf,
-  generators,
-  planGeneratedSecrets,
-  secretCopies,
-} from "./generated-secrets.ts";
-export {
-  harborAdminSecret,
-  harborChart,
-  harborMetricsPort,
-  harborPorts,
-  harborPublicPort,
-  type HarborSettings,
-  harborValues,
-} from "./harbor.ts";
-export {
-  type BalancedCluster,
-  loadBalancerProblems,
-  type LoadBalancerSettings,
-  metallbObjects,
-  metallbValues,
-} from "./load-balancer.ts";
+export * from "./generated-secrets.ts";
+export * from "./harbor.ts";
+export * from "./load-balancer.ts";
 export { namespaceProblems, platformProblems } from "./platform-checks.ts";
-export {
-  bringsPolicyEnforcer,
-  type EnforcedNetwork,
-  policyEnforcer,
-  policyEnforcerProblems,
-  policyEnforcerWarnings,
-  withoutPolicyEnforcer,
-} from "./policy-enforcer.ts";
+export * from "./policy-enforcer.ts";
 export { dockerConfig, pullSecretName } from "./pull-secrets.ts";
 export { registryProblems } from "./registry-checks.ts";
 export { registryConfig, registryPaths, registryRestartName } from "./registry.ts";

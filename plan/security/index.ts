@@ -1,12 +1,4 @@
-export {
-  type AccessGroups,
-  type AccessRole,
-  accessRoles,
-  clusterRules,
-  groupsOf,
-  namespaceRules,
-  type Rule,
-} from "./access-roles.ts";
+export * from "./access-roles.ts";
 export { admissionWarnings } from "./admission-warnings.ts";
 export { type AdmissionNeeds, admissionPolicies, type AdmissionPolicyPlan, clusterWideName } from "./admission.ts";
 export { ownExceptions } from "./exceptions.ts";

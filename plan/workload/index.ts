@@ -7,22 +7,7 @@ export { type MountedFolders, mountProblems } from "./mount-checks.ts";
 export { fileKey, placeFiles } from "./placed-files.ts";
 export { type LiveStatefulSet, podsWithDataProblems, uncountedStatefulSets } from "./pods-with-data.ts";
 export { callsWithoutPort } from "./port-checks.ts";
-export {
-  type ClusteredService,
-  type ExposedPort,
-  firstUnprivilegedPort,
-  hasOutsideService,
-  mainPortName,
-  type NamedPort,
-  peerPortsOf,
-  type PortedService,
-  type PortSettings,
-  portsOf,
-  type Protocol,
-  type ReachedService,
-  servicePortOf,
-  withExposedPorts,
-} from "./ports.ts";
+export * from "./ports.ts";
 export { commandTimeoutSeconds, planProbes, type ProbeArgs } from "./probes.ts";
 export { answersHttp, appProtocolOf } from "./protocol.ts";
 export { resourceWarnings } from "./resource-warnings.ts";

@@ -94,6 +94,11 @@ function declarationOf(name: string, source: ts.SourceFile): ts.Node | undefined
   for (const one of source.statements) {
     if (ts.isInterfaceDeclaration(one) || ts.isTypeAliasDeclaration(one) || ts.isClassDeclaration(one))
       if (one.name?.text === name) return one;
+    if (ts.isExportDeclaration(one) && one.exportClause === undefined) {
+      const { text } = one.moduleSpecifier as ts.StringLiteral;
+      const found = declarationOf(name, sourceOf(join(dirname(source.fileName), text)));
+      if (found !== undefined) return found;
+    }
     const list = ts.isImportDeclaration(one)
       ? one.importClause?.namedBindings
       : ts.isExportDeclaration(one) && one.exportClause;

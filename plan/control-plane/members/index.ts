@@ -1,27 +1,7 @@
 export { firstRunLine, foreignDataLines, ignoring } from "./etcd-data.ts";
 export { eventsProbeLines, hasOwnEvents, healthPath } from "./events-probes.ts";
-export {
-  etcdCertificateLines,
-  etcdDefinitions,
-  etcdStepLines,
-  generatedMembers,
-  isBeyond,
-  standaloneKubeletLines,
-  standaloneUnit,
-} from "./external-etcd.ts";
-export {
-  etcdData,
-  findingsScript,
-  type HostFindings,
-  manifests,
-  membershipText,
-  parseFindings,
-  recoveries,
-  recoveryCopies,
-  releaseFolder,
-  unreachableHost,
-  wrongClocks,
-} from "./host-findings.ts";
+export * from "./external-etcd.ts";
+export * from "./host-findings.ts";
 export { keepProxy, proxyNote } from "./kept-proxy.ts";
 export { type MemberChange, type MemberStep, planMemberChange, type Standing, standingOf } from "./member-change.ts";
 export { certificatesConfig, memberFunctions } from "./member-functions.ts";

@@ -1,16 +1,4 @@
-export {
-  type Canary,
-  figureQueries,
-  type Figures,
-  figuresOf,
-  judge,
-  judgedCanaries,
-  livePercent,
-  type MetricSource,
-  needsJudging,
-  numberOf,
-  wayOut,
-} from "./canary.ts";
+export * from "./canary.ts";
 export { type EdgeGateway, edgeRoutes } from "./edge-routes.ts";
 export { edgeTokens } from "./edge-tokens.ts";
 export {

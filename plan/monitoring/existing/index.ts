@@ -1,12 +1,4 @@
-export {
-  agentLabels,
-  type ExistingMonitoring,
-  type ExistingNeeds,
-  existingProblems,
-  existingScraper,
-  scrapeAnnotations,
-  scrapesGateway,
-} from "./existing-monitoring.ts";
+export * from "./existing-monitoring.ts";
 export { dashboardLabels, existingPrometheus, type LiveGrafana, type LivePrometheus } from "./existing-prometheus.ts";
 export { gatewayMonitorSpec, podMonitors } from "./pod-monitors.ts";
 export { prometheusRuleGroups, withKubeletJob } from "./rule-groups.ts";

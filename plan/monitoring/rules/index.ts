@@ -1,4 +1,4 @@
-export { alertmanagerProblems, type AlertmanagerWanted, alertmanagerWarnings } from "./alertmanager-checks.ts";
+export * from "./alertmanager-checks.ts";
 export {
   alertmanagerConfig,
   alertmanagerFiles,
@@ -11,7 +11,7 @@ export { alertmanagerCredentials, credentialsFolder } from "./alertmanager-crede
 export { clusterTlsConfig, clusterTlsFile } from "./alertmanager-tls.ts";
 export { availabilityWarnings } from "./availability.ts";
 export { changedRules, ruleChangeProblems, type RuleChanges } from "./custom-rules.ts";
-export { type IngressBackend, ingressBackends } from "./ingress-backends.ts";
+export { ingressBackends } from "./ingress-backends.ts";
 export { quietRelabelling } from "./quiet-workloads.ts";
 export { ruleFileOf } from "./prometheus-rule.ts";
 export { ruleFileProblems, ruleGroups, type RuleText } from "./rule-files.ts";

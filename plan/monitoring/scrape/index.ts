@@ -18,16 +18,7 @@ export { meshCertificates } from "./mesh-jobs.ts";
 export { followMonitors, type Monitor, type MonitoredPod, type MonitoredService } from "./monitors.ts";
 export { ownTargetProblems } from "./own-target-checks.ts";
 export { type OwnTarget, ownTargetConnections } from "./own-targets.ts";
-export {
-  alertmanagerTargets,
-  blockShare,
-  podNameVariable,
-  prometheusConfig,
-  prometheusPort,
-  retentionSize,
-  ruleFileEnding,
-  scrapeRules,
-} from "./prometheus.ts";
+export * from "./prometheus.ts";
 export { remoteName, type RemoteWrite, remoteWriteConnections } from "./remote-write.ts";
 export { oneOf, type Relabelling, type ScrapeJob } from "./scrape-job.ts";
 export { expectedJobs, type ScrapedService, scrapeJobs, type ScrapeNeeds } from "./scrape-jobs.ts";
