@@ -1,13 +1,9 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseAllDocuments } from "yaml";
+import type { ChartObject } from "../plan/objects/index.ts";
 
-export interface ManifestObject {
-  readonly apiVersion: string;
-  readonly kind: string;
-  readonly metadata: { readonly name: string; readonly namespace?: string };
-  readonly [field: string]: unknown;
-}
+export type ManifestObject = ChartObject;
 
 /** All objects in the YAML files of a directory and its subdirectories. */
 export function readManifests(folder: string): ManifestObject[] {

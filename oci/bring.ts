@@ -1,4 +1,4 @@
-import { parseImage } from "../plan/images/index.ts";
+import { type NamedImage, parseImage } from "../plan/images/index.ts";
 import { list } from "../plan/texts/index.ts";
 import { twoAtATime } from "../machine/side-by-side.ts";
 import { copyImage, type ImageOrigin } from "./copy.ts";
@@ -7,14 +7,7 @@ import { whyUnreachable } from "./reach.ts";
 import { Repository } from "./repository.ts";
 
 /** An image that pods will pull. */
-export interface ImageToPull {
-  /** The name as written, such as postgres:18. */
-  readonly written: string;
-  /** Fully qualified reference of the published image. */
-  readonly upstream: string;
-  /** Fully qualified reference that the cluster pulls. */
-  readonly reference: string;
-}
+export type ImageToPull = Omit<NamedImage, "key">;
 
 export interface RegistryContext {
   /** Registries that the stack can push to, with a path if it only owns part of one. */

@@ -1,12 +1,9 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import type { ChartArgs } from "../platform/chart.ts";
 
 /** A chart as arguments of helm. */
-interface ChartPlace {
-  readonly chart: string;
-  readonly repository?: string;
-  readonly version?: string;
-}
+type ChartPlace = Pick<ChartArgs, "chart" | "repository" | "version">;
 
 /** Locations of the charts of an Istio release. */
 export interface IstioCharts {

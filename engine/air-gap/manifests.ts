@@ -1,5 +1,6 @@
 import { parseYaml } from "../../plan/texts/index.ts";
 import { toManifest } from "../program/manifest.ts";
+import type { ChartObject } from "../../plan/objects/index.ts";
 import { byDigest, referencesIn } from "./references.ts";
 
 /** A rendered object in the bundle. */
@@ -9,11 +10,7 @@ export interface BundledManifest {
   readonly text: string;
 }
 
-interface Rendered {
-  readonly kind: string;
-  readonly metadata: { readonly name: string; readonly namespace?: string };
-  readonly data?: Readonly<Record<string, string>>;
-}
+type Rendered = ChartObject & { readonly data?: Readonly<Record<string, string>> };
 
 /** Policies list allowed images, not images that run. */
 const isPolicy = (text: string) => /^kind: ValidatingAdmissionPolicy/m.test(text);

@@ -2,11 +2,11 @@ import { parseJson } from "../../plan/texts/index.ts";
 import { type Kubectl, type KubectlCall, KubectlError } from "./kubectl.ts";
 import type { KubeObject } from "../program/objects.ts";
 
-type Caller = Pick<Kubectl, "call">;
+export type KubectlCaller = Pick<Kubectl, "call">;
 
 /** An object, or undefined if it does not exist. */
 export async function getOne(
-  kubectl: Caller,
+  kubectl: KubectlCaller,
   kind: string,
   namespace: string,
   name: string,
@@ -22,7 +22,7 @@ export async function getOne(
  * @throws KubectlError
  */
 export async function getItems<Item = KubeObject>(
-  kubectl: Caller,
+  kubectl: KubectlCaller,
   words: readonly string[],
   call?: KubectlCall,
 ): Promise<Item[]> {
@@ -32,7 +32,7 @@ export async function getItems<Item = KubeObject>(
 
 /** Like `getItems`, but undefined if access is denied: an account that can change a stack may not be able to read everything else. */
 export async function getPermitted<Item = KubeObject>(
-  kubectl: Caller,
+  kubectl: KubectlCaller,
   words: readonly string[],
 ): Promise<Item[] | undefined> {
   try {
@@ -44,6 +44,11 @@ export async function getPermitted<Item = KubeObject>(
 }
 
 /** Every object of a kind, or of several separated by commas, in a namespace. */
-export function getMany(kubectl: Caller, kind: string, namespace: string, selector?: string): Promise<KubeObject[]> {
+export function getMany(
+  kubectl: KubectlCaller,
+  kind: string,
+  namespace: string,
+  selector?: string,
+): Promise<KubeObject[]> {
   return getItems(kubectl, [kind, "-n", namespace, ...(selector === undefined ? [] : ["-l", selector])]);
 }

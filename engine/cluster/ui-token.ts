@@ -1,10 +1,6 @@
 import type { Config } from "../../config/parse.ts";
 import { viewerAccount } from "../../plan/platform/index.ts";
-
-/** The subset of kubectl that this module needs. */
-export interface TokenCluster {
-  call(args: readonly string[]): Promise<string>;
-}
+import type { KubectlCaller } from "./read-objects.ts";
 
 /** Minimum lifetime that the API server allows. */
 const leastMinutes = 10;
@@ -30,7 +26,7 @@ export function tokenMinutes(duration: string): number {
  * @throws if the stack has no UI, or is not deployed yet
  */
 export async function uiToken(
-  kubectl: TokenCluster,
+  kubectl: KubectlCaller,
   { ui, namespaces, skipped }: Pick<Config, "ui" | "namespaces" | "skipped">,
   minutes: number,
 ): Promise<string> {

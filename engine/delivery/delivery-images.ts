@@ -3,9 +3,7 @@ import type { Outcome } from "../program/monitor.ts";
 import type { Registration } from "../program/registration.ts";
 import { ImageMaker } from "../images/image.ts";
 import { secretReader } from "../stack/stack-secrets.ts";
-
-/** Digest of an image that no registry has yet. */
-export const zeroDigest = `sha256:${"0".repeat(64)}`;
+import { zeroDigest } from "../../plan/images/index.ts";
 
 /**
  * Finds the images of a deployable render by their content, which `up` and `--push` give them as a tag. The stack's own tag is never used:

@@ -5,7 +5,7 @@ import { formatProblem, list } from "../../plan/texts/index.ts";
 import { describe, type DesiredObject, identityOf } from "../program/objects.ts";
 import { hasUnknown } from "../program/registration.ts";
 import type { DeliveryTool } from "../../plan/choices/index.ts";
-import { zeroDigest } from "./delivery-images.ts";
+import { zeroDigest } from "../../plan/images/index.ts";
 
 /** Reasons in a stack's configuration why its manifests could not be applied. */
 export function stackProblems(

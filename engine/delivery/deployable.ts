@@ -18,7 +18,7 @@ import {
   toolNamespace,
 } from "../../plan/delivery/index.ts";
 import { originUrl } from "../../stack/build-labels.ts";
-import { openSession, stackOptions } from "../commands/common.ts";
+import { type Log, openSession, stackOptions } from "../commands/common.ts";
 import type { Options } from "../options/options.ts";
 import { toManifest } from "../program/manifest.ts";
 import { collectObjects, type DesiredObject } from "../program/objects.ts";
@@ -31,8 +31,6 @@ import { objectProblems, pathProblems, stackProblems } from "./deployable-proble
 import { deliverSecret } from "./deliver-secret.ts";
 import { DeliveryImages } from "./delivery-images.ts";
 import { encryptSecret, type Encryption, isEncrypting } from "./encrypt.ts";
-
-type Log = (line: string) => void;
 
 /** An object with its file. */
 export interface DeliveredFile {

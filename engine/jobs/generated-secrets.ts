@@ -1,21 +1,15 @@
 import { randomInt } from "node:crypto";
 import { generatedLabel, type GeneratedSecretSettings } from "../../plan/platform/index.ts";
 import { didYouMean, list, parseJson } from "../../plan/texts/index.ts";
-import type { KubectlCall } from "../cluster/kubectl.ts";
 import { entryOf } from "../delivery/entries.ts";
 import type { KubeObject } from "../program/objects.ts";
-import { getMany } from "../cluster/read-objects.ts";
+import { getMany, type KubectlCaller } from "../cluster/read-objects.ts";
 import { readinessOf } from "../cluster/readiness.ts";
 import { pause } from "../../machine/process.ts";
 
-/** The subset of kubectl that this module needs. */
-export interface SecretCluster {
-  call(args: readonly string[], call?: KubectlCall): Promise<string>;
-}
-
 /** A stack's generated secrets, and a client for their cluster. */
 export interface SecretRun {
-  readonly kubectl: SecretCluster;
+  readonly kubectl: KubectlCaller;
   readonly stack: string;
   readonly secrets: Readonly<Record<string, GeneratedSecretSettings>>;
   readonly namespaces: Readonly<Record<string, string>>;
@@ -117,14 +111,14 @@ function find({ secrets, namespaces, stack }: SecretRun, name: string) {
 }
 
 /** Only requests metadata: no value leaves the cluster. */
-async function createdAt(kubectl: SecretCluster, namespace: string, name: string): Promise<string | undefined> {
+async function createdAt(kubectl: KubectlCaller, namespace: string, name: string): Promise<string | undefined> {
   const path = "jsonpath={.metadata.creationTimestamp}";
   const answer = await kubectl.call(["get", "secret", name, "-n", namespace, "--ignore-not-found", "-o", path]);
   return answer.trim() === "" ? undefined : answer.trim();
 }
 
 /** The stack's labeled Secrets in all namespaces, as `namespace/name`. */
-async function labelledSecrets(kubectl: SecretCluster, stack: string): Promise<string[]> {
+async function labelledSecrets(kubectl: KubectlCaller, stack: string): Promise<string[]> {
   const path = 'jsonpath={range .items[*]}{.metadata.namespace}/{.metadata.name}{"\\n"}{end}';
   const answer = await kubectl.call(["get", "secrets", "-A", "-l", `${generatedLabel}=${stack}`, "-o", path]);
   return answer.split("\n").filter((each) => each !== "");
@@ -138,7 +132,7 @@ async function orphans({ kubectl, stack, secrets, namespaces }: SecretRun): Prom
   return (await labelledSecrets(kubectl, stack)).filter((each) => !wanted.includes(each));
 }
 
-async function usersOf(kubectl: SecretCluster, namespace: string, secret: string): Promise<KubeObject[]> {
+async function usersOf(kubectl: KubectlCaller, namespace: string, secret: string): Promise<KubeObject[]> {
   const workloads = await getMany(kubectl, "deployments,statefulsets,daemonsets", namespace);
   return workloads.filter((each) => usesSecret(templateOf(each), secret));
 }

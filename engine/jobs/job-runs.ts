@@ -6,6 +6,7 @@ import type { Kubectl } from "../cluster/kubectl.ts";
 import type { KubeObject } from "../program/objects.ts";
 import { getMany, getOne } from "../cluster/read-objects.ts";
 import { specOf, statusOf } from "../cluster/live-fields.ts";
+import type { JobKeys, Slice } from "../../config/schema/slice.ts";
 import { conditionsOf, waitForJob } from "./job-end.ts";
 
 /** Context of the job commands. */
@@ -89,10 +90,7 @@ export async function listJobs(run: JobRun): Promise<void> {
     );
 }
 
-interface Scheduled {
-  readonly schedule: string;
-  readonly timeZone: string;
-}
+type Scheduled = Slice<JobKeys, "schedule" | "timeZone">;
 
 function scheduledRow(name: string, { schedule, timeZone }: Scheduled, cronJobs: readonly KubeObject[], now: Date) {
   const cronJob = cronJobs.find(({ metadata }) => metadata.name === name);

@@ -9,11 +9,10 @@ import {
   surelyMeant,
   toolCluster,
 } from "../../local/tool-clusters.ts";
+import type { Log } from "../commands/common.ts";
 import { ask, canAsk } from "./ask.ts";
 import { loadStack } from "../stack/load-stack.ts";
 import type { Options } from "./options.ts";
-
-type Log = (line: string) => void;
 
 /**
  * Adds the target cluster to a command's options: if this machine cannot run local hosts, a stack for local hosts is deployed to the

@@ -3,6 +3,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync
 import { join, resolve } from "node:path";
 import { offline } from "../../config/offline.ts";
 import { sectionPrefix } from "../../config/stack-keys.ts";
+import { zeroDigest } from "../../plan/images/index.ts";
 import { toManifest } from "./manifest.ts";
 import type { Outcome, ResourceMakers } from "./monitor.ts";
 import { collectObjects, describe, type DesiredObject, identityOf } from "./objects.ts";
@@ -12,7 +13,6 @@ import { planWaves } from "./waves.ts";
 
 /** Lists the files of a render, so that the next one knows which it owns. Not .json: kubectl would apply it with the rest. */
 export const renderMarker = ".quorum-render";
-const zeroDigest = `sha256:${"0".repeat(64)}`;
 
 /**
  * Writes the stack's objects as plain manifests, one per file, numbered in apply order. Needs no cluster, Docker or credentials: values

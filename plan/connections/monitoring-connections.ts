@@ -11,6 +11,7 @@ import {
   tcp,
   toAddress,
 } from "../calls/index.ts";
+import type { Slice, StackFile } from "../../config/schema/slice.ts";
 import type { Certified } from "./challenge-connections.ts";
 import {
   coreDnsMetricsPort,
@@ -76,12 +77,9 @@ interface ReceiverCalls {
   readonly pagerduty?: object | undefined;
 }
 
-interface SignInCalls {
-  readonly issuerUrl: string;
-  readonly tokenUrl?: string | undefined;
-  readonly apiUrl?: string | undefined;
+type SignInCalls = Slice<NonNullable<StackFile["monitoring"]["signIn"]>, "issuerUrl" | "tokenUrl?" | "apiUrl?"> & {
   readonly outbound?: OutboundSettings | undefined;
-}
+};
 
 /** Stack settings that determine network access of the monitoring components. */
 export interface MonitoringNeeds {

@@ -12,6 +12,6 @@ export {
   mirrorRepository,
 } from "./images.ts";
 export * from "./known-images.ts";
-export { fullName, type ImageName, parseImage } from "./parse-image.ts";
+export { fullName, type ImageName, parseImage, zeroDigest } from "./parse-image.ts";
 export { postgresData, postgresHome, postgresNeeds } from "./postgres-data.ts";
 export { beginsWithHost, hasDigest, isTrusted, repositoryOf, trustedReferences } from "./trusted-images.ts";

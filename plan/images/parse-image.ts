@@ -33,3 +33,6 @@ export function parseImage(text: string): ImageName | undefined {
 export function fullName({ registry, repository, tag, digest }: ImageName): string {
   return `${registry}/${repository}${tag === undefined ? "" : `:${tag}`}${digest === undefined ? "" : `@${digest}`}`;
 }
+
+/** Placeholder for a digest that is not set, or not known yet: no image has it. */
+export const zeroDigest = `sha256:${"0".repeat(64)}`;

@@ -1,4 +1,4 @@
-import { hostnamesOf, type IngressServices, tlsSecretName } from "../ingress/index.ts";
+import { hostnamesOf, type IngressServices, type SharedCertificate, tlsSecretName } from "../ingress/index.ts";
 import { gatewaySelector, ingressGateway, type IngressPorts } from "../parts/index.ts";
 
 /** One server of a Gateway, in the form of networking.istio.io/v1. */
@@ -11,11 +11,7 @@ export interface GatewayServer {
 }
 
 /** A certificate that cert-manager issues in the namespace of the gateway's pods. */
-export interface EdgeCertificate {
-  readonly hostnames: readonly string[];
-  readonly secretName: string;
-  readonly issuer: string;
-}
+export type EdgeCertificate = SharedCertificate;
 
 /** Servers and certificates of the ingress gateway. */
 export interface EdgePlan {

@@ -1,23 +1,13 @@
 import type { Problem } from "../texts/index.ts";
 import { accessProblems, type AccessSurroundings, type AccessWanted } from "./access-checks.ts";
 import { type ExistingNeeds, existingProblems } from "./existing/index.ts";
-import { alertmanagerProblems, type AlertmanagerWanted } from "./rules/index.ts";
+import { alertmanagerProblems, type AlertmanagerSurroundings, type AlertmanagerWanted } from "./rules/index.ts";
 import type { PresentParts, WantedParts } from "../parts/index.ts";
 import { redactionProblems, type RedactionWanted, zipkinProblems, type ZipkinWanted } from "./logs/index.ts";
 import { tlsProblems, type TlsWanted } from "./tls-checks.ts";
 
 /** Context that a stack's monitoring is checked against. */
-export interface MonitoringSurroundings extends AccessSurroundings {
-  readonly platform: "owned" | "shared";
-  /** Whether the stack's cluster runs on local hosts. */
-  readonly local: boolean;
-  /** Rejects placeholders for unset values. */
-  readonly complete: boolean;
-  /** Services in the configuration, including invalid ones. */
-  readonly services: readonly string[];
-  /** Severities of the user's own rules. @default none */
-  readonly ownSeverities?: readonly string[] | undefined;
-}
+export type MonitoringSurroundings = AccessSurroundings & AlertmanagerSurroundings;
 
 /** All contradictions in a stack's monitoring settings, or with other settings. Types are already checked. */
 export function monitoringProblems(

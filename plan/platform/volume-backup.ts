@@ -2,12 +2,9 @@ import { createHash } from "node:crypto";
 import { type AppPlace, placeOf, type PodSecurityLevel, type SecuredPods } from "../calls/index.ts";
 import type { ChartObject } from "../objects/index.ts";
 import { scaleOf, type TolerationSettings } from "../workload/index.ts";
+import type { ServiceKeys, Slice } from "../../config/schema/slice.ts";
 
-interface BackedUpVolume {
-  readonly backup?: boolean | undefined;
-  readonly storageGiB?: number | undefined;
-  readonly className?: string | undefined;
-}
+type BackedUpVolume = Slice<ServiceKeys["volumes"][string], "backup?" | "storageGiB?" | "className?">;
 
 /** Settings of a service that determine which of its volumes are backed up. */
 export interface BackedUpService extends SecuredPods {

@@ -1,10 +1,10 @@
 import { userOf } from "../../../plan/workload/index.ts";
-import type { ComposeService, ProjectFiles, Tell } from "../app.ts";
+import type { ComposeService, Tell } from "../app.ts";
 import { textsOf } from "../compose/compose-file.ts";
 import { isSocket, isWithin, mountsOf } from "../compose/mounts.ts";
 import { ownFieldsOf } from "../kernel.ts";
-import type { ServiceEnvironment } from "../secrets/secrets.ts";
 import type { Storage } from "../volumes/volumes.ts";
+import type { GraphSources } from "../network/call-graph.ts";
 import { builtUser, isBuilt, publicImage, writtenUser } from "./builds.ts";
 import { portsOf } from "./image-ports.ts";
 import { publicImageFacts } from "./public-images.ts";
@@ -22,10 +22,7 @@ export interface ChosenUser {
   readonly isRootOfHost: boolean;
 }
 
-export interface UserSources {
-  readonly environments: ReadonlyMap<string, ServiceEnvironment>;
-  readonly files: ProjectFiles;
-  readonly jobs: ReadonlySet<string>;
+export interface UserSources extends GraphSources {
   /** Whether the cluster supports root in a user namespace. */
   readonly hasUserNamespaces: boolean;
   readonly tell: Tell;

@@ -1,5 +1,6 @@
 import { stringify } from "yaml";
 import type { Mapping } from "../../objects/index.ts";
+import type { Volume } from "../hardening/index.ts";
 import { balancerHealthPort } from "./balancer.ts";
 import type { BalancerPlan } from "../layout/index.ts";
 import { kubeconfigPlaceholder } from "./balancer-files.ts";
@@ -7,11 +8,7 @@ import { kubeconfigPlaceholder } from "./balancer-files.ts";
 /** Any user but root, as HAProxy's port is above 1023. */
 const nobody = 65534;
 
-interface Mount {
-  readonly name: string;
-  readonly hostPath: string;
-  readonly mountPath: string;
-}
+type Mount = Pick<Volume, "name" | "hostPath" | "mountPath">;
 
 function staticPod(
   name: string,

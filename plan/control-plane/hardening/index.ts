@@ -1,4 +1,4 @@
-export { encryptionFolder, memberFileLines, oldFileLines } from "./api-server-files.ts";
+export { encryptionFolder, memberFileLines, oldFileLines, type Volume } from "./api-server-files.ts";
 export { beginEncryption, encryptScript, firstReads, memberReads, sealEncryption, settleScript } from "./encryption.ts";
 export { hardeningProblems } from "./hardening-checks.ts";
 export { hardeningOf, hardeningWarnings } from "./hardening-summary.ts";

@@ -4,7 +4,8 @@ import { calledPort, externalHostName, isReadable, isWildcard } from "./external
 import { retryProblems } from "./handling-checks.ts";
 import { isMember, isMeshed, type MeshMode } from "../../parts/index.ts";
 import { type PortUser, sharedPortProblems } from "./port-checks.ts";
-import type { ExternalHost, JwtSettings } from "./traffic-settings.ts";
+import type { ExternalHost } from "./traffic-settings.ts";
+import type { TrafficConfig } from "./traffic-config.ts";
 
 /** Context that the network access settings of quorum:mesh are checked against. */
 export interface ExternalSurroundings {
@@ -21,10 +22,7 @@ interface ExternalCaller extends PortUser {
   readonly mesh?: boolean | undefined;
 }
 
-interface CheckedMesh extends MeshMode {
-  readonly external: Readonly<Record<string, ExternalHost>>;
-  readonly jwt?: JwtSettings | undefined;
-}
+type CheckedMesh = TrafficConfig["mesh"];
 
 /** All problems in the settings of external hosts, and of tokens at the mesh's edge. */
 export function externalProblems(mesh: CheckedMesh, surroundings: ExternalSurroundings): Problem[] {

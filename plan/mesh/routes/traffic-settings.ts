@@ -3,6 +3,7 @@ import type { Protocol, ReachedService } from "../../workload/index.ts";
 import type { ValueOf } from "../../../config/schema/slice.ts";
 import type { canarySchema, match, routeSchema } from "../../../config/schema/traffic.ts";
 import type { external, jwt } from "../../../config/schema/mesh.ts";
+import type { IngressSettings } from "../../ingress/index.ts";
 
 /** A string match; set one of the three fields. */
 export interface TextMatch {
@@ -82,11 +83,7 @@ export interface TrafficService extends ReachedService {
 }
 
 /** The external hostname and path of a service. */
-export interface EdgeAddress {
-  readonly hostname: string | readonly string[];
-  readonly path: string;
-  readonly rewritePath?: string | undefined;
-}
+export type EdgeAddress = Pick<IngressSettings, "hostname" | "path" | "rewritePath">;
 
 export type ExternalHost = Omit<ValueOf<typeof external>, "retries"> & Pick<Handling, "retries">;
 

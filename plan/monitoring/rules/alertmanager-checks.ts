@@ -7,10 +7,7 @@ interface Present {
   readonly enabled: boolean;
 }
 
-interface Target {
-  readonly url?: string | undefined;
-  readonly call?: string | undefined;
-}
+type Target = Slice<NonNullable<StackFile["monitoring"]["alertmanager"]["deadMansSwitch"]>, "url?" | "call?">;
 
 interface ReceiverWanted extends Slice<
   StackFile["monitoring"]["alertmanager"]["receivers"][string],
@@ -39,10 +36,13 @@ export interface AlertmanagerWanted {
   };
 }
 
-interface AlertmanagerSurroundings {
+export interface AlertmanagerSurroundings {
   readonly platform: "owned" | "shared";
+  /** Whether the stack's cluster runs on local hosts. */
   readonly local: boolean;
+  /** Rejects placeholders for unset values. */
   readonly complete: boolean;
+  /** Services in the configuration, including invalid ones. */
   readonly services: readonly string[];
   /** Severities of the user's own rules. @default none */
   readonly ownSeverities?: readonly string[] | undefined;

@@ -4,6 +4,7 @@ import type { StackFile } from "../../../config/schema/slice.ts";
 import { watchdog } from "./alertmanager-config.ts";
 import type { RuleText } from "./rule-files.ts";
 import { withThreshold } from "./thresholds.ts";
+import type { ParsedRule } from "./series-presence.ts";
 
 /** A stack's overrides of data/rules: alerts by name, or by name and severity if several have the same name. */
 export interface RuleChanges {
@@ -13,19 +14,13 @@ export interface RuleChanges {
 
 type CustomRule = StackFile["monitoring"]["prometheus"]["customRules"][string];
 
-interface Rule {
-  readonly alert?: string;
-  readonly expr: string;
-  readonly for?: string;
-  readonly labels?: Readonly<Record<string, string>>;
-}
 interface RuleFile {
-  readonly groups: readonly { readonly name: string; readonly rules: readonly Rule[] }[];
+  readonly groups: readonly { readonly name: string; readonly rules: readonly ParsedRule[] }[];
 }
 
 const key = "quorum:monitoring.prometheus";
-const nameOf = ({ alert, labels }: Rule) => `${alert ?? ""}/${labels?.["severity"] ?? ""}`;
-const isMeant = (name: string, rule: Rule) => name === rule.alert || name === nameOf(rule);
+const nameOf = ({ alert, labels }: ParsedRule) => `${alert ?? ""}/${labels?.["severity"] ?? ""}`;
+const isMeant = (name: string, rule: ParsedRule) => name === rule.alert || name === nameOf(rule);
 
 /**
  * Rule files of data/rules with this stack's overrides. A file without changes is kept verbatim, including its
@@ -47,7 +42,7 @@ export function changedRules(files: readonly RuleText[], changes: RuleChanges): 
   });
 }
 
-function customized(rule: Rule, all: RuleChanges["customRules"]): Rule {
+function customized(rule: ParsedRule, all: RuleChanges["customRules"]): ParsedRule {
   const custom = Object.entries(all)
     .filter(([name]) => isMeant(name, rule))
     // An entry that also specifies the severity takes precedence.

@@ -11,10 +11,11 @@ export interface SeriesMakers {
   readonly rules: Readonly<Record<string, string>>;
 }
 
-interface Rule {
+export interface ParsedRule {
   readonly record?: string;
   readonly alert?: string;
   readonly expr: string;
+  readonly for?: string;
   readonly labels?: Readonly<Record<string, string>>;
 }
 
@@ -37,7 +38,7 @@ const makersByName: Readonly<Record<string, string>> = {
 };
 
 /** Caches of parsed strings that are the same for every stack in a process: most rules, and all panels. */
-const readRules = new Map<string, readonly Rule[]>();
+const readRules = new Map<string, readonly ParsedRule[]>();
 const readExpressions = new Map<string, SyntaxNode>();
 
 function remembered<Value>(all: Map<string, Value>, text: string, read: (text: string) => Value): Value {
@@ -50,7 +51,9 @@ function remembered<Value>(all: Map<string, Value>, text: string, read: (text: s
 export function seriesPresence({ jobs, rules }: SeriesMakers): (expression: string) => boolean {
   const all = Object.entries(rules).flatMap(([file, text]) =>
     remembered(readRules, text, () => {
-      const { groups = [] } = (parseYaml(text, file) ?? {}) as { groups?: readonly { rules?: readonly Rule[] }[] };
+      const { groups = [] } = (parseYaml(text, file) ?? {}) as {
+        groups?: readonly { rules?: readonly ParsedRule[] }[];
+      };
       return groups.flatMap((group) => group.rules ?? []);
     }),
   );
@@ -74,7 +77,7 @@ export function seriesPresence({ jobs, rules }: SeriesMakers): (expression: stri
 
   const selected = (expression: string, node: SyntaxNode, outer: readonly Matcher[]): boolean => {
     const { name, matchers } = selectorOf(expression, node);
-    const isMeant = ({ labels = {} }: Rule) =>
+    const isMeant = ({ labels = {} }: ParsedRule) =>
       [...matchers, ...outer].every(({ label, fits }) => labels[label] === undefined || fits(labels[label]));
     if (name === "ALERTS") {
       const named = matchers.filter(({ label }) => label === "alertname");
