@@ -16,7 +16,7 @@ const layers = [
 const separate = {
   "engine/direct": "index.ts",
   "local/toolchain": "index.ts",
-  bench: "run.ts",
+  bench: "run-benchmarks.ts",
   pages: undefined,
 };
 

@@ -20,7 +20,7 @@ import { prepareByHand } from "./stack/by-hand.ts";
 import { makeCare } from "./stack/care.ts";
 import { loadWithRecord, markRecorded } from "./stack/cluster-record.ts";
 import { openStack } from "./stack/context.ts";
-import { withFoundCluster } from "./stack/ask-cluster.ts";
+import { withFoundCluster } from "./stack/with-found-cluster.ts";
 import { CreatedServices, stackEntrances } from "./stack/entrances.ts";
 import { hideTexts } from "./stack/hide-texts.ts";
 import { keepPodsWithData } from "./stack/pods-with-data.ts";

@@ -3,8 +3,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { debianLayer } from "../local/debian-layer.ts";
 import { machineAuthorities, putFile } from "../local/image-recipes.ts";
-import { archiveOf, machinePlatform } from "../local/images.ts";
-import { registryPort } from "../local/registry.ts";
+import { archiveOf, machinePlatform } from "../local/local-images.ts";
+import { registryPort } from "../local/local-registry.ts";
 import { makeLayer, putImage } from "../oci/build-image.ts";
 import { Repository } from "../oci/repository.ts";
 

@@ -3,13 +3,13 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:f
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseDocument } from "yaml";
-import { registryPort } from "../local/registry.ts";
+import { registryPort } from "../local/local-registry.ts";
 import { dockerHost, toolPath } from "../local/tools.ts";
 import { stateDir } from "../machine/paths.ts";
 import { pause, runProcess } from "../machine/process.ts";
 import { provideBases } from "./dev-bases.ts";
 import { type BenchOptions, median, runCommand } from "./measure.ts";
-import { launcher, root } from "./paths.ts";
+import { launcher, root } from "./bench-paths.ts";
 import { type Row, time } from "./table.ts";
 
 /** Typical starter apps, each with its source file and its dependency file, if any. */

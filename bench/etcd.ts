@@ -11,7 +11,7 @@ import { ensurePart } from "../local/toolchain/index.ts";
 import { programs, RealEtcd } from "../test/components/care/real-etcd.ts";
 import { freePort } from "../test/free-port.ts";
 import { type BenchOptions, median } from "./measure.ts";
-import { benchDir } from "./paths.ts";
+import { benchDir } from "./bench-paths.ts";
 import type { Row } from "./table.ts";
 
 const sizes = [10_000, 100_000];

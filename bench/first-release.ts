@@ -2,8 +2,8 @@ import { rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { checkOutRelease, firstRelease } from "../test/soak/first-release.ts";
 import type { MeasuredCommand } from "./measure.ts";
-import { benchDir } from "./paths.ts";
-import type { FoundTool } from "./tools.ts";
+import { benchDir } from "./bench-paths.ts";
+import type { FoundTool } from "./peer-tools.ts";
 
 /** Label of the first release in the results. */
 export const asAtFirst = "quorum's first release";

@@ -4,7 +4,7 @@ import { parse, stringify } from "yaml";
 import { checkOutRelease } from "../test/soak/first-release.ts";
 import { runCommand } from "./measure.ts";
 import { type Cluster, namespace as monitoring, stack } from "./monitoring-cluster.ts";
-import { benchDir, root } from "./paths.ts";
+import { benchDir, root } from "./bench-paths.ts";
 
 /** Workloads that are compared. */
 export const compared = ["prometheus", "otel-gateway", "otel-agent", "otel-events", "dashboards"];

@@ -3,7 +3,7 @@ import { networkScript } from "../plan/control-plane/steps/index.ts";
 import type { StepContext } from "../plan/control-plane/layout/index.ts";
 import { toYaml } from "../plan/control-plane/hardening/index.ts";
 import { loadStack } from "../engine/stack/load-stack.ts";
-import { registryPort } from "../local/registry.ts";
+import { registryPort } from "../local/local-registry.ts";
 import type { OwnHosts } from "../test/cluster/own-hosts.ts";
 
 /**

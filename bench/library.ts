@@ -3,9 +3,9 @@ import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { buildLibrary } from "../engine/library/build.ts";
+import { buildLibrary } from "../engine/library/build-library.ts";
 import { run } from "../machine/run.ts";
-import { root } from "./paths.ts";
+import { root } from "./bench-paths.ts";
 import { type Row, time } from "./table.ts";
 
 type Log = (line: string) => void;

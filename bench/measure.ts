@@ -2,7 +2,7 @@ import { existsSync, readFileSync, rmSync } from "node:fs";
 import { basename, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { lastLines, type ProcessResult, runProcess } from "../machine/process.ts";
-import { benchDir, root } from "./paths.ts";
+import { benchDir, root } from "./bench-paths.ts";
 
 export interface BenchOptions {
   /** Number of repetitions; for `idle`, minutes. @default that of the benchmark */

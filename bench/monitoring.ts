@@ -4,11 +4,11 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { parse, stringify } from "yaml";
 import { sizeOf } from "../plan/monitoring/sizing/index.ts";
 import { toolPath } from "../local/tools.ts";
-import { refuseWithoutCluster } from "./cluster.ts";
+import { refuseWithoutCluster } from "./local-cluster-times.ts";
 import { type BenchOptions, median, runCommand } from "./measure.ts";
 import { Cluster, namespace, type MetricSample, stack } from "./monitoring-cluster.ts";
 import { morePods, pauseImage, peer, peerObjects, podObjects, podsNamespace } from "./monitoring-peer.ts";
-import { benchDir, launcher, root } from "./paths.ts";
+import { benchDir, launcher, root } from "./bench-paths.ts";
 import type { Row } from "./table.ts";
 
 /** Time until a one-minute rate reflects only the new state. */

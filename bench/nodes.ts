@@ -4,7 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { parse, stringify } from "yaml";
 import { parts, ports } from "../plan/parts/index.ts";
 import { refuseForeignBridge } from "../local/network.ts";
-import { registryPort } from "../local/registry.ts";
+import { registryPort } from "../local/local-registry.ts";
 import { binaryPath } from "../local/toolchain/index.ts";
 import { type OwnHosts, withOwnHosts } from "../test/cluster/own-hosts.ts";
 import { stateDir, succeed } from "../test/cluster/quorum.ts";

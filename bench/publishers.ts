@@ -5,11 +5,11 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { imageCatalog } from "../config/parse.ts";
 import { partDir, type ToolchainPartName, parts, partVersion, publishedFiles } from "../local/toolchain/index.ts";
-import { registryFolder, taggedDigest } from "../local/registry.ts";
+import { registryFolder, taggedDigest } from "../local/local-registry.ts";
 import { ensureDir } from "../machine/paths.ts";
 import { run } from "../machine/run.ts";
 import { parseReference, registryUrl } from "../oci/reference.ts";
-import { benchDir } from "./paths.ts";
+import { benchDir } from "./bench-paths.ts";
 
 const folder = join(benchDir, "published");
 const images = join(registryFolder, "docker", "registry", "v2");

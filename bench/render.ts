@@ -3,12 +3,24 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { asAtFirst, byFirstRelease } from "./first-release.ts";
 import { type MeasuredCommand, type Medians, measureInTurn, runCommand } from "./measure.ts";
-import { countByKind, type ManifestObject, parseManifests, readManifests, refuseOtherObjects } from "./objects.ts";
-import { benchDir, launcher } from "./paths.ts";
-import { type BenchCluster, type BenchService, benchStack, generateServices, modelService } from "./services.ts";
+import {
+  countByKind,
+  type ManifestObject,
+  parseManifests,
+  readManifests,
+  refuseOtherObjects,
+} from "./manifest-objects.ts";
+import { benchDir, launcher } from "./bench-paths.ts";
+import {
+  type BenchCluster,
+  type BenchService,
+  benchStack,
+  generateServices,
+  modelService,
+} from "./generated-services.ts";
 import { type Row, time, toRow } from "./table.ts";
 import { ofModelService, ofNoService, writeChart, writeObjectsModule } from "./templates.ts";
-import type { FoundTool } from "./tools.ts";
+import type { FoundTool } from "./peer-tools.ts";
 
 export interface RenderOptions {
   readonly helm: FoundTool;

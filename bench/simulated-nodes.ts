@@ -9,7 +9,7 @@ import { binaryPath, ensurePart, goProgram, partFolder } from "../local/toolchai
 import { run } from "../machine/run.ts";
 import type { OwnHosts } from "../test/cluster/own-hosts.ts";
 import { eventually } from "../test/cluster/quorum.ts";
-import { benchDir } from "./paths.ts";
+import { benchDir } from "./bench-paths.ts";
 import { kubeletPort, nodeAddress, nodeName, nodeSubnet } from "./simulated-addresses.ts";
 import { kubeletPages } from "./simulated-pages.ts";
 

@@ -2,10 +2,10 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { lastLines, runProcess } from "../machine/process.ts";
 import { answered, readPhases } from "../machine/phases.ts";
-import { benchDir, launcher, root } from "./paths.ts";
+import { benchDir, launcher, root } from "./bench-paths.ts";
 import { playPublishers } from "./publishers.ts";
 import { type Row, time } from "./table.ts";
-import { revision } from "./tools.ts";
+import { revision } from "./peer-tools.ts";
 
 export interface StartOptions {
   readonly kind: StartKind;

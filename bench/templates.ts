@@ -1,8 +1,8 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { stringify } from "yaml";
-import type { ManifestObject } from "./objects.ts";
-import { type BenchService, modelService } from "./services.ts";
+import type { ManifestObject } from "./manifest-objects.ts";
+import { type BenchService, modelService } from "./generated-services.ts";
 
 type Field = keyof BenchService;
 

@@ -171,7 +171,7 @@ export const commands: Readonly<Record<string, Command>> = {
     summary: "run the benchmarks",
     words: ["[render|delivery|cluster|control-plane|host-loss|etcd|mesh|monitoring|idle|nodes|start|dev|library]"],
     options: ["rounds", "most", "cold", "published"],
-    load: async () => (await import("../bench/run.ts")).main,
+    load: async () => (await import("../bench/run-benchmarks.ts")).main,
   },
   check: {
     summary: "run the pull request checks",

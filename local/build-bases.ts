@@ -2,7 +2,7 @@ import { imageReference } from "../plan/images/index.ts";
 import { imageCatalog } from "../config/parse.ts";
 import { parseReference } from "../oci/reference.ts";
 import { Repository } from "../oci/repository.ts";
-import { registryPort } from "./registry.ts";
+import { registryPort } from "./local-registry.ts";
 
 /** Docker Hub images in `data/images.yaml` that are commonly used as base images. */
 const bases = ["busybox", "caddy", "node", "perl"];

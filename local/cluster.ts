@@ -1,7 +1,7 @@
 import { rmSync } from "node:fs";
 import { createServer } from "node:net";
 import { join } from "node:path";
-import { thisMachine, unfitReasons } from "../machine/facts.ts";
+import { thisMachine, unfitReasons } from "../machine/machine-facts.ts";
 import { timed } from "../machine/phases.ts";
 import { chooseRelease } from "./choose-release.ts";
 import { removeDocker } from "./docker.ts";
@@ -16,13 +16,13 @@ import {
   stopHost,
   type LocalHost,
 } from "./hosts.ts";
-import { ensureImages, ensureLayers } from "./images.ts";
-import { raiseLimits, restoreLimits } from "./limits.ts";
+import { ensureImages, ensureLayers } from "./local-images.ts";
+import { raiseLimits, restoreLimits } from "./kernel-limits.ts";
 import { ensureBridge, otherCheckout, refuseFirewall, refuseForeignBridge, removeBridge } from "./network.ts";
 import { ensurePackages, findProgram } from "./packages.ts";
 import { root, stateDir } from "../machine/paths.ts";
 import { reachDirectly } from "./proxy.ts";
-import { registryPort, startRegistry, startRegistryForHosts } from "./registry.ts";
+import { registryPort, startRegistry, startRegistryForHosts } from "./local-registry.ts";
 import {
   logFile,
   logTail,
@@ -33,7 +33,7 @@ import {
   startService,
   stopService,
   type ServiceState,
-} from "./service.ts";
+} from "./background-service.ts";
 import { ensureParts, hasParts, hostParts } from "./toolchain/index.ts";
 
 export interface LocalNeeds {

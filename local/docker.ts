@@ -5,8 +5,8 @@ import { tagBases } from "./build-bases.ts";
 import { findProgram } from "./packages.ts";
 import { ensureDir, removeIfEmpty, socketDir, stateDir } from "../machine/paths.ts";
 import { tryRun } from "../machine/run.ts";
-import { registryPort } from "./registry.ts";
-import { serviceState, startService, stopService } from "./service.ts";
+import { registryPort } from "./local-registry.ts";
+import { serviceState, startService, stopService } from "./background-service.ts";
 
 export const dockerSocket = join(socketDir, "docker.sock");
 

@@ -7,10 +7,10 @@ import { kernelSettings } from "../plan/control-plane/hardening/index.ts";
 import { cutLink, isForeign, makeHostNetwork, namespaceFile, removeHostNetwork } from "./network.ts";
 import { localCatalog } from "./local-kubernetes.ts";
 import { ensureDir, root, stateDir } from "../machine/paths.ts";
-import { registryPort } from "./registry.ts";
+import { registryPort } from "./local-registry.ts";
 import { forgetHostKey } from "../machine/host-keys.ts";
 import { run, tryRun } from "../machine/run.ts";
-import { serviceState, type ServiceState, startService, stopService } from "./service.ts";
+import { serviceState, type ServiceState, startService, stopService } from "./background-service.ts";
 import { binaryPath, type ToolchainPartName } from "./toolchain/index.ts";
 import { keepUnpacked, linkUnpacked } from "./unpacked-images.ts";
 

@@ -4,9 +4,9 @@ import { join } from "node:path";
 import { parseJson } from "../plan/texts/index.ts";
 import type { HostNetwork, LocalHost } from "./hosts.ts";
 import { removeIfEmpty, root } from "../machine/paths.ts";
-import { registryPort } from "./registry.ts";
+import { registryPort } from "./local-registry.ts";
 import { run, tryRun } from "../machine/run.ts";
-import { anyServiceRuns } from "./service.ts";
+import { anyServiceRuns } from "./background-service.ts";
 
 const bridge = "quorum0";
 const bridgePrefix = 24;

@@ -1,7 +1,7 @@
 import type { ImageCatalog } from "../plan/images/index.ts";
 import { imageCatalog } from "../config/parse.ts";
 import { mapValues } from "../plan/texts/index.ts";
-import { ensureImages } from "./images.ts";
+import { ensureImages } from "./local-images.ts";
 import { binaryPath, ensurePart, partVersion } from "./toolchain/index.ts";
 
 /** The Kubernetes minor version before that of local hosts, with the etcd and CoreDNS that its kubeadm uses. */

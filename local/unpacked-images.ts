@@ -5,9 +5,9 @@ import { parseJson } from "../plan/texts/index.ts";
 import { cacheDir, ensureDir, root } from "../machine/paths.ts";
 import { tryRun } from "../machine/run.ts";
 import { inTemporaryFolder } from "../machine/files.ts";
-import { placeOfImage } from "./images.ts";
+import { placeOfImage } from "./local-images.ts";
 import { localCatalog } from "./local-kubernetes.ts";
-import { taggedDigest } from "./registry.ts";
+import { taggedDigest } from "./local-registry.ts";
 
 /**
  * Cache of the images that the hosts' containerd has unpacked. A host saves its images here when it is removed, and new hosts start with

@@ -1,5 +1,5 @@
 import { count } from "../plan/texts/index.ts";
-import { refusals, type PolicyReport, type Violation } from "./check.ts";
+import { refusals, type PolicyReport, type Violation } from "./check-policy.ts";
 
 /** A one-line summary of a stack's report. */
 export function policySummary(report: PolicyReport): string {

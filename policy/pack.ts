@@ -2,12 +2,12 @@ import { type Policies, PolicyPack, type ReportViolation } from "@pulumi/policy"
 import * as pulumi from "@pulumi/pulumi";
 import { parseConfig, parseValue } from "../config/parse.ts";
 import { policySchema } from "../config/schema/policy.ts";
-import { checkPolicy, levelOf, type PolicySettings } from "./check.ts";
-import { policyFacts } from "./facts.ts";
+import { checkPolicy, levelOf, type PolicySettings } from "./check-policy.ts";
+import { policyFacts } from "./policy-facts.ts";
 import { violationLine } from "./format.ts";
 import { readObject } from "./read-object.ts";
 import { rules } from "./rules.ts";
-import type { PolicyFacts, PolicyResource, StackRule } from "./types.ts";
+import type { PolicyFacts, PolicyResource, StackRule } from "./rule-types.ts";
 
 /** The rules for `pulumi preview --policy-pack policy` and `pulumi up --policy-pack policy`. */
 const project = "quorum";

@@ -1,5 +1,5 @@
-import { unknownNamespace } from "./objects.ts";
-import type { PolicyObject, PolicyResource } from "./types.ts";
+import { unknownNamespace } from "./object-fields.ts";
+import type { PolicyObject, PolicyResource } from "./rule-types.ts";
 
 /** Fields of a resource that the CLI passes to a policy pack. */
 export interface ToldResource {

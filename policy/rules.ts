@@ -1,12 +1,12 @@
 import { noWildcardAccess } from "./rules/access.ts";
 import { backups, oddEtcd, protectedData } from "./rules/care.ts";
 import { pinnedImages, trustedRegistries } from "./rules/images.ts";
-import { closedEgress, defaultDeny } from "./rules/network.ts";
+import { closedEgress, defaultDeny } from "./rules/network-rules.ts";
 import { weights } from "./rules/routes.ts";
 import { noPlainSecrets } from "./rules/secrets.ts";
 import { restrictedSecurity } from "./rules/security.ts";
 import { budgets, probes, resources } from "./rules/workloads.ts";
-import type { StackRule } from "./types.ts";
+import type { StackRule } from "./rule-types.ts";
 
 /** The rules that every stack must pass. */
 export const rules: readonly StackRule[] = [

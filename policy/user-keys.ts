@@ -1,8 +1,8 @@
 import { glob, mapOf } from "../plan/texts/index.ts";
 import type { SecuredPods } from "../plan/calls/index.ts";
 import { podVolumeName } from "../plan/workload/index.ts";
-import type { Fields } from "./objects.ts";
-import type { Finding, PolicyFacts } from "./types.ts";
+import type { Fields } from "./object-fields.ts";
+import type { Finding, PolicyFacts } from "./rule-types.ts";
 
 /** The Kubernetes pod fields that a service, a job, a manifest or a chart sets. */
 export interface GivenFields extends SecuredPods {

@@ -21,7 +21,7 @@ import type { IngressController } from "../components/platform/ingress-controlle
 import { VolumeBackup } from "../components/platform/volume-backup.ts";
 import { Ingresses } from "../components/workload/ingresses.ts";
 import { type VersionArgs, Workload } from "../components/workload/workload.ts";
-import { isCi } from "../machine/facts.ts";
+import { isCi } from "../machine/machine-facts.ts";
 import { mapValues } from "../plan/texts/index.ts";
 import type { StackContext } from "./context.ts";
 import { takesMetrics } from "./monitoring/traces.ts";

@@ -12,8 +12,8 @@ import { encryptedProblems, parseValue } from "../config/parse.ts";
 import { runnerOf } from "../config/runner.ts";
 import { readStackFile } from "../config/stack-file.ts";
 import { renamedProblem, sectionPrefix } from "../config/stack-keys.ts";
-import { thisMachine, unfitReasons } from "../machine/facts.ts";
-import { serviceState } from "../local/service.ts";
+import { thisMachine, unfitReasons } from "../machine/machine-facts.ts";
+import { serviceState } from "../local/background-service.ts";
 import * as tools from "../local/tool-clusters.ts";
 import { root } from "../machine/paths.ts";
 

@@ -1,7 +1,7 @@
 import { type ChartPlan, titleOf } from "../plan/objects/index.ts";
 import { attempt, isMapping, type Problem } from "../plan/texts/index.ts";
 import type { ValuePath } from "../config/encrypted.ts";
-import { notSecret } from "../config/problems.ts";
+import { notSecret } from "../config/schema-problems.ts";
 
 type Values = Readonly<Record<string, unknown>>;
 

@@ -11,9 +11,9 @@ import {
   recordFormat,
   recordText,
   withRecord,
-} from "../config/cluster-record.ts";
+} from "../config/record-file.ts";
 import { runnerOf } from "../config/runner.ts";
-import { isCi } from "../machine/facts.ts";
+import { isCi } from "../machine/machine-facts.ts";
 import { root } from "../machine/paths.ts";
 import { readPath, withCluster } from "./cluster-reads.ts";
 import type { StackContext } from "./context.ts";

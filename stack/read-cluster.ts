@@ -24,7 +24,7 @@ import {
 } from "../plan/cluster/index.ts";
 import type { InjectionWebhook } from "../plan/mesh/index.ts";
 import { countOf, signsItself } from "../plan/monitoring/scrape/index.ts";
-import { type RecordedCluster, recordFormat } from "../config/cluster-record.ts";
+import { type RecordedCluster, recordFormat } from "../config/record-file.ts";
 import { knownApis } from "../plan/choices/index.ts";
 import { findMonitoring } from "./existing-monitoring.ts";
 import { findIstio } from "./read-istio.ts";

@@ -1,7 +1,7 @@
 import { runtime } from "@pulumi/pulumi";
 import { beforeEach, expect, test, vi } from "vitest";
 import { encryptedOf } from "../config/encrypted.ts";
-import { serviceState } from "../local/service.ts";
+import { serviceState } from "../local/background-service.ts";
 import { prepareByHand } from "../stack/by-hand.ts";
 import { failureOf, fakeProgram, temporaryWorkspace } from "./engine/programs.ts";
 import { FakeRegistry } from "./fake-registry.ts";

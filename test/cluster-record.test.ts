@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeEach, expect, it, vi } from "vitest";
-import { type RecordedCluster, readRecord } from "../config/cluster-record.ts";
+import { type RecordedCluster, readRecord } from "../config/record-file.ts";
 import { record } from "./recorder.ts";
 import { runnableSections } from "./stacks.ts";
 

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { parseConfig } from "../config/parse.ts";
 import type { KubeObject } from "../engine/program/objects.ts";
-import { checkPolicy, type PolicyReport, refusals } from "../policy/check.ts";
+import { checkPolicy, type PolicyReport, refusals } from "../policy/check-policy.ts";
 import { violationLine } from "../policy/format.ts";
-import { policyFacts } from "../policy/facts.ts";
+import { policyFacts } from "../policy/policy-facts.ts";
 import { objectsOf, runProgram } from "./program-objects.ts";
 import type { Sections } from "./stacks.ts";
 

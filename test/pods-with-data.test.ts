@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { renderObjects } from "../engine/program/render.ts";
+import { renderObjects } from "../engine/program/render-program.ts";
 import { record } from "./recorder.ts";
 import { runnableSections } from "./stacks.ts";
 

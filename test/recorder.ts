@@ -1,7 +1,7 @@
 import { runtime } from "@pulumi/pulumi";
 import resourceProto from "@pulumi/pulumi/proto/resource_pb.js";
 import type { RegisterResourceOutputsRequest, RegisterResourceRequest } from "@pulumi/pulumi/proto/resource_pb.js";
-import { type RecordedCluster, withRecord } from "../config/cluster-record.ts";
+import { type RecordedCluster, withRecord } from "../config/record-file.ts";
 import { type ValuePath, withEncrypted } from "../config/encrypted.ts";
 import { ranBy } from "../config/runner.ts";
 import { decode, encode, makeUrn, readRegistration, type Registration } from "../engine/program/registration.ts";

@@ -65,10 +65,10 @@ test("separate directories are imported only through their entry point", async (
     "engine/direct/up.ts": "export const up = 1;\n",
     "engine/commands/up.ts": 'export { up } from "../direct/index.ts";\n',
     "engine/commands/dev.ts": 'export { up } from "../direct/up.ts";\n',
-    "bench/run.ts": "export const run = 1;\n",
+    "bench/run-benchmarks.ts": "export const run = 1;\n",
     "bench/table.ts": "export const table = 1;\n",
     "engine/table.ts":
-      'export const load = () => import("../bench/run.ts");\nexport { table } from "../bench/table.ts";\n',
+      'export const load = () => import("../bench/run-benchmarks.ts");\nexport { table } from "../bench/table.ts";\n',
   });
   expect(errors.sort()).toEqual([
     "only-by-entry-of-bench engine/table.ts",

@@ -8,9 +8,9 @@ import { derive } from "../platform/derive.ts";
 import { makeAccount, needsToken } from "../workload/account.ts";
 import type { PlacementArgs, ResourceArgs, SecretArgs, WorkloadArgs } from "../workload/args.ts";
 import { inOrder } from "../workload/environment.ts";
-import { type WorkloadFiles, workloadFiles } from "../workload/files.ts";
+import { type WorkloadFiles, workloadFiles } from "../workload/workload-files.ts";
 import { mergedPod } from "../workload/pod-template.ts";
-import { processOf } from "../workload/process.ts";
+import { processOf } from "../workload/container-process.ts";
 import { claimedVolumes } from "../workload/volumes.ts";
 import { programText } from "../programs/program-text.ts";
 

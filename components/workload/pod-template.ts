@@ -20,8 +20,8 @@ import { podGraceSeconds } from "../../plan/choices/index.ts";
 import { needsToken } from "./account.ts";
 import type { PlacementArgs, WorkloadArgs } from "./args.ts";
 import { environment } from "./environment.ts";
-import type { WorkloadFiles } from "./files.ts";
-import { processOf } from "./process.ts";
+import type { WorkloadFiles } from "./workload-files.ts";
+import { processOf } from "./container-process.ts";
 
 type PodSpec = k8s.types.input.core.v1.PodSpec;
 

@@ -1,6 +1,6 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type { WorkloadArgs } from "./args.ts";
-import type { WorkloadFiles } from "./files.ts";
+import type { WorkloadFiles } from "./workload-files.ts";
 
 type EnvVar = k8s.types.input.core.v1.EnvVar;
 

@@ -13,7 +13,7 @@ import type { ConnectablePods } from "../../plan/connections/index.ts";
 import { makeAccount, needsToken } from "./account.ts";
 import type { WorkloadArgs } from "./args.ts";
 import { type Controller, makeController } from "./controller.ts";
-import { workloadFiles } from "./files.ts";
+import { workloadFiles } from "./workload-files.ts";
 import { podTemplate } from "./pod-template.ts";
 import { makeScaling } from "./scaling.ts";
 import { outsideServiceArgs, peersArgs, serviceArgs, versionServiceArgs } from "./service.ts";

@@ -3,8 +3,8 @@ import { catalogRelease, controlPlaneImages, imageReference, repositoryOf } from
 import { namedImages } from "../../plan/features/index.ts";
 import type { Config } from "../../config/parse.ts";
 import { compareText } from "../../plan/texts/index.ts";
-import type { ImageToBundle } from "./images.ts";
-import { type BundledReference, siteRegistry } from "./references.ts";
+import type { ImageToBundle } from "./bundled-images.ts";
+import { type BundledReference, siteRegistry } from "./image-references.ts";
 
 /** A registry's host and the path within it. */
 function place(repository: string): { host: string; path: string } {

@@ -10,8 +10,8 @@ export async function bundle(argv: string[]): Promise<number> {
   const options = readOptions("bundle", argv);
   const { out } = options;
   if (out === undefined) throw new Error("bundle needs --out FILE, the output file, such as dev.tar");
-  const { makeBundle } = await import("../air-gap/bundle.ts");
-  const { writeTar } = await import("../air-gap/write.ts");
+  const { makeBundle } = await import("../air-gap/air-gap-bundle.ts");
+  const { writeTar } = await import("../air-gap/write-tar.ts");
   const asked = { ...stackOptions(options), secrets: "placeholder" as const };
   const { entries, images, secrets } = await makeBundle({
     stack: readStack(workspace, asked),

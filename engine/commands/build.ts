@@ -7,7 +7,7 @@ import { say } from "./common.ts";
 /** `npm run build`: components/ as a package in dist/. */
 export async function build(argv: string[]): Promise<number> {
   const { name } = readOptions("build", argv);
-  const { buildLibrary } = await import("../library/build.ts");
+  const { buildLibrary } = await import("../library/build-library.ts");
   await buildLibrary(root, join(root, "dist"), { name });
   say("components/ is compiled to dist/; npm pack ./dist packs it into one file");
   return 0;
@@ -21,7 +21,7 @@ export async function release(argv: string[]): Promise<number> {
   say(`# ${planned.version}\n\n${planned.notes}`);
   if (show) return 0;
   await makeRelease(root, planned);
-  const { buildLibrary } = await import("../library/build.ts");
+  const { buildLibrary } = await import("../library/build-library.ts");
   await buildLibrary(root, join(root, "dist"), { name });
   const archive = (await run("npm", ["pack", "./dist", "--silent"], { cwd: root })).trim();
   say(`${archive} is packed, and v${planned.version} is tagged with these notes. Publish both:

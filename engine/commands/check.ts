@@ -30,7 +30,7 @@ export async function check(argv: string[]): Promise<number> {
 }
 
 async function showVersions(): Promise<number> {
-  const { partAges } = await import("../../local/versions.ts");
+  const { partAges } = await import("../../local/part-ages.ts");
   const behind = (await partAges()).filter(({ version, newest }) => version !== newest);
   for (const { name, version, newest, held } of behind)
     say(`${name.padEnd(26)}${version.padEnd(12)}${newest.padEnd(12)}${held ?? ""}`.trimEnd());

@@ -6,12 +6,12 @@ import { loadStack, workspace } from "../stack/load-stack.ts";
 import type { Pulumi } from "../pulumi/pulumi-cli.ts";
 import type { PulumiSettings } from "../pulumi/pulumi-stack.ts";
 import type { Options } from "../options/options.ts";
-import { enforce, judge, judgeRender } from "../stack/policy.ts";
+import { enforce, judge, judgeRender } from "../stack/enforce-policy.ts";
 import { newOwner } from "../stack/owner.ts";
 import { readStack, type StackOptions } from "../stack/stack.ts";
 import type { Config } from "../../config/parse.ts";
-import { registryPort } from "../../local/registry.ts";
-import { serviceState } from "../../local/service.ts";
+import { registryPort } from "../../local/local-registry.ts";
+import { serviceState } from "../../local/background-service.ts";
 import { readUnavailable } from "../stack/unavailable.ts";
 
 export type Log = (line: string) => void;

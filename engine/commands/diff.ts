@@ -117,7 +117,7 @@ function settingsOf(
 }
 
 async function renderHead({ stack, configFile }: Options, out: string): Promise<Rendered> {
-  const { render } = await import("../program/render.ts");
+  const { render } = await import("../program/render-program.ts");
   const config = readStack(workspace, { stack, configFile, secrets: "placeholder" });
   await render({ config, program: join(workspace.root, "index.ts"), log: sayAside }, out);
   return readRendered(out, "head");

@@ -7,7 +7,7 @@ import { say } from "./common.ts";
 /** `npm run docs`: generates the documentation of the schema and the docstrings; with `--check` it only reports what is out of date. */
 export async function docs(argv: string[]): Promise<number> {
   const { check } = readOptions("docs", argv);
-  const { madeFiles } = await import("../documents/files.ts");
+  const { madeFiles } = await import("../documents/generated-files.ts");
   const files = await madeFiles(root);
   const stale = files.filter(({ path, text }) => current(path) !== text);
   if (check === true) {

@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { basename } from "node:path";
 import { list } from "../../plan/texts/index.ts";
 import { differencesOf } from "../../plan/cluster/index.ts";
-import { readRecord, recordText } from "../../config/cluster-record.ts";
+import { readRecord, recordText } from "../../config/record-file.ts";
 import { writeWhole } from "../../machine/files.ts";
 import { readPath, withCluster } from "../../stack/cluster-reads.ts";
 import { readCluster, type UnreadFact } from "../../stack/read-cluster.ts";

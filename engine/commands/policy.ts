@@ -1,8 +1,8 @@
 import { policyMarkdown, policyText } from "../../policy/format.ts";
-import { refusals } from "../../policy/check.ts";
+import { refusals } from "../../policy/check-policy.ts";
 import { loadStack } from "../stack/load-stack.ts";
 import { readOptions } from "../options/options.ts";
-import { judgeRender, policyExitCode } from "../stack/policy.ts";
+import { judgeRender, policyExitCode } from "../stack/enforce-policy.ts";
 import { say, sayAside } from "./common.ts";
 
 /** `npm run policy`: evaluates the policies against a stack's render. Exits with 3 if a mandatory one is violated. */

@@ -1,5 +1,5 @@
 import { clusterNews } from "../../plan/control-plane/index.ts";
-import { serviceState, stopService } from "../../local/service.ts";
+import { serviceState, stopService } from "../../local/background-service.ts";
 import { askStack, clusterJson } from "../hosts/ask-cluster.ts";
 import { previewPins } from "../images/pin-tags.ts";
 import { withCluster } from "../options/choose-cluster.ts";

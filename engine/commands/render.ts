@@ -19,7 +19,7 @@ export async function render(argv: string[]): Promise<number> {
 /** Renders manifests for review, with placeholders for values that are only known during `up`. */
 async function review({ stack, configFile, context }: Options, out: string): Promise<void> {
   const config = readStack(workspace, { stack, configFile, context, secrets: "placeholder" });
-  const { render: direct } = await import("../program/render.ts");
+  const { render: direct } = await import("../program/render-program.ts");
   const unfit = await direct({ config, program: join(workspace.root, "index.ts"), log: say }, out);
   if (unfit > 0)
     sayAside(

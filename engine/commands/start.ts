@@ -46,7 +46,7 @@ async function startHere(config: Config, options: Options): Promise<Outputs> {
   const [local, { localNeeds }, images, { madeHosts }, { announceParts, hostParts }] = await Promise.all([
     import("../../local/cluster.ts"),
     import("../../local/needs.ts"),
-    import("../../local/images.ts"),
+    import("../../local/local-images.ts"),
     import("../../local/hosts.ts"),
     import("../../local/toolchain/index.ts"),
   ]);

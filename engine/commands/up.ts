@@ -1,6 +1,6 @@
 import { agreement } from "../options/agreement.ts";
 import { requiredImages } from "../../plan/features/index.ts";
-import { serviceState } from "../../local/service.ts";
+import { serviceState } from "../../local/background-service.ts";
 import { formatExisting, reportExisting } from "../hosts/existing-report.ts";
 import { loadStack, workspace } from "../stack/load-stack.ts";
 import { type Options, readOptions } from "../options/options.ts";
@@ -152,6 +152,6 @@ async function verifySignatures({ stack, configFile, context }: Options, log: Lo
 export async function provideOwnParts({ stack, configFile, context }: Options, log: Log): Promise<void> {
   const config = loadStack(stack, { configFile, context });
   if (!usesLocalRegistry(config) || serviceState("registry") !== "running") return;
-  const { ensureImages } = await import("../../local/images.ts");
+  const { ensureImages } = await import("../../local/local-images.ts");
   writeUnavailable(workspace, stack, await ensureImages([...new Set(requiredImages(config))], log));
 }

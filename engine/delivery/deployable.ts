@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { recordOf } from "../../config/cluster-record.ts";
+import { recordOf } from "../../config/record-file.ts";
 import { offline } from "../../config/offline.ts";
 import { type Config, parseValue } from "../../config/parse.ts";
 import {
@@ -24,7 +24,7 @@ import { toManifest } from "../program/manifest.ts";
 import { collectObjects, type DesiredObject } from "../program/objects.ts";
 import { evaluateWith } from "../program/session.ts";
 import { loadStack, workspace } from "../stack/load-stack.ts";
-import { enforce, judge } from "../stack/policy.ts";
+import { enforce, judge } from "../stack/enforce-policy.ts";
 import { readStack } from "../stack/stack.ts";
 import type { DeliveryTool } from "../../plan/choices/index.ts";
 import { objectProblems, pathProblems, stackProblems } from "./deployable-problems.ts";

@@ -1,6 +1,6 @@
 import { count, list } from "../../plan/texts/index.ts";
 import { type Kubectl, LiveObjects } from "../cluster/kubectl.ts";
-import { diffObjects } from "../program/diff.ts";
+import { diffObjects } from "../program/object-diff.ts";
 import { describe, identityOf, keyOf, type KubeObject } from "../program/objects.ts";
 import type { Deployable } from "./deployable.ts";
 

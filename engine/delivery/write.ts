@@ -4,7 +4,7 @@ import { stackLabel } from "../../components/platform/managed-labels.ts";
 import { layers, layoutVersion } from "../../plan/delivery/index.ts";
 import { parseJson } from "../../plan/texts/index.ts";
 import { toManifest } from "../program/manifest.ts";
-import { renderMarker } from "../program/render.ts";
+import { renderMarker } from "../program/render-program.ts";
 import type { Deployable } from "./deployable.ts";
 
 /** The content of every file of a deployable render, by its path. */

@@ -2,7 +2,7 @@ import { pause } from "../../machine/process.ts";
 import { handOver, isPulumiManaged, replaceAll } from "../inventory/adopt.ts";
 import { count } from "../../plan/texts/index.ts";
 import type { ChangePlan, ObjectChange } from "./changes.ts";
-import type { StackHome } from "../inventory/home.ts";
+import type { StackHome } from "../inventory/stack-home.ts";
 import { type InventoryEntry, inventoryObject, sameInventory, unionOf } from "../inventory/inventory.ts";
 import { keepClaims } from "../inventory/keep-claims.ts";
 import { type Kubectl, KubectlError } from "../cluster/kubectl.ts";

@@ -1,11 +1,11 @@
 import { findByLabel, isApplied, isPulumiManaged, withoutPulumiFields } from "../inventory/adopt.ts";
 import { deliveredBy, DeliveredError, deliveryFix } from "../inventory/delivered.ts";
 import { refuseForeign } from "../inventory/foreign.ts";
-import { isOurs, type StackHome } from "../inventory/home.ts";
+import { isOurs, type StackHome } from "../inventory/stack-home.ts";
 import { planRemovals, type Removal } from "../inventory/removals.ts";
 import { mapValues, valueAt } from "../../plan/texts/index.ts";
 import { chooseTargets } from "./choose-targets.ts";
-import { diffObjects, type FieldChange } from "../program/diff.ts";
+import { diffObjects, type FieldChange } from "../program/object-diff.ts";
 import { keepLive, parsePath, showPath } from "../program/field-path.ts";
 import {
   type Inventory,

@@ -11,7 +11,7 @@ import { readAhead } from "./read-ahead.ts";
 import { RecentAnswers } from "../cluster/recent-answers.ts";
 import { nothingToChange } from "./report.ts";
 import { claimOf, evaluate, type Evaluation, knownSame, openCluster, type Session } from "../program/session.ts";
-import { unchangedInventory, type UpResult } from "./up.ts";
+import { unchangedInventory, type UpResult } from "./direct-up.ts";
 import { pendingOf } from "../cluster/wait.ts";
 
 /** Results of the check that `up` can reuse. */

@@ -1,6 +1,6 @@
 import type { ObjectChange } from "./changes.ts";
 import { entriesOf, type Inventory, type InventoryEntry, inventoryObject } from "../inventory/inventory.ts";
-import type { StackHome } from "../inventory/home.ts";
+import type { StackHome } from "../inventory/stack-home.ts";
 import type { Kubectl } from "../cluster/kubectl.ts";
 import { identityOf, keyOf, type KubeObject } from "../program/objects.ts";
 import { hasSucceeded } from "../cluster/readiness.ts";

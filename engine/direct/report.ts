@@ -1,6 +1,6 @@
 import { count } from "../../plan/texts/index.ts";
 import type { ChangePlan } from "./changes.ts";
-import { showChange } from "../program/diff.ts";
+import { showChange } from "../program/object-diff.ts";
 import type { HostStepResult } from "../hosts/host-step.ts";
 import type { ImageResult } from "../images/image.ts";
 import { describe, identityOf } from "../program/objects.ts";

@@ -1,7 +1,7 @@
 import { namedImages, requiredImages } from "../../plan/features/index.ts";
 import { type CatalogImage, imageReference } from "../../plan/images/index.ts";
 import type { Config } from "../../config/parse.ts";
-import { machinePlatform } from "../../local/images.ts";
+import { machinePlatform } from "../../local/local-images.ts";
 import { ImagesHere } from "../../local/image-sources.ts";
 import { loadStack } from "../stack/load-stack.ts";
 import { withObjects } from "../stack/with-objects.ts";

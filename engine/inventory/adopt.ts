@@ -1,6 +1,6 @@
 import { parseJson, valueAt } from "../../plan/texts/index.ts";
 import { stackLabel } from "../../components/platform/managed-labels.ts";
-import { isOurs, type StackHome } from "./home.ts";
+import { isOurs, type StackHome } from "./stack-home.ts";
 import type { InventoryEntry } from "./inventory.ts";
 import { type Kubectl, KubectlError } from "../cluster/kubectl.ts";
 import { type DesiredObject, groupOf, identityOf, keyOf, type KubeObject } from "../program/objects.ts";

@@ -1,7 +1,7 @@
 import { ownerLabel, stackLabel } from "../../components/platform/managed-labels.ts";
 import { count } from "../../plan/texts/index.ts";
 import { findLabelled } from "./adopt.ts";
-import { plainHome, type StackHome } from "./home.ts";
+import { plainHome, type StackHome } from "./stack-home.ts";
 import { type Inventory, inventoryIdentity, readInventory } from "./inventory.ts";
 import { type Kubectl, LiveObjects } from "../cluster/kubectl.ts";
 import { describe, type DesiredObject, identityOf, type ObjectIdentity } from "../program/objects.ts";

@@ -1,7 +1,7 @@
 import { ownerLabel, stackLabel } from "../../components/platform/managed-labels.ts";
 import { describe, type DesiredObject, identityOf, keyOf, type KubeObject } from "../program/objects.ts";
 import { count } from "../../plan/texts/index.ts";
-import { isOurs, type StackHome } from "./home.ts";
+import { isOurs, type StackHome } from "./stack-home.ts";
 import type { Inventory } from "./inventory.ts";
 
 /**

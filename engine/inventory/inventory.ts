@@ -1,7 +1,7 @@
 import { gunzipSync, gzipSync } from "node:zlib";
 import { parseJson } from "../../plan/texts/index.ts";
 import { ownerLabel } from "../../components/platform/managed-labels.ts";
-import type { StackHome } from "./home.ts";
+import type { StackHome } from "./stack-home.ts";
 import { describe, identityOf, keyOf, type KubeObject, type ObjectIdentity } from "../program/objects.ts";
 import type { Wave } from "../program/waves.ts";
 

@@ -1,5 +1,5 @@
 import { ownerLabel, stackLabel } from "../../components/platform/managed-labels.ts";
-import { isOurs, type StackHome } from "./home.ts";
+import { isOurs, type StackHome } from "./stack-home.ts";
 import { type InventoryEntry, withoutThose } from "./inventory.ts";
 import { type Kubectl, LiveObjects } from "../cluster/kubectl.ts";
 import { describe } from "../program/objects.ts";

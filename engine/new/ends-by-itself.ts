@@ -2,7 +2,7 @@ import type { ComposeService, ProjectFiles } from "./app.ts";
 import { isTypedMap, textsOf, type TypedMap } from "./compose/compose-file.ts";
 import { publicImage } from "./images/builds.ts";
 import { isForPrograms } from "./images/image-ports.ts";
-import { commandOf, dependenciesOf } from "./network/calls.ts";
+import { commandOf, dependenciesOf } from "./network/detected-calls.ts";
 
 /** Commands that run until they are stopped, judging by their names. */
 const lasting =

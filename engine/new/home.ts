@@ -3,8 +3,8 @@ import type { ComposeService } from "./app.ts";
 import { mountsOf } from "./compose/mounts.ts";
 import { publicImage } from "./images/builds.ts";
 import { portsOf } from "./images/image-ports.ts";
-import { commandOf } from "./network/calls.ts";
-import type { App } from "./service.ts";
+import { commandOf } from "./network/detected-calls.ts";
+import type { App } from "./compose-service.ts";
 
 /** HOME of a process, if it needs another one than the default. */
 export function homeOf(service: ComposeService, app: App): { readonly HOME?: string } {

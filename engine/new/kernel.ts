@@ -3,7 +3,7 @@ import type { ComposeService, Tell } from "./app.ts";
 import { pairsOf, textsOf, type Typed, type TypedMap } from "./compose/compose-file.ts";
 import { secondsOf } from "./health.ts";
 import { withoutUndefined } from "./mappings.ts";
-import type { Storage } from "./volumes/volumes.ts";
+import type { Storage } from "./volumes/compose-volumes.ts";
 
 /** Keys for settings that always apply here, or that only a developer's machine needs. */
 const needless = new Set(

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { relative } from "node:path";
 import { hostState, madeHosts, ownerOf } from "../../local/hosts.ts";
-import { registryPort } from "../../local/registry.ts";
+import { registryPort } from "../../local/local-registry.ts";
 import { readKubeconfig } from "../../local/tool-clusters.ts";
 import { kubeconfigFile } from "../cluster/cluster-access.ts";
 import { workspace } from "../stack/load-stack.ts";

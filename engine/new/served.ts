@@ -4,9 +4,9 @@ import { askedBy, type Health, healthOf } from "./health.ts";
 import { hasInContext, publicImage } from "./images/builds.ts";
 import { isForPrograms, portsOf } from "./images/image-ports.ts";
 import { publicImageFacts } from "./images/public-images.ts";
-import { replicasOf } from "./limits.ts";
+import { replicasOf } from "./compose-limits.ts";
 import type { Port } from "./network/ports.ts";
-import type { App } from "./service.ts";
+import type { App } from "./compose-service.ts";
 import { startable } from "./volumes/scripts.ts";
 
 /** A service's ports and probes. */

@@ -4,9 +4,9 @@ import { parseYamlStream, UnreadableBytes } from "../../plan/texts/index.ts";
 import { readTextFile } from "../../config/text-file.ts";
 import type { ProjectFiles } from "./app.ts";
 import { type ComposeFile, readComposeFile } from "./compose/compose-file.ts";
-import { manifestPaths, manifestsBesideCode } from "./manifests/paths.ts";
-import { labelOf } from "./names.ts";
-import { withParts } from "./compose/parts.ts";
+import { manifestPaths, manifestsBesideCode } from "./manifests/manifest-paths.ts";
+import { labelOf } from "./label-names.ts";
+import { withParts } from "./compose/compose-parts.ts";
 
 /** The source of a new stack; `folder` is its path relative to the stack's file. */
 export type Source =

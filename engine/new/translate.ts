@@ -7,30 +7,30 @@ import {
   withArguments,
   withoutRemoteBuild,
 } from "./images/builds.ts";
-import { commandOf, dependenciesOf, hostsOf, isCalled } from "./network/calls.ts";
+import { commandOf, dependenciesOf, hostsOf, isCalled } from "./network/detected-calls.ts";
 import { type CallGraph, callGraph, withOpened, withoutClients } from "./network/call-graph.ts";
 import { type ComposeFile, isTypedMap, textsOf, type TypedMap } from "./compose/compose-file.ts";
-import { environmentOf } from "./compose/environment.ts";
+import { environmentOf } from "./compose/compose-environment.ts";
 import { filledContent, isAskedFor } from "./compose/content.ts";
 import { endsByItself, onlyPrepares } from "./ends-by-itself.ts";
 import { askedBy, healthOf } from "./health.ts";
 import type { ImageFacts } from "./images/image-facts.ts";
 import { portsOf } from "./images/image-ports.ts";
 import type { ImageToRead } from "./images/read-images.ts";
-import { raisedServices, userOfService } from "./images/users.ts";
+import { raisedServices, userOfService } from "./images/image-users.ts";
 import { withoutUndefined } from "./mappings.ts";
-import { labelOf } from "./names.ts";
+import { labelOf } from "./label-names.ts";
 import { portsOfAll } from "./network/open-ports.ts";
 import { tellOfNetwork } from "./network/undeclared-calls.ts";
 import { wordEnd } from "./secrets/places.ts";
 import type { Told } from "./secrets/secret-judge.ts";
-import { planSecrets } from "./secrets/secrets.ts";
+import { planSecrets } from "./secrets/plan-secrets.ts";
 import { type Remark, remarksOn } from "./remarks.ts";
 import { isMark, isSecret, withoutMarks } from "./secrets/secret-names.ts";
-import { type App, translateService } from "./service.ts";
+import { type App, translateService } from "./compose-service.ts";
 import { declaredTexts } from "./volumes/texts.ts";
 import { projectName } from "./volumes/docker-volumes.ts";
-import { storageOf } from "./volumes/volumes.ts";
+import { storageOf } from "./volumes/compose-volumes.ts";
 
 /** Values that a Compose file does not specify. */
 export interface Answers {

@@ -4,7 +4,7 @@ import { isWithin, mountsOf, scratchOf } from "./compose/mounts.ts";
 import { isBuilt, namesPath, publicImage } from "./images/builds.ts";
 import { portsOf } from "./images/image-ports.ts";
 import { publicImageFacts } from "./images/public-images.ts";
-import type { App } from "./service.ts";
+import type { App } from "./compose-service.ts";
 
 /** `writable` of a service or a job, if it differs from the default. */
 export function writableOf(service: ComposeService, app: App): readonly string[] | undefined {

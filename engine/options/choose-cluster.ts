@@ -1,5 +1,5 @@
 import { fromHome } from "../../config/home-path.ts";
-import { thisMachine, unfitReasons } from "../../machine/facts.ts";
+import { thisMachine, unfitReasons } from "../../machine/machine-facts.ts";
 import {
   type KubeconfigView,
   needsLoading,

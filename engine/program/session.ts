@@ -10,7 +10,7 @@ import type { StackClaim, ExistingAnswer } from "../inventory/find-home.ts";
 import { HostStepMaker, type HostStepResult } from "../hosts/host-step.ts";
 import { type DockerProgram, ImageMaker, type ImageResult, type PushedImage } from "../images/image.ts";
 import { type KubectlTarget, Kubectl, type KubectlSettings } from "../cluster/kubectl.ts";
-import type { StackHome } from "../inventory/home.ts";
+import type { StackHome } from "../inventory/stack-home.ts";
 import { KnownSame } from "../cluster/known-same.ts";
 import type { DataLoss } from "../inventory/data-loss.ts";
 import { DirectMonitor, type LeaveOut, type ResourceMakers } from "./monitor.ts";

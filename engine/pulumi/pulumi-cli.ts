@@ -6,7 +6,7 @@ import { removeSystemNamespace } from "../inventory/system-namespace.ts";
 import { stackLabel } from "../../components/platform/managed-labels.ts";
 import { refuseForeign } from "../inventory/foreign.ts";
 import { findHome, OwnerQuestion } from "../inventory/find-home.ts";
-import { isOurs, plainHome, type StackHome } from "../inventory/home.ts";
+import { isOurs, plainHome, type StackHome } from "../inventory/stack-home.ts";
 import { withoutTag } from "../images/image.ts";
 import { inventoryIdentity, readInventory } from "../inventory/inventory.ts";
 import { type KubectlTarget, type Kubectl, LiveObjects } from "../cluster/kubectl.ts";

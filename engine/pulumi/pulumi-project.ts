@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:f
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { stringify } from "yaml";
-import { withRecord } from "../../config/cluster-record.ts";
+import { withRecord } from "../../config/record-file.ts";
 import { withEncrypted } from "../../config/encrypted.ts";
 import { ranBy } from "../../config/runner.ts";
 import { parseJson, parseYaml } from "../../plan/texts/index.ts";

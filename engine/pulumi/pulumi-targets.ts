@@ -1,4 +1,4 @@
-import { renderObjects } from "../program/render.ts";
+import { renderObjects } from "../program/render-program.ts";
 import type { Session } from "../program/session.ts";
 import { identityOf } from "../program/objects.ts";
 import { isUrn, refuseUnmatched, type Target } from "../options/target-option.ts";

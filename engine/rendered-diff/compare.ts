@@ -1,11 +1,11 @@
 import { jobLabel } from "../../plan/jobs/index.ts";
-import { diffObjects, type FieldChange } from "../program/diff.ts";
+import { diffObjects, type FieldChange } from "../program/object-diff.ts";
 import { identityOf, type KubeObject, type ObjectIdentity } from "../program/objects.ts";
 import { compareText } from "../../plan/texts/index.ts";
 import { redactChange } from "./redact.ts";
 import type { Rendered } from "./rendered.ts";
 import { fixedFieldsOf, lossByChange, lossByRemoval } from "./replacement.ts";
-import { at } from "./values.ts";
+import { at } from "./tree-values.ts";
 import { widening } from "./widening.ts";
 
 /** From the highest risk to the lowest. */

@@ -1,4 +1,4 @@
-import { showChange } from "../program/diff.ts";
+import { showChange } from "../program/object-diff.ts";
 import { count } from "../../plan/texts/index.ts";
 import { type RenderedChange, type Risk, risks } from "./compare.ts";
 import type { Fact } from "./topics.ts";

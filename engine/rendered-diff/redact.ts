@@ -1,4 +1,4 @@
-import type { FieldChange } from "../program/diff.ts";
+import type { FieldChange } from "../program/object-diff.ts";
 
 const hidden = "(not shown)";
 

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { parseJson, parseYaml } from "../../plan/texts/index.ts";
 import { ownerLabel } from "../../components/platform/managed-labels.ts";
 import { describe, identityOf, keyOf, type KubeObject } from "../program/objects.ts";
-import { renderMarker } from "../program/render.ts";
+import { renderMarker } from "../program/render-program.ts";
 import { layers, layoutVersion, withoutDeliveryAnnotations } from "../../plan/delivery/index.ts";
 
 /** A stack as `render` wrote it. */

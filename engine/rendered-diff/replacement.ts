@@ -1,6 +1,6 @@
-import type { FieldChange } from "../program/diff.ts";
+import type { FieldChange } from "../program/object-diff.ts";
 import { groupOf, type KubeObject } from "../program/objects.ts";
-import { at, list, podSpec, tree } from "./values.ts";
+import { at, list, podSpec, tree } from "./tree-values.ts";
 
 /** Immutable fields by kind. Source: the update validations of Kubernetes 1.37, pkg/apis. */
 const fixedFields: Readonly<Record<string, readonly string[]>> = {

@@ -3,7 +3,7 @@ import type { KubeObject } from "../program/objects.ts";
 import type { RenderedChange } from "./compare.ts";
 import { redactText } from "./redact.ts";
 import type { Rendered } from "./rendered.ts";
-import { at, canonical, containersOf, list, podSpec, text, tree } from "./values.ts";
+import { at, canonical, containersOf, list, podSpec, text, tree } from "./tree-values.ts";
 
 /** A fact about the whole stack; `what` is shown as code and `text` as prose. */
 export interface Fact {

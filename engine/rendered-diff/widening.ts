@@ -1,6 +1,6 @@
 import { digestsLabel, signaturesLabel } from "../../plan/security/index.ts";
 import { groupOf, type KubeObject } from "../program/objects.ts";
-import { at, canonical, containersOf, list, podSpec, text, texts, tree, type Tree } from "./values.ts";
+import { at, canonical, containersOf, list, podSpec, text, texts, tree, type Tree } from "./tree-values.ts";
 
 /** How a change widens permissions or exposure; empty if it does not. `before` is undefined for a new object. */
 export function widening(before: KubeObject | undefined, after: KubeObject): string[] {

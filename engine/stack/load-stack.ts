@@ -1,4 +1,4 @@
-import { type RecordedCluster, recordOf } from "../../config/cluster-record.ts";
+import { type RecordedCluster, recordOf } from "../../config/record-file.ts";
 import { encryptedOf, type ValuePath } from "../../config/encrypted.ts";
 import { type Config, parseConfig, parseValue } from "../../config/parse.ts";
 import { root, stateDir } from "../../machine/paths.ts";

@@ -1,6 +1,6 @@
 import { type Addition, type Additions, objectsOf } from "../calls/index.ts";
 import { type ChartObject, describe } from "../objects/index.ts";
-import { calledByApiServers } from "./services.ts";
+import { calledByApiServers } from "./addition-services.ts";
 
 interface Reference {
   readonly kind: "Service" | "ServiceAccount";

@@ -1,11 +1,11 @@
-export { additionProblems } from "./checks.ts";
+export { additionProblems } from "./addition-checks.ts";
 export { foreignReferenceWarnings, referredNamespace } from "./foreign-references.ts";
-export { imagesOfPods, mentionedRepositories } from "./images.ts";
+export { imagesOfPods, mentionedRepositories } from "./addition-images.ts";
 export { type ContainerLimits, defaultLimits } from "./limits.ts";
 export { type ManifestFile, readManifests } from "./manifests.ts";
-export { createdNamespaces, withOwnNamespaces, withScopes } from "./namespaces.ts";
+export { createdNamespaces, withOwnNamespaces, withScopes } from "./addition-namespaces.ts";
 export { operatorOf, operatorsFirst } from "./operators.ts";
-export { settledPods } from "./pods.ts";
+export { settledPods } from "./addition-pods.ts";
 export {
   type AddedService,
   calledObjects,
@@ -13,6 +13,6 @@ export {
   entriesOf,
   servicesOf,
   servicesOfApiServers,
-} from "./services.ts";
+} from "./addition-services.ts";
 export { settled } from "./settle.ts";
 export { withAdmittedTokens } from "./tokens.ts";

@@ -1,7 +1,7 @@
 // eslint-disable-next-line no-restricted-syntax -- its errors are worded below, and quote nothing
 import { LineCounter, parseAllDocuments } from "yaml";
 import { withoutServerFields } from "./exported.ts";
-import { movedFromDefault } from "./namespaces.ts";
+import { movedFromDefault } from "./addition-namespaces.ts";
 import { causeAround, kubernetesYaml, list, type Problem, withUnixLines } from "../texts/index.ts";
 import { arranged, type ChartObject, type ChartPlan, twinsOf } from "../objects/index.ts";
 

@@ -1,6 +1,6 @@
 import { type Labels, podsOf, type PodTemplate } from "../calls/index.ts";
 import { type ChartObject, type ChartPlan, groupOf } from "../objects/index.ts";
-import { calledByApiServers, isSelected } from "./services.ts";
+import { calledByApiServers, isSelected } from "./addition-services.ts";
 import { accountOf } from "./tokens.ts";
 
 interface Rules {

@@ -2,9 +2,9 @@ import type { ImagePlaces, KnownImages } from "../images/index.ts";
 import { isMeshed, type MeshMode } from "../parts/index.ts";
 import { type ChartObject, type Patches, setsField } from "../objects/index.ts";
 import { type Addition, additionLabel, withIngressClass, withPods } from "../calls/index.ts";
-import { placedImages, withPullSecret } from "./images.ts";
+import { placedImages, withPullSecret } from "./addition-images.ts";
 import { type ContainerLimits, withLimitsAboveRequests } from "./limits.ts";
-import { settledPods, withLabels } from "./pods.ts";
+import { settledPods, withLabels } from "./addition-pods.ts";
 import { userFields, withKnownUsers } from "./users.ts";
 
 /** Stack settings that extra manifests and charts are adapted to. */

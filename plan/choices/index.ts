@@ -1,4 +1,4 @@
 export * from "./cluster-kinds.ts";
-export * from "./defaults.ts";
+export * from "./schema-defaults.ts";
 export * from "./delivery-tools.ts";
 export * from "./rule-names.ts";

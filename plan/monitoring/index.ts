@@ -7,4 +7,4 @@ export { monitoringProblems } from "./monitoring-checks.ts";
 export { figuresFolder, figuresMount, nodeExporterFlags, rootMount } from "./node-exporter.ts";
 export { datasourceAddress, datasourceSecrets, datasourceUid, type OwnDatasource } from "./own-datasources.ts";
 export { withPageImage } from "./page-image.ts";
-export { planSite, type SiteLinks, type SiteStack } from "./site.ts";
+export { planSite, type SiteLinks, type SiteStack } from "./dashboards-site.ts";

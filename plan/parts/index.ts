@@ -1,4 +1,4 @@
-export { insideUrl } from "./addresses.ts";
+export { insideUrl } from "./inside-url.ts";
 export { collectorConfigFile, collectorMemory, memoryLimiter, ownMetrics } from "./collector.ts";
 export { grpcFailures } from "./grpc-failures.ts";
 export * from "./mesh-parts.ts";

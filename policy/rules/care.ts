@@ -1,6 +1,6 @@
 import { nextRuns } from "../../plan/jobs/index.ts";
-import { at, finding, objectsOf, show } from "../objects.ts";
-import type { Finding, PolicyFacts, PolicyInput, PolicyObject, PolicyResource, StackRule } from "../types.ts";
+import { at, finding, objectsOf, show } from "../object-fields.ts";
+import type { Finding, PolicyFacts, PolicyInput, PolicyObject, PolicyResource, StackRule } from "../rule-types.ts";
 import { listOf } from "../../plan/texts/index.ts";
 
 const etcdKey = "quorum:controlPlane.etcd";

@@ -1,7 +1,7 @@
 import { list, listOf } from "../../plan/texts/index.ts";
 import { hasContentTag, hasDigest, isTrusted } from "../../plan/images/index.ts";
-import { at, containersOf, finding, type PodPlace, podsOf } from "../objects.ts";
-import type { Finding, PolicyInput, StackRule } from "../types.ts";
+import { at, containersOf, finding, type PodPlace, podsOf } from "../object-fields.ts";
+import type { Finding, PolicyInput, StackRule } from "../rule-types.ts";
 
 export const pinnedImages: StackRule = {
   name: "pinned-images",

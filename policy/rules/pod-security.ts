@@ -1,5 +1,5 @@
-import { at, containersOf, type Fields, finding, type PodPlace, show, textOf } from "../objects.ts";
-import type { Finding } from "../types.ts";
+import { at, containersOf, type Fields, finding, type PodPlace, show, textOf } from "../object-fields.ts";
+import type { Finding } from "../rule-types.ts";
 import { listOf, mapOf } from "../../plan/texts/index.ts";
 
 /**

@@ -1,5 +1,5 @@
-import { finding, objectsOf, show } from "../objects.ts";
-import type { Finding, PolicyObject, StackRule } from "../types.ts";
+import { finding, objectsOf, show } from "../object-fields.ts";
+import type { Finding, PolicyObject, StackRule } from "../rule-types.ts";
 import { listOf, mapOf } from "../../plan/texts/index.ts";
 
 const total = 100;

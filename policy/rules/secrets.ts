@@ -1,6 +1,6 @@
 import { listOf, mapOf, secretIn, secretName } from "../../plan/texts/index.ts";
-import { containersOf, finding, objectsOf, podsOf, textOf } from "../objects.ts";
-import type { Finding, PolicyInput, StackRule } from "../types.ts";
+import { containersOf, finding, objectsOf, podsOf, textOf } from "../object-fields.ts";
+import type { Finding, PolicyInput, StackRule } from "../rule-types.ts";
 
 export const noPlainSecrets: StackRule = {
   name: "no-plain-secrets",

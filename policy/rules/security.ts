@@ -1,6 +1,6 @@
 import { additionLabel } from "../../plan/calls/index.ts";
-import { finding, nameOf, objectsOf, type PodPlace, podsOf, show, unknownNamespace } from "../objects.ts";
-import type { Finding, PolicyInput, StackRule } from "../types.ts";
+import { finding, nameOf, objectsOf, type PodPlace, podsOf, show, unknownNamespace } from "../object-fields.ts";
+import type { Finding, PolicyInput, StackRule } from "../rule-types.ts";
 import type { GivenFields } from "../user-keys.ts";
 import { type PodFinding, podFindings } from "./pod-security.ts";
 

@@ -1,5 +1,5 @@
-import { at, containersOf, type Fields, finding, nameOf, objectsOf, podsOf, show } from "../objects.ts";
-import type { Finding, PolicyInput, PolicyObject, StackRule } from "../types.ts";
+import { at, containersOf, type Fields, finding, nameOf, objectsOf, podsOf, show } from "../object-fields.ts";
+import type { Finding, PolicyInput, PolicyObject, StackRule } from "../rule-types.ts";
 import { listOf, mapOf } from "../../plan/texts/index.ts";
 
 /** No CPU limit: a pod that reaches one is throttled even while cores are idle. */

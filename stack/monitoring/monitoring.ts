@@ -5,7 +5,7 @@ import { makeAlerting } from "./alerting.ts";
 import { makeCertificates } from "./certificates.ts";
 import { makeDashboards } from "./dashboards.ts";
 import { makeForExisting } from "./existing.ts";
-import { makeIngresses } from "./ingresses.ts";
+import { makeIngresses } from "./monitoring-ingresses.ts";
 import { makeLogs } from "./logs.ts";
 import { makeMetrics } from "./metrics.ts";
 import { makeTraces } from "./traces.ts";

@@ -1,6 +1,6 @@
 import { afterAll, aroundEach, beforeAll, describe, expect, test } from "vitest";
 import { Browser } from "../../engine/documents/browser.ts";
-import type { Site } from "../../plan/monitoring/site.ts";
+import type { Site } from "../../plan/monitoring/dashboards-site.ts";
 import { caredForEtcd } from "./etcd-care.ts";
 import { whileInterfacesStay } from "./interfaces.ts";
 import { devHere } from "./left-out.ts";

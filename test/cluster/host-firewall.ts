@@ -1,7 +1,7 @@
 import { planControlPlane } from "../../plan/control-plane/control-plane.ts";
 import { planConnections } from "../../plan/connections/connections.ts";
 import { openPorts } from "../../plan/control-plane/firewall.ts";
-import { withLayout } from "../../plan/control-plane/balancer/scrape-targets.ts";
+import { withLayout } from "../../plan/control-plane/balancer/balancer-jobs.ts";
 import { loadStack } from "../../engine/stack/load-stack.ts";
 import { gatewayOf } from "../../local/hosts.ts";
 import type { OwnHosts } from "./own-hosts.ts";

@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { chooseRelease } from "../../local/choose-release.ts";
 import { madeHosts, hostState } from "../../local/hosts.ts";
-import { ensureImages } from "../../local/images.ts";
+import { ensureImages } from "../../local/local-images.ts";
 import { findBrowser } from "../../engine/documents/browser.ts";
 import { ensureCheckers, ensurePackages, install } from "../../local/packages.ts";
 import { ensureParts } from "../../local/toolchain/programs.ts";

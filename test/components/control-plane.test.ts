@@ -1,7 +1,7 @@
 import { secret } from "@pulumi/pulumi";
 import { describe, expect, it } from "vitest";
 import { ControlPlane, type ControlPlaneArgs, type SshArgs } from "../../components/control-plane/control-plane.ts";
-import type { HostSettings } from "../../plan/control-plane/layout/hosts.ts";
+import type { HostSettings } from "../../plan/control-plane/layout/host-settings.ts";
 import { kubeadmDefaults } from "../../plan/control-plane/layout/defaults.ts";
 import { sections } from "../../config/schema/sections.ts";
 import { record, type Recording } from "../recorder.ts";

@@ -8,8 +8,8 @@ import { sections } from "../../config/schema/sections.ts";
 import { formsOf } from "../../config/schema-walk.ts";
 import { descriptionOf, type JsonSchema, stackSchema } from "../../engine/documents/stack-schema.ts";
 import { between } from "../../engine/documents/configuration.ts";
-import { madeFiles } from "../../engine/documents/files.ts";
-import { silentMembers } from "../../engine/documents/reference.ts";
+import { madeFiles } from "../../engine/documents/generated-files.ts";
+import { silentMembers } from "../../engine/documents/component-reference.ts";
 
 const root = join(import.meta.dirname, "../..");
 const schema = stackSchema();

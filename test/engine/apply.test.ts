@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
-import { plainHome } from "../../engine/inventory/home.ts";
+import { plainHome } from "../../engine/inventory/stack-home.ts";
 import { carryOut } from "../../engine/direct/apply.ts";
 import { planChanges } from "../../engine/direct/changes.ts";
 import { KubectlError } from "../../engine/cluster/kubectl.ts";

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { plainHome } from "../../engine/inventory/home.ts";
+import { plainHome } from "../../engine/inventory/stack-home.ts";
 import { planChanges } from "../../engine/direct/changes.ts";
-import { showChange } from "../../engine/program/diff.ts";
+import { showChange } from "../../engine/program/object-diff.ts";
 import type { KubeObject } from "../../engine/program/objects.ts";
 import { unknown } from "../../engine/program/registration.ts";
 import { planWaves } from "../../engine/program/waves.ts";

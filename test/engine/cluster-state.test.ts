@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { plainHome } from "../../engine/inventory/home.ts";
+import { plainHome } from "../../engine/inventory/stack-home.ts";
 import { handOver, isApplied, isPulumiManaged, withoutPulumiFields } from "../../engine/inventory/adopt.ts";
 import { deletions } from "../../engine/direct/apply.ts";
 import { keepNamespacesInUse, type Removal } from "../../engine/inventory/removals.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { planChanges } from "../../engine/direct/changes.ts";
-import { plainHome } from "../../engine/inventory/home.ts";
+import { plainHome } from "../../engine/inventory/stack-home.ts";
 import { inventoryObject } from "../../engine/inventory/inventory.ts";
 import { findLosses, goingSets, lossLines } from "../../engine/inventory/data-loss.ts";
 import { identityOf, type KubeObject } from "../../engine/program/objects.ts";

@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { diffObjects, showChange } from "../../engine/program/diff.ts";
+import { diffObjects, showChange } from "../../engine/program/object-diff.ts";
 import { keepLive, parsePath, showPath } from "../../engine/program/field-path.ts";
 import { unknown } from "../../engine/program/registration.ts";
 import { object } from "./objects.ts";

@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { planChanges } from "../../engine/direct/changes.ts";
-import { plainHome } from "../../engine/inventory/home.ts";
+import { plainHome } from "../../engine/inventory/stack-home.ts";
 import { KnownSame } from "../../engine/cluster/known-same.ts";
 import type { KubeObject } from "../../engine/program/objects.ts";
 import { planWaves } from "../../engine/program/waves.ts";

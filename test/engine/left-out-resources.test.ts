@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
-import { render } from "../../engine/program/render.ts";
+import { render } from "../../engine/program/render-program.ts";
 import { evaluate } from "../../engine/program/session.ts";
 import { failureOf, temporaryFolder, temporaryWorkspace } from "./programs.ts";
 

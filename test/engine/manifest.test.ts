@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
 import { toManifest } from "../../engine/program/manifest.ts";
-import { render } from "../../engine/program/render.ts";
+import { render } from "../../engine/program/render-program.ts";
 import { failureOf, temporaryFolder } from "./programs.ts";
 
 describe("a manifest", () => {

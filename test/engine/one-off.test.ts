@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { plainHome } from "../../engine/inventory/home.ts";
+import { plainHome } from "../../engine/inventory/stack-home.ts";
 import { planChanges } from "../../engine/direct/changes.ts";
 import { type InventoryEntry, inventoryObject } from "../../engine/inventory/inventory.ts";
 import { collectObjects, type KubeObject } from "../../engine/program/objects.ts";

@@ -1,8 +1,8 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { down } from "../../engine/direct/down.ts";
-import { preview } from "../../engine/direct/preview.ts";
+import { down } from "../../engine/direct/direct-down.ts";
+import { preview } from "../../engine/direct/direct-preview.ts";
 import { evaluate, type Session } from "../../engine/program/session.ts";
 import { fakeProgram, temporaryFolder, temporaryWorkspace } from "./programs.ts";
 

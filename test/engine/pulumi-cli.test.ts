@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSy
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { describe, expect, test } from "vitest";
-import { withRecord } from "../../config/cluster-record.ts";
+import { withRecord } from "../../config/record-file.ts";
 import { ranBy } from "../../config/runner.ts";
 import type { Workspace } from "../../machine/files.ts";
 import { parse } from "yaml";

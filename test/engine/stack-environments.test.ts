@@ -1,4 +1,4 @@
-import { withRecord } from "../../config/cluster-record.ts";
+import { withRecord } from "../../config/record-file.ts";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";

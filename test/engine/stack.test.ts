@@ -1,7 +1,7 @@
 import { chmodSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { withRecord } from "../../config/cluster-record.ts";
+import { withRecord } from "../../config/record-file.ts";
 import { readCliStack, readStack, secretVariable } from "../../engine/stack/stack.ts";
 import { failureOf, temporaryWorkspace } from "./programs.ts";
 

@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { carryOut } from "../../engine/direct/apply.ts";
 import { planChanges } from "../../engine/direct/changes.ts";
-import { plainHome } from "../../engine/inventory/home.ts";
+import { plainHome } from "../../engine/inventory/stack-home.ts";
 import { entriesOf, inventoryIdentity, inventoryObject, readInventory } from "../../engine/inventory/inventory.ts";
 import type { Lease } from "../../engine/inventory/lease.ts";
 import { lookAhead } from "../../engine/direct/look-ahead.ts";

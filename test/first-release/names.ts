@@ -1,6 +1,6 @@
 import { dirname, join } from "node:path";
 import ts from "typescript";
-import { exportsOf, parse } from "../../engine/documents/reference.ts";
+import { exportsOf, parse } from "../../engine/documents/component-reference.ts";
 import type { JsonSchema } from "../../engine/documents/stack-schema.ts";
 
 /** The members of each mapping, by path: name, `!` if required, then accepted values and default. */

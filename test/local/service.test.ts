@@ -15,7 +15,7 @@ import {
   startService,
   stopService,
   type BackgroundService,
-} from "../../local/service.ts";
+} from "../../local/background-service.ts";
 
 const name = `test-${process.pid}`;
 const shell = (script: string, ready: () => Promise<boolean> = () => Promise.resolve(true)): BackgroundService => ({

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { type RecordedCluster, readRecord, recordText } from "../../config/cluster-record.ts";
+import { type RecordedCluster, readRecord, recordText } from "../../config/record-file.ts";
 import { parseConfig } from "../../config/parse.ts";
 import { clusterWarnings, differencesOf } from "../../plan/cluster/index.ts";
 import { paths } from "./answers.ts";

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse } from "yaml";
-import type { RecordedCluster } from "../../config/cluster-record.ts";
+import type { RecordedCluster } from "../../config/record-file.ts";
 import { readCluster } from "../../stack/read-cluster.ts";
 import { answerAt, answersOf, type Sheet } from "./answers.ts";
 

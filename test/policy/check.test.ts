@@ -1,10 +1,16 @@
 import { describe, expect, it } from "vitest";
 import { parseConfig } from "../../config/parse.ts";
-import { checkPolicy, levelOf, type PolicyException, type PolicySettings, refusals } from "../../policy/check.ts";
-import { policyFacts } from "../../policy/facts.ts";
+import {
+  checkPolicy,
+  levelOf,
+  type PolicyException,
+  type PolicySettings,
+  refusals,
+} from "../../policy/check-policy.ts";
+import { policyFacts } from "../../policy/policy-facts.ts";
 import { policyMarkdown, policySummary, policyText, violationLine } from "../../policy/format.ts";
-import type { PolicyFacts, PolicyObject } from "../../policy/types.ts";
-import { enforce } from "../../engine/stack/policy.ts";
+import type { PolicyFacts, PolicyObject } from "../../policy/rule-types.ts";
+import { enforce } from "../../engine/stack/enforce-policy.ts";
 import { ExitError } from "../../machine/errors.ts";
 import { objectsOf, runProgram } from "../program-objects.ts";
 import { runnableSections, stackSections } from "../stacks.ts";

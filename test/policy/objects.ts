@@ -1,6 +1,6 @@
 import { imageCatalog } from "../../config/parse.ts";
 import { imageReference } from "../../plan/images/images.ts";
-import type { PolicyFacts, PolicyObject } from "../../policy/types.ts";
+import type { PolicyFacts, PolicyObject } from "../../policy/rule-types.ts";
 
 export const digest = `@sha256:${"a".repeat(64)}`;
 const catalog = imageCatalog();

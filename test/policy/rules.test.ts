@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import { imageCatalog } from "../../config/parse.ts";
 import { imageReference } from "../../plan/images/images.ts";
 import { rules } from "../../policy/rules.ts";
-import type { PolicyFacts, PolicyObject, PolicyResource } from "../../policy/types.ts";
+import type { PolicyFacts, PolicyObject, PolicyResource } from "../../policy/rule-types.ts";
 import { ruleNames } from "../../plan/choices/index.ts";
 import { container, deployment, digest, facts, object, workload } from "./objects.ts";
 

@@ -7,7 +7,7 @@ import { stringify } from "yaml";
 import { runProcess } from "../../machine/process.ts";
 import { gatewayOf } from "../../local/hosts.ts";
 import { namespaceFile } from "../../local/network.ts";
-import { registryPort } from "../../local/registry.ts";
+import { registryPort } from "../../local/local-registry.ts";
 import { binaryPath } from "../../local/toolchain/programs.ts";
 import { OwnHosts } from "../cluster/own-hosts.ts";
 import { eventually, succeed } from "../cluster/quorum.ts";

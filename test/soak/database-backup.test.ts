@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { ensureImages } from "../../local/images.ts";
+import { ensureImages } from "../../local/local-images.ts";
 import { OwnStack } from "../cluster/own-stack.ts";
 import { kubectl, succeed } from "../cluster/quorum.ts";
 import { type ResticServer, startResticServer } from "../cluster/restic-server.ts";

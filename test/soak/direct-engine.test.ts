@@ -3,13 +3,13 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { hostname, tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
-import { down } from "../../engine/direct/down.ts";
+import { down } from "../../engine/direct/direct-down.ts";
 import { inventoryIdentity } from "../../engine/inventory/inventory.ts";
 import { Kubectl } from "../../engine/cluster/kubectl.ts";
 import type { KubeObject } from "../../engine/program/objects.ts";
-import { preview } from "../../engine/direct/preview.ts";
+import { preview } from "../../engine/direct/direct-preview.ts";
 import type { Session } from "../../engine/program/session.ts";
-import { up } from "../../engine/direct/up.ts";
+import { up } from "../../engine/direct/direct-up.ts";
 import { toolPath } from "../../local/tools.ts";
 import { failureOf } from "../engine/programs.ts";
 import type { Wanted } from "../engine/fixtures/generic.ts";
@@ -290,7 +290,7 @@ describe("the direct engine on a real API server", () => {
     const many = Array.from({ length: 1000 }, (_, index) => settings(`many-${index}`, { x: "1" }));
     const script = `
       import { readFileSync } from "node:fs";
-      const { up } = await import(${JSON.stringify(join(import.meta.dirname, "../../engine/direct/up.ts"))});
+      const { up } = await import(${JSON.stringify(join(import.meta.dirname, "../../engine/direct/direct-up.ts"))});
       const given = JSON.parse(readFileSync(process.argv[1], "utf8"));
       await up({ ...given, tools: { kubectl: async () => given.kubectl }, log: () => undefined });`;
     const { workspace, program, config } = session([space(), ...many]);

@@ -3,7 +3,7 @@ import { randomBytes } from "node:crypto";
 import { request } from "node:https";
 import { connect } from "node:tls";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { ensureImages } from "../../local/images.ts";
+import { ensureImages } from "../../local/local-images.ts";
 import { binaryPath } from "../../local/toolchain/programs.ts";
 import { gatewayOf } from "../../local/hosts.ts";
 import { Browser } from "../cluster/browser.ts";

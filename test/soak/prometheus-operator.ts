@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parse } from "yaml";
-import { ensureImages, placeOfImage } from "../../local/images.ts";
+import { ensureImages, placeOfImage } from "../../local/local-images.ts";
 import { partFolder, parts, partVersion } from "../../local/toolchain/parts.ts";
 import { binaryPath, ensureParts, goProgram } from "../../local/toolchain/programs.ts";
 import { run } from "../../machine/run.ts";

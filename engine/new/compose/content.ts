@@ -2,7 +2,7 @@ import type { ProjectFiles, Tell } from "../app.ts";
 import { type ComposeFile, isTypedMap, pairsOf, textsOf, type Typed, type TypedMap } from "./compose-file.ts";
 import { publicImage } from "../images/builds.ts";
 import { isForPrograms } from "../images/image-ports.ts";
-import { envFilesOf } from "./environment.ts";
+import { envFilesOf } from "./compose-environment.ts";
 import { isDatabaseVariable, isInitialPassword, isOwnSecret, markOf } from "../secrets/secret-names.ts";
 import { readEnvFile, type Unset, withVariables } from "./variables.ts";
 

@@ -12,8 +12,8 @@ import { formatProblem, list } from "../../../plan/texts/index.ts";
 import { type Config, parseConfig } from "../../../config/parse.ts";
 import { knownImages } from "../../../config/read-known-images.ts";
 import { readAdditions } from "../../../stack/read-additions.ts";
-import { withUsedBuilds } from "./builds.ts";
-import { labelOf } from "../names.ts";
+import { withUsedBuilds } from "./manifest-builds.ts";
+import { labelOf } from "../label-names.ts";
 import { neededLevel } from "../pod-level.ts";
 
 type Sections = Readonly<Record<string, unknown>>;

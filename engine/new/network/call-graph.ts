@@ -3,8 +3,8 @@ import { isTypedMap, textsOf, type TypedMap } from "../compose/compose-file.ts";
 import { mountsOf } from "../compose/mounts.ts";
 import { publicImage } from "../images/builds.ts";
 import { isDatabasePort, isForPrograms } from "../images/image-ports.ts";
-import type { ServiceEnvironment } from "../secrets/secrets.ts";
-import { callsOther } from "./calls.ts";
+import type { ServiceEnvironment } from "../secrets/plan-secrets.ts";
+import { callsOther } from "./detected-calls.ts";
 import type { Port } from "./ports.ts";
 
 /** Names of the services that each service and job connects to. */

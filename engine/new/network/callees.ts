@@ -1,6 +1,6 @@
 import type { ComposeService } from "../app.ts";
-import type { App } from "../service.ts";
-import { commandOf, namesOther } from "./calls.ts";
+import type { App } from "../compose-service.ts";
+import { commandOf, namesOther } from "./detected-calls.ts";
 
 /** `calls` of a service or a job: the stack's names of the services that it connects to. */
 export function calleesOf(service: ComposeService, app: App): string[] {

@@ -1,6 +1,6 @@
 import type { ComposeService } from "../app.ts";
-import type { ServiceEnvironment } from "../secrets/secrets.ts";
-import { commandOf } from "./calls.ts";
+import type { ServiceEnvironment } from "../secrets/plan-secrets.ts";
+import { commandOf } from "./detected-calls.ts";
 
 /** Addresses to listen on: `:8080`, `0.0.0.0:8080`, `PLAINTEXT://:9092`, `http://+:5000`. */
 const boundAddress = /(?:^|[\s,;="'])(?:[\w+.-]+:\/\/)?(?:0\.0\.0\.0|\[?::\]?|\*|\+)?:(\d{2,5})(?![\d.:\w@])/g;

@@ -1,12 +1,12 @@
 import type { ComposeService, ProjectFiles } from "../app.ts";
 import { exposedPort, publicImage } from "../images/builds.ts";
-import { addressedPorts, commandOf, impliedPort, isCalled } from "./calls.ts";
+import { addressedPorts, commandOf, impliedPort, isCalled } from "./detected-calls.ts";
 import { healthOf } from "../health.ts";
 import { isForPrograms, portsOf, portByName } from "../images/image-ports.ts";
 import { publicImageFacts } from "../images/public-images.ts";
 import { listenersOf } from "./listeners.ts";
 import { type Port, readPorts } from "./ports.ts";
-import type { ServiceEnvironment } from "../secrets/secrets.ts";
+import type { ServiceEnvironment } from "../secrets/plan-secrets.ts";
 
 /** Ports of each service that has one; the main one is the first. */
 export function portsOfAll(

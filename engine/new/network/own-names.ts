@@ -1,5 +1,5 @@
 import type { ComposeService } from "../app.ts";
-import { escaped } from "./calls.ts";
+import { escaped } from "./detected-calls.ts";
 
 /**
  * A health check with localhost instead of the service's own names: in the cluster these resolve to pods that are ready, which this pod only

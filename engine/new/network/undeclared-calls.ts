@@ -1,12 +1,12 @@
 import type { ComposeService, Tell } from "../app.ts";
 import { isTypedMap, textsOf } from "../compose/compose-file.ts";
 import { publicImageFacts } from "../images/public-images.ts";
-import { callsOther, escaped, isCalled, textsOfAll } from "./calls.ts";
+import { callsOther, escaped, isCalled, textsOfAll } from "./detected-calls.ts";
 import { isForPrograms } from "../images/image-ports.ts";
 import { mountsOf } from "../compose/mounts.ts";
 import { isForMachine } from "./ports.ts";
-import type { ServiceEnvironment } from "../secrets/secrets.ts";
-import type { App } from "../service.ts";
+import type { ServiceEnvironment } from "../secrets/plan-secrets.ts";
+import type { App } from "../compose-service.ts";
 
 /**
  * Reports connections that Compose allows implicitly, but that must be declared here.

@@ -1,6 +1,6 @@
-import { labelOf } from "../names.ts";
+import { labelOf } from "../label-names.ts";
 import { isDatabase, type Judge } from "./secret-judge.ts";
-import type { ServiceEnvironment } from "./secrets.ts";
+import type { ServiceEnvironment } from "./plan-secrets.ts";
 
 type Texts = Record<string, string>;
 

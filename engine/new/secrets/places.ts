@@ -1,4 +1,4 @@
-import { escaped } from "../network/calls.ts";
+import { escaped } from "../network/detected-calls.ts";
 import { isMark } from "./secret-names.ts";
 
 /** Separates the arguments of a command that is searched as one string. */

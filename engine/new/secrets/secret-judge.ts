@@ -1,7 +1,7 @@
 import { isForPrograms } from "../images/image-ports.ts";
 import { type FindPlaces, placesIn, type Searched } from "./places.ts";
 import { isDatabaseVariable, isInitialPassword, isMark, isSecret } from "./secret-names.ts";
-import type { ServiceEnvironment } from "./secrets.ts";
+import type { ServiceEnvironment } from "./plan-secrets.ts";
 
 /** Sources of secrets other than environments. */
 export interface Told {

@@ -4,9 +4,9 @@ import { root } from "../../../machine/paths.ts";
 import type { ComposeService, ProjectFiles } from "../app.ts";
 import { type ExternalVolume, isNamed, isWithin, type Mount } from "../compose/mounts.ts";
 import { likeKnown } from "../images/image-ports.ts";
-import { type SharedVolume, type Data, isEmpty } from "./claims.ts";
-import type { App } from "../service.ts";
-import type { Storage } from "./volumes.ts";
+import { type SharedVolume, type Data, isEmpty } from "./compose-claims.ts";
+import type { App } from "../compose-service.ts";
+import type { Storage } from "./compose-volumes.ts";
 
 /** Files that a volume has in Docker, and that its new one starts without. */
 export interface ExistingData {

@@ -1,5 +1,5 @@
 import { join } from "node:path/posix";
-import { escaped } from "../network/calls.ts";
+import { escaped } from "../network/detected-calls.ts";
 
 /** Programs that run what follows them, with arguments of their own. */
 const wrappers = /^(.*\/)?(tini|dumb-init|catatonit|exec|nohup|time|env|setsid|stdbuf|nice)$/;

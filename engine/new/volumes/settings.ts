@@ -3,9 +3,9 @@ import { isTypedMap, textsOf } from "../compose/compose-file.ts";
 import { isWithin, type Mount } from "../compose/mounts.ts";
 import { publicImage } from "../images/builds.ts";
 import { dataOf } from "../images/image-ports.ts";
-import { commandOf } from "../network/calls.ts";
+import { commandOf } from "../network/detected-calls.ts";
 import type { ComposeService, ProjectFiles } from "../app.ts";
-import { labelOf } from "../names.ts";
+import { labelOf } from "../label-names.ts";
 
 /** Directories that programs read their settings from, and document roots of web servers. */
 const settings =

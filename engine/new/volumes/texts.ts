@@ -1,8 +1,8 @@
 import type { ComposeService, ProjectFiles } from "../app.ts";
 import { isTypedMap, textsOf, type Typed, type TypedMap } from "../compose/compose-file.ts";
-import { fromStack } from "../compose/paths.ts";
+import { fromStack } from "../compose/compose-paths.ts";
 import { isSecretFile } from "../secrets/secret-files.ts";
-import type { App } from "../service.ts";
+import type { App } from "../compose-service.ts";
 
 interface MountedFiles {
   /** Files without secrets, in the format of `config`. */

@@ -17,4 +17,4 @@ export {
   balancerReferences,
   planBalancer,
 } from "./balancer.ts";
-export { balancerJob, eventsJob, withLayout } from "./scrape-targets.ts";
+export { balancerJob, eventsJob, withLayout } from "./balancer-jobs.ts";

@@ -1,4 +1,4 @@
-import type { KubeadmSettings } from "./hosts.ts";
+import type { KubeadmSettings } from "./host-settings.ts";
 
 /** Default settings of a control plane, the same as in a stack file. */
 export const kubeadmDefaults = {

@@ -1,4 +1,4 @@
-import { apiPort, byName, type KubeadmSettings } from "./hosts.ts";
+import { apiPort, byName, type KubeadmSettings } from "./host-settings.ts";
 import type { Placement } from "./failure-impact.ts";
 import { placeComponents } from "./topology.ts";
 import { manifests } from "./host-paths.ts";

@@ -1,4 +1,4 @@
-import { quorumOf } from "./hosts.ts";
+import { quorumOf } from "./host-settings.ts";
 
 /** Control-plane components on one host. */
 export interface Placement {

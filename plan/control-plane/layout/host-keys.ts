@@ -1,4 +1,4 @@
-import type { HostSettings } from "./hosts.ts";
+import type { HostSettings } from "./host-settings.ts";
 
 interface Login {
   readonly user: string;

@@ -1,6 +1,6 @@
 export type { BalancerHost, BalancerPlan, BalancerSettings, OwnBalancer } from "./balancer-settings.ts";
 export { kubeadmDefaults } from "./defaults.ts";
-export { balancerPort, givenEndpoint } from "./endpoint.ts";
+export { balancerPort, givenEndpoint } from "./given-endpoint.ts";
 export {
   type ApiInstance,
   apiInstances,
@@ -13,12 +13,12 @@ export type { ExtraFlags, HardeningSettings, IssuerSettings } from "./hardening-
 export { hostKeyWarnings } from "./host-keys.ts";
 export * from "./host-paths.ts";
 export { nodeSeconds, onlyRun } from "./host-waits.ts";
-export * from "./hosts.ts";
+export * from "./host-settings.ts";
 export { layoutProblems } from "./layout-checks.ts";
 export { type Loss, lossesOf, type Placement } from "./failure-impact.ts";
-export { cniConflist, networkFile } from "./network.ts";
+export { cniConflist, networkFile } from "./pod-network.ts";
 export type * from "./planned.ts";
 export { releaseProblems } from "./release-checks.ts";
 export * from "./requirements.ts";
 export * from "./topology.ts";
-export { compareVersions, minorOf, parseVersion, type Version } from "./versions.ts";
+export { compareVersions, minorOf, parseVersion, type Version } from "./kubernetes-versions.ts";

@@ -1,6 +1,6 @@
 import { apiInstances, etcdMembers, etcdModeOf, portStep } from "./etcd-members.ts";
-import { byName, type HostSettings, isNode, type KubeadmSettings } from "./hosts.ts";
-import { givenEndpoint } from "./endpoint.ts";
+import { byName, type HostSettings, isNode, type KubeadmSettings } from "./host-settings.ts";
+import { givenEndpoint } from "./given-endpoint.ts";
 import type { Placement } from "./failure-impact.ts";
 import { list, oneProblem, type Problem } from "../../texts/index.ts";
 

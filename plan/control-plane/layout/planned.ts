@@ -1,4 +1,4 @@
-import type { KubeadmSettings } from "./hosts.ts";
+import type { KubeadmSettings } from "./host-settings.ts";
 import type { Loss, Placement } from "./failure-impact.ts";
 import type { ApiInstance, EtcdMember } from "./etcd-members.ts";
 import type { BalancerPlan } from "./balancer-settings.ts";

@@ -1,6 +1,6 @@
-import { byName, type KubeadmSettings } from "./hosts.ts";
+import { byName, type KubeadmSettings } from "./host-settings.ts";
 import { oneProblem, parseSubnet, type Problem } from "../../texts/index.ts";
-import { compareVersions, parseVersion } from "./versions.ts";
+import { compareVersions, parseVersion } from "./kubernetes-versions.ts";
 
 const key = "quorum:controlPlane";
 

@@ -1,4 +1,4 @@
-import type { HostSettings } from "./hosts.ts";
+import type { HostSettings } from "./host-settings.ts";
 import type { Placement } from "./failure-impact.ts";
 import { oneProblem, type Problem } from "../../texts/index.ts";
 

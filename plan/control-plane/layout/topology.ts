@@ -1,5 +1,5 @@
-import { givenEndpoint } from "./endpoint.ts";
-import { byName, type HostSettings, type KubeadmSettings } from "./hosts.ts";
+import { givenEndpoint } from "./given-endpoint.ts";
+import { byName, type HostSettings, type KubeadmSettings } from "./host-settings.ts";
 import type { Placement } from "./failure-impact.ts";
 
 /** Members of an etcd cluster that must tolerate the failure of one. */

@@ -3,7 +3,7 @@ import { attempt, list, oneProblem, parseJson, type Problem, problemsBelow } fro
 import { calledPort, externalHostName, isReadable, isWildcard } from "./external.ts";
 import { retryProblems } from "./handling-checks.ts";
 import { isMember, isMeshed, type MeshMode } from "../../parts/index.ts";
-import { type PortUser, sharedPortProblems } from "./port-checks.ts";
+import { type PortUser, sharedPortProblems } from "./mesh-port-checks.ts";
 import type { ExternalHost } from "./traffic-settings.ts";
 import type { TrafficConfig } from "./traffic-config.ts";
 

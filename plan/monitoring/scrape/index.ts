@@ -1,4 +1,4 @@
-export { credentialFiles, credentialsFolder } from "./credentials.ts";
+export { credentialFiles, credentialsFolder } from "./scrape-credentials.ts";
 export { expectedTargets } from "./expected-targets.ts";
 export {
   type CountedList,

@@ -1,6 +1,6 @@
 import type { Place } from "../../calls/index.ts";
 import type { Problem } from "../../texts/index.ts";
-import type { Credentials } from "./credentials.ts";
+import type { Credentials } from "./scrape-credentials.ts";
 import type { OwnTarget } from "./own-targets.ts";
 import type { RemoteWrite } from "./remote-write.ts";
 

@@ -1,7 +1,7 @@
 import { type Connection, type Party, tcp, toAddress } from "../../calls/index.ts";
 import type { ValueOf } from "../../../config/schema/slice.ts";
 import type { scrape } from "../../../config/schema/prometheus.ts";
-import { credentialFields, type Credentials } from "./credentials.ts";
+import { credentialFields, type Credentials } from "./scrape-credentials.ts";
 import { type Relabelling, type ScrapeJob, selectedJob } from "./scrape-job.ts";
 
 /** An additional scrape target outside the stack: addresses, or pods in other namespaces. */

@@ -1,5 +1,5 @@
 import { type Connection, outboundOf, type OutboundSettings, type Party, toAddress } from "../../calls/index.ts";
-import { credentialFields, type Credentials } from "./credentials.ts";
+import { credentialFields, type Credentials } from "./scrape-credentials.ts";
 import { oneOf } from "./scrape-job.ts";
 
 /** A remote write endpoint that receives all or some series. */

@@ -2,12 +2,12 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseAllDocuments } from "yaml";
 import { isTypedMap, pairsOf, textsOf, type TypedMap } from "../../../engine/new/compose/compose-file.ts";
-import { envFilesOf } from "../../../engine/new/compose/environment.ts";
+import { envFilesOf } from "../../../engine/new/compose/compose-environment.ts";
 import { isWithin, mountsOf } from "../../../engine/new/compose/mounts.ts";
 import { readEnvFile, withVariables } from "../../../engine/new/compose/variables.ts";
 import type { ProjectFiles } from "../../../engine/new/app.ts";
-import { labelOf } from "../../../engine/new/names.ts";
-import { dependenciesOf } from "../../../engine/new/network/calls.ts";
+import { labelOf } from "../../../engine/new/label-names.ts";
+import { dependenciesOf } from "../../../engine/new/network/detected-calls.ts";
 import { readPorts } from "../../../engine/new/network/ports.ts";
 import { openSource } from "../../../engine/new/sources.ts";
 

@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import { withDigests } from "../../../engine/new/digests.ts";
 import { appOf, withCluster } from "../../../engine/new/new-stack.ts";
 import { openSource } from "../../../engine/new/sources.ts";
-import { stackText } from "../../../engine/new/stack-file.ts";
+import { stackText } from "../../../engine/new/stack-file-text.ts";
 import { temporaryFolder } from "../programs.ts";
 
 const digest = `sha256:${"a".repeat(64)}`;

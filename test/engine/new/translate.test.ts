@@ -5,7 +5,7 @@ import { describe, expect, it } from "vitest";
 import { parseConfig } from "../../../config/parse.ts";
 import { readComposeFile } from "../../../engine/new/compose/compose-file.ts";
 import { withCluster } from "../../../engine/new/new-stack.ts";
-import { stackText } from "../../../engine/new/stack-file.ts";
+import { stackText } from "../../../engine/new/stack-file-text.ts";
 import { type Answers, translateCompose } from "../../../engine/new/translate.ts";
 import { translateText } from "./translate-text.ts";
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Addition } from "../../../plan/calls/addition.ts";
-import { calledServices, entriesOf, servicesOfApiServers } from "../../../plan/additions/services.ts";
+import { calledServices, entriesOf, servicesOfApiServers } from "../../../plan/additions/addition-services.ts";
 import type { ChartObject } from "../../../plan/objects/chart.ts";
 
 const object = (kind: string, name: string, spec: object, namespace = "apps"): ChartObject => ({

@@ -27,11 +27,11 @@ import {
 } from "../../../plan/control-plane/balancer/balancer-pods.ts";
 import { planControlPlane } from "../../../plan/control-plane/control-plane.ts";
 import { formatPlan } from "../../../plan/control-plane/format-plan.ts";
-import type { KubeadmSettings } from "../../../plan/control-plane/layout/hosts.ts";
+import type { KubeadmSettings } from "../../../plan/control-plane/layout/host-settings.ts";
 import { initDocuments } from "../../../plan/control-plane/hardening/kubeadm-config.ts";
 import { effectOf } from "../../../plan/control-plane/layout/failure-impact.ts";
 import { openPorts } from "../../../plan/control-plane/site.ts";
-import { controlPlaneLayout } from "../../../plan/control-plane/balancer/scrape-targets.ts";
+import { controlPlaneLayout } from "../../../plan/control-plane/balancer/balancer-jobs.ts";
 import { imageCatalog } from "../../../config/parse.ts";
 import { ensureCheckers, findProgram } from "../../../local/packages.ts";
 import { members, settings } from "./settings.ts";

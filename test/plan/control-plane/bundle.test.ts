@@ -16,7 +16,7 @@ import { type BundleFile, bundleFiles } from "../../../plan/control-plane/steps/
 import { runnerScript } from "../../../plan/control-plane/steps/bundle-runner.ts";
 import { planControlPlane } from "../../../plan/control-plane/control-plane.ts";
 import { hostScripts } from "../../../plan/control-plane/steps/host-scripts.ts";
-import type { KubeadmSettings } from "../../../plan/control-plane/layout/hosts.ts";
+import type { KubeadmSettings } from "../../../plan/control-plane/layout/host-settings.ts";
 import { initDocuments, toYaml } from "../../../plan/control-plane/hardening/kubeadm-config.ts";
 import { writeBundle } from "../../../engine/hosts/plan-bundle.ts";
 import { members, settings } from "./settings.ts";

@@ -14,7 +14,7 @@ import {
   withoutCare,
 } from "../../../plan/control-plane/care/care.ts";
 import { careProblems } from "../../../plan/control-plane/care/care-checks.ts";
-import type { KubeadmSettings } from "../../../plan/control-plane/layout/hosts.ts";
+import type { KubeadmSettings } from "../../../plan/control-plane/layout/host-settings.ts";
 import { members, settings } from "./settings.ts";
 
 const { recipient, identity } = makeIdentity();

@@ -4,7 +4,7 @@ import { compareCluster } from "../../../plan/control-plane/cluster-differences.
 import { clusterLines, clusterNews, planBeside, reportCluster } from "../../../plan/control-plane/cluster-report.ts";
 import type { ClusterState } from "../../../plan/control-plane/operations/cluster-state.ts";
 import { planControlPlane } from "../../../plan/control-plane/control-plane.ts";
-import type { KubeadmSettings } from "../../../plan/control-plane/layout/hosts.ts";
+import type { KubeadmSettings } from "../../../plan/control-plane/layout/host-settings.ts";
 import { asFound } from "../../../plan/control-plane/plan-change.ts";
 import { etcd, haproxy, layout, ownEvents, redundant } from "./layouts.ts";
 

@@ -7,7 +7,7 @@ import {
   type KubeadmSettings,
   quorumOf,
   toleranceOf,
-} from "../../../plan/control-plane/layout/hosts.ts";
+} from "../../../plan/control-plane/layout/host-settings.ts";
 import { formatProblem } from "../../../plan/texts/problems.ts";
 import { contains, overlap, parseSubnet } from "../../../plan/texts/subnet.ts";
 import { members, settings } from "./settings.ts";

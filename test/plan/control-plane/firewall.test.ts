@@ -3,7 +3,7 @@ import { parseConfig } from "../../../config/parse.ts";
 import { planConnections } from "../../../plan/connections/connections.ts";
 import { planControlPlane } from "../../../plan/control-plane/control-plane.ts";
 import { openPorts } from "../../../plan/control-plane/firewall.ts";
-import { withLayout } from "../../../plan/control-plane/balancer/scrape-targets.ts";
+import { withLayout } from "../../../plan/control-plane/balancer/balancer-jobs.ts";
 import { members } from "./settings.ts";
 
 const kubeadm = {

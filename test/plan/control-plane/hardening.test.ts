@@ -12,7 +12,7 @@ import { planControlPlane } from "../../../plan/control-plane/control-plane.ts";
 import { hardeningProblems } from "../../../plan/control-plane/hardening/hardening-checks.ts";
 import { apiServerFlags, etcdFlags } from "../../../plan/control-plane/hardening/hardening.ts";
 import type { IssuerSettings } from "../../../plan/control-plane/layout/hardening-settings.ts";
-import type { HostSettings, KubeadmSettings } from "../../../plan/control-plane/layout/hosts.ts";
+import type { HostSettings, KubeadmSettings } from "../../../plan/control-plane/layout/host-settings.ts";
 import { joinDocument } from "../../../plan/control-plane/hardening/kubeadm-config.ts";
 import { kubeletDocument, reservedLines, reservedText } from "../../../plan/control-plane/hardening/kubelet-config.ts";
 import { evictionOf, reservedOf } from "../../../plan/control-plane/layout/requirements.ts";

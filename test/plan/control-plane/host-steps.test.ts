@@ -6,7 +6,7 @@ import type { PlannedHost, StepContext } from "../../../plan/control-plane/layou
 import { planControlPlane } from "../../../plan/control-plane/control-plane.ts";
 import { etcdHostScript } from "../../../plan/control-plane/steps/etcd-host-step.ts";
 import { networkScript, nodeScript, prepareScript } from "../../../plan/control-plane/steps/host-steps.ts";
-import type { KubeadmSettings } from "../../../plan/control-plane/layout/hosts.ts";
+import type { KubeadmSettings } from "../../../plan/control-plane/layout/host-settings.ts";
 import { changeScript, initScript, kubeconfigScript } from "../../../plan/control-plane/steps/init-step.ts";
 import { joinScript, ticketScript } from "../../../plan/control-plane/steps/join-step.ts";
 import { etcdctl } from "./bare-host.ts";

@@ -7,7 +7,7 @@ import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { controlPlaneProblems } from "../../../plan/control-plane/control-plane-checks.ts";
 import { planControlPlane } from "../../../plan/control-plane/control-plane.ts";
-import type { HostSettings, KubeadmSettings } from "../../../plan/control-plane/layout/hosts.ts";
+import type { HostSettings, KubeadmSettings } from "../../../plan/control-plane/layout/host-settings.ts";
 import { initDocuments, joinDocument, toYaml } from "../../../plan/control-plane/hardening/kubeadm-config.ts";
 import { binaryPath } from "../../../local/toolchain/programs.ts";
 import { settings } from "./settings.ts";

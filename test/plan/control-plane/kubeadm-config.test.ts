@@ -13,7 +13,7 @@ import {
   etcdFlags,
   schedulerFlags,
 } from "../../../plan/control-plane/hardening/hardening.ts";
-import type { KubeadmSettings } from "../../../plan/control-plane/layout/hosts.ts";
+import type { KubeadmSettings } from "../../../plan/control-plane/layout/host-settings.ts";
 import { initDocuments, joinDocument, toYaml } from "../../../plan/control-plane/hardening/kubeadm-config.ts";
 import { kubeletDocument } from "../../../plan/control-plane/hardening/kubelet-config.ts";
 import { binaryPath } from "../../../local/toolchain/programs.ts";

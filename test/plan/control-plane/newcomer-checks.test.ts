@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { planControlPlane } from "../../../plan/control-plane/control-plane.ts";
 import { prepareScript } from "../../../plan/control-plane/steps/host-steps.ts";
-import type { KubeadmSettings } from "../../../plan/control-plane/layout/hosts.ts";
+import type { KubeadmSettings } from "../../../plan/control-plane/layout/host-settings.ts";
 import { initScript } from "../../../plan/control-plane/steps/init-step.ts";
 import { FakeHost } from "./fake-host.ts";
 import { settings } from "./settings.ts";

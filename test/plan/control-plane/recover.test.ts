@@ -10,7 +10,7 @@ import {
   unreachableHost,
   wrongClocks,
 } from "../../../plan/control-plane/members/host-findings.ts";
-import type { KubeadmSettings } from "../../../plan/control-plane/layout/hosts.ts";
+import type { KubeadmSettings } from "../../../plan/control-plane/layout/host-settings.ts";
 import { mendOperation, mendProblems } from "../../../plan/control-plane/operations/mend-member.ts";
 import { joinedOperation, recoverOperation } from "../../../plan/control-plane/operations/recover.ts";
 import { recoverProblems, sourceProblems } from "../../../plan/control-plane/operations/recover-problems.ts";

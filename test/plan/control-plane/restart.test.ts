@@ -1,7 +1,7 @@
 import { rmSync } from "node:fs";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { planControlPlane } from "../../../plan/control-plane/control-plane.ts";
-import type { KubeadmSettings } from "../../../plan/control-plane/layout/hosts.ts";
+import type { KubeadmSettings } from "../../../plan/control-plane/layout/host-settings.ts";
 import type { ClusterState } from "../../../plan/control-plane/operations/cluster-state.ts";
 import {
   hasRestarted,

@@ -10,7 +10,7 @@ import { type HostFindings, unreachableHost } from "../../../plan/control-plane/
 import { planChange } from "../../../plan/control-plane/plan-change.ts";
 import { upgradeProblems, versionProblems } from "../../../plan/control-plane/operations/upgrade-checks.ts";
 import { upgradeOf, upgradeOperation } from "../../../plan/control-plane/operations/upgrade.ts";
-import { compareVersions, parseVersion } from "../../../plan/control-plane/layout/versions.ts";
+import { compareVersions, parseVersion } from "../../../plan/control-plane/layout/kubernetes-versions.ts";
 import { formatProblem } from "../../../plan/texts/problems.ts";
 import { commandsOf } from "../../documents/commands.ts";
 import { BareHost } from "./bare-host.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { insideUrl } from "../../../plan/parts/addresses.ts";
+import { insideUrl } from "../../../plan/parts/inside-url.ts";
 import { clusterTlsConfig } from "../../../plan/monitoring/rules/alertmanager-tls.ts";
 import { scrapeJobs } from "../../../plan/monitoring/scrape/scrape-jobs.ts";
 import { tlsProblems, type TlsWanted } from "../../../plan/monitoring/tls-checks.ts";

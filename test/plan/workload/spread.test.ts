@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { HostSettings, KubeadmSettings } from "../../../plan/control-plane/layout/hosts.ts";
+import type { HostSettings, KubeadmSettings } from "../../../plan/control-plane/layout/host-settings.ts";
 import { planSpread, type PodHost, podHosts, zonesHold } from "../../../plan/workload/spread.ts";
 import { settings } from "../control-plane/settings.ts";
 

@@ -1,0 +1,100 @@
+import { existsSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
+import { stringify } from "yaml";
+import type { ClusterRecord } from "../plan/cluster/index.ts";
+import type { ExistingMonitoring } from "../plan/monitoring/existing/index.ts";
+import type { OwnTarget } from "../plan/monitoring/scrape/index.ts";
+import { parseJson, parseYaml, refuse } from "../plan/texts/index.ts";
+import { schemaProblems } from "./schema-problems.ts";
+import { clusterRecordSchema } from "./schema/cluster-record.ts";
+import { readTextFile } from "./text-file.ts";
+
+/** The recorded properties of a cluster, and the programs in it that expose metrics. */
+export interface RecordedCluster extends ClusterRecord {
+  readonly format: typeof recordFormat;
+  readonly scrape: readonly OwnTarget[];
+  /** Prometheus and Grafana that the cluster already has. */
+  readonly monitoring?: ExistingMonitoring | undefined;
+}
+
+/** Format of the files that are written. */
+export const recordFormat = 1;
+
+/** The record of a stack's cluster, which is next to the stack file. */
+export function recordFile(stackFile: string, stack: string): string {
+  return join(dirname(stackFile), `cluster.${stack}.yaml`);
+}
+
+/** @returns undefined if there is no such file. @throws InputError with each wrong key */
+export function readRecord(file: string): RecordedCluster | undefined {
+  if (!existsSync(file)) return undefined;
+  return checkedRecord(parseYaml(readTextFile(file), basename(file)), basename(file));
+}
+
+function checkedRecord(value: unknown, name: string): RecordedCluster {
+  const result = clusterRecordSchema.safeParse(value);
+  if (result.success) return { ...result.data, scrape: result.data.scrape.map((one) => ({ ...one, found: true })) };
+  const problems = schemaProblems(result.error.issues, { key: "", value, secret: false });
+  refuse(
+    name,
+    problems.map((problem) => ({ ...problem, key: problem.key.replace(/^\./, "") || name })),
+  );
+  throw new Error(`${name} is rejected without a reason`);
+}
+
+/** The content of a record file, without the schema's default values. */
+export function recordText(record: RecordedCluster, stack: string): string {
+  const comment = [
+    `The cluster of stack ${stack}, as its plan takes it. Written by: npm run inspect -- --stack ${stack}`,
+    "Commit this file. A key of the stack file takes precedence.",
+  ];
+  const lines = stringify(withoutDefaults(record), { lineWidth: 0, compat: "yaml-1.1" });
+  return `${comment.map((line) => `# ${line}\n`).join("")}${lines}`;
+}
+
+function withoutDefaults(record: RecordedCluster): object {
+  const { dns, scrape, ...others } = record;
+  const kept = scrape.map(({ job, pods, path, scheme, params, honorLabels, insecureSkipVerify }) => ({
+    job,
+    pods,
+    ...(path !== "/metrics" && { path }),
+    ...(scheme !== "http" && { scheme }),
+    ...(Object.keys(params).length > 0 && { params }),
+    ...(honorLabels && { honorLabels }),
+    ...(insecureSkipVerify && { insecureSkipVerify }),
+  }));
+  const all = { ...others, dns: filled({ ...dns, onNode: dns.onNode || undefined }), scrape: kept };
+  return filled(all);
+}
+
+/** Removes empty fields. */
+function filled(fields: object): object {
+  const isEmpty = (value: unknown) =>
+    value === undefined || (typeof value === "object" && value !== null && Object.keys(value).length === 0);
+  return Object.fromEntries(Object.entries(fields).filter(([, value]) => !isEmpty(value)));
+}
+
+const keys = { record: "quorum-run:cluster", file: "quorum-run:cluster-file" } as const;
+
+/**
+ * Adds the cluster record to a stack's values, for the program that runs with them.
+ *
+ * @param file path of the record, which may not exist yet
+ */
+export function withRecord<Values extends Readonly<Record<string, unknown>>>(
+  values: Values,
+  file: string,
+  record = readRecord(file),
+): Values {
+  return { ...values, [keys.file]: file, ...(record !== undefined && { [keys.record]: JSON.stringify(record) }) };
+}
+
+/** The record that the running program was given. */
+export function recordOf(values: Readonly<Record<string, string>>): RecordedCluster | undefined {
+  const text = values[keys.record];
+  return text === undefined ? undefined : (parseJson(text, keys.record) as RecordedCluster);
+}
+
+export function fileOfRecord(values: Readonly<Record<string, string>>): string | undefined {
+  return values[keys.file];
+}

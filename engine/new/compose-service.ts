@@ -1,0 +1,171 @@
+import { parseImage } from "../../plan/images/index.ts";
+import type { ComposeService, ProjectFiles, Tell } from "./app.ts";
+import { publicImage } from "./images/builds.ts";
+import type { CallGraph } from "./network/call-graph.ts";
+import { commandOf, withLabels, wordsWithLabels } from "./network/detected-calls.ts";
+import { textsOf, type Typed, type TypedMap } from "./compose/compose-file.ts";
+import { homeOf } from "./home.ts";
+import { ownFieldsOf, tellLost } from "./kernel.ts";
+import { portsOf } from "./images/image-ports.ts";
+import { memoryOfImage, outboundOfImage, publicImageFacts } from "./images/public-images.ts";
+import { resourcesOf } from "./compose-limits.ts";
+import { withoutUndefined } from "./mappings.ts";
+import { calleesOf } from "./network/callees.ts";
+import type { Port } from "./network/ports.ts";
+import type { ChosenUser } from "./images/image-users.ts";
+import type { SecretPlan, ServiceEnvironment } from "./secrets/plan-secrets.ts";
+import { servedOf } from "./served.ts";
+import { isWithin } from "./compose/mounts.ts";
+import { forPostgres, tellOfData } from "./volumes/existing-data.ts";
+import { startable } from "./volumes/scripts.ts";
+import type { Storage } from "./volumes/compose-volumes.ts";
+import { mountedFilesOf } from "./volumes/texts.ts";
+import { writableOf } from "./writable.ts";
+import { wordsOf } from "./compose/words.ts";
+
+/** All inputs for the conversion of one service. */
+export interface App {
+  readonly services: readonly ComposeService[];
+  readonly environments: ReadonlyMap<string, ServiceEnvironment>;
+  readonly secrets: SecretPlan;
+  readonly storage: ReadonlyMap<string, Storage>;
+  /** Ports of each service that has one; the main one is the first. */
+  readonly ports: ReadonlyMap<string, readonly Port[]>;
+  readonly jobs: ReadonlySet<string>;
+  readonly users: ReadonlyMap<string, ChosenUser>;
+  readonly calls: CallGraph;
+  /** Services that others call. */
+  readonly called: ReadonlySet<string>;
+  /** Services in the namespace for pods that start as root. */
+  readonly raised: ReadonlySet<string>;
+  /** Name of the image that a service builds. */
+  readonly builds: ReadonlyMap<string, string>;
+  /** The whole Compose file, for its top-level keys other than services. */
+  readonly content: TypedMap;
+  readonly variables: Readonly<Record<string, string>>;
+  readonly files: ProjectFiles;
+  readonly folder: string;
+  /** Namespace of the services, and of their generated secrets. */
+  readonly namespace: string;
+  /** Name of the new stack. */
+  readonly stack: string;
+  readonly tell: Tell;
+}
+
+export interface TranslatedService {
+  /** Below `quorum:services`, or `quorum:jobs`. */
+  readonly keys: Readonly<Record<string, unknown>>;
+  /** For the secrets file, by their keys in the stack's file. */
+  readonly secrets: Readonly<Record<string, string>>;
+}
+
+const unset = { secure: "unset" };
+/** Memory limit of an unknown image. For jobs the stack has no such default. */
+const foreignMemoryMiB = 1024;
+/** Variables with users' login credentials. */
+const login = /(admin|superuser|www_user|dashboard|login).*(pass|token)/i;
+/** Retries of a job whose database is still being created: with backoff they take about five minutes. */
+const patientRetries = 6;
+
+/** Docker treats a name without a tag as `latest`. */
+function withTag(image: string | undefined): string | undefined {
+  const name = image === undefined ? undefined : parseImage(image);
+  return name === undefined || name.tag !== undefined || name.digest !== undefined ? image : `${image ?? ""}:latest`;
+}
+
+export function translateService(service: ComposeService, app: App): TranslatedService {
+  const { name, label, keys } = service;
+  const isJob = app.jobs.has(name);
+  const built = app.builds.get(name);
+  const image = textsOf(keys["image"])[0];
+  const known = portsOf(publicImage(keys, app.files));
+  const section = isJob ? "jobs" : "services";
+  const { volumes = {}, texts = {} } = app.storage.get(name) ?? {};
+  const workingDir = textsOf(keys["working_dir"])[0];
+  const words = (value: Typed | undefined, before?: Typed) => {
+    const written = wordsOf(value);
+    const started = written && startable(written, { texts, workingDir, before: wordsOf(before) });
+    return started && wordsWithLabels(app.secrets.inWords(name, started), app.services);
+  };
+  const { config, secrets: secretFiles } = mountedFilesOf(service, app);
+  const command = words(keys["entrypoint"]);
+  const args = words(keys["command"], keys["entrypoint"]);
+  const served = isJob ? {} : servedOf(service, app);
+  // Commands and checks add the secrets that they refer to.
+  const parted = app.secrets.services.get(name);
+  const here = (texts: Readonly<Record<string, string>> = {}) =>
+    Object.fromEntries(Object.entries(texts).map(([key, text]) => [key, withLabels(text, key, app.services)]));
+  const [env, kept, generated = {}] = [here(parted?.env), here(parted?.kept), parted?.generated];
+  tellLost(service, app.tell);
+  for (const [variable, source] of Object.entries(generated)) {
+    const [secret = "", key = ""] = source.split("/");
+    const read = `kubectl get secret ${secret} -n ${app.namespace} -o jsonpath='{.data.${key}}' | base64 -d`;
+    // A password that no other service has is one for people.
+    const isShared = [...app.secrets.services].some(
+      ([other, { generated: ofOther }]) => other !== name && Object.values(ofOther).includes(source),
+    );
+    const isForPeople =
+      login.test(variable) || (/pass|pwd/i.test(variable) && !isShared && served["expose"] !== undefined);
+    if (isForPeople && known?.internal !== true)
+      app.tell(
+        ["services", name, "environment", variable],
+        `${variable} of {} is generated; to sign in, read it with: ${read}`,
+        name,
+      );
+  }
+  // The directory may also be set in a custom configuration file.
+  const isPlaced = "PGDATA" in env || commandOf(service).some((word) => word.startsWith("config_file="));
+  const data = isPlaced ? { volumes } : forPostgres(publicImage(keys, app.files), volumes);
+  tellOfData(service, { isPlaced, data, app });
+  const calls = calleesOf(service, app);
+  const { user } = app.users.get(name) ?? {};
+  const said = [...Object.values(env), ...commandOf(service)];
+  const resources = resourcesOf(keys, said, memoryOfImage(publicImage(keys, app.files)));
+  const shared = {
+    image: built ?? withTag(image),
+    command,
+    args,
+    env: { ...homeOf(service, app), ...env, ...data.env },
+    secrets: withoutUndefined({
+      env: Object.fromEntries(Object.keys(kept).map((key) => [key, unset])),
+      generated,
+      files: Object.fromEntries(Object.keys(secretFiles).map((path) => [path, unset])),
+    }),
+    config,
+    volumes: { ...data.volumes, ...sharedMemoryOf(keys) },
+    writable: writableOf(service, app),
+    tmp:
+      Object.values(data.volumes).some(({ mountPath }) => isWithin(mountPath, "/tmp")) ||
+      (built === undefined && (service.image?.hasFilesInTmp === true || publicImageFacts(image).tmp !== undefined))
+        ? "image"
+        : undefined,
+    user,
+    backoffLimit: isJob && calls.length > 0 ? patientRetries : undefined,
+    resources: { ...(isJob && { memoryLimitMiB: foreignMemoryMiB }), ...resources },
+    calls,
+    outbound: outboundOfImage(publicImage(keys, app.files)),
+    ...ownFieldsOf(service, app.storage.get(name)),
+    ...(app.raised.has(name) && { podSecurity: "baseline" }),
+  };
+  const { image: first, ...rest } = shared;
+  // Without it, the port of the known image would be checked.
+  const hasNoPort = !isJob && known?.port !== undefined && built === undefined && !app.ports.has(name);
+  return {
+    keys: { ...withoutUndefined({ image: first, ...served, ...rest }), ...(hasNoPort && { ports: [] }) },
+    secrets: {
+      ...Object.fromEntries(
+        Object.entries(kept).map(([key, value]) => [`${section}.${label}.secrets.env.${key}`, value]),
+      ),
+      ...Object.fromEntries(
+        Object.entries(secretFiles).map(([path, text]) => [
+          `${section}.${label}.secrets.files[${JSON.stringify(path)}]`,
+          text,
+        ]),
+      ),
+    },
+  };
+}
+
+function sharedMemoryOf(keys: TypedMap): Record<string, object> {
+  return keys["shm_size"] === undefined ? {} : { shm: { mountPath: "/dev/shm", emptyDir: { medium: "Memory" } } };
+}

@@ -1,0 +1,174 @@
+import type { ComposeService } from "../app.ts";
+import { isTypedMap, textsOf, type TypedMap } from "../compose/compose-file.ts";
+import type { ServiceEnvironment } from "../secrets/plan-secrets.ts";
+import { wordsOf } from "../compose/words.ts";
+
+/** Variables whose value is a host, or several. */
+const hostVariable = /host|server|addr|url|uri|endpoint|node|seed/i;
+const hostOption = /^(-h|--?[\w-]*host)$/;
+const separators = /([,;\s]+)/;
+
+/** Names of a service's dependencies and links, from Compose's own keys. */
+export function dependenciesOf({ keys }: Pick<ComposeService, "keys">): string[] {
+  const depends = keys["depends_on"];
+  const links = textsOf(keys["links"]).map((link) => link.split(":")[0] ?? link);
+  return [...(isTypedMap(depends) ? Object.keys(depends) : textsOf(depends)), ...links];
+}
+
+/** All hostnames of a service in Compose, except those that are another service's name. */
+export function hostsOf(name: string, services: TypedMap): string[] {
+  const keys = services[name];
+  const networks = isTypedMap(keys) ? keys["networks"] : undefined;
+  const aliases = isTypedMap(networks)
+    ? Object.values(networks).flatMap((network) => (isTypedMap(network) ? textsOf(network["aliases"]) : []))
+    : [];
+  const links = Object.values(services)
+    .flatMap((other) => (isTypedMap(other) ? textsOf(other["links"]) : []))
+    .flatMap((link) => (link.startsWith(`${name}:`) ? [link.slice(name.length + 1)] : []));
+  const others = [...(isTypedMap(keys) ? textsOf(keys["container_name"]) : []), ...aliases, ...links];
+  return [...new Set([name, ...others.filter((other) => !Object.hasOwn(services, other))])];
+}
+
+/**
+ * Whether a service calls another. Compose allows all connections, quorum only declared ones, which many files only
+ * show by an address, such as `postgres://db/shop` or `REDIS_HOST: cache`.
+ */
+export function callsOther(
+  service: ComposeService,
+  other: ComposeService,
+  environment: ServiceEnvironment | undefined,
+): boolean {
+  if (service.name === other.name) return false;
+  return dependenciesOf(service).includes(other.name) || namesOther(service, other, environment);
+}
+
+/** Whether a service's own environment, command or files contain another's address. */
+export function namesOther(
+  service: ComposeService,
+  other: ComposeService,
+  environment: ServiceEnvironment | undefined,
+): boolean {
+  const words = commandOf(service);
+  return other.hosts.some(
+    (host) =>
+      Object.entries(environment?.values ?? {}).some(([key, value]) => names(value, host, hostVariable.test(key))) ||
+      words.some((word, index) => names(word, host, hostOption.test(words[index - 1] ?? ""))) ||
+      (service.texts ?? []).some((text) => names(text, host, false)) ||
+      new RegExp(`(^|\\s)(-h ?|--host[ =])${escaped(host)}(?![\\w.-])`).test(words.join(" ")),
+  );
+}
+
+export function isCalled(
+  service: ComposeService,
+  services: readonly ComposeService[],
+  environments: readonly ServiceEnvironment[],
+): boolean {
+  return services.some((other) =>
+    callsOther(
+      other,
+      service,
+      environments.find((one) => one.service === other.name),
+    ),
+  );
+}
+
+/** Ports in addresses of a service: `db:5432`, or `DB_HOST: db` with `DB_PORT: 5432`. */
+export function addressedPorts(
+  { hosts }: ComposeService,
+  services: readonly ComposeService[],
+  environments: readonly ServiceEnvironment[],
+): number[] {
+  const texts = textsOfAll(services, environments);
+  const written = hosts.flatMap((host) => {
+    const address = new RegExp(`(?<![\\w.-])${escaped(host)}:(\\d{2,5})(?!\\d)`, "g");
+    return texts.flatMap((text) => [...text.matchAll(address)].map(([, port]) => port));
+  });
+  const beside = environments.flatMap(({ values }) =>
+    Object.entries(values).flatMap(([key, value]) => {
+      const name = key.replace(/(host(name)?|server|addr(ess)?)$/i, "port").toLowerCase();
+      const port = Object.entries(values).find(([other]) => other !== key && other.toLowerCase() === name)?.[1];
+      return hosts.includes(value) && /^\d{2,5}$/.test(port ?? "") ? [port] : [];
+    }),
+  );
+  return [...new Set([...written, ...beside].map(Number))];
+}
+
+/** The implied port of a URL without one, such as `http://web/`. */
+export function impliedPort(
+  { hosts }: ComposeService,
+  services: readonly ComposeService[],
+  environments: readonly ServiceEnvironment[],
+): number | undefined {
+  const address = new RegExp(`(https?)://(?:${hosts.map(escaped).join("|")})(?=[/?,;"'\\s]|$)`);
+  const [scheme] = textsOfAll(services, environments).flatMap((text) => address.exec(text)?.[1] ?? []);
+  return scheme === undefined ? undefined : scheme === "https" ? 443 : 80;
+}
+
+/** All strings in which services can refer to each other. */
+export const textsOfAll = (services: readonly ComposeService[], environments: readonly ServiceEnvironment[]) => [
+  ...environments.flatMap(({ values }) => Object.values(values)).map(withoutRanges),
+  ...services.flatMap((service) => [...commandOf(service).map(withoutRanges), ...(service.texts ?? [])]),
+];
+
+/** Replaces Compose hostnames in a variable's value with the stack's names. */
+export function withLabels(text: string, variable: string, services: readonly ComposeService[]): string {
+  return renamed(text, hostVariable.test(variable), services);
+}
+
+/** Replaces Compose hostnames in a command's arguments with the stack's names. */
+export function wordsWithLabels(words: readonly string[], services: readonly ComposeService[]): string[] {
+  return words.map((word, index) => renamed(word, hostOption.test(words[index - 1] ?? ""), services));
+}
+
+/** Hostnames in a file that do not resolve in the stack, each with the stack's own. */
+export function lostHosts(text: string, services: readonly ComposeService[]): [string, string][] {
+  return otherNames(services).filter(([host]) => names(text, host, false));
+}
+
+function renamed(text: string, isHost: boolean, services: readonly ComposeService[]): string {
+  return otherNames(services).reduce((result, [host, label]) => {
+    const addressed = result.replace(addressesOf(host), label);
+    if (!isHost) return addressed;
+    return addressed
+      .split(separators)
+      .map((part) => (part === host ? label : part))
+      .join("");
+  }, text);
+}
+
+const otherNames = (services: readonly ComposeService[]) =>
+  services.flatMap(({ hosts, label }) =>
+    hosts.filter((host) => host !== label).map((host): [string, string] => [host, label]),
+  );
+
+function names(written: string, host: string, isHost: boolean): boolean {
+  const text = withoutRanges(written);
+  return addressesOf(host).test(text) || (isHost && text.split(separators).includes(host));
+}
+
+const rangeIn = /\{(\d+)\.{2,3}(\d+)\}/;
+const mostInRange = 64;
+
+/** Expands ranges like `http://minio{1...4}/data`, which MinIO and shells use for several hosts. */
+export function withoutRanges(text: string): string {
+  if (!rangeIn.test(text)) return text;
+  return text.replace(/[^\s,"']+/g, (word) => {
+    const [range = "", from, to] = rangeIn.exec(word) ?? [];
+    const length = Math.min(Number(to) - Number(from) + 1, mostInRange);
+    if (range === "" || !(length > 0)) return word;
+    const all = Array.from({ length }, (_, index) => word.replace(range, String(Number(from) + index)));
+    return withoutRanges(all.join(" "));
+  });
+}
+
+/** `db:5432`, `//db/shop`, `app@db`. */
+const addressesOf = (host: string) =>
+  new RegExp(`(?<![\\w.-])${escaped(host)}(?=:\\d)|(?<=//|@)${escaped(host)}(?=[/?,;"'\\s]|$)`, "g");
+
+export const escaped = (name: string) => name.replace(/[.*+?^${}()|[\]\\]/g, "\\$&");
+
+/** A service's entrypoint and command, as far as the Compose file sets them. */
+export const commandOf = ({ keys }: Pick<ComposeService, "keys">): string[] => [
+  ...(wordsOf(keys["entrypoint"]) ?? []),
+  ...(wordsOf(keys["command"]) ?? []),
+];

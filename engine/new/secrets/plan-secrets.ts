@@ -1,0 +1,125 @@
+import { shellQuote } from "../../../plan/texts/index.ts";
+import { literal } from "../compose/words.ts";
+import { decideSecrets } from "./decisions.ts";
+import { type Searched, wordEnd } from "./places.ts";
+import { type Reference, withReferences, withVariables } from "./secret-references.ts";
+import { judgeOf, type Told } from "./secret-judge.ts";
+
+/** A service's environment, with all variables substituted. */
+export interface ServiceEnvironment {
+  readonly service: string;
+  readonly image: string | undefined;
+  readonly values: Readonly<Record<string, string>>;
+  /** Variables whose value is set outside of the Compose file, as in .env. */
+  readonly given: ReadonlySet<string>;
+  /** Variables of an env file that Compose puts into other values; the service itself may not read them. */
+  readonly forCompose?: ReadonlySet<string>;
+}
+
+/** A service's environment, split into plain values and secrets. */
+export interface PartedEnvironment {
+  readonly env: Readonly<Record<string, string>>;
+  /** Variable to `<secret>/<key>`. */
+  readonly generated: Readonly<Record<string, string>>;
+  /** Secrets that cannot be generated: keys of external services. */
+  readonly kept: Readonly<Record<string, string>>;
+}
+
+export interface SecretPlan {
+  /** For quorum:security.generatedSecrets. */
+  readonly generatedSecrets: Readonly<Record<string, { readonly keys?: readonly string[] }>>;
+  readonly services: ReadonlyMap<string, PartedEnvironment>;
+  /** Whether a string contains one of the secrets. */
+  readonly isIn: (text: string) => boolean;
+  /** Arguments of a command, with `$(NAME)` instead of secrets; the variables are added to the service's environment. */
+  readonly inWords: (service: string, words: readonly string[]) => string[];
+  /** Like `inWords`, for a health check, whose variables a shell has to expand. */
+  readonly inCheck: (service: string, command: readonly string[]) => readonly string[];
+}
+
+/**
+ * Determines the source of each secret of a Compose file. Secrets between the app's own services are generated in the
+ * cluster, and equal ones stay equal, including those in URLs. Existing values are kept if they are set outside of the
+ * file and no database has them, or if they belong to a database whose clients only have them in their image or files.
+ */
+export function planSecrets(all: readonly ServiceEnvironment[], told: Told): SecretPlan {
+  const judge = judgeOf(all, told);
+  const { sources, keptNames, keys, parted } = decideSecrets(all, judge);
+  /** Name of the variable with a secret; adds the variable to the service if it has none yet. */
+  const refer = (service: string, value: string, written: string): string => {
+    const { env = {}, generated = {}, kept = {} } = parted.get(service) ?? {};
+    const source = sources.get(value);
+    // A kept value is used as written, including percent-encoding such as %40 in a URL.
+    const [among, wanted] = source === undefined ? [kept, written] : [generated, source];
+    const present = Object.entries(among).find(([, from]) => from === wanted)?.[0];
+    let name = present ?? keptNames.get(value) ?? wanted.toUpperCase().replace(/[^A-Z0-9]+/g, "_");
+    const others = all.find((one) => one.service === service)?.values ?? {};
+    while (present === undefined && [env, generated, kept, others].some((taken) => name in taken)) name += "_2";
+    among[name] = wanted;
+    return name;
+  };
+  const references = (service: string, searched: Searched): Reference[] => {
+    const found = [...sources.keys(), ...keptNames.keys()].flatMap((value) =>
+      judge.placesOf(value, searched).places.map((place) => ({ ...place, value })),
+    );
+    const inOrder = found.sort((a, b) => a.from - b.from || b.to - a.to);
+    return inOrder
+      .filter(({ from }, index) => inOrder.slice(0, index).every((before) => before.to <= from))
+      .map(({ from, to, value }) => ({
+        from,
+        to,
+        name: () => refer(service, value, searched.text.slice(from, to)),
+      }));
+  };
+  const inText = (service: string, searched: Searched): string =>
+    withReferences(searched.text, references(service, searched));
+  for (const { service, values } of all) {
+    const own = parted.get(service);
+    if (own === undefined) continue;
+    for (const [name, value] of Object.entries(values)) {
+      if (name in own.generated || name in own.kept) continue;
+      const [whole] = references(service, { name, text: value });
+      if (whole?.from === 0 && whole.to === value.length) {
+        const source = sources.get(value);
+        if (source === undefined) own.kept[name] = value;
+        else own.generated[name] = source;
+        continue;
+      }
+      const text = inText(service, { name, text: value });
+      // A value with the password of an external database, or with one in base64, is stored as a secret.
+      const isEncoded = [...keptNames.keys()].some((one) => judge.placesOf(one, { name, text: value }).isEncoded);
+      if (text === literal(value) && (isEncoded || /:\/\/[^:@/\s]*:[^@/\s]+@/.test(value))) own.kept[name] = value;
+      else own.env[name] = text;
+    }
+    // Java property names contain dots, which are not allowed in a secret's name.
+    for (const secrets of [own.generated, own.kept])
+      for (const [name, source] of Object.entries(secrets).filter(([name]) => !/^[A-Za-z_]\w*$/.test(name))) {
+        const other = name.toUpperCase().replace(/\W+/g, "_");
+        secrets[other] = source;
+        own.env[name] = `$(${other})`;
+        delete secrets[name];
+      }
+  }
+  return {
+    generatedSecrets: Object.fromEntries(
+      [...keys].map(([set, own]) => [set, own.join() === "password" ? {} : { keys: own }]),
+    ),
+    services: parted,
+    isIn: (text) =>
+      [...sources.keys(), ...keptNames.keys()].some((value) => {
+        const { places, isEncoded } = judge.placesOf(value, { text });
+        return places.length > 0 || isEncoded;
+      }),
+    inWords: (service, words) =>
+      words.length === 0 ? [] : inText(service, { name: "command", text: words.join(wordEnd) }).split(wordEnd),
+    inCheck: (service, command) => {
+      const searched = { name: "command", text: command.join(wordEnd) };
+      if (references(service, searched).length === 0) return command;
+      const [shell = "", option, text = "", ...more] = command;
+      const isShell = /(^|\/)(ba|da|a)?sh$/.test(shell) && option === "-c";
+      const asked = { name: "command", text: isShell ? text : command.map(shellQuote).join(" ") };
+      const asking = withVariables(asked.text, references(service, asked));
+      return isShell ? [shell, option, asking, ...more] : ["sh", "-c", asking];
+    },
+  };
+}

@@ -1,0 +1,116 @@
+import { join } from "node:path/posix";
+import type { ComposeService, ProjectFiles, Tell } from "../app.ts";
+import type { Typed } from "../compose/compose-file.ts";
+import { isNamed, isWithin, type Mount } from "../compose/mounts.ts";
+import { labelOf } from "../label-names.ts";
+import type { DockerVolumes } from "./docker-volumes.ts";
+
+/** A volume in the stack file's format. */
+export interface StackVolume {
+  readonly mountPath: string;
+  /** Another service's claim. */
+  readonly persistentVolumeClaim?: { readonly claimName: string };
+  readonly [field: string]: unknown;
+}
+
+export interface VolumeContext {
+  readonly files: ProjectFiles;
+  /** Path of the Compose file's directory relative to the stack's file. */
+  readonly folder: string;
+  /** The file's top-level volumes. */
+  readonly declared: Typed | undefined;
+  readonly docker: DockerVolumes;
+  /** Whether a service is known to run to completion. */
+  readonly isJob: (service: ComposeService) => boolean;
+  /** Whether the configurations of images were read, as far as registries return them. */
+  readonly isRead: boolean;
+  readonly tell: Tell;
+}
+
+/** A process's data directory. */
+export interface Data {
+  readonly service: ComposeService;
+  readonly mount: Mount;
+  readonly index: number;
+}
+
+/** A volume and its users. */
+export interface SharedVolume {
+  readonly name: string;
+  readonly users: readonly Data[];
+}
+
+/** Default size, as Compose files do not specify one. */
+const storageGiB = 10;
+/** Longest name of a volume. */
+const nameLength = 30;
+/** Files that keep an otherwise empty directory in git. */
+export const placeholder = /^(\.gitkeep|\.gitignore|\.keep|\.DS_Store)$/;
+
+export const isEmpty = (folder: string, files: ProjectFiles) =>
+  files.text(folder) === undefined && (files.names(folder) ?? []).every((name) => placeholder.test(name));
+
+/** One claim for each source. A mount inside another volume is stored in that one. */
+export function claimsOf(all: readonly Data[]): SharedVolume[] {
+  const isInside = ({ service, mount }: Data) =>
+    all.some((other) => other.service === service && isWithin(mount.target, other.mount.target));
+  const keyOf = ({ service, mount: { source, target } }: Data) => {
+    if (source === undefined) return `${service.name}:${target}`;
+    return isNamed(source) ? source : `./${join(source)}`;
+  };
+  const bySource = new Map<string, Data[]>();
+  for (const one of all) bySource.set(keyOf(one), [...(bySource.get(keyOf(one)) ?? []), one]);
+  const taken = new Set<string>();
+  return [...bySource.values()].flatMap((users) => {
+    const first = users.find((one) => !isInside(one));
+    if (first === undefined) return [];
+    const { source, target, isOfImage = false } = first.mount;
+    const last = (path = "") => path.split("/").at(-1) || "data";
+    const names = source !== undefined && isNamed(source) ? [source] : [last(target), last(source)];
+    const wanted = (isOfImage ? ["data", last(target)] : names).map((one) => labelOf(one, nameLength));
+    const label = (name: string) => users.map(({ service }) => `${service.label} ${name}`);
+    const isFree = (name: string) => !label(name).some((one) => taken.has(one));
+    let name = wanted.find(isFree) ?? "";
+    for (let count = 2; name === ""; count++) {
+      const other = `${wanted[0]?.slice(0, nameLength - 3) ?? ""}-${count}`;
+      if (isFree(other)) name = other;
+    }
+    for (const one of label(name)) taken.add(one);
+    return [{ name, users: [first, ...users.filter((one) => one !== first)] }];
+  });
+}
+
+export function tellOfClaim({ name, users }: SharedVolume, { tell }: VolumeContext): void {
+  const [first] = users;
+  if (first === undefined) return;
+  const { service, mount, index } = first;
+  const at = ["services", service.name, "volumes", index];
+  const others = new Set(users.map((one) => one.service.name));
+  if (others.size > 1 && mount.nfs === undefined)
+    tell(
+      at,
+      `{} is shared by ${[...others].join(", ")}; with several nodes the cluster needs a StorageClass with ReadWriteMany; unlike in Docker, files of an image are not copied to it`,
+      name,
+    );
+}
+
+/** A claim as the volumes of one of its users. */
+export function volumesOf({ name, users }: SharedVolume, serviceName: string): [string, StackVolume][] {
+  const [first] = users;
+  const isShared = users.some(({ service }) => service !== first?.service);
+  return users
+    .filter(({ service }) => service.name === serviceName)
+    .map((one, index): [string, StackVolume] => {
+      const { target: mountPath, readOnly, nfs } = one.mount;
+      if (nfs !== undefined)
+        return [index === 0 ? name : `${name}-${index + 1}`, { mountPath, nfs, ...(readOnly && { readOnly }) }];
+      if (one === first)
+        return [
+          name,
+          { mountPath, storageGiB, ...(isShared && { accessMode: "ReadWriteMany" }), ...(readOnly && { readOnly }) },
+        ];
+      const claimName = `${first?.service.label ?? ""}-${name}`;
+      const fields = { mountPath, persistentVolumeClaim: { claimName }, ...(readOnly && { readOnly }) };
+      return [index === 0 ? name : `${name}-${index + 1}`, fields];
+    });
+}

@@ -1,0 +1,224 @@
+import { postgresData, postgresHome, postgresNeeds } from "../../../plan/images/index.ts";
+import { podVolumeName } from "../../../plan/workload/index.ts";
+import type { ComposeService, ProjectFiles, Tell } from "../app.ts";
+import { hasFilesAt, publicImage } from "../images/builds.ts";
+import { dataOf } from "../images/image-ports.ts";
+import { fromStack } from "../compose/compose-paths.ts";
+import { replicasOf } from "../compose-limits.ts";
+import { lostHosts } from "../network/detected-calls.ts";
+import {
+  claimsOf,
+  type Data,
+  isEmpty,
+  placeholder,
+  type VolumeContext,
+  tellOfClaim,
+  type StackVolume,
+  volumesOf,
+} from "./compose-claims.ts";
+import { withDeclared } from "./declared.ts";
+import { type ExistingData, existingDataOf, hasFiles } from "./existing-data.ts";
+import { isForData, isWritten, volumeFor } from "./settings.ts";
+import { isNamed, isSocket, isWithin, type Mount, mountsOf, scratchOf } from "../compose/mounts.ts";
+
+/** Where a service's files come from. */
+export interface Storage {
+  readonly volumes: Readonly<Record<string, StackVolume>>;
+  /** Additional `volumeMounts` of the container, for directories of these volumes. */
+  readonly nested: readonly object[];
+  /** Files of the project, by the path at which they are mounted. */
+  readonly config: Readonly<Record<string, { readonly file: string }>>;
+  /** Contents of these files, by the same paths. */
+  readonly texts: Readonly<Record<string, string>>;
+  readonly existing: readonly ExistingData[];
+  /** Whether the service has run before, judging by its files. */
+  readonly hasData: boolean;
+}
+
+/** Up to this many files of a directory are mounted individually; a larger directory counts as data. */
+const mostFiles = 50;
+/** Capacity of a ConfigMap, with some headroom. */
+const mostLetters = 800_000;
+
+/** Paths that every pod already has, or gets from its node. */
+const needless = /^\/(tmp|dev\/shm|etc\/(localtime|timezone|resolv\.conf))$/;
+const everywhere = /^\/dev\/(null|zero|u?random)$/;
+/** Host paths that belong to the machine, and contain no data of the app. */
+const ofHost =
+  /^\/($|(proc|sys|dev|boot|run|var\/run|lib\/modules|var\/lib\/docker)(\/|$)|(etc|var\/log|etc\/(machine-id|hostname|os-release|hosts|passwd|group))$)/;
+
+/** The volumes and files of all services; a shared volume becomes one claim. */
+export function storageOf(services: readonly ComposeService[], around: VolumeContext): Map<string, Storage> {
+  const { files, folder, declared, docker, tell } = around;
+  const data: Data[] = [];
+  const placed = services.map((service) =>
+    [...mountsOf(service.keys), ...mountsOfImage(service, around)].flatMap((written, index) => {
+      const mount = withDeclared(written, declared, docker);
+      if (isLeftOut(service, mount, index, around)) return [];
+      const found = mount.isOfImage === true ? undefined : configOf(service, mount, index, around);
+      if (found === undefined) data.push({ service, mount, index });
+      for (const [file] of found ?? [])
+        for (const [host, other] of lostHosts(files.text(file) ?? "", services))
+          tell(
+            ["services", service.name, "volumes", index],
+            `${file} contains ${host}, whose name is ${other} here; change it in the file`,
+          );
+      return found ?? [];
+    }),
+  );
+  const claims = claimsOf(data);
+  for (const claim of claims) tellOfClaim(claim, around);
+  return new Map(
+    services.map((service, index) => {
+      const { name } = service;
+      const own = placed[index] ?? [];
+      const config = Object.fromEntries(own.map(([file, place]) => [place, { file: fromStack(folder, file) }]));
+      const texts = Object.fromEntries(own.map(([file, place]) => [place, files.text(file) ?? ""]));
+      const volumes = Object.fromEntries(claims.flatMap((claim) => volumesOf(claim, name)));
+      const existing = existingDataOf(name, { data, claims, files });
+      const hasData = data.some((one) => one.service === service && hasFiles(one.mount, files));
+      const nested = nestedMounts(volumesOfImage(service, files), volumes);
+      return [name, { volumes, nested, config, texts, existing, hasData }];
+    }),
+  );
+}
+
+/** Volumes that the image of a service declares. If its configuration could not be read, the data directory of a known image. */
+function volumesOfImage({ keys, image: facts }: ComposeService, files: ProjectFiles): readonly string[] {
+  const image = publicImage(keys, files);
+  return facts?.volumes ?? (postgresNeeds(image ?? "") === "folder" ? [postgresData] : dataOf(image));
+}
+
+/** The container runtime puts an empty directory over each volume of an image, unless something is mounted at exactly that path. */
+function nestedMounts(declared: readonly string[], volumes: Storage["volumes"]): object[] {
+  return declared.flatMap((path) =>
+    Object.entries(volumes).flatMap(([name, { mountPath }]) =>
+      isWithin(path, mountPath)
+        ? [{ name: podVolumeName(name), mountPath: path, subPath: path.slice(mountPath.length + 1) }]
+        : [],
+    ),
+  );
+}
+
+/** Volumes that only the image of a service declares: Docker keeps them when it recreates the container. */
+function mountsOfImage(service: ComposeService, { files, isJob, isRead }: VolumeContext): Mount[] {
+  const { keys } = service;
+  // Each replica would have its own, and a job does not need it later.
+  if (!isRead || isJob(service) || replicasOf(keys) !== undefined) return [];
+  const data = dataOf(publicImage(keys, files));
+  const declared = volumesOfImage(service, files);
+  const main = declared.filter((path) =>
+    data.some((one) => one === path || isWithin(one, path) || isWithin(path, one)),
+  );
+  const scratch = [...scratchOf(keys), "/tmp"];
+  // A mount of a parent directory does not count: the container runtime puts the image's volume over it.
+  const isMounted = (path: string) =>
+    mountsOf(keys).some(({ target }) => target === path) || scratch.some((one) => one === path || isWithin(path, one));
+  return (main.length > 0 ? main : declared)
+    .filter((path) => !isMounted(path))
+    .map((target) => ({ source: undefined, target, readOnly: false, isTmpfs: false, isOfImage: true }));
+}
+
+/** Whether a mount is omitted; reports the reason if the user has to know it. */
+function isLeftOut(service: ComposeService, mount: Mount, index: number, { files, tell }: VolumeContext): boolean {
+  const { name, keys } = service;
+  const { source, target, isTmpfs } = mount;
+  const at = ["services", name, "volumes", index];
+  if (isTmpfs || needless.test(target)) return true;
+  if (!target.startsWith("/")) {
+    tell(at, "a volume of {} has no path, as its variables are not set; set them in .env", name);
+    return true;
+  }
+  if (isSocket(mount)) {
+    tell(at, "Kubernetes has no Docker socket, so it is missing in {}; use a version for Kubernetes", name);
+    return true;
+  }
+  if (mount.isOfImage === true) return false;
+  // Up to PostgreSQL 17, all data are in the image's own volume below it.
+  if (
+    target === postgresHome &&
+    volumesOfImage(service, files).includes(postgresData) &&
+    mountsOf(keys).some((one) => one.target === postgresData)
+  )
+    return true;
+  // Docker copies the image's files to a new volume; an anonymous volume exists to keep those.
+  if (source === undefined) return hasFilesAt(target, keys, files);
+  if (isNamed(source)) return false;
+  // An empty read-only directory stays empty.
+  if (mount.readOnly && isEmpty(source, files) && !source.startsWith("/") && !isFile(target)) return true;
+  if (everywhere.test(source)) return true;
+  if (ofHost.test(source)) {
+    tell(
+      at,
+      `the host's {} is not mounted in ${name}; if it needs that: a volume with hostPath for each, and podSecurity: privileged`,
+      source,
+    );
+    return true;
+  }
+  // Developers mount sources over those in the image to work on them.
+  if (files.text(source) === undefined && !source.startsWith("/") && hasFilesAt(target, keys, files)) {
+    tell(at, `${source} is not mounted in {}, as the image already contains its files`, name);
+    return true;
+  }
+  if (source === ".") {
+    tell(at, "the project directory is not mounted in {}; copy the required files in the Dockerfile", name);
+    return true;
+  }
+  return false;
+}
+
+/** Files of the project, each with its mount path; undefined for data. */
+function configOf(
+  service: ComposeService,
+  mount: Mount,
+  index: number,
+  { files, tell }: VolumeContext,
+): [string, string][] | undefined {
+  const { name } = service;
+  const { source, target } = mount;
+  if (source === undefined || isNamed(source)) return undefined;
+  const at = ["services", name, "volumes", index];
+  const text = files.text(source);
+  const names = files.names(source);
+  if (names === undefined && isWritten(mount, text)) {
+    const state = text === undefined ? `${source} is missing in {}` : `{} cannot write ${target}, which is read-only`;
+    tell(at, `${state}; a file that the process writes needs a volume, such as ${volumeFor(target)}`, name);
+    return text === undefined ? [] : [[source, target]];
+  }
+  if (text !== undefined) return [[source, target]];
+  if (names === undefined && isFile(target)) {
+    tell(
+      at,
+      `${source} is not a readable text file, so it is missing in {}; create it, then: config: { ${target}: { file: ... } }`,
+      name,
+    );
+    return [];
+  }
+  if (isForData(service, mount, files)) return undefined;
+  const inside = filesBelow(source, files);
+  const size = inside?.reduce((sum, file) => sum + (files.text(file)?.length ?? Infinity), 0) ?? 0;
+  if (inside === undefined || inside.length === 0 || size > mostLetters) return undefined;
+  return inside.map((file) => [file, `${target}/${placeOf(file.slice(source.length + 1), at, tell)}`]);
+}
+
+/** A stack file allows no other characters in file names. */
+function placeOf(name: string, at: readonly (string | number)[], tell: Tell): string {
+  const place = name.replace(/[^\w./-]+/g, "-");
+  if (place !== name) tell(at, `${name} is called ${place} in {}`, String(at[1]));
+  return place;
+}
+
+const isFile = (path: string) => /(\w\.\w+|file)$/.test(path) && !path.endsWith(".d");
+/** Undefined if there are too many. */
+function filesBelow(folder: string, files: ProjectFiles): string[] | undefined {
+  const found: string[] = [];
+  for (const name of files.names(folder) ?? []) {
+    if (placeholder.test(name)) continue;
+    const path = `${folder}/${name}`;
+    const inside = files.names(path) === undefined ? [path] : filesBelow(path, files);
+    if (inside === undefined) return undefined;
+    found.push(...inside);
+    if (found.length > mostFiles) return undefined;
+  }
+  return found;
+}

@@ -1,0 +1,119 @@
+import { formatProblem, glob } from "../plan/texts/index.ts";
+import type { ValueOf } from "../config/schema/slice.ts";
+import type { policySchema } from "../config/schema/policy.ts";
+import { unknownNamespace } from "./object-fields.ts";
+import { rules as allRules } from "./rules.ts";
+import type { Finding, PolicyFacts, PolicyInput, StackRule } from "./rule-types.ts";
+import { userKey } from "./user-keys.ts";
+
+export type Enforcement = "advisory" | "mandatory";
+
+/** `quorum:policy` of a stack. */
+export type PolicySettings = Omit<ValueOf<typeof policySchema>, "exceptions"> & {
+  readonly exceptions: readonly PolicyException[];
+};
+
+export type PolicyException = Omit<ValueOf<typeof policySchema>["exceptions"][number], "rule"> & {
+  readonly rule: string;
+};
+
+export interface Violation extends Finding {
+  readonly rule: string;
+  readonly level: Enforcement;
+}
+
+/** The result of the policy rules for a stack. */
+export interface PolicyReport {
+  readonly stack: string;
+  /** Names of the rules that were evaluated. */
+  readonly rules: readonly string[];
+  readonly objects: number;
+  readonly violations: readonly Violation[];
+  /** Warnings about what the stack file itself discloses; no rule blocks a stack for it. @default nothing */
+  readonly warnings?: readonly string[];
+  /**
+   * Each exception with the findings that it allows. Exceptions of the stack file are listed even if they allow
+   * nothing, as they are no longer needed. `own`: declared by the component that owns the object.
+   */
+  readonly exceptions: readonly (PolicyException & {
+    readonly own: boolean;
+    readonly passed: readonly Finding[];
+    readonly ended: boolean;
+  })[];
+}
+
+/**
+ * Evaluates every rule for a stack.
+ *
+ * @param today a day such as 2026-11-23; exceptions until that day expire at its end
+ */
+export function checkPolicy(
+  input: PolicyInput,
+  settings: PolicySettings,
+  today: string,
+  rules: readonly StackRule[] = allRules,
+): PolicyReport {
+  // The file's exceptions come first: an older file may still list ones that components now declare, and they are then
+  // not reported as unused.
+  const exceptions = [
+    ...settings.exceptions.map((exception) => ({ ...exception, own: false })),
+    ...input.facts.own.map((exception): PolicyException & { own: boolean } => ({ ...exception, own: true })),
+  ].map((exception) => ({
+    exception,
+    passed: [] as Finding[],
+    ended: exception.until !== undefined && exception.until < today,
+    matches: matcher(exception),
+  }));
+  const violations: Violation[] = [];
+  const { plainSecrets = [] } = input.facts;
+  for (const { name, check } of rules) {
+    const level = levelOf(name, settings, input.facts);
+    const asked = exceptions.filter(({ exception, ended }) => exception.rule === name && !ended);
+    for (const found of check(input)) {
+      const key = found.key ?? userKey(found, input.facts);
+      const one = { ...found, ...(key !== undefined && { key }) };
+      // A component's exception does not cover fields that the user adds to it, which have a key.
+      const exception =
+        found.refused === true
+          ? undefined
+          : asked.find((each) => each.matches(one) && (!each.exception.own || one.key === undefined));
+      if (exception === undefined)
+        violations.push({ ...one, rule: name, level: found.refused === true ? "mandatory" : level });
+      else exception.passed.push(one);
+    }
+  }
+  return {
+    stack: input.facts.stack,
+    rules: rules.map(({ name }) => name),
+    objects: input.resources.length,
+    violations,
+    ...(plainSecrets.length > 0 && { warnings: plainSecrets.map(formatProblem) }),
+    exceptions: exceptions
+      .filter(({ exception, passed }) => !exception.own || passed.length > 0)
+      .map(({ exception, passed, ended }) => ({ ...exception, passed, ended })),
+  };
+}
+
+/** The enforcement level of a rule in a stack. */
+export function levelOf(
+  rule: string,
+  { enforcement, mandatory }: PolicySettings,
+  { stack }: Pick<PolicyFacts, "stack">,
+): Enforcement {
+  if ((mandatory as readonly string[]).includes(rule)) return "mandatory";
+  return enforcement ?? (stack.startsWith("prod") ? "mandatory" : "advisory");
+}
+
+export function refusals({ violations }: PolicyReport): Violation[] {
+  return violations.filter(({ level }) => level === "mandatory");
+}
+
+/** If an object's namespace is not known yet, only the rest of its name is matched. */
+function matcher({ object, field }: PolicyException): (finding: Finding & Pick<Violation, "key">) => boolean {
+  const ofObject = glob(object);
+  const anywhere = glob(object.replace(/ [^/]+\//, ` ${unknownNamespace}/`));
+  const ofField = field === undefined ? undefined : glob(field);
+  return (one) =>
+    (ofObject.test(one.object) || anywhere.test(one.object)) &&
+    (ofField === undefined || ofField.test(one.field) || (one.key !== undefined && ofField.test(one.key)));
+}

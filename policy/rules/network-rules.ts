@@ -1,0 +1,126 @@
+import { at, finding, objectsOf, podsOf, show } from "../object-fields.ts";
+import type { Finding, PolicyInput, PolicyObject, StackRule } from "../rule-types.ts";
+import { listOf, mapOf } from "../../plan/texts/index.ts";
+
+/** A range with a shorter prefix is not a specific destination, but a large part of the Internet. */
+const leastPrefix = 8;
+
+export const defaultDeny: StackRule = {
+  name: "default-deny",
+  scope: "stack",
+  description: "Each namespace with pods has a default-deny NetworkPolicy.",
+  check: (input) => undenied(input),
+};
+
+export const closedEgress: StackRule = {
+  name: "closed-egress",
+  scope: "object",
+  description: "Egress is restricted to specific destinations.",
+  check: (input) => [
+    ...objectsOf(input, "NetworkPolicy").flatMap((policy) => policyFindings(policy)),
+    ...objectsOf(input, "ServiceEntry").flatMap((entry) => entryFindings(entry)),
+    ...objectsOf(input, "Sidecar").flatMap((sidecar) => {
+      const mode = at(sidecar, "spec", "outboundTrafficPolicy", "mode");
+      if (mode !== "ALLOW_ANY") return [];
+      const text = "is ALLOW_ANY, but only hosts with a ServiceEntry are allowed; set it to REGISTRY_ONLY";
+      return [finding(sidecar, "spec.outboundTrafficPolicy.mode", text)];
+    }),
+  ],
+};
+
+const directions = ["Ingress", "Egress"] as const;
+
+/** Namespaces of the stack that have pods, but no default-deny policy for a direction. */
+function undenied(input: PolicyInput): Finding[] {
+  const inhabited = new Set(podsOf(input).map(({ object }) => object.metadata.namespace));
+  const closed = new Set(
+    objectsOf(input, "NetworkPolicy")
+      .filter((policy) => isEmpty(at(policy, "spec", "podSelector")))
+      .flatMap((policy) =>
+        directions
+          .filter((direction) => closes(policy, direction))
+          .map((direction) => `${policy.metadata.namespace ?? ""} ${direction}`),
+      ),
+  );
+  return objectsOf(input, "Namespace").flatMap((namespace) => {
+    const { name } = namespace.metadata;
+    const open = directions.filter((direction) => inhabited.has(name) && !closed.has(`${name} ${direction}`));
+    if (open.length === 0) return [];
+    const types = open.join(" and ");
+    return [
+      finding(
+        namespace,
+        "",
+        `has pods, but no default-deny NetworkPolicy for ${types}; add one with policyTypes ${types} and no rules, and others for the required connections`,
+      ),
+    ];
+  });
+}
+
+/** A policy with rules also denies by default, unless a rule allows everyone. */
+function closes(policy: PolicyObject, direction: (typeof directions)[number]): boolean {
+  const { policyTypes, ingress, egress } = mapOf(policy["spec"]);
+  // If omitted, the types are always Ingress, and Egress if there are egress rules.
+  const types = policyTypes === undefined ? ["Ingress", ...(egress === undefined ? [] : ["Egress"])] : policyTypes;
+  const [rules, peers] = direction === "Ingress" ? [ingress, "from"] : [egress, "to"];
+  const lets = listOf(rules).some((rule) => listOf(at(rule, peers)).length === 0);
+  return listOf(types).includes(direction) && !lets;
+}
+
+function policyFindings(policy: PolicyObject): Finding[] {
+  return listOf(at(policy, "spec", "egress")).flatMap((value, index) => {
+    const { to } = mapOf(value);
+    const field = `spec.egress.${index}.to`;
+    if (listOf(to).length === 0) return [finding(policy, field, "is empty, which allows all destinations; list them")];
+    return listOf(to).flatMap((peer) => {
+      const cidr = at(peer, "ipBlock", "cidr");
+      if (typeof cidr !== "string" || prefixOf(cidr) >= leastPrefix) return [];
+      return [
+        finding(
+          policy,
+          field,
+          `is ${show(cidr)}, but the largest allowed range is /${leastPrefix}; list the ranges of the destinations`,
+        ),
+      ];
+    });
+  });
+}
+
+function entryFindings(entry: PolicyObject): Finding[] {
+  const spec = mapOf(entry["spec"]);
+  const found: Finding[] = [];
+  for (const host of listOf(spec["hosts"]))
+    if (String(host).startsWith("*"))
+      found.push(finding(entry, "spec.hosts", `has ${show(host)}, but wildcards are not allowed; list each host`));
+  for (const address of listOf(spec["addresses"]))
+    if (prefixOf(String(address)) < leastPrefix)
+      found.push(
+        finding(
+          entry,
+          "spec.addresses",
+          `has ${show(address)}, but the largest allowed range is /${leastPrefix}; list the ranges of the destinations`,
+        ),
+      );
+  if (listOf(spec["ports"]).length === 0)
+    found.push(finding(entry, "spec.ports", "is empty, which allows all ports; list them"));
+  const exported = listOf(spec["exportTo"]);
+  if (exported.length === 0 || exported.includes("*"))
+    found.push(
+      finding(
+        entry,
+        "spec.exportTo",
+        `is ${show(spec["exportTo"])}, but an entry must only be exported to namespaces that need it; set it to ["."]`,
+      ),
+    );
+  return found;
+}
+
+function isEmpty(value: unknown): boolean {
+  return Object.keys(mapOf(value)).length === 0;
+}
+
+/** Prefix length of a range; an address without one is a single address. */
+function prefixOf(range: string): number {
+  const bits = /\/(\d+)$/.exec(range)?.[1];
+  return bits === undefined ? 32 : Number(bits);
+}
