@@ -1,6 +1,6 @@
 import { cpSync, existsSync, globSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { builtinModules } from "node:module";
-import { dirname, join, relative } from "node:path";
+import { basename, dirname, join, relative, sep } from "node:path";
 import ts from "typescript";
 import { list, parseJson } from "../../plan/texts/index.ts";
 import { runProcess } from "../../machine/process.ts";
@@ -45,11 +45,22 @@ ${compiled.stdout}`);
   for (const path of ["data", "LICENSE"]) copy(root, out, path);
   // Types of `plan/` are derived from the schema, whose code the package never runs.
   for (const file of globSync("config/**/*.js", { cwd: out })) rmSync(join(out, file));
-  placeMovedModules(out);
+  placeMovedModules(out, { ...movedByName(root), ...movedModules });
   const source = parseJson(readFileSync(join(root, "package.json"), "utf8"), "package.json") as Package;
   const manifest = manifestOf({ ...source, version: await buildVersion(root, source.version) }, out, options);
   writeFileSync(join(out, "package.json"), `${JSON.stringify(manifest, null, 2)}\n`);
   writeFileSync(join(out, "README.md"), readme(manifest.name));
+}
+
+/** Released modules of `plan/` that are now in another directory, each with the only module of the same name. */
+function movedByName(root: string): Record<string, string> {
+  const file = "test/first-release/modules.json";
+  const released = Object.keys(parseJson(readFileSync(join(root, file), "utf8"), file) as object);
+  const present = globSync("plan/**/*.ts", { cwd: root }).map((path) => path.replaceAll(sep, "/").slice(0, -3));
+  const gone = released.filter((path) => path.startsWith("plan/") && !present.includes(path));
+  return Object.fromEntries(
+    gone.flatMap((path) => present.filter((now) => basename(now) === basename(path)).map((now) => [path, now])),
+  );
 }
 
 const endings = [".js", ".d.ts"];
@@ -58,8 +69,8 @@ const endings = [".js", ".d.ts"];
  * Adds a module for each path that had other exports in an earlier release. If the path still has a module, that one gets
  * another name, which the package's own modules import.
  */
-function placeMovedModules(out: string): void {
-  const renamed = Object.keys(movedModules).filter((path) => existsSync(join(out, `${path}.js`)));
+function placeMovedModules(out: string, moved: typeof movedModules): void {
+  const renamed = Object.keys(moved).filter((path) => existsSync(join(out, `${path}.js`)));
   const nameOf = (path: string) => (renamed.includes(path) ? `${path}.own` : path);
   for (const path of renamed)
     for (const ending of endings) renameSync(join(out, `${path}${ending}`), join(out, `${nameOf(path)}${ending}`));
@@ -75,7 +86,7 @@ function placeMovedModules(out: string): void {
     );
     if (changed !== text) writeFileSync(join(out, file), changed);
   }
-  for (const [path, now] of Object.entries(movedModules)) {
+  for (const [path, now] of Object.entries(moved)) {
     const exported = [now].flat().map((module) => `./${relative(dirname(path), nameOf(module))}.js`);
     mkdirSync(join(out, dirname(path)), { recursive: true });
     for (const ending of endings)
