@@ -22,10 +22,8 @@ function keyOf({ apiVersion, kind, metadata }: ManifestObject): string {
 
 /** Such as `1,000 Deployment, 2 Namespace`. */
 export function countByKind(objects: readonly ManifestObject[]): string {
-  const counts = new Map<string, number>();
-  for (const { kind } of objects) counts.set(kind, (counts.get(kind) ?? 0) + 1);
-  const sorted = [...counts].sort(([a], [b]) => (a < b ? -1 : 1));
-  return sorted.map(([kind, count]) => `${count.toLocaleString("en")} ${kind}`).join(", ");
+  const sorted = [...Map.groupBy(objects, ({ kind }) => kind)].sort(([a], [b]) => (a < b ? -1 : 1));
+  return sorted.map(([kind, { length }]) => `${length.toLocaleString("en")} ${kind}`).join(", ");
 }
 
 /**

@@ -2,6 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { refuseForeignBridge } from "../local/network.ts";
 import { type OwnHosts, withOwnHosts } from "../test/cluster/own-hosts.ts";
 import { declared, Msgd, pay, PayChain, paySections, times } from "../test/cluster/pay-chain.ts";
+import { mapValues } from "../plan/texts/index.ts";
 import { containersOf, cpuSeconds } from "./container-cpu.ts";
 import { type LoadResult, putLoad } from "./load.ts";
 import { type BenchOptions, median, quantile } from "./measure.ts";
@@ -136,16 +137,16 @@ async function loadOnce(
   if (result === undefined || result.seconds.length === 0)
     throw new Error(`of the load from ${from} on ${to} no request was answered: ${JSON.stringify(result?.failed)}`);
   const { sent, failed } = result;
-  const perRequest = Object.entries(cpu).map(([what, taken]) => [
-    what,
-    Math.max(0, taken - (idle.cpu[what as keyof Cpu] * seconds) / idle.seconds) / sent,
-  ]);
+  const perRequest = mapValues<number, number>(
+    cpu,
+    (taken, what) => Math.max(0, taken - (idle.cpu[what as keyof Cpu] * seconds) / idle.seconds) / sent,
+  );
   return {
     p50: quantile(result.seconds, 0.5),
     p99: quantile(result.seconds, 0.99),
     sent,
     failed: Object.values(failed).reduce((sum, one) => sum + one, 0),
-    cpu: Object.fromEntries(perRequest) as Cpu,
+    cpu: perRequest as Cpu,
   };
 }
 

@@ -1,4 +1,4 @@
-import { isMapping, type Problem } from "../plan/texts/index.ts";
+import { isMapping, mapValues, type Problem } from "../plan/texts/index.ts";
 import type { Mapping } from "../plan/objects/index.ts";
 import { respellResources } from "./resource-spelling.ts";
 
@@ -40,11 +40,7 @@ function inOneForm(at: string, name: string, value: unknown, written: Map<string
   if (name !== "versions") return value;
   const versions = Object.entries(value).map(([version, one]) => {
     if (!isMapping(one)) return [version, one] as const;
-    const keys = Object.entries(one).map(([key, own]) => [
-      key,
-      inOneForm(`${at}.${version}.${key}`, key, own, written),
-    ]);
-    return [version, Object.fromEntries(keys)] as const;
+    return [version, mapValues(one, (own, key) => inOneForm(`${at}.${version}.${key}`, key, own, written))] as const;
   });
   return Object.fromEntries(versions);
 }

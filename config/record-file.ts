@@ -4,7 +4,7 @@ import { stringify } from "yaml";
 import type { ClusterRecord } from "../plan/cluster/index.ts";
 import type { ExistingMonitoring } from "../plan/monitoring/existing/index.ts";
 import type { OwnTarget } from "../plan/monitoring/scrape/index.ts";
-import { parseJson, parseYaml, refuse } from "../plan/texts/index.ts";
+import { parseJson, parseYaml, refuse, withoutEmptyFields } from "../plan/texts/index.ts";
 import { schemaProblems } from "./schema-problems.ts";
 import { clusterRecordSchema } from "./schema/cluster-record.ts";
 import { readTextFile } from "./text-file.ts";
@@ -63,15 +63,8 @@ function withoutDefaults(record: RecordedCluster): object {
     ...(honorLabels && { honorLabels }),
     ...(insecureSkipVerify && { insecureSkipVerify }),
   }));
-  const all = { ...others, dns: filled({ ...dns, onNode: dns.onNode || undefined }), scrape: kept };
-  return filled(all);
-}
-
-/** Removes empty fields. */
-function filled(fields: object): object {
-  const isEmpty = (value: unknown) =>
-    value === undefined || (typeof value === "object" && value !== null && Object.keys(value).length === 0);
-  return Object.fromEntries(Object.entries(fields).filter(([, value]) => !isEmpty(value)));
+  const all = { ...others, dns: withoutEmptyFields({ ...dns, onNode: dns.onNode || undefined }), scrape: kept };
+  return withoutEmptyFields(all);
 }
 
 const keys = { record: "quorum-run:cluster", file: "quorum-run:cluster-file" } as const;

@@ -16,6 +16,7 @@ import { authoritySecret, isMeshed, serverName, serves } from "../plan/parts/ind
 import { readObject, type StackCluster, withCluster } from "./cluster-reads.ts";
 import type { StackContext } from "./context.ts";
 import { askPrometheus, type PrometheusPlace } from "./prometheus-query.ts";
+import { awaitedCluster } from "./known-value.ts";
 
 /**
  * Evaluates the next step of each canary. Only in `up`, with both engines, as a preview changes nothing and a render has no cluster.
@@ -26,13 +27,8 @@ export async function judgeCanaries(context: StackContext): Promise<void> {
   const { config, access } = context;
   const canaries = isMeshed(config.mesh) ? judgedCanaries(config.services) : [];
   if (pulumi.runtime.isDryRun() || canaries.length === 0) return;
-  const cluster = await valueOf(pulumi.output({ kubeconfig: access.kubeconfig, context: access.context }));
+  const cluster = await awaitedCluster(access);
   for (const canary of canaries) await judgeStep(canary, { config, cluster });
-}
-
-/** In `up`, every value resolves or the run fails. */
-function valueOf<Value>(output: pulumi.Output<Value>): Promise<Value> {
-  return new Promise((resolve) => void output.apply(resolve as (value: unknown) => void));
 }
 
 interface Judging extends Pick<StackContext, "config"> {

@@ -11,6 +11,7 @@ import { type ConnectionPlan, planConnections } from "../plan/connections/index.
 import { withLayout } from "../plan/control-plane/balancer/index.ts";
 import { imageReference, thirdPartyImage } from "../plan/images/index.ts";
 import type { StackConfig } from "../config.ts";
+import { mapValues } from "../plan/texts/index.ts";
 import { buildLabels } from "./build-labels.ts";
 
 /** Shared inputs of all parts of the stack. */
@@ -73,18 +74,15 @@ function stackImages({ images }: StackConfig, stack: string, nodes: LocalNodes |
   // The same in a renamed project: trust, signatures and SBOMs use this path.
   const repository = `${images.registry}/quorum`;
   const builds = Object.keys(images.builds);
-  const labelled = Object.entries(images.builds).map(([name, build]) => [
-    name,
-    {
-      ...build,
-      args: {
-        ...(build.digest === undefined ? buildLabels(build.context, undefined, build.dockerfile) : {}),
-        ...build.args,
-      },
+  const labelled = mapValues(images.builds, (build) => ({
+    ...build,
+    args: {
+      ...(build.digest === undefined ? buildLabels(build.context, undefined, build.dockerfile) : {}),
+      ...build.args,
     },
-  ]);
+  }));
   const built = new AppImages("images", {
-    builds: Object.fromEntries(labelled) as typeof images.builds,
+    builds: labelled,
     repository,
     tag: stack,
     base: thirdParty("node"),

@@ -16,6 +16,7 @@ import type { KubectlClient } from "../machine/kubectl.ts";
 import { readAll, readKinds, readObject, withCluster } from "./cluster-reads.ts";
 import type { StackContext } from "./context.ts";
 import { istiodSettings } from "./read-istio.ts";
+import { awaitedCluster } from "./known-value.ts";
 
 /**
  * Checks that an existing mesh has what the stack needs: the kinds, a sidecar injection webhook, a proxy image that its pods are allowed to
@@ -26,10 +27,7 @@ import { istiodSettings } from "./read-istio.ts";
 export async function checkExistingMesh({ config, access }: StackContext): Promise<void> {
   const needed = neededKinds(config);
   if (pulumi.runtime.isDryRun() || needed.length === 0) return;
-  const cluster = await new Promise<{ kubeconfig: string | undefined; context: string | undefined }>((resolve) => {
-    const both = pulumi.output({ kubeconfig: access.kubeconfig, context: access.context });
-    both.apply(resolve as (value: unknown) => void);
-  });
+  const cluster = await awaitedCluster(access);
   const found = await withCluster(cluster, (kubectl) => findMesh(kubectl, config));
   for (const warning of existingMeshWarnings(config, found)) void pulumi.log.warn(warning);
   const problems = existingMeshProblems(config, found);
@@ -90,15 +88,11 @@ async function kubeletsOf(kubectl: KubectlClient): Promise<string[]> {
 }
 
 interface Istiod {
-  readonly spec?: {
-    readonly template?: {
-      readonly spec?: {
-        readonly containers?: readonly {
-          readonly env?: readonly { readonly name: string; readonly value?: string }[];
-        }[];
-      };
-    };
-  };
+  readonly spec?: { readonly template?: { readonly spec?: { readonly containers?: readonly IstiodContainer[] } } };
+}
+
+interface IstiodContainer {
+  readonly env?: readonly { readonly name: string; readonly value?: string }[];
 }
 
 async function environmentOf(

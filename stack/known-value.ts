@@ -13,3 +13,8 @@ export async function knownValue<Value>(output: pulumi.Output<Value>): Promise<V
 export function knownCluster({ kubeconfig, context }: StackContext["access"]): Promise<StackCluster | undefined> {
   return knownValue(pulumi.output({ kubeconfig, context }));
 }
+
+/** The same during `up`, where every value resolves or the run fails. */
+export function awaitedCluster({ kubeconfig, context }: StackContext["access"]): Promise<StackCluster> {
+  return new Promise((resolve) => void pulumi.output({ kubeconfig, context }).apply(resolve));
+}

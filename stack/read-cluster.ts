@@ -43,6 +43,8 @@ export interface UnreadFact {
   readonly reason: string;
 }
 
+type Fact = Exclude<keyof RecordedCluster, "format">;
+
 const listedNodes = 50;
 /** Maximum number of node pools whose kubelet is queried: one per pool, as they share their configuration. */
 const mostPools = 10;
@@ -62,14 +64,6 @@ export async function readCluster(
   { last, warn }: { readonly last?: RecordedCluster | undefined; readonly warn: (warning: string) => void },
 ): Promise<{ readonly record: RecordedCluster; readonly unread: readonly UnreadFact[] }> {
   const unread: UnreadFact[] = [];
-  const fact = async <Key extends keyof RecordedCluster>(
-    key: Key,
-    find: () => Promise<RecordedCluster[Key]>,
-  ): Promise<RecordedCluster[Key] | undefined> =>
-    find().catch((error: unknown) => {
-      unread.push({ key, reason: (error as Error).message });
-      return last?.[key];
-    });
   const items = async <Item extends { readonly metadata?: Metadata }>(path: string): Promise<Item[]> =>
     ((await read<ObjectList<Item>>(path))?.items ?? []).filter(
       ({ metadata }) => metadata?.labels?.[stackLabel] !== stack,
@@ -104,75 +98,48 @@ export async function readCluster(
   const volumeClasses = once(async () =>
     classesOf(await items<LiveClass>("/apis/storage.k8s.io/v1/storageclasses"), "storageclass"),
   );
-  const [
-    kubernetes,
-    recognized,
-    nodes,
-    pods,
-    kubeletsSignThemselves,
-    dockerLogs,
-    dns,
-    apiPorts,
-    policyEnforcer,
-    storageClasses,
-    boundClaims,
-    ingressClasses,
-    ingressOnHosts,
-    apis,
-    metricsServer,
-    rbac,
-    cilium,
-    istio,
-    scrape,
-    monitoring,
-  ] = await Promise.all([
-    fact("kubernetes", async () => minorVersion(await lists.version())),
-    fact("platform", platform),
-    fact("nodes", async () => sizeOf(await lists.nodes())),
-    fact("pods", async () => sizeOf(await read<ObjectList<LivePod>>("/api/v1/pods?limit=1"))),
-    fact("kubeletsSignThemselves", async () => {
+  const finders: { readonly [Key in Fact]: () => Promise<RecordedCluster[Key]> } = {
+    kubernetes: async () => minorVersion(await lists.version()),
+    platform,
+    nodes: async () => sizeOf(await lists.nodes()),
+    pods: async () => sizeOf(await read<ObjectList<LivePod>>("/api/v1/pods?limit=1")),
+    kubeletsSignThemselves: async () => {
       const [first] = await kubelets();
       return first && signsItself({ kubeletconfig: first });
-    }),
-    fact("dockerLogs", async () => hasDockerLogs((await lists.nodes()).items) || undefined),
-    fact("dns", async () => findDns(read, await kubelets())),
-    fact("apiPorts", async () =>
+    },
+    dockerLogs: async () => hasDockerLogs((await lists.nodes()).items) || undefined,
+    dns: async () => findDns(read, await kubelets()),
+    apiPorts: async () =>
       apiPortsOf(
         await items<EndpointSlice & { metadata?: Metadata }>(
           "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices?labelSelector=kubernetes.io%2Fservice-name%3Dkubernetes",
         ),
       ),
-    ),
-    fact("policyEnforcer", enforcer),
-    fact("storageClasses", volumeClasses),
-    fact("boundClaims", async () =>
+    policyEnforcer: enforcer,
+    storageClasses: volumeClasses,
+    boundClaims: async () =>
       (await volumeClasses()).default === undefined ? findBoundClaims(read, monitored.own) : undefined,
-    ),
-    fact("ingressClasses", async () =>
+    ingressClasses: async () =>
       classesOf(await items<LiveClass>("/apis/networking.k8s.io/v1/ingressclasses"), "ingressclass"),
-    ),
-    fact(
-      "ingressOnHosts",
-      async () => ingressPods(await programs()).some(({ spec }) => spec.hostNetwork === true) || undefined,
-    ),
-    fact("apis", async () => findApis(read, await lists.groups(), stack)),
-    fact("metricsServer", async () => {
+    ingressOnHosts: async () =>
+      ingressPods(await programs()).some(({ spec }) => spec.hostNetwork === true) || undefined,
+    apis: async () => findApis(read, await lists.groups(), stack),
+    metricsServer: async () => {
       const at = "/apis/apiregistration.k8s.io/v1/apiservices/v1beta1.metrics.k8s.io";
       const found = await read<{ readonly metadata: Metadata }>(at);
       return found !== undefined && found.metadata.labels?.[stackLabel] !== stack;
-    }),
+    },
     // An API server only creates the default roles if it uses RBAC, which MicroK8s does not by default.
-    fact("rbac", async () =>
+    rbac: async () =>
       (await platform()) === "microk8s"
         ? (await read("/apis/rbac.authorization.k8s.io/v1/clusterroles/system:basic-user")) !== undefined
         : undefined,
-    ),
-    fact("cilium", async () => {
+    cilium: async () => {
       const config =
         (await enforcer()) === "cilium" ? await read<LiveConfigMap>(systemConfigMap("cilium-config")) : undefined;
       return config && ciliumSettings(config);
-    }),
-    fact("istio", async () => {
+    },
+    istio: async () => {
       if (!(await lists.groups()).includes("networking.istio.io")) return undefined;
       const configurations = await items<{
         readonly metadata: Metadata;
@@ -182,33 +149,20 @@ export async function readCluster(
         read,
         configurations.flatMap(({ webhooks = [] }) => webhooks),
       );
-    }),
-    fact("scrape", async () => findTargets(read, await programs(), monitored, warn)),
-    fact("monitoring", async () => findMonitoring(read, await lists.groups(), monitored.own, warn)),
-  ]);
-  const record: RecordedCluster = {
-    format: recordFormat,
-    kubernetes,
-    platform: recognized,
-    nodes,
-    pods,
-    kubeletsSignThemselves,
-    dockerLogs,
-    dns: dns ?? { pods: [], addresses: [], onNode: false },
-    apiPorts: apiPorts ?? [],
-    policyEnforcer,
-    storageClasses,
-    boundClaims,
-    ingressClasses,
-    ingressOnHosts,
-    apis: apis ?? [],
-    metricsServer,
-    rbac,
-    cilium,
-    istio,
-    scrape: scrape ?? [],
-    monitoring,
+    },
+    scrape: async () => findTargets(read, await programs(), monitored, warn),
+    monitoring: async () => findMonitoring(read, await lists.groups(), monitored.own, warn),
   };
+  const found = (Object.keys(finders) as Fact[]).map(async (key) => {
+    const value = await finders[key]().catch((error: unknown) => {
+      unread.push({ key, reason: (error as Error).message });
+      return last?.[key];
+    });
+    return [key, value];
+  });
+  const facts = Object.fromEntries(await Promise.all(found)) as Partial<RecordedCluster>;
+  const { dns = { pods: [], addresses: [], onNode: false }, apiPorts = [], apis = [], scrape = [] } = facts;
+  const record: RecordedCluster = { format: recordFormat, ...facts, dns, apiPorts, apis, scrape };
   return { record, unread };
 }
 

@@ -9,7 +9,7 @@ import {
   named,
   type OwnTarget,
 } from "../plan/monitoring/scrape/index.ts";
-import type { StackConfig } from "../config.ts";
+import type { Slice, StackFile } from "../config/schema/slice.ts";
 
 /** Reads a path of the API server; undefined if nothing exists there. */
 export type ReadApiPath = <Value>(path: string) => Promise<Value | undefined>;
@@ -24,16 +24,12 @@ export interface MonitoredNamespaces {
   readonly ownExporters: readonly string[];
 }
 
+type MonitoringKeys = "prometheus.serviceMonitors" | "kubeStateMetrics.enabled" | "nodeExporter.enabled";
+
 export function monitoredNamespaces({
   namespaces,
   monitoring,
-}: Pick<StackConfig, "namespaces"> & {
-  readonly monitoring: {
-    readonly prometheus: { readonly serviceMonitors: readonly string[] };
-    readonly kubeStateMetrics: { readonly enabled: boolean };
-    readonly nodeExporter: { readonly enabled: boolean };
-  };
-}): MonitoredNamespaces {
+}: Slice<StackFile, "namespaces.*" | `monitoring.${MonitoringKeys}`>): MonitoredNamespaces {
   const { kubeStateMetrics, nodeExporter, prometheus } = monitoring;
   return {
     own: Object.values(namespaces),

@@ -1,9 +1,12 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import type { ChartArgs } from "../platform/chart.ts";
 
 /** A chart as arguments of helm. */
-type ChartPlace = Pick<ChartArgs, "chart" | "repository" | "version">;
+interface ChartPlace {
+  readonly chart: string;
+  readonly repository?: string;
+  readonly version?: string;
+}
 
 /** Locations of the charts of an Istio release. */
 export interface IstioCharts {

@@ -11,6 +11,7 @@ import {
   type Rule,
 } from "../../plan/security/index.ts";
 import type { Place } from "../../plan/calls/index.ts";
+import { rbacGroup } from "./rbac.ts";
 
 export interface AccessArgs {
   /** Namespaces by purpose. Plain keys: they decide which roles exist. */
@@ -20,8 +21,6 @@ export interface AccessArgs {
   /** Stack whose name is part of the operators' ClusterRole; undefined: there is none. */
   readonly clusterRoleOf: string | undefined;
 }
-
-const apiGroup = "rbac.authorization.k8s.io";
 
 /** RBAC roles in a stack's namespaces for groups of the identity provider. */
 export class Access extends pulumi.ComponentResource {
@@ -48,7 +47,11 @@ export class Access extends pulumi.ComponentResource {
     if (groups.length === 0) return;
     new k8s.rbac.v1.RoleBinding(
       `${name}-binding`,
-      { metadata, roleRef: { apiGroup, kind: "Role", name: made.metadata.name }, subjects: subjects(groups) },
+      {
+        metadata,
+        roleRef: { apiGroup: rbacGroup, kind: "Role", name: made.metadata.name },
+        subjects: subjects(groups),
+      },
       { parent: this },
     );
   }
@@ -63,14 +66,18 @@ export class Access extends pulumi.ComponentResource {
     if (groups.length === 0) return;
     new k8s.rbac.v1.ClusterRoleBinding(
       `${name}-cluster-operator-binding`,
-      { metadata, roleRef: { apiGroup, kind: "ClusterRole", name: made.metadata.name }, subjects: subjects(groups) },
+      {
+        metadata,
+        roleRef: { apiGroup: rbacGroup, kind: "ClusterRole", name: made.metadata.name },
+        subjects: subjects(groups),
+      },
       { parent: this },
     );
   }
 }
 
 function subjects(groups: readonly string[]): k8s.types.input.rbac.v1.Subject[] {
-  return groups.map((name) => ({ apiGroup, kind: "Group", name }));
+  return groups.map((name) => ({ apiGroup: rbacGroup, kind: "Group", name }));
 }
 
 function plainRule({ apiGroups, resources, verbs }: Rule): k8s.types.input.rbac.v1.PolicyRule {

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { fileText } from "./file-text.ts";
-import { isMapping, mapValues, parseAddress, parseSubnet, UnreadableBytes } from "../../plan/texts/index.ts";
+import { isMapping, mapTexts, parseAddress, parseSubnet, UnreadableBytes } from "../../plan/texts/index.ts";
 
 export const dnsLabel = /^[a-z]([a-z0-9-]*[a-z0-9])?$/;
 export const repository = /^[a-z0-9]([a-z0-9.-]*[a-z0-9])?(:\d{1,5})?(\/[a-z0-9]+([._-]+[a-z0-9]+)*)*$/;
@@ -184,14 +184,9 @@ export const fields = z.record(z.string(), z.unknown(), {
   error: `a mapping of the fields of its kind; ${asMapping}`,
 });
 /** Fields of a Kubernetes component, whose parser reads `yes` and `no` as booleans, unlike YAML 1.2 and Pulumi. */
-export const settings = fields.overwrite((given) => withTruthValues(given) as Record<string, unknown>);
+export const settings = fields.overwrite((given) => mapTexts(given, asTruthValue) as Record<string, unknown>);
 
-function withTruthValues(value: unknown): unknown {
-  if (typeof value === "string") return /^(yes|on)$/i.test(value) ? true : /^(no|off)$/i.test(value) ? false : value;
-  if (Array.isArray(value)) return value.map(withTruthValues);
-  if (typeof value !== "object" || value === null) return value;
-  return mapValues(value, (one) => withTruthValues(one));
-}
+const asTruthValue = (text: string) => (/^(yes|on)$/i.test(text) ? true : /^(no|off)$/i.test(text) ? false : text);
 
 export const texts = (what: string) =>
   z.record(z.string(), z.string({ error: "a string; put it in quotes" }), {

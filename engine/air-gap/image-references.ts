@@ -1,3 +1,5 @@
+import { mapOf, mapValues } from "../../plan/texts/index.ts";
+
 /**
  * Placeholder for the environment's registry in a bundle's manifests. `.invalid` never resolves (RFC 6761), so that
  * nothing runs by accident before it is replaced.
@@ -30,10 +32,7 @@ const referencePattern = new RegExp(
  * @param digests of the stack's own images, by their names: nothing is built
  */
 export function atSite(images: Raw, digests: Readonly<Record<string, string>>): Raw {
-  const builds = Object.entries((images["builds"] ?? {}) as Record<string, Raw>).map(([name, build]) => [
-    name,
-    { ...build, digest: digests[name] },
-  ]);
+  const builds = mapValues(mapOf(images["builds"]), (build, name) => ({ ...mapOf(build), digest: digests[name] }));
   const { trusted, ...rest } = images;
   const others = Object.fromEntries(Object.entries(rest).filter(([key]) => key !== "pull"));
   const replaced = (trusted as string[] | undefined)?.map((one) => replaceHost(one, images));
@@ -41,7 +40,7 @@ export function atSite(images: Raw, digests: Readonly<Record<string, string>>): 
     ...others,
     registry: siteRegistry,
     mirror: siteRegistry,
-    builds: Object.fromEntries(builds) as Raw,
+    builds,
     ...(replaced !== undefined && { trusted: [...new Set([siteRegistry, ...replaced])] }),
   };
 }

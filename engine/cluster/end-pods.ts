@@ -1,7 +1,7 @@
 import { contentName } from "../../plan/images/index.ts";
 import { describe, type DesiredObject, identityOf, type KubeObject } from "../program/objects.ts";
 import { selects } from "./stuck-pods.ts";
-import { specOf } from "./live-fields.ts";
+import { servingKinds, specOf } from "./live-fields.ts";
 
 /** Time after which a process is reported as slow to terminate. */
 const slowSeconds = 10;
@@ -38,9 +38,6 @@ export class SlowEnds {
   }
 }
 
-/** Kinds whose pods run until they are replaced. */
-const serving = new Set(["Deployment", "StatefulSet", "DaemonSet"]);
-
 interface PodTemplate {
   readonly spec: {
     readonly containers: readonly { readonly image?: string; readonly lifecycle?: object }[];
@@ -62,7 +59,7 @@ export function endingAtOnce(
   return objects.map((desired) => {
     const { object } = desired;
     const { template } = (object["spec"] ?? {}) as { readonly template?: PodTemplate };
-    if (!serving.has(object.kind) || template === undefined) return desired;
+    if (!servingKinds.has(object.kind) || template === undefined) return desired;
     const { containers } = template.spec;
     if (!containers.some(({ image = "" }) => built.some((name) => image.includes(name)))) return desired;
     const pod = {

@@ -4,7 +4,7 @@ import { identityOf, keyOf, type KubeObject, type ObjectIdentity } from "../prog
 import { getMany } from "./read-objects.ts";
 import { readinessOf } from "./readiness.ts";
 import { readyContainers } from "./stuck-pods.ts";
-import { annotationsOf, statusOf } from "./live-fields.ts";
+import { annotationsOf, servingKinds, statusOf } from "./live-fields.ts";
 
 export type Template = Readonly<Record<string, unknown>>;
 
@@ -16,15 +16,14 @@ export interface GoodState {
 
 /** Marks a workload that is rolled back automatically when its rollout fails. */
 export const rollbackAnnotation = "quorum.dev/rollback";
-const workloadKinds = new Set(["Deployment", "StatefulSet", "DaemonSet"]);
 
 export function goesBack(object: KubeObject): boolean {
-  return workloadKinds.has(object.kind) && annotationsOf(object)[rollbackAnnotation] === "true";
+  return servingKinds.has(object.kind) && annotationsOf(object)[rollbackAnnotation] === "true";
 }
 
 /** The state of every ready workload among these, by key, as a rollback target. */
 export async function readGoodStates(kubectl: Kubectl, live: readonly KubeObject[]): Promise<Map<string, GoodState>> {
-  const good = live.filter((object) => workloadKinds.has(object.kind) && readinessOf(object).ready);
+  const good = live.filter((object) => servingKinds.has(object.kind) && readinessOf(object).ready);
   const referred = good.map((object) => referredFiles(templateOf(object), object.metadata.namespace));
   const distinct = [...new Map(referred.flat().map((identity) => [keyOf(identity), identity])).values()];
   const files = distinct.length === 0 ? [] : await kubectl.get(distinct);

@@ -2,6 +2,9 @@ import type { KubeObject } from "../program/objects.ts";
 
 type Labels = Readonly<Record<string, string>>;
 
+/** Kinds whose pods run until they are replaced. */
+export const servingKinds: ReadonlySet<string> = new Set(["Deployment", "StatefulSet", "DaemonSet"]);
+
 /** The fields of `spec` that the engine reads, of any kind of object. */
 export interface LiveSpec {
   readonly replicas?: number;

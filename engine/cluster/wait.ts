@@ -14,6 +14,7 @@ import type { OneOffJobs } from "../direct/index.ts";
 import { hasReadiness, type ReadinessContext, readinessOf } from "./readiness.ts";
 import { getItems } from "./read-objects.ts";
 import { deadlineExceeded, podsOf, TroubleClock, troubleMessage } from "./stuck-pods.ts";
+import { servingKinds } from "./live-fields.ts";
 
 export interface WaitSettings {
   readonly kubectl: Kubectl;
@@ -42,8 +43,6 @@ const stuckSeconds = 30;
 const podLookSeconds = 4;
 /** Maximum outage of the API: within this time another host takes over from a failed one, even on a busy machine. */
 const unansweredSeconds = 60;
-/** Kinds whose pods serve requests. */
-const serving = new Set(["Deployment", "StatefulSet", "DaemonSet"]);
 
 /** State from earlier observations of the pods. */
 interface Seen {
@@ -187,7 +186,7 @@ async function refuseStuck(
   );
   const isTroubled = ({ pods }: (typeof owners)[number]) =>
     troubles.some(({ trouble }) => pods.some(({ metadata }) => metadata.name === trouble.pod));
-  const onTheirWay = owners.filter((owner) => serving.has(owner.object.kind) && !isTroubled(owner));
+  const onTheirWay = owners.filter((owner) => servingKinds.has(owner.object.kind) && !isTroubled(owner));
   for (const { trouble, milliseconds } of troubles) {
     const owner = owners.find(({ pods }) => pods.some(({ metadata }) => metadata.name === trouble.pod));
     if (owner === undefined) continue;

@@ -4,6 +4,7 @@ import type { Registration } from "../program/registration.ts";
 import { ImageMaker } from "../images/image.ts";
 import { secretReader } from "../stack/stack-secrets.ts";
 import { zeroDigest } from "../../plan/images/index.ts";
+import { mapTexts } from "../../plan/texts/index.ts";
 
 /**
  * Finds the images of a deployable render by their content, which `up` and `--push` give them as a tag. The stack's own tag is never used:
@@ -46,10 +47,8 @@ export class DeliveryImages {
 
   /** Builds need the values of credentials and arguments, of which the render only has placeholders. */
   #withSecrets(value: unknown): unknown {
-    if (typeof value === "string" && value.startsWith("unset:"))
-      return this.#secrets.resolve({ secure: "" }, value.slice("unset:".length));
-    if (Array.isArray(value)) return value.map((one) => this.#withSecrets(one));
-    if (typeof value !== "object" || value === null) return value;
-    return Object.fromEntries(Object.entries(value).map(([key, one]) => [key, this.#withSecrets(one)]));
+    return mapTexts(value, (text) =>
+      text.startsWith("unset:") ? this.#secrets.resolve({ secure: "" }, text.slice("unset:".length)) : text,
+    );
   }
 }

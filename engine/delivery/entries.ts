@@ -1,9 +1,9 @@
 import { toolTitles } from "../../plan/delivery/index.ts";
 import type { Kubectl } from "../cluster/kubectl.ts";
 import type { KubeObject } from "../program/objects.ts";
-import { parseJson } from "../../plan/texts/index.ts";
 import type { DeliveryTool } from "../../plan/choices/index.ts";
 import { annotationsOf } from "../cluster/live-fields.ts";
+import { getItems } from "../cluster/read-objects.ts";
 
 /** An Application or a Kustomization that applies objects of a stack. */
 export interface FoundEntry {
@@ -56,8 +56,7 @@ export async function existingEntries(
 /** Empty if the cluster does not have the kind. */
 async function listAll(kubectl: Pick<Kubectl, "call">, resource: string): Promise<EntryObject[]> {
   try {
-    const answer = await kubectl.call(["get", resource, "-A", "-o", "json"]);
-    return (parseJson(answer, "kubectl's output") as { items: EntryObject[] }).items;
+    return await getItems<EntryObject>(kubectl, [resource, "-A"]);
   } catch (error) {
     if (/doesn't have a resource type/.test((error as Error).message)) return [];
     throw error;

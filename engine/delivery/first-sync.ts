@@ -2,6 +2,7 @@ import { count, list } from "../../plan/texts/index.ts";
 import { type Kubectl, LiveObjects } from "../cluster/kubectl.ts";
 import { diffObjects } from "../program/object-diff.ts";
 import { describe, identityOf, keyOf, type KubeObject } from "../program/objects.ts";
+import { servingKinds } from "../cluster/live-fields.ts";
 import type { Deployable } from "./deployable.ts";
 
 /** Names of the objects that a tool's first sync changes. */
@@ -15,8 +16,6 @@ export interface FirstSync {
   /** Objects in the cluster that the manifests do not have. */
   readonly missing: readonly string[];
 }
-
-const workloads = new Set(["DaemonSet", "Deployment", "StatefulSet"]);
 
 /**
  * Compares the manifests with the cluster by a dry run.
@@ -41,7 +40,8 @@ export async function firstSync(
     return fields.length === 0 ? [] : [{ object, fields }];
   });
   const rolls = changes.filter(
-    ({ object, fields }) => workloads.has(object.kind) && fields.some(({ path }) => path.startsWith("spec.template")),
+    ({ object, fields }) =>
+      servingKinds.has(object.kind) && fields.some(({ path }) => path.startsWith("spec.template")),
   );
   const keys = new Set(wanted.map((object) => keyOf(identityOf(object))));
   const fresh = wanted.filter((object) => !isThere(object));

@@ -198,14 +198,10 @@ export async function removeAll(
   entries: readonly InventoryEntry[],
   settings: Pick<ApplySettings, "kubectl" | "timeoutSeconds" | "log">,
 ): Promise<void> {
-  const groups = new Map<string, InventoryEntry[]>();
-  for (const entry of entries) {
+  const groups = Map.groupBy(entries, (entry) => {
     const turn = turnOf(entry);
-    const group = turn === 1 ? `${entry.wave} ${workloads.has(entry.kind)}` : String(turn);
-    const members = groups.get(group) ?? [];
-    groups.set(group, members);
-    members.push(entry);
-  }
+    return turn === 1 ? `${entry.wave} ${workloads.has(entry.kind)}` : String(turn);
+  });
   for (const group of groups.values()) {
     settings.log(`deleting ${count(group.length, "object")}: ${firstOf(group)}`);
     await settings.kubectl.remove(group, settings.timeoutSeconds);

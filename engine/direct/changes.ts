@@ -175,30 +175,17 @@ async function tryOut(
   candidates: readonly Candidate[],
   namespaces: ReadonlySet<string>,
 ): Promise<LiveObjects> {
-  const existing = candidates.filter(({ live }) => live !== undefined);
-  const creatable = candidates.filter((candidate) => canTryCreation(candidate, namespaces));
+  const existing = candidates.filter(({ live }) => live !== undefined).map(({ trial }) => trial);
+  const creatable = candidates.filter((candidate) => canTryCreation(candidate, namespaces)).map(({ trial }) => trial);
   try {
-    return new LiveObjects(
-      await kubectl.apply(
-        [...existing, ...creatable].map(({ trial }) => trial),
-        { dryRun: true },
-      ),
-    );
+    return new LiveObjects(await kubectl.apply([...existing, ...creatable], { dryRun: true }));
   } catch (error) {
     if (!(error instanceof KubectlError)) throw error;
-    const refusals = readRefusals(
-      error,
-      [...existing, ...creatable].map(({ trial }) => trial),
-    );
+    const refusals = readRefusals(error, [...existing, ...creatable]);
     if (refusals.length > 0) throw refusalError(refusals);
     if (creatable.length === 0) throw error;
     // A new object may fail because another new one (a webhook, a quota) is missing, which is no reason to stop.
-    return new LiveObjects(
-      await kubectl.apply(
-        existing.map(({ trial }) => trial),
-        { dryRun: true },
-      ),
-    );
+    return new LiveObjects(await kubectl.apply(existing, { dryRun: true }));
   }
 }
 

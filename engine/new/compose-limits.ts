@@ -1,5 +1,5 @@
+import { withoutEmptyFields } from "../../plan/texts/index.ts";
 import { isTypedMap, type Typed, type TypedMap } from "./compose/compose-file.ts";
-import { withoutUndefined } from "./mappings.ts";
 
 const at = (value: Typed | undefined, ...path: string[]): Typed | undefined =>
   path.reduce<Typed | undefined>((part, key) => (isTypedMap(part) ? part[key] : undefined), value);
@@ -28,7 +28,7 @@ export function resourcesOf(
   const needed = Math.max(Math.ceil(heap), imageMemoryMiB ?? 0);
   const memoryLimit =
     memoryMiB(at(limits, "memory") ?? keys["mem_limit"]) ?? (needed > usualLimitMiB ? needed : undefined);
-  return withoutUndefined({
+  return withoutEmptyFields({
     cpuMillis: cpuMillis(at(set, "cpus")),
     cpuLimitMillis: cpuLimit,
     memoryMiB: memoryMiB(at(set, "memory") ?? keys["mem_reservation"]) ?? (memoryLimit && Math.min(memoryLimit, 128)),

@@ -1,4 +1,5 @@
 import { parseImage } from "../../plan/images/index.ts";
+import { withoutEmptyFields } from "../../plan/texts/index.ts";
 import type { ComposeService, ProjectFiles, Tell } from "./app.ts";
 import { publicImage } from "./images/builds.ts";
 import type { CallGraph } from "./network/call-graph.ts";
@@ -9,7 +10,6 @@ import { ownFieldsOf, tellLost } from "./kernel.ts";
 import { portsOf } from "./images/image-ports.ts";
 import { memoryOfImage, outboundOfImage, publicImageFacts } from "./images/public-images.ts";
 import { resourcesOf } from "./compose-limits.ts";
-import { withoutUndefined } from "./mappings.ts";
 import { calleesOf } from "./network/callees.ts";
 import type { Port } from "./network/ports.ts";
 import type { ChosenUser } from "./images/image-users.ts";
@@ -126,7 +126,7 @@ export function translateService(service: ComposeService, app: App): TranslatedS
     command,
     args,
     env: { ...homeOf(service, app), ...env, ...data.env },
-    secrets: withoutUndefined({
+    secrets: withoutEmptyFields({
       env: Object.fromEntries(Object.keys(kept).map((key) => [key, unset])),
       generated,
       files: Object.fromEntries(Object.keys(secretFiles).map((path) => [path, unset])),
@@ -151,7 +151,7 @@ export function translateService(service: ComposeService, app: App): TranslatedS
   // Without it, the port of the known image would be checked.
   const hasNoPort = !isJob && known?.port !== undefined && built === undefined && !app.ports.has(name);
   return {
-    keys: { ...withoutUndefined({ image: first, ...served, ...rest }), ...(hasNoPort && { ports: [] }) },
+    keys: { ...withoutEmptyFields({ image: first, ...served, ...rest }), ...(hasNoPort && { ports: [] }) },
     secrets: {
       ...Object.fromEntries(
         Object.entries(kept).map(([key, value]) => [`${section}.${label}.secrets.env.${key}`, value]),

@@ -1,8 +1,8 @@
 import { baselineCapabilities } from "../../policy/rules/pod-security.ts";
+import { withoutEmptyFields } from "../../plan/texts/index.ts";
 import type { ComposeService, Tell } from "./app.ts";
 import { pairsOf, textsOf, type Typed, type TypedMap } from "./compose/compose-file.ts";
 import { secondsOf } from "./health.ts";
-import { withoutUndefined } from "./mappings.ts";
 import type { Storage } from "./volumes/compose-volumes.ts";
 
 /** Keys for settings that always apply here, or that only a developer's machine needs. */
@@ -46,18 +46,18 @@ export function ownFieldsOf(
     return /^[\d.]+$|:.*:/.test(ip) ? [{ ip, hostnames: [host] }] : [];
   });
   const grace = secondsOf(keys["stop_grace_period"]);
-  const securityContext = withoutUndefined({
+  const securityContext = withoutEmptyFields({
     capabilities: capabilities.length > 0 ? { add: capabilities } : undefined,
     readOnlyRootFilesystem: isReadOnly ? true : undefined,
   });
-  return withoutUndefined({
+  return withoutEmptyFields({
     podSecurity: capabilities.every((name) => name === "NET_BIND_SERVICE") ? undefined : "baseline",
     gracePeriodSeconds: grace > 30 ? grace : undefined,
-    pod: withoutUndefined({
+    pod: withoutEmptyFields({
       hostname: Object.keys(volumes).length === 0 ? undefined : hostnameOf(label, keys),
       hostAliases: hosts,
     }),
-    container: withoutUndefined({
+    container: withoutEmptyFields({
       workingDir: textsOf(keys["working_dir"])[0],
       // Shells and some development servers end when their input is closed.
       stdin: keys["stdin_open"] === "true" ? true : undefined,

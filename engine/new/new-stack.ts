@@ -1,7 +1,7 @@
+import { withoutEmptyFields } from "../../plan/texts/index.ts";
 import { baseOfDockerfile, portOfDockerfile, userInstruction, userOfDockerfile } from "./images/dockerfile.ts";
 import type { ImageFacts } from "./images/image-facts.ts";
 import { portsOf } from "./images/image-ports.ts";
-import { withoutUndefined } from "./mappings.ts";
 import { isOnThisMachine, withOwnDisk, withSmallRequests } from "./own-disk.ts";
 import type { Remark } from "./remarks.ts";
 import type { Source } from "./sources.ts";
@@ -60,7 +60,7 @@ export function appOf(source: Source | undefined, answers: Answers): Translation
   const port = answers.ports?.[name] ?? portOfDockerfile(text) ?? base?.port ?? facts?.ports[0]?.number;
   const served = port === undefined ? {} : { port, expose: { port } };
   const canBeRoot = answers.hasUserNamespaces === true;
-  const own = withoutUndefined({
+  const own = withoutEmptyFields({
     user: user === "root" && !canBeRoot ? undefined : user,
     writable: base?.writable,
   });
@@ -90,9 +90,9 @@ export function withCluster(sections: Readonly<Record<string, unknown>>, choice:
   const { context, kubeconfig, registry, mirror, isLocal = false, apart } = choice;
   const { images, ...others } = isLocal || isOnThisMachine(context) ? withOwnDisk(sections) : sections;
   return {
-    controlPlane: withoutUndefined({ mode: "existing", context, kubeconfig }),
+    controlPlane: withoutEmptyFields({ mode: "existing", context, kubeconfig }),
     platform: "shared",
-    images: { ...withoutUndefined({ registry, mirror }), ...(images as object | undefined) },
+    images: { ...withoutEmptyFields({ registry, mirror }), ...(images as object | undefined) },
     ...(isLocal ? withSmallRequests(others) : others),
     monitoring: monitoringOf(choice),
     ...(apart !== undefined && { namespaces: { apps: apart, monitoring: `${apart}-monitoring` } }),

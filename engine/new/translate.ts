@@ -1,3 +1,4 @@
+import { withoutEmptyFields } from "../../plan/texts/index.ts";
 import type { ComposeService, ProjectFiles } from "./app.ts";
 import {
   argumentsOf,
@@ -18,7 +19,6 @@ import type { ImageFacts } from "./images/image-facts.ts";
 import { portsOf } from "./images/image-ports.ts";
 import type { ImageToRead } from "./images/read-images.ts";
 import { raisedServices, userOfService } from "./images/image-users.ts";
-import { withoutUndefined } from "./mappings.ts";
 import { labelOf } from "./label-names.ts";
 import { portsOfAll } from "./network/open-ports.ts";
 import { tellOfNetwork } from "./network/undeclared-calls.ts";
@@ -157,11 +157,11 @@ export function translateCompose(compose: ComposeFile, files: ProjectFiles, answ
       translated.flatMap(({ service, keys }) => (app.jobs.has(service.name) === job ? [[service.label, keys]] : [])),
     );
   return withoutMarks({
-    sections: withoutUndefined({
-      images: withoutUndefined({ builds }),
+    sections: withoutEmptyFields({
+      images: withoutEmptyFields({ builds }),
       services: sectionOf(false),
       jobs: sectionOf(true),
-      security: withoutUndefined({ generatedSecrets: app.secrets.generatedSecrets }),
+      security: withoutEmptyFields({ generatedSecrets: app.secrets.generatedSecrets }),
     }),
     remarks: remarks(),
     secrets: Object.assign({}, ofBuilds, ...translated.map((one) => one.secrets)) as Record<string, string>,

@@ -1,7 +1,7 @@
 import { clusterScopedGroups, groupOf, isClusterScoped, type ObjectIdentity } from "../../plan/objects/index.ts";
 import { stackLabel } from "../../components/platform/managed-labels.ts";
 import { jobLabel } from "../../plan/jobs/index.ts";
-import { count, withoutKeys } from "../../plan/texts/index.ts";
+import { count, mapValues, withoutKeys } from "../../plan/texts/index.ts";
 import { isKubernetesObject, type LeaveOut } from "./monitor.ts";
 import { type Registration, unknown } from "./registration.ts";
 
@@ -173,9 +173,6 @@ function toObject(resource: Registration): KubeObject {
 function storedSecret(object: KubeObject): KubeObject {
   const { stringData, data, ...rest } = object as KubeObject & { stringData?: Record<string, unknown>; data?: object };
   if (stringData === undefined) return object;
-  const encoded = Object.entries(stringData).map(([key, value]) => [
-    key,
-    value === unknown ? unknown : Buffer.from(String(value)).toString("base64"),
-  ]);
-  return { ...rest, data: { ...data, ...(Object.fromEntries(encoded) as object) } };
+  const encode = (value: unknown) => (value === unknown ? unknown : Buffer.from(String(value)).toString("base64"));
+  return { ...rest, data: { ...data, ...mapValues(stringData, encode) } };
 }

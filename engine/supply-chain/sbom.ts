@@ -5,6 +5,7 @@ import { gunzipSync } from "node:zlib";
 import { parseJson } from "../../plan/texts/index.ts";
 import { root } from "../../machine/paths.ts";
 import { inTemporaryFolder } from "../../machine/files.ts";
+import { block, paddedTo, textIn, withoutDot } from "../../oci/tar-header.ts";
 import { remembered } from "./remembered.ts";
 import { lastLines, runProcess } from "../../machine/process.ts";
 import type { Descriptor, Repository } from "../../oci/repository.ts";
@@ -183,15 +184,12 @@ function partsOfLayer(bytes: Buffer): LayerParts {
   const found: Record<string, string> = {};
   let node: string | undefined;
   const wanted = (path: string) => databases.test(path) || [...releaseFiles, nodeProgram].includes(path);
-  for (const [path, content] of filesOfTar(tar, (path) => wanted(plainPath(path)))) {
-    if (plainPath(path) === nodeProgram) node = versionInNode(content);
-    else found[plainPath(path)] = content.toString("utf8");
+  for (const [path, content] of filesOfTar(tar, (path) => wanted(withoutDot(path)))) {
+    if (withoutDot(path) === nodeProgram) node = versionInNode(content);
+    else found[withoutDot(path)] = content.toString("utf8");
   }
   return { files: found, node };
 }
-
-/** Some tools prefix each path with `./`. */
-const plainPath = (path: string) => path.replace(/^\.\//, "");
 
 /** The version string in the binary, `node.js/v24.21.0`: not every image has a variable or a label with it. */
 function versionInNode(program: Buffer): string | undefined {
@@ -215,24 +213,18 @@ export function readDpkgStatus(text: string): DebianPackage[] {
   });
 }
 
-const block = 512;
-
 /** Regular files of a tar archive whose path is wanted. @see POSIX.1-2017, pax, "ustar Interchange Format" */
 export function* filesOfTar(tar: Buffer, wanted: (path: string) => boolean): Generator<[string, Buffer]> {
   let longName: string | undefined;
   for (let at = 0; at + block <= tar.length;) {
     const header = tar.subarray(at, at + block);
     if (header[0] === 0) return;
-    const text = (from: number, length: number) =>
-      header
-        .subarray(from, from + length)
-        .toString("utf8")
-        .replace(/\0.*$/s, "");
+    const text = (from: number, length: number) => textIn(header, from, length);
     const size = parseInt(text(124, 12).trim() || "0", 8);
     const type = text(156, 1);
     const prefix = text(345, 155);
     const content = tar.subarray(at + block, at + block + size);
-    at += block + Math.ceil(size / block) * block;
+    at += block + paddedTo(size);
     if (type === "L") longName = content.toString("utf8").replace(/\0.*$/s, "");
     else if (type === "x") longName = / path=([^\n]*)\n/.exec(` ${content.toString("utf8")}`)?.[1];
     else {

@@ -46,11 +46,7 @@ export function movedFromDefault(object: ChartObject, namespace: string): ChartO
   const moved = (value: unknown): unknown => {
     if (Array.isArray(value)) return value.map(moved);
     if (typeof value !== "object" || value === null) return value;
-    const fields = Object.entries(value).map(([name, field]) => [
-      name,
-      name === "namespace" && field === "default" ? namespace : moved(field),
-    ]);
-    return Object.fromEntries(fields);
+    return mapValues(value, (field, name) => (name === "namespace" && field === "default" ? namespace : moved(field)));
   };
   return moved(object) as ChartObject;
 }

@@ -1,3 +1,5 @@
+import { mapTexts } from "../texts/index.ts";
+
 /** A user's own datasource, with the fields of Grafana's provisioning files. */
 export interface OwnDatasource<Text = unknown> {
   readonly name: string;
@@ -82,9 +84,4 @@ export function provisionedDatasources(
 }
 
 /** Grafana would treat a `$` as the start of an environment variable. */
-function literal(value: unknown): unknown {
-  if (typeof value === "string") return value.replaceAll("$", "$$$$");
-  if (Array.isArray(value)) return value.map(literal);
-  if (typeof value !== "object" || value === null) return value;
-  return Object.fromEntries(Object.entries(value).map(([key, one]) => [key, literal(one)]));
-}
+const literal = (value: unknown) => mapTexts(value, (text) => text.replaceAll("$", "$$$$"));

@@ -10,4 +10,15 @@ export { asRoot, indent, lines, prelude, putFile, shellQuote, shellText, soleRun
 export * from "./subnet.ts";
 export { kindOf, UnreadableText, withoutKubeconfig } from "./unreadable.ts";
 export * from "./yaml.ts";
-export { attempt, compareText, isMapping, listOf, mapOf, mapValues, valueAt, withoutKeys } from "./values.ts";
+export {
+  attempt,
+  compareText,
+  isMapping,
+  listOf,
+  mapOf,
+  mapTexts,
+  mapValues,
+  valueAt,
+  withoutEmptyFields,
+  withoutKeys,
+} from "./values.ts";

@@ -25,9 +25,22 @@ export function mapValues<From, To>(
   return Object.fromEntries(Object.entries(record).map(([key, value]) => [key, map(value as From, key)]));
 }
 
+/** A copy in which every string, at any depth, is replaced. */
+export function mapTexts(value: unknown, map: (text: string) => unknown): unknown {
+  if (typeof value === "string") return map(value);
+  if (Array.isArray(value)) return value.map((item) => mapTexts(item, map));
+  return isMapping(value) ? mapValues(value, (item) => mapTexts(item, map)) : value;
+}
+
 /** A copy without the given keys. */
 export function withoutKeys<Value>(record: Readonly<Record<string, Value>>, ...keys: string[]): Record<string, Value> {
   return Object.fromEntries(Object.entries(record).filter(([key]) => !keys.includes(key)));
+}
+
+/** Removes undefined fields and empty lists and mappings, which have no meaning in a stack's files. */
+export function withoutEmptyFields(mapping: object): Record<string, unknown> {
+  const isEmpty = (value: unknown) => typeof value === "object" && value !== null && Object.keys(value).length === 0;
+  return Object.fromEntries(Object.entries(mapping).filter(([, value]) => value !== undefined && !isEmpty(value)));
 }
 
 /** Orders strings by their code units, which is the same in every locale. */

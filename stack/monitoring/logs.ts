@@ -14,6 +14,8 @@ export function makeLogs({ config, provider, images }: StackContext, platform: P
   const { loki, victoriaLogs, collector } = config.monitoring;
   const namespace = platform.nameOf("monitoring");
   const priorityClassName = partPriorityClass(config.platform);
+  const { storageClassName } = platform;
+  const store = { namespace, storageClassName, retainVolume: config.storage.retain, priorityClassName };
   if (loki.enabled) {
     void pulumi.log.info(logSizingText(logSizing(config), loki));
     for (const { key, text } of logSizingProblems(config)) void pulumi.log.warn(`${key} ${text}`);
@@ -22,12 +24,9 @@ export function makeLogs({ config, provider, images }: StackContext, platform: P
       {
         ...loki,
         streams: streamsOf(config),
-        namespace,
+        ...store,
         image: images.thirdParty("loki"),
         tls: partTls("loki", config.monitoring),
-        storageClassName: platform.storageClassName,
-        retainVolume: config.storage.retain,
-        priorityClassName,
       },
       { provider },
     );
@@ -37,12 +36,9 @@ export function makeLogs({ config, provider, images }: StackContext, platform: P
       "victoria-logs",
       {
         ...victoriaLogs,
-        namespace,
+        ...store,
         image: images.thirdParty("victoria-logs"),
         tls: partTls("victoriaLogs", config.monitoring),
-        storageClassName: platform.storageClassName,
-        retainVolume: config.storage.retain,
-        priorityClassName,
       },
       { provider },
     );

@@ -1,3 +1,4 @@
+import { mapValues } from "../../../plan/texts/index.ts";
 import type { Typed } from "./compose-file.ts";
 
 /** A variable of a Compose file that has no value. */
@@ -32,11 +33,7 @@ export function withVariables(
   if (value === null) return null;
   if (Array.isArray(value))
     return (value as Typed[]).map((item, index) => withVariables(item, variables, unset, [...path, index]));
-  const entries = Object.entries(value).map(([key, item]) => [
-    key,
-    withVariables(item, variables, unset, [...path, key]),
-  ]);
-  return Object.fromEntries(entries) as Typed;
+  return mapValues(value, (item: Typed, key) => withVariables(item, variables, unset, [...path, key]));
 }
 
 /** Names of the variables that a part of a Compose file refers to. */

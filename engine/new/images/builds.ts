@@ -2,7 +2,7 @@ import { join } from "node:path/posix";
 import type { ComposeService, ProjectFiles, Tell } from "../app.ts";
 import { isTypedMap, pairsOf, textsOf, type TypedMap } from "../compose/compose-file.ts";
 import { fromStack } from "../compose/compose-paths.ts";
-import { withoutUndefined } from "../mappings.ts";
+import { withoutEmptyFields } from "../../../plan/texts/index.ts";
 import type { ImageToRead } from "./read-images.ts";
 import { baseOfDockerfile, copiesTo, portOfDockerfile, userInstruction, userOfDockerfile } from "./dockerfile.ts";
 
@@ -37,7 +37,7 @@ export function buildsOf(
       names.set(key, label);
       const hidden = Object.entries(args).filter(([argument, value]) => isSecret(argument, value));
       for (const [argument, value] of hidden) secrets[`images.builds.${label}.args.${argument}`] = value;
-      builds[label] = withoutUndefined({
+      builds[label] = withoutEmptyFields({
         context: fromStack(folder, context),
         dockerfile: dockerfile && fromStack(fromStack(folder, context), dockerfile),
         args: { ...args, ...Object.fromEntries(hidden.map(([argument]) => [argument, { secure: "unset" }])) },

@@ -1,7 +1,9 @@
-import { type Selector, selects } from "../../objects/index.ts";
+import { selects } from "../../objects/index.ts";
 import type { Labels } from "../../calls/index.ts";
 import { foundTarget } from "./found-cluster.ts";
 import type { OwnTarget } from "./own-targets.ts";
+
+type Selector = Parameters<typeof selects>[0];
 
 interface Metadata {
   readonly name: string;
