@@ -9,7 +9,7 @@ import {
   named,
   type OwnTarget,
 } from "../plan/monitoring/scrape/index.ts";
-import type { Slice, StackFile } from "../config/schema/slice.ts";
+import type { Slice, StackKeys } from "../config/schema/slice.ts";
 
 /** Reads a path of the API server; undefined if nothing exists there. */
 export type ReadApiPath = <Value>(path: string) => Promise<Value | undefined>;
@@ -29,7 +29,7 @@ type MonitoringKeys = "prometheus.serviceMonitors" | "kubeStateMetrics.enabled" 
 export function monitoredNamespaces({
   namespaces,
   monitoring,
-}: Slice<StackFile, "namespaces.*" | `monitoring.${MonitoringKeys}`>): MonitoredNamespaces {
+}: Slice<StackKeys, "namespaces.*" | `monitoring.${MonitoringKeys}`>): MonitoredNamespaces {
   const { kubeStateMetrics, nodeExporter, prometheus } = monitoring;
   return {
     own: Object.values(namespaces),

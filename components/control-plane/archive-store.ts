@@ -2,6 +2,7 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import type { ArchiveStore, S3Store } from "../../plan/control-plane/care/index.ts";
 import { restrictedContainer } from "../platform/restricted.ts";
+import { fromSecret } from "../platform/secret-environment.ts";
 import { carePaths } from "./care-job.ts";
 
 type Container = k8s.types.input.core.v1.Container;
@@ -122,10 +123,7 @@ export class ArchiveVolume extends pulumi.ComponentResource {
       RCLONE_CONFIG_STORE_NO_CHECK_BUCKET: "true",
       ...(own ? { RCLONE_CA_CERT: caFile } : {}),
     };
-    const secret = (variable: string, key: string) => ({
-      name: variable,
-      valueFrom: { secretKeyRef: { name: secretName, key } },
-    });
+    const secret = (variable: string, key: string) => fromSecret(variable, secretName, key);
     const ca = { secret: { secretName, defaultMode: 0o400, items: [{ key: "ca.crt", path: "ca.crt" }] } };
     return {
       env: [

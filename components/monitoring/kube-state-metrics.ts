@@ -1,4 +1,4 @@
-import * as k8s from "@pulumi/kubernetes";
+import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { parts, type PartTls, ports, webConfigFile, webConfigFolder } from "../../plan/parts/index.ts";
 import { namespacedResources, serviceFlags, watchedResources, watchRules } from "../../plan/monitoring/index.ts";

@@ -1,4 +1,4 @@
-import * as k8s from "@pulumi/kubernetes";
+import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { parts } from "../../plan/parts/index.ts";
 import { contentHash } from "../../plan/texts/index.ts";

@@ -1,5 +1,5 @@
 import { dirname } from "node:path/posix";
-import * as k8s from "@pulumi/kubernetes";
+import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import { collectorConfigFile, collectorMemory, parts, type PartTls, ports } from "../../plan/parts/index.ts";
 import type { Party } from "../../plan/calls/index.ts";

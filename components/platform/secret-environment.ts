@@ -57,6 +57,6 @@ function encoded(texts: Texts): Record<string, pulumi.Output<string>> {
   return mapValues(texts, (text) => pulumi.secret(text).apply((plain) => Buffer.from(plain).toString("base64")));
 }
 
-function fromSecret(variable: string, name: pulumi.Input<string>, key: string): EnvVar {
+export function fromSecret(variable: string, name: pulumi.Input<string>, key: string): EnvVar {
   return { name: variable, valueFrom: { secretKeyRef: { name, key } } };
 }

@@ -136,7 +136,7 @@ const scrape = forms(
 );
 
 /** Whether it is scraped, with path and port. */
-interface Scrape {
+export interface Scrape {
   readonly wanted: boolean;
   readonly path?: string | undefined;
   readonly port?: number | undefined;

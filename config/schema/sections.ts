@@ -84,6 +84,7 @@ export const sections = {
 } as const;
 
 export type SectionName = keyof typeof sections;
+export type ParsedSections = { readonly [Name in SectionName]: z.output<(typeof sections)[Name]> };
 export type Images = z.infer<typeof imagesSchema>;
 export type ChartSettings = z.infer<typeof chartsSchema>;
 export type Security = z.infer<typeof securitySchema>;

@@ -1,10 +1,33 @@
 import type { z } from "zod";
-import type { sections } from "./sections.ts";
+import type { chartsSchema } from "./additions.ts";
+import type { deliverySchema } from "./delivery.ts";
+import type { imagesSchema } from "./images.ts";
+import type { jobSchema } from "./jobs.ts";
+import type { meshSchema } from "./mesh.ts";
+import type { monitoringSchema } from "./monitoring.ts";
+import type { ingressSchema, namespacesSchema, platformSchema } from "./platform.ts";
+import type { securitySchema } from "./security.ts";
+import type { serviceSchema } from "./services.ts";
+import type { storageSchema } from "./storage.ts";
 
-/** The sections of a stack file, as its schema returns them. */
-export type StackFile = { readonly [Name in keyof typeof sections]: z.output<(typeof sections)[Name]> };
-export type ServiceKeys = StackFile["services"][string];
-export type JobKeys = StackFile["jobs"][string];
+/** The sections that plans read. Listed by schema, as the type of `sections` is too large for the library's declarations. */
+export interface StackKeys {
+  readonly platform: z.output<typeof platformSchema>;
+  readonly images: z.output<typeof imagesSchema>;
+  readonly services: Record<string, ServiceKeys>;
+  readonly jobs: Record<string, JobKeys>;
+  readonly charts: z.output<typeof chartsSchema>;
+  readonly namespaces: z.output<typeof namespacesSchema>;
+  readonly security: z.output<typeof securitySchema>;
+  readonly storage: z.output<typeof storageSchema>;
+  readonly ingress: z.output<typeof ingressSchema>;
+  readonly monitoring: z.output<typeof monitoringSchema>;
+  readonly mesh: z.output<typeof meshSchema>;
+  readonly delivery: z.output<typeof deliverySchema>;
+}
+
+export type ServiceKeys = z.output<typeof serviceSchema>;
+export type JobKeys = z.output<typeof jobSchema>;
 
 /** The values of a schema. */
 export type ValueOf<Schema extends z.ZodType> = Frozen<z.output<Schema>>;
@@ -14,7 +37,7 @@ export type ValueOf<Schema extends z.ZodType> = Frozen<z.output<Schema>>;
  *
  * A path is required, unless a key ends with `?`. `*` is every key of a mapping, and `{}` none of them.
  *
- * @example Slice<StackFile, "platform" | "mesh?.mode" | "services.*.replicas?" | "backup?.{}">
+ * @example Slice<StackKeys, "platform" | "mesh?.mode" | "services.*.replicas?" | "security.signatures?.{}">
  */
 export type Slice<Keys, Paths extends string> = [Paths] extends [never]
   ? Frozen<Keys>

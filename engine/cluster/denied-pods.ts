@@ -1,16 +1,10 @@
 import type { Kubectl } from "./kubectl.ts";
 import type { KubeObject } from "../program/objects.ts";
 import { getPermitted } from "./read-objects.ts";
+import type { LiveEvent } from "./live-fields.ts";
 
 /** Permanent denials. A quota may have headroom later, and a missing ServiceAccount may still be created. */
 const lasting = /violates PodSecurity|denied (?:the )?request/;
-
-interface CreateEvent {
-  readonly metadata: { readonly uid?: string; readonly name: string };
-  readonly involvedObject: { readonly kind?: string; readonly namespace?: string; readonly name?: string };
-  readonly message?: string;
-  readonly count?: number;
-}
 
 /** Tracks workloads whose pods are denied by admission control. */
 export class DeniedPods {
@@ -46,12 +40,12 @@ export class DeniedPods {
 }
 
 /** Events of failed pod creations; undefined if the account cannot list events, which `up` tolerates. */
-function deniedIn(kubectl: Kubectl, where: readonly string[]): Promise<readonly CreateEvent[] | undefined> {
-  return getPermitted<CreateEvent>(kubectl, ["events", ...where, "--field-selector", "reason=FailedCreate"]);
+function deniedIn(kubectl: Kubectl, where: readonly string[]): Promise<readonly LiveEvent[] | undefined> {
+  return getPermitted<LiveEvent>(kubectl, ["events", ...where, "--field-selector", "reason=FailedCreate"]);
 }
 
 /** A Deployment's pods are created by its ReplicaSets. */
-function isAbout({ involvedObject: { kind, namespace, name = "" } }: CreateEvent, workload: KubeObject): boolean {
+function isAbout({ involvedObject: { kind, namespace, name = "" } }: LiveEvent, workload: KubeObject): boolean {
   if (namespace !== workload.metadata.namespace) return false;
   if (workload.kind !== "Deployment") return kind === workload.kind && name === workload.metadata.name;
   return kind === "ReplicaSet" && name.replace(/-[^-]+$/, "") === workload.metadata.name;

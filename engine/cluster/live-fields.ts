@@ -61,6 +61,17 @@ export interface ContainerStatus {
   readonly lastState?: { readonly terminated?: ContainerEnd };
 }
 
+export interface LiveEvent {
+  readonly metadata: { readonly name: string; readonly uid?: string; readonly creationTimestamp: string };
+  readonly involvedObject: { readonly kind?: string; readonly namespace?: string; readonly name: string };
+  readonly reason?: string;
+  readonly message?: string;
+  readonly count?: number;
+  readonly eventTime?: string | null;
+  readonly lastTimestamp?: string | null;
+  readonly series?: { readonly lastObservedTime?: string };
+}
+
 export const specOf = (object: KubeObject | undefined) => (object?.["spec"] ?? {}) as LiveSpec;
 export const statusOf = (object: KubeObject | undefined): LiveStatus => object?.["status"] ?? {};
 export const annotationsOf = ({ metadata }: Pick<KubeObject, "metadata">) => (metadata["annotations"] ?? {}) as Labels;

@@ -14,7 +14,7 @@ import type { OneOffJobs } from "../direct/index.ts";
 import { hasReadiness, type ReadinessContext, readinessOf } from "./readiness.ts";
 import { getItems } from "./read-objects.ts";
 import { deadlineExceeded, podsOf, TroubleClock, troubleMessage } from "./stuck-pods.ts";
-import { servingKinds } from "./live-fields.ts";
+import { type LiveEvent, servingKinds } from "./live-fields.ts";
 
 export interface WaitSettings {
   readonly kubectl: Kubectl;
@@ -210,14 +210,8 @@ async function refuseStuck(
   return unscheduled;
 }
 
-interface WarningEvent {
-  readonly involvedObject: { readonly namespace?: string; readonly name?: string };
-  readonly message?: string;
-  readonly lastTimestamp?: string;
-}
-
 async function timeoutMessage(kubectl: Kubectl, pending: readonly Pending[], seconds: number): Promise<string> {
-  const items = await getItems<WarningEvent>(kubectl, ["events", "-A", "--field-selector", "type=Warning"]);
+  const items = await getItems<LiveEvent>(kubectl, ["events", "-A", "--field-selector", "type=Warning"]);
   const lines = pending.map(({ object, reason }) => {
     const { namespace, name } = object.metadata;
     const last = items

@@ -2,7 +2,7 @@ import type { Kubectl } from "../cluster/kubectl.ts";
 import type { KubeObject } from "../program/objects.ts";
 import { getItems, getMany, getOne } from "../cluster/read-objects.ts";
 import { pause } from "../../machine/process.ts";
-import { statusOf } from "../cluster/live-fields.ts";
+import { type LiveEvent, statusOf } from "../cluster/live-fields.ts";
 
 export interface JobEnd {
   readonly succeeded: boolean;
@@ -68,24 +68,14 @@ async function whyFailed(kubectl: Kubectl, namespace: string, job: KubeObject): 
   ].filter((line) => line !== "");
 }
 
-interface PodEvent {
-  readonly involvedObject: { readonly name: string };
-  readonly reason?: string;
-  readonly message?: string;
-  readonly eventTime?: string | null;
-  readonly lastTimestamp?: string | null;
-  readonly series?: { readonly lastObservedTime?: string };
-  readonly metadata: { readonly creationTimestamp: string };
-}
-
 /** Maximum length of the Job's name within a pod's name. */
 const podNamePrefix = 58;
 
 /** The last warning of the scheduler or a kubelet about a Job's pods. */
 async function lastWarning(kubectl: Kubectl, namespace: string, job: string): Promise<string | undefined> {
   const selector = "--field-selector=type=Warning,involvedObject.kind=Pod";
-  const items = await getItems<PodEvent>(kubectl, ["events", "-n", namespace, selector]).catch(() => []);
-  const seen = ({ lastTimestamp, series, eventTime, metadata }: PodEvent) =>
+  const items = await getItems<LiveEvent>(kubectl, ["events", "-n", namespace, selector]).catch(() => []);
+  const seen = ({ lastTimestamp, series, eventTime, metadata }: LiveEvent) =>
     Date.parse(series?.lastObservedTime ?? lastTimestamp ?? eventTime ?? metadata.creationTimestamp);
   const last = items
     .filter(({ involvedObject }) => involvedObject.name.startsWith(`${job}-`.slice(0, podNamePrefix)))

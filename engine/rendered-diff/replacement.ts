@@ -1,6 +1,7 @@
 import type { FieldChange } from "../program/object-diff.ts";
 import { groupOf, type KubeObject } from "../program/objects.ts";
-import { at, list, podSpec, tree } from "./tree-values.ts";
+import { listOf, mapOf } from "../../plan/texts/index.ts";
+import { at, podSpec } from "./tree-values.ts";
 
 /** Immutable fields by kind. Source: the update validations of Kubernetes 1.37, pkg/apis. */
 const fixedFields: Readonly<Record<string, readonly string[]>> = {
@@ -115,14 +116,14 @@ export function lossByChange(before: KubeObject, after: KubeObject, fields: read
 }
 
 function claimsOf(object: KubeObject): string[] {
-  return list(podSpec(object)?.["volumes"])
+  return listOf(podSpec(object)?.["volumes"])
     .map((volume) => at(volume, "persistentVolumeClaim", "claimName"))
     .filter((name) => typeof name === "string");
 }
 
 function versionsOf(object: KubeObject): string[] {
   if (object.kind !== "CustomResourceDefinition") return [];
-  return list(at(object, "spec", "versions")).map((version) => String(tree(version)["name"]));
+  return listOf(at(object, "spec", "versions")).map((version) => String(mapOf(version)["name"]));
 }
 
 const units: Readonly<Record<string, number>> = { "": 1, k: 1e3, M: 1e6, G: 1e9, T: 1e12, P: 1e15 };

@@ -1,9 +1,9 @@
-import { attempt, parseYaml } from "../../plan/texts/index.ts";
+import { attempt, listOf, mapOf, parseYaml } from "../../plan/texts/index.ts";
 import type { KubeObject } from "../program/objects.ts";
 import type { RenderedChange } from "./compare.ts";
 import { redactText } from "./redact.ts";
 import type { Rendered } from "./rendered.ts";
-import { at, canonical, containersOf, list, podSpec, text, tree } from "./tree-values.ts";
+import { at, canonical, containersOf, podSpec, text } from "./tree-values.ts";
 
 /** A fact about the whole stack; `what` is shown as code and `text` as prose. */
 export interface Fact {
@@ -64,13 +64,13 @@ function routesOf({ objects }: Rendered): Map<string, string> {
     if (kind !== "VirtualService" && !/^(HTTP|GRPC|TCP|TLS)Route$/.test(kind)) continue;
     const mesh = kind === "VirtualService";
     const rules = mesh
-      ? ["http", "tls", "tcp"].flatMap((protocol) => list(at(object, "spec", protocol)))
-      : list(at(object, "spec", "rules"));
+      ? ["http", "tls", "tcp"].flatMap((protocol) => listOf(at(object, "spec", protocol)))
+      : listOf(at(object, "spec", "rules"));
     rules.forEach((rule, index) => {
       const name = at(rule, "name");
       const id = `${kind} ${metadata.namespace === undefined ? "" : `${metadata.namespace}/`}${metadata.name}`;
       const place = `${id} ${typeof name === "string" ? name : `rule ${index + 1}`}`;
-      const ends = list(at(rule, mesh ? "route" : "backendRefs"));
+      const ends = listOf(at(rule, mesh ? "route" : "backendRefs"));
       const shares = ends.map((end) => shareOf(end, mesh, ends.length)).join(", ");
       if (shares !== "") routes.set(place, shares);
     });
@@ -79,7 +79,7 @@ function routesOf({ objects }: Rendered): Map<string, string> {
 }
 
 function shareOf(end: unknown, mesh: boolean, ends: number): string {
-  const place = mesh ? tree(at(end, "destination")) : tree(end);
+  const place = mesh ? mapOf(at(end, "destination")) : mapOf(end);
   const to = mesh
     ? `${text(place["host"])}${place["subset"] === undefined ? "" : ` ${text(place["subset"])}`}`
     : text(place["name"]);
@@ -106,7 +106,7 @@ function alertsOf({ objects }: Rendered): Map<string, unknown> {
   for (const object of objects.values())
     for (const groups of ruleGroupsOf(object))
       for (const group of groups)
-        for (const rule of list(at(group, "rules"))) {
+        for (const rule of listOf(at(group, "rules"))) {
           const name = at(rule, "alert");
           if (typeof name !== "string") continue;
           // An alert may have a rule for each severity or component.
@@ -118,12 +118,12 @@ function alertsOf({ objects }: Rendered): Map<string, unknown> {
 }
 
 function ruleGroupsOf(object: KubeObject): (readonly unknown[])[] {
-  if (object.kind === "PrometheusRule") return [list(at(object, "spec", "groups"))];
+  if (object.kind === "PrometheusRule") return [listOf(at(object, "spec", "groups"))];
   if (object.kind !== "ConfigMap") return [];
-  return Object.values(tree(object["data"])).flatMap((file) => {
+  return Object.values(mapOf(object["data"])).flatMap((file) => {
     if (typeof file !== "string" || !/^groups:/m.test(file)) return [];
     // A file that only looks like rules has no alerts; the field's own change is still shown.
-    return attempt(() => [list(at(parseYaml(file, "a rule file"), "groups"))]) ?? [];
+    return attempt(() => [listOf(at(parseYaml(file, "a rule file"), "groups"))]) ?? [];
   });
 }
 
@@ -132,7 +132,7 @@ function severityOf(rule: unknown): string {
 }
 
 function changedKeys(from: unknown, to: unknown): string {
-  const keys = [...new Set([...Object.keys(tree(from)), ...Object.keys(tree(to))])];
+  const keys = [...new Set([...Object.keys(mapOf(from)), ...Object.keys(mapOf(to))])];
   const of = (rule: unknown, key: string) => {
     const value = at(rule, key);
     return value === undefined ? "(none)" : redactText(typeof value === "string" ? value : JSON.stringify(value));

@@ -1,25 +1,19 @@
+import { listOf, mapOf } from "../../plan/texts/index.ts";
+
 /** Functions for unvalidated objects: missing fields and those of another type are treated as empty. */
 export type Tree = Readonly<Record<string, unknown>>;
-
-export function tree(value: unknown): Tree {
-  return typeof value === "object" && value !== null && !Array.isArray(value) ? (value as Tree) : {};
-}
 
 export function at(value: unknown, ...path: readonly string[]): unknown {
   let here = value;
   for (const key of path) {
-    const map = tree(here);
+    const map = mapOf(here);
     here = Object.hasOwn(map, key) ? map[key] : undefined;
   }
   return here;
 }
 
-export function list(value: unknown): readonly unknown[] {
-  return Array.isArray(value) ? (value as unknown[]) : [];
-}
-
 export function texts(value: unknown): readonly string[] {
-  return list(value).map((item) => text(item));
+  return listOf(value).map((item) => text(item));
 }
 
 /** A plain value as a string; other values as JSON, in the same form everywhere. */
@@ -45,9 +39,9 @@ export function podSpec(object: unknown): Tree | undefined {
       : kind === "CronJob"
         ? at(object, "spec", "jobTemplate", "spec", "template", "spec")
         : at(object, "spec", "template", "spec");
-  return typeof found === "object" && found !== null ? tree(found) : undefined;
+  return typeof found === "object" && found !== null ? mapOf(found) : undefined;
 }
 
 export function containersOf(spec: Tree): readonly Tree[] {
-  return [...list(spec["initContainers"]), ...list(spec["containers"])].map(tree);
+  return [...listOf(spec["initContainers"]), ...listOf(spec["containers"])].map(mapOf);
 }

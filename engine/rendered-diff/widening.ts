@@ -1,6 +1,7 @@
 import { digestsLabel, signaturesLabel } from "../../plan/security/index.ts";
 import { groupOf, type KubeObject } from "../program/objects.ts";
-import { at, canonical, containersOf, list, podSpec, text, texts, tree, type Tree } from "./tree-values.ts";
+import { listOf, mapOf } from "../../plan/texts/index.ts";
+import { at, canonical, containersOf, podSpec, text, texts, type Tree } from "./tree-values.ts";
 
 /** How a change widens permissions or exposure; empty if it does not. `before` is undefined for a new object. */
 export function widening(before: KubeObject | undefined, after: KubeObject): string[] {
@@ -42,7 +43,7 @@ interface Grant {
 
 /** Each verb on each resource of a role. */
 function grantsOf(role: KubeObject | undefined): Grant[] {
-  return list(role?.["rules"]).flatMap((rule) => {
+  return listOf(role?.["rules"]).flatMap((rule) => {
     const names = texts(at(rule, "resourceNames"));
     const urls = texts(at(rule, "nonResourceURLs"));
     const groups = urls.length > 0 ? [""] : texts(at(rule, "apiGroups"));
@@ -75,12 +76,12 @@ function roleWidening(before: KubeObject | undefined, after: KubeObject): string
 
 function bindingWidening(before: KubeObject | undefined, after: KubeObject): string[] {
   const subject = (value: unknown) => {
-    const { kind, namespace, name } = tree(value);
+    const { kind, namespace, name } = mapOf(value);
     return `${text(kind)} ${namespace === undefined ? "" : `${text(namespace)}/`}${text(name)}`;
   };
-  const had = list(before?.["subjects"]).map(subject);
+  const had = listOf(before?.["subjects"]).map(subject);
   const roleChanges = before !== undefined && canonical(before["roleRef"]) !== canonical(after["roleRef"]);
-  const more = list(after["subjects"])
+  const more = listOf(after["subjects"])
     .map(subject)
     .filter((name) => roleChanges || !had.includes(name));
   const role = `${text(at(after, "roleRef", "kind"))} ${text(at(after, "roleRef", "name"))}`;
@@ -99,8 +100,8 @@ function openingsOf(policy: KubeObject | undefined): Opening[] {
     ["ingress", "from"],
     ["egress", "to"],
   ].flatMap(([direction = "", peers = ""]) =>
-    list(at(policy, "spec", direction)).flatMap((rule) => {
-      const of = (key: string) => (list(at(rule, key)).length === 0 ? [any] : list(at(rule, key)).map(canonical));
+    listOf(at(policy, "spec", direction)).flatMap((rule) => {
+      const of = (key: string) => (listOf(at(rule, key)).length === 0 ? [any] : listOf(at(rule, key)).map(canonical));
       return of(peers).flatMap((peer) => of("ports").map((port) => ({ direction, peer, port })));
     }),
   );
@@ -159,7 +160,7 @@ function meshWidening(before: KubeObject | undefined, after: KubeObject): string
   if (after.kind === "PeerAuthentication") {
     const mode = (object: KubeObject | undefined) => text(at(object, "spec", "mtls", "mode"), "UNSET");
     const weak = mode(after) !== "STRICT" && (before === undefined || mode(before) === "STRICT");
-    const portModes = (object: KubeObject | undefined) => tree(at(object, "spec", "portLevelMtls"));
+    const portModes = (object: KubeObject | undefined) => mapOf(at(object, "spec", "portLevelMtls"));
     const had = portModes(before);
     const ports = Object.entries(portModes(after)).flatMap(([port, settings]) => {
       const [from, to] = [text(at(had[port], "mode"), "UNSET"), text(at(settings, "mode"), "UNSET")];
@@ -169,7 +170,7 @@ function meshWidening(before: KubeObject | undefined, after: KubeObject): string
     return less.length === 0 ? [] : [`mTLS is no longer required: ${enumerate(less)}`];
   }
   if (after.kind === "RequestAuthentication") return before === undefined ? [] : ["the accepted token issuers change"];
-  const rules = (object: KubeObject | undefined) => list(at(object, "spec", "rules")).map(canonical);
+  const rules = (object: KubeObject | undefined) => listOf(at(object, "spec", "rules")).map(canonical);
   const action = (object: KubeObject) => text(at(object, "spec", "action"), "ALLOW");
   const denies = action(after) === "DENY";
   if (before !== undefined && action(before) !== action(after))
@@ -188,7 +189,7 @@ function serviceWidening(before: KubeObject | undefined, after: KubeObject): str
     const ports =
       type === "ClusterIP"
         ? []
-        : list(at(object, "spec", "ports")).map((port) => `${type} ${text(tree(port)["port"])}`);
+        : listOf(at(object, "spec", "ports")).map((port) => `${type} ${text(mapOf(port)["port"])}`);
     return [...ports, ...texts(at(object, "spec", "externalIPs"))];
   };
   const had = open(before);
@@ -205,13 +206,16 @@ function hostWidening(before: KubeObject | undefined, after: KubeObject): string
     ...texts(at(object, "spec", "hosts")),
     // A rule without a host, and the default backend of an Ingress, match every hostname.
     ...(object?.kind === "Ingress"
-      ? [...list(at(object, "spec", "rules")), ...(at(object, "spec", "defaultBackend") === undefined ? [] : [{}])].map(
-          (rule) => text(at(rule, "host"), anyName),
-        )
+      ? [
+          ...listOf(at(object, "spec", "rules")),
+          ...(at(object, "spec", "defaultBackend") === undefined ? [] : [{}]),
+        ].map((rule) => text(at(rule, "host"), anyName))
       : []),
-    ...(object?.kind === "HTTPRoute" && list(at(object, "spec", "hostnames")).length === 0 ? [anyName] : []),
-    ...list(at(object, "spec", "listeners")).map((one) => `${text(at(one, "hostname"), "*")}:${text(at(one, "port"))}`),
-    ...list(at(object, "spec", "servers")).flatMap((server) => texts(at(server, "hosts"))),
+    ...(object?.kind === "HTTPRoute" && listOf(at(object, "spec", "hostnames")).length === 0 ? [anyName] : []),
+    ...listOf(at(object, "spec", "listeners")).map(
+      (one) => `${text(at(one, "hostname"), "*")}:${text(at(one, "port"))}`,
+    ),
+    ...listOf(at(object, "spec", "servers")).flatMap((server) => texts(at(server, "hosts"))),
   ];
   const had = hosts(before);
   const more = hosts(after).filter((host) => !had.includes(host) && !had.includes(anyName));
@@ -225,7 +229,7 @@ function hostWidening(before: KubeObject | undefined, after: KubeObject): string
 function powersOf(spec: Tree | undefined): string[] {
   if (spec === undefined) return [];
   const host = ["hostNetwork", "hostPID", "hostIPC"].filter((key) => spec[key] === true);
-  const paths = list(spec["volumes"])
+  const paths = listOf(spec["volumes"])
     .map((volume) => at(volume, "hostPath", "path"))
     .filter((path) => path !== undefined)
     // Paths closer to the root expose more.
@@ -236,12 +240,12 @@ function powersOf(spec: Tree | undefined): string[] {
     .filter((container) => at(container, "securityContext", "privileged") === true)
     .map((container) => `privileged (${text(container["name"])})`);
   const contexts = containersOf(spec).flatMap((container) => {
-    const own = tree(container["securityContext"]);
+    const own = mapOf(container["securityContext"]);
     const setting = (key: string) => own[key] ?? at(spec, "securityContext", key);
     const seccomp = at(setting("seccompProfile"), "type");
     const found = [
       ...texts(at(own, "capabilities", "add")).map((name) => `capability ${name}`),
-      ...list(container["ports"]).flatMap((port) => {
+      ...listOf(container["ports"]).flatMap((port) => {
         const number = at(port, "hostPort");
         return number === undefined ? [] : [`port ${text(number)} of its node`];
       }),

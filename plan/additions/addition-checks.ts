@@ -12,7 +12,7 @@ import {
 } from "../calls/index.ts";
 import { type ChartObject, describe, replacementOf } from "../objects/index.ts";
 import { oneProblem, type Problem } from "../texts/index.ts";
-import type { Slice, StackFile } from "../../config/schema/slice.ts";
+import type { Slice, StackKeys } from "../../config/schema/slice.ts";
 import { annotationProblems, type ControllerSettings } from "./addition-annotations.ts";
 import { createdNamespaces } from "./addition-namespaces.ts";
 import { calledServices, servicesOf } from "./addition-services.ts";
@@ -22,7 +22,7 @@ interface Caller {
 }
 
 /** Other stack settings that manifests and charts are checked against. */
-export interface AdditionSurroundings extends Slice<StackFile, "platform" | "namespaces.*"> {
+export interface AdditionSurroundings extends Slice<StackKeys, "platform" | "namespaces.*"> {
   readonly services: Readonly<Record<string, Caller>>;
   readonly jobs: Readonly<Record<string, Caller>>;
   readonly mesh: { readonly external: Readonly<Record<string, unknown>> };

@@ -25,17 +25,17 @@ import {
   service,
   tcp,
 } from "../calls/index.ts";
-import type { Slice, StackFile } from "../../config/schema/slice.ts";
+import type { Slice, StackKeys } from "../../config/schema/slice.ts";
 import { type ExternalHosts, gatewayToExternal } from "./external-connections.ts";
 
 /** Settings of a mesh that determine network access in it. */
 type MeshSettings = MeshMode &
   ExternalHosts &
-  Slice<StackFile["mesh"], "jwt?.jwksUri?" | "jwt?.subnets?" | "kiali?.enabled" | "kiali?.expose?.{}">;
+  Slice<StackKeys["mesh"], "jwt?.jwksUri?" | "jwt?.subnets?" | "kiali?.enabled" | "kiali?.expose?.{}">;
 
 /** Stack settings that determine network access of the mesh's own components. */
 export interface MeshConnectionNeeds extends Slice<
-  StackFile,
+  StackKeys,
   "ingress.controller" | "ingress.expose?.httpPort" | "ingress.expose?.httpsPort"
 > {
   readonly mesh?: MeshSettings | undefined;

@@ -11,7 +11,7 @@ import {
   tcp,
   toAddress,
 } from "../calls/index.ts";
-import type { Slice, StackFile } from "../../config/schema/slice.ts";
+import type { Slice, StackKeys } from "../../config/schema/slice.ts";
 import type { Certified } from "./challenge-connections.ts";
 import {
   coreDnsMetricsPort,
@@ -77,7 +77,7 @@ interface ReceiverCalls {
   readonly pagerduty?: object | undefined;
 }
 
-type SignInCalls = Slice<NonNullable<StackFile["monitoring"]["signIn"]>, "issuerUrl" | "tokenUrl?" | "apiUrl?"> & {
+type SignInCalls = Slice<NonNullable<StackKeys["monitoring"]["signIn"]>, "issuerUrl" | "tokenUrl?" | "apiUrl?"> & {
   readonly outbound?: OutboundSettings | undefined;
 };
 

@@ -23,7 +23,7 @@ import {
 import { stackBackups } from "../workloads/index.ts";
 import { type CareControlPlane, carePart } from "../control-plane/care/index.ts";
 import { ingressGateway, parts, type PlatformNeeds, platformParts, type PlatformRow } from "../parts/index.ts";
-import type { Slice, StackFile } from "../../config/schema/slice.ts";
+import type { Slice, StackKeys } from "../../config/schema/slice.ts";
 import { type Certified, challengePart } from "./challenge-connections.ts";
 import { type MeshConnectionNeeds, meshPart } from "./mesh-connections.ts";
 import { type MonitoringNeeds, monitoringPart } from "./monitoring-connections.ts";
@@ -38,7 +38,7 @@ export interface PlatformSettings extends MonitoringNeeds, Pick<MeshConnectionNe
   readonly controlPlane?: CareControlPlane | undefined;
   readonly registry?: PlatformNeeds["registry"];
   readonly ingress: PlatformNeeds["ingress"] &
-    Slice<StackFile["ingress"], "controllerNamespace?" | "controllerNetwork?" | "migrateFrom?">;
+    Slice<StackKeys["ingress"], "controllerNamespace?" | "controllerNetwork?" | "migrateFrom?">;
   readonly ui?: PlatformNeeds["ui"];
 }
 

@@ -1,5 +1,5 @@
 import type { DeliveryTool } from "../choices/index.ts";
-import type { Slice, StackFile } from "../../config/schema/slice.ts";
+import type { Slice, StackKeys } from "../../config/schema/slice.ts";
 
 /** Field manager with which each tool applies objects. */
 export const fieldManagers: Readonly<Record<DeliveryTool, string>> = {
@@ -22,7 +22,7 @@ const usualNamespaces: Readonly<Record<DeliveryTool, string | undefined>> = {
 };
 
 /** Where the manifests of a stack go, and which tool applies them. */
-export type DeliverySettings = Slice<StackFile["delivery"], "tool?" | "namespace?"> & {
+export type DeliverySettings = Slice<StackKeys["delivery"], "tool?" | "namespace?"> & {
   readonly secrets?: { readonly kind: string; readonly namespace?: string | undefined } | undefined;
 };
 

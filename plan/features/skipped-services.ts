@@ -1,4 +1,5 @@
-import { type Call, calleeOf } from "../calls/index.ts";
+import { calleeOf } from "../calls/index.ts";
+import type { StartedJob } from "../jobs/index.ts";
 import type { Skipped } from "./features.ts";
 import { type ImageNeeds, imagesOfService, serviceImage } from "./required-images.ts";
 import type { ServiceImages } from "../workloads/index.ts";
@@ -8,10 +9,7 @@ interface ServiceNeeds extends ServiceImages {
   readonly volumes?: Readonly<Record<string, { readonly className?: string | undefined }>> | undefined;
 }
 
-interface Caller {
-  readonly calls?: readonly Call[] | undefined;
-  readonly call?: string | undefined;
-}
+type Caller = Pick<StartedJob, "call" | "calls">;
 
 export interface SiteLimits {
   /** Third-party images that are unavailable in the environment. */

@@ -1,5 +1,5 @@
 import { longestPasswordBytes } from "../workload/index.ts";
-import type { ServiceKeys, Slice, StackFile } from "../../config/schema/slice.ts";
+import type { ServiceKeys, Slice, StackKeys } from "../../config/schema/slice.ts";
 import { pathProblems } from "./ingress-path-checks.ts";
 import { annotationProblems } from "./ingress-annotations.ts";
 import {
@@ -24,10 +24,10 @@ interface CheckedService extends Slice<ServiceKeys, "headless" | "affinitySecond
 export interface IngressConfig {
   readonly services: Readonly<Record<string, CheckedService>>;
   readonly ingress: Slice<
-    StackFile["ingress"],
+    StackKeys["ingress"],
     "controller" | "controllerNamespace?" | "controllerNetwork?" | "migrateFrom?"
   > &
-    Slice<StackFile["ingress"], "annotations?" | "gateway.namespace?" | "gateway.listeners?.{}"> & {
+    Slice<StackKeys["ingress"], "annotations?" | "gateway.namespace?" | "gateway.listeners?.{}"> & {
       readonly expose: IngressPorts;
     };
 }

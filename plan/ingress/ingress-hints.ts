@@ -1,9 +1,9 @@
-import type { Slice, StackFile } from "../../config/schema/slice.ts";
+import type { Slice, StackKeys } from "../../config/schema/slice.ts";
 import type { IngressConfig } from "./ingress-checks.ts";
 
 /** Settings of a configuration that determine which hints there are. */
 export interface HintedIngresses extends Slice<
-  StackFile,
+  StackKeys,
   "services.*.affinitySeconds?" | "services.*.ingress?.api" | "services.*.ingress?.tls?.{}"
 > {
   readonly ingress: Pick<IngressConfig["ingress"], "annotations" | "controller" | "gateway">;

@@ -1,5 +1,5 @@
 export { jobProblems, scheduleTextProblems } from "./job-checks.ts";
 export { jobRules, maxAgeSeconds, type RunTimes } from "./job-rules.ts";
 export { type CalledService, callEnvironment, type CallSettings, callUrl, jobLabel, oneOffJobName } from "./jobs.ts";
-export { calleesOf, jobsBefore, startOrder } from "./start-order.ts";
+export { calleesOf, jobsBefore, type StartedJob, startOrder } from "./start-order.ts";
 export { nextRuns, scheduleProblem, showRun, timeZoneProblem } from "./schedule.ts";

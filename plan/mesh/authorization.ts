@@ -2,7 +2,7 @@ import { connectionIndex, type ConnectionPlan } from "../connections/index.ts";
 import { meshPorts, parts, proxyStatsPath } from "../parts/index.ts";
 import { type Connection, type Party, type Place, sameParty } from "../calls/index.ts";
 import type { Mapping } from "../objects/index.ts";
-import type { Slice, StackFile } from "../../config/schema/slice.ts";
+import type { Slice, StackKeys } from "../../config/schema/slice.ts";
 import { hasIdentity, hasProxy, type MembershipNeeds } from "./members.ts";
 import { type MeshObject, present, security } from "./routes/index.ts";
 
@@ -12,7 +12,7 @@ export interface AuthorizationNeeds extends MembershipNeeds {
   readonly namespaces: Readonly<Record<Place, string>>;
   /** The cluster's existing ingress controller. */
   readonly ingress?:
-    Slice<StackFile["ingress"], "controllerNamespace?" | "controllerNetwork?" | "gateway?.namespace?"> | undefined;
+    Slice<StackKeys["ingress"], "controllerNamespace?" | "controllerNetwork?" | "gateway?.namespace?"> | undefined;
 }
 
 /** Metrics path of the sample app, and of every scraped service. */

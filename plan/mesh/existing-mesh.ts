@@ -2,11 +2,11 @@ import { withoutCni } from "../cluster/index.ts";
 import { type Selector, selects } from "../objects/index.ts";
 import { list, oneProblem, type Problem } from "../texts/index.ts";
 import { injectionLabels, isMember, isMeshed, type MeshMode } from "../parts/index.ts";
-import type { Slice, StackFile } from "../../config/schema/slice.ts";
+import type { Slice, StackKeys } from "../../config/schema/slice.ts";
 import { gatewayApi, networking, security } from "./routes/index.ts";
 
 /** Settings that depend on the cluster's existing mesh. */
-export interface ExistingMeshNeeds extends Slice<StackFile, "jobs?.*.mesh?" | "namespaces.mesh"> {
+export interface ExistingMeshNeeds extends Slice<StackKeys, "jobs?.*.mesh?" | "namespaces.mesh"> {
   readonly mesh: MeshMode & { readonly trustDomain: string; readonly proxyImages?: readonly string[] | undefined };
   readonly services: Readonly<Record<string, { readonly route?: { readonly api: string } | undefined }>>;
 }

@@ -1,12 +1,12 @@
 import { list, type Problem } from "../texts/index.ts";
 import type { MeshMode } from "../parts/index.ts";
-import type { ServiceKeys, Slice, StackFile } from "../../config/schema/slice.ts";
+import type { ServiceKeys, Slice, StackKeys } from "../../config/schema/slice.ts";
 
 /** Settings that determine how Istio is installed, and those that depend on it. */
 export interface InstallationNeeds {
   readonly mesh: MeshMode &
     Slice<
-      StackFile["mesh"],
+      StackKeys["mesh"],
       "proxyImages?" | "charts?" | "build?" | "proxy" | "kiali.enabled" | "telemetry?.samplingPercent?"
     >;
   readonly ingress: { readonly controller: "traefik" | "istio" | "existing" };

@@ -1,9 +1,9 @@
 import { type Endpoint, isParty, type Party } from "../calls/index.ts";
 import { ingressGateway, isMember, isMeshed, type MeshMode, parts } from "../parts/index.ts";
-import type { Slice, StackFile } from "../../config/schema/slice.ts";
+import type { Slice, StackKeys } from "../../config/schema/slice.ts";
 
 /** Settings that determine which pods are in the mesh. */
-export interface MembershipNeeds extends Slice<StackFile, "services.*.mesh?" | "jobs.*.mesh?"> {
+export interface MembershipNeeds extends Slice<StackKeys, "services.*.mesh?" | "jobs.*.mesh?"> {
   readonly mesh: MeshMode;
 }
 

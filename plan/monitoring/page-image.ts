@@ -1,9 +1,9 @@
 import { type ImageCatalog, imageReference } from "../images/index.ts";
 import { pageImage } from "../parts/index.ts";
-import type { StackFile } from "../../config/schema/slice.ts";
+import type { StackKeys } from "../../config/schema/slice.ts";
 
 /** Build settings of an image, as in the stack file. */
-type Build = StackFile["images"]["builds"][string];
+type Build = StackKeys["images"]["builds"][string];
 
 interface Images<One extends Build> {
   readonly builds: Readonly<Record<string, One>>;

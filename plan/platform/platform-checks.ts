@@ -1,6 +1,6 @@
 import type { Place } from "../calls/index.ts";
 import type { Problem } from "../texts/index.ts";
-import type { Slice, StackFile } from "../../config/schema/slice.ts";
+import type { Slice, StackKeys } from "../../config/schema/slice.ts";
 
 /** Settings that can require objects outside the stack's own namespaces. */
 export interface PlatformNeeds {
@@ -9,7 +9,7 @@ export interface PlatformNeeds {
   readonly security: { readonly signatures?: unknown; readonly exemptNamespaces: readonly string[] };
   readonly storage: { readonly provisioner?: "local-path" | "existing" | undefined };
   readonly monitoring: Slice<
-    StackFile["monitoring"],
+    StackKeys["monitoring"],
     "metricsServer.enabled?" | "nodeExporter.enabled?" | "collector.agent.enabled?"
   >;
   readonly ingress: { readonly controller: "traefik" | "istio" | "existing" };

@@ -1,15 +1,12 @@
 import { isAppPlace, type Place } from "../calls/index.ts";
+import type { RightsRule } from "../workload/index.ts";
 import { lessRestrictedPlaces } from "./namespaces.ts";
 
 /** Roles in a stack's namespaces: each includes the permissions of the previous one. */
 export const accessRoles = ["viewer", "developer", "operator"] as const;
 export type AccessRole = (typeof accessRoles)[number];
 
-export interface Rule {
-  readonly apiGroups: readonly string[];
-  readonly resources: readonly string[];
-  readonly verbs: readonly string[];
-}
+export type Rule = RightsRule;
 
 const read = ["get", "list", "watch"];
 const write = ["create", "update", "patch", "delete"];

@@ -1,9 +1,9 @@
 import { isTrusted } from "../images/index.ts";
-import type { Slice, StackFile } from "../../config/schema/slice.ts";
+import type { Slice, StackKeys } from "../../config/schema/slice.ts";
 
 /** Settings that make a stack rely on third-party workloads whose images admission may reject. */
 export interface AdmissionReliance extends Slice<
-  StackFile,
+  StackKeys,
   "platform" | "images.trusted" | "security.exemptNamespaces" | "charts?.*.namespace?"
 > {
   readonly controlPlane:

@@ -1,7 +1,7 @@
 import { isAppPlace, type Place, type PodSecurityLevel } from "../calls/index.ts";
 import { injectionLabels, type MeshMode } from "../parts/index.ts";
 import { namespacesWithVolumes, type WorkloadSources } from "../workloads/index.ts";
-import type { Slice, StackFile } from "../../config/schema/slice.ts";
+import type { Slice, StackKeys } from "../../config/schema/slice.ts";
 
 /** The namespaces whose pods need more than `restricted` allows, and why. All others are `restricted`. */
 export const lessRestricted = {
@@ -28,7 +28,7 @@ export const signaturesLabel = "policy.sigstore.dev/include";
 
 /** Settings of a configuration for its namespaces. */
 export interface NamespaceNeeds
-  extends WorkloadSources, Slice<StackFile, "images.digests" | "storage.retain" | "monitoring.prometheus.enabled"> {
+  extends WorkloadSources, Slice<StackKeys, "images.digests" | "storage.retain" | "monitoring.prometheus.enabled"> {
   readonly security: NonNullable<WorkloadSources["security"]> & { readonly signatures?: unknown };
   readonly mesh?: MeshMode | undefined;
 }

@@ -5,7 +5,7 @@ import { hasEgressGateway, isMeshed, type MeshMode } from "../parts/index.ts";
 import { type CareControlPlane, careNeeds } from "../control-plane/care/index.ts";
 import type { ContainerNeeds } from "../objects/index.ts";
 import { type StackWorkload, stackWorkloads, type WorkloadSources } from "../workloads/index.ts";
-import type { StackFile } from "../../config/schema/slice.ts";
+import type { StackKeys } from "../../config/schema/slice.ts";
 
 /** The ResourceQuota of a namespace. */
 export interface Quota {
@@ -57,7 +57,7 @@ interface MeshPods extends MeshMode {
   readonly proxy: { readonly cpuMillis: number; readonly cpuLimitMillis: number; readonly memoryLimitMiB: number };
 }
 
-type ReplicatedPods = StackFile["mesh"]["istiod"];
+type ReplicatedPods = StackKeys["mesh"]["istiod"];
 
 /** The user's overrides of a quota; the other values are computed. */
 export type QuotaOverrides = { readonly [Key in keyof Quota]?: Quota[Key] | undefined };

@@ -2,13 +2,13 @@ import { monitoringSecretNames } from "../monitoring/index.ts";
 import { type GeneratedSecretSettings, pullSecretName } from "../platform/index.ts";
 import type { Place } from "../calls/index.ts";
 import { list, oneProblem, type Problem } from "../texts/index.ts";
-import type { Slice, StackFile } from "../../config/schema/slice.ts";
+import type { Slice, StackKeys } from "../../config/schema/slice.ts";
 import { needOf, type Quota, type QuotaNeeds } from "./quota.ts";
 import { beginsWithHost } from "../images/index.ts";
 
 /** Settings that the security checks read. */
 export interface SecurityNeeds extends QuotaNeeds {
-  readonly images: Slice<StackFile["images"], "registry" | "mirror?" | "trusted?" | "unavailable"> & {
+  readonly images: Slice<StackKeys["images"], "registry" | "mirror?" | "trusted?" | "unavailable"> & {
     readonly builds: Readonly<Record<string, unknown>>;
   };
   readonly namespaces: Readonly<Record<Place, string>>;

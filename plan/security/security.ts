@@ -1,4 +1,4 @@
-import type { Slice, StackFile } from "../../config/schema/slice.ts";
+import type { Slice, StackKeys } from "../../config/schema/slice.ts";
 import type { AccessGroups } from "./access-roles.ts";
 import { alwaysExempt } from "./admission.ts";
 import { createdNamespaces } from "../additions/index.ts";
@@ -22,7 +22,7 @@ import { type ContainerRange, containerRange, type Quota, type QuotaNeeds, quota
 export interface AdmissionSettings {
   readonly platform: "owned" | "shared";
   readonly images: NamespaceNeeds["images"] &
-    Slice<StackFile["images"], "mirror?" | "trusted"> & { readonly catalog: ImageCatalog };
+    Slice<StackKeys["images"], "mirror?" | "trusted"> & { readonly catalog: ImageCatalog };
   readonly mesh?: (MeshMode & { readonly proxyImages?: readonly string[] | undefined }) | undefined;
 }
 
@@ -34,7 +34,7 @@ export interface SecuritySettings
   readonly ingress: { readonly controllerNamespace?: string | undefined };
   readonly delivery?: DeliverySettings | undefined;
   readonly security: QuotaNeeds["security"] &
-    Slice<StackFile["security"], "exemptNamespaces" | "access" | "signatures?.publicKey">;
+    Slice<StackKeys["security"], "exemptNamespaces" | "access" | "signatures?.publicKey">;
   readonly controlPlane: CareControlPlane &
     (
       | { readonly mode: "existing"; readonly nodes?: number | undefined }

@@ -1,7 +1,7 @@
 import { type Call, clusterNetwork, type NetworkSettings } from "../../calls/index.ts";
 import type { Problem } from "../../texts/index.ts";
 import { workloadEntries } from "../../workloads/index.ts";
-import type { Slice, StackFile } from "../../../config/schema/slice.ts";
+import type { Slice, StackKeys } from "../../../config/schema/slice.ts";
 import { externalProblems } from "./external-checks.ts";
 import { withKnownPorts } from "./known-ports.ts";
 import { isMeshed, type MeshMode } from "../../parts/index.ts";
@@ -9,7 +9,7 @@ import { type CheckedTraffic, trafficProblems } from "./traffic-checks.ts";
 import type { ExternalHost, JwtSettings } from "./traffic-settings.ts";
 
 /** The parts of a configuration that determine traffic between services. */
-export interface TrafficConfig extends Slice<StackFile, "ingress.controller" | "monitoring.prometheus.enabled"> {
+export interface TrafficConfig extends Slice<StackKeys, "ingress.controller" | "monitoring.prometheus.enabled"> {
   readonly mesh: MeshMode & {
     readonly external: Readonly<Record<string, ExternalHost>>;
     readonly jwt?: JwtSettings | undefined;

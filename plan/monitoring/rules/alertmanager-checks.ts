@@ -1,16 +1,16 @@
 import { calledService } from "../../calls/index.ts";
 import { didYouMean, list, oneProblem, type Problem } from "../../texts/index.ts";
-import type { Slice, StackFile } from "../../../config/schema/slice.ts";
+import type { Slice, StackKeys } from "../../../config/schema/slice.ts";
 import { severities } from "./alertmanager-config.ts";
 
 interface Present {
   readonly enabled: boolean;
 }
 
-type Target = Slice<NonNullable<StackFile["monitoring"]["alertmanager"]["deadMansSwitch"]>, "url?" | "call?">;
+type Target = Slice<NonNullable<StackKeys["monitoring"]["alertmanager"]["deadMansSwitch"]>, "url?" | "call?">;
 
 interface ReceiverWanted extends Slice<
-  StackFile["monitoring"]["alertmanager"]["receivers"][string],
+  StackKeys["monitoring"]["alertmanager"]["receivers"][string],
   | "email?.smarthost"
   | "email?.username?"
   | "email?.password?"

@@ -1,6 +1,6 @@
 import { stringify } from "yaml";
 import { didYouMean, list, oneProblem, parseYaml, type Problem } from "../../texts/index.ts";
-import type { StackFile } from "../../../config/schema/slice.ts";
+import type { StackKeys } from "../../../config/schema/slice.ts";
 import { watchdog } from "./alertmanager-config.ts";
 import type { RuleText } from "./rule-files.ts";
 import { withThreshold } from "./thresholds.ts";
@@ -12,7 +12,7 @@ export interface RuleChanges {
   readonly customRules: Readonly<Record<string, CustomRule>>;
 }
 
-type CustomRule = StackFile["monitoring"]["prometheus"]["customRules"][string];
+type CustomRule = StackKeys["monitoring"]["prometheus"]["customRules"][string];
 
 interface RuleFile {
   readonly groups: readonly { readonly name: string; readonly rules: readonly ParsedRule[] }[];

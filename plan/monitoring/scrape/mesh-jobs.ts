@@ -9,12 +9,12 @@ import {
   meshPorts,
   proxyStatsPath,
 } from "../../parts/index.ts";
-import type { Slice, StackFile } from "../../../config/schema/slice.ts";
+import type { Slice, StackKeys } from "../../../config/schema/slice.ts";
 import { cniFamilies, istiodFamilies, proxyFamilies } from "./kept-series.ts";
 import { keep, podJob, type Relabelling, type ScrapeJob, selectedJob } from "./scrape-job.ts";
 
 /** Settings of a stack that determine which parts of its mesh are scraped. */
-export interface MeshJobNeeds extends Slice<StackFile, "namespaces.*" | "ingress.controller"> {
+export interface MeshJobNeeds extends Slice<StackKeys, "namespaces.*" | "ingress.controller"> {
   readonly mesh?: MeshOfJobs | undefined;
 }
 

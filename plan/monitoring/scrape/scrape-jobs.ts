@@ -1,5 +1,5 @@
 import { type Additions, placeOf, type SecuredPods } from "../../calls/index.ts";
-import type { ServiceKeys, Slice, StackFile } from "../../../config/schema/slice.ts";
+import type { ServiceKeys, Slice, StackKeys } from "../../../config/schema/slice.ts";
 import { additionJobs } from "./scraping.ts";
 import {
   isMeshed,
@@ -24,7 +24,7 @@ import { type OwnTarget, ownTargetJobs } from "./own-targets.ts";
 import { labelled, podJob, podLabels, type Relabelling, type ScrapeJob } from "./scrape-job.ts";
 
 /** Settings of a stack that determine what is scraped. */
-export interface ScrapeNeeds extends Slice<StackFile, "platform" | "namespaces.*" | "ingress.controller"> {
+export interface ScrapeNeeds extends Slice<StackKeys, "platform" | "namespaces.*" | "ingress.controller"> {
   readonly services: Readonly<
     Record<string, ScrapedService & { readonly type: string } & Slice<ServiceKeys, "versions?.{}">>
   >;

@@ -1,10 +1,10 @@
 import { oneProblem, type Problem } from "../../texts/index.ts";
-import type { Slice, StackFile } from "../../../config/schema/slice.ts";
+import type { Slice, StackKeys } from "../../../config/schema/slice.ts";
 import { type CountNeeds, nodesOf, podsOfCluster, servingPods } from "./pod-counts.ts";
 
 /** Loki's storage settings. */
 export interface LogStorage extends Slice<
-  StackFile["monitoring"]["loki"],
+  StackKeys["monitoring"]["loki"],
   "enabled" | "retentionDays" | "storageGiB" | "expectedMiBPerDay?"
 > {
   /** Object storage for the logs, instead of the volume. */

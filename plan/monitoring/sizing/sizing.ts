@@ -1,4 +1,4 @@
-import type { Slice, StackFile } from "../../../config/schema/slice.ts";
+import type { Slice, StackKeys } from "../../../config/schema/slice.ts";
 import {
   type CountNeeds,
   nodesOf,
@@ -38,11 +38,11 @@ export interface SizingNeeds extends CountNeeds {
 }
 
 type MeshOfSizing = MeshMode &
-  Slice<StackFile["mesh"], "istiod.replicas" | "egress?.replicas" | "external?.*.gateway?">;
+  Slice<StackKeys["mesh"], "istiod.replicas" | "egress?.replicas" | "external?.*.gateway?">;
 
 /** Storage settings of a Prometheus server. */
 export type StorageSettings = Slice<
-  StackFile["monitoring"]["prometheus"],
+  StackKeys["monitoring"]["prometheus"],
   "retentionDays" | "storageGiB" | "scrapeIntervalSeconds" | "memoryMiB" | "expectedSeries?"
 >;
 
