@@ -1,20 +1,10 @@
 import { createReadStream, existsSync, mkdirSync, readFileSync, statSync } from "node:fs";
 import { basename } from "node:path";
 import { type Identities, readIdentities } from "../../components/programs/etcd-care/age.mjs";
-import {
-  type ArchiveMetadata,
-  checkSnapshot,
-  type StoredFile,
-  unpackArchive,
-} from "../../components/programs/etcd-care/archive.mjs";
+import { type ArchiveMetadata, type StoredFile, unpackArchive } from "../../components/programs/etcd-care/archive.mjs";
 import type { ArchiveSource } from "../../components/programs/etcd-care/drill.mjs";
 import { parseJson } from "../../plan/texts/index.ts";
 import { ExitError } from "../../machine/errors.ts";
-
-export type { ArchiveMetadata };
-
-/** Checks the integrity of a snapshot file. @throws with the problem */
-export { checkSnapshot };
 
 /** The private keys in a file from age-keygen or `npm run backup -- keygen`. @throws ExitError, without any of the file's content */
 export function identitiesIn(file: string): Identities {

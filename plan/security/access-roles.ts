@@ -1,12 +1,15 @@
 import { isAppPlace, type Place } from "../calls/index.ts";
-import type { RightsRule } from "../workload/index.ts";
 import { lessRestrictedPlaces } from "./namespaces.ts";
 
 /** Roles in a stack's namespaces: each includes the permissions of the previous one. */
 export const accessRoles = ["viewer", "developer", "operator"] as const;
 export type AccessRole = (typeof accessRoles)[number];
 
-export type Rule = RightsRule;
+export interface Rule {
+  readonly apiGroups: readonly string[];
+  readonly resources: readonly string[];
+  readonly verbs: readonly string[];
+}
 
 const read = ["get", "list", "watch"];
 const write = ["create", "update", "patch", "delete"];

@@ -1,4 +1,4 @@
-export { type ApiRights, type RightsRule, rightsRules } from "./api-rights.ts";
+export { type ApiRights, rightsRules } from "./api-rights.ts";
 export { environmentProblems, type GeneratedSecrets } from "./environment-checks.ts";
 export { serviceHints } from "./hints.ts";
 export { homeOf } from "./home.ts";
