@@ -79,7 +79,8 @@ export async function underWrites<Result>(
   try {
     const result = await change();
     await writer.progress(5, 60);
-    const gap = Math.round(writer.longestGap().millis);
+    const pause = writer.longestGap();
+    const gap = Math.round(pause.millis);
     const vacant = seen.filter(({ names }) => names.length === 0).length;
     say(
       `${what}: ${Math.round(writer.now() / 1000)} s at load ${Math.round(loadavg()[0] ?? 0)}, ${writer.acknowledged.length} writes, ` +
@@ -90,7 +91,12 @@ export async function underWrites<Result>(
     const shared = seen.filter(({ names }) => names.length > 1);
     expect.soft(shared, "holders of the address").toEqual([]);
     if (moving) expect.soft(holders(own), "holders of the address at the end").toHaveLength(1);
-    if (!restartsOnlyServer) expect.soft(gap, "longest pause").toBeLessThan(failoverMillis);
+    const from = new Date(Date.now() - writer.now() + pause.at).toISOString();
+    const reasons = new Set(
+      writer.failed.flatMap(({ at, reason }) => (at >= pause.at && at < pause.at + gap ? [reason] : [])),
+    );
+    if (!restartsOnlyServer)
+      expect.soft(gap, `longest pause, from ${from}: ${[...reasons].join("; ")}`).toBeLessThan(failoverMillis);
     return result;
   } finally {
     clearInterval(watch);
