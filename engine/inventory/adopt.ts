@@ -133,6 +133,14 @@ export function handOver(live: KubeObject): KubeObject {
   return transferFields(live, ourManager, []);
 }
 
+/**
+ * Transfers quorum's managed fields to Pulumi, for the same reason. The provider's own manager has a random name, but at each update it takes
+ * over the fields of this one, which it uses for client-side apply.
+ */
+export function handToPulumi(live: KubeObject): KubeObject {
+  return transferFields(live, "pulumi-kubernetes", [], "Update");
+}
+
 /** The managers whose fields a transfer moves. Another one, `quorum-scale`, has the number of pods of an autoscaled workload. */
 const isMoved = (entry: ManagedFields, to: string, from: readonly string[]): boolean =>
   isPulumi(entry) ||
@@ -147,13 +155,13 @@ export function needsTransfer(live: KubeObject, to: string, from: readonly strin
  * An object whose applied fields all belong to one manager: those of quorum, of Pulumi, and of the managers in `from`. A tool only removes
  * fields that belong to it alone.
  */
-export function transferFields(live: KubeObject, to: string, from: readonly string[]): KubeObject {
+export function transferFields(live: KubeObject, to: string, from: readonly string[], operation = "Apply"): KubeObject {
   const managers = managersOf(live);
   const theirs = managers.filter((entry) => isMoved(entry, to, from));
   const [first] = theirs;
   if (first === undefined) return live;
   const fieldsV1 = theirs.map((entry) => entry.fieldsV1 ?? {}).reduce(mergeFields);
-  const merged = { ...first, manager: to, operation: "Apply", fieldsV1 };
+  const merged = { ...first, manager: to, operation, fieldsV1 };
   return {
     ...live,
     metadata: { ...live.metadata, managedFields: [...managers.filter((entry) => !theirs.includes(entry)), merged] },

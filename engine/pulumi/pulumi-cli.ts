@@ -4,6 +4,7 @@ import { parseJson } from "../../plan/texts/index.ts";
 import { kubeconfigFile } from "../cluster/cluster-access.ts";
 import { removeSystemNamespace } from "../inventory/system-namespace.ts";
 import { stackLabel } from "../../components/platform/managed-labels.ts";
+import { handToPulumi, isApplied, replaceAll } from "../inventory/adopt.ts";
 import { refuseForeign } from "../inventory/foreign.ts";
 import { findHome, OwnerQuestion } from "../inventory/find-home.ts";
 import { isOurs, plainHome, type StackHome } from "../inventory/home.ts";
@@ -102,7 +103,9 @@ async function upWith(
   const rekeyed = key === undefined ? undefined : withSshKey(exported, key);
   if (rekeyed !== undefined) await importState(onStack, rekeyed, settings);
   const inventory = state.isEmpty ? [] : await findInventory(state, settings);
-  const takesOver = state.isEmpty ? await importFromCluster(onStack, settings) : (inventory ?? []).length > 0;
+  const changedDirectly = (inventory ?? []).length > 0 ? keepKubeconfig(state, settings) : undefined;
+  const takenFrom = state.isEmpty ? await importFromCluster(onStack, settings) : changedDirectly;
+  const takesOver = takenFrom !== undefined;
   if (takesOver && targets.length > 0)
     throw new Error(
       "the direct engine created this stack, and the Pulumi CLI can only adopt it completely; run up once without --target",
@@ -113,6 +116,7 @@ async function upWith(
   const flags = [...targets, ...(isStale && !refreshesLater ? ["--refresh"] : [])];
   const env = takesOver ? adopt : {};
   await askOfLosses((args) => onStack(args, { env }), flags, state, settings);
+  if (takesOver) await takeFields(takenFrom, settings);
   const goBack = await rememberGood(state, settings);
   const change = ["up", "--yes", "--skip-preview"];
   const up = await onStack([...change, ...flags], { inherit: true, env });
@@ -246,6 +250,16 @@ async function rememberGood(state: PulumiState, settings: PulumiSettings): Promi
   };
 }
 
+/** Before the first change by the CLI: a field that the direct engine still owned would stay when it is removed from the program. */
+async function takeFields(access: KubectlTarget, settings: PulumiSettings): Promise<void> {
+  const session = await settings.session();
+  const kubectl = await openCluster(session, access);
+  const { name } = await findHome(kubectl, claimOf(session), undefined);
+  const stored = await kubectl.get([inventoryIdentity(name)]);
+  const live = await kubectl.get(stored.flatMap((one) => readInventory(one).entries));
+  await replaceAll(kubectl, live, { transfer: handToPulumi, isLeft: isApplied });
+}
+
 /** From now on the CLI's state is authoritative; a leftover inventory would give the direct engine an outdated view of the stack. */
 async function forgetInventory(access: KubectlTarget, settings: PulumiSettings): Promise<void> {
   const session = await settings.session();
@@ -257,15 +271,15 @@ async function forgetInventory(access: KubectlTarget, settings: PulumiSettings):
 
 /**
  * Fills an empty state with the direct engine's objects, or else with objects that the stack retained when it was
- * deleted. Returns whether the direct engine created them.
+ * deleted. Returns the cluster if the direct engine created them.
  */
-async function importFromCluster(onStack: OnStack, settings: PulumiSettings): Promise<boolean> {
+async function importFromCluster(onStack: OnStack, settings: PulumiSettings): Promise<KubectlTarget | undefined> {
   const session = await settings.session();
   const { resources, objects, cluster } = await evaluate(session, "preview");
-  if (cluster === undefined) return false;
+  if (cluster === undefined) return undefined;
   const kubectl = await openCluster(session, cluster);
   const home = await homeWhereReached(kubectl, session, objects);
-  if (home === undefined) return false;
+  if (home === undefined) return undefined;
   const inventoryAt = inventoryIdentity(home.name);
   const wanted = objects.map(({ object }) => identityOf(object));
   const live = new LiveObjects(await kubectl.get([inventoryAt, ...wanted]).catch(() => []));
@@ -282,7 +296,7 @@ async function importFromCluster(onStack: OnStack, settings: PulumiSettings): Pr
     const found = live.find(identityOf(desired.object));
     return found !== undefined && (madeDirectly || isLeftBehind(desired, found, home));
   });
-  if (!madeDirectly && present.length === 0) return false;
+  if (!madeDirectly && present.length === 0) return undefined;
   const file = makeImportFile(
     resources,
     present.map(({ urn, object }) => ({ urn, id: pulumiId(object) })),
@@ -293,7 +307,7 @@ async function importFromCluster(onStack: OnStack, settings: PulumiSettings): Pr
       : `${count(present.length, "object")} of the stack remained in the cluster when it was deleted: imported into the Pulumi CLI's state`,
   );
   await importObjects(onStack, file, resources, settings);
-  return madeDirectly;
+  return madeDirectly ? cluster : undefined;
 }
 
 /** Whether an object was retained when its stack was deleted, and belongs to this stack: the provider fails to create existing objects. */

@@ -1,6 +1,12 @@
 import { describe, expect, test } from "vitest";
 import { plainHome } from "../../engine/inventory/home.ts";
-import { handOver, isApplied, isPulumiManaged, withoutPulumiFields } from "../../engine/inventory/adopt.ts";
+import {
+  handOver,
+  handToPulumi,
+  isApplied,
+  isPulumiManaged,
+  withoutPulumiFields,
+} from "../../engine/inventory/adopt.ts";
 import { deletions } from "../../engine/direct/apply.ts";
 import { keepNamespacesInUse, type Removal } from "../../engine/inventory/removals.ts";
 import {
@@ -172,6 +178,13 @@ describe("adopting objects that the Pulumi CLI created", () => {
         "f:containers": { 'k:{"name":"a"}': { "f:image": {} }, 'k:{"name":"b"}': { ".": {} } },
       },
     });
+  });
+
+  test("is reversed by a transfer to the manager whose fields the provider takes over", () => {
+    const back = managers(handToPulumi(handOver(live)));
+    expect(back.map(({ manager, operation }) => `${manager} ${operation}`).at(-1)).toBe("pulumi-kubernetes Update");
+    expect(back.at(-1)?.fieldsV1).toEqual(managers(handOver(live)).at(-1)?.fieldsV1);
+    expect(isApplied(handToPulumi(handOver(live)))).toBe(false);
   });
 
   test("removes fields that only the provider owned and the program does not set", () => {
