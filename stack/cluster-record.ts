@@ -64,7 +64,8 @@ async function recordOfNewStack(stack: string, config: StackConfig): Promise<Rec
         `${name} is missing, but the stack was planned by it; restore it from Git, or write it again: ${inspect(stack)}`,
       );
     if (live === undefined && !isCi())
-      return (await readCluster(read, stack, monitoredNamespaces(config), { warn: logWarning })).record;
+      return (await readCluster(read, stack, monitoredNamespaces(config), { owner: config.owner, warn: logWarning }))
+        .record;
     void pulumi.log.info(`without a ${name} the plan depends on what the cluster answers; write it: ${inspect(stack)}`);
     return undefined;
   }).catch((error: unknown) => {
@@ -95,6 +96,7 @@ export function markRecorded(): pulumi.ResourceTransformation {
 export async function compareRecord(read: ReadApiPath, record: RecordedCluster, context: StackContext): Promise<void> {
   const { stack, config } = context;
   const { record: live } = await readCluster(read, stack, monitoredNamespaces(config), {
+    owner: config.owner,
     last: record,
     warn: () => undefined,
   });

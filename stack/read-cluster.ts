@@ -1,4 +1,4 @@
-import { stackLabel } from "../components/platform/managed-labels.ts";
+import { ownerLabel, stackLabel } from "../components/platform/managed-labels.ts";
 import {
   apiPortsOf,
   ciliumSettings,
@@ -43,6 +43,14 @@ export interface UnreadFact {
   readonly reason: string;
 }
 
+interface ReadOptions {
+  /** `quorum:owner`, which distinguishes the stack from another repository's with the same name. */
+  readonly owner?: string | undefined;
+  /** The record whose values are kept if the cluster does not respond. */
+  readonly last?: RecordedCluster | undefined;
+  readonly warn: (warning: string) => void;
+}
+
 const listedNodes = 50;
 /** Maximum number of node pools whose kubelet is queried: one per pool, as they share their configuration. */
 const mostPools = 10;
@@ -52,14 +60,12 @@ const triedNodes = 3;
 /**
  * Reads the cluster properties that a stack's plan depends on. The stack's own objects do not count: otherwise the next plan would omit
  * them.
- *
- * @param last the record whose values are kept if the cluster does not respond
  */
 export async function readCluster(
   read: ReadApiPath,
   stack: string,
   monitored: MonitoredNamespaces,
-  { last, warn }: { readonly last?: RecordedCluster | undefined; readonly warn: (warning: string) => void },
+  { owner, last, warn }: ReadOptions,
 ): Promise<{ readonly record: RecordedCluster; readonly unread: readonly UnreadFact[] }> {
   const unread: UnreadFact[] = [];
   const fact = async <Key extends keyof RecordedCluster>(
@@ -70,10 +76,11 @@ export async function readCluster(
       unread.push({ key, reason: (error as Error).message });
       return last?.[key];
     });
+  // If either side has no owner, the name decides.
+  const isOwn = ({ labels = {} }: Pick<Metadata, "labels"> = {}) =>
+    labels[stackLabel] === stack && (owner === undefined || (labels[ownerLabel] ?? owner) === owner);
   const items = async <Item extends { readonly metadata?: Metadata }>(path: string): Promise<Item[]> =>
-    ((await read<ObjectList<Item>>(path))?.items ?? []).filter(
-      ({ metadata }) => metadata?.labels?.[stackLabel] !== stack,
-    );
+    ((await read<ObjectList<Item>>(path))?.items ?? []).filter(({ metadata }) => !isOwn(metadata));
   const lists = {
     version: once(async () => (await read<{ gitVersion: string }>("/version"))?.gitVersion ?? ""),
     nodes: once(async () => (await read<ObjectList<LiveNode>>(`/api/v1/nodes?limit=${listedNodes}`)) ?? { items: [] }),
@@ -155,11 +162,11 @@ export async function readCluster(
       "ingressOnHosts",
       async () => ingressPods(await programs()).some(({ spec }) => spec.hostNetwork === true) || undefined,
     ),
-    fact("apis", async () => findApis(read, await lists.groups(), stack)),
+    fact("apis", async () => findApis(read, await lists.groups(), isOwn)),
     fact("metricsServer", async () => {
       const at = "/apis/apiregistration.k8s.io/v1/apiservices/v1beta1.metrics.k8s.io";
       const found = await read<{ readonly metadata: Metadata }>(at);
-      return found !== undefined && found.metadata.labels?.[stackLabel] !== stack;
+      return found !== undefined && !isOwn(found.metadata);
     }),
     // An API server only creates the default roles if it uses RBAC, which MicroK8s does not by default.
     fact("rbac", async () =>
@@ -275,12 +282,16 @@ async function findDns(read: ReadApiPath, kubelets: readonly KubeletConfig[]): P
 
 const gatewayApi = "gateway.networking.k8s.io";
 
-async function findApis(read: ReadApiPath, groups: readonly string[], stack: string): Promise<RecordedCluster["apis"]> {
+async function findApis(
+  read: ReadApiPath,
+  groups: readonly string[],
+  isOwn: (metadata?: Metadata) => boolean,
+): Promise<RecordedCluster["apis"]> {
   const found = knownApis.filter((api) => groups.includes(api));
   if (!found.includes(gatewayApi)) return found;
   // A user who cannot read the CRD has not created it either.
   const definition = await read<{ readonly metadata: Metadata }>(
     `/apis/apiextensions.k8s.io/v1/customresourcedefinitions/gateways.${gatewayApi}`,
   ).catch(() => undefined);
-  return definition?.metadata.labels?.[stackLabel] === stack ? found.filter((api) => api !== gatewayApi) : found;
+  return isOwn(definition?.metadata) ? found.filter((api) => api !== gatewayApi) : found;
 }

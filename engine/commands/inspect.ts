@@ -44,7 +44,7 @@ export async function inspectStack(options: Options, log: Log): Promise<void> {
   const { record, unread } = await withCluster(accessOf(config, stack), async (kubectl) => {
     const read: ReadApiPath = (at) => readPath(kubectl, at);
     await read("/version");
-    return readCluster(read, stack, monitoredNamespaces(config), { last, warn: log });
+    return readCluster(read, stack, monitoredNamespaces(config), { owner: config.owner, last, warn: log });
   });
   const name = basename(file);
   for (const line of unreadLines(unread, last !== undefined)) log(line);

@@ -121,6 +121,12 @@ describe("an existing Istio", () => {
   it("is not recorded if the stack has installed it", async () => {
     expect((await withIstio([usual], { "quorum.dev/stack": "test" })).istio).toBeUndefined();
   });
+
+  it("is recorded if another repository's stack with the same name has installed it", async () => {
+    const ofOwner = (owner: string) => withIstio([usual], { "quorum.dev/stack": "test", "quorum.dev/owner": owner });
+    expect((await ofOwner("shop-1")).istio).toBeUndefined();
+    expect((await ofOwner("blog-2")).istio).toBeDefined();
+  });
 });
 
 it.each([

@@ -44,5 +44,5 @@ export async function recordOf(sheet: Platform, more: Readonly<Record<string, ob
   const answers = { ...answersOf(sheet), ...more };
   const read = <Value>(path: string) => Promise.resolve(answerAt(answers, path) as Value | undefined);
   const namespaces = { own: ["apps", "monitoring"], serviceMonitors: [], ownExporters: [] };
-  return (await readCluster(read, "test", namespaces, { warn: () => undefined })).record;
+  return (await readCluster(read, "test", namespaces, { owner: "shop-1", warn: () => undefined })).record;
 }
