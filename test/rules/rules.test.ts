@@ -221,6 +221,17 @@ describe("the built-in rule files", () => {
     expect(ruleFileProblems(shippedRules().files)).toEqual([]);
   });
 
+  it("record the numbers of pods in the group of ServiceDown and before it, so that a page waits for no other group", () => {
+    const names = shippedRules()
+      .files.flatMap(ruleGroups)
+      .map(({ rules }) => rules.map((rule) => ("alert" in rule ? rule.alert : rule.record)))
+      .find((group) => group.includes("ServiceDown"));
+    expect(names?.slice(0, 5)).toEqual([
+      ...["workload:pods_wanted:max", "workload:pods_available:max"],
+      ...["service:pods_wanted:sum", "service:pods_available:sum", "ServiceDown"],
+    ]);
+  });
+
   it("are combined with the user's, which can be a glob", () => {
     const rules = alertRules(["test/fixtures/rules/sh*.yaml"]);
     expect(rules["shop"]).toBe(readFileSync(join(root, "test/fixtures/rules/shop.yaml"), "utf8"));

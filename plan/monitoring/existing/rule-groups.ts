@@ -9,7 +9,7 @@ import type { Relabelling } from "../scrape/index.ts";
  */
 const workloadRules = ["configured-services", "configured-workloads", "configured-jobs", "services", "jobs"];
 /** Series of data/rules/workloads.yaml that they and the dashboards need. Alerts on pods are usually part of the cluster's Prometheus. */
-const neededSeries = /^(pod:workload:info|workload:pods_|container:(cpu|memory)_)/;
+const neededSeries = /^(pod:workload:info|container:(cpu|memory)_)/;
 
 interface Rule {
   readonly record?: string;
