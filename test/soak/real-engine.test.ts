@@ -1,15 +1,8 @@
-import { spawn } from "node:child_process";
-import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
-import { homedir, tmpdir } from "node:os";
-import { delimiter, join } from "node:path";
-import { createInterface } from "node:readline";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { runProcess } from "../../machine/process.ts";
-import { findProgram } from "../../local/packages.ts";
 import { partVersion } from "../../local/toolchain/parts.ts";
-import { binaryPath, ensurePart } from "../../local/toolchain/programs.ts";
 import { OwnStack, type Sections } from "../cluster/own-stack.ts";
-import { kubeconfig, kubectl, objectsOf, root, succeed } from "../cluster/quorum.ts";
+import { kubeconfig, kubectl, objectsOf, succeed } from "../cluster/quorum.ts";
+import { RealCli } from "./real-engine/real-cli.ts";
 
 /**
  * A stack with Pulumi's real engine and its own commands: previewed, deployed, refreshed, changed, destroyed, and
@@ -17,63 +10,37 @@ import { kubeconfig, kubectl, objectsOf, root, succeed } from "../cluster/quorum
  */
 const stack = new OwnStack("real-engine");
 stack.engine = "cli";
-const folder = mkdtempSync(join(tmpdir(), "real-engine-"));
-const helpers = join(import.meta.dirname, "real-engine");
-const kubectlProgram = binaryPath("kubernetes", "kubectl");
+const cli = new RealCli();
+const { env } = cli;
 const numbers: Record<string, number | string> = {};
-const env: Record<string, string> = {};
-let provider: ReturnType<typeof spawn> | undefined;
 
-const sections = (greeting: string): Sections => ({
+const sections = (greeting: string, more = {}): Sections => ({
   images: { ...stack.images, digests: "allowed", builds: {} },
   services: {
-    web: { image: "caddy", env: { GREETING: greeting }, port: 8080, scrape: false, config: { "a.txt": "a" } },
+    web: {
+      image: "busybox",
+      command: ["sh", "-c", "trap exit TERM; httpd -f -p 8080 & wait"],
+      resources: { cpuMillis: 10 },
+      env: { GREETING: greeting, ...more },
+      port: 8080,
+      scrape: false,
+      config: { "a.txt": "a" },
+    },
   },
   jobs: { tick: { schedule: "*/5 * * * *", call: "web/" } },
 });
 
-/** Whether this machine has Pulumi's own provider, as the CLI would find it. */
-function ownProvider(): boolean {
-  const plugins = join(process.env["PULUMI_HOME"] ?? join(homedir(), ".pulumi"), "plugins");
-  const installed = existsSync(plugins) && readdirSync(plugins).some((name) => name.startsWith("resource-kubernetes-"));
-  return installed || findProgram("pulumi-resource-kubernetes") !== undefined;
-}
-
-/** Starts this directory's provider, and makes the engine use it. */
-async function startProvider(): Promise<void> {
-  const began = spawn(process.execPath, [join(helpers, "kubernetes-provider.ts")], {
-    env: { ...process.env, KUBECONFIG: kubeconfig, KUBECTL: kubectlProgram },
-    stdio: ["ignore", "pipe", "inherit"],
-  });
-  provider = began;
-  for await (const line of createInterface({ input: began.stdout })) {
-    env["PULUMI_DEBUG_PROVIDERS"] = `kubernetes:${line}`;
-    return;
-  }
-  throw new Error("the provider ended before it listened");
-}
-
 beforeAll(async () => {
-  await ensurePart("pulumi", console.log);
-  const script = `#!/bin/sh\nexec "${process.execPath}" "${join(helpers, "pulumi.ts")}" "$@"\n`;
-  writeFileSync(join(folder, "pulumi"), script, { mode: 0o755 });
-  Object.assign(env, {
-    PATH: `${folder}${delimiter}${process.env["PATH"] ?? ""}`,
-    REAL_PULUMI: binaryPath("pulumi", "pulumi"),
-    PULUMI_SKIP_UPDATE_CHECK: "true",
-  });
-  const has = ownProvider();
-  if (!has) await startProvider();
+  await cli.start(["kubernetes"], kubeconfig);
   numbers["engine"] = `Pulumi ${partVersion("pulumi")}`;
-  numbers["provider"] = has ? "Pulumi's own" : "one of this repository's in its place";
+  numbers["provider"] = cli.replaced.length === 0 ? "Pulumi's own" : "a stand-in from this repository";
 });
 
 afterAll(async () => {
   try {
     await succeed(["down", ...stack.flags(sections("hello"))], env);
   } finally {
-    provider?.kill();
-    rmSync(folder, { recursive: true });
+    cli.stop();
     const lines = Object.entries(numbers).map(([what, value]) => `${what}: ${value}`);
     console.log(lines.join("\n"));
   }
@@ -120,17 +87,23 @@ test("applies changes, and re-creates objects that a refresh finds missing", asy
   const path = "jsonpath={.spec.template.spec.containers[0].env[?(@.name=='GREETING')].value}";
   expect(await kubectl(["get", "deployment", "web", "-n", stack.apps, "-o", path])).toBe("goodbye");
   await kubectl(["delete", "service", "web", "-n", stack.apps]);
-  const project = join(root, ".quorum", "pulumi");
-  const state = {
-    PULUMI_BACKEND_URL: `file://${join(root, ".quorum", "state")}`,
-    PULUMI_CONFIG_PASSPHRASE_FILE: join(root, ".quorum", "passphrase"),
-  };
-  const refresh = ["refresh", "--yes", "--non-interactive", "--stack", stack.name];
-  const refreshed = await runProcess(join(folder, "pulumi"), refresh, { cwd: project, env: { ...env, ...state } });
+  const refreshed = await cli.run(stack.name, "refresh", "--yes");
   expect(refreshed.code, refreshed.stderr + refreshed.stdout).toBe(0);
   expect(await previewed("goodbye")).toMatchObject({ create: 1 });
   await up("goodbye");
   expect(await kubectl(["get", "service", "web", "-n", stack.apps, "-o", "name"])).toBe("service/web\n");
+});
+
+test("drops a variable that the direct engine has set, after the CLI has adopted the stack", async ({ skip }) => {
+  skip(cli.replaced.length > 0, "only Pulumi's own provider takes over the fields of other managers");
+  const path = "jsonpath={.spec.template.spec.containers[0].env[*].name}";
+  const variables = () => kubectl(["get", "deployment", "web", "-n", stack.apps, "-o", path]);
+  const flags = () => stack.flags(sections("goodbye", { REMOVED: "1" }));
+  await succeed(["up", ...flags().slice(0, -1), "direct"], env);
+  await succeed(["up", ...flags()], env);
+  expect(await variables()).toContain("REMOVED");
+  await up("goodbye");
+  expect(await variables()).not.toContain("REMOVED");
 });
 
 test("is destroyed completely", async () => {
