@@ -49,7 +49,8 @@ it.concurrent(
     await monitoring.ready();
     await observed.up({ visitor: { calledFrom: [{ namespace }] }, services: { counter } });
     const from = ["--namespace", namespace, "--image", placeOfImage("busybox").reference, "--restart=Never"];
-    const script = `wget -q -T 20 -O - http://counter.${observed.namespace}.svc.cluster.local:8080/metrics.html; echo ended`;
+    // The option -T crashes Debian's BusyBox.
+    const script = `timeout 20 wget -O - http://counter.${observed.namespace}.svc.cluster.local:8080/metrics.html; echo ended $?`;
     await kubectl(["run", "neighbour", ...from, "--command", "--", "sh", "-c", script]);
 
     await observed.expectRequests(prometheusPod);
@@ -60,7 +61,8 @@ it.concurrent(
       const log = await kubectl(["logs", "--namespace", namespace, "neighbour"]);
       return log.includes("ended") ? log : undefined;
     });
-    expect(said).toContain("timed out");
+    // Its name resolves, and the connection hangs until the timeout.
+    expect(said).toMatch(/^Connecting to .*\([\d.]+:8080\)$[^]*^ended 143$/m);
   },
   3_600_000,
 );

@@ -196,8 +196,9 @@ export class AnyApp {
 
   async #until(what: string, seconds: number, since: number, isSo: () => Promise<boolean>): Promise<void> {
     const elapsed = () => (Date.now() - since) / 1000;
-    await eventually(what, seconds - elapsed(), async () => ((await isSo()) ? true : sleep(5000, undefined)));
+    await eventually(what, seconds - elapsed(), async () => ((await isSo()) ? true : sleep(3000, undefined)));
     console.log(`${this.#stack}: ${what}: after ${elapsed().toFixed(0)} s`);
+    expect(elapsed(), what).toBeLessThanOrEqual(seconds);
   }
 
   #quorum(...args: string[]) {

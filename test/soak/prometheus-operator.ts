@@ -97,6 +97,8 @@ const object = (apiVersion: string, kind: string, own: string, fields: object) =
   ...fields,
 });
 const securityContext = { runAsNonRoot: true, runAsUser: 65_534, fsGroup: 65_534 };
+/** Without a request, a pod gets no CPU time on a busy node, and fails its liveness probe. */
+const resources = { requests: { cpu: "30m" } };
 
 function access(): object[] {
   const rbac = "rbac.authorization.k8s.io";
@@ -121,6 +123,7 @@ function stateMetrics(): object[] {
     image: placeOfImage(app).reference,
     args: ["--resources=pods,deployments,statefulsets,daemonsets,jobs,cronjobs"],
     ports: [{ name: "http", containerPort: 8080 }],
+    resources,
   };
   const spec = { serviceAccountName: name, securityContext, containers: [container] };
   return [
@@ -144,11 +147,12 @@ function servers(pager: string): object[] {
   };
   return [
     object("v1", "Secret", `alertmanager-${name}`, { stringData: { "alertmanager.yaml": JSON.stringify(config) } }),
-    object(`${group}/v1`, "Alertmanager", name, { spec: { ...imageOf("alertmanager"), securityContext } }),
+    object(`${group}/v1`, "Alertmanager", name, { spec: { ...imageOf("alertmanager"), securityContext, resources } }),
     object(`${group}/v1`, "Prometheus", name, {
       spec: {
         ...imageOf("prometheus"),
         securityContext,
+        resources,
         serviceAccountName: name,
         podMonitorSelector: { matchLabels: labels },
         podMonitorNamespaceSelector: {},
