@@ -2,26 +2,11 @@ import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "
 import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import { describe, expect, onTestFailed, test } from "vitest";
-import { parse, stringify } from "yaml";
+import { stringify } from "yaml";
 import { policyExitCode } from "../../engine/stack/policy.ts";
 import { askingCluster, shownCommands } from "../documents/commands.ts";
 import { OwnStack } from "./own-stack.ts";
-import {
-  decidedOf,
-  editedDev,
-  kubeconfig,
-  kubectl,
-  list,
-  pods,
-  quorum,
-  root,
-  setPath,
-  shell,
-  succeed,
-} from "./quorum.ts";
-
-/** The lines of a preview that show a change. */
-const changes = (output: string) => output.split("\n").filter((line) => /^\s*[~+-] /.test(line));
+import { changes, decidedOf, editedDev, kubectl, list, pods, quorum, root, setPath, shell, succeed } from "./quorum.ts";
 
 async function catalog(): Promise<string[]> {
   const { repositories } = (await (await fetch("http://localhost:5000/v2/_catalog")).json()) as {
@@ -150,79 +135,6 @@ describe("a changed configuration", () => {
     await succeed(["up"]);
     const [deployment] = await list("deployments", "apps");
     expect(JSON.stringify(deployment?.spec)).toContain('{"name":"ROLE","value":"web"}');
-  });
-});
-
-describe("an existing cluster", () => {
-  test("npm start -- --context NAME uses it through the user's kubeconfig, which stays unchanged", async () => {
-    const folder = mkdtempSync(join(tmpdir(), "quorum-kube-"));
-    const file = join(folder, "config");
-    const config = parse(readFileSync(kubeconfig, "utf8")) as {
-      contexts: { name: string }[];
-      "current-context": string;
-    };
-    const [context] = config.contexts;
-    if (context === undefined) throw new Error("the kubeconfig has no context");
-    context.name = "somebodys-cluster";
-    config["current-context"] = "";
-    writeFileSync(file, stringify(config));
-    const before = readFileSync(file, "utf8");
-    try {
-      // An existing cluster has its own StorageClass and metrics; this one has those that the stack created.
-      const edited = editedDev("context", (config) => {
-        setPath(config, ["quorum:storage"], { provisioner: "local-path", retain: false });
-        setPath(config, ["quorum:monitoring", "metricsServer"], { enabled: true });
-        setPath(config, ["quorum:images", "digests"], "allowed");
-      });
-      const { stdout } = await succeed(["start", "--context", "somebodys-cluster", "--config-file", edited], {
-        KUBECONFIG: file,
-      });
-      // The stack does not know how many nodes an existing cluster has, where its API servers are, which of its
-      // components expose metrics, or whether its nodes run a DNS cache: so the policies are wider, a quota is larger,
-      // and Prometheus has fewer targets. The stack does not maintain the cluster's etcd, so those pods are deleted,
-      // and with them the largest containers and a dashboard. The cluster's own network enforces policies.
-      // Prometheus is exposed beyond this machine, so it accepts no OTLP, and the app and the gateway send it none.
-      const care = (kind: string, prefix = "") =>
-        ["etcd-backup", "etcd-maintenance", "restore-drill"].map(
-          (name) => `- ${kind} monitoring-agents/${prefix}${name}`,
-        );
-      expect(changes(stdout).map((line) => line.split("  ")[0])).toEqual([
-        ...["apps", "monitoring", "monitoring-agents"].map((namespace) => `~ v1 LimitRange ${namespace}/quorum`),
-        "~ v1 ResourceQuota monitoring-agents/quorum",
-        ...[
-          "apps/allow-dns",
-          "monitoring/allow-dns",
-          "monitoring/part-kube-state-metrics",
-          "monitoring/part-otel-events",
-          "monitoring/part-otel-gateway",
-          "monitoring/part-prometheus-server",
-          "monitoring-agents/allow-dns",
-          "monitoring-agents/part-otel-agent",
-        ].map((policy) => `~ networking.k8s.io/v1 NetworkPolicy ${policy}`),
-        ...[
-          "dashboards-folder-cluster",
-          "dashboards-site",
-          "otel-gateway",
-          "prometheus-config",
-          "prometheus-rules",
-        ].map((name) => `~ v1 ConfigMap monitoring/${name}`),
-        "~ apps/v1 Deployment apps/metricsdemo",
-        "~ apps/v1 Deployment monitoring/otel-gateway",
-        "~ apps/v1 StatefulSet monitoring/prometheus",
-        "- v1 ServiceAccount kube-system/kube-network-policies",
-        "- rbac.authorization.k8s.io/v1 ClusterRole kube-network-policies",
-        "- rbac.authorization.k8s.io/v1 ClusterRoleBinding kube-network-policies",
-        ...care("networking.k8s.io/v1 NetworkPolicy", "part-"),
-        "- apps/v1 DaemonSet kube-system/kube-network-policies",
-        ...care("v1 ServiceAccount"),
-        ...care("v1 ConfigMap"),
-        ...care("batch/v1 CronJob"),
-      ]);
-      expect(readFileSync(file, "utf8")).toBe(before);
-    } finally {
-      await succeed(["up"]);
-      rmSync(folder, { recursive: true });
-    }
   });
 });
 

@@ -1,49 +1,21 @@
-import { afterAll, aroundEach, beforeAll, describe, expect, test } from "vitest";
-import { Browser } from "../../engine/documents/browser.ts";
-import type { Site } from "../../plan/monitoring/site.ts";
-import { caredForEtcd } from "./etcd-care.ts";
-import { whileInterfacesStay } from "./interfaces.ts";
-import { devHere } from "./left-out.ts";
-import { eventually, query } from "./quorum.ts";
-
-const address = "http://localhost:3001/dashboards/";
-/** Tall enough for all panels of the longest dashboard, since a panel sends no query until it is visible. */
-const size = { width: 1400, height: 5000 };
-
-interface SeenPanel {
-  readonly title: string;
-  readonly words: string;
-  /** Whether it shows a graph, a number or a row, or its message for an empty result. */
-  readonly isFilled: boolean;
-}
-
-/** The visible content of each panel. */
-const panels = `[...document.querySelectorAll("main .MuiCard-root")].map((card) => {
-  const title = card.querySelector(".MuiCardHeader-root")?.innerText.trim() ?? "";
-  const words = card.innerText.trim();
-  const isAmiss = card.querySelector("[data-empty=true], [role=alert], [role=progressbar]") !== null;
-  return { title, words, isFilled: !isAmiss && (words !== title || card.querySelector("canvas") !== null) };
-})`;
-
-/** If Grafana is available, it shows the same dashboards, and this page is not deployed. */
-const isThere = devHere().monitoring.dashboards.enabled;
-const dashboards = isThere ? ((await (await fetch(`${address}data/site.json`)).json()) as Site).dashboards : [];
+import { describe, expect, test } from "vitest";
+import {
+  address,
+  dashboards,
+  expectFilled,
+  isThere,
+  panels,
+  type SeenPanel,
+  size,
+  withBrowser,
+} from "./dashboard-page.ts";
+import { eventually } from "./quorum.ts";
 
 describe.skipIf(!isThere)("dashboards in a browser:", () => {
-  let browser: Browser;
-  beforeAll(async () => {
-    await caredForEtcd();
-    // Computed once a minute, from a rate that needs another minute.
-    await eventually("the API server's objective is measured", 180, async () =>
-      (await query("count(quorum:apiserver_error_budget_remaining:ratio)")) === 2 ? true : undefined,
-    );
-    browser = await Browser.start();
-  });
-  afterAll(() => browser.end());
-  aroundEach((run) => whileInterfacesStay(run));
+  const browser = withBrowser();
 
   test("the home page describes the stack, and links to the dashboards", async () => {
-    const page = await browser.open(address, size);
+    const page = await browser().open(address, size);
     await page.settled(60);
     const words = await page.read<string>("document.body.innerText");
     for (const expected of ["Stack dev", "apps/metricsdemo", "http://localhost:9376"])
@@ -53,19 +25,11 @@ describe.skipIf(!isThere)("dashboards in a browser:", () => {
     await page.close();
   });
 
-  test.each(dashboards)("$title", async ({ uid }) => {
-    // Without automatic refresh: on a slow machine it could start before the first one is done.
-    const page = await browser.open(`${address}d/${uid}?start=30m&refresh=0s`, size);
-    await page.settled(120);
-    const seen = await page.read<SeenPanel[]>(panels);
-    expect(seen.length).toBeGreaterThan(0);
-    const empty = seen.filter(({ isFilled }) => !isFilled);
-    expect({ empty, errors: page.errors }).toEqual({ empty: [], errors: [] });
-    await page.close();
-  });
+  // test/soak/all-dashboards.test.ts opens the others; queries.test.ts runs the queries of all.
+  test("every panel of a dashboard is filled", () => expectFilled(browser(), "quorum-workloads"));
 
   test("the home page shows the sample app's requests, and links to the logs of a single workload", async () => {
-    const page = await browser.open(address, size);
+    const page = await browser().open(address, size);
     await page.settled(60);
     expect(await page.read<string>("document.body.innerText")).toMatch(
       /% errors\s+apps\/metricsdemo\s+[\d.]+ per second/,
@@ -76,7 +40,7 @@ describe.skipIf(!isThere)("dashboards in a browser:", () => {
   });
 
   test("a phone gets a menu of dashboards, whose links keep the variables", async () => {
-    const page = await browser.open(`${address}d/quorum-pods?var-namespace=apps&start=30m&refresh=0s`, {
+    const page = await browser().open(`${address}d/quorum-pods?var-namespace=apps&start=30m&refresh=0s`, {
       width: 390,
       height: 844,
     });
@@ -101,7 +65,7 @@ describe.skipIf(!isThere)("dashboards in a browser:", () => {
   });
 
   test("the query field completes names", async () => {
-    const page = await browser.open(`${address}ask`, size);
+    const page = await browser().open(`${address}ask`, size);
     await page.settled(60);
     await page.read(`document.querySelector(".cm-content").focus()`);
     for (const letter of "kube_node_inf") await page.read(`document.execCommand("insertText", false, "${letter}")`);
@@ -116,7 +80,7 @@ describe.skipIf(!isThere)("dashboards in a browser:", () => {
 
   test("a failed query is retried", async () => {
     // Without automatic refresh, which would fill the panels too.
-    const page = await browser.open(`${address}?refresh=0s`, size);
+    const page = await browser().open(`${address}?refresh=0s`, size);
     await page.settled(60);
     const breaks = `const ask = window.fetch;
       window.broken = new Set();

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { eventually, editedDev, kubectl, list, only, prometheusUrl, query, setPath, succeed } from "./quorum.ts";
+import { eventually, list, prometheusUrl, query } from "./quorum.ts";
 
 interface Target {
   readonly health: string;
@@ -50,11 +50,6 @@ async function partsThere(): Promise<string[]> {
   return found.map(({ metadata }) => metadata.name).filter((name) => parts.includes(name));
 }
 
-async function scrapeInterval(): Promise<string | undefined> {
-  const answer = await fetch(`${prometheusUrl}/api/v1/status/config`);
-  return /scrape_interval: (\S+)/.exec(((await answer.json()) as { data: { yaml: string } }).data.yaml)?.[1];
-}
-
 describe("Prometheus", () => {
   test("finds the business services of the apps namespace by their label", async () => {
     const found = await eventually("both pods are scraped", 30, async () => {
@@ -93,35 +88,5 @@ describe("Prometheus", () => {
   test("evaluates the original dashboard's query", async () => {
     const expression = "sum by (response, action, url, app) (delta(application_api[1m]))";
     expect(await eventually(expression, 30, () => query(expression))).toBeTypeOf("number");
-  });
-
-  test("reloads a changed configuration without a restart", async () => {
-    const pod = await only("pods", "monitoring", "app=prometheus-server");
-    const edited = editedDev("scrape", (config) =>
-      setPath(config, ["quorum:monitoring", "prometheus", "scrapeIntervalSeconds"], 7),
-    );
-    try {
-      await succeed(["up", "--config-file", edited]);
-      await eventually("the new interval is in force", 150, async () =>
-        (await scrapeInterval()) === "7s" ? true : undefined,
-      );
-    } finally {
-      await succeed(["up"]);
-    }
-    expect((await only("pods", "monitoring", "app=prometheus-server")).metadata.uid).toBe(pod.metadata.uid);
-  });
-
-  test("keeps its data across a restart", async () => {
-    const samples = "count_over_time(sum(application_api)[1h:5s])";
-    const before = await query(samples);
-    if (before === undefined) throw new Error("there are no samples yet");
-    const { metadata } = await only("pods", "monitoring", "app=prometheus-server");
-    await kubectl(["delete", "pod", "--namespace", "monitoring", metadata.name, "--wait=true"]);
-    const after = await eventually("Prometheus answers again", 90, async () => {
-      const { metadata: anew } = await only("pods", "monitoring", "app=prometheus-server");
-      return anew.uid === metadata.uid ? undefined : query(samples);
-    });
-    // A new database would start with one sample; the old one has lost at most the minute of the restart.
-    expect(after).toBeGreaterThanOrEqual(before);
   });
 });

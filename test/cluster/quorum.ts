@@ -202,3 +202,6 @@ export function setPath(config: Record<string, unknown>, path: readonly string[]
   if (value === undefined) delete place[last];
   else place[last] = value;
 }
+
+/** The lines of a preview that show a change. */
+export const changes = (output: string): string[] => output.split("\n").filter((line) => /^\s*[~+-] /.test(line));

@@ -1,81 +1,18 @@
 import { execFileSync } from "node:child_process";
-import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { alertRules, ruleProblems, shippedRules } from "../../components/monitoring/alert-rules.ts";
-import { careRules } from "../../plan/control-plane/care/care.ts";
 import { jobRules, maxAgeSeconds } from "../../plan/jobs/job-rules.ts";
-import { scrapeRules } from "../../plan/monitoring/scrape/prometheus.ts";
 import { ruleFileProblems, ruleGroups } from "../../plan/monitoring/rules/rule-files.ts";
-import { volumeBackupTimes } from "../../plan/platform/volume-backup.ts";
 import { binaryPath } from "../../local/toolchain/programs.ts";
 import { parseConfig } from "../../config/parse.ts";
-import { temporaryFolder } from "../engine/programs.ts";
 import { stackSections } from "../stacks.ts";
-import { failedScrapeTests } from "./failed-scrape.ts";
+import { configured, folderOfRules, testFiles, times } from "./folder.ts";
 
 const root = join(import.meta.dirname, "../..");
 const promtool = binaryPath("prometheus", "promtool");
-const times = { timeZone: "Etc/UTC", startingDeadlineSeconds: 200, activeDeadlineSeconds: 600 };
-/** The jobs and backups that the YAML tests in this directory use. */
-const configured = jobRules([
-  {
-    source: "job",
-    kind: "CronJob",
-    namespace: "apps",
-    name: "run-api-job",
-    times: { schedule: "*/1 * * * *", ...times },
-  },
-  { source: "job", kind: "CronJob", namespace: "apps", name: "nightly", times: { schedule: "@daily", ...times } },
-  { source: "job", kind: "Job", namespace: "apps", name: "pi" },
-  {
-    source: "addition",
-    kind: "CronJob",
-    namespace: "apps",
-    name: "billing",
-    times: { schedule: "*/1 * * * *", ...times },
-  },
-  {
-    source: "backup",
-    kind: "CronJob",
-    namespace: "apps",
-    name: "backup-shop-data",
-    times: { schedule: "17 2 * * *", timeZone: "Etc/UTC", ...volumeBackupTimes },
-  },
-]);
-
-/** The monitoring configuration that the tests assume. */
-const scraped = scrapeRules({
-  expectedSeries: 50_000,
-  samplesPerTarget: 20_000,
-  jobs: [{ job_name: "kubelet" }, { job_name: "kube-state-metrics", sample_limit: 150_000 }],
-  replicas: 2,
-  alertmanagers: 2,
-  expectedJobs:
-    "alertmanager apiserver coredns etcd istiod kube-controller-manager kube-proxy kube-scheduler loki traefik".split(
-      " ",
-    ),
-  balancerAddress: "192.0.2.200",
-});
-
-/** The etcd backup and maintenance settings that the tests use. */
-const cared = careRules({
-  mode: "kubeadm",
-  etcd: {
-    backup: { schedule: "17 * * * *", timeZone: "Etc/UTC", recipients: [], store: {}, keep: { last: 1, days: 1 } },
-    maintenance: {
-      enabled: true,
-      schedule: "41 * * * *",
-      timeZone: "Etc/UTC",
-      quotaPercent: 80,
-      freeMiB: 200,
-      dryRun: false,
-    },
-    drill: { enabled: true, schedule: "47 3 * * *", timeZone: "Etc/UTC", memoryMiB: 1024 },
-  },
-});
-
 interface RuleTests {
   readonly tests: {
     readonly alert_rule_test?: {
@@ -85,7 +22,6 @@ interface RuleTests {
   }[];
 }
 
-const testFiles = readdirSync(import.meta.dirname).filter((file) => file.endsWith(".yaml"));
 const alerts = shippedRules()
   .files.flatMap(ruleGroups)
   .flatMap(({ rules }) => rules.flatMap((rule) => ("alert" in rule ? [rule] : [])));
@@ -117,18 +53,6 @@ describe("every alert", () => {
   );
 });
 
-/** The rules as Prometheus gets them, and the tests, in one directory. */
-function folderOfRules(): string {
-  const folder = temporaryFolder();
-  mkdirSync(join(folder, "tests"));
-  for (const [file, text] of Object.entries(alertRules())) writeFileSync(join(folder, "tests", `${file}.yaml`), text);
-  writeFileSync(join(folder, "tests", "configured-jobs.yaml"), configured);
-  writeFileSync(join(folder, "tests", "configured-scrapes.yaml"), scraped);
-  writeFileSync(join(folder, "tests", "configured-care.yaml"), cared);
-  for (const file of testFiles) cpSync(join(import.meta.dirname, file), join(folder, "tests", `${file}.test.yaml`));
-  return join(folder, "tests");
-}
-
 // Skipped until the local run has built promtool: building it takes minutes, and unit tests take seconds.
 describe.skipIf(!existsSync(promtool))("promtool", () => {
   const run = (args: readonly string[], cwd: string) =>
@@ -147,13 +71,6 @@ describe.skipIf(!existsSync(promtool))("promtool", () => {
 
   it.each(testFiles)("finds each alert of %s firing and quiet as expected", (file) => {
     run(["test", "rules", `${file}.test.yaml`], folderOfRules());
-  });
-
-  it.each(testFiles)("finds each alert of %s still firing while a scrape fails", (file) => {
-    const folder = folderOfRules();
-    const text = readFileSync(join(import.meta.dirname, file), "utf8");
-    writeFileSync(join(folder, "failed-scrape.yaml"), failedScrapeTests(text));
-    run(["test", "rules", "failed-scrape.yaml"], folder);
   });
 });
 

@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { existsSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, it } from "vitest";
 import { stringify } from "yaml";
@@ -7,8 +7,8 @@ import { alertRules } from "../../components/monitoring/alert-rules.ts";
 import { scrapeRules } from "../../plan/monitoring/scrape/prometheus.ts";
 import { binaryPath } from "../../local/toolchain/programs.ts";
 import { temporaryFolder } from "../engine/programs.ts";
-import { type Platform, platforms } from "./platforms.ts";
-import type { Series } from "./platform-series.ts";
+import { type Platform, platforms } from "../rules/platforms.ts";
+import type { Series } from "../rules/platform-series.ts";
 
 const promtool = binaryPath("prometheus", "promtool");
 const ownJobs = ["kube-state-metrics", "prometheus"];
@@ -47,8 +47,7 @@ function run(tests: readonly object[]): void {
   execFileSync(promtool, ["test", "rules", "platform.test.yaml"], { cwd: folder, stdio: "pipe", encoding: "utf8" });
 }
 
-// Skipped until the local run has built promtool: building it takes minutes, and unit tests take seconds.
-describe.skipIf(!existsSync(promtool))("all rules, on series of", () => {
+describe("all rules, on series of", () => {
   describe.each(platforms.map((platform): [string, Platform] => [platform.name, platform]))("%s,", (_, platform) => {
     const series = { ...own, ...platform.series };
 

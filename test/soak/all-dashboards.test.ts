@@ -1,0 +1,17 @@
+import { beforeAll, describe, test } from "vitest";
+import { dashboards, expectFilled, isThere, withBrowser } from "../cluster/dashboard-page.ts";
+import { caredForEtcd } from "../cluster/etcd-care.ts";
+import { eventually, query } from "../cluster/quorum.ts";
+
+describe.skipIf(!isThere)("every panel is filled in a browser:", () => {
+  beforeAll(async () => {
+    await caredForEtcd();
+    // Computed once a minute, from a rate that needs another minute.
+    await eventually("the API server's objective is measured", 180, async () =>
+      (await query("count(quorum:apiserver_error_budget_remaining:ratio)")) === 2 ? true : undefined,
+    );
+  });
+  const browser = withBrowser();
+
+  test.each(dashboards)("$title", ({ uid }) => expectFilled(browser(), uid));
+});
