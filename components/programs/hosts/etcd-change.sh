@@ -5,7 +5,8 @@ if [ ! -e @members@/etcd.yaml ] && { [ -e /etc/kubernetes/manifests/etcd.yaml ] 
   rm -rf @made@
   mkdir @made@
   KUBEADM_INIT_DRYRUN_DIR=@made@ kubeadm init phase etcd local --dry-run --config @config@ >&2
-  awk 'NR == FNR { if (/- --initial-cluster(-state)?=/) kept = kept $0 "\n"; next } /- --initial-cluster(-state)?=/ { printf "%s", kept; kept = ""; next } { print }' /etc/kubernetes/manifests/etcd.yaml @made@/etcd.yaml > @made@/kept.yaml
+  ## With the indentation of the new manifest: one that etcd-members.sh has written has another.
+  awk '{ at = match($0, /- --initial-cluster(-state)?=/) } NR == FNR { if (at) kept[++count] = substr($0, at); next } at { while (done < count) print substr($0, 1, at - 1) kept[++done]; next } { print }' /etc/kubernetes/manifests/etcd.yaml @made@/etcd.yaml > @made@/kept.yaml
   if ! cmp -s /etc/kubernetes/manifests/etcd.yaml @made@/kept.yaml; then
     @waitForOthers@
     chmod 600 @made@/kept.yaml

@@ -423,6 +423,13 @@ describe("on a host", () => {
         expect([host.has("etc/kubernetes/quorum/etcd"), host.has(`${path}.new`)]).toEqual([false, false]);
       });
 
+      it("takes over a member whose manifest is indented differently, as on a host that had several", () => {
+        host.write(path, manifest("--listen-metrics-urls=old", grown).replace(/^ /gm, "     "));
+        answers(`cksum < ${host.root}/${path}`);
+        host.run(changed);
+        expect(host.read(path)).toBe(manifest("--listen-metrics-urls=new", grown));
+      });
+
       it("does not restart it if another member is down and the quorum would be lost", () => {
         host.write(path, manifest("--listen-metrics-urls=old", grown));
         answers(`cksum < ${host.root}/${path}`);
