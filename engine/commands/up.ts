@@ -63,12 +63,14 @@ interface Circumstances extends Pick<Session, "applied" | "ready" | "develops"> 
   readonly ranBefore?: boolean;
   /** Receives the final message: what the cluster has but its plan does not. @default the log, after everything else */
   readonly atEnd?: Log;
+  /** Whether it is a step of `resize`, which has listed how the cluster differs from its plan. @default false */
+  readonly resizes?: boolean;
 }
 
 /** Deploys the stack with the selected engine, once the images of its own components are available. */
 export async function bringObjectsUp(options: Options, log: Log, around: Circumstances = {}): Promise<Outputs> {
   const choice = await begin(options, log);
-  const round = around.ranBefore === true ? undefined : await openRound(options, choice.engine, log);
+  const round = around.ranBefore === true ? undefined : await openRound(options, choice.engine, log, around);
   const outputs =
     choice.engine === "direct"
       ? (await byDirectEngine(options, log, round, around)).outputs
@@ -85,10 +87,15 @@ export async function bringUpToDevelop(options: Options, log: Log): Promise<UpRe
 }
 
 /** The Pulumi CLI has secrets that are not known here, and reports failed SSH logins itself. */
-async function openRound(options: Options, engine: EngineName, log: Log): Promise<ClusterRound | undefined> {
+async function openRound(
+  options: Options,
+  engine: EngineName,
+  log: Log,
+  { resizes = false }: Circumstances = {},
+): Promise<ClusterRound | undefined> {
   const direct = engine === "direct";
   const { controlPlane } = loadStack(options.stack, { ...options, secrets: direct ? "required" : "available" });
-  return controlPlane.mode === "kubeadm" ? beginRound({ workspace, controlPlane, log }, direct) : undefined;
+  return controlPlane.mode === "kubeadm" ? beginRound({ workspace, controlPlane, log }, direct, resizes) : undefined;
 }
 
 async function begin(options: Options, log: Log): Promise<EngineChoice> {

@@ -22,9 +22,14 @@ export interface ClusterRound {
  * Compares the cluster with its plan, before any host is changed.
  *
  * @param entersAll whether each host must accept the SSH login
+ * @param quiet whether only differences that block `up` are reported
  * @throws with each host that denies the login, or each difference that blocks `up`
  */
-export async function beginRound(settings: OperationSettings, entersAll: boolean): Promise<ClusterRound> {
+export async function beginRound(
+  settings: OperationSettings,
+  entersAll: boolean,
+  quiet = false,
+): Promise<ClusterRound> {
   const { controlPlane, log } = settings;
   const plan = planControlPlane(controlPlane);
   const [answer] = await Promise.all([
@@ -34,11 +39,11 @@ export async function beginRound(settings: OperationSettings, entersAll: boolean
   const report = answer !== undefined && "value" in answer ? answer.value : undefined;
   const lines = answer === undefined ? [] : clusterNews(plan, answer);
   if (report?.differences.some(({ blocks }) => blocks) === true) throw new Error(lines.join("\n"));
-  for (const line of lines) log(line);
+  if (!quiet) for (const line of lines) log(line);
   return {
     releaseAddress: async () => (report === undefined ? undefined : releaseAddress(settings, plan, report)),
     tellLeft: async (last) => {
-      if (report === undefined || lines.length === 0) return;
+      if (quiet || report === undefined || lines.length === 0) return;
       const after = await askCluster(settings, plan, roundSeconds);
       const told = after !== undefined && "value" in after ? after : { value: report };
       for (const line of clusterNews(plan, told)) last(line);

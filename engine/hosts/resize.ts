@@ -5,6 +5,7 @@ import {
   afterUp,
   type ClusterState,
   formatOperation,
+  joiningHosts,
   leavingHosts,
   losesTolerance,
   movedHosts,
@@ -44,7 +45,10 @@ export async function resize(context: OperationContext): Promise<void> {
   const before = resizeBefore(input);
   const leaving = leavingHosts(plan, found);
   const done = `cluster ${plan.clusterName} has the hosts, roles and etcd members of the stack file`;
-  if (leaving.length === 0 && before.steps.length === 1) {
+  const up = () => bringUp(options, say, { resizes: true });
+  if (leaving.length === 0 && before.steps.length === 1 && joiningHosts(input).length === 0) {
+    // An earlier run may have ended during its `up`, after the last host had joined or left.
+    if (!options.show) await up();
     say(`${done}; there is nothing to resize`);
     return;
   }
@@ -63,12 +67,12 @@ export async function resize(context: OperationContext): Promise<void> {
     if (dead.includes(name)) forgetHostKey(workspace, sshAddress, settings.controlPlane.ssh.port);
   await forgetSteps(before, options);
   await runOperation(before, { ...settings, others: otherAddresses(plan, found) });
-  await bringUp(options, say);
+  await up();
   const joined = await present(context);
   refuse("the resize", resizeProblems(plan, joined, [], { volumes: [], blocked: [] }));
   await runOperation(resizeAfter({ ...input, found: joined }), { ...settings, others: otherAddresses(plan, joined) });
   // A claim that belongs to the stack is created again, without its data.
-  if (abandoned.length > 0) await bringUp(options, say);
+  if (abandoned.length > 0) await up();
   say(done);
 }
 

@@ -10,6 +10,7 @@ export { endpointHost, endpointOperation, previousEndpoint } from "./endpoint.ts
 export { type LeavingHost, leavingHosts, movedHosts } from "./leaving-hosts.ts";
 export {
   afterUp,
+  joiningHosts,
   losesTolerance,
   otherAddresses,
   promotedWorkers,

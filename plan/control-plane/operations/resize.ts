@@ -136,12 +136,21 @@ export function resizeAfter(input: ResizeInput): Operation {
   };
 }
 
+/** Hosts that `up` adds to the cluster, or whose etcd member it adds. */
+export function joiningHosts(input: ResizeInput): string[] {
+  const { plan } = input;
+  const { nodes, members } = withoutLost(input);
+  const present = new Set([...nodes.map(({ name }) => name), ...members.map(({ host }) => host)]);
+  const missing = plan.etcd.filter(({ name }) => !members.some((one) => one.name === name && !one.learner));
+  return machinesOf(plan).flatMap(({ name }) =>
+    present.has(name) && !missing.some(({ host }) => host === name) ? [] : [name],
+  );
+}
+
 /** Describes what `up` does between the two parts. */
 export function upOutline(input: ResizeInput): OperationOutline["steps"][number] {
-  const { plan } = input;
   const start = withoutLost(input);
-  const present = new Set([...start.nodes.map(({ name }) => name), ...start.members.map(({ host }) => host)]);
-  const joining = machinesOf(plan).flatMap(({ name }) => (present.has(name) ? [] : [name]));
+  const joining = joiningHosts(input);
   const change = joining.length === 0 ? "no host joins" : `${list(joining)} ${joining.length === 1 ? "joins" : "join"}`;
   return {
     host: "all hosts",

@@ -3,7 +3,13 @@ import { describe, expect, it } from "vitest";
 import { planControlPlane } from "../../../plan/control-plane/control-plane.ts";
 import type { KubeadmSettings } from "../../../plan/control-plane/layout/host-settings.ts";
 import type { ClusterState } from "../../../plan/control-plane/operations/cluster-state.ts";
-import { afterUp, resizeAfter, resizeBefore, upOutline } from "../../../plan/control-plane/operations/resize.ts";
+import {
+  afterUp,
+  joiningHosts,
+  resizeAfter,
+  resizeBefore,
+  upOutline,
+} from "../../../plan/control-plane/operations/resize.ts";
 import { asFound } from "../../../plan/control-plane/plan-change.ts";
 import { resizeProblems } from "../../../plan/control-plane/resize-problems.ts";
 import { FakeHost } from "./fake-host.ts";
@@ -46,6 +52,18 @@ function steps(change: Change): string[] {
   const up = { host: "all", what: "up" };
   return [...resizeBefore(input).steps.slice(1), up, ...after.steps].map(({ host, what }) => `${host}: ${what}`);
 }
+
+it.each<[string, Change, string[]]>([
+  ["none if nothing changes", { from: layout(three), to: layout(three) }, []],
+  ["new hosts", { from: layout(three), to: layout({ ...three, w: worker }) }, ["w"]],
+  [
+    "nodes whose etcd member is missing, as after an interrupted promotion",
+    { from: layout({ ...five, d: worker, e: worker }), to: layout(five) },
+    ["d", "e"],
+  ],
+])("the hosts that join are %s", (_, change, names) => {
+  expect(joiningHosts(inputOf(change))).toEqual(names);
+});
 
 describe("voters and failure tolerance, step by step", () => {
   it.each<[string, Change, string]>([
