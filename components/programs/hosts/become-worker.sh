@@ -5,7 +5,8 @@ wait_for @endSeconds@ closed 2379 || fail "etcd of @host@ does not stop; check t
 for data in /var/lib/etcd /var/lib/etcd[0-9]* /var/lib/events-etcd*; do rm -rf "$data/member"; done
 find /etc/kubernetes -maxdepth 1 -name '*.conf' ! -name kubelet.conf -exec rm -f {} +
 find /etc/kubernetes/pki -type f ! -path /etc/kubernetes/pki/ca.crt -exec rm -f {} +
-rm -rf /etc/kubernetes/pki/etcd
+## kubeadm keeps copies of etcd's data from upgrades in tmp.
+rm -rf /etc/kubernetes/pki/etcd /etc/kubernetes/tmp
 find @hostFolder@ -mindepth 1 -maxdepth 1 ! -name cluster ! -name lock ! -name patches ! -name network.sh ! -name 'join.*' -exec rm -rf {} +
 : > @hostFolder@/join.started
 : > @hostFolder@/join.done
