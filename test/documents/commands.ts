@@ -58,7 +58,10 @@ export const proofs: readonly Proof[] = [
   },
   { command: /^git clone \S+ && cd quorum$/, by: { "test/soak/newcomer.test.ts": /"git", \["clone"/ } },
   { command: /^npm start$/, by: { "test/cluster/setup.ts": /quorum\(\["start"\]/ } },
-  { command: /^npm start -- --context NAME$/, by: { [onCluster]: /\["start", "--context", / } },
+  {
+    command: /^npm start -- --context NAME$/,
+    by: { "test/soak/start-on-context.test.ts": /\["start", "--context", / },
+  },
   { command: /^npm start -- --stack mesh$/, by: { [meshStack]: /\["start", \.\.\.stack\]/ } },
   { command: /^curl .*:9377/, by: { [meshStack]: /commandsOf\("docs\/mesh\.md"[^]*"bash", \["-c", line\]/ } },
   { command: /^npm run local -- remove --stack mesh$/, by: { [meshStack]: /\["local", "remove", \.\.\.stack\]/ } },
