@@ -18,7 +18,7 @@ const withBoth = (rest: string) => `
     import { mkdirSync } from "node:fs";
     import { createServer } from "node:net";
     const load = async (checkout) => {
-      const names = ["cgroups", "cluster", "limits", "network", "service"];
+      const names = ["cgroups", "cluster", "kernel-limits", "network", "background-service"];
       const parts = await Promise.all(names.map((name) => import("/media/" + checkout + "/local/" + name + ".ts")));
       return Object.assign({ checkout }, ...parts);
     };

@@ -19,7 +19,7 @@ describe.skipIf(!hasNamespaces)("a locally built image", () => {
       ${programs}
       ${module(`
         import { writeFileSync } from "node:fs";
-        import { ensureImages } from "/media/a/local/images.ts";
+        import { ensureImages } from "/media/a/local/local-images.ts";
         import { FakeRegistry } from "/media/a/test/fake-registry.ts";
         const digests = [];
         for (const time of [1, 2]) {
@@ -51,7 +51,7 @@ describe.skipIf(!hasNamespaces)("a third-party image", () => {
     const said = isolated(
       `${checkouts("a")}
       ${module(`
-        import { ensureImages } from "/media/a/local/images.ts";
+        import { ensureImages } from "/media/a/local/local-images.ts";
         import { FakeRegistry } from "/media/a/test/fake-registry.ts";
         process.env.PATH = "";
         const [local, published] = [await FakeRegistry.start({ port: 5000 }), await FakeRegistry.start()];
