@@ -24,7 +24,10 @@ export function writeWhole(path: string, content: string, mode = 0o666): void {
 }
 
 /** Runs work in a new directory, whose path starts with a prefix, and deletes that directory afterwards. */
-export async function inTemporaryFolder<Result>(prefix: string, work: (folder: string) => Result | Promise<Result>) {
+export async function inTemporaryFolder<Result>(
+  prefix: string,
+  work: (folder: string) => Result | Promise<Result>,
+): Promise<Result> {
   const folder = mkdtempSync(prefix);
   try {
     return await work(folder);

@@ -1,8 +1,8 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { hostname, userInfo } from "node:os";
 import { join } from "node:path";
-import { attempt, parseJson } from "../plan/texts/index.ts";
-import type { Workspace } from "./files.ts";
+import { attempt } from "../plan/texts/index.ts";
+import { readJsonFile, type Workspace } from "./files.ts";
 import { pause } from "./process.ts";
 
 interface Holder {
@@ -102,7 +102,7 @@ function lives(holder: Holder): boolean {
 
 function readHolder(file: string): Holder | undefined {
   // If it fails, the owner died while writing the file, or has just released it; either way, the lock is free.
-  return attempt(() => parseJson(readFileSync(file, "utf8"), file) as Holder);
+  return attempt(() => readJsonFile<Holder>(file));
 }
 
 /**

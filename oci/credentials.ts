@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
-import { readFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
+import { readJsonFile } from "../machine/files.ts";
 import { attempt, parseJson } from "../plan/texts/index.ts";
 
 export interface RegistryCredentials {
@@ -27,7 +27,7 @@ export const dockerFolder = () => process.env["DOCKER_CONFIG"] ?? join(homedir()
 
 /** Docker's configuration. An unreadable file counts as missing, as it does for Docker, which reports it during a build. */
 export function readDockerConfig(folder: string): DockerConfig | undefined {
-  return attempt(() => parseJson(readFileSync(join(folder, "config.json"), "utf8"), "config.json") as DockerConfig);
+  return attempt(() => readJsonFile<DockerConfig>(join(folder, "config.json")));
 }
 
 /**
