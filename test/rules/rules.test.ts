@@ -9,7 +9,7 @@ import { ruleFileProblems, ruleGroups } from "../../plan/monitoring/rules/rule-f
 import { binaryPath } from "../../local/toolchain/programs.ts";
 import { parseConfig } from "../../config/parse.ts";
 import { stackSections } from "../stacks.ts";
-import { configured, folderOfRules, testFiles, times } from "./folder.ts";
+import { configured, folderOfRules, testFiles, times } from "./configured-rules.ts";
 
 const root = join(import.meta.dirname, "../..");
 const promtool = binaryPath("prometheus", "promtool");

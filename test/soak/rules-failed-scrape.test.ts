@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { it } from "vitest";
 import { binaryPath } from "../../local/toolchain/programs.ts";
 import { failedScrapeTests } from "../rules/failed-scrape.ts";
-import { folderOfRules, testFiles } from "../rules/folder.ts";
+import { folderOfRules, testFiles } from "../rules/configured-rules.ts";
 
 it.each(testFiles)("each alert of %s keeps firing while a scrape fails", (file) => {
   const cwd = folderOfRules();
