@@ -2,6 +2,7 @@ import { spawn } from "node:child_process";
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { setPriority, tmpdir } from "node:os";
 import { join, relative } from "node:path";
+import { readStart } from "./cluster/quorum.ts";
 import { bringUp, prepare, prepareChecks, wholeRun } from "./cluster/setup.ts";
 
 interface Counts {
@@ -207,7 +208,8 @@ export async function main(argv: string[]): Promise<number> {
       if (which === "all") lanes.push(live("unit", true));
       for (const ended of await Promise.allSettled(lanes)) if (ended.status === "rejected") throw ended.reason;
       // Unit tests run services in the directory that the last end-to-end tests remove.
-      for (const project of clusters.last) await live(project, false);
+      // Hosts that ran before the tests are kept: that project would skip its only test, and so count as failed.
+      if (!readStart().wasRunning) for (const project of clusters.last) await live(project, false);
     }
   } catch (error) {
     total.failed++;
