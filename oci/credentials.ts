@@ -31,7 +31,23 @@ export function readDockerConfig(folder: string): DockerConfig | undefined {
 }
 
 /**
- * Credentials of `docker login` for a registry: from Docker's configuration, or from its credential helper. Undefined if there are none.
+ * What `podman login` stored, by registry.
+ *
+ * @see https://github.com/containers/image/blob/main/docs/containers-auth.json.5.md
+ */
+export function podmanLogins(): NonNullable<DockerConfig["auths"]> {
+  const { REGISTRY_AUTH_FILE: chosen, XDG_RUNTIME_DIR: runtime } = process.env;
+  const usual = [
+    join(homedir(), ".config", "containers"),
+    runtime === undefined ? `/run/containers/${process.getuid?.()}` : join(runtime, "containers"),
+  ].map((place) => join(place, "auth.json"));
+  const logins = (file: string) => attempt(() => readJsonFile<DockerConfig>(file))?.auths;
+  return (chosen === undefined ? usual : [chosen]).reduce((all, file) => ({ ...all, ...logins(file) }), {});
+}
+
+/**
+ * Credentials of `docker login` for a registry: from Docker's configuration, or from its credential helper; else those of `podman login`.
+ * Undefined if there are none.
  *
  * @see https://github.com/docker/docker-credential-helpers
  */
@@ -40,7 +56,7 @@ export function dockerCredentials(registry: string, folder = dockerFolder()): Re
   const server = serverName(registry);
   const helper = credHelpers?.[server] ?? credsStore;
   if (helper !== undefined && helper !== "") return fromHelper(helper, server);
-  const { auth, identitytoken } = auths?.[server] ?? {};
+  const { auth, identitytoken } = auths?.[server] ?? podmanLogins()[registry] ?? {};
   if (identitytoken !== undefined) return { username: identityUser, password: identitytoken };
   if (auth === undefined) return undefined;
   const [username = "", ...password] = Buffer.from(auth, "base64").toString().split(":");

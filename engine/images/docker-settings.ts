@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { type RegistryCredentials, dockerFolder, readDockerConfig } from "../../oci/credentials.ts";
+import { type RegistryCredentials, dockerFolder, podmanLogins, readDockerConfig } from "../../oci/credentials.ts";
 
 const configFile = "config.json";
 
@@ -9,8 +9,14 @@ const configFile = "config.json";
  * logins, which base images may need, context, plugins and builders.
  *
  * @param server the registry, as Docker calls it
+ * @returns the variables that select these settings
  */
-export function signInApart(folder: string, server: string, { username, password }: RegistryCredentials): void {
+export function signInApart(
+  folder: string,
+  server: string,
+  { username, password }: RegistryCredentials,
+  isPodman: boolean,
+): Record<string, string> {
   const own = resolve(dockerFolder());
   const names = existsSync(own) ? readdirSync(own) : [];
   for (const name of names) if (name !== configFile) symlinkSync(join(own, name), join(folder, name));
@@ -18,9 +24,12 @@ export function signInApart(folder: string, server: string, { username, password
   const auth = Buffer.from(`${username}:${password}`).toString("base64");
   const mixed = {
     ...config,
-    auths: { ...config.auths, [server]: { auth } },
-    // With an empty helper Docker reads `auths`; with none it would ask the user's `credsStore`.
-    credHelpers: { ...config.credHelpers, [server]: "" },
+    // Podman reads no other logins once it is given a file.
+    auths: { ...config.auths, ...(isPodman && podmanLogins()), [server]: { auth } },
+    // With an empty helper Docker reads `auths`; with none it would ask the user's `credsStore`. Podman would run the empty one.
+    credHelpers: { ...config.credHelpers, [server]: isPodman ? undefined : "" },
   };
-  writeFileSync(join(folder, configFile), JSON.stringify(mixed), { mode: 0o600 });
+  const file = join(folder, configFile);
+  writeFileSync(file, JSON.stringify(mixed), { mode: 0o600 });
+  return isPodman ? { REGISTRY_AUTH_FILE: file } : { DOCKER_CONFIG: folder };
 }

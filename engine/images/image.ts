@@ -5,7 +5,7 @@ import { removeLeftovers } from "../../machine/lock.ts";
 import { lastLines, type ProcessResult, runProcess } from "../../machine/process.ts";
 import { type RegistryCredentials, serverName } from "../../oci/credentials.ts";
 import { parseImage } from "../../plan/images/index.ts";
-import { type ImageReference, parseReference } from "../../oci/reference.ts";
+import { type ImageReference, parseReference, registryUrl } from "../../oci/reference.ts";
 import { Repository } from "../../oci/repository.ts";
 import { loadImage, type ToolCluster } from "../../local/tool-clusters.ts";
 import { type BuildInputs, contentTag } from "../../components/image/context-hash.ts";
@@ -124,11 +124,13 @@ export class ImageMaker {
   }
 
   #buildAndPush(name: string, job: ImageJob): Promise<string> {
-    return this.#build(name, job, async (run, names) => {
+    return this.#build(name, job, async (run, names, isPodman) => {
+      // Docker itself uses plain HTTP for loopback addresses.
+      const plain = isPodman && registryUrl(job.reference.registry).startsWith("http:") ? ["--tls-verify=false"] : [];
       let pushed = "";
       for (const each of names) {
         this.#settings.log(`pushing ${each}`);
-        const push = await run(["push", each]);
+        const push = await run(["push", ...plain, each]);
         if (push.code !== 0) throw new Error(pushMessage(job, push));
         pushed = /digest: (sha256:[0-9a-f]{64})/.exec(push.stdout)?.[1] ?? pushed;
       }
@@ -147,7 +149,11 @@ export class ImageMaker {
   async #build<Result>(
     name: string,
     job: ImageJob,
-    use: (run: (args: readonly string[]) => Promise<ProcessResult>, names: readonly string[]) => Promise<Result>,
+    use: (
+      run: (args: readonly string[]) => Promise<ProcessResult>,
+      names: readonly string[],
+      isPodman: boolean,
+    ) => Promise<Result>,
   ): Promise<Result> {
     const { log, workspace } = this.#settings;
     const docker = await this.#settings.docker();
@@ -156,7 +162,7 @@ export class ImageMaker {
     writeFileSync(logFile, "", { mode: 0o600 });
     removeLeftovers(workspace.stateDir, "docker");
     return inTemporaryFolder(join(workspace.stateDir, `docker-${process.pid}-`), async (folder) => {
-      const env = dockerEnvironment(docker, job, folder);
+      const env: Record<string, string> = docker.host === undefined ? {} : { DOCKER_HOST: docker.host };
       const run = (args: readonly string[], extra: Readonly<Record<string, string>> = {}) => {
         const keep = (text: string) => appendFileSync(logFile, text);
         return runProcess(docker.path, args, {
@@ -169,15 +175,22 @@ export class ImageMaker {
       log(
         `building ${job.imageName} from ${relative(workspace.root, job.inputs.context) || "."} (log: ${relative(workspace.root, logFile)})`,
       );
-      const buildKit = await buildKitSetting(job, run);
+      const builder = await run(["buildx", "version"]);
+      // Not by its name: a `docker` command can call Podman.
+      const isPodman = builder.stdout.startsWith("buildah");
+      // Docker cannot build with BuildKit if its CLI plugin is missing; the legacy builder needs no plugin.
+      const isLegacy = builder.code !== 0 || job.build["builderVersion"] === "BuilderV1";
+      // In a separate file, so that credentials appear neither in a process list nor in the user's settings.
+      if (job.credentials !== undefined)
+        Object.assign(env, signInApart(folder, serverName(job.reference.registry), job.credentials, isPodman));
       const names = [job.imageName, `${withoutTag(job.imageName)}:${job.contextTag}`];
       const found = await onFoundBase(job);
       const build = await run(buildArguments(found, names, docker.network), {
         ...valuesOf(found.secretArgs, found.inputs),
-        ...buildKit,
+        ...(isLegacy && { DOCKER_BUILDKIT: "0" }),
       });
       if (build.code !== 0) throw new Error(buildMessage(job, build));
-      return await use(run, names);
+      return await use(run, names, isPodman);
     });
   }
 }
@@ -230,23 +243,6 @@ function byDigest(job: ImageJob, digest: string): string {
   return `${withoutTag(job.imageName)}@${digest}`;
 }
 
-/** Passes credentials to Docker in a separate file, so that they appear neither in a process list nor in the user's settings. */
-function dockerEnvironment(docker: DockerProgram, job: ImageJob, folder: string): Record<string, string> {
-  const env: Record<string, string> = docker.host === undefined ? {} : { DOCKER_HOST: docker.host };
-  if (job.credentials === undefined) return env;
-  signInApart(folder, serverName(job.reference.registry), job.credentials);
-  return { ...env, DOCKER_CONFIG: folder };
-}
-
-/** Docker cannot build with BuildKit if its CLI plugin is missing; the legacy builder needs no plugin. */
-async function buildKitSetting(
-  job: ImageJob,
-  run: (args: string[]) => Promise<ProcessResult>,
-): Promise<Record<string, string>> {
-  if (job.build["builderVersion"] === "BuilderV1") return { DOCKER_BUILDKIT: "0" };
-  return (await run(["buildx", "version"])).code === 0 ? {} : { DOCKER_BUILDKIT: "0" };
-}
-
 /** Resolves the base image's tag to its present digest, for the image's labels; unchanged if no registry responds. */
 async function onFoundBase(job: ImageJob): Promise<ImageJob> {
   const { BASE, BASE_DIGEST } = job.inputs.args;
@@ -285,6 +281,10 @@ function buildArguments(job: ImageJob, names: readonly string[], usualNetwork: s
 
 const noDaemon = /cannot connect to the docker daemon|error during connect|daemon is not running/i;
 
+const noTls = /HTTP response to HTTPS client/i;
+const allowHttp =
+  "add it to insecure-registries in Docker's daemon.json, or with insecure = true to Podman's registries.conf";
+
 function buildMessage(job: ImageJob, { stdout, stderr }: ProcessResult): string {
   const said = `${stdout}\n${stderr}`;
   if (noDaemon.test(said)) {
@@ -292,7 +292,9 @@ function buildMessage(job: ImageJob, { stdout, stderr }: ProcessResult): string 
   }
   const fix = /no space left on device/i.test(said)
     ? "the disk is full; free some space (docker system prune)"
-    : "fix the Dockerfile or its commands";
+    : noTls.test(said)
+      ? `the registry of a base image uses HTTP; ${allowHttp}`
+      : "fix the Dockerfile or its commands";
   return `building ${job.imageName} failed; ${fix}; its last lines:\n${lastLines(said, 20).join("\n")}`;
 }
 
@@ -300,8 +302,8 @@ function pushMessage(job: ImageJob, { stdout, stderr }: ProcessResult): string {
   const said = `${stdout}\n${stderr}`;
   const last = lastLines(stderr === "" ? said : stderr, 1).join("");
   const { registry } = job.reference;
-  if (/HTTP response to HTTPS client/i.test(said)) {
-    return `registry ${registry} uses HTTP, but Docker requires HTTPS; configure a certificate, or add it to insecure-registries in Docker's daemon.json`;
+  if (noTls.test(said)) {
+    return `registry ${registry} uses HTTP, but Docker requires HTTPS; configure a certificate, or ${allowHttp}`;
   }
   if (/denied|unauthorized|authentication required|forbidden/i.test(said)) return refusedMessage(job, last);
   if (/connection refused|no such host|i\/o timeout|no route to host/i.test(said)) {

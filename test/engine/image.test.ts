@@ -241,7 +241,9 @@ describe("an image", () => {
       docker(workspace, `cat "$DOCKER_CONFIG"/{contexts,cli-plugins}/kept >"${workspace.stateDir}/linked"`),
     );
     await maker(workspace).maker.make(image(host, { registry: { username: "me", password: "hush" } }));
-    const [, given = ""] = /(\{.*\})$/m.exec(read(workspace, "docker.env")) ?? [];
+    // The first call only asks for the builder's version.
+    const [, given = "", ...pushes] = read(workspace, "docker.env").match(/\{.*\}$/gm) ?? [];
+    expect(pushes).toEqual([given, given]);
     expect(JSON.parse(given)).toEqual({
       ...settings,
       auths: { ...settings.auths, [host]: { auth: Buffer.from("me:hush").toString("base64") } },

@@ -1,0 +1,99 @@
+import { spawn } from "node:child_process";
+import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
+import { ImageMaker } from "../../engine/images/image.ts";
+import { findProgram } from "../../local/packages.ts";
+import { binaryPath } from "../../local/toolchain/programs.ts";
+import { runningDocker } from "../../local/tools.ts";
+import { run } from "../../machine/run.ts";
+import { Repository } from "../../oci/repository.ts";
+import { eventually } from "../cluster/quorum.ts";
+import { registration } from "../engine/objects.ts";
+import { temporaryWorkspace } from "../engine/programs.ts";
+
+const registry = "localhost:5082";
+const credentials = { username: "builder", password: "open sesame" };
+/** The same for the registry, with bcrypt. */
+const users = "builder:$2b$04$NhGE8fqV2cPqh63vAMxXme54O5/7ByiO10JjWKbe5qPeuPuzbJZRW\n";
+let folder: string;
+let podman: string;
+let stopRegistry: () => void = () => undefined;
+
+/** Builds and pushes an image as `up` does. */
+function make(dockerfile: string, ofStack: object = credentials) {
+  const workspace = temporaryWorkspace({ "app/Dockerfile": dockerfile, "app/page.txt": "hello\n" });
+  const docker = () => Promise.resolve({ path: podman, host: undefined });
+  const inputs = {
+    imageName: `${registry}/shop/web:dev`,
+    build: { context: "app", platform: "linux/amd64", args: { TITLE: "shop" } },
+    registry: ofStack,
+  };
+  const maker = new ImageMaker({ workspace, preview: false, log: () => undefined, docker });
+  return maker.make(registration({ type: "docker:index/image:Image", name: "web", inputs }));
+}
+
+// Debian 12 has only Podman 4.3.
+describe.skipIf(findProgram("micromamba") === undefined)("Podman 5 in place of Docker", () => {
+  beforeAll(async () => {
+    folder = mkdtempSync(join(tmpdir(), "quorum-podman-"));
+    const environment = join(folder, "environment");
+    const from = ["--override-channels", "--channel", "conda-forge"];
+    await run("micromamba", ["create", "--yes", "--quiet", "--prefix", environment, ...from, "podman=5"]);
+    // Its settings, storage, locks and mounts stay apart from those of this machine.
+    podman = join(folder, "podman");
+    const own = ["/run", "/dev/shm", "/var/cache", "/var/lib"]
+      .map((path) => `mount -t tmpfs tmpfs ${path}`)
+      .join(" && ");
+    const program = `podman --root ${folder}/storage --storage-driver vfs`;
+    const script = `#!/bin/sh\nexport HOME=${folder} PATH=${environment}/bin:$PATH\nexec unshare --mount sh -c '${own} && exec ${program} "$@"' sh "$@"\n`;
+    writeFileSync(podman, script, { mode: 0o755 });
+    cpSync(join(environment, "etc", "containers"), join(folder, ".config", "containers"), { recursive: true });
+
+    mkdirSync(join(folder, "registry"));
+    writeFileSync(join(folder, "users"), users);
+    const config = {
+      version: 0.1,
+      storage: { filesystem: { rootdirectory: join(folder, "registry") } },
+      auth: { htpasswd: { realm: "test", path: join(folder, "users") } },
+      http: { addr: registry },
+    };
+    writeFileSync(join(folder, "registry.json"), JSON.stringify(config));
+    const env = { ...process.env, OTEL_TRACES_EXPORTER: "none" };
+    const words = ["serve", join(folder, "registry.json")];
+    const child = spawn(binaryPath("registry", "registry"), words, { stdio: "ignore", env });
+    stopRegistry = () => child.kill();
+    await eventually("the registry", 30, () => fetch(`http://${registry}/v2/`).catch(() => undefined));
+  });
+
+  afterAll(() => {
+    stopRegistry();
+    rmSync(folder, { recursive: true, force: true });
+  });
+
+  it("counts as a running Docker", async () => {
+    expect(await runningDocker(podman)).toEqual({ path: podman, host: undefined });
+  });
+
+  it("builds an image and pushes it to a registry on loopback, with the stack's credentials", async () => {
+    const { outputs } = await make("FROM scratch\nARG TITLE\nLABEL title=$TITLE\nCOPY page.txt /\n");
+    const found = await new Repository(registry, "shop/web", credentials).find("dev");
+    expect(found.state).toBe("found");
+    expect(outputs["repoDigest"]).toBe(`${registry}/shop/web@${found.digest}`);
+  });
+
+  it("pushes with the credentials of podman login", async () => {
+    vi.stubEnv("REGISTRY_AUTH_FILE", join(folder, "auth.json"));
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const { username, password } = credentials;
+    await run(podman, ["login", "--tls-verify=false", "--username", username, "--password", password, registry]);
+    const { outputs } = await make("FROM scratch\nCOPY page.txt /other\n", {});
+    const found = await new Repository(registry, "shop/web", credentials).find("dev");
+    expect(outputs["repoDigest"]).toBe(`${registry}/shop/web@${found.digest}`);
+  });
+
+  it("names Podman's setting if a base image is in a registry without TLS", async () => {
+    await expect(make(`FROM ${registry}/shop/base:1\n`)).rejects.toThrow("insecure = true");
+  });
+});
