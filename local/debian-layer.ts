@@ -9,6 +9,9 @@ import { type Layer, makeLayer } from "../oci/build-image.ts";
 
 const debianSuite = "bookworm";
 
+/** Options for a root file system with only the files of the packages and their dependencies. */
+export const onlyExtracted = { options: ["--variant=extract"], key: "extract" };
+
 /**
  * A minimal Debian root file system with the given packages, as an image layer, cached after the first build.
  *

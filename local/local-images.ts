@@ -10,7 +10,7 @@ import { whyUnreachable } from "../oci/reach.ts";
 import { parseReference } from "../oci/reference.ts";
 import { Repository } from "../oci/repository.ts";
 import { inTemporaryFolder } from "../machine/files.ts";
-import { debianLayer } from "./debian-layer.ts";
+import { debianLayer, onlyExtracted } from "./debian-layer.ts";
 import { putFile, type Recipe, recipes } from "./image-recipes.ts";
 import { ImagesHere } from "./image-sources.ts";
 import { localCatalog } from "./local-kubernetes.ts";
@@ -52,7 +52,7 @@ async function buildByRecipe(
   tags: readonly string[],
   log: (line: string) => void,
 ): Promise<void> {
-  const { part, debian, programs = [], prepare, settings } = recipeOf(name);
+  const { part, debian, extracted, programs = [], prepare, settings } = recipeOf(name);
   await inTemporaryFolder(join(ensureDir(join(stateDir, "build")), `${name}-`), async (folder) => {
     const image = ensureDir(join(folder, "image"));
     if (part !== undefined) {
@@ -60,7 +60,7 @@ async function buildByRecipe(
       for (const path of programs) putFile(image, path, binaryPath(part, basename(path)));
     }
     await prepare?.(image, log);
-    const layers = debian === undefined ? [] : [await debianLayer(debian, log)];
+    const layers = debian === undefined ? [] : [await debianLayer(debian, log, extracted && onlyExtracted)];
     if (programs.length > 0 || prepare !== undefined)
       layers.push(await makeLayer(archiveOf(image), join(folder, "layer.tar.gz")));
     await putImage(repository, { layers, settings, platform: machinePlatform, tags });
@@ -81,9 +81,9 @@ export async function ensureLayers(names: readonly string[], log: (line: string)
   const catalog = localCatalog();
   for (const name of names) {
     const { image = "", recipe = "" } = catalog[name] ?? {};
-    const { debian } = recipes[recipe] ?? {};
+    const { debian, extracted } = recipes[recipe] ?? {};
     if (debian !== undefined && (await whyUnreachable(parseReference(image).registry)) !== undefined)
-      await debianLayer(debian, log);
+      await debianLayer(debian, log, extracted && onlyExtracted);
   }
 }
 
