@@ -1,7 +1,7 @@
 import { imageReference } from "../plan/images/index.ts";
-import { imageCatalog } from "../config/parse.ts";
 import { parseReference } from "../oci/reference.ts";
 import { Repository } from "../oci/repository.ts";
+import { localCatalog } from "./local-kubernetes.ts";
 import { registryPort } from "./local-registry.ts";
 
 /** Docker Hub images in `data/images.yaml` that are commonly used as base images. */
@@ -21,7 +21,7 @@ export function shorterTags(tag: string): string[] {
 
 /** Adds the shorter tags to the local registry's base images, so that it can replace Docker Hub in builds. */
 export async function tagBases(): Promise<void> {
-  const catalog = imageCatalog();
+  const catalog = localCatalog();
   for (const name of bases) {
     const { repository, tag } = parseReference(imageReference(catalog, name, `localhost:${registryPort}`));
     const registry = new Repository(`127.0.0.1:${registryPort}`, repository, undefined);

@@ -1,6 +1,6 @@
 import { madeHosts } from "./hosts.ts";
 import { localRelease } from "./local-kubernetes.ts";
-import { fetchPart, notePackaged, runsPackaged } from "./toolchain/index.ts";
+import { fetchPart, notePackaged, packagedParts, runsPackaged } from "./toolchain/index.ts";
 
 /** If set to 1, has the effect of `npm start -- --compile`: for the tests, which do not accept that option. */
 export const compileVariable = "QUORUM_COMPILE";
@@ -26,6 +26,6 @@ async function choose(log: (line: string) => void): Promise<void> {
   notePackaged(false);
   if (compiles || (await fetchPart("kubernetes", log))) return;
   notePackaged(true);
-  const has = await Promise.all(["kubernetes" as const, "control-plane" as const].map((name) => fetchPart(name, log)));
+  const has = await Promise.all(packagedParts.map((name) => fetchPart(name, log)));
   notePackaged(has.every(Boolean));
 }

@@ -17,7 +17,7 @@ export function releaseLine(): string {
 /** Version of the pause image that kubeadm of conda-forge's release uses. */
 const packagedPause = "3.10.1";
 
-/** data/images.yaml for the local registry: control plane images have the version that the hosts run. */
+/** data/images.yaml for the local registry: the images of the control plane and Caddy have the version that the hosts run. */
 export function localCatalog(packaged = runsPackaged()): ImageCatalog {
   const catalog = imageCatalog();
   if (!packaged) return catalog;
@@ -25,6 +25,7 @@ export function localCatalog(packaged = runsPackaged()): ImageCatalog {
   const tags: Readonly<Record<string, string>> = {
     ...Object.fromEntries(ofRelease.map((name) => [name, `v${localRelease(packaged)}`])),
     pause: packagedPause,
+    caddy: partVersion("caddy", packaged).slice(1),
   };
   return mapValues(catalog, (entry, name) => ({ ...entry, tag: tags[name] ?? entry.tag }));
 }

@@ -1,4 +1,4 @@
-export { type ToolchainPart, partFolder, type ToolchainPartName, parts, partVersion } from "./parts.ts";
+export { type ToolchainPart, packagedParts, partFolder, type ToolchainPartName, parts, partVersion } from "./parts.ts";
 export {
   announceParts,
   binaryPath,

@@ -10,6 +10,8 @@ export interface ModulePatch {
   readonly files: Readonly<Record<string, string>>;
   /** File of the module → a string that occurs in it exactly once, and its replacement. */
   readonly edits?: Readonly<Record<string, readonly [text: string, instead: string]>>;
+  /** File of the module → a regular expression, all of whose matches are deleted. */
+  readonly deletions?: Readonly<Record<string, string>>;
 }
 
 /** Files in a component's directory that its patches use, in a stable order. */
@@ -31,7 +33,7 @@ export async function patchedModFile(
 ): Promise<string> {
   const modFile = join(folder, "go.mod");
   for (const file of ["go.mod", "go.sum"]) copyFileSync(join(part, file), join(folder, file));
-  for (const [index, { module, files, edits = {} }] of patches.entries()) {
+  for (const [index, { module, files, edits = {}, deletions = {} }] of patches.entries()) {
     const downloaded = await run(go, ["mod", "download", "-json", module], { cwd: part });
     const { Dir: source } = parseJson(downloaded, "the output of go mod download") as { Dir: string };
     const copy = join(folder, String(index));
@@ -48,6 +50,10 @@ export async function patchedModFile(
           `${module}: "${text}" must be in ${target} exactly once, but occurs ${after === undefined ? 0 : more.length + 1} times; adapt the patch to this release`,
         );
       writeFileSync(join(copy, target), `${before}${instead}${after}`);
+    }
+    for (const [target, pattern] of Object.entries(deletions)) {
+      const file = join(copy, target);
+      writeFileSync(file, readFileSync(file, "utf8").replaceAll(new RegExp(pattern, "gm"), ""));
     }
     await run(go, ["mod", "edit", `-replace=${module}=${copy}`, modFile], { cwd: part });
   }

@@ -76,6 +76,26 @@ const istioVersionFlags = (version: string) => {
 /** An edit that excludes a file from its package. */
 const leftOut = (name: string) => [`package ${name}`, `//go:build ignore\n\npackage ${name}`] as const;
 
+/** The API groups whose informers the components use, other than those of Kubernetes itself. */
+const watchedGroups = "admissionregistration|coordination|core|discovery|flowcontrol|networking|storage";
+const otherGroup = `(?!(?:${watchedGroups}|internalinterfaces)\\b)\\w+`;
+
+/**
+ * client-go without the informers of other API groups, which are a tenth of what a first `npm start` would compile. A component that
+ * uses one of them fails to compile.
+ */
+const fewInformers: ModulePatch = {
+  module: "k8s.io/client-go",
+  files: { "informers/generic.go": "../no-informer-by-name.go.txt" },
+  deletions: {
+    "informers/factory.go": [
+      `^\\t${otherGroup} "k8s.io/client-go/informers/\\w+"\\n`,
+      `^\\t\\w+\\(\\) ${otherGroup}\\.Interface\\n`,
+      `^func .*\\(\\) ${otherGroup}\\.Interface {\\n.*\\n}\\n`,
+    ].join("|"),
+  },
+};
+
 const prometheusExporter = "github.com/open-telemetry/opentelemetry-collector-contrib/exporter/prometheusexporter";
 
 export const parts = {
@@ -108,6 +128,7 @@ export const parts = {
   // A custom main package with only the modules that serve pages.
   caddy: {
     module: "github.com/caddyserver/caddy/v2",
+    packages: ["caddy"],
     binaries: { caddy: "quorum.dev/toolchain/caddy" },
     sources: ["main.go"],
     versionFlags: (version) => `-X github.com/caddyserver/caddy/v2.CustomVersion=${version}`,
@@ -145,6 +166,15 @@ export const parts = {
     held: "0.9.1 requires Go 1.26.10, which is not available everywhere yet",
     binaries: { "metrics-server": "sigs.k8s.io/metrics-server/cmd/metrics-server" },
     versionFlags: (version) => `-X k8s.io/client-go/pkg/version.gitVersion=${version}`,
+    patches: [
+      fewInformers,
+      // A helper for tests, which imports the fake clients of all API groups: a third of the build.
+      {
+        module: "k8s.io/apiserver",
+        files: {},
+        edits: { "pkg/admission/plugin/policy/generic/policy_test_context.go": leftOut("generic") },
+      },
+    ],
   },
   // The release with four changes. Packets reach it by an nftables target that more kernels support. It does not query the
   // container runtime. It removes its rules when a cluster stops it. And it updates its rules in place: if a table's
@@ -154,6 +184,7 @@ export const parts = {
     module: "sigs.k8s.io/kube-network-policies",
     binaries: { netpol: "sigs.k8s.io/kube-network-policies/cmd" },
     patches: [
+      fewInformers,
       { module: "github.com/google/nftables", files: { "expr/queue.go": "queue-by-target.go.txt" } },
       {
         module: "sigs.k8s.io/kube-network-policies",
@@ -168,6 +199,7 @@ export const parts = {
   "kube-state-metrics": {
     module: "k8s.io/kube-state-metrics/v2",
     binaries: { "kube-state-metrics": "k8s.io/kube-state-metrics/v2" },
+    patches: [fewInformers],
     versionFlags: (version) => `-X github.com/prometheus/common/version.Version=${version}`,
   },
   "node-exporter": {
@@ -178,6 +210,7 @@ export const parts = {
   "local-path-provisioner": {
     module: "github.com/rancher/local-path-provisioner",
     binaries: { "local-path-provisioner": "github.com/rancher/local-path-provisioner" },
+    patches: [fewInformers],
     versionFlags: (version) => `-X main.VERSION=${version}`,
   },
   traefik: {
@@ -217,8 +250,9 @@ export const parts = {
     binaries: { "otelcol-contrib": "quorum.dev/toolchain/opentelemetry-collector" },
     sources: ["main.go"],
     versionFlags: (version) => `-X main.version=${version.slice(1)}`,
-    // Without Prometheus' server packages, of which this exporter uses one function.
     patches: [
+      fewInformers,
+      // Without Prometheus' server packages, of which this exporter uses one function.
       {
         module: prometheusExporter,
         files: { "internal/metadata/metric_type.go": "metric-type.go.txt" },
@@ -382,6 +416,12 @@ export const parts = {
 
 export type ToolchainPartName = keyof typeof parts;
 
+/** The components that have conda-forge's version if the hosts run its Kubernetes. */
+export const packagedParts = ["kubernetes", "control-plane", "caddy"] as const satisfies readonly ToolchainPartName[];
+
+export const isPackaged = (name: ToolchainPartName, packaged = runsPackaged()): boolean =>
+  packaged && (packagedParts as readonly string[]).includes(name);
+
 /**
  * Directory of the component's go.mod.
  *
@@ -389,7 +429,7 @@ export type ToolchainPartName = keyof typeof parts;
  */
 export const partFolder = (name: ToolchainPartName, packaged = runsPackaged()) => {
   const { folder = name }: ToolchainPart = parts[name];
-  return join(root, "local", "toolchain", folder === "kubernetes" && packaged ? "kubernetes-packaged" : folder);
+  return join(root, "local", "toolchain", isPackaged(name, packaged) ? "packaged" : folder);
 };
 
 /** The component's version, read from its go.mod. */

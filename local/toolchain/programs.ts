@@ -7,7 +7,7 @@ import { inTemporaryFolder } from "../../machine/files.ts";
 import { fetchFromCondaForge } from "./conda-forge.ts";
 import { patchedModFile, patchFiles } from "./module-patch.ts";
 import { findProgram } from "../packages.ts";
-import { type ToolchainPart, partFolder, type ToolchainPartName, parts, partVersion } from "./parts.ts";
+import { isPackaged, type ToolchainPart, partFolder, type ToolchainPartName, parts, partVersion } from "./parts.ts";
 import { runsPackaged } from "./packaged-kubernetes.ts";
 import { ReleaseSites } from "./releases.ts";
 import { run } from "../../machine/run.ts";
@@ -23,9 +23,9 @@ function linkerFlags(name: ToolchainPartName): string {
 export function partKey(name: ToolchainPartName): string {
   const part: ToolchainPart = parts[name];
   const hash = createHash("sha256");
-  const files = ["go.mod", "go.sum", ...(part.sources ?? []), ...patchFiles(part.patches ?? [])];
-  for (const file of files) hash.update(readFileSync(join(partFolder(name), file)));
-  const edits = (part.patches ?? []).flatMap((patch) => (patch.edits === undefined ? [] : [patch.edits]));
+  const sources = isPackaged(name) ? [] : [...(part.sources ?? []), ...patchFiles(part.patches ?? [])];
+  for (const file of ["go.mod", "go.sum", ...sources]) hash.update(readFileSync(join(partFolder(name), file)));
+  const edits = (part.patches ?? []).flatMap(({ edits, deletions }) => [edits ?? [], deletions ?? []].flat());
   return hash
     .update(JSON.stringify([linkerFlags(name), part.tags, part.binaries, process.arch, ...edits]))
     .digest("hex")
@@ -41,11 +41,13 @@ export const binaryPath = (name: ToolchainPartName, binary: string) => join(part
  * The linker omits debug information, so the compiler need not generate it: a tenth of its work. Inlining is a third, and is only
  * enabled for code where clusters and benchmarks spend their time. The flags are the same for all components, as they share packages.
  */
-const compilerFlags = [
+const compilerFlags = () => [
   "-gcflags=all=-dwarf=false -l",
   ...[
     "std",
-    ..."api apimachinery apiserver cli-runtime client-go/rest client-go/tools kube-openapi kubectl"
+    // These two are busy only in a control plane that is compiled here.
+    ...(runsPackaged() ? [] : ["k8s.io/api/...", "k8s.io/apiserver/..."]),
+    ..."apimachinery cli-runtime client-go/rest client-go/tools kube-openapi kubectl"
       .split(" ")
       .map((name) => `k8s.io/${name}/...`),
     "sigs.k8s.io/...",
@@ -126,9 +128,9 @@ async function makePart(name: ToolchainPartName, work: string, log: Log): Promis
   const missing = await fetchInto(name, work, log);
   if (missing === undefined) return true;
   // There are no sources here to compile that release from.
-  if (parts[name].module === parts.kubernetes.module && runsPackaged())
+  if (isPackaged(name))
     throw new Error(
-      `Kubernetes ${partVersion(name)}, which the local hosts run, is unavailable (${missing}); try again, or delete the hosts (npm run local -- reset) and run: npm start -- --compile`,
+      `${name} ${partVersion(name)}, which the local hosts run, is unavailable (${missing}); try again, or delete the hosts (npm run local -- reset) and run: npm start -- --compile`,
     );
   if (findProgram("go") === undefined)
     throw new Error(
@@ -187,7 +189,7 @@ async function buildPart(name: ToolchainPartName, work: string, log: Log): Promi
     const logFile = join(ensureDir(join(cacheDir, "logs")), `${name}.log`);
     writeFileSync(logFile, "");
     const flags = [
-      ...compilerFlags,
+      ...compilerFlags(),
       ...(part.tags === undefined ? [] : ["-tags", part.tags]),
       ...(part.patches === undefined
         ? []

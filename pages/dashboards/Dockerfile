@@ -17,10 +17,12 @@ RUN npm ci --ignore-scripts --no-audit --no-fund --no-update-notifier \
  && chmod -R a+rX /page
 # The official image lets Caddy open ports below 1024. A pod without that right could not even start the file, so its content is copied alone.
 COPY --from=server /usr/bin/caddy /tmp/caddy
-RUN cat /tmp/caddy > /caddy && chmod 755 /caddy
+RUN mkdir -p /server/usr/bin && cat /tmp/caddy > /server/usr/bin/caddy && chmod -R 755 /server
+# conda-forge's build, which local clusters can have, needs no library but the loader.
+RUN if ldd /server/usr/bin/caddy > /dev/null 2>&1; then cp --dereference --parents /lib*/ld-linux* /server; fi
 
 FROM scratch
-COPY --from=build /caddy /usr/bin/caddy
+COPY --from=build /server /
 COPY --from=build /page /srv/dashboards
 USER 10001:10001
 EXPOSE 8080

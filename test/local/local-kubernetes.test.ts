@@ -9,6 +9,7 @@ import { wantedImages } from "../../engine/air-gap/wanted.ts";
 import { loadStack } from "../../engine/stack/load-stack.ts";
 import { fetchFromCondaForge } from "../../local/toolchain/conda-forge.ts";
 import { localCatalog, localRelease, onLocalRelease } from "../../local/local-kubernetes.ts";
+import { partVersion } from "../../local/toolchain/parts.ts";
 import { fakeProgram, temporaryFolder } from "../engine/programs.ts";
 
 test("binaries are extracted from conda-forge packages, and nothing else is kept", async () => {
@@ -54,6 +55,7 @@ test("hosts with conda-forge's Kubernetes have its version everywhere, and the s
   });
   expect(["kube-apiserver", "kube-proxy"].map(named)).toEqual([`v${release}`, `v${release}`]);
   expect(named("etcd")).toBe(imageCatalog()["etcd"]?.tag);
+  expect(`v${named("caddy")}`).toBe(partVersion("caddy", true));
   // As a bundle includes them.
   expect(wantedImages(config, []).map(({ named }) => named)).toContainEqual(
     expect.stringMatching(`kube-apiserver:v${release}$`),

@@ -29,12 +29,14 @@ describe("a module with some files replaced", () => {
     writeFileSync(join(part, "own.go.txt"), "own\n");
     writeFileSync(join(module, "dns", "all.go"), "all\n", { mode: 0o444 });
     writeFileSync(join(module, "old.go"), "call(a)\n", { mode: 0o444 });
+    writeFileSync(join(module, "list.go"), "a1\nb\na2\n", { mode: 0o444 });
     chmodSync(join(module, "dns"), 0o555);
     const patches = [
       {
         module: "example.com/dns",
         files: { "dns/all.go": "own.go.txt" },
         edits: { "old.go": ["(a)", "(a, b)"] },
+        deletions: { "list.go": "^a.\\n" },
       } as const,
     ];
 
@@ -46,6 +48,7 @@ describe("a module with some files replaced", () => {
       expect(existsSync(join(target, "go.sum"))).toBe(true);
       expect(readFileSync(join(copy, "dns", "all.go"), "utf8")).toBe("own\n");
       expect(readFileSync(join(copy, "old.go"), "utf8")).toBe("call(a, b)\n");
+      expect(readFileSync(join(copy, "list.go"), "utf8")).toBe("b\n");
     }
     expect(readFileSync(join(module, "dns", "all.go"), "utf8")).toBe("all\n");
     for (const [text, times] of [

@@ -60,7 +60,7 @@ describe("the toolchain's components", () => {
     expect(catalog["local-path-provisioner"]?.tag).toBe(partVersion("local-path-provisioner"));
     expect(catalog["traefik"]?.tag).toBe(partVersion("traefik"));
     expect(catalog["oauth2-proxy"]?.tag).toBe(partVersion("oauth2-proxy"));
-    expect(`v${catalog["caddy"]?.tag}`).toBe(partVersion("caddy"));
+    expect(`v${catalog["caddy"]?.tag}`).toBe(partVersion("caddy", false));
     for (const image of ["istiod", "istio-proxy", "istio-cni"]) expect(catalog[image]?.tag).toBe(istioRelease);
     expect(`v${catalog["opentelemetry-collector"]?.tag}`).toBe(partVersion("opentelemetry-collector"));
     expect(zipkinJar.coordinates).toBe(`io.zipkin:zipkin-server:${catalog["zipkin"]?.tag}:jar:exec`);
