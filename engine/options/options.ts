@@ -9,77 +9,45 @@ import { readTarget, type Target } from "./target-option.ts";
 import { typedPath } from "./typed-path.ts";
 import type { ToolCluster } from "../../local/tool-clusters.ts";
 
-/** Parsed command-line options; paths are resolved so that this process can open them. */
-export interface Options {
+/** The value of each option that was given, as its row in the table declares it. */
+type Values = ReturnType<typeof parse>["values"];
+
+/** Options whose values are checked, converted or get a default, and those that get another name. */
+type Converted =
+  | keyof ConvertedOptions
+  | "config-file"
+  | "base-dir"
+  | "head-dir"
+  | "exit-code"
+  | "for"
+  | "profile"
+  | "target"
+  | "timeout";
+
+/** Parsed command-line options, which `optionTable` describes; paths are resolved so that this process can open them. */
+export type Options = Readonly<Omit<Values, Converted>> & ConvertedOptions;
+
+interface ConvertedOptions {
   readonly stack: string;
   /** The stack name as given, with organization and project if the Pulumi backend has them: `acme/shop/dev`. */
   readonly fullStack?: string | undefined;
   readonly configFile: string | undefined;
-  readonly context: string | undefined;
   readonly engine: EngineName | undefined;
-  readonly out: string | undefined;
   /** The tool that will apply the rendered manifests. */
   readonly deliveryTool?: DeliveryTool | undefined;
-  /** Whether a render builds and pushes the images that the registry does not have. */
-  readonly push?: boolean | undefined;
   readonly json: boolean;
   readonly markdown: boolean;
-  /** Only shows what would be done. */
   readonly show: boolean;
-  /** Output directory for a bundle of host steps. */
-  readonly bundle: string | undefined;
-  /** Whether to send no requests to a cluster. */
-  readonly offline?: boolean | undefined;
-  /** Git revision to compare with. */
-  readonly base: string | undefined;
-  /** Directories of existing renders. */
   readonly baseDir: string | undefined;
   readonly headDir: string | undefined;
-  /** Exits with 2 if there is a difference. */
   readonly exitCode?: boolean | undefined;
-  /** Names given by an option that takes several, separated by commas. */
   readonly dead: readonly string[];
-  /** Only hosts that need it. */
-  readonly needed?: boolean | undefined;
-  /** The user's script to run for each host. */
-  readonly run?: string | undefined;
-  /** What to do with volumes on the disks of removed hosts. @default refuse */
   readonly volumes?: "refuse" | "abandon" | undefined;
-  /** Source of a recovery: `survivor`, or a file. Source of a new stack. */
-  readonly from: string | undefined;
-  /** File with the private key that decrypts an archive. */
-  readonly key: string | undefined;
-  /** One member of etcd, by its host. */
-  readonly member: string | undefined;
-  /** Lifetime of a token. */
-  readonly duration: string | undefined;
   readonly timeoutSeconds: number;
-  /** Where a new stack's images are pushed to. */
-  readonly registry: string | undefined;
-  /** Compose profiles whose services are included. */
   readonly profiles: readonly string[];
-  /** Who owns existing objects that have the stack's name but no owner. */
   readonly existing: ExistingAnswer | undefined;
   /** Restricts the change to these targets. @default the whole stack */
   readonly targets?: readonly Target[] | undefined;
-  /** For a restore: the snapshot, its destination, and what may be overwritten. */
-  readonly snapshot?: string | undefined;
-  readonly into?: string | undefined;
-  readonly overwrite?: boolean | undefined;
-  /** Skips all prompts before data are overwritten or lost. */
-  readonly yes?: boolean | undefined;
-  /** Directory to download or extract to. */
-  readonly to?: string | undefined;
-  readonly list?: boolean | undefined;
-  readonly check?: boolean | undefined;
-  /** Name of the package. */
-  readonly name?: string | undefined;
-  readonly rounds?: string | undefined;
-  readonly most?: string | undefined;
-  readonly cold?: boolean | undefined;
-  readonly published?: boolean | undefined;
-  /** Local hosts get no older Kubernetes than the shipped one. */
-  readonly compile?: boolean | undefined;
   /** Cluster that loads the stack's images from the local Docker. Detected, not an option. */
   readonly loadsInto?: ToolCluster | undefined;
 }
@@ -108,20 +76,11 @@ export function readWords(
   allowed: readonly OptionName[] = commands[command]?.options ?? [],
 ): { readonly words: readonly string[]; readonly options: Options } {
   const { values, words } = parse(command, argv, allowed);
-  const { engine, timeout, existing, volumes } = values;
-  if (existing !== undefined && existing !== "mine" && existing !== "leave") {
-    throw new Error(`--existing is "${existing}", but it must be mine or leave`);
-  }
-  if (volumes !== undefined && volumes !== "refuse" && volumes !== "abandon") {
-    throw new Error(`--volumes is "${volumes}", but it must be refuse or abandon`);
-  }
-  if (engine !== undefined && engine !== "direct" && engine !== "cli") {
-    throw new Error(`--engine is "${engine}", but it must be direct or cli`);
-  }
-  const deliveryTool = deliveryTools.find((one) => one === values.for);
-  if (values.for !== undefined && deliveryTool === undefined) {
-    throw new Error(`--for is "${values.for}", but it must be ${list(deliveryTools, "or")}`);
-  }
+  const existing = oneOf("existing", values.existing, ["mine", "leave"]);
+  const volumes = oneOf("volumes", values.volumes, ["refuse", "abandon"]);
+  const engine = oneOf("engine", values.engine, ["direct", "cli"]);
+  const deliveryTool = oneOf("for", values.for, deliveryTools);
+  const { timeout, ...others } = values;
   const timeoutSeconds = timeout === undefined ? defaultTimeoutSeconds : Number(timeout);
   if (!Number.isInteger(timeoutSeconds) || timeoutSeconds < 1) {
     throw new Error(`--timeout is "${timeout ?? ""}", but it must be a number of seconds, at least 1`);
@@ -130,51 +89,37 @@ export function readWords(
     if (value === "" || (Array.isArray(value) && value.includes("")))
       throw new Error(`--${name} is empty; set a value or remove it`);
   const options: Options = {
+    ...others,
     stack: stackNameOf(values.stack),
     fullStack: values.stack?.includes("/") === true ? values.stack : undefined,
     configFile: values["config-file"],
-    context: values.context,
     engine,
-    out: values.out,
     deliveryTool,
-    push: values.push,
     json: values.json ?? false,
     markdown: values.markdown ?? false,
     show: values.show ?? false,
-    bundle: values.bundle,
-    offline: values.offline,
-    base: values.base,
     baseDir: values["base-dir"],
     headDir: values["head-dir"],
     exitCode: values["exit-code"],
     dead: values.dead?.split(",") ?? [],
     volumes,
-    needed: values.needed,
-    run: values.run,
-    from: values.from,
-    key: values.key,
-    member: values.member,
-    duration: values.duration,
-    registry: values.registry,
     profiles: values.profile?.split(",") ?? [],
     timeoutSeconds,
     existing,
     targets: values.target?.map(readTarget),
-    snapshot: values.snapshot,
-    into: values.into,
-    overwrite: values.overwrite,
-    yes: values.yes,
-    to: values.to,
-    list: values.list,
-    compile: values.compile,
-    check: values.check,
-    name: values.name,
-    rounds: values.rounds,
-    most: values.most,
-    cold: values.cold,
-    published: values.published,
   };
   return { words, options };
+}
+
+/** @throws if an option has another value than the allowed ones */
+function oneOf<const Value extends string>(
+  name: OptionName,
+  given: string | undefined,
+  allowed: readonly Value[],
+): Value | undefined {
+  const value = allowed.find((one) => one === given);
+  if (value === given) return value;
+  throw new Error(`--${name} is "${given}", but it must be ${list(allowed, "or")}`);
 }
 
 /** The plain stack name: users may pass its file name, and Pulumi's backends prefix organization and project. */
@@ -192,7 +137,8 @@ function parse(command: string, argv: readonly string[], allowed: readonly Optio
     });
     const other = (Object.keys(values) as OptionName[]).find((name) => !allowed.includes(name));
     if (other !== undefined) throw new Error(`--${other} is not an option of ${command}`);
-    return { values: Object.assign(values, openable(values)), words };
+    Object.assign(values, openable(values));
+    return { values, words };
   } catch (error) {
     const [reason = ""] = (error as Error).message.split(/\. To specify|\.?\n/);
     const [, unknown] = /^Unknown option '([^']+)'/.exec(reason) ?? [];
