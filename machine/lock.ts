@@ -16,13 +16,13 @@ interface Holder {
  * Prevents concurrent runs of a stack on this machine, even before there is a cluster to hold a Lease.
  * Takes over a lock whose process has exited.
  *
- * @returns a function that releases the lock
+ * @returns the lock, which is released when it is disposed
  * @throws with the process that holds the lock
  */
-export function takeLock(workspace: Workspace, stack: string): () => void {
+export function takeLock(workspace: Workspace, stack: string): Disposable {
   mkdirSync(workspace.stateDir, { recursive: true });
   const taken = tryLock(join(workspace.stateDir, `${stack}.lock`));
-  if (typeof taken === "function") return taken;
+  if (typeof taken === "function") return { [Symbol.dispose]: taken };
   throw new Error(
     `another run of stack ${stack} is in progress (process ${taken.pid}, since ${taken.since}); wait until it ends, or stop it`,
   );

@@ -158,29 +158,25 @@ async function transfer(
   tool: DeliveryTool | undefined,
 ): Promise<void> {
   const { home, objects } = present;
-  const unlock = takeLock(workspace, stack);
+  using _lock = takeLock(workspace, stack);
+  const lease = await Lease.acquire(kubectl, home.name);
   try {
-    const lease = await Lease.acquire(kubectl, home.name);
-    try {
-      const to = tool === undefined ? "quorum" : fieldManagers[tool];
-      const from = managersBefore(present);
-      const how = {
-        transfer: (live: KubeObject) => transferFields(live, to, from),
-        isLeft: (live: KubeObject) => needsTransfer(live, to, from),
-      };
-      const [markers, others] = [true, false].map((is) =>
-        objects.filter(({ kind, metadata: { name } }) => isMarker({ kind, name }) === is),
-      );
-      lease.assertHeld();
-      await replaceAll(kubectl, others ?? [], how);
-      // The stack's owner only changes once these are transferred.
-      await replaceAll(kubectl, markers ?? [], how);
-      if (tool !== undefined) await kubectl.remove([inventoryIdentity(home.name)], 60);
-    } finally {
-      await lease.release();
-    }
-    await removeSystemNamespace(kubectl, 60);
+    const to = tool === undefined ? "quorum" : fieldManagers[tool];
+    const from = managersBefore(present);
+    const how = {
+      transfer: (live: KubeObject) => transferFields(live, to, from),
+      isLeft: (live: KubeObject) => needsTransfer(live, to, from),
+    };
+    const [markers, others] = [true, false].map((is) =>
+      objects.filter(({ kind, metadata: { name } }) => isMarker({ kind, name }) === is),
+    );
+    lease.assertHeld();
+    await replaceAll(kubectl, others ?? [], how);
+    // The stack's owner only changes once these are transferred.
+    await replaceAll(kubectl, markers ?? [], how);
+    if (tool !== undefined) await kubectl.remove([inventoryIdentity(home.name)], 60);
   } finally {
-    unlock();
+    await lease.release();
   }
+  await removeSystemNamespace(kubectl, 60);
 }

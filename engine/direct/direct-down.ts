@@ -16,28 +16,24 @@ import { claimOf, type Evaluation, evaluate, openCluster, type Session } from ".
 /** Deletes every object of the stack, except for protected and retained ones, which are listed. Hosts keep their control plane. */
 export async function down(session: Session): Promise<void> {
   const { workspace, config, log } = session;
-  const unlock = takeLock(workspace, config.stack);
-  try {
-    const evaluation = await evaluate(session, "down");
-    if (evaluation.cluster === undefined) {
-      log("nothing to delete: the stack's cluster does not exist");
-      return;
-    }
-    const kubectl = await openCluster(session, evaluation.cluster);
-    const home = await findHome(kubectl, claimOf(session), evaluation.objects);
-    const { removals, hasInventory } = await findRemovals(kubectl, home, evaluation);
-    if (removals.length === 0 && !hasInventory) {
-      log("nothing to delete: the cluster has no object of this stack");
-      return;
-    }
-    if (session.agree !== undefined) {
-      const gone = removals.filter(({ keptBecause }) => keptBecause === undefined).map(({ entry }) => entry);
-      await session.agree(await findLosses(kubectl, { changes: await goingSets(kubectl, gone), removals }));
-    }
-    await takeAway(session, kubectl, home, removals);
-  } finally {
-    unlock();
+  using _lock = takeLock(workspace, config.stack);
+  const evaluation = await evaluate(session, "down");
+  if (evaluation.cluster === undefined) {
+    log("nothing to delete: the stack's cluster does not exist");
+    return;
   }
+  const kubectl = await openCluster(session, evaluation.cluster);
+  const home = await findHome(kubectl, claimOf(session), evaluation.objects);
+  const { removals, hasInventory } = await findRemovals(kubectl, home, evaluation);
+  if (removals.length === 0 && !hasInventory) {
+    log("nothing to delete: the cluster has no object of this stack");
+    return;
+  }
+  if (session.agree !== undefined) {
+    const gone = removals.filter(({ keptBecause }) => keptBecause === undefined).map(({ entry }) => entry);
+    await session.agree(await findLosses(kubectl, { changes: await goingSets(kubectl, gone), removals }));
+  }
+  await takeAway(session, kubectl, home, removals);
 }
 
 async function findRemovals(

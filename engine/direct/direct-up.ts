@@ -27,33 +27,27 @@ export interface UpResult {
 /** Deploys a stack: images and host steps while the program runs, then its objects, wave by wave, until all are ready. */
 export async function up(session: Session): Promise<UpResult> {
   const { workspace, config } = session;
-  const unlock = takeLock(workspace, config.stack);
-  try {
-    const evaluation = await evaluate(session, "up");
-    session.judge?.(evaluation.objects);
-    await session.ready;
-    const outputs = showOutput(evaluation.outputs) as Record<string, unknown>;
-    if (evaluation.cluster === undefined) {
-      session.log("the stack has no Kubernetes objects");
-      return { outputs, evaluation };
-    }
-    const kubectl = await openCluster(session, evaluation.cluster);
-    noteRead(session, evaluation);
-    const home = await findHome(session.recent ?? kubectl, claimOf(session), evaluation.objects);
-    const lease = await Lease.acquire(kubectl, home.name);
-    try {
-      await applyObjects(session, evaluation, outputs, { kubectl, lease, home });
-    } catch (error) {
-      // Images and hosts are done.
-      if (!(error instanceof DeliveredError)) throw error;
-      session.log(`no object was changed: ${error.message}`);
-    } finally {
-      await lease.release();
-    }
+  using _lock = takeLock(workspace, config.stack);
+  const evaluation = await evaluate(session, "up");
+  session.judge?.(evaluation.objects);
+  await session.ready;
+  const outputs = showOutput(evaluation.outputs) as Record<string, unknown>;
+  if (evaluation.cluster === undefined) {
+    session.log("the stack has no Kubernetes objects");
     return { outputs, evaluation };
-  } finally {
-    unlock();
   }
+  const kubectl = await openCluster(session, evaluation.cluster);
+  noteRead(session, evaluation);
+  const home = await findHome(session.recent ?? kubectl, claimOf(session), evaluation.objects);
+  await using lease = await Lease.acquire(kubectl, home.name);
+  try {
+    await applyObjects(session, evaluation, outputs, { kubectl, lease, home });
+  } catch (error) {
+    // Images and hosts are done.
+    if (!(error instanceof DeliveredError)) throw error;
+    session.log(`no object was changed: ${error.message}`);
+  }
+  return { outputs, evaluation };
 }
 
 async function applyObjects(

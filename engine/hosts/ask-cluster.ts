@@ -41,7 +41,7 @@ export async function findCluster(
   plan: ControlPlanePlan,
   seconds = askSeconds,
 ): Promise<Answer<ClusterState> | undefined> {
-  const ssh = new Ssh(workspace);
+  using ssh = new Ssh(workspace);
   const signal = AbortSignal.timeout(seconds * 1000);
   const machines = [...plan.hosts.filter(({ role }) => role === "control-plane"), ...plan.etcdHosts];
   const answers = new Map<string, string>();
@@ -65,8 +65,6 @@ export async function findCluster(
     return reasons[0] === undefined ? undefined : { reason: reasons[0] };
   } catch (error) {
     return { reason: reasonOf(error) };
-  } finally {
-    ssh.close();
   }
 }
 

@@ -57,29 +57,25 @@ async function releaseAddress(
   { addressHolders, nodes }: ClusterReport,
 ): Promise<void> {
   if (balancer?.kind !== "haproxy") return;
-  const ssh = new Ssh(workspace);
-  try {
-    for (const name of addressHolders.filter((holder) => !balancer.hosts.some((host) => host.name === holder))) {
-      const node = nodes.find((one) => one.name === name);
-      const address = controlPlane.hosts[name]
-        ? addressOf(controlPlane, name)
-        : addressAt(controlPlane, node?.addresses[0] ?? name);
-      const failure = await runOn(ssh, address, releaseScript(balancer, name)).then(
-        ({ code, stderr }) => (code === 0 ? undefined : lastLines(stderr, 1).join("")),
-        (error: unknown) => {
-          if (error instanceof HostUnreachable) return error.message;
-          throw error;
-        },
+  using ssh = new Ssh(workspace);
+  for (const name of addressHolders.filter((holder) => !balancer.hosts.some((host) => host.name === holder))) {
+    const node = nodes.find((one) => one.name === name);
+    const address = controlPlane.hosts[name]
+      ? addressOf(controlPlane, name)
+      : addressAt(controlPlane, node?.addresses[0] ?? name);
+    const failure = await runOn(ssh, address, releaseScript(balancer, name)).then(
+      ({ code, stderr }) => (code === 0 ? undefined : lastLines(stderr, 1).join("")),
+      (error: unknown) => {
+        if (error instanceof HostUnreachable) return error.message;
+        throw error;
+      },
+    );
+    if (failure === undefined)
+      log(`${name} is no longer part of the load balancer at ${balancer.address}: its keepalived is stopped`);
+    // A host that is down cannot claim the address.
+    else if (node?.ready === true)
+      throw new Error(
+        `${name} would claim ${balancer.address}, which other hosts now serve, and its keepalived cannot be stopped: ${failure}; run 'rm /etc/kubernetes/manifests/quorum-keepalived.yaml' on ${name}, then up again`,
       );
-      if (failure === undefined)
-        log(`${name} is no longer part of the load balancer at ${balancer.address}: its keepalived is stopped`);
-      // A host that is down cannot claim the address.
-      else if (node?.ready === true)
-        throw new Error(
-          `${name} would claim ${balancer.address}, which other hosts now serve, and its keepalived cannot be stopped: ${failure}; run 'rm /etc/kubernetes/manifests/quorum-keepalived.yaml' on ${name}, then up again`,
-        );
-    }
-  } finally {
-    ssh.close();
   }
 }

@@ -14,23 +14,19 @@ export async function refuseUnreachableHosts({
   workspace,
   controlPlane,
 }: Pick<OperationSettings, "workspace" | "controlPlane">): Promise<void> {
-  const ssh = new Ssh(workspace);
-  try {
-    const found = await Promise.all(
-      Object.keys(controlPlane.hosts).map(async (name): Promise<Problem[]> => {
-        const address = addressOf(controlPlane, name);
-        try {
-          await ssh.run(address, `echo ${marker}\n`, marker);
-          return [];
-        } catch (error) {
-          if (!(error instanceof HostUnreachable)) throw error;
-          const reason = error.message.replace(/^host \S+, port (\d+),/, "port $1 of it");
-          return [{ key: `quorum:controlPlane.hosts.${name}.address`, text: `is ${address.host}, but ${reason}` }];
-        }
-      }),
-    );
-    refuse("the control plane", found.flat());
-  } finally {
-    ssh.close();
-  }
+  using ssh = new Ssh(workspace);
+  const found = await Promise.all(
+    Object.keys(controlPlane.hosts).map(async (name): Promise<Problem[]> => {
+      const address = addressOf(controlPlane, name);
+      try {
+        await ssh.run(address, `echo ${marker}\n`, marker);
+        return [];
+      } catch (error) {
+        if (!(error instanceof HostUnreachable)) throw error;
+        const reason = error.message.replace(/^host \S+, port (\d+),/, "port $1 of it");
+        return [{ key: `quorum:controlPlane.hosts.${name}.address`, text: `is ${address.host}, but ${reason}` }];
+      }
+    }),
+  );
+  refuse("the control plane", found.flat());
 }

@@ -1,4 +1,3 @@
-import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { type HostFindings, unreachableHost, wrongClocks } from "../../plan/control-plane/members/index.ts";
@@ -23,6 +22,7 @@ import { runProcess } from "../../machine/process.ts";
 import { say } from "../commands/common.ts";
 import { carryOut, type OperationContext } from "./operation-context.ts";
 import { bringUp } from "../commands/up.ts";
+import { inTemporaryFolder } from "../../machine/files.ts";
 
 /** `control-plane recover`: restores a lost quorum, or with `--member` a single member whose host is up. */
 export async function recover(context: OperationContext): Promise<void> {
@@ -96,19 +96,16 @@ async function recoverQuorum(context: OperationContext, findings: readonly HostF
   }
   const from = options.from === undefined || options.from === "survivor" ? options.from : "snapshot";
   refuse("the recovery", recoverProblems(steps, findings, from));
-  const folder = mkdtempSync(join(tmpdir(), "quorum-recover-"));
-  try {
+  const isRestored = await inTemporaryFolder(join(tmpdir(), "quorum-recover-"), async (folder) => {
     const begun = lead?.recovery;
     // Several hosts restore sequentially, so one restored host does not mean that all are.
     const source =
       begun?.restored === true && plan.etcdMode === "stacked" ? undefined : await sourceOf(context, findings, folder);
     refuse("the recovery", source === undefined ? [] : sourceProblems(steps, findings, source));
     const recovery = { context: steps, findings, id: begun?.id ?? stamp(), source };
-    if (!(await carryOut(recoverOperation(recovery), context))) return;
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
-  await letOthersIn(context);
+    return carryOut(recoverOperation(recovery), context);
+  });
+  if (isRestored) await letOthersIn(context);
 }
 
 /** The other control plane hosts join through `up`, once all machines are available. */

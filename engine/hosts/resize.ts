@@ -102,22 +102,18 @@ async function reachOthers(
   { settings }: OperationContext,
   others: ReadonlyMap<string, string>,
 ): Promise<ReadonlyMap<string, "own" | "foreign" | "none">> {
-  const ssh = new Ssh(settings.workspace);
-  try {
-    const reached = [...others].map(async ([name, address]): Promise<[string, "own" | "foreign" | "none"]> => {
-      try {
-        const script = `[ ! -e ${hostFolder}/cluster ] || echo own\n`;
-        const { stdout } = await runOn(ssh, addressAt(settings.controlPlane, address), script);
-        return [name, stdout.trim() === "own" ? "own" : "foreign"];
-      } catch (error) {
-        if (error instanceof HostUnreachable) return [name, "none"];
-        throw error;
-      }
-    });
-    return new Map(await Promise.all(reached));
-  } finally {
-    ssh.close();
-  }
+  using ssh = new Ssh(settings.workspace);
+  const reached = [...others].map(async ([name, address]): Promise<[string, "own" | "foreign" | "none"]> => {
+    try {
+      const script = `[ ! -e ${hostFolder}/cluster ] || echo own\n`;
+      const { stdout } = await runOn(ssh, addressAt(settings.controlPlane, address), script);
+      return [name, stdout.trim() === "own" ? "own" : "foreign"];
+    } catch (error) {
+      if (error instanceof HostUnreachable) return [name, "none"];
+      throw error;
+    }
+  });
+  return new Map(await Promise.all(reached));
 }
 
 /** Anything that keeps pods on the nodes being removed; read on a control plane host that remains. */
@@ -127,14 +123,10 @@ async function residentsOf({ plan, settings }: OperationContext, found: ClusterS
   );
   const host = found.hosts.find(({ pods }) => pods.includes("kube-apiserver"))?.host;
   if (nodes.length === 0 || host === undefined) return { volumes: [], blocked: [] };
-  const ssh = new Ssh(settings.workspace);
-  try {
-    const { code, stdout, stderr } = await runOn(ssh, addressOf(settings.controlPlane, host), residentsScript(nodes));
-    if (code !== 0) throw new Error(`volumes and pods cannot be read on ${host}: ${lastLines(stderr, 3).join("\n")}`);
-    return parseResidents(nodes, stdout);
-  } finally {
-    ssh.close();
-  }
+  using ssh = new Ssh(settings.workspace);
+  const { code, stdout, stderr } = await runOn(ssh, addressOf(settings.controlPlane, host), residentsScript(nodes));
+  if (code !== 0) throw new Error(`volumes and pods cannot be read on ${host}: ${lastLines(stderr, 3).join("\n")}`);
+  return parseResidents(nodes, stdout);
 }
 
 /** @throws unless the user confirms, interactively or with `--yes` */

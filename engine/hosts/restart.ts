@@ -40,16 +40,12 @@ function readScript(file: string): string {
 }
 
 async function needing({ settings }: OperationContext, names: readonly string[]): Promise<string[]> {
-  const ssh = new Ssh(settings.workspace);
-  try {
-    const answers = await Promise.all(
-      names.map(async (name) => {
-        const { stdout } = await runOn(ssh, addressOf(settings.controlPlane, name), needsRestartScript);
-        return stdout.trim() === "yes" ? [name] : [];
-      }),
-    );
-    return answers.flat();
-  } finally {
-    ssh.close();
-  }
+  using ssh = new Ssh(settings.workspace);
+  const answers = await Promise.all(
+    names.map(async (name) => {
+      const { stdout } = await runOn(ssh, addressOf(settings.controlPlane, name), needsRestartScript);
+      return stdout.trim() === "yes" ? [name] : [];
+    }),
+  );
+  return answers.flat();
 }

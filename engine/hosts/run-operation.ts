@@ -42,36 +42,32 @@ export async function runOperation(operation: Operation, settings: OperationSett
     const other = settings.others?.get(name);
     return other === undefined ? addressOf(settings.controlPlane, name) : addressAt(settings.controlPlane, other);
   };
-  const ssh = new Ssh(workspace);
-  try {
-    for (const [index, { host, what, script, file, restarts }] of operation.steps.entries()) {
-      log(`${index + 1}/${operation.steps.length} ${host}: ${what} …`);
-      if (file !== undefined) {
-        const { from } = file;
-        const source = "file" in from ? from : { address: at(from.host), path: from.path };
-        await sendFile(ssh, source, at(host), file.to);
-      }
-      const { code, stdout, stderr } = await runOn(ssh, at(host), script);
-      if (code !== 0) {
-        throw new Error(
-          `step ${index + 1} (${what}) failed on ${host} with exit code ${code}; fix the cause and run the same command again:\n${lastLines(stderr, 20).join("\n")}`,
-        );
-      }
-      if (restarts === true) {
-        if (settings.controlPlane.local) await restartLocal(settings.controlPlane, host);
-        await waitForRestart(ssh, at(host), host);
-      }
-      const standing = standingLine(stdout);
-      if (standing !== undefined) log(`  ${standing}`);
-      if (/^done$/m.test(stdout)) {
-        for (const line of lastLines(stderr, 3)) log(`  ${line}`);
-        return false;
-      }
+  using ssh = new Ssh(workspace);
+  for (const [index, { host, what, script, file, restarts }] of operation.steps.entries()) {
+    log(`${index + 1}/${operation.steps.length} ${host}: ${what} …`);
+    if (file !== undefined) {
+      const { from } = file;
+      const source = "file" in from ? from : { address: at(from.host), path: from.path };
+      await sendFile(ssh, source, at(host), file.to);
     }
-    return true;
-  } finally {
-    ssh.close();
+    const { code, stdout, stderr } = await runOn(ssh, at(host), script);
+    if (code !== 0) {
+      throw new Error(
+        `step ${index + 1} (${what}) failed on ${host} with exit code ${code}; fix the cause and run the same command again:\n${lastLines(stderr, 20).join("\n")}`,
+      );
+    }
+    if (restarts === true) {
+      if (settings.controlPlane.local) await restartLocal(settings.controlPlane, host);
+      await waitForRestart(ssh, at(host), host);
+    }
+    const standing = standingLine(stdout);
+    if (standing !== undefined) log(`  ${standing}`);
+    if (/^done$/m.test(stdout)) {
+      for (const line of lastLines(stderr, 3)) log(`  ${line}`);
+      return false;
+    }
   }
+  return true;
 }
 
 /** Seconds that a host gets to restart: servers check their memory first. */
@@ -118,22 +114,18 @@ export async function askHosts(
   hosts: readonly string[],
   { workspace, controlPlane }: OperationSettings,
 ): Promise<HostFindings[]> {
-  const ssh = new Ssh(workspace);
-  try {
-    return await Promise.all(
-      hosts.map(async (host) => {
-        try {
-          const { stdout } = await runOn(ssh, addressOf(controlPlane, host), findingsScript(host));
-          return parseFindings(host, stdout);
-        } catch (error) {
-          if (error instanceof HostUnreachable) return unreachableHost(host, error.message);
-          throw error;
-        }
-      }),
-    );
-  } finally {
-    ssh.close();
-  }
+  using ssh = new Ssh(workspace);
+  return await Promise.all(
+    hosts.map(async (host) => {
+      try {
+        const { stdout } = await runOn(ssh, addressOf(controlPlane, host), findingsScript(host));
+        return parseFindings(host, stdout);
+      } catch (error) {
+        if (error instanceof HostUnreachable) return unreachableHost(host, error.message);
+        throw error;
+      }
+    }),
+  );
 }
 
 /** A line that describes etcd's state after a step, if the step reported it. */

@@ -74,7 +74,7 @@ export class Ssh {
   }
 
   /** Removes the private key files that this run wrote. */
-  close(): void {
+  [Symbol.dispose](): void {
     for (const file of this.#keys.values()) rmSync(file, { force: true });
     this.#keys.clear();
   }

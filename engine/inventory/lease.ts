@@ -112,6 +112,10 @@ export class Lease {
       .catch(() => undefined);
   }
 
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.release();
+  }
+
   async #renew(): Promise<void> {
     const began = performance.now();
     const answer = await this.#write().catch(String);

@@ -5,6 +5,8 @@ import { say } from "../commands/common.ts";
 import type { KubeObject } from "../program/objects.ts";
 import { pause } from "../../machine/process.ts";
 import { annotationsOf, specOf, statusOf } from "../cluster/live-fields.ts";
+import { findHome } from "../inventory/find-home.ts";
+import { Lease } from "../inventory/lease.ts";
 
 /** A workload whose pods are stopped while its volumes change. */
 export interface StoppedWorkload {
@@ -28,6 +30,12 @@ export interface WorkloadRun {
 const replicasAnnotation = "quorum.dev/replicas-before-restore";
 /** Annotation with which Flux ignores an object. */
 const reconciles = "kustomize.toolkit.fluxcd.io/reconcile";
+
+/** Only needed to wait for the stack's other runs: `up` asks who owns an older stack, and a restore must not wait for that answer. */
+export async function leaseOfStack(kubectl: Kubectl, stack: string, owner: string | undefined): Promise<Lease> {
+  const home = await findHome(kubectl, { stack, owner, answer: "mine", ownHosts: false }, undefined);
+  return Lease.acquire(kubectl, home.name);
+}
 
 /** @throws if it does not exist, or would lose its claims when it is stopped */
 export async function findWorkload(

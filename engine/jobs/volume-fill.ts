@@ -16,13 +16,12 @@ import type { Kubectl } from "../cluster/kubectl.ts";
 import { getMany, getOne } from "../cluster/read-objects.ts";
 import { openStackCluster } from "../cluster/stack-cluster.ts";
 import { say } from "../commands/common.ts";
-import { findHome } from "../inventory/find-home.ts";
-import { Lease } from "../inventory/lease.ts";
 import type { Options } from "../options/options.ts";
 import { statusOf } from "../cluster/live-fields.ts";
 import { type FillSource, openFillSource } from "./fill-source.ts";
 import {
   findWorkload,
+  leaseOfStack,
   namesClaim,
   scaleBack,
   startWorkload,
@@ -73,36 +72,31 @@ export async function fillVolume(target: FillTarget, source: string, options: Op
     say("nothing is done yet; add --yes to do this");
     return 0;
   }
-  const stack = { stack: options.stack, owner: config.owner, answer: "mine", ownHosts: false } as const;
-  const lease = await Lease.acquire(kubectl, (await findHome(kubectl, stack, undefined)).name);
+  await using _lease = await leaseOfStack(kubectl, options.stack, config.owner);
+  for (const workload of workloads) await stopWorkload(run, workload);
   try {
-    for (const workload of workloads) await stopWorkload(run, workload);
-    try {
-      await waitUntilUnused(run, claim);
-      const template = templateOf(workloads, target.service, namespace);
-      const environment = {
-        DIRECTORY: target.folder,
-        PGDATA_DIRECTORY: postgresFolder(service, mountPath) ?? target.folder,
-        RELEASE: postgresRelease(service.image) ?? "",
-        OVERWRITE: options.overwrite === true ? "yes" : "no",
-        // Only the host's root can assign files to other users, which the image then switches to.
-        OWNERS: service.user === "root" && placeOf(service) !== "apps" ? "keep" : "own",
-      };
-      const tools = imageReference(config.images.catalog, "node", config.images.mirror);
-      await copyFiles(run, { claim, template, environment, images: [template.image, tools] }, files);
-    } catch (error) {
-      for (const workload of workloads) {
-        await scaleBack(run, workload);
-        say(`started ${workload.kind} ${workload.name} again`);
-      }
-      throw error;
+    await waitUntilUnused(run, claim);
+    const template = templateOf(workloads, target.service, namespace);
+    const environment = {
+      DIRECTORY: target.folder,
+      PGDATA_DIRECTORY: postgresFolder(service, mountPath) ?? target.folder,
+      RELEASE: postgresRelease(service.image) ?? "",
+      OVERWRITE: options.overwrite === true ? "yes" : "no",
+      // Only the host's root can assign files to other users, which the image then switches to.
+      OWNERS: service.user === "root" && placeOf(service) !== "apps" ? "keep" : "own",
+    };
+    const tools = imageReference(config.images.catalog, "node", config.images.mirror);
+    await copyFiles(run, { claim, template, environment, images: [template.image, tools] }, files);
+  } catch (error) {
+    for (const workload of workloads) {
+      await scaleBack(run, workload);
+      say(`started ${workload.kind} ${workload.name} again`);
     }
-    for (const workload of workloads) await startWorkload(run, workload, `the files are in ${name}`);
-    say(`${name} has the files of ${files.name}`);
-    return 0;
-  } finally {
-    await lease.release();
+    throw error;
   }
+  for (const workload of workloads) await startWorkload(run, workload, `the files are in ${name}`);
+  say(`${name} has the files of ${files.name}`);
+  return 0;
 }
 
 /** @throws if the stack has no such volume of its own */

@@ -3,14 +3,13 @@ import { managedLabels } from "../../components/platform/managed-labels.ts";
 import { specOf } from "../cluster/live-fields.ts";
 import { type BackupRun, cronJobOf, nameOf } from "./volume-backups.ts";
 import { say } from "../commands/common.ts";
-import { findHome } from "../inventory/find-home.ts";
-import { Lease } from "../inventory/lease.ts";
 import { pause } from "../../machine/process.ts";
 import { getMany, getOne } from "../cluster/read-objects.ts";
 import { conditionsOf, waitForJob } from "./job-end.ts";
 import {
   findWorkload,
   isFinished,
+  leaseOfStack,
   namesClaim,
   startWorkload,
   type StoppedWorkload,
@@ -48,20 +47,14 @@ export async function restoreVolumes(run: BackupRun, request: RestoreRequest): P
     say("nothing was changed; run it with --yes");
     return 0;
   }
-  // Only needed to wait for the stack's other runs: `up` asks who owns an older stack, and a restore must not wait for that answer.
-  const claim = { stack: options.stack, owner: run.config.owner, answer: "mine", ownHosts: false } as const;
-  const lease = await Lease.acquire(kubectl, (await findHome(kubectl, claim, undefined)).name);
-  try {
-    for (const workload of workloads) await stopWorkload(around(run), workload);
-    const outcome = await restoreAll(run, request, workloads);
-    if (outcome === "half") return 1;
-    await Promise.all(workloads.map((workload) => startWorkload(around(run), workload, "the data is restored")));
-    // Only now: until the pods have started, an existing Job shows a later run what is already done.
-    for (const each of backups) await removeJob(run, each);
-    return outcome === "restored" ? 0 : 1;
-  } finally {
-    await lease.release();
-  }
+  await using _lease = await leaseOfStack(kubectl, options.stack, run.config.owner);
+  for (const workload of workloads) await stopWorkload(around(run), workload);
+  const outcome = await restoreAll(run, request, workloads);
+  if (outcome === "half") return 1;
+  await Promise.all(workloads.map((workload) => startWorkload(around(run), workload, "the data is restored")));
+  // Only now: until the pods have started, an existing Job shows a later run what is already done.
+  for (const each of backups) await removeJob(run, each);
+  return outcome === "restored" ? 0 : 1;
 }
 
 /** Context for stopping and starting a workload. */

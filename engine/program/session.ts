@@ -84,7 +84,7 @@ export interface Evaluation {
 export async function evaluate(session: Session, purpose: "up" | "preview" | "down"): Promise<Evaluation> {
   const { workspace, log, config, loadsInto } = session;
   const preview = purpose !== "up";
-  const ssh = new Ssh(workspace);
+  using ssh = new Ssh(workspace);
   const images = new ImageMaker({
     workspace,
     preview,
@@ -98,28 +98,24 @@ export async function evaluate(session: Session, purpose: "up" | "preview" | "do
     image: (resource) => images.make(resource),
     hostStep: (resource) => steps.make(resource),
   };
-  try {
-    const { resources, outputs } = await evaluateWith(
-      // A stack that is being deleted needs no advice.
-      purpose === "down" ? { ...session, config: offline(config), log: () => undefined } : session,
-      makers,
-      preview,
-    );
-    const own = session.leaveOut === undefined ? resources : withoutOtherClusters(resources, session.leaveOut);
-    const all = collectObjects(own, config.stack, session.leaveOut);
-    const objects = session.develops === true ? endingAtOnce(all, images.results) : all;
-    return {
-      resources,
-      objects,
-      waves: planWaves(objects),
-      outputs,
-      images: images.results,
-      steps: steps.results,
-      cluster: findCluster(own, workspace, config.stack),
-    };
-  } finally {
-    ssh.close();
-  }
+  const { resources, outputs } = await evaluateWith(
+    // A stack that is being deleted needs no advice.
+    purpose === "down" ? { ...session, config: offline(config), log: () => undefined } : session,
+    makers,
+    preview,
+  );
+  const own = session.leaveOut === undefined ? resources : withoutOtherClusters(resources, session.leaveOut);
+  const all = collectObjects(own, config.stack, session.leaveOut);
+  const objects = session.develops === true ? endingAtOnce(all, images.results) : all;
+  return {
+    resources,
+    objects,
+    waves: planWaves(objects),
+    outputs,
+    images: images.results,
+    steps: steps.results,
+    cluster: findCluster(own, workspace, config.stack),
+  };
 }
 
 /** Runs the stack's program with the caller's resource makers. */

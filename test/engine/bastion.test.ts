@@ -29,7 +29,7 @@ const privateKey = readFileSync("/media/key", "utf8");
 const bastion = { host: "10.9.9.2", port: 22, user: "root" };
 const script = "echo marker\\necho from $SUDO_USER\\n";
 const { code, stdout } = await client.run({ host: "10.9.9.1", port: 22, user: "ubuntu", privateKey, bastion }, script, "marker");
-client.close();
+client[Symbol.dispose]();
 console.log(code, stdout.trim());`;
     const [said, ...accepted] = isolated(
       `${servers}\n${module(code)}\ngrep -ho 'Accepted publickey for [a-z]*' log1 log2`,
@@ -52,7 +52,7 @@ const enter = async (hostKey, keyOfBastion) => {
   return client.run(address, "echo marker\\n", "marker").then(() => "entered", (error) => error.message.slice(0, 120));
 };
 for (const keys of [[own, own], [other, own], [own, other]]) console.log(await enter(...keys));
-client.close();`;
+client[Symbol.dispose]();`;
     expect(isolated(`${servers}\n${module(code)}`).split("\n")).toEqual([
       "entered",
       expect.stringContaining("its host key is not the hostKey"),

@@ -134,7 +134,7 @@ describe("a host step", () => {
     expect(statSync(join(workspace.stateDir, "logs/secret.log")).mode & 0o777).toBe(0o600);
     expect(readFileSync(join(folder, "key"), "utf8")).toBe("the private key\n");
     expect(readFileSync(join(folder, "key-mode"), "utf8")).toBe("600\n");
-    ssh.close();
+    ssh[Symbol.dispose]();
     expect(readdirSync(join(workspace.stateDir, "ssh")).filter((name) => name.startsWith("key-"))).toEqual([]);
   });
 

@@ -224,13 +224,13 @@ describe("the cluster of a program", () => {
 describe("a stack's local lock", () => {
   test("rejects a second run, names the holder, and is released afterwards", async () => {
     const workspace = temporaryWorkspace();
-    const unlock = takeLock(workspace, "dev");
+    const lock = takeLock(workspace, "dev");
     expect(await failureOf(() => takeLock(workspace, "dev"))).toMatch(
       new RegExp(`^another run of stack dev is in progress \\(process ${process.pid}, since `),
     );
-    takeLock(workspace, "prod")();
-    unlock();
-    takeLock(workspace, "dev")();
+    takeLock(workspace, "prod")[Symbol.dispose]();
+    lock[Symbol.dispose]();
+    takeLock(workspace, "dev")[Symbol.dispose]();
   });
 
   test.each([
@@ -239,6 +239,6 @@ describe("a stack's local lock", () => {
     ["that is incomplete", "{"],
   ])("%s is taken over", (_title, content) => {
     const workspace = temporaryWorkspace({ ".quorum/dev.lock": content });
-    takeLock(workspace, "dev")();
+    takeLock(workspace, "dev")[Symbol.dispose]();
   });
 });

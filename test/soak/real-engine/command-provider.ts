@@ -28,7 +28,7 @@ async function run(inputs: Properties, which: "create" | "update"): Promise<Prop
     if (code !== 0) throw new Error(stderr);
     return { ...inputs, stdout: stdout.replace(/\n$/, ""), stderr };
   } finally {
-    ssh.close();
+    ssh[Symbol.dispose]();
   }
 }
 
