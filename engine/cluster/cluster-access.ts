@@ -71,10 +71,15 @@ function accessOf(provider: Registration, workspace: Workspace, stack: string): 
       );
     return { context: named };
   }
-  if (!kubeconfig.includes("\n") && !kubeconfig.trimStart().startsWith("{")) return { kubeconfig, context: named };
+  return { kubeconfig: kubeconfigPath(kubeconfig, workspace, stack), context: named };
+}
+
+/** The path of a provider's kubeconfig; an inline one is written to the stack's file first. */
+export function kubeconfigPath(kubeconfig: string, workspace: Workspace, stack: string): string {
+  if (!kubeconfig.includes("\n") && !kubeconfig.trimStart().startsWith("{")) return kubeconfig;
   const file = kubeconfigFile(workspace, stack);
   writePrivate(file, kubeconfig);
-  return { kubeconfig: file, context: named };
+  return file;
 }
 
 /** Path of the kubeconfig of a cluster that the stack created. */

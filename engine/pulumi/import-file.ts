@@ -1,7 +1,8 @@
 import { runtime } from "@pulumi/pulumi";
-import { parseJson } from "../../plan/texts/index.ts";
+import { mapValues } from "../../plan/texts/index.ts";
 import { keepLive } from "../program/field-path.ts";
 import { type Registration, unknownPaths } from "../program/registration.ts";
+import { parseState } from "./pulumi-state.ts";
 
 interface ImportSpec {
   readonly type: string;
@@ -91,22 +92,9 @@ function serializedInputs(provider: Registration | undefined): Record<string, un
   if (provider === undefined) return {};
   const secret = new Set(provider.secretPaths.map(([key]) => key));
   const inputs = provider.version === "" ? provider.inputs : { ...provider.inputs, version: provider.version };
-  return Object.fromEntries(
-    Object.entries(inputs).map(([key, value]) => [
-      key,
-      secret.has(key) ? { [runtime.specialSigKey]: runtime.specialSecretSig, plaintext: JSON.stringify(value) } : value,
-    ]),
+  return mapValues(inputs, (value, key) =>
+    secret.has(key) ? { [runtime.specialSigKey]: runtime.specialSecretSig, plaintext: JSON.stringify(value) } : value,
   );
-}
-
-interface StateResource {
-  readonly urn: string;
-  readonly inputs?: Readonly<Record<string, unknown>>;
-  readonly outputs?: Readonly<Record<string, unknown>>;
-}
-
-interface ExportedState {
-  readonly deployment?: { readonly resources?: readonly StateResource[] | null };
 }
 
 /**
@@ -117,15 +105,15 @@ interface ExportedState {
  * @param exported output of `pulumi stack export`
  */
 export function withProgramInputs(exported: string, resources: readonly Registration[]): object {
-  const state = parseJson(exported, "the Pulumi state") as ExportedState;
+  const state = parseState(exported);
   const byUrn = new Map(resources.map((resource) => [resource.urn, resource]));
-  const adapted = (state.deployment?.resources ?? []).map((resource) => {
+  const adapted = state.resources.map((resource) => {
     const registered = byUrn.get(resource.urn);
     if (registered === undefined || resource.outputs?.["__inputs"] === undefined) return resource;
     const inputs = inputsOf(registered, resource.inputs ?? {});
     return { ...resource, inputs, outputs: { ...resource.outputs, __inputs: inputs } };
   });
-  return { ...state, deployment: { ...state.deployment, resources: adapted } };
+  return state.withResources(adapted);
 }
 
 function inputsOf({ inputs, secretPaths }: Registration, noted: Readonly<Record<string, unknown>>): object {

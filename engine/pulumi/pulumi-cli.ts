@@ -1,7 +1,7 @@
 import { rmSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { count, parseJson } from "../../plan/texts/index.ts";
-import { kubeconfigFile } from "../cluster/cluster-access.ts";
+import { kubeconfigPath } from "../cluster/cluster-access.ts";
 import { removeSystemNamespace } from "../inventory/system-namespace.ts";
 import { stackLabel } from "../../components/platform/managed-labels.ts";
 import { handToPulumi, isApplied, replaceAll } from "../inventory/adopt.ts";
@@ -73,18 +73,15 @@ export async function openPulumi(asked: PulumiSettings): Promise<Pulumi> {
       await show(["destroy", "--yes", "--skip-preview", "--exclude-protected"]);
     },
     forget: async (steps, stale) => {
-      const exported = await onStack(["stack", "export"]);
-      expectSuccess("stack export", exported);
-      const state = withUndoneSteps(exported.stdout, steps, stale);
+      const state = withUndoneSteps(await exportState(onStack), steps, stale);
       if (state !== undefined) await importState(onStack, state, settings);
     },
     release: async () => {
-      const exported = await onStack(["stack", "export"]);
-      expectSuccess("stack export", exported);
-      const state = withoutObjects(exported.stdout);
+      const exported = await exportState(onStack);
+      const state = withoutObjects(exported);
       if (state === undefined) return;
       const copy = join(settings.workspace.stateDir, `${settings.stack.stack}.state-before-handover.json`);
-      writePrivate(copy, exported.stdout);
+      writePrivate(copy, exported);
       await importState(onStack, state, settings);
       settings.log(`the objects were removed from the Pulumi state; the previous state is in ${copy}`);
     },
@@ -96,7 +93,7 @@ async function upWith(
   settings: PulumiSettings,
   targets: readonly string[],
 ): Promise<Readonly<Record<string, unknown>>> {
-  const exported = await exportWithSecrets(onStack);
+  const exported = await exportState(onStack, "--show-secrets");
   const state = readPulumiState(exported);
   const key = await settings.sshKey?.();
   const rekeyed = key === undefined ? undefined : withSshKey(exported, key);
@@ -119,7 +116,7 @@ async function upWith(
   const goBack = await rememberGood(state, settings);
   const change = ["up", "--yes", "--skip-preview"];
   const up = await onStack([...change, ...flags], { inherit: true, env });
-  const after = up.code === 0 ? readPulumiState(await exportWithSecrets(onStack)) : undefined;
+  const after = up.code === 0 ? readPulumiState(await exportState(onStack, "--show-secrets")) : undefined;
   const access = after && keepKubeconfig(after, settings);
   // Also check after a success: the provider considers a Deployment ready if its replicas changed together with its template.
   const spoilt = await goBack();
@@ -153,7 +150,7 @@ async function askOfLosses(
 
 async function askOfDestroy(onStack: OnStack, settings: PulumiSettings): Promise<void> {
   if (settings.agree === undefined) return;
-  const exported = await exportWithSecrets(onStack);
+  const exported = await exportState(onStack, "--show-secrets");
   const access = keepKubeconfig(readPulumiState(exported), settings);
   if (access === undefined) return;
   const kubectl = await openCluster(await settings.session(), access);
@@ -185,10 +182,10 @@ async function importState(onStack: OnStack, state: object, { workspace, stack }
   }
 }
 
-async function exportWithSecrets(onStack: OnStack): Promise<string> {
-  const exported = await onStack(["stack", "export", "--show-secrets"]);
-  expectSuccess("stack export", exported);
-  return exported.stdout;
+async function exportState(onStack: OnStack, ...flags: string[]): Promise<string> {
+  const result = await onStack(["stack", "export", ...flags]);
+  expectSuccess("stack export", result);
+  return result.stdout;
 }
 
 /**
@@ -330,9 +327,7 @@ async function importObjects(
       log(`the import failed (${lastLines(result.stderr, 1).join("")}); up adopts the objects individually instead`);
       return;
     }
-    const exported = await onStack(["stack", "export"]);
-    expectSuccess("stack export", exported);
-    await importState(onStack, withProgramInputs(exported.stdout, resources), settings);
+    await importState(onStack, withProgramInputs(await exportState(onStack), resources), settings);
   } finally {
     // The file contains the kubeconfig.
     rmSync(path, { force: true });
@@ -345,8 +340,5 @@ function keepKubeconfig(
   { workspace, stack }: PulumiSettings,
 ): KubectlTarget | undefined {
   if (kubeconfig === undefined) return context === undefined ? undefined : { context };
-  if (!kubeconfig.includes("\n") && !kubeconfig.trimStart().startsWith("{")) return { kubeconfig, context };
-  const file = kubeconfigFile(workspace, stack.stack);
-  writePrivate(file, kubeconfig);
-  return { kubeconfig: file, context };
+  return { kubeconfig: kubeconfigPath(kubeconfig, workspace, stack.stack), context };
 }

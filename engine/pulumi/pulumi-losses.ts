@@ -2,20 +2,12 @@ import { parseJson } from "../../plan/texts/index.ts";
 import type { Kubectl } from "../cluster/kubectl.ts";
 import { findLosses, goingSets, type DataLoss, type Resizing } from "../inventory/data-loss.ts";
 import type { KubeObject, ObjectIdentity } from "../program/objects.ts";
-
-/** A resource in a step of `pulumi preview --json`, or in a state. */
-interface ResourceState {
-  readonly type: string;
-  readonly id?: string;
-  readonly inputs?: Readonly<Record<string, unknown>>;
-  readonly retainOnDelete?: boolean;
-  readonly protect?: boolean;
-}
+import { parseState, type StateResource } from "./pulumi-state.ts";
 
 interface Step {
   readonly op: string;
-  readonly oldState?: ResourceState;
-  readonly newState?: ResourceState;
+  readonly oldState?: StateResource;
+  readonly newState?: StateResource;
 }
 
 /** Data that an `up` of the Pulumi CLI would permanently delete, including by replacements. Changes nothing. */
@@ -36,10 +28,7 @@ export async function lossesOfPreview(kubectl: Kubectl, previewed: string): Prom
 
 /** Data that `destroy` would permanently delete, according to the exported state. Protected resources are kept. */
 export async function lossesOfDestroy(kubectl: Kubectl, exported: string): Promise<DataLoss[]> {
-  const { deployment } = parseJson(exported, "the Pulumi state") as {
-    readonly deployment?: { readonly resources?: readonly ResourceState[] | null };
-  };
-  const going = (deployment?.resources ?? []).filter(({ protect }) => protect !== true);
+  const going = parseState(exported).resources.filter(({ protect }) => protect !== true);
   return lossesWith(kubectl, going.flatMap(goneWith), []);
 }
 
@@ -52,11 +41,11 @@ async function lossesWith(
   return findLosses(kubectl, { changes: [...(await goingSets(kubectl, gone)), ...changes], removals });
 }
 
-function goneWith(state: ResourceState | undefined): ObjectIdentity[] {
+function goneWith(state: StateResource | undefined): ObjectIdentity[] {
   return state?.retainOnDelete === true ? [] : identityOf(state);
 }
 
-function identityOf(state: ResourceState | undefined): ObjectIdentity[] {
+function identityOf(state: StateResource | undefined): ObjectIdentity[] {
   const { apiVersion, kind } = state?.inputs ?? {};
   if (state?.type.startsWith("kubernetes:") !== true || typeof apiVersion !== "string" || typeof kind !== "string")
     return [];

@@ -54,11 +54,8 @@ export function preparePulumiProject(
   if (backend === "scratch") rmSync(folder, { recursive: true, force: true });
   const state = backend === "scratch" ? join(folder, "state") : join(workspace.stateDir, "state");
   const variables = backend === "user" ? {} : ownBackendVariables(workspace, state, env);
-  const project = parseYaml(readFileSync(join(workspace.root, "Pulumi.yaml"), "utf8"), "Pulumi.yaml") as Record<
-    string,
-    unknown
-  >;
-  const main = join(workspace.root, typeof project["main"] === "string" ? project["main"] : "index.ts");
+  const project = readProjectFile(workspace);
+  const main = join(workspace.root, typeof project.main === "string" ? project.main : "index.ts");
   writePrivate(join(folder, "Pulumi.yaml"), forCli({ ...project, main }));
   // A preview of a stack that does not exist yet shows no secrets, so it needs none.
   const read = backend === "scratch" ? ({ ...options, secrets: "available" } as const) : options;
@@ -72,6 +69,12 @@ export function preparePulumiProject(
   writePrivate(file, forCli({ ...(salt === undefined ? {} : { encryptionsalt: salt }), ...document, config }));
   return { folder, env: variables, secrets };
 }
+
+const readProjectFile = ({ root }: Workspace) =>
+  parseYaml(readFileSync(join(root, "Pulumi.yaml"), "utf8"), "Pulumi.yaml") as {
+    main?: unknown;
+    backend?: { url?: string };
+  };
 
 /** The CLI parses some unquoted strings as dates or numbers, unlike newer YAML parsers. */
 const forCli = (document: object) => stringify(document, { compat: "yaml-1.1" });
@@ -91,10 +94,7 @@ export async function findBackend(
   env: Environment = process.env,
 ): Promise<"user" | "own"> {
   if (env["PULUMI_BACKEND_URL"] !== undefined || env["PULUMI_ACCESS_TOKEN"] !== undefined) return "user";
-  const project = parseYaml(readFileSync(join(workspace.root, "Pulumi.yaml"), "utf8"), "Pulumi.yaml") as {
-    backend?: { url?: string };
-  };
-  if (project.backend?.url !== undefined) return "user";
+  if (readProjectFile(workspace).backend?.url !== undefined) return "user";
   const { code, stdout, stderr } = await runProcess(program, ["whoami", "--non-interactive"], {
     cwd: workspace.root,
     env,

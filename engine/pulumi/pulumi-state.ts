@@ -1,21 +1,39 @@
 import { runtime } from "@pulumi/pulumi";
-import { parseJson } from "../../plan/texts/index.ts";
+import { mapValues, parseJson } from "../../plan/texts/index.ts";
 import { imageType } from "../program/registration.ts";
 import type { RegistryCredentials } from "../../oci/credentials.ts";
 
-/** One resource of a stack's state, as `pulumi stack export --show-secrets` shows it. */
-interface StateResource {
+/** One resource of a stack's state, as `pulumi stack export` and the steps of `pulumi preview --json` show it. */
+export interface StateResource {
   readonly urn: string;
   readonly type: string;
+  readonly id?: string;
   readonly parent?: string;
   readonly inputs?: Readonly<Record<string, unknown>>;
   readonly outputs?: Readonly<Record<string, unknown>>;
+  readonly retainOnDelete?: boolean;
+  readonly protect?: boolean;
+  readonly dependencies?: readonly string[];
+  readonly propertyDependencies?: Readonly<Record<string, readonly string[] | null>>;
 }
 
 interface ExportedState {
   readonly deployment?: {
     readonly resources?: readonly StateResource[] | null;
     readonly pending_operations?: readonly unknown[] | null;
+  };
+}
+
+/** Parses the output of `pulumi stack export`; `withResources` returns the same state with other resources. */
+export function parseState(exported: string) {
+  const state = parseJson(exported, "the Pulumi state") as ExportedState;
+  return {
+    resources: state.deployment?.resources ?? [],
+    isInterrupted: (state.deployment?.pending_operations ?? []).length > 0,
+    withResources: (resources: readonly object[]): object => ({
+      ...state,
+      deployment: { ...state.deployment, resources },
+    }),
   };
 }
 
@@ -56,16 +74,13 @@ export interface PulumiState {
 }
 
 export function readPulumiState(exported: string): PulumiState {
-  const { deployment } = parseJson(exported, "the Pulumi state") as ExportedState;
-  const resources = deployment?.resources ?? [];
+  const { resources, isInterrupted } = parseState(exported);
   const provider = resources.find(
     ({ type, urn }) => type === "pulumi:providers:kubernetes" && !urn.includes("::default"),
   );
   return {
     isEmpty: resources.every(({ type }) => type === "pulumi:pulumi:Stack"),
-    isStale:
-      (deployment?.pending_operations ?? []).length > 0 ||
-      resources.some(({ inputs }) => inputs?.["update"] === undoneAndStale),
+    isStale: isInterrupted || resources.some(({ inputs }) => inputs?.["update"] === undoneAndStale),
     kubeconfig: plainText(provider?.inputs?.["kubeconfig"]),
     context: plainText(provider?.inputs?.["context"]),
     images: resources.flatMap(readImage),
@@ -93,8 +108,7 @@ function readImage({ type, inputs, outputs }: StateResource): BuiltImage[] {
  * @returns undefined if the state has none of them
  */
 export function withUndoneSteps(exported: string, steps: readonly string[], stale = false): object | undefined {
-  const state = parseJson(exported, "the Pulumi state") as ExportedState;
-  const resources = state.deployment?.resources ?? [];
+  const { resources, withResources } = parseState(exported);
   const isMeant = ({ type, urn, parent = "" }: StateResource) =>
     type === stepType && steps.some((step) => nameOf(urn) === `${nameOf(parent)}-${step}`);
   if (!resources.some(isMeant)) return undefined;
@@ -105,13 +119,7 @@ export function withUndoneSteps(exported: string, steps: readonly string[], stal
     inputs: { ...resource.inputs, update },
     outputs: { ...resource.outputs, update },
   });
-  return {
-    ...state,
-    deployment: {
-      ...state.deployment,
-      resources: resources.map((resource) => (isMeant(resource) ? marked(resource) : resource)),
-    },
-  };
+  return withResources(resources.map((resource) => (isMeant(resource) ? marked(resource) : resource)));
 }
 
 interface Connection {
@@ -126,8 +134,7 @@ interface Connection {
  * @returns undefined if no step has another key
  */
 export function withSshKey(exported: string, privateKey: string): object | undefined {
-  const state = parseJson(exported, "the Pulumi state") as ExportedState;
-  const resources = state.deployment?.resources ?? [];
+  const { resources, withResources } = parseState(exported);
   const isMeant = ({ type, parent = "", inputs }: StateResource) => {
     if (type !== stepType || !parent.includes("quorum:control-plane:ControlPlane::")) return false;
     const stored = plainText((plain(inputs?.["connection"]) as Connection | undefined)?.privateKey);
@@ -148,13 +155,12 @@ export function withSshKey(exported: string, privateKey: string): object | undef
       ? { ...resource, inputs: changed(resource.inputs), outputs: changed(resource.outputs) }
       : resource,
   );
-  return { ...state, deployment: { ...state.deployment, resources: all } };
+  return withResources(all);
 }
 
 /** The state without Kubernetes objects; undefined if it has none. Providers stay, as the next `up` needs them. */
 export function withoutObjects(exported: string): object | undefined {
-  const state = parseJson(exported, "the Pulumi state") as ExportedState;
-  const resources = (state.deployment?.resources ?? []) as readonly (StateResource & Dependent)[];
+  const { resources, withResources } = parseState(exported);
   const isObject = ({ type }: StateResource) => type.startsWith("kubernetes:");
   const removed = new Set(resources.filter(isObject).map(({ urn }) => urn));
   if (removed.size === 0) return undefined;
@@ -165,17 +171,12 @@ export function withoutObjects(exported: string): object | undefined {
       ...resource,
       ...(resource.dependencies && { dependencies: left(resource.dependencies) }),
       ...(resource.propertyDependencies && {
-        propertyDependencies: Object.fromEntries(
-          Object.entries(resource.propertyDependencies).map(([key, urns]) => [key, left(urns ?? [])]),
+        propertyDependencies: mapValues(resource.propertyDependencies, (urns: readonly string[] | null) =>
+          left(urns ?? []),
         ),
       }),
     }));
-  return { ...state, deployment: { ...state.deployment, resources: kept } };
-}
-
-interface Dependent {
-  readonly dependencies?: readonly string[];
-  readonly propertyDependencies?: Readonly<Record<string, readonly string[] | null>>;
+  return withResources(kept);
 }
 
 /** The last part of a URN. */
