@@ -1,15 +1,12 @@
+import type { types } from "@pulumi/kubernetes";
+import type { Unwrap } from "@pulumi/pulumi";
 import { entrances, type EntranceSettings, forwarded } from "../../plan/urls/index.ts";
 import { placeOf } from "../../plan/calls/index.ts";
 import { hasOutsideService, workloadNames } from "../../plan/workload/index.ts";
 import type { Config } from "../../config/parse.ts";
 import { type BalancedService, balancerAddress } from "../../stack/balancer-address.ts";
 import type { Kubectl } from "./kubectl.ts";
-
-interface LiveService {
-  readonly metadata: { readonly name: string; readonly namespace?: string };
-  readonly spec?: { readonly type?: string; readonly ports?: readonly { readonly port: number }[] };
-  readonly status?: { readonly loadBalancer?: { readonly ingress?: readonly object[] } };
-}
+import type { KubeObject } from "../program/objects.ts";
 
 /**
  * Commands to access exposed services without an external address: kind and minikube assign none, and cloud load balancers take a while.
@@ -30,7 +27,8 @@ export async function accessHints(
           },
         ],
   );
-  const found = (exposed.length === 0 ? [] : await kubectl.get(exposed)) as LiveService[];
+  const found = (exposed.length === 0 ? [] : await kubectl.get(exposed)) as (KubeObject &
+    Unwrap<types.input.core.v1.Service>)[];
   const context = controlPlane.mode === "existing" ? ` --context ${controlPlane.context ?? ""}` : "";
   return found.flatMap(({ metadata: { name, namespace = "" }, spec, status }) => {
     if (spec?.type !== "LoadBalancer" || (status?.loadBalancer?.ingress ?? []).length > 0) return [];

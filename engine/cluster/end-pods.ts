@@ -1,7 +1,8 @@
 import { contentName } from "../../plan/images/index.ts";
 import { describe, type DesiredObject, identityOf, type KubeObject } from "../program/objects.ts";
 import { selects } from "./stuck-pods.ts";
-import { servingKinds, specOf } from "./live-fields.ts";
+import { servingKinds, specOf, templateOf, withTemplate } from "./live-fields.ts";
+import { withoutKeys } from "../../plan/texts/index.ts";
 
 /** Time after which a process is reported as slow to terminate. */
 const slowSeconds = 10;
@@ -38,14 +39,6 @@ export class SlowEnds {
   }
 }
 
-interface PodTemplate {
-  readonly spec: {
-    readonly containers: readonly { readonly image?: string; readonly lifecycle?: object }[];
-    readonly [field: string]: unknown;
-  };
-  readonly [field: string]: unknown;
-}
-
 /**
  * Adapts the objects for a developer who changes these images: old pods get one second to terminate. A process that ignores SIGTERM would
  * otherwise use its full grace period on each change; new pods with its volume wait for that, and browsers keep their connection and see
@@ -58,18 +51,15 @@ export function endingAtOnce(
   const built = images.flatMap(({ reference }) => (reference === undefined ? [] : [contentName(reference)]));
   return objects.map((desired) => {
     const { object } = desired;
-    const { template } = (object["spec"] ?? {}) as { readonly template?: PodTemplate };
-    if (!servingKinds.has(object.kind) || template === undefined) return desired;
+    const template = templateOf(object);
+    if (!servingKinds.has(object.kind) || template.spec === undefined) return desired;
     const { containers } = template.spec;
     if (!containers.some(({ image = "" }) => built.some((name) => image.includes(name)))) return desired;
     const pod = {
       ...template.spec,
       terminationGracePeriodSeconds: 1,
-      containers: containers.map((container) =>
-        Object.fromEntries(Object.entries(container).filter(([field]) => field !== "lifecycle")),
-      ),
+      containers: containers.map((container) => withoutKeys<unknown>(container, "lifecycle") as typeof container),
     };
-    const spec = { ...(object["spec"] as object), template: { ...template, spec: pod } };
-    return { ...desired, object: { ...object, spec } };
+    return { ...desired, object: withTemplate(object, { ...template, spec: pod }) };
   });
 }

@@ -1,16 +1,14 @@
 import { withoutKeys } from "../../plan/texts/index.ts";
 import type { Kubectl } from "./kubectl.ts";
-import { identityOf, keyOf, type KubeObject, type ObjectIdentity } from "../program/objects.ts";
+import { identityOf, keyOf, type KubeObject, type ObjectIdentity, ownersOf } from "../program/objects.ts";
 import { getMany } from "./read-objects.ts";
 import { readinessOf } from "./readiness.ts";
 import { readyContainers } from "./stuck-pods.ts";
-import { annotationsOf, servingKinds, statusOf } from "./live-fields.ts";
-
-export type Template = Readonly<Record<string, unknown>>;
+import { annotationsOf, type LivePodTemplate, servingKinds, statusOf, templateOf } from "./live-fields.ts";
 
 /** A workload's last good state: its pod template, and the files and variables that the template refers to. */
 export interface GoodState {
-  readonly template: Template;
+  readonly template: LivePodTemplate;
   readonly files: readonly KubeObject[];
 }
 
@@ -36,31 +34,9 @@ export async function readGoodStates(kubectl: Kubectl, live: readonly KubeObject
   );
 }
 
-export function templateOf(workload: KubeObject): Template {
-  return ((workload["spec"] as Record<string, unknown> | undefined)?.["template"] ?? {}) as Template;
-}
-
-interface Reference {
-  readonly name?: string;
-  readonly secretName?: string;
-}
-interface Source {
-  readonly configMap?: Reference;
-  readonly secret?: Reference;
-}
-interface PodSpec {
-  readonly volumes?: readonly (Source & { readonly projected?: { readonly sources?: readonly Source[] } })[];
-  readonly containers?: readonly ContainerSpec[];
-  readonly initContainers?: readonly ContainerSpec[];
-}
-interface ContainerSpec {
-  readonly env?: readonly { valueFrom?: { configMapKeyRef?: Reference; secretKeyRef?: Reference } }[];
-  readonly envFrom?: readonly { configMapRef?: Reference; secretRef?: Reference }[];
-}
-
 /** The ConfigMaps and Secrets that a template refers to. */
-export function referredFiles(template: Template, namespace: string | undefined): ObjectIdentity[] {
-  const { volumes = [], containers = [], initContainers = [] } = (template["spec"] ?? {}) as PodSpec;
+export function referredFiles(template: LivePodTemplate, namespace: string | undefined): ObjectIdentity[] {
+  const { volumes = [], containers = [], initContainers = [] } = template.spec ?? {};
   const sources = volumes.flatMap((volume) => [volume, ...(volume.projected?.sources ?? [])]);
   const all = [...initContainers, ...containers];
   const variables = all.flatMap(({ env = [] }) => env.flatMap(({ valueFrom }) => valueFrom ?? []));
@@ -71,8 +47,9 @@ export function referredFiles(template: Template, namespace: string | undefined)
     ...whole.map(({ configMapRef, secretRef }) => ({ ConfigMap: configMapRef, Secret: secretRef })),
   ];
   return (["ConfigMap", "Secret"] as const).flatMap((kind) =>
-    referred.flatMap(({ [kind]: reference }) => {
-      const name = reference?.name ?? reference?.secretName;
+    referred.flatMap((source) => {
+      const { secretName, name = secretName }: { name?: string | undefined; secretName?: string | undefined } =
+        source[kind] ?? {};
       return name === undefined ? [] : [{ apiVersion: "v1", kind, namespace, name }];
     }),
   );
@@ -82,20 +59,18 @@ export function referredFiles(template: Template, namespace: string | undefined)
  * The latest earlier template of a workload that still has a ready pod. For a rollout that an earlier run started,
  * whose previous template is not recorded.
  */
-export async function servingTemplate(kubectl: Kubectl, workload: KubeObject): Promise<Template | undefined> {
+export async function servingTemplate(kubectl: Kubectl, workload: KubeObject): Promise<LivePodTemplate | undefined> {
   const namespace = workload.metadata.namespace ?? "default";
   const owned = async (kind: string) => {
-    const isOwner = ({ uid }: { uid?: string }) => uid === workload.metadata["uid"];
-    return (await getMany(kubectl, kind, namespace)).filter(({ metadata }) =>
-      ((metadata["ownerReferences"] ?? []) as { uid?: string }[]).some(isOwner),
-    );
+    const all = await getMany(kubectl, kind, namespace);
+    return all.filter((object) => ownersOf(object).some(({ uid }) => uid === workload.metadata["uid"]));
   };
   return workload.kind === "Deployment"
     ? servingReplicaSet(await owned("replicasets"))
     : servingRevision(workload, await owned("controllerrevisions"), await owned("pods"));
 }
 
-function servingReplicaSet(replicaSets: readonly KubeObject[]): Template | undefined {
+function servingReplicaSet(replicaSets: readonly KubeObject[]): LivePodTemplate | undefined {
   const revision = (set: KubeObject) => Number(annotationsOf(set)["deployment.kubernetes.io/revision"] ?? 0);
   const [, ...earlier] = [...replicaSets].sort((a, b) => revision(b) - revision(a));
   const serving = earlier.find((set) => (statusOf(set).readyReplicas ?? 0) > 0);
@@ -106,7 +81,7 @@ function servingRevision(
   { metadata: { name } }: KubeObject,
   revisions: readonly KubeObject[],
   pods: readonly KubeObject[],
-): Template | undefined {
+): LivePodTemplate | undefined {
   const ready = pods.filter((pod) => readyContainers(pod).length > 0);
   const labels = new Set(ready.map(({ metadata }) => metadata.labels?.["controller-revision-hash"] ?? ""));
   const [, ...earlier] = [...revisions].sort((a, b) => Number(b["revision"]) - Number(a["revision"]));
@@ -120,7 +95,7 @@ function servingRevision(
 }
 
 /** Removes the label that a Deployment adds to distinguish its ReplicaSets. */
-function withoutHash(template: Template): Template {
-  const metadata = (template["metadata"] ?? {}) as { labels?: Record<string, string> };
+function withoutHash(template: LivePodTemplate): LivePodTemplate {
+  const { metadata = {} } = template;
   return { ...template, metadata: { ...metadata, labels: withoutKeys(metadata.labels ?? {}, "pod-template-hash") } };
 }

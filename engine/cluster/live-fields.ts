@@ -1,3 +1,5 @@
+import type { types } from "@pulumi/kubernetes";
+import type { Unwrap } from "@pulumi/pulumi";
 import type { KubeObject } from "../program/objects.ts";
 
 type Labels = Readonly<Record<string, string>>;
@@ -5,14 +7,29 @@ type Labels = Readonly<Record<string, string>>;
 /** Kinds whose pods run until they are replaced. */
 export const servingKinds: ReadonlySet<string> = new Set(["Deployment", "StatefulSet", "DaemonSet"]);
 
+// The types of the API, from the arguments of Pulumi's SDK: unlike in its outputs, optional fields are optional there.
+export type LivePodSpec = Unwrap<types.input.core.v1.PodSpec>;
+export type ContainerStatus = Unwrap<types.input.core.v1.ContainerStatus>;
+export type ContainerEnd = Unwrap<types.input.core.v1.ContainerStateTerminated>;
+
+export interface LivePodTemplate {
+  readonly metadata?: { readonly labels?: Labels };
+  readonly spec?: LivePodSpec;
+}
+
 /** The fields of `spec` that the engine reads, of any kind of object. */
 export interface LiveSpec {
   readonly replicas?: number;
+  readonly template?: LivePodTemplate;
+  readonly jobTemplate?: KubeObject;
   readonly ordinals?: { readonly start?: number };
   readonly selector?: { readonly matchLabels?: Labels };
   readonly strategy?: { readonly type?: string };
   readonly progressDeadlineSeconds?: number;
+  readonly updateStrategy?: { readonly type?: string; readonly rollingUpdate?: { readonly partition?: number } };
   readonly suspend?: boolean;
+  readonly completions?: number;
+  readonly storageClassName?: string;
   readonly nodeName?: string;
   readonly volumeName?: string;
   readonly volumeClaimTemplates?: readonly KubeObject[];
@@ -25,9 +42,23 @@ export interface LiveSpec {
 /** The same of `status`. */
 export interface LiveStatus {
   readonly phase?: string;
+  readonly reason?: string;
+  readonly message?: string;
+  readonly observedGeneration?: number;
+  readonly replicas?: number;
   readonly readyReplicas?: number;
+  readonly updatedReplicas?: number;
+  readonly availableReplicas?: number;
+  readonly desiredNumberScheduled?: number;
+  readonly updatedNumberScheduled?: number;
+  readonly numberAvailable?: number;
+  readonly succeeded?: number;
+  readonly currentRevision?: string;
   readonly updateRevision?: string;
   readonly completionTime?: string;
+  readonly lastScheduleTime?: string;
+  readonly lastSuccessfulTime?: string;
+  readonly nodeInfo?: { readonly kubeletVersion: string };
   readonly capacity?: { readonly storage?: string };
   readonly conditions?: readonly LiveCondition[];
   readonly containerStatuses?: readonly ContainerStatus[];
@@ -39,26 +70,6 @@ export interface LiveCondition {
   readonly status: string;
   readonly reason?: string;
   readonly message?: string;
-}
-
-export interface ContainerEnd {
-  readonly exitCode?: number;
-  readonly reason?: string;
-  /** The last log lines, which the stack's containers request as their termination message. */
-  readonly message?: string;
-}
-
-export interface ContainerStatus {
-  readonly name: string;
-  readonly image?: string;
-  readonly ready?: boolean;
-  readonly restartCount?: number;
-  readonly state?: {
-    readonly waiting?: { readonly reason?: string; readonly message?: string };
-    readonly running?: object;
-    readonly terminated?: ContainerEnd;
-  };
-  readonly lastState?: { readonly terminated?: ContainerEnd };
 }
 
 export interface LiveEvent {
@@ -75,3 +86,15 @@ export interface LiveEvent {
 export const specOf = (object: KubeObject | undefined) => (object?.["spec"] ?? {}) as LiveSpec;
 export const statusOf = (object: KubeObject | undefined): LiveStatus => object?.["status"] ?? {};
 export const annotationsOf = ({ metadata }: Pick<KubeObject, "metadata">) => (metadata["annotations"] ?? {}) as Labels;
+
+export const templateOf = (workload: KubeObject): LivePodTemplate => specOf(workload).template ?? {};
+
+/** A workload with another template for its pods. */
+export const withTemplate = (workload: KubeObject, template: LivePodTemplate): KubeObject => ({
+  ...workload,
+  spec: { ...specOf(workload), template },
+});
+
+/** An object's condition of a type, if it is true. */
+export const trueCondition = (object: KubeObject | undefined, wanted: string): LiveCondition | undefined =>
+  statusOf(object).conditions?.find(({ type, status }) => type === wanted && status === "True");

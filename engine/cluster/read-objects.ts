@@ -5,14 +5,15 @@ import type { KubeObject } from "../program/objects.ts";
 export type KubectlCaller = Pick<Kubectl, "call">;
 
 /** An object, or undefined if it does not exist. */
-export async function getOne(
+export async function getOne<Item = KubeObject>(
   kubectl: KubectlCaller,
   kind: string,
   namespace: string,
   name: string,
-): Promise<KubeObject | undefined> {
-  const text = await kubectl.call(["get", kind, name, "-n", namespace, "--ignore-not-found", "-o", "json"]);
-  return text.trim() === "" ? undefined : (parseJson(text, "kubectl's output") as KubeObject);
+  call?: KubectlCall,
+): Promise<Item | undefined> {
+  const text = await kubectl.call(["get", kind, name, "-n", namespace, "--ignore-not-found", "-o", "json"], call);
+  return text.trim() === "" ? undefined : (parseJson(text, "kubectl's output") as Item);
 }
 
 /**

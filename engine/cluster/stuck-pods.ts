@@ -47,8 +47,8 @@ export function podsOf(owner: KubeObject, pods: readonly KubeObject[]): KubeObje
     (latest, pod) => (latest === undefined || created(pod) > created(latest) ? pod : latest),
     undefined,
   );
-  const template = newest === undefined ? undefined : templateOf(newest);
-  return mine.filter((pod) => templateOf(pod) === template);
+  const template = newest === undefined ? undefined : revisionOf(newest);
+  return mine.filter((pod) => revisionOf(pod) === template);
 }
 
 /** A pod's problems: an image that cannot be pulled, a container that cannot start or is in a crash loop, or being unschedulable. */
@@ -208,7 +208,7 @@ function created(pod: KubeObject): string {
   return typeof time === "string" ? time : "";
 }
 
-function templateOf(pod: KubeObject): string {
+function revisionOf(pod: KubeObject): string {
   const labels = pod.metadata.labels ?? {};
   return labels["pod-template-hash"] ?? labels["controller-revision-hash"] ?? "";
 }

@@ -11,6 +11,7 @@ import { withObjects } from "../stack/with-objects.ts";
 import { say } from "./common.ts";
 import { drillHere, etcdUsage, fetchArchive, keygen, listArchives, open, runTask } from "../jobs/etcd-backup.ts";
 import { type BackupRun, cronJobOf, nameOf, namespaceOf, prefixOf } from "../jobs/volume-backups.ts";
+import { statusOf } from "../cluster/live-fields.ts";
 
 const usage =
   "for etcd: backup list|run|drill etcd, fetch, open, keygen; for volumes: backup list [SERVICE/VOLUME], run SERVICE/VOLUME, check [SERVICE/VOLUME], or restore SERVICE/VOLUME [--snapshot ID] [--into CLAIM] [--overwrite] [--yes]";
@@ -79,7 +80,7 @@ export function chosen(backups: readonly VolumeBackupPlan[], target: string | un
 async function listBackups({ backups, kubectl, config }: BackupRun): Promise<number> {
   for (const each of backups) {
     const cronJob = await getOne(kubectl, "cronjob", namespaceOf(config, each), each.job);
-    const { lastSuccessfulTime, lastScheduleTime } = (cronJob?.["status"] ?? {}) as Record<string, string>;
+    const { lastSuccessfulTime, lastScheduleTime } = statusOf(cronJob);
     const { schedule, timeZone } = (cronJob?.["spec"] ?? {}) as Record<string, string>;
     say(
       cronJob === undefined

@@ -1,9 +1,10 @@
 import { refuseUnmatched, type Target } from "../options/target-option.ts";
 import type { InventoryEntry } from "../inventory/inventory.ts";
-import { referredFiles, templateOf } from "../cluster/last-good.ts";
+import { referredFiles } from "../cluster/last-good.ts";
 import { type DesiredObject, identityOf, keyOf, type KubeObject, type ObjectIdentity } from "../program/objects.ts";
 import { unknown } from "../program/registration.ts";
 import { linkNodes, type Wave } from "../program/waves.ts";
+import { type LivePodTemplate, specOf, templateOf } from "../cluster/live-fields.ts";
 
 /** The part of a stack that `--target` selects. */
 export interface Chosen {
@@ -79,12 +80,6 @@ function needsOf(program: readonly DesiredObject[]): Map<DesiredObject, Need[]> 
   );
 }
 
-interface PodSpec {
-  readonly serviceAccountName?: string;
-  readonly imagePullSecrets?: readonly { readonly name?: string }[];
-  readonly volumes?: readonly { readonly persistentVolumeClaim?: { readonly claimName: string } }[];
-}
-
 /** API groups whose objects have standard pod specs. */
 const withPods = /^(v1|apps\/.+|batch\/.+)$/;
 
@@ -92,9 +87,9 @@ function referredObjects(wanted: KubeObject): ObjectIdentity[] {
   if (!withPods.test(wanted.apiVersion)) return [];
   const object = withoutUnknowns(wanted) as KubeObject;
   const { namespace } = object.metadata;
-  const { jobTemplate } = (object["spec"] ?? {}) as { readonly jobTemplate?: KubeObject };
-  const template = object.kind === "Pod" ? object : templateOf(jobTemplate ?? object);
-  const { serviceAccountName, imagePullSecrets = [], volumes = [] } = (template["spec"] ?? {}) as PodSpec;
+  const template =
+    object.kind === "Pod" ? (object as LivePodTemplate) : templateOf(specOf(object).jobTemplate ?? object);
+  const { serviceAccountName, imagePullSecrets = [], volumes = [] } = template.spec ?? {};
   const named = (kind: string, name: string | undefined) =>
     name === undefined ? [] : [{ apiVersion: "v1", kind, namespace, name }];
   return [

@@ -7,6 +7,8 @@ import { parseJson } from "../../plan/texts/index.ts";
 import type { Kubectl } from "../cluster/kubectl.ts";
 import { getItems } from "../cluster/read-objects.ts";
 import { lastLines } from "../../machine/process.ts";
+import { statusOf, templateOf, trueCondition } from "../cluster/live-fields.ts";
+import type { KubeObject } from "../program/objects.ts";
 
 /** Timeout of each request: errors are reported, and nothing waits for them. */
 const questionSeconds = 5;
@@ -14,31 +16,6 @@ const questionSeconds = 5;
 const etcdMetricsPort = 2381;
 /** Maximum number of nodes whose kubelet certificates are checked, with one request each. */
 const mostNodes = 20;
-
-interface NodeObject {
-  readonly metadata: { readonly name: string };
-  readonly status: {
-    readonly nodeInfo: { readonly kubeletVersion: string };
-    readonly conditions?: readonly { readonly type: string; readonly status: string }[];
-  };
-}
-
-interface PodObject {
-  readonly metadata: { readonly name: string };
-  readonly status: { readonly conditions?: readonly { readonly type: string; readonly status: string }[] };
-}
-
-interface CronJobObject {
-  readonly metadata: { readonly name: string; readonly namespace: string };
-  readonly status?: { readonly lastSuccessfulTime?: string };
-}
-
-interface WorkloadObject {
-  readonly metadata: { readonly namespace: string };
-  readonly spec: {
-    readonly template: { readonly spec: { readonly containers: readonly { readonly image: string }[] } };
-  };
-}
 
 interface Kubeconfig {
   readonly clusters?: readonly { readonly cluster: { readonly server: string } }[];
@@ -62,21 +39,25 @@ export async function askExistingCluster(kubectl: Kubectl): Promise<ExistingClus
     return { version, nodes: none, etcd: none, failing: none, certificates: [], backups: none, images: none };
   }
   const [nodes, etcd, failing, backups, images, own] = await Promise.all([
-    answered(async () => (await list<NodeObject>(["nodes"])).map(nodeOf)),
+    answered(async () => (await list(["nodes"])).map(nodeOf)),
     answered(() => askEtcd(ask, list)),
     answered(() => failingChecks(ask)),
     answered(async () => {
-      const jobs = await list<CronJobObject>(["cronjobs", "--all-namespaces"]);
-      return jobs.filter(savesEtcd).map(({ metadata, status }) => ({
-        name: `${metadata.namespace}/${metadata.name}`,
-        last: status?.lastSuccessfulTime === undefined ? undefined : new Date(status.lastSuccessfulTime),
-      }));
+      const jobs = await list(["cronjobs", "--all-namespaces"]);
+      return jobs.filter(savesEtcd).map((job) => {
+        const { lastSuccessfulTime: last } = statusOf(job);
+        return {
+          name: `${job.metadata.namespace}/${job.metadata.name}`,
+          last: last === undefined ? undefined : new Date(last),
+        };
+      });
     }),
     answered(async () => {
-      const workloads = await list<WorkloadObject>(["deployments,daemonsets,statefulsets", "--all-namespaces"]);
-      return workloads.flatMap(({ metadata: { namespace }, spec }) =>
-        spec.template.spec.containers.map(({ image }) => ({ namespace, image })),
-      );
+      const workloads = await list(["deployments,daemonsets,statefulsets", "--all-namespaces"]);
+      return workloads.flatMap((workload) => {
+        const { namespace = "" } = workload.metadata;
+        return (templateOf(workload).spec?.containers ?? []).map(({ image = "" }) => ({ namespace, image }));
+      });
     }),
     ownCertificates(ask),
   ]);
@@ -98,27 +79,26 @@ async function answered<T>(question: () => Promise<T>): Promise<Answer<T>> {
 }
 
 type Ask = (args: readonly string[]) => Promise<string>;
-type List = <Item>(words: readonly string[]) => Promise<Item[]>;
+type List = (words: readonly string[]) => Promise<KubeObject[]>;
 
-const isTrue = (conditions: PodObject["status"]["conditions"]) =>
-  conditions?.some(({ type, status }) => type === "Ready" && status === "True") ?? false;
+const isReady = (object: KubeObject) => trueCondition(object, "Ready") !== undefined;
 
-const nodeOf = ({ metadata, status }: NodeObject) => ({
-  name: metadata.name,
-  kubelet: status.nodeInfo.kubeletVersion.replace(/^v/, ""),
-  ready: isTrue(status.conditions),
+const nodeOf = (node: KubeObject) => ({
+  name: node.metadata.name,
+  kubelet: (statusOf(node).nodeInfo?.kubeletVersion ?? "").replace(/^v/, ""),
+  ready: isReady(node),
 });
 
 async function askEtcd(ask: Ask, list: List): Promise<EtcdAnswer[]> {
-  const pods = await list<PodObject>(["pods", "--namespace", "kube-system", "-l", "component=etcd"]);
+  const pods = await list(["pods", "--namespace", "kube-system", "-l", "component=etcd"]);
   if (pods.length === 0)
     throw new Error("no pod in kube-system has the label component=etcd: etcd runs outside the cluster");
   return Promise.all(
-    pods.map(async ({ metadata: { name }, status }) => ({
-      pod: name,
-      ready: isTrue(status.conditions),
+    pods.map(async (pod) => ({
+      pod: pod.metadata.name,
+      ready: isReady(pod),
       metrics: await answered(async () => {
-        const path = `/api/v1/namespaces/kube-system/pods/${name}:${etcdMetricsPort}/proxy/metrics`;
+        const path = `/api/v1/namespaces/kube-system/pods/${pod.metadata.name}:${etcdMetricsPort}/proxy/metrics`;
         const text = await ask(["get", "--raw", path]);
         return {
           leader: figure(text, "etcd_server_has_leader") === 1,
@@ -146,7 +126,7 @@ async function failingChecks(ask: Ask): Promise<string[]> {
 }
 
 /** quorum's own backup job, or another with such a name. */
-const savesEtcd = ({ metadata: { name } }: CronJobObject) => /etcd/.test(name) && /backup|snapshot/.test(name);
+const savesEtcd = ({ metadata: { name } }: KubeObject) => /etcd/.test(name) && /backup|snapshot/.test(name);
 
 async function ownCertificates(ask: Ask): Promise<{ what: string; ends: Answer<Date> }[]> {
   const config = await answered(async () => {

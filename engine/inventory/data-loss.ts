@@ -1,5 +1,5 @@
 import { list } from "../../plan/texts/index.ts";
-import { annotationsOf, specOf } from "../cluster/live-fields.ts";
+import { annotationsOf, specOf, statusOf } from "../cluster/live-fields.ts";
 import { appliedFields } from "./adopt.ts";
 import type { ObjectChange } from "../direct/index.ts";
 import { claimsOf } from "./keep-claims.ts";
@@ -254,9 +254,9 @@ function isBound(claim: KubeObject): boolean {
   return volumeOf(claim) !== "";
 }
 
-function contentOf({ metadata, status }: KubeObject): string {
-  const size = (status as { capacity?: { storage?: string } } | undefined)?.capacity?.storage;
-  const { creationTimestamp = "" } = metadata as { readonly creationTimestamp?: string };
+function contentOf(claim: KubeObject): string {
+  const size = statusOf(claim).capacity?.storage;
+  const { creationTimestamp = "" } = claim.metadata as { readonly creationTimestamp?: string };
   const since = creationTimestamp.slice(0, 10);
   return [size ?? "a volume", ...(since === "" ? [] : [`since ${since}`])].join(" ");
 }

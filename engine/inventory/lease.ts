@@ -1,7 +1,10 @@
+import type { types } from "@pulumi/kubernetes";
+import type { Unwrap } from "@pulumi/pulumi";
 import { parseJson } from "../../plan/texts/index.ts";
 import { machineToken, runIdentity, runIsDead } from "../../machine/lock.ts";
 import { type Kubectl, type KubectlCall, KubectlError } from "../cluster/kubectl.ts";
 import { inventoryIdentity, systemNamespace, systemNamespaceObject } from "./inventory.ts";
+import { getOne } from "../cluster/read-objects.ts";
 
 const durationSeconds = 30;
 const renewMilliseconds = 10_000;
@@ -13,20 +16,8 @@ const renewal: KubectlCall = { timeoutSeconds: 15, evenIfInterrupted: true };
 const machineAnnotation = "quorum.dev/machine";
 
 interface LeaseObject {
-  readonly metadata: {
-    readonly name: string;
-    readonly namespace: string;
-    readonly uid?: string;
-    readonly resourceVersion?: string;
-    readonly annotations?: Readonly<Record<string, string>>;
-  };
-  readonly spec: {
-    readonly holderIdentity?: string;
-    readonly leaseDurationSeconds?: number;
-    readonly acquireTime?: string;
-    readonly renewTime?: string;
-    readonly leaseTransitions?: number;
-  };
+  readonly metadata: Unwrap<types.input.meta.v1.ObjectMeta>;
+  readonly spec: Unwrap<types.input.coordination.v1.LeaseSpec>;
 }
 
 export function leaseName(stack: string): string {
@@ -34,7 +25,7 @@ export function leaseName(stack: string): string {
 }
 
 /** Whether a Lease is free: its holder has not renewed it in time, or was a process on this machine that has exited. */
-export function isFree({ metadata, spec }: Pick<LeaseObject, "metadata" | "spec">, now: number): boolean {
+export function isFree({ metadata, spec }: LeaseObject, now: number): boolean {
   if (spec.holderIdentity === undefined || spec.holderIdentity === "" || spec.renewTime === undefined) return true;
   const ends = Date.parse(spec.renewTime) + (spec.leaseDurationSeconds ?? durationSeconds) * 1000;
   return ends < now || runIsDead(spec.holderIdentity, metadata.annotations?.[machineAnnotation]);
@@ -165,7 +156,7 @@ function isSameHold({ spec: a }: LeaseObject, { spec: b }: LeaseObject): boolean
 
 function leaseObject(
   stack: string,
-  metadata: Partial<LeaseObject["metadata"]>,
+  metadata: LeaseObject["metadata"],
   leaseTransitions: number,
   acquireTime?: string,
 ): object {
@@ -191,11 +182,8 @@ function leaseObject(
   };
 }
 
-async function read(kubectl: Kubectl, stack: string, call: KubectlCall = {}): Promise<LeaseObject | undefined> {
-  const where = ["lease", leaseName(stack), "-n", systemNamespace];
-  const text = await kubectl.call(["get", ...where, "--ignore-not-found", "-o", "json"], call);
-  return text.trim() === "" ? undefined : (parseJson(text, "kubectl's output") as LeaseObject);
-}
+const read = (kubectl: Kubectl, stack: string, call?: KubectlCall) =>
+  getOne<LeaseObject>(kubectl, "lease", systemNamespace, leaseName(stack), call);
 
 /** The written Lease, or the API server's error message. */
 async function write(

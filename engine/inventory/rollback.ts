@@ -1,9 +1,10 @@
 import type { ObjectChange } from "../direct/index.ts";
 import { type Kubectl, KubectlError, LiveObjects } from "../cluster/kubectl.ts";
-import { type GoodState, goesBack, servingTemplate, type Template, templateOf } from "../cluster/last-good.ts";
+import { type GoodState, goesBack, servingTemplate } from "../cluster/last-good.ts";
 import { describe, identityOf, keyOf, type KubeObject } from "../program/objects.ts";
 import { NotReadyError, type WaitSettings, waitUntilReady } from "../cluster/wait.ts";
 import { withoutKeys } from "../../plan/texts/index.ts";
+import { type LivePodTemplate, templateOf, withTemplate, statusOf } from "../cluster/live-fields.ts";
 
 export interface RollbackSettings extends WaitSettings {
   /** Workloads that were good before the run, by key. */
@@ -63,7 +64,9 @@ async function lastGood(workload: KubeObject, { kubectl, before }: RollbackSetti
     const template = await servingTemplate(kubectl, workload);
     return template === undefined ? "it has no earlier working revision" : { template, files: [] };
   }
-  const changed = !sameTemplate(known.template, templateOf(workload)) || (await haveChanged(kubectl, known.files));
+  const changed =
+    JSON.stringify(known.template) !== JSON.stringify(templateOf(workload)) ||
+    (await haveChanged(kubectl, known.files));
   return changed ? known : "it worked with the same template and files before this run";
 }
 
@@ -74,24 +77,21 @@ async function haveChanged(kubectl: Kubectl, files: readonly KubeObject[]): Prom
   return files.some((file) => text(file) !== text(now.find(identityOf(file))));
 }
 
-function sameTemplate(a: Template, b: Template): boolean {
-  return JSON.stringify(a) === JSON.stringify(b);
-}
-
 /**
  * A StatefulSet waits for its stuck pod and does not replace it, even after the template is fixed.
  *
  * @see kubernetes.io/docs/concepts/workloads/controllers/statefulset, "Forced rollback"
  */
-async function removeBadPods(kubectl: Kubectl, { kind, metadata, status }: KubeObject): Promise<void> {
-  const { updateRevision } = (status ?? {}) as { updateRevision?: string };
+async function removeBadPods(kubectl: Kubectl, workload: KubeObject): Promise<void> {
+  const { kind, metadata } = workload;
+  const { updateRevision } = statusOf(workload);
   if (kind !== "StatefulSet" || updateRevision === undefined) return;
   const selector = `controller-revision-hash=${updateRevision}`;
   await kubectl.call(["delete", "pods", "-n", metadata.namespace ?? "default", "-l", selector, "--wait=false"]);
 }
 
-function imagesOf(template: Template): string {
-  const { containers = [] } = (template["spec"] ?? {}) as { containers?: { image?: string }[] };
+function imagesOf(template: LivePodTemplate): string {
+  const { containers = [] } = template.spec ?? {};
   return containers.map(({ image }) => image ?? "unknown").join(", ");
 }
 
@@ -105,8 +105,7 @@ export function restoreByApply(kubectl: Kubectl, changes: readonly ObjectChange[
       const now = wanted.get(keyOf(identityOf(file)));
       return now === undefined || now["immutable"] === true ? [] : [withContent(now, file)];
     });
-    const spec = { ...(object["spec"] as object), template };
-    await kubectl.apply([...contents, { ...object, spec }], { dryRun: false });
+    await kubectl.apply([...contents, withTemplate(object, template)], { dryRun: false });
   };
 }
 
@@ -121,7 +120,7 @@ export function restoreByReplace(kubectl: Kubectl): RollbackSettings["restore"] 
       const then = new Map(files.map((file) => [keyOf(identityOf(file)), file]));
       const restored = now.flatMap((object): KubeObject[] => {
         const file = then.get(keyOf(identityOf(object)));
-        if (file === undefined) return [{ ...object, spec: { ...(object["spec"] as object), template } }];
+        if (file === undefined) return [withTemplate(object, template)];
         return object["immutable"] === true ? [] : [withContent(object, file)];
       });
       try {

@@ -19,6 +19,7 @@ import { waitForJob } from "./job-end.ts";
 import type { Options } from "../options/options.ts";
 import { pause } from "../../machine/process.ts";
 import { say } from "../commands/common.ts";
+import { jobFromCronJob } from "./job-runs.ts";
 
 export const etcdUsage =
   "backup list|run|drill etcd, fetch etcd [ARCHIVE] --to DIR, drill etcd --from ARCHIVE --key FILE, open ARCHIVE --key FILE --to DIR, keygen FILE";
@@ -146,11 +147,6 @@ async function runningPod(kubectl: Kubectl, namespace: string, job: string, time
   }
 }
 
-interface PodTemplate {
-  readonly metadata: object;
-  readonly spec: { readonly containers: readonly { readonly command: readonly string[] }[] };
-}
-
 /** Starts a Job from a task's CronJob, optionally with other arguments. */
 async function startJob(
   { config, kubectl }: EtcdBackupRun,
@@ -164,27 +160,10 @@ async function startJob(
   const found = await getOne(kubectl, "cronjob", namespace, cronJob);
   if (found === undefined)
     throw new Error(`CronJob ${namespace}/${cronJob} does not exist in the cluster; create it with npm run up`);
-  const { jobTemplate } = found["spec"] as {
-    readonly jobTemplate: {
-      readonly metadata?: { readonly labels?: Readonly<Record<string, string>> };
-      readonly spec: { readonly template: PodTemplate };
-    };
-  };
-  const { template, ...spec } = jobTemplate.spec;
-  const containers = template.spec.containers.map((each) => ({ ...each, command: [...each.command, ...words] }));
-  const name = `${cronJob}-${Date.now().toString(36)}`;
-  const job: KubeObject = {
-    apiVersion: "batch/v1",
-    kind: "Job",
-    metadata: { name, namespace, labels: jobTemplate.metadata?.labels ?? {} },
-    spec: {
-      ...spec,
-      // The operator who runs it sees the failure, and retries once it is fixed.
-      backoffLimit: 0,
-      ttlSecondsAfterFinished: 86_400,
-      template: { ...template, spec: { ...template.spec, containers } },
-    },
-  };
+  const job = jobFromCronJob(found, { name: `${cronJob}-${Date.now().toString(36)}` }, (spec) => ({
+    ...spec,
+    containers: spec.containers.map((each) => ({ ...each, command: [...(each.command ?? []), ...words] })),
+  }));
   await kubectl.call(["create", "-f", "-"], { input: JSON.stringify(job) });
   return job;
 }

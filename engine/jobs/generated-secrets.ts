@@ -6,6 +6,7 @@ import type { KubeObject } from "../program/objects.ts";
 import { getMany, type KubectlCaller } from "../cluster/read-objects.ts";
 import { readinessOf } from "../cluster/readiness.ts";
 import { pause } from "../../machine/process.ts";
+import { templateOf } from "../cluster/live-fields.ts";
 
 /** A stack's generated secrets, and a client for their cluster. */
 export interface SecretRun {
@@ -134,11 +135,7 @@ async function orphans({ kubectl, stack, secrets, namespaces }: SecretRun): Prom
 
 async function usersOf(kubectl: KubectlCaller, namespace: string, secret: string): Promise<KubeObject[]> {
   const workloads = await getMany(kubectl, "deployments,statefulsets,daemonsets", namespace);
-  return workloads.filter((each) => usesSecret(templateOf(each), secret));
-}
-
-function templateOf(object: KubeObject): unknown {
-  return (object["spec"] as { template?: { spec?: unknown } } | undefined)?.template?.spec;
+  return workloads.filter((each) => usesSecret(templateOf(each).spec, secret));
 }
 
 /** Whether a pod's spec reads a Secret: as a variable, as all its variables, or as files, projected ones included. */

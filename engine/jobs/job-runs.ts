@@ -5,7 +5,7 @@ import type { Config } from "../../config/parse.ts";
 import type { Kubectl } from "../cluster/kubectl.ts";
 import type { KubeObject } from "../program/objects.ts";
 import { getMany, getOne } from "../cluster/read-objects.ts";
-import { specOf, statusOf } from "../cluster/live-fields.ts";
+import { type LivePodSpec, specOf, statusOf, templateOf } from "../cluster/live-fields.ts";
 import type { JobKeys, Slice } from "../../config/schema/slice.ts";
 import { conditionsOf, waitForJob } from "./job-end.ts";
 
@@ -45,6 +45,29 @@ export async function runJob(run: JobRun, name: string): Promise<number> {
   const code = ended.exitCode === undefined ? "" : ` with exit code ${ended.exitCode}`;
   log(`Job ${namespace}/${made} ${ended.succeeded ? "succeeded" : `failed${code}`}`);
   return ended.succeeded ? 0 : 1;
+}
+
+/** A Job for a manual run of a CronJob, with changes to its pods. */
+export function jobFromCronJob(
+  cronJob: KubeObject,
+  metadata: KubeObject["metadata"],
+  change: (spec: LivePodSpec) => LivePodSpec,
+): KubeObject {
+  const jobTemplate = specOf(cronJob).jobTemplate as KubeObject;
+  const template = templateOf(jobTemplate);
+  const { namespace = "default" } = cronJob.metadata;
+  return {
+    apiVersion: "batch/v1",
+    kind: "Job",
+    metadata: { namespace, labels: jobTemplate.metadata?.labels ?? {}, ...metadata },
+    spec: {
+      ...specOf(jobTemplate),
+      // The operator who runs it sees the failure, and retries once it is fixed.
+      backoffLimit: 0,
+      ttlSecondsAfterFinished: 86_400,
+      template: { ...template, spec: change(template.spec as LivePodSpec) },
+    },
+  };
 }
 
 /** Name of a manual run: unique, and sorts by time. */
@@ -95,7 +118,7 @@ type Scheduled = Slice<JobKeys, "schedule" | "timeZone">;
 function scheduledRow(name: string, { schedule, timeZone }: Scheduled, cronJobs: readonly KubeObject[], now: Date) {
   const cronJob = cronJobs.find(({ metadata }) => metadata.name === name);
   const { suspend } = specOf(cronJob);
-  const { lastSuccessfulTime, lastScheduleTime } = (cronJob?.["status"] ?? {}) as Record<string, string | undefined>;
+  const { lastSuccessfulTime, lastScheduleTime } = statusOf(cronJob);
   const shown = (time: string | undefined) => (time === undefined ? "never" : showRun(new Date(time), timeZone));
   const from = schedule.startsWith("@every") && lastScheduleTime !== undefined ? new Date(lastScheduleTime) : now;
   const [next] = nextRuns(schedule, timeZone, from, 1);

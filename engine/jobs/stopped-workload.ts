@@ -4,7 +4,7 @@ import { getMany, getOne } from "../cluster/read-objects.ts";
 import { say } from "../commands/common.ts";
 import type { KubeObject } from "../program/objects.ts";
 import { pause } from "../../machine/process.ts";
-import { annotationsOf, specOf, statusOf } from "../cluster/live-fields.ts";
+import { annotationsOf, type LivePodSpec, type LivePodTemplate, specOf, statusOf } from "../cluster/live-fields.ts";
 import { findHome } from "../inventory/find-home.ts";
 import { Lease } from "../inventory/lease.ts";
 
@@ -136,14 +136,12 @@ export async function waitUntilUnused(
 /** An unscheduled pod has not mounted anything: for example, a backup that waits for the service's pod. */
 function usesClaim(pod: KubeObject, claim: string): boolean {
   const { nodeName } = specOf(pod);
-  return nodeName !== undefined && namesClaim(pod["spec"] as PodSpec, claim) && !isFinished(pod);
+  return nodeName !== undefined && namesClaim(pod, claim) && !isFinished(pod);
 }
 
-interface PodSpec {
-  readonly volumes?: readonly { readonly persistentVolumeClaim?: { readonly claimName: string } }[];
-}
-
-export function namesClaim({ volumes = [] }: PodSpec, claim: string): boolean {
+/** @param pod a pod, or the template of one */
+export function namesClaim(pod: LivePodTemplate | KubeObject, claim: string): boolean {
+  const { volumes = [] } = (pod.spec ?? {}) as LivePodSpec;
   return volumes.some((volume) => volume.persistentVolumeClaim?.claimName === claim);
 }
 

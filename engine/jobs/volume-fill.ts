@@ -17,7 +17,7 @@ import { getMany, getOne } from "../cluster/read-objects.ts";
 import { openStackCluster } from "../cluster/stack-cluster.ts";
 import { say } from "../commands/common.ts";
 import type { Options } from "../options/options.ts";
-import { statusOf } from "../cluster/live-fields.ts";
+import { specOf, statusOf, templateOf } from "../cluster/live-fields.ts";
 import { type FillSource, openFillSource } from "./fill-source.ts";
 import {
   findWorkload,
@@ -76,7 +76,7 @@ export async function fillVolume(target: FillTarget, source: string, options: Op
   for (const workload of workloads) await stopWorkload(run, workload);
   try {
     await waitUntilUnused(run, claim);
-    const template = templateOf(workloads, target.service, namespace);
+    const template = podSettingsOf(workloads, target.service, namespace);
     const environment = {
       DIRECTORY: target.folder,
       PGDATA_DIRECTORY: postgresFolder(service, mountPath) ?? target.folder,
@@ -140,26 +140,15 @@ function refuseNewPassword(
 async function workloadsWith(run: WorkloadRun, claim: string): Promise<StoppedWorkload[]> {
   const found = await getMany(run.kubectl, "deployments,statefulsets", run.namespace);
   const using = found.filter((object) => {
-    const { template, volumeClaimTemplates = [] } = object["spec"] as WorkloadSpec;
+    const { volumeClaimTemplates = [] } = specOf(object);
     const ownClaims = volumeClaimTemplates.map(({ metadata }) => `${metadata.name}-${object.metadata.name}-0`);
-    return namesClaim(template.spec, claim) || ownClaims.includes(claim);
+    return namesClaim(templateOf(object), claim) || ownClaims.includes(claim);
   });
   return Promise.all(
     using.map(({ kind, metadata }) =>
       findWorkload(run, kind === "StatefulSet" ? "statefulset" : "deployment", metadata.name),
     ),
   );
-}
-
-interface WorkloadSpec {
-  readonly template: { readonly spec: PodSpec };
-  readonly volumeClaimTemplates?: readonly { readonly metadata: { readonly name: string } }[];
-}
-
-interface PodSpec {
-  readonly [field: string]: unknown;
-  readonly volumes?: readonly { readonly persistentVolumeClaim?: { readonly claimName: string } }[];
-  readonly containers: readonly { readonly name: string; readonly image: string; readonly securityContext?: object }[];
 }
 
 interface Template {
@@ -169,12 +158,12 @@ interface Template {
 }
 
 /** Settings of the service's pods that determine the files' owner and the pods' nodes. */
-function templateOf(workloads: readonly StoppedWorkload[], service: string, namespace: string): Template {
+function podSettingsOf(workloads: readonly StoppedWorkload[], service: string, namespace: string): Template {
   const own = workloads.find(({ name }) => name === service);
   if (own === undefined) throw new Error(`${service} has no pods in ${namespace}; npm run up creates them`);
-  const { spec } = (own.object["spec"] as WorkloadSpec).template;
+  const { spec = { containers: [] } } = templateOf(own.object);
   const container = spec.containers.find(({ name }) => name === service) ?? spec.containers[0];
-  const kept = ["hostUsers", "imagePullSecrets", "nodeSelector", "securityContext", "tolerations"];
+  const kept = ["hostUsers", "imagePullSecrets", "nodeSelector", "securityContext", "tolerations"] as const;
   return {
     image: container?.image ?? "",
     pod: Object.fromEntries(kept.flatMap((field) => (spec[field] === undefined ? [] : [[field, spec[field]]]))),

@@ -1,5 +1,7 @@
 import type { KubeObject } from "../program/objects.ts";
-import { annotationsOf } from "../cluster/live-fields.ts";
+import { annotationsOf, type LivePodSpec } from "../cluster/live-fields.ts";
+import { jobFromCronJob } from "./job-runs.ts";
+import { withoutKeys } from "../../plan/texts/index.ts";
 
 /** The task of a Job that is created from a backup's CronJob. */
 export interface VolumeJobRequest {
@@ -14,65 +16,24 @@ export interface VolumeJobRequest {
   readonly nodeSelector?: Readonly<Record<string, string>> | undefined;
 }
 
-interface PodSpec {
-  readonly affinity?: unknown;
-  readonly containers: readonly {
-    readonly env: readonly { readonly name: string }[];
-    readonly volumeMounts: readonly { readonly name: string }[];
-  }[];
-  readonly volumes: readonly {
-    readonly name: string;
-    readonly persistentVolumeClaim?: { readonly claimName: string };
-  }[];
-}
-
-interface JobTemplate {
-  readonly metadata?: { readonly labels?: Readonly<Record<string, string>> };
-  readonly spec: { readonly template: { readonly metadata: object; readonly spec: PodSpec } };
-}
-
 /** Annotation with the request that a Job was created for. */
 const requestAnnotation = "quorum.dev/request";
-const keepSeconds = 86_400;
 
 /**
  * A Job from a backup's CronJob, optionally with another command but the same image, settings and secrets.
  * A backup mounts the volume read-only, a restore read-write, and the other modes do not mount it.
  */
 export function volumeJob(cronJob: KubeObject, request: VolumeJobRequest): KubeObject {
-  const { jobTemplate } = cronJob["spec"] as { readonly jobTemplate: JobTemplate };
-  const { template, ...spec } = jobTemplate.spec;
   const { mode, name, overwrite, snapshot } = request;
   const owner = { apiVersion: "batch/v1", kind: "CronJob", name: cronJob.metadata.name, uid: cronJob.metadata["uid"] };
-  return {
-    apiVersion: "batch/v1",
-    kind: "Job",
-    metadata: {
-      name,
-      namespace: cronJob.metadata.namespace ?? "default",
-      labels: jobTemplate.metadata?.labels ?? {},
-      annotations: { [requestAnnotation]: requestText(request) },
-      // Owned by the CronJob, so that it counts towards the CronJob's last successful time.
-      ...(mode === "backup" ? { ownerReferences: [{ ...owner, controller: true }] } : {}),
-    },
-    spec: {
-      ...spec,
-      // The operator who runs it sees the failure, and retries once it is fixed.
-      backoffLimit: 0,
-      ttlSecondsAfterFinished: keepSeconds,
-      template: {
-        ...template,
-        spec: withVolume(
-          withEnvironment(template.spec, {
-            MODE: mode,
-            SNAPSHOT: snapshot ?? "latest",
-            OVERWRITE: overwrite === true ? "yes" : "no",
-          }),
-          request,
-        ),
-      },
-    },
+  const metadata = {
+    name,
+    annotations: { [requestAnnotation]: requestText(request) },
+    // Owned by the CronJob, so that it counts towards the CronJob's last successful time.
+    ...(mode === "backup" ? { ownerReferences: [{ ...owner, controller: true }] } : {}),
   };
+  const environment = { MODE: mode, SNAPSHOT: snapshot ?? "latest", OVERWRITE: overwrite === true ? "yes" : "no" };
+  return jobFromCronJob(cronJob, metadata, (spec) => withVolume(withEnvironment(spec, environment), request));
 }
 
 export function requestText({ mode, snapshot, overwrite, into }: VolumeJobRequest): string {
@@ -83,18 +44,20 @@ export function requestOf(job: KubeObject): string | undefined {
   return annotationsOf(job)[requestAnnotation];
 }
 
-function withEnvironment(spec: PodSpec, values: Readonly<Record<string, string>>): PodSpec {
+function withEnvironment(spec: LivePodSpec, values: Readonly<Record<string, string>>): LivePodSpec {
   const containers = spec.containers.map((container) => ({
     ...container,
-    env: container.env.map((each) => (each.name in values ? { name: each.name, value: values[each.name] } : each)),
+    env: (container.env ?? []).map((each) =>
+      each.name in values ? { name: each.name, value: values[each.name] ?? "" } : each,
+    ),
   }));
   return { ...spec, containers };
 }
 
-function withVolume(spec: PodSpec, { mode, into, nodeSelector = {} }: VolumeJobRequest): PodSpec {
+function withVolume(spec: LivePodSpec, { mode, into, nodeSelector = {} }: VolumeJobRequest): LivePodSpec {
   if (mode === "backup") return spec;
-  const rest = Object.fromEntries(Object.entries(spec).filter(([field]) => field !== "affinity"));
-  const volumes = spec.volumes.map((volume) => {
+  const rest = withoutKeys<unknown>(spec, "affinity");
+  const volumes = (spec.volumes ?? []).map((volume) => {
     if (volume.name !== "data") return volume;
     if (mode !== "restore") return { name: "data", emptyDir: {} };
     const claimName = into ?? volume.persistentVolumeClaim?.claimName ?? "";
@@ -102,7 +65,7 @@ function withVolume(spec: PodSpec, { mode, into, nodeSelector = {} }: VolumeJobR
   });
   const containers = spec.containers.map((container) => ({
     ...container,
-    volumeMounts: container.volumeMounts.map((mount) =>
+    volumeMounts: (container.volumeMounts ?? []).map((mount) =>
       mount.name === "data" && mode === "restore" ? { ...mount, readOnly: false } : mount,
     ),
   }));

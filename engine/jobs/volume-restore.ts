@@ -188,7 +188,7 @@ async function ensureClaim(run: BackupRun, claim: string, object: object | undef
 /** Kubernetes keeps a deleted claim while any pod refers to it, including finished backup pods. */
 async function removeFinishedPods({ kubectl, namespace }: BackupRun, claim: string): Promise<void> {
   const names = (await getMany(kubectl, "pods", namespace))
-    .filter((pod) => namesClaim(pod["spec"] as object, claim) && isFinished(pod))
+    .filter((pod) => namesClaim(pod, claim) && isFinished(pod))
     .map(({ metadata }) => metadata.name);
   if (names.length > 0) await kubectl.call(["delete", "pod", ...names, "-n", namespace, "--ignore-not-found"]);
 }

@@ -246,6 +246,7 @@ describe("under the Pulumi CLI", () => {
 
 test("the files of a template are found wherever it refers to them", () => {
   const container = {
+    name: "init",
     env: [
       { name: "A", valueFrom: { configMapKeyRef: { name: "a", key: "k" } } },
       { name: "B", valueFrom: { secretKeyRef: { name: "b", key: "k" } } },
@@ -259,7 +260,10 @@ test("the files of a template are found wherever it refers to them", () => {
     { name: "x", projected: { sources: [{ configMap: { name: "f" } }, { secret: { name: "g" } }] } },
     { name: "y", emptyDir: {} },
   ];
-  const found = referredFiles({ spec: { initContainers: [container], containers: [{}], volumes } }, "apps");
+  const found = referredFiles(
+    { spec: { initContainers: [container], containers: [{ name: "app" }], volumes } },
+    "apps",
+  );
   expect(found.map(({ kind, name }) => `${kind} ${name}`).sort()).toEqual([
     ...["ConfigMap a", "ConfigMap d", "ConfigMap f", "Secret b", "Secret c", "Secret e", "Secret g"],
   ]);
