@@ -3,7 +3,7 @@ import { constants, createGunzip, createZstdDecompress } from "node:zlib";
 import { parseJson } from "../plan/texts/index.ts";
 import type { ImageOrigin } from "./copy.ts";
 import { type Descriptor, digestOfBytes, type FoundManifest } from "./repository.ts";
-import { filesInTar } from "./tar-files.ts";
+import { filesInTar } from "./tar-entries.ts";
 
 /**
  * How an image runs by default.

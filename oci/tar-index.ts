@@ -1,7 +1,7 @@
 import { createReadStream } from "node:fs";
 import { type FileHandle, open } from "node:fs/promises";
 import { buffer } from "node:stream/consumers";
-import { block, extended, isHeader, linkIn, nameIn, type NextFile, paddedTo, sizeIn, typeIn } from "./tar-header.ts";
+import { isHeader, type ReadAt, tarEntries } from "./tar-entries.ts";
 
 /** Position of a file in an archive. */
 interface Place {
@@ -55,27 +55,17 @@ async function readPlaces(handle: FileHandle, file: string): Promise<Map<string,
   const places = new Map<string, Place>();
   const links: [name: string, target: string][] = [];
   const { size: length } = await handle.stat();
-  const header = Buffer.alloc(block);
-  let next: NextFile = {};
-  for (let at = 0; at + block <= length;) {
-    await handle.read(header, 0, block, at);
-    if (header.every((byte) => byte === 0)) break;
+  const read: ReadAt = async (offset, size) => {
+    const { buffer: bytes, bytesRead } = await handle.read(Buffer.alloc(size), 0, size, offset);
+    return bytes.subarray(0, bytesRead);
+  };
+  const check = (header: Buffer, end: number) => {
     if (!isHeader(header)) throw new Error(`${file} is not a tar archive; use one of docker save or skopeo`);
-    const offset = at + block;
-    const size = next.size ?? sizeIn(header);
-    const type = typeIn(header);
-    if (offset + size > length) throw new Error(`${file} is truncated; copy it again`);
-    at = offset + paddedTo(size);
-    if (type === "x") {
-      const said = Buffer.alloc(size);
-      await handle.read(said, 0, size, offset);
-      next = extended(said.toString());
-      continue;
-    }
-    const name = next.path ?? nameIn(header);
-    next = {};
-    if (type === "0" || type === "\0") places.set(name, { offset, size });
-    if (type === "1" || type === "2") links.push([name, linkIn(header)]);
+    if (end > length) throw new Error(`${file} is truncated; copy it again`);
+  };
+  for await (const { name, isFile, link, offset, size } of tarEntries(read, check)) {
+    if (isFile) places.set(name, { offset, size });
+    if (link !== undefined) links.push([name, link]);
   }
   for (const [name, target] of links) {
     // Docker's archives store a layer that several images share as a link.

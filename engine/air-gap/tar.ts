@@ -1,4 +1,4 @@
-import { block, paddedTo } from "../../oci/tar-header.ts";
+import { block, paddedTo } from "../../oci/tar-entries.ts";
 
 /** A file of an archive. */
 export interface TarEntry {

@@ -5,7 +5,7 @@ import { gunzipSync } from "node:zlib";
 import { parseJson } from "../../plan/texts/index.ts";
 import { root } from "../../machine/paths.ts";
 import { inTemporaryFolder } from "../../machine/files.ts";
-import { block, paddedTo, textIn, withoutDot } from "../../oci/tar-header.ts";
+import { tarEntries } from "../../oci/tar-entries.ts";
 import { remembered } from "./remembered.ts";
 import { lastLines, runProcess } from "../../machine/process.ts";
 import type { Descriptor, Repository } from "../../oci/repository.ts";
@@ -179,14 +179,15 @@ interface LayerParts {
   readonly node?: string | undefined;
 }
 
-function partsOfLayer(bytes: Buffer): LayerParts {
+async function partsOfLayer(bytes: Buffer): Promise<LayerParts> {
   const tar = bytes[0] === 0x1f && bytes[1] === 0x8b ? gunzipSync(bytes) : bytes;
   const found: Record<string, string> = {};
   let node: string | undefined;
-  const wanted = (path: string) => databases.test(path) || [...releaseFiles, nodeProgram].includes(path);
-  for (const [path, content] of filesOfTar(tar, (path) => wanted(withoutDot(path)))) {
-    if (withoutDot(path) === nodeProgram) node = versionInNode(content);
-    else found[withoutDot(path)] = content.toString("utf8");
+  const read = (offset: number, size: number) => Promise.resolve(tar.subarray(offset, offset + size));
+  for await (const { name, isFile, offset, size } of tarEntries(read)) {
+    if (!isFile) continue;
+    if (name === nodeProgram) node = versionInNode(await read(offset, size));
+    else if (databases.test(name) || releaseFiles.includes(name)) found[name] = (await read(offset, size)).toString();
   }
   return { files: found, node };
 }
@@ -211,26 +212,4 @@ export function readDpkgStatus(text: string): DebianPackage[] {
     const source = field("Source")?.replace(/ \((.+)\)$/, "@$1");
     return [{ name, version, architecture: field("Architecture") ?? "all", source }];
   });
-}
-
-/** Regular files of a tar archive whose path is wanted. @see POSIX.1-2017, pax, "ustar Interchange Format" */
-export function* filesOfTar(tar: Buffer, wanted: (path: string) => boolean): Generator<[string, Buffer]> {
-  let longName: string | undefined;
-  for (let at = 0; at + block <= tar.length;) {
-    const header = tar.subarray(at, at + block);
-    if (header[0] === 0) return;
-    const text = (from: number, length: number) => textIn(header, from, length);
-    const size = parseInt(text(124, 12).trim() || "0", 8);
-    const type = text(156, 1);
-    const prefix = text(345, 155);
-    const content = tar.subarray(at + block, at + block + size);
-    at += block + paddedTo(size);
-    if (type === "L") longName = content.toString("utf8").replace(/\0.*$/s, "");
-    else if (type === "x") longName = / path=([^\n]*)\n/.exec(` ${content.toString("utf8")}`)?.[1];
-    else {
-      const path = longName ?? (prefix === "" ? text(0, 100) : `${prefix}/${text(0, 100)}`);
-      longName = undefined;
-      if ((type === "0" || type === "") && wanted(path)) yield [path, content];
-    }
-  }
 }

@@ -8,13 +8,14 @@ import { attachDocuments } from "../../engine/commands/common.ts";
 import { signingKeyVariable } from "../../engine/commands/supply-chain.ts";
 import { type Descriptor, manifestType, Repository } from "../../oci/repository.ts";
 import { attach } from "../../engine/supply-chain/attach.ts";
-import { filesOfTar, makeSbom, readDpkgStatus, sbomType, systemParts } from "../../engine/supply-chain/sbom.ts";
+import { makeSbom, readDpkgStatus, sbomType, systemParts } from "../../engine/supply-chain/sbom.ts";
 import { signatureProblem, signatureTag, signImage } from "../../engine/supply-chain/signature.ts";
 import { attachTo, isDocumented, readSbom, refuseUnsigned } from "../../engine/supply-chain/stack-images.ts";
 import { parseConfig } from "../../config/parse.ts";
 import { runnableSections } from "../stacks.ts";
 import { FakeRegistry } from "../fake-registry.ts";
 import { temporaryFolder } from "./programs.ts";
+import { tarEntries } from "../../oci/tar-entries.ts";
 
 const status = `Package: libc6\nSource: glibc (2.36-9)\nStatus: install ok installed\nArchitecture: amd64\nVersion: 2.36-9+deb12u10\nDescription: C\n more\n\nPackage: gone\nStatus: deinstall ok config-files\nVersion: 1\n`;
 
@@ -240,7 +241,7 @@ it("packages that were removed are not listed", () => {
   expect(readDpkgStatus(status).map(({ name }) => name)).toEqual(["libc6"]);
 });
 
-it("long paths in an archive are read completely", () => {
+it("long paths in an archive are read completely", async () => {
   const long = `${"a/".repeat(60)}status`;
   const named = Buffer.alloc(512);
   named.write("././@LongLink", 0);
@@ -249,5 +250,7 @@ it("long paths in an archive are read completely", () => {
   const content = Buffer.alloc(512);
   content.write(long);
   const tar = Buffer.concat([named, content, tarOf({ "a/short": "x" })]);
-  expect([...filesOfTar(tar, () => true)].map(([path]) => path)).toEqual([long]);
+  const names: string[] = [];
+  for await (const { name } of tarEntries((at, size) => Promise.resolve(tar.subarray(at, at + size)))) names.push(name);
+  expect(names).toEqual([long]);
 });
