@@ -4,7 +4,7 @@ import type { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { withoutKubeconfig } from "../plan/texts/index.ts";
 import { fromHome } from "../config/home-path.ts";
-import { type ProcessResult, runProcess } from "./process.ts";
+import { endOf, type ProcessResult, runProcess } from "./process.ts";
 
 /** Selects the cluster. One of the two is always set, so the current context is never used by accident. */
 export interface KubectlTarget {
@@ -65,10 +65,8 @@ export class KubectlClient {
   /** Runs any command and writes its output, which can be binary, to a file. @throws KubectlError */
   async save(args: readonly string[], file: string): Promise<void> {
     const child = this.start(args);
-    const ended = new Promise<number | null>((resolve, reject) => child.on("error", reject).on("close", resolve));
-    let stderr = "";
-    child.stderr.setEncoding("utf8").on("data", (text: string) => (stderr += text));
-    const [code] = await Promise.all([ended, pipeline(child.stdout, createWriteStream(file, { mode: 0o600 }))]);
+    const written = pipeline(child.stdout, createWriteStream(file, { mode: 0o600 }));
+    const [{ code, stderr }] = await Promise.all([endOf(child), written]);
     if (code !== 0) throw this.failure(stderr);
   }
 
@@ -86,13 +84,12 @@ export class KubectlClient {
   async exec(args: readonly string[], source?: Readable): Promise<Pick<ProcessResult, "code" | "stderr">> {
     const words = this.#withCluster(["exec", ...(source === undefined ? [] : ["-i"]), ...args]);
     const child = spawn(this.#settings.path, words, { stdio: ["pipe", "ignore", "pipe"] });
-    const ended = new Promise<number | null>((resolve, reject) => child.on("error", reject).on("close", resolve));
-    let stderr = "";
-    child.stderr.setEncoding("utf8").on("data", (text: string) => (stderr += text));
+    const ended = endOf(child);
     // A command that fails stops reading; its exit code and message report the cause.
     if (source === undefined) child.stdin.end();
     else await pipeline(source, child.stdin).catch(() => undefined);
-    return { code: (await ended) ?? 128, stderr };
+    const { code, stderr } = await ended;
+    return { code: code ?? 128, stderr };
   }
 
   /** Runs any command to its end; resolves regardless of its exit code. */

@@ -1,4 +1,4 @@
-import { spawn } from "node:child_process";
+import { type ChildProcess, spawn } from "node:child_process";
 import { Interrupted } from "./errors.ts";
 
 export interface ProcessOptions {
@@ -88,6 +88,14 @@ export function runProcess(
     child.stdin?.on("error", () => undefined);
     child.stdin?.end(options.input ?? "");
   });
+}
+
+/** The exit code and standard error of a child process whose other streams the caller uses. */
+export function endOf(child: ChildProcess): Promise<{ readonly code: number | null; readonly stderr: string }> {
+  const stderr = collect(child.stderr);
+  return new Promise((resolve, reject) =>
+    child.on("error", reject).on("close", (code) => resolve({ code, stderr: stderr() })),
+  );
 }
 
 function collect(stream: NodeJS.ReadableStream | null, each?: (text: string) => void): () => string {

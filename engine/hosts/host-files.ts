@@ -6,7 +6,7 @@ import type { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { shellQuote } from "../../plan/texts/index.ts";
 import { type HostAddress, HostUnreachable, type Ssh } from "./ssh.ts";
-import { lastLines } from "../../machine/process.ts";
+import { endOf, lastLines } from "../../machine/process.ts";
 
 /** A file on this machine or on a host. */
 export type FileSource = { readonly file: string } | { readonly address: HostAddress; readonly path: string };
@@ -57,22 +57,13 @@ function open(ssh: Ssh, source: FileSource): Readable {
   return child.stdout;
 }
 
-function through(source: Readable, ssh: Ssh, address: HostAddress, command: string): Promise<void> {
+async function through(source: Readable, ssh: Ssh, address: HostAddress, command: string): Promise<void> {
   const child = spawn("ssh", ssh.commandLine(address, command), { stdio: ["pipe", "ignore", "pipe"] });
-  let said = "";
-  child.stderr.setEncoding("utf8").on("data", (text: string) => (said += text));
-  const ended = new Promise<void>((resolve, reject) => {
-    child.once("error", reject);
-    child.once("close", (code) => {
-      if (code === 0) resolve();
-      else
-        reject(
-          new HostUnreachable(
-            `the file was not copied completely to ${address.host} (${lastLines(said, 1).join("") || `exit code ${code}`}); check its free disk space, and run the same command again`,
-          ),
-        );
-    });
-  });
   // The client's exit reports the cause of a broken pipe.
-  return Promise.all([pipeline(source, child.stdin).catch(() => undefined), ended]).then(() => undefined);
+  const sent = pipeline(source, child.stdin).catch(() => undefined);
+  const { code, stderr } = await endOf(child);
+  if (code === 0) return sent;
+  throw new HostUnreachable(
+    `the file was not copied completely to ${address.host} (${lastLines(stderr, 1).join("") || `exit code ${code}`}); check its free disk space, and run the same command again`,
+  );
 }

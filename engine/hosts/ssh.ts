@@ -57,7 +57,7 @@ export class Ssh {
       );
     }
     const { onStdout, onStderr, signal } = output;
-    const result = await runProcess("ssh", this.#arguments(address), {
+    const result = await runProcess("ssh", this.commandLine(address), {
       input: script,
       signal,
       ...(onStdout === undefined ? {} : { onStdout: (text) => onStdout(text.replace(`${marker}\n`, "")) }),
@@ -68,19 +68,18 @@ export class Ssh {
     return { ...result, stdout: result.stdout.slice(start + marker.length + 1) };
   }
 
-  /** The ssh client's arguments for a command whose input or output is too large to buffer. */
-  commandLine(address: HostAddress, command: string): string[] {
-    return this.#arguments(address, command);
-  }
-
   /** Removes the private key files that this run wrote. */
   [Symbol.dispose](): void {
     for (const file of this.#keys.values()) rmSync(file, { force: true });
     this.#keys.clear();
   }
 
-  /** @param command runs as root, even if the login is another user's */
-  #arguments(address: HostAddress, command = standardInput): string[] {
+  /**
+   * The ssh client's arguments; also for a command whose input or output is too large to buffer.
+   *
+   * @param command runs as root, even if the login is another user's
+   */
+  commandLine(address: HostAddress, command = standardInput): string[] {
     const { host, port, user, bastion } = address;
     const asked = command === standardInput ? command : `bash -c ${shellQuote(command)}`;
     return [

@@ -1,8 +1,8 @@
-import { type ChildProcess, spawn } from "node:child_process";
+import { spawn } from "node:child_process";
 import { accessSync, constants, existsSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import type { Readable } from "node:stream";
-import { runProcess } from "../../machine/process.ts";
+import { endOf, runProcess } from "../../machine/process.ts";
 import { typedPath } from "../options/typed-path.ts";
 
 /** Existing files, as a tar archive. */
@@ -58,16 +58,10 @@ async function fromDocker(volume: string): Promise<FillSource> {
 }
 
 function archiveOf(source: string, program: string, args: readonly string[]): ReturnType<FillSource["open"]> {
-  const child: ChildProcess & { readonly stdout: Readable; readonly stderr: Readable } = spawn(program, args, {
-    stdio: ["ignore", "pipe", "pipe"],
-  });
-  let said = "";
-  child.stderr.setEncoding("utf8").on("data", (text: string) => (said += text));
-  const ended = new Promise<void>((resolve, reject) => {
-    child.on("error", reject).on("close", (code) => {
-      if (code === 0) resolve();
-      else reject(new Error(`${source} could not be read completely: ${said.trim().split("\n").at(-1) ?? ""}`));
-    });
+  const child = spawn(program, args, { stdio: ["ignore", "pipe", "pipe"] });
+  const ended = endOf(child).then(({ code, stderr }) => {
+    if (code !== 0)
+      throw new Error(`${source} could not be read completely: ${stderr.trim().split("\n").at(-1) ?? ""}`);
   });
   return { archive: child.stdout, ended };
 }
