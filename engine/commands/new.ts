@@ -5,7 +5,7 @@ import { newestEdition } from "../../config/schema/editions.ts";
 import { writePrivate } from "../../machine/files.ts";
 import { ask, canAsk } from "../options/ask.ts";
 import { workspace } from "../stack/load-stack.ts";
-import { clusterFacts } from "../new/cluster-facts.ts";
+import { clusterFacts, hasNamespaces } from "../new/cluster-facts.ts";
 import { withDigests } from "../new/digests.ts";
 import { dockerImage, dockerVolumes } from "../new/docker-command.ts";
 import { readImages } from "../new/images/read-images.ts";
@@ -20,7 +20,7 @@ import type { Answers, Translation } from "../new/translate.ts";
 import { type Options, readOptions, readWords } from "../options/options.ts";
 import { runProcess } from "../../machine/process.ts";
 import { stackFile } from "../stack/stack.ts";
-import { kubectl, readKubeconfig, toolCluster } from "../../local/tool-clusters.ts";
+import { readKubeconfig, toolCluster } from "../../local/tool-clusters.ts";
 import { count, list } from "../../plan/texts/index.ts";
 import { say } from "./common.ts";
 import { inspectStack } from "./inspect.ts";
@@ -153,15 +153,6 @@ async function currentContext(): Promise<string> {
   const context = asked?.stdout.trim() ?? "";
   if (context === "") throw new Error("no cluster is selected; add --context NAME, one of kubectl config get-contexts");
   return context;
-}
-
-/** Whether the cluster already has namespaces with the stack's default names. If it does not respond, `preview` reports it. */
-async function hasNamespaces({ context, kubeconfig }: ClusterChoice): Promise<boolean> {
-  const names = ["apps", "monitoring"];
-  const access = [...(kubeconfig === undefined ? [] : ["--kubeconfig", kubeconfig]), "--context", context];
-  const flags = ["--ignore-not-found", "--output=name", "--request-timeout=5s"];
-  const asked = await kubectl([...access, "get", "namespaces", ...names, ...flags]);
-  return asked?.code === 0 && asked.stdout.trim() !== "";
 }
 
 /** Saves the secret values that the stack file refers to. An existing secrets file has secrets in it, so it is never overwritten. */

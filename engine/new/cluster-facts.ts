@@ -1,6 +1,6 @@
 import { hasUserNamespaces, type RuntimeNode } from "../../plan/security/index.ts";
 import { existingPrometheus, type LivePrometheus } from "../../plan/monitoring/existing/index.ts";
-import { parseJson } from "../../plan/texts/index.ts";
+import { attempt, parseJson } from "../../plan/texts/index.ts";
 import { kubectl } from "../../local/tool-clusters.ts";
 import type { ClusterChoice } from "./new-stack.ts";
 
@@ -28,37 +28,11 @@ interface Node extends RuntimeNode {
 const firstRelease = 35;
 
 /** Reads the cluster's nodes. If it does not respond, or does not allow it, nothing is assumed. */
-export async function clusterFacts({ context, kubeconfig }: ClusterChoice): Promise<ClusterFacts> {
-  const access = [...(kubeconfig === undefined ? [] : ["--kubeconfig", kubeconfig]), "--context", context];
-  const list = (...resource: string[]) =>
-    kubectl([...access, "get", ...resource, "--output=json", "--request-timeout=5s"]);
+export async function clusterFacts(cluster: ClusterChoice): Promise<ClusterFacts> {
   const [nodes, prometheuses] = await Promise.all([
-    list("nodes"),
-    list("prometheuses.monitoring.coreos.com", "--all-namespaces"),
+    itemsOf<Node>(cluster, "nodes"),
+    itemsOf<LivePrometheus>(cluster, "prometheuses.monitoring.coreos.com", "--all-namespaces"),
   ]);
-  return {
-    ...(nodes?.code === 0 ? factsOf(nodes.stdout) : { platforms: [], hasUserNamespaces: false }),
-    hasPrometheus: prometheuses?.code === 0 && findsPrometheus(prometheuses.stdout),
-  };
-}
-
-/** `inspect` reports any problems of an existing Prometheus. */
-function findsPrometheus(output: string): boolean {
-  try {
-    const { items = [] } = parseJson(output, "Prometheus") as { readonly items?: readonly LivePrometheus[] };
-    return existingPrometheus(items, () => undefined) !== undefined;
-  } catch {
-    return false;
-  }
-}
-
-function factsOf(output: string): Omit<ClusterFacts, "hasPrometheus"> {
-  let nodes: readonly Node[];
-  try {
-    nodes = (parseJson(output, "the cluster's nodes") as { readonly items?: readonly Node[] }).items ?? [];
-  } catch {
-    return { platforms: [], hasUserNamespaces: false };
-  }
   const platforms = nodes.flatMap(({ status }) => {
     const { operatingSystem: os, architecture } = status?.nodeInfo ?? {};
     return os === undefined || architecture === undefined ? [] : [`${os}/${architecture}`];
@@ -68,5 +42,25 @@ function factsOf(output: string): Omit<ClusterFacts, "hasPrometheus"> {
   return {
     platforms: [...new Set(platforms)],
     hasUserNamespaces: nodes.length > 0 && nodes.every((node) => hasUserNamespaces(node) && isRecent(node)),
+    // `inspect` reports any problems of an existing Prometheus.
+    hasPrometheus: attempt(() => existingPrometheus(prometheuses, () => undefined)) !== undefined,
   };
+}
+
+/** Whether the cluster already has namespaces with the stack's default names. If it does not respond, `preview` reports it. */
+export async function hasNamespaces(cluster: ClusterChoice): Promise<boolean> {
+  const found = await get(cluster, ["namespaces", "apps", "monitoring", "--ignore-not-found", "--output=name"]);
+  return found.trim() !== "";
+}
+
+async function itemsOf<Item>(cluster: ClusterChoice, ...resource: string[]): Promise<readonly Item[]> {
+  const output = await get(cluster, [...resource, "--output=json"]);
+  return attempt(() => (parseJson(output, "kubectl's output") as { readonly items?: readonly Item[] }).items) ?? [];
+}
+
+/** The output of `kubectl get`; empty if it fails. */
+async function get({ context, kubeconfig }: ClusterChoice, words: readonly string[]): Promise<string> {
+  const access = [...(kubeconfig === undefined ? [] : ["--kubeconfig", kubeconfig]), "--context", context];
+  const asked = await kubectl([...access, "get", ...words, "--request-timeout=5s"]);
+  return asked?.code === 0 ? asked.stdout : "";
 }

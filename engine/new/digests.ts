@@ -1,4 +1,5 @@
 import { parseImage } from "../../plan/images/index.ts";
+import { mapWorkloads } from "./own-disk.ts";
 
 type Sections = Readonly<Record<string, unknown>>;
 type Workloads = Readonly<Record<string, { readonly image?: string }>>;
@@ -20,17 +21,9 @@ export function withDigests(sections: Sections, find: (image: string) => string 
   const isOpen =
     ["manifests", "charts"].some((section) => sections[section] !== undefined) ||
     [...found.values()].includes(undefined);
-  const pinned = (part: unknown) =>
-    Object.fromEntries(
-      Object.entries((part ?? {}) as Workloads).map(([name, workload]) => {
-        const digest = found.get(workload.image ?? "");
-        return [name, digest === undefined ? workload : { ...workload, image: `${workload.image ?? ""}@${digest}` }];
-      }),
-    );
-  return {
-    ...sections,
-    ...(isOpen && { images: { ...images, digests: "allowed" } }),
-    ...(sections["services"] !== undefined && { services: pinned(sections["services"]) }),
-    ...(sections["jobs"] !== undefined && { jobs: pinned(sections["jobs"]) }),
-  };
+  const pinned = mapWorkloads(sections, (workload) => {
+    const digest = found.get(workload.image ?? "");
+    return digest === undefined ? workload : { ...workload, image: `${workload.image ?? ""}@${digest}` };
+  });
+  return { ...pinned, ...(isOpen && { images: { ...images, digests: "allowed" } }) };
 }

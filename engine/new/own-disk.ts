@@ -1,11 +1,13 @@
-import { mapValues } from "../../plan/texts/index.ts";
+import { mapValues, withoutKeys } from "../../plan/texts/index.ts";
 
 type Sections = Readonly<Record<string, unknown>>;
+type Fields = Readonly<Record<string, unknown>>;
 type Workloads = Readonly<Record<string, Workload>>;
 
 interface Workload {
+  readonly image?: string;
   readonly replicas?: number;
-  readonly volumes?: Readonly<Record<string, object>>;
+  readonly volumes?: Readonly<Record<string, Fields>>;
   readonly resources?: object;
 }
 
@@ -19,7 +21,12 @@ export const isOnThisMachine = (context: string): boolean =>
  * @see https://github.com/rancher/local-path-provisioner
  */
 export function withOwnDisk(sections: Sections): Sections {
-  return mapWorkloads(sections, each);
+  return mapWorkloads(sections, (one) => {
+    const { replicas, volumes } = one;
+    // Several pods of one service must not share any other.
+    if (volumes === undefined || replicas !== undefined) return one;
+    return { ...one, volumes: mapValues(volumes, (fields: Fields) => withoutKeys(fields, "accessMode")) };
+  });
 }
 
 /** CPU request of each service on the local cluster, in millicores: with the default of 100, ten pods fill its one or two CPUs. */
@@ -27,27 +34,15 @@ const smallRequest = 20;
 
 /** Lowers CPU requests so that the stack fits next to others on this machine; limits are unchanged. */
 export function withSmallRequests(sections: Sections): Sections {
-  const smaller = (workloads: Workloads): Workloads =>
-    mapValues(workloads, (one) => ({ ...one, resources: { cpuMillis: smallRequest, ...one.resources } }));
-  return mapWorkloads(sections, smaller);
+  return mapWorkloads(sections, (one) => ({ ...one, resources: { cpuMillis: smallRequest, ...one.resources } }));
 }
 
-function mapWorkloads(sections: Sections, map: (workloads: Workloads) => Workloads): Sections {
+/** The sections with each service and job replaced. */
+export function mapWorkloads(sections: Sections, map: (workload: Workload) => Workload): Sections {
   const { services, jobs } = sections as { readonly services?: Workloads; readonly jobs?: Workloads };
-  return { ...sections, ...(services && { services: map(services) }), ...(jobs && { jobs: map(jobs) }) };
+  return {
+    ...sections,
+    ...(services && { services: mapValues(services, map) }),
+    ...(jobs && { jobs: mapValues(jobs, map) }),
+  };
 }
-
-function each(workloads: Workloads): Workloads {
-  return Object.fromEntries(
-    Object.entries(workloads).map(([name, one]) => {
-      const { replicas, volumes } = one;
-      // Several pods of one service must not share any other.
-      if (volumes === undefined || replicas !== undefined) return [name, one];
-      const plain = Object.entries(volumes).map(([volume, fields]) => [volume, withoutMode(fields)]);
-      return [name, { ...one, volumes: Object.fromEntries(plain) as Workload["volumes"] } as Workload];
-    }),
-  );
-}
-
-const withoutMode = (fields: object): object =>
-  Object.fromEntries(Object.entries(fields).filter(([field]) => field !== "accessMode"));

@@ -9,7 +9,7 @@ import {
   withoutRemoteBuild,
 } from "./images/builds.ts";
 import { commandOf, dependenciesOf, hostsOf, isCalled } from "./network/detected-calls.ts";
-import { type CallGraph, callGraph, withOpened, withoutClients } from "./network/call-graph.ts";
+import { calledIn, callGraph, withOpened, withoutClients } from "./network/call-graph.ts";
 import { type ComposeFile, isTypedMap, textsOf, type TypedMap } from "./compose/compose-file.ts";
 import { environmentOf } from "./compose/compose-environment.ts";
 import { filledContent, isAskedFor } from "./compose/content.ts";
@@ -97,15 +97,16 @@ export function translateCompose(compose: ComposeFile, files: ProjectFiles, answ
     const texts = Object.values(storage.get(service.name)?.texts ?? {});
     return { ...service, texts: texts.map((text) => text.replace(comment, "")) };
   });
-  const environments = services.map((service) => environmentOf(service, { written, variables, made, files, tell }));
-  const byService = new Map(environments.map((one) => [one.service, one]));
+  const environments = new Map(
+    services.map((service) => [service.name, environmentOf(service, { written, variables, made, files, tell })]),
+  );
   const jobs = new Set(
     services
       .filter((one) => endsByItself(one, services, { files, isCalled: isCalled(one, services, environments) }))
       .map(({ name }) => name),
   );
   const ports = portsOfAll(services, environments, { files, given: answers.ports ?? {} });
-  const sources = { environments: byService, files, jobs };
+  const sources = { environments, files, jobs };
   const named = callGraph(services, sources);
   const opened = withoutClients(services, named, { ...sources, ports });
   const calls = withOpened(named, opened, services, files);
@@ -117,7 +118,7 @@ export function translateCompose(compose: ComposeFile, files: ProjectFiles, answ
       [name, ...(calls.get(name) ?? [])].some((one) => storage.get(one)?.hasData === true) ? [name] : [],
     ),
   );
-  const secrets = planSecrets(environments, { ...told, called, withData });
+  const secrets = planSecrets([...environments.values()], { ...told, called, withData });
   const {
     builds,
     imageOf,
@@ -132,7 +133,7 @@ export function translateCompose(compose: ComposeFile, files: ProjectFiles, answ
   );
   const app: App = {
     services,
-    environments: byService,
+    environments,
     users,
     raised: raisedServices(services, users, storage),
     secrets,
@@ -150,7 +151,7 @@ export function translateCompose(compose: ComposeFile, files: ProjectFiles, answ
     stack,
     tell,
   };
-  tellOfNetwork(app, environments, opened);
+  tellOfNetwork(app, opened);
   const translated = services.map((service) => ({ service, ...translateService(service, app) }));
   const sectionOf = (job: boolean) =>
     Object.fromEntries(
@@ -172,8 +173,6 @@ export function translateCompose(compose: ComposeFile, files: ProjectFiles, answ
     },
   });
 }
-
-const calledIn = (calls: CallGraph) => new Set([...calls.values()].flatMap((callees) => [...callees]));
 
 /** Everything other than environments that may contain a secret. */
 function toldBy(

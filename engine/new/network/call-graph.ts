@@ -39,6 +39,8 @@ export function callGraph(services: readonly ComposeService[], { environments, f
   return new Map(services.map(({ name }) => [name, new Set(withJobs(name).filter((callee) => callee !== name))]));
 }
 
+export const calledIn = (calls: CallGraph) => new Set([...calls.values()].flatMap((callees) => [...callees]));
+
 /** Whether two services run the same program on the same files. */
 function sharesFiles(one: TypedMap, other: TypedMap): boolean {
   const sources = mountsOf(one).flatMap(({ source }) => source ?? []);
@@ -52,7 +54,7 @@ export function withoutClients(
   graph: CallGraph,
   { files, jobs, ports }: GraphSources & { readonly ports: ReadonlyMap<string, readonly Port[]> },
 ): ComposeService[] {
-  const called = new Set([...graph.values()].flatMap((callees) => [...callees]));
+  const called = calledIn(graph);
   return services.filter(({ name, keys }) => {
     const image = publicImage(keys, files);
     // Published ports of databases are only for the developer, those of message brokers also for other apps.

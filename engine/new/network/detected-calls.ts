@@ -3,6 +3,9 @@ import { isTypedMap, textsOf, type TypedMap } from "../compose/compose-file.ts";
 import type { ServiceEnvironment } from "../secrets/plan-secrets.ts";
 import { wordsOf } from "../compose/words.ts";
 
+/** The environment of each service, by its name. */
+export type Environments = ReadonlyMap<string, ServiceEnvironment>;
+
 /** Variables whose value is a host, or several. */
 const hostVariable = /host|server|addr|url|uri|endpoint|node|seed/i;
 const hostOption = /^(-h|--?[\w-]*host)$/;
@@ -61,29 +64,23 @@ export function namesOther(
 export function isCalled(
   service: ComposeService,
   services: readonly ComposeService[],
-  environments: readonly ServiceEnvironment[],
+  environments: Environments,
 ): boolean {
-  return services.some((other) =>
-    callsOther(
-      other,
-      service,
-      environments.find((one) => one.service === other.name),
-    ),
-  );
+  return services.some((other) => callsOther(other, service, environments.get(other.name)));
 }
 
 /** Ports in addresses of a service: `db:5432`, or `DB_HOST: db` with `DB_PORT: 5432`. */
 export function addressedPorts(
   { hosts }: ComposeService,
   services: readonly ComposeService[],
-  environments: readonly ServiceEnvironment[],
+  environments: Environments,
 ): number[] {
   const texts = textsOfAll(services, environments);
   const written = hosts.flatMap((host) => {
     const address = new RegExp(`(?<![\\w.-])${escaped(host)}:(\\d{2,5})(?!\\d)`, "g");
     return texts.flatMap((text) => [...text.matchAll(address)].map(([, port]) => port));
   });
-  const beside = environments.flatMap(({ values }) =>
+  const beside = [...environments.values()].flatMap(({ values }) =>
     Object.entries(values).flatMap(([key, value]) => {
       const name = key.replace(/(host(name)?|server|addr(ess)?)$/i, "port").toLowerCase();
       const port = Object.entries(values).find(([other]) => other !== key && other.toLowerCase() === name)?.[1];
@@ -97,7 +94,7 @@ export function addressedPorts(
 export function impliedPort(
   { hosts }: ComposeService,
   services: readonly ComposeService[],
-  environments: readonly ServiceEnvironment[],
+  environments: Environments,
 ): number | undefined {
   const address = new RegExp(`(https?)://(?:${hosts.map(escaped).join("|")})(?=[/?,;"'\\s]|$)`);
   const [scheme] = textsOfAll(services, environments).flatMap((text) => address.exec(text)?.[1] ?? []);
@@ -105,8 +102,8 @@ export function impliedPort(
 }
 
 /** All strings in which services can refer to each other. */
-export const textsOfAll = (services: readonly ComposeService[], environments: readonly ServiceEnvironment[]) => [
-  ...environments.flatMap(({ values }) => Object.values(values)).map(withoutRanges),
+export const textsOfAll = (services: readonly ComposeService[], environments: Environments) => [
+  ...services.flatMap(({ name }) => Object.values(environments.get(name)?.values ?? {})).map(withoutRanges),
   ...services.flatMap((service) => [...commandOf(service).map(withoutRanges), ...(service.texts ?? [])]),
 ];
 

@@ -1,17 +1,16 @@
 import type { ComposeService, ProjectFiles } from "../app.ts";
 import { exposedPort, publicImage } from "../images/builds.ts";
-import { addressedPorts, commandOf, impliedPort, isCalled } from "./detected-calls.ts";
+import { addressedPorts, commandOf, type Environments, impliedPort, isCalled } from "./detected-calls.ts";
 import { healthOf } from "../health.ts";
 import { isForPrograms, portsOf, portByName } from "../images/image-ports.ts";
 import { publicImageFacts } from "../images/public-images.ts";
 import { listenersOf } from "./listeners.ts";
 import { type Port, readPorts } from "./ports.ts";
-import type { ServiceEnvironment } from "../secrets/plan-secrets.ts";
 
 /** Ports of each service that has one; the main one is the first. */
 export function portsOfAll(
   services: readonly ComposeService[],
-  environments: readonly ServiceEnvironment[],
+  environments: Environments,
   { files, given }: { readonly files: ProjectFiles; readonly given: Readonly<Record<string, number>> },
 ): Map<string, readonly Port[]> {
   const found = services.map((service): [string, readonly Port[]] => {
@@ -25,10 +24,7 @@ export function portsOfAll(
     const alike = services.filter((other) => image !== undefined && publicImage(other.keys, files) === image);
     const isServer = isCalled(service, services, environments);
     const peers = isCalled(service, alike, environments) ? (known?.peers ?? []) : [];
-    const listening = listenersOf(
-      service,
-      environments.find((one) => one.service === name),
-    );
+    const listening = listenersOf(service, environments.get(name));
     // A worker shares the web server's image, which exposes a port that the worker does not open.
     const isMain = isServer || (alike.length < 2 && commandOf(service).length === 0);
     const declared = known === undefined && isMain ? (service.image?.ports ?? []) : [];
@@ -89,8 +85,8 @@ function isReplaced(service: ComposeService, files: ProjectFiles): boolean {
 const isForPeople = ({ number, protocol }: Port) => number === 80 && protocol === "TCP";
 
 /** Whether a service's own command or environment mentions a port. */
-function isTold(service: ComposeService, port: number, environments: readonly ServiceEnvironment[]): boolean {
-  const values = environments.find((one) => one.service === service.name)?.values ?? {};
+function isTold(service: ComposeService, port: number, environments: Environments): boolean {
+  const values = environments.get(service.name)?.values ?? {};
   const told = [...commandOf(service), ...Object.values(values)];
   return told.some((word) => new RegExp(`(^|[\\s=])${port}$`).test(word));
 }

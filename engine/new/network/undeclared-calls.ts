@@ -1,11 +1,10 @@
-import type { ComposeService, Tell } from "../app.ts";
+import type { ComposeService } from "../app.ts";
 import { isTypedMap, textsOf } from "../compose/compose-file.ts";
 import { publicImageFacts } from "../images/public-images.ts";
 import { callsOther, escaped, isCalled, textsOfAll } from "./detected-calls.ts";
 import { isForPrograms } from "../images/image-ports.ts";
 import { mountsOf } from "../compose/mounts.ts";
 import { isForMachine } from "./ports.ts";
-import type { ServiceEnvironment } from "../secrets/plan-secrets.ts";
 import type { App } from "../compose-service.ts";
 
 /**
@@ -13,28 +12,18 @@ import type { App } from "../compose-service.ts";
  *
  * @param opened services without known clients
  */
-export function tellOfNetwork(
-  app: App,
-  environments: readonly ServiceEnvironment[],
-  opened: readonly ComposeService[],
-): void {
-  const { services, jobs, ports, tell } = app;
-  const silent = services.filter(({ name }) => !jobs.has(name) && !ports.has(name));
-  tellOfLimits(environments, tell);
+export function tellOfNetwork(app: App, opened: readonly ComposeService[]): void {
+  tellOfLimits(app);
   tellOfOpened(opened, app);
   tellOfDockerDns(app);
-  tellOfNames(services, environments, tell);
-  tellOfAddresses(services, environments, tell);
-  tellOfMachine(services, environments, tell);
-  tellOfLonely(silent, services, environments, tell);
+  tellOfNames(app);
+  tellOfAddresses(app);
+  tellOfMachine(app);
+  tellOfLonely(app);
 }
 
 /** Reports hostnames that occur in no string, so that only an image can use them: here each service has a single name. */
-function tellOfNames(
-  services: readonly ComposeService[],
-  environments: readonly ServiceEnvironment[],
-  tell: Tell,
-): void {
+function tellOfNames({ services, environments, tell }: App): void {
   const texts = textsOfAll(services, environments);
   for (const { name, label, keys, hosts } of services)
     for (const host of hosts)
@@ -47,41 +36,26 @@ function tellOfNames(
 }
 
 /** Reports fixed IP addresses in the settings of other services: a pod gets another one at each start. */
-function tellOfAddresses(
-  services: readonly ComposeService[],
-  environments: readonly ServiceEnvironment[],
-  tell: Tell,
-): void {
+function tellOfAddresses({ services, environments, tell }: App): void {
   for (const { name, label, keys } of services) {
     const networks = isTypedMap(keys["networks"]) ? Object.values(keys["networks"]) : [];
     for (const address of networks.flatMap((one) => textsOf(isTypedMap(one) ? one["ipv4_address"] : undefined))) {
       const pattern = new RegExp(`(?<![\\d.])${escaped(address)}(?!\\d)`);
-      for (const other of services) {
-        const own = environments.filter(({ service }) => service === other.name);
-        if (other.name !== name && textsOfAll([other], own).some((text) => pattern.test(text)))
+      for (const other of services)
+        if (other.name !== name && textsOfAll([other], environments).some((text) => pattern.test(text)))
           tell(
             ["services", name, "networks"],
             `${name} has no fixed address here; replace ${address} by ${label} in the settings of {}, and add ${label} to its calls`,
             other.name,
           );
-      }
     }
   }
 }
 
 /** Reports services with no port and no connection to any other, whose images may still connect to each other. */
-function tellOfLonely(
-  silent: readonly ComposeService[],
-  services: readonly ComposeService[],
-  environments: readonly ServiceEnvironment[],
-  tell: Tell,
-): void {
-  const calls = (one: ComposeService, other: ComposeService) =>
-    callsOther(
-      one,
-      other,
-      environments.find(({ service }) => service === one.name),
-    );
+function tellOfLonely({ services, environments, jobs, ports, tell }: App): void {
+  const calls = (one: ComposeService, other: ComposeService) => callsOther(one, other, environments.get(one.name));
+  const silent = services.filter(({ name }) => !jobs.has(name) && !ports.has(name));
   for (const one of silent)
     if (services.length > 1 && !services.some((other) => calls(one, other) || calls(other, one)))
       tell(
@@ -92,8 +66,9 @@ function tellOfLonely(
 }
 
 /** Compose allows all services to access the internet; quorum requires a setting. */
-function tellOfLimits(environments: readonly ServiceEnvironment[], tell: Tell): void {
-  if (environments.some(({ image }) => !isForPrograms(image) && publicImageFacts(image).outbound === undefined))
+function tellOfLimits({ environments, tell }: App): void {
+  const images = [...environments.values()].map(({ image }) => image);
+  if (images.some((image) => !isForPrograms(image) && publicImageFacts(image).outbound === undefined))
     tell(
       ["services"],
       "unlike in Compose, services cannot connect to addresses outside the cluster; to allow it: outbound: [{ subnet: 0.0.0.0/0, port: 443 }]",
@@ -131,14 +106,10 @@ function tellOfDockerDns({ services, storage, calls, raised, namespace, tell }: 
 }
 
 /** Ports that are only published on loopback are for a proxy on the machine, which is not part of the file. */
-function tellOfMachine(
-  services: readonly ComposeService[],
-  environments: readonly ServiceEnvironment[],
-  tell: Tell,
-): void {
+function tellOfMachine({ services, environments, tell }: App): void {
   for (const one of services) {
     const { name, keys } = one;
-    const image = environments.find(({ service }) => service === name)?.image;
+    const image = environments.get(name)?.image;
     if (isForMachine(keys["ports"]) && !isForPrograms(image) && !isCalled(one, services, environments))
       tell(
         ["services", name, "ports"],

@@ -58,8 +58,7 @@ export function claimsOf(all: readonly Data[]): SharedVolume[] {
     if (source === undefined) return `${service.name}:${target}`;
     return isNamed(source) ? source : `./${join(source)}`;
   };
-  const bySource = new Map<string, Data[]>();
-  for (const one of all) bySource.set(keyOf(one), [...(bySource.get(keyOf(one)) ?? []), one]);
+  const bySource = Map.groupBy(all, keyOf);
   const taken = new Set<string>();
   return [...bySource.values()].flatMap((users) => {
     const first = users.find((one) => !isInside(one));
