@@ -110,13 +110,9 @@ function readHolder(file: string): Holder | undefined {
  * Undefined if the process has exited or there is no /proc, as outside Linux.
  */
 export function processBeginning(pid: number): string | undefined {
-  try {
-    const stat = readFileSync(`/proc/${pid}/stat`, "utf8");
-    const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
-    return /^[ZX]$/.test(fields[0] ?? "") ? undefined : fields[19];
-  } catch {
-    return undefined;
-  }
+  const stat = attempt(() => readFileSync(`/proc/${pid}/stat`, "utf8"));
+  const fields = stat?.slice(stat.lastIndexOf(")") + 2).split(" ") ?? [];
+  return /^[ZX]$/.test(fields[0] ?? "") ? undefined : fields[19];
 }
 
 function userName(): string {

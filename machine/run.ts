@@ -1,12 +1,7 @@
 import { appendFileSync } from "node:fs";
-import { lastLines, runProcess, type ProcessResult } from "./process.ts";
+import { lastLines, type ProcessOptions, type ProcessResult, runProcess } from "./process.ts";
 
-export interface RunOptions {
-  readonly cwd?: string;
-  readonly env?: Record<string, string>;
-  readonly input?: string;
-  /** Continues after Ctrl-C: for cleanup. */
-  readonly evenIfInterrupted?: boolean;
+export interface RunOptions extends Pick<ProcessOptions, "cwd" | "env" | "input" | "evenIfInterrupted"> {
   /** A file that also receives the command's output. */
   readonly logFile?: string;
 }

@@ -1,7 +1,7 @@
 import { fullName, parseImage } from "../plan/images/index.ts";
 import { parseJson } from "../plan/texts/index.ts";
 import type { ImageOrigin } from "./copy.ts";
-import { type Descriptor, digestOfBytes, type FoundManifest, type Manifest, manifestType } from "./repository.ts";
+import { describeBlob, type Descriptor, type FoundManifest, type Manifest, manifestType } from "./repository.ts";
 import { TarIndex } from "./tar-index.ts";
 
 const blobPath = (digest: string) => `blobs/${digest.replace(":", "/")}`;
@@ -46,10 +46,8 @@ async function inLayout(tar: TarIndex, folder: string, name: string): Promise<Im
 
 function foundManifest(bytes: Buffer): FoundManifest {
   const manifest = parseJson(bytes.toString(), "a manifest") as Manifest;
-  return { manifest, bytes, descriptor: { ...describe(bytes), mediaType: manifest.mediaType ?? manifestType } };
+  return { manifest, bytes, descriptor: describeBlob(manifest.mediaType ?? manifestType, bytes) };
 }
-
-const describe = (bytes: Buffer) => ({ digest: digestOfBytes(bytes), size: bytes.length });
 
 interface SavedImage {
   readonly Config: string;
@@ -65,7 +63,7 @@ async function savedByDocker(tar: TarIndex, name: string): Promise<ImageOrigin |
   const config = await tar.read(image.Config);
   const { rootfs } = parseJson(config.toString(), image.Config) as { rootfs: { diff_ids: readonly string[] } };
   const files = new Map(rootfs.diff_ids.map((digest, index) => [digest, image.Layers[index] ?? ""]));
-  const described: Descriptor = { mediaType: "application/vnd.oci.image.config.v1+json", ...describe(config) };
+  const described = describeBlob("application/vnd.oci.image.config.v1+json", config);
   files.set(described.digest, image.Config);
   const layers = rootfs.diff_ids.map((digest): Descriptor => ({
     mediaType: "application/vnd.oci.image.layer.v1.tar",

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { parseJson } from "../../plan/texts/index.ts";
+import { mapValues, parseJson } from "../../plan/texts/index.ts";
 import type { Config } from "../../config/parse.ts";
 import { render } from "../program/render-program.ts";
 import { sectionPrefix } from "../../config/stack-keys.ts";
@@ -13,7 +13,7 @@ import { checksums, layoutEntries, pushList, textEntry } from "./oci-layout.ts";
 import { bundledManifests, imagesOf, workloadList } from "./bundled-manifests.ts";
 import { atSite } from "./image-references.ts";
 import type { TarEntry } from "./tar.ts";
-import { ownFolder, wantedImages } from "./wanted.ts";
+import { ownFolder, sourceIn, wantedImages } from "./wanted.ts";
 
 export interface BundleInput {
   /** The configuration as the program reads it, with placeholders for secrets. */
@@ -40,7 +40,7 @@ export interface Bundle {
 export async function makeBundle(input: BundleInput): Promise<Bundle> {
   const { stack, config } = input;
   const platform = Object.values(config.images.builds)[0]?.platform ?? "linux/amd64";
-  const rendered = await renderAtSite(input, await ownDigests(input));
+  const rendered = await renderAtSite(input, await ownDigests(input, platform));
   const images = await findImages(wantedImages(await withObjects(config), imagesOf(rendered)), platform);
   const digests = new Map(
     images.map(({ named, digest, manifest }) => [digest === undefined ? named : `${named}@${digest}`, manifest.digest]),
@@ -62,24 +62,20 @@ export async function makeBundle(input: BundleInput): Promise<Bundle> {
 }
 
 /** Digests of the stack's own images: from its configuration, or else from its registry. */
-async function ownDigests({ stack, config: { images } }: BundleInput): Promise<Record<string, string>> {
-  const slash = `${images.registry}/`.indexOf("/");
-  const [host, path] = [images.registry.slice(0, slash), images.registry.slice(slash + 1)];
+async function ownDigests(
+  { stack, config: { images } }: BundleInput,
+  platform: string,
+): Promise<Record<string, string>> {
   const wanted = Object.entries(images.builds)
     .filter(([, { digest }]) => digest === undefined)
     .map(([name]) => {
-      const repository = `${path === "" ? "" : `${path}/`}${ownFolder}/${name}`;
-      return { named: name, repository, tag: stack.stack, digest: undefined, host, from: repository };
+      const source = sourceIn(images.registry, `${ownFolder}/${name}`);
+      return { named: name, repository: source.from, tag: stack.stack, digest: undefined, ...source };
     });
   // A tag has a single digest for all platforms, so the bundled image is the one that runs.
-  const found = await findImages(wanted, Object.values(images.builds)[0]?.platform ?? "linux/amd64");
-  const given = Object.entries(images.builds).flatMap(([name, { digest }]) =>
-    digest === undefined ? [] : [[name, digest]],
-  );
-  return Object.fromEntries([...given, ...found.map(({ named, manifest }) => [named, manifest.digest])]) as Record<
-    string,
-    string
-  >;
+  const found = await findImages(wanted, platform);
+  const digests = new Map(found.map(({ named, manifest }) => [named, manifest.digest]));
+  return mapValues(images.builds, ({ digest }: { digest?: string }, name) => digest ?? digests.get(name) ?? "");
 }
 
 /** The manifests by file name, with the target environment's registry in every image reference. */

@@ -1,4 +1,4 @@
-import { mapOf, mapValues } from "../../plan/texts/index.ts";
+import { mapOf, mapValues, withoutKeys } from "../../plan/texts/index.ts";
 
 /**
  * Placeholder for the environment's registry in a bundle's manifests. `.invalid` never resolves (RFC 6761), so that
@@ -33,8 +33,7 @@ const referencePattern = new RegExp(
  */
 export function atSite(images: Raw, digests: Readonly<Record<string, string>>): Raw {
   const builds = mapValues(mapOf(images["builds"]), (build, name) => ({ ...mapOf(build), digest: digests[name] }));
-  const { trusted, ...rest } = images;
-  const others = Object.fromEntries(Object.entries(rest).filter(([key]) => key !== "pull"));
+  const { trusted, ...others } = withoutKeys(images, "pull");
   const replaced = (trusted as string[] | undefined)?.map((one) => replaceHost(one, images));
   return {
     ...others,

@@ -60,16 +60,16 @@ export function wantedImages(config: Config, manifests: readonly BundledReferenc
   );
   return [...all.values()]
     .map((one): ImageToBundle => {
-      if (builds.has(one.repository)) return { ...one, ...from(images.registry, one.repository) };
+      if (builds.has(one.repository)) return { ...one, ...sourceIn(images.registry, one.repository) };
       const host = hosts.get(one.repository);
       if (host === place(images.registry).host || images.mirror === undefined)
         return { ...one, host: host ?? place(images.registry).host, from: one.repository };
-      return { ...one, ...from(images.mirror, one.repository) };
+      return { ...one, ...sourceIn(images.mirror, one.repository) };
     })
     .sort((a, b) => compareText(a.named, b.named));
 }
 
-function from(registry: string, repository: string): { host: string; from: string } {
+export function sourceIn(registry: string, repository: string): { host: string; from: string } {
   const { host, path } = place(registry);
   return { host, from: joined(path, repository) };
 }

@@ -10,12 +10,15 @@ import type { Options } from "../options/options.ts";
 /** A stack's configuration and a client for its cluster, for commands that do not run its program. */
 export async function openStackCluster(options: Options): Promise<{ config: Config; kubectl: Kubectl }> {
   const config = loadStack(options.stack, stackOptions(options));
-  const kubectl = new Kubectl({
+  return { config, kubectl: await kubectlFor(config, options.stack) };
+}
+
+export async function kubectlFor(config: Config, stack: string): Promise<Kubectl> {
+  return new Kubectl({
     path: await toolPath("kubectl"),
-    access: accessOf(config, options.stack),
+    access: accessOf(config, stack),
     cacheDir: kubeCache(workspace),
   });
-  return { config, kubectl };
 }
 
 /** kubectl's connection settings for a stack's cluster. */

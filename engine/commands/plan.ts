@@ -24,6 +24,7 @@ import { type Options, readOptions } from "../options/options.ts";
 import { runProcess } from "../../machine/process.ts";
 import { inTemporaryFolder } from "../../machine/files.ts";
 import { say, sayAside } from "./common.ts";
+import { kubectlFor } from "../cluster/stack-cluster.ts";
 
 /**
  * `npm run plan`: prints the plan of the stack's control plane, the effect of each failure, and the differences to the
@@ -46,7 +47,7 @@ export async function plan(argv: string[]): Promise<number> {
       throw new Error(
         `stack ${stack} uses the existing cluster of context "${context}": it has no host steps to bundle`,
       );
-    const found = await reportExisting(controlPlane, config);
+    const found = await reportExisting(config, await kubectlFor(config, stack));
     for (const warning of clusterWarnings(config)) sayAside(`warning: ${warning}`);
     say(
       json

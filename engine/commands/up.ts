@@ -42,7 +42,7 @@ export async function up(argv: string[]): Promise<number> {
   const outputs = kubectl === undefined ? made : await withBalancedUrls(made, config, options.stack, kubectl, say);
   for (const line of outputLines(outputs)) say(line);
   if (controlPlane.mode === "existing" && kubectl !== undefined) {
-    say(formatExisting(await reportExisting(controlPlane, config), "text"));
+    say(formatExisting(await reportExisting(config, kubectl), "text"));
     for (const line of await accessHints(config, kubectl)) say(line);
   }
   for (const line of last) say(line);

@@ -3,8 +3,8 @@ import type { Outcome } from "../program/monitor.ts";
 import type { Registration } from "../program/registration.ts";
 import { ImageMaker } from "../images/image.ts";
 import { secretReader } from "../stack/stack-secrets.ts";
-import { zeroDigest } from "../../plan/images/index.ts";
 import { mapTexts } from "../../plan/texts/index.ts";
+import { placeholderMakers } from "../program/render-program.ts";
 
 /**
  * Finds the images of a deployable render by their content, which `up` and `--push` give them as a tag. The stack's own tag is never used:
@@ -33,8 +33,7 @@ export class DeliveryImages {
         : `image ${name}: ${result.fault}`,
     );
     // The rest of the stack is still checked.
-    const base = String(resource.inputs["imageName"]).replace(/:[^:/]*$/, "");
-    return { id: resource.name, outputs: { baseImageName: base, repoDigest: `${base}@${zeroDigest}` } };
+    return placeholderMakers.image(resource);
   }
 
   #inputsOf({ inputs }: Registration): Registration["inputs"] {

@@ -31,6 +31,7 @@ import { objectProblems, pathProblems, stackProblems } from "./deployable-proble
 import { deliverSecret } from "./deliver-secret.ts";
 import { DeliveryImages } from "./delivery-images.ts";
 import { encryptSecret, type Encryption, isEncrypting } from "./encrypt.ts";
+import { placeholderMakers } from "../program/render-program.ts";
 
 /** An object with its file. */
 export interface DeliveredFile {
@@ -127,10 +128,7 @@ async function runStack(options: Options, config: Config, { tool, push }: Settin
   const leaveOut = (what: string) => void omitted.push(what);
   const { resources } = await evaluateWith(
     { config: offline({ values, ...others }), program: join(workspace.root, "index.ts"), log, leaveOut },
-    {
-      image: (resource) => images.make(resource),
-      hostStep: ({ name }) => Promise.resolve({ id: name, outputs: { stdout: `unset:${name}`, stderr: "" } }),
-    },
+    { ...placeholderMakers, image: (resource) => images.make(resource) },
     true,
   );
   const objects = collectObjects(resources, options.stack, leaveOut);

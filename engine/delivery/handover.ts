@@ -1,4 +1,4 @@
-import { ask, canAsk } from "../options/ask.ts";
+import { canAsk, confirm } from "../options/ask.ts";
 import { chooseEngine } from "../options/choose-engine.ts";
 import type { Options } from "../options/options.ts";
 import { readVerb } from "../options/verbs.ts";
@@ -11,9 +11,7 @@ export async function handover(argv: string[]): Promise<number> {
   const { handBack, handOverTo } = await import("./hand-over.ts");
   const { show } = options;
   const agree = async () => {
-    if (options.yes === true || !canAsk()) return;
-    if ((await ask("Continue? Type yes to confirm: ")).trim() !== "yes")
-      throw new Error("not confirmed, so nothing was changed");
+    if (options.yes !== true && canAsk()) await confirm();
   };
   const tool = deliveryTools.find((one) => one === verb);
   const choice = chooseEngine(options.engine);

@@ -10,7 +10,7 @@ import { showOutput } from "../program/monitor.ts";
 import { readAhead } from "./read-ahead.ts";
 import { RecentAnswers } from "../cluster/recent-answers.ts";
 import { nothingToChange } from "./report.ts";
-import { claimOf, evaluate, type Evaluation, knownSame, openCluster, type Session } from "../program/session.ts";
+import { claimOf, evaluate, type Evaluation, knownSame, kubectlSettings, type Session } from "../program/session.ts";
 import { unchangedInventory, type UpResult } from "./direct-up.ts";
 import { pendingOf } from "../cluster/wait.ts";
 
@@ -56,7 +56,7 @@ async function see(session: Session): Promise<Sight> {
   if (targets.length > 0) refuseSteps(evaluation);
   const { cluster, objects, waves } = evaluation;
   if (cluster === undefined) return { losses: [] };
-  const recent = ahead ?? (await openCluster(session, cluster, RecentAnswers));
+  const recent = ahead ?? new RecentAnswers(await kubectlSettings(session, cluster));
   const home = await findHome(recent, claimOf(session), objects);
   const plan = await planChanges(recent, home, waves, targets, knownSame(session, home));
   const outputs = showOutput(evaluation.outputs) as UpResult["outputs"];

@@ -6,7 +6,7 @@ import { kubeCache, kubeconfigFile } from "../cluster/cluster-access.ts";
 import { inventoryIdentity } from "../inventory/inventory.ts";
 import { identityOf, type ObjectIdentity } from "../program/objects.ts";
 import { RecentAnswers } from "../cluster/recent-answers.ts";
-import { type Evaluation, openCluster, type Session } from "../program/session.ts";
+import { type Evaluation, kubectlSettings, type Session } from "../program/session.ts";
 
 const noteFile = ({ workspace, config }: Session) => join(kubeCache(workspace), `read-${config.stack}.json`);
 
@@ -19,7 +19,7 @@ export async function readAhead(session: Session): Promise<RecentAnswers | undef
   const [kubeconfig, file] = [kubeconfigFile(workspace, config.stack), noteFile(session)];
   if (ownHosts !== true || !existsSync(kubeconfig) || !existsSync(file)) return undefined;
   const identities = parseJson(readFileSync(file, "utf8"), file) as ObjectIdentity[];
-  const recent = await openCluster(session, { kubeconfig }, RecentAnswers);
+  const recent = new RecentAnswers(await kubectlSettings(session, { kubeconfig }));
   recent.begin(identities);
   return recent;
 }

@@ -2,23 +2,12 @@ import { planConnections } from "../../plan/connections/index.ts";
 import { existingReport, type ExistingRow } from "../../plan/control-plane/index.ts";
 import { type PlanFormat, planTable } from "../../plan/texts/index.ts";
 import { refusalsElsewhere } from "../../plan/security/index.ts";
-import { fromHome } from "../../config/home-path.ts";
 import type { Config } from "../../config/parse.ts";
-import { toolPath } from "../../local/tools.ts";
-import { kubeCache } from "../cluster/cluster-access.ts";
-import { Kubectl } from "../cluster/kubectl.ts";
+import type { Kubectl } from "../cluster/kubectl.ts";
 import { askExistingCluster } from "./existing-cluster.ts";
-import { workspace } from "../stack/load-stack.ts";
-
-type Existing = Extract<Config["controlPlane"], { mode: "existing" }>;
 
 /** Reports the state of a stack's cluster, with a reason for everything that cannot be read. Changes nothing. */
-export async function reportExisting({ context, kubeconfig }: Existing, config: Config): Promise<ExistingRow[]> {
-  const kubectl = new Kubectl({
-    path: await toolPath("kubectl"),
-    access: { context, kubeconfig: kubeconfig && fromHome(kubeconfig) },
-    cacheDir: kubeCache(workspace),
-  });
+export async function reportExisting(config: Config, kubectl: Kubectl): Promise<ExistingRow[]> {
   const refuses = refusalsElsewhere(config, planConnections(config).places);
   return existingReport(await askExistingCluster(kubectl), new Date(), refuses);
 }

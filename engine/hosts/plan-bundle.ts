@@ -1,8 +1,9 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join, normalize } from "node:path";
 import { type BundleFile, bundleFiles, bundleMarker, bundleMemory } from "../../plan/control-plane/steps/index.ts";
 import type { StepContext } from "../../plan/control-plane/layout/index.ts";
-import { parseJson } from "../../plan/texts/index.ts";
+import { attempt } from "../../plan/texts/index.ts";
+import { readJsonFile } from "../../machine/files.ts";
 
 interface Marker {
   readonly format: number;
@@ -60,12 +61,9 @@ function inside(folder: string, path: string): string {
 function readMarker(folder: string): Marker | undefined {
   const path = join(folder, bundleMarker);
   if (!existsSync(path)) return undefined;
-  try {
-    const marker = parseJson(readFileSync(path, "utf8"), path) as Marker;
-    if (marker.format === 1 && typeof marker.cluster === "string" && Array.isArray(marker.files)) return marker;
-  } catch {
-    // Not a marker that quorum wrote: reported below.
-  }
+  // A file that cannot be parsed is not a marker that quorum wrote.
+  const marker = attempt(() => readJsonFile<Marker>(path));
+  if (marker?.format === 1 && typeof marker.cluster === "string" && Array.isArray(marker.files)) return marker;
   throw new Error(
     `--bundle is "${folder}", but its ${bundleMarker} does not belong to a bundle; use another directory`,
   );

@@ -25,7 +25,7 @@ import { ExitError } from "../../machine/errors.ts";
 import { forgetHostKey } from "../../machine/host-keys.ts";
 import { lastLines } from "../../machine/process.ts";
 import { workspace } from "../stack/load-stack.ts";
-import { ask, canAsk } from "../options/ask.ts";
+import { canAsk, confirm } from "../options/ask.ts";
 import { presentCluster } from "./ask-cluster.ts";
 import { forgetSteps, type OperationContext } from "./operation-context.ts";
 import { addressAt, addressOf, runOn, runOperation } from "./run-operation.ts";
@@ -56,7 +56,7 @@ export async function resize(context: OperationContext): Promise<void> {
   const outline: OperationOutline = { ...before, steps: [...before.steps, upOutline(input), ...after.steps] };
   say(formatOperation(outline, options.markdown ? "markdown" : "text"));
   if (options.show) return;
-  await confirm(context, [
+  await confirmLosses(context, [
     ...(losesTolerance(input) ? ["etcd then tolerates the failure of no member"] : []),
     ...movedHosts(plan, found).map(({ name, address }) => `${name} is reset at ${address}, which stops its pods`),
     ...abandoned.map(
@@ -130,10 +130,9 @@ async function residentsOf({ plan, settings }: OperationContext, found: ClusterS
 }
 
 /** @throws unless the user confirms, interactively or with `--yes` */
-async function confirm({ options }: OperationContext, losses: readonly string[]): Promise<void> {
+async function confirmLosses({ options }: OperationContext, losses: readonly string[]): Promise<void> {
   if (losses.length === 0 || options.yes === true) return;
   const what = losses.join("; ");
   if (!canAsk()) throw new ExitError(`${what}: confirm it with --yes`, 2);
-  if ((await ask(`${what}. Continue? Type yes to confirm: `)).trim() !== "yes")
-    throw new Error("not confirmed, so nothing was changed");
+  await confirm(`${what}. `);
 }

@@ -1,10 +1,9 @@
 import { contentName } from "../../plan/images/index.ts";
 import { count } from "../../plan/texts/index.ts";
-import { ImageMaker } from "./image.ts";
 import type { Kubectl } from "../cluster/kubectl.ts";
 import type { KubeObject } from "../program/objects.ts";
 import { imageType, type Registration } from "../program/registration.ts";
-import type { Evaluation, Session } from "../program/session.ts";
+import { type Evaluation, imageMaker, type Session } from "../program/session.ts";
 import { NotReadyError, waitUntilReady } from "../cluster/wait.ts";
 
 /** Kinds that are updated with a changed image; a completed Job is not rerun. */
@@ -40,8 +39,7 @@ export class LiveImages {
    * @throws if a build fails or pods do not become ready; the previous pods then keep running
    */
   async refresh(): Promise<string[]> {
-    const { workspace, log, tools, pushed, loadsInto } = this.#session;
-    const maker = new ImageMaker({ workspace, preview: false, log, docker: () => tools.docker(), pushed, loadsInto });
+    const maker = imageMaker(this.#session, false);
     const moved = new Map<string, string>();
     for (const image of this.#images) {
       const before = this.#digests.get(image.urn);

@@ -6,8 +6,8 @@ import { type Kubectl, KubectlError } from "../cluster/kubectl.ts";
 import { type DesiredObject, groupOf, identityOf, keyOf, type KubeObject } from "../program/objects.ts";
 
 /** Kinds of which a stack may have objects that are no longer in its program. */
-const commonKinds = [
-  ...[
+const commonKinds = Object.entries({
+  v1: [
     "Namespace",
     "ServiceAccount",
     "ConfigMap",
@@ -16,30 +16,24 @@ const commonKinds = [
     "PersistentVolumeClaim",
     "ResourceQuota",
     "LimitRange",
-  ].map((kind) => ({ apiVersion: "v1", kind })),
-  ...["Deployment", "StatefulSet", "DaemonSet"].map((kind) => ({ apiVersion: "apps/v1", kind })),
-  ...["Job", "CronJob"].map((kind) => ({ apiVersion: "batch/v1", kind })),
-  ...["Role", "RoleBinding", "ClusterRole", "ClusterRoleBinding"].map((kind) => ({
-    apiVersion: "rbac.authorization.k8s.io/v1",
-    kind,
-  })),
-  ...["NetworkPolicy", "Ingress", "IngressClass"].map((kind) => ({ apiVersion: "networking.k8s.io/v1", kind })),
-  ...[
+  ],
+  "apps/v1": ["Deployment", "StatefulSet", "DaemonSet"],
+  "batch/v1": ["Job", "CronJob"],
+  "rbac.authorization.k8s.io/v1": ["Role", "RoleBinding", "ClusterRole", "ClusterRoleBinding"],
+  "networking.k8s.io/v1": ["NetworkPolicy", "Ingress", "IngressClass"],
+  "admissionregistration.k8s.io/v1": [
     "ValidatingAdmissionPolicy",
     "ValidatingAdmissionPolicyBinding",
     "ValidatingWebhookConfiguration",
     "MutatingWebhookConfiguration",
-  ].map((kind) => ({
-    apiVersion: "admissionregistration.k8s.io/v1",
-    kind,
-  })),
-  { apiVersion: "policy/v1", kind: "PodDisruptionBudget" },
-  { apiVersion: "autoscaling/v2", kind: "HorizontalPodAutoscaler" },
-  { apiVersion: "scheduling.k8s.io/v1", kind: "PriorityClass" },
-  { apiVersion: "storage.k8s.io/v1", kind: "StorageClass" },
-  { apiVersion: "apiregistration.k8s.io/v1", kind: "APIService" },
-  { apiVersion: "apiextensions.k8s.io/v1", kind: "CustomResourceDefinition" },
-];
+  ],
+  "policy/v1": ["PodDisruptionBudget"],
+  "autoscaling/v2": ["HorizontalPodAutoscaler"],
+  "scheduling.k8s.io/v1": ["PriorityClass"],
+  "storage.k8s.io/v1": ["StorageClass"],
+  "apiregistration.k8s.io/v1": ["APIService"],
+  "apiextensions.k8s.io/v1": ["CustomResourceDefinition"],
+}).flatMap(([apiVersion, kinds]) => kinds.map((kind) => ({ apiVersion, kind })));
 /** Without an inventory it is unknown whether these were protected, so they are kept. */
 const dataKinds = new Set(["PersistentVolumeClaim", "PersistentVolume"]);
 const definitionsFirst = new Set(["Namespace", "CustomResourceDefinition"]);
@@ -109,11 +103,15 @@ function isPulumi({ manager, subresource }: ManagedFields): boolean {
 
 /** The fields of an object that quorum or Pulumi's provider has set, in the format of `managedFields`. */
 export function appliedFields(live: KubeObject): Record<string, unknown> {
-  return managersOf(live)
-    .filter((entry) => isPulumi(entry) || (entry.manager === ourManager && entry.operation === "Apply"))
-    .map((entry) => entry.fieldsV1 ?? {})
-    .reduce<Record<string, unknown>>(mergeFields, {});
+  return fieldsOf(
+    managersOf(live).filter(
+      (entry) => isPulumi(entry) || (entry.manager === ourManager && entry.operation === "Apply"),
+    ),
+  );
 }
+
+const fieldsOf = (entries: readonly ManagedFields[]): Record<string, unknown> =>
+  entries.map((entry) => entry.fieldsV1 ?? {}).reduce(mergeFields, {});
 
 /** Whether fields of an object belong to the Pulumi CLI's provider. */
 export function isPulumiManaged(live: KubeObject): boolean {
@@ -160,8 +158,7 @@ export function transferFields(live: KubeObject, to: string, from: readonly stri
   const theirs = managers.filter((entry) => isMoved(entry, to, from));
   const [first] = theirs;
   if (first === undefined) return live;
-  const fieldsV1 = theirs.map((entry) => entry.fieldsV1 ?? {}).reduce(mergeFields);
-  const merged = { ...first, manager: to, operation, fieldsV1 };
+  const merged = { ...first, manager: to, operation, fieldsV1: fieldsOf(theirs) };
   return {
     ...live,
     metadata: { ...live.metadata, managedFields: [...managers.filter((entry) => !theirs.includes(entry)), merged] },
@@ -199,14 +196,8 @@ function mergeFields(a: Record<string, unknown>, b: Record<string, unknown>): Re
  * A dry run of apply cannot show that, because it cannot transfer ownership first.
  */
 export function withoutPulumiFields(object: KubeObject, live: KubeObject, wanted: KubeObject): KubeObject {
-  const others = managersOf(live)
-    .filter((entry) => !isPulumi(entry))
-    .map((entry) => entry.fieldsV1 ?? {})
-    .reduce<Record<string, unknown>>(mergeFields, {});
-  const theirs = managersOf(live)
-    .filter(isPulumi)
-    .map((entry) => entry.fieldsV1 ?? {})
-    .reduce<Record<string, unknown>>(mergeFields, {});
+  const others = fieldsOf(managersOf(live).filter((entry) => !isPulumi(entry)));
+  const theirs = fieldsOf(managersOf(live).filter(isPulumi));
   return strip(object, wanted, theirs, others) as KubeObject;
 }
 

@@ -3,8 +3,8 @@ import { basename } from "node:path";
 import { type Identities, readIdentities } from "../../components/programs/etcd-care/age.mjs";
 import { type ArchiveMetadata, type StoredFile, unpackArchive } from "../../components/programs/etcd-care/archive.mjs";
 import type { ArchiveSource } from "../../components/programs/etcd-care/drill.mjs";
-import { parseJson } from "../../plan/texts/index.ts";
 import { ExitError } from "../../machine/errors.ts";
+import { readJsonFile } from "../../machine/files.ts";
 
 /** The private keys in a file from age-keygen or `npm run backup -- keygen`. @throws ExitError, without any of the file's content */
 export function identitiesIn(file: string): Identities {
@@ -18,10 +18,7 @@ export function identitiesIn(file: string): Identities {
 
 /** The file's properties from the description next to an archive, if there is one. */
 export function describedFile(archive: string): StoredFile | undefined {
-  const beside = `${archive}.json`;
-  if (!existsSync(beside)) return undefined;
-  const described = parseJson(readFileSync(beside, "utf8"), beside) as { readonly archive: StoredFile };
-  return described.archive;
+  return readJsonFile<{ readonly archive: StoredFile }>(`${archive}.json`)?.archive;
 }
 
 /**
@@ -29,7 +26,6 @@ export function describedFile(archive: string): StoredFile | undefined {
  * Verifies every checksum, including that of the archive itself if its description (`<archive>.json`) is next to it.
  *
  * @param identityFile private key in age-keygen's format; not needed for an unencrypted archive
- * @param only members to extract. @default all
  * @throws if the archive is damaged or incomplete, or was not encrypted for this key
  */
 export async function openArchive(

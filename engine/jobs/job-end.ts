@@ -45,12 +45,15 @@ export function conditionsOf(object: KubeObject): string[] {
   return conditions.filter(({ status }) => status === "True").map(({ type }) => type);
 }
 
+export function newestOf(objects: readonly KubeObject[]): KubeObject | undefined {
+  const created = (object: KubeObject) => String(object.metadata["creationTimestamp"]);
+  return objects.toSorted((a, b) => (created(a) < created(b) ? -1 : 1)).at(-1);
+}
+
 const podsOf = (job: string) => `batch.kubernetes.io/job-name=${job}`;
 
 async function lastPod(kubectl: Kubectl, namespace: string, job: string): Promise<Omit<JobEnd, "succeeded">> {
-  const pods = await getMany(kubectl, "pods", namespace, podsOf(job));
-  const created = (pod: KubeObject) => String(pod.metadata["creationTimestamp"]);
-  const last = pods.sort((a, b) => (created(a) < created(b) ? -1 : 1)).at(-1);
+  const last = newestOf(await getMany(kubectl, "pods", namespace, podsOf(job)));
   if (last === undefined) return { exitCode: undefined, lines: [] };
   const { containerStatuses = [] } = statusOf(last);
   const log = (await kubectl.call(["logs", last.metadata.name, "-n", namespace]).catch(() => "")).trimEnd();

@@ -1,5 +1,5 @@
 import { jobLabel, nextRuns, showRun } from "../../plan/jobs/index.ts";
-import { didYouMean } from "../../plan/texts/index.ts";
+import { didYouMean, planTable } from "../../plan/texts/index.ts";
 import { placeOf } from "../../plan/calls/index.ts";
 import type { Config } from "../../config/parse.ts";
 import type { Kubectl } from "../cluster/kubectl.ts";
@@ -7,7 +7,7 @@ import type { KubeObject } from "../program/objects.ts";
 import { getMany, getOne } from "../cluster/read-objects.ts";
 import { type LivePodSpec, specOf, statusOf, templateOf } from "../cluster/live-fields.ts";
 import type { JobKeys, Slice } from "../../config/schema/slice.ts";
-import { conditionsOf, waitForJob } from "./job-end.ts";
+import { conditionsOf, newestOf, waitForJob } from "./job-end.ts";
 
 /** Context of the job commands. */
 export interface JobRun {
@@ -102,15 +102,8 @@ export async function listJobs(run: JobRun): Promise<void> {
       : scheduledRow(name, { ...job, schedule: job.schedule }, cronJobs ?? [], run.now()),
   );
   if (rows.length === 0) return log("this stack has no jobs; declare one in quorum:jobs");
-  const table = [["job", "schedule", "next run", "last success", ""], ...rows];
-  const widths = table[0]?.map((_, column) => Math.max(...table.map((row) => row[column]?.length ?? 0))) ?? [];
-  for (const row of table)
-    log(
-      row
-        .map((cell, column) => cell.padEnd(widths[column] ?? 0))
-        .join("  ")
-        .trimEnd(),
-    );
+  const table = planTable(["job", "schedule", "next run", "last success", ""], rows, "text");
+  for (const line of table.split("\n")) log(line.trimStart());
 }
 
 type Scheduled = Slice<JobKeys, "schedule" | "timeZone">;
@@ -134,8 +127,7 @@ function scheduledRow(name: string, { schedule, timeZone }: Scheduled, cronJobs:
 
 function onceRow(name: string, jobs: readonly KubeObject[]): string[] {
   const own = jobs.filter(({ metadata }) => metadata.labels?.[jobLabel] === name);
-  const created = (job: KubeObject) => String(job.metadata["creationTimestamp"]);
-  const last = own.sort((a, b) => (created(a) < created(b) ? -1 : 1)).at(-1);
+  const last = newestOf(own);
   const { completionTime } = statusOf(last);
   const conditions = last === undefined ? [] : conditionsOf(last);
   const state =

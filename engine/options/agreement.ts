@@ -1,4 +1,4 @@
-import { ask, canAsk } from "./ask.ts";
+import { ask, canAsk, confirm } from "./ask.ts";
 import { type DataLoss, lossLines } from "../inventory/data-loss.ts";
 import type { Options } from "./options.ts";
 
@@ -8,9 +8,7 @@ export function agreement(
   { yes, stack }: Pick<Options, "yes" | "stack">,
   log: (line: string) => void,
 ): ((losses: readonly DataLoss[]) => Promise<void>) | undefined {
-  return yes === true || !canAsk()
-    ? undefined
-    : askFor(`${command} of stack ${stack}`, log, (question) => ask(question));
+  return yes === true || !canAsk() ? undefined : askFor(`${command} of stack ${stack}`, log, ask);
 }
 
 /** Prompts once about all losses, and continues only after `yes`. */
@@ -24,8 +22,7 @@ export function askFor(
     const lines = lossLines(losses).filter((line) => !agreed.has(line));
     if (lines.length === 0) return;
     for (const line of [`${run} permanently deletes:`, ...lines]) log(line);
-    if ((await answer("Continue? Type yes to confirm: ")).trim() !== "yes")
-      throw new Error("not confirmed, so nothing was changed");
+    await confirm("", answer);
     for (const line of lines) agreed.add(line);
   };
 }

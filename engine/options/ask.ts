@@ -1,13 +1,13 @@
 import { createInterface, type ReadLineOptions } from "node:readline";
 import { Interrupted } from "../../machine/errors.ts";
 import { pause } from "../../machine/process.ts";
+import { isCi } from "../../machine/machine-facts.ts";
 
 const pollMilliseconds = 50;
 
 /** Whether prompts are possible: some CI systems provide a terminal, but no user. */
 export function canAsk(): boolean {
-  const { CI = "" } = process.env;
-  return process.stdin.isTTY && process.stdout.isTTY && ["", "0", "false"].includes(CI);
+  return process.stdin.isTTY && process.stdout.isTTY && !isCi();
 }
 
 /** The user's input after a prompt; empty if the input is closed. @throws Interrupted after Ctrl-C */
@@ -30,4 +30,10 @@ export async function ask(
   } finally {
     terminal.close();
   }
+}
+
+/** @throws unless the user types yes */
+export async function confirm(before = "", answer: (question: string) => Promise<string> = ask): Promise<void> {
+  if ((await answer(`${before}Continue? Type yes to confirm: `)).trim() !== "yes")
+    throw new Error("not confirmed, so nothing was changed");
 }

@@ -1,3 +1,5 @@
+import { valueAt } from "../../plan/texts/index.ts";
+
 /** A part of a Pulumi property path: a field, an index, or `*` for every element. */
 export type PathPart = string | number;
 
@@ -18,7 +20,8 @@ export function keepLive(wanted: unknown, live: unknown, path: readonly PathPart
   const [part, ...rest] = path;
   if (part === undefined) return live;
   if (wanted === undefined) {
-    const value = typeof part === "string" && part !== "*" ? keepLive(undefined, fieldOf(live, part), rest) : undefined;
+    const value =
+      typeof part === "string" && part !== "*" ? keepLive(undefined, valueAt(live, [part]), rest) : undefined;
     return value === undefined ? undefined : { [part]: value };
   }
   if (Array.isArray(wanted)) {
@@ -30,15 +33,11 @@ export function keepLive(wanted: unknown, live: unknown, path: readonly PathPart
   if (typeof wanted !== "object" || wanted === null) return wanted;
   const result: Record<string, unknown> = { ...wanted };
   for (const key of part === "*" ? Object.keys(result) : [String(part)]) {
-    const value = keepLive(result[key], fieldOf(live, key), rest);
+    const value = keepLive(result[key], valueAt(live, [key]), rest);
     if (value === undefined) Reflect.deleteProperty(result, key);
     else result[key] = value;
   }
   return result;
-}
-
-function fieldOf(value: unknown, key: PathPart): unknown {
-  return typeof value === "object" && value !== null ? (value as Record<string, unknown>)[String(key)] : undefined;
 }
 
 /** Formats a path for users: `spec.containers[app].image`, `data["prometheus.yml"]`. */

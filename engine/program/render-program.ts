@@ -1,15 +1,17 @@
-import { count, list, mapValues, parseJson } from "../../plan/texts/index.ts";
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { count, list, mapValues } from "../../plan/texts/index.ts";
+import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { offline } from "../../config/offline.ts";
 import { sectionPrefix } from "../../config/stack-keys.ts";
 import { zeroDigest } from "../../plan/images/index.ts";
 import { toManifest } from "./manifest.ts";
-import type { Outcome, ResourceMakers } from "./monitor.ts";
+import type { ResourceMakers } from "./monitor.ts";
 import { collectObjects, describe, type DesiredObject, identityOf } from "./objects.ts";
-import { hasUnknown, type Registration, unknown } from "./registration.ts";
+import { hasUnknown, unknown } from "./registration.ts";
 import { evaluateWith, type Session } from "./session.ts";
 import { planWaves } from "./waves.ts";
+import { withoutTag } from "../images/image.ts";
+import { readJsonFile } from "../../machine/files.ts";
 
 /** Lists the files of a render, so that the next one knows which it owns. Not .json: kubectl would apply it with the rest. */
 export const renderMarker = ".quorum-render";
@@ -68,7 +70,7 @@ export async function renderObjects(
   const leaveOut = (what: string) => void left.push(what);
   const { resources } = await evaluateWith(
     { ...session, config: offline(session.config), leaveOut },
-    placeholders,
+    placeholderMakers,
     true,
   );
   const objects = planWaves(collectObjects(resources, stack, leaveOut)).flatMap((wave) => wave.objects);
@@ -85,16 +87,13 @@ function leftOutLine(left: readonly string[]): string {
   return `skipped, as only the Pulumi CLI can create it: ${list([...names.slice(0, shownNames), ...more])}`;
 }
 
-const placeholders: ResourceMakers = {
-  image: (resource): Promise<Outcome> => {
-    const name = String(resource.inputs["imageName"]).replace(/:[^:/]*$/, "");
-    return Promise.resolve({
-      id: resource.name,
-      outputs: { baseImageName: name, repoDigest: `${name}@${zeroDigest}` },
-    });
+/** Outputs for resources that are not created. */
+export const placeholderMakers: ResourceMakers = {
+  image: ({ name, inputs }) => {
+    const baseImageName = withoutTag(String(inputs["imageName"]));
+    return Promise.resolve({ id: name, outputs: { baseImageName, repoDigest: `${baseImageName}@${zeroDigest}` } });
   },
-  hostStep: (resource: Registration): Promise<Outcome> =>
-    Promise.resolve({ id: resource.name, outputs: { stdout: `unset:${resource.name}`, stderr: "" } }),
+  hostStep: ({ name }) => Promise.resolve({ id: name, outputs: { stdout: `unset:${name}`, stderr: "" } }),
 };
 
 function withPlaceholders({ object }: DesiredObject): Readonly<Record<string, unknown>> {
@@ -124,9 +123,7 @@ function fileName({ object }: DesiredObject, number: string): string {
 }
 
 function ownFiles(folder: string): string[] {
-  const file = join(folder, renderMarker);
-  if (!existsSync(file)) return [];
-  return (parseJson(readFileSync(file, "utf8"), file) as { files: string[] }).files;
+  return readJsonFile<{ files: string[] }>(join(folder, renderMarker))?.files ?? [];
 }
 
 function refuseForeignFiles(folder: string): void {

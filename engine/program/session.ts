@@ -82,17 +82,10 @@ export interface Evaluation {
  * unreachable.
  */
 export async function evaluate(session: Session, purpose: "up" | "preview" | "down"): Promise<Evaluation> {
-  const { workspace, log, config, loadsInto } = session;
+  const { workspace, log, config } = session;
   const preview = purpose !== "up";
   using ssh = new Ssh(workspace);
-  const images = new ImageMaker({
-    workspace,
-    preview,
-    log,
-    docker: () => session.tools.docker(),
-    pushed: session.pushed,
-    loadsInto,
-  });
+  const images = imageMaker(session, preview);
   const steps = new HostStepMaker({ workspace, ssh, purpose, log });
   const makers: ResourceMakers = {
     image: (resource) => images.make(resource),
@@ -118,6 +111,10 @@ export async function evaluate(session: Session, purpose: "up" | "preview" | "do
   };
 }
 
+export function imageMaker({ workspace, log, tools, pushed, loadsInto }: Session, preview: boolean): ImageMaker {
+  return new ImageMaker({ workspace, preview, log, docker: () => tools.docker(), pushed, loadsInto });
+}
+
 /** Runs the stack's program with the caller's resource makers. */
 export async function evaluateWith(
   session: Pick<Session, "config" | "program" | "log" | "leaveOut">,
@@ -134,17 +131,10 @@ export async function evaluateWith(
 export const knownSame = (session: Session, home: StackHome): KnownSame =>
   new KnownSame(join(kubeCache(session.workspace), `same-${home.name}.json`));
 
-/** @param Client the client class for cluster requests. @default kubectl itself */
-export async function openCluster(session: Session, access: KubectlTarget): Promise<Kubectl>;
-export async function openCluster<Client>(
-  session: Session,
-  access: KubectlTarget,
-  Client: new (settings: KubectlSettings) => Client,
-): Promise<Client>;
-export async function openCluster(session: Session, access: KubectlTarget, Client = Kubectl): Promise<Kubectl> {
-  return new Client({
-    path: await session.tools.kubectl(),
-    access,
-    cacheDir: kubeCache(session.workspace),
-  });
+export async function kubectlSettings({ tools, workspace }: Session, access: KubectlTarget): Promise<KubectlSettings> {
+  return { path: await tools.kubectl(), access, cacheDir: kubeCache(workspace) };
+}
+
+export async function openCluster(session: Session, access: KubectlTarget): Promise<Kubectl> {
+  return new Kubectl(await kubectlSettings(session, access));
 }

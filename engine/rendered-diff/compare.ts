@@ -70,18 +70,11 @@ function addition(object: KubeObject): RenderedChange {
 }
 
 function removal(object: KubeObject, kept: boolean): RenderedChange {
-  const identity = identityOf(object);
-  if (kept)
-    return {
-      identity,
-      action: "remove",
-      risk: "remove",
-      reasons: ["is protected or retained: it stays in the cluster"],
-      fields: [],
-    };
+  const change = { identity: identityOf(object), action: "remove", fields: [] } as const;
+  if (kept) return { ...change, risk: "remove", reasons: ["is protected or retained: it stays in the cluster"] };
   const loss = lossByRemoval(object);
-  if (loss !== undefined) return { identity, action: "remove", risk: "data", reasons: [loss], fields: [] };
-  return { identity, action: "remove", risk: "remove", reasons: removalReasons(object), fields: [] };
+  if (loss !== undefined) return { ...change, risk: "data", reasons: [loss] };
+  return { ...change, risk: "remove", reasons: removalReasons(object) };
 }
 
 /** The consequences of deleting an object. */

@@ -58,14 +58,10 @@ interface Section {
  */
 export function diffMarkdown(report: DiffReport, limit: number = commentLimit): string {
   const head = headOf(report);
-  const sections = risks
-    .map((risk) =>
-      sectionOf(
-        risk,
-        report.changes.filter((change) => change.risk === risk),
-      ),
-    )
-    .filter(({ size }) => size > 0);
+  const sections = risks.flatMap((risk): Section[] => {
+    const changes = report.changes.filter((change) => change.risk === risk);
+    return changes.length === 0 ? [] : [{ risk, entries: entriesOf(changes), size: changes.length }];
+  });
   const topics = topicsOf(report);
   const build = (kept: readonly number[]) =>
     `${[head, ...topics, ...sections.map((section, index) => sectionText(section, kept[index] ?? 0))].join("\n\n")}\n`;
@@ -140,48 +136,34 @@ function facts(title: string, all: readonly Fact[]): string[] {
   return [[`**${title}**`, ...lines.slice(0, factsShown), ...more].join("\n")];
 }
 
-function sectionOf(risk: Risk, changes: readonly RenderedChange[]): Section {
-  return { risk, entries: entriesOf(changes), size: changes.length };
-}
-
 /** One entry per object, or per group of objects with identical changes. */
 function entriesOf(changes: readonly RenderedChange[]): string[] {
-  const groups = new Map<string, [RenderedChange, ...RenderedChange[]]>();
-  for (const change of changes) {
-    const alike = JSON.stringify([change.action, change.reasons, change.fields.map(showChange)]);
-    const group = groups.get(alike);
-    if (group === undefined) groups.set(alike, [change]);
-    else group.push(change);
-  }
+  const groups = Map.groupBy(changes, ({ action, reasons, fields }) =>
+    JSON.stringify([action, reasons, fields.map(showChange)]),
+  );
   return [...groups.values()].flatMap((group) =>
     group.length >= groupFrom ? groupEntries(group) : group.map(entryOf),
   );
 }
 
-function entryOf(change: RenderedChange): string {
-  const { action, reasons } = change;
+/** An entry with the sign and the reasons of a change. */
+function entryLine({ action, reasons }: RenderedChange, subject: string): string {
   const sign = { add: "+", change: "~", remove: "-", replace: "±" }[action];
-  const why = reasons.length === 0 ? "" : `: ${reasons.map(plain).join("; ")}`;
-  return [`- ${sign} ${code(nameOf(change))}${why}`, ...fieldLines(change)].join("\n");
+  return `- ${sign} ${subject}${reasons.length === 0 ? "" : `: ${reasons.map(plain).join("; ")}`}`;
+}
+
+function entryOf(change: RenderedChange): string {
+  return [entryLine(change, code(`${change.identity.kind} ${nameOf(change)}`)), ...fieldLines(change)].join("\n");
 }
 
 /** Objects that only differ in their names. Added and removed objects have no fields to show: their kinds are enough. */
-function groupEntries(group: readonly [RenderedChange, ...RenderedChange[]]): string[] {
-  const [first] = group;
-  const kinds = new Map<string, string[]>();
-  for (const change of group) {
-    const { kind, namespace, name } = change.identity;
-    kinds.set(kind, [...(kinds.get(kind) ?? []), namespace === undefined ? name : `${namespace}/${name}`]);
-  }
-  const sign = { add: "+", change: "~", remove: "-", replace: "±" }[first.action];
-  const why = first.reasons.length === 0 ? "" : `: ${first.reasons.map(plain).join("; ")}`;
-  const names = [...kinds].map(([kind, all]) => `${code(kind)} ${enumerate(all.map(code))}`);
-  if (first.fields.length === 0) return names.map((name) => `- ${sign} ${name}${why}`);
-  return [
-    [`- ${sign} ${count(group.length, "object")} alike${why}`, ...fieldLines(first), `  - in ${names.join("; ")}`].join(
-      "\n",
-    ),
-  ];
+function groupEntries(group: readonly RenderedChange[]): string[] {
+  const first = group[0] as RenderedChange;
+  const kinds = Map.groupBy(group, ({ identity }) => identity.kind);
+  const names = [...kinds].map(([kind, all]) => `${code(kind)} ${enumerate(all.map(nameOf).map(code))}`);
+  if (first.fields.length === 0) return names.map((name) => entryLine(first, name));
+  const head = entryLine(first, `${count(group.length, "object")} alike`);
+  return [[head, ...fieldLines(first), `  - in ${names.join("; ")}`].join("\n")];
 }
 
 const namesShown = 30;
@@ -215,8 +197,8 @@ function fold(title: string, body: string, strong = false): string {
   return `<details><summary>${strong ? `<b>${title}</b>` : title}</summary>\n\n${body.trim()}\n\n</details>`;
 }
 
-function nameOf({ identity: { kind, namespace, name } }: RenderedChange): string {
-  return `${kind} ${namespace === undefined ? "" : `${namespace}/`}${name}`;
+function nameOf({ identity: { namespace, name } }: RenderedChange): string {
+  return namespace === undefined ? name : `${namespace}/${name}`;
 }
 
 /** A code span that Markdown, HTML or mentions in the string cannot break out of. */

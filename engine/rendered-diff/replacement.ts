@@ -82,7 +82,6 @@ export function lossByRemoval(object: KubeObject): string | undefined {
 export function lossByChange(before: KubeObject, after: KubeObject, fields: readonly FieldChange[]): string[] {
   const reasons: string[] = [];
   const fixed = fixedFieldsOf(before, fields);
-  const of = (object: KubeObject, ...path: string[]) => at(object, ...path);
   if (fixed.length > 0) {
     const loss = lossByRemoval(before);
     if (loss !== undefined) reasons.push(loss);
@@ -95,16 +94,16 @@ export function lossByChange(before: KubeObject, after: KubeObject, fields: read
     reasons.push("the claim shrinks, which volumes do not support");
   if (before.kind === "StatefulSet") {
     const policy = (object: KubeObject, when: string) =>
-      of(object, "spec", "persistentVolumeClaimRetentionPolicy", when) ?? "Retain";
+      at(object, "spec", "persistentVolumeClaimRetentionPolicy", when) ?? "Retain";
     for (const when of ["whenDeleted", "whenScaled"])
       if (policy(before, when) !== "Delete" && policy(after, when) === "Delete")
         reasons.push(`${when}: Delete: its claims are no longer retained`);
-    const [from, to] = [before, after].map((object) => Number(of(object, "spec", "replicas") ?? 1));
+    const [from, to] = [before, after].map((object) => Number(at(object, "spec", "replicas") ?? 1));
     if (policy(after, "whenScaled") === "Delete" && (to ?? 1) < (from ?? 1))
       reasons.push("the claims of removed pods are deleted (whenScaled: Delete)");
   }
   for (const path of [["reclaimPolicy"], ["spec", "persistentVolumeReclaimPolicy"]])
-    if (of(before, ...path) === "Retain" && of(after, ...path) === "Delete")
+    if (at(before, ...path) === "Retain" && at(after, ...path) === "Delete")
       reasons.push("volumes will be deleted with their claims (Retain → Delete)");
   const kept = claimsOf(after);
   for (const claim of claimsOf(before))

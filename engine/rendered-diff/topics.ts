@@ -153,10 +153,8 @@ const policyKinds =
 
 /** The number of added, changed and removed policy objects of each kind. */
 export function policyFacts(changes: readonly RenderedChange[]): Fact[] {
-  const kinds = new Map<string, RenderedChange[]>();
-  for (const change of changes)
-    if (policyKinds.test(change.identity.kind))
-      kinds.set(change.identity.kind, [...(kinds.get(change.identity.kind) ?? []), change]);
+  const policies = changes.filter(({ identity }) => policyKinds.test(identity.kind));
+  const kinds = Map.groupBy(policies, ({ identity }) => identity.kind);
   return [...kinds].map(([what, all]) => {
     const count = (word: string, test: (change: RenderedChange) => boolean) => {
       const number = all.filter(test).length;

@@ -1,7 +1,7 @@
 import { existsSync, statSync } from "node:fs";
 import { basename } from "node:path";
 import { type Document, isAlias, isCollection, isMap, isScalar, type Node, visit } from "yaml";
-import { kindOf, parseJson, parseYamlDocument, withUnixLines } from "../../plan/texts/index.ts";
+import { attempt, kindOf, parseJson, parseYamlDocument, withUnixLines } from "../../plan/texts/index.ts";
 import { readTextFile } from "../../config/text-file.ts";
 
 /** A key's entry in a secrets file. */
@@ -97,11 +97,4 @@ function readCollection(
   return { unclear: `is ${kindOf(value)} to YAML` };
 }
 
-function isJson(text: string): boolean {
-  try {
-    parseJson(text, "the secret");
-    return true;
-  } catch {
-    return false;
-  }
-}
+const isJson = (text: string): boolean => attempt(() => parseJson(text, "the secret")) !== undefined;

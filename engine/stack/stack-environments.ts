@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { basename } from "node:path";
-import { mapValues, parseJson, parseYaml } from "../../plan/texts/index.ts";
+import { mapTexts, parseJson, parseYaml } from "../../plan/texts/index.ts";
 import { chooseEngine } from "../options/choose-engine.ts";
 import type { Workspace } from "../../machine/files.ts";
 import { lastLines } from "../../machine/process.ts";
@@ -96,9 +96,5 @@ const valueOf = ({ objectValue, value }: ConfigValue) => objectValue ?? value;
 const secretMark = "[secret]";
 const unknownMark = "[unknown]";
 
-function hidden(value: unknown): unknown {
-  if (value === secretMark || value === unknownMark) return { secure: "in an environment" };
-  if (Array.isArray(value)) return value.map(hidden);
-  if (typeof value !== "object" || value === null) return value;
-  return mapValues(value, (item) => hidden(item));
-}
+const hidden = (value: unknown): unknown =>
+  mapTexts(value, (text) => (text === secretMark || text === unknownMark ? { secure: "in an environment" } : text));

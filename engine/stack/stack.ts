@@ -38,7 +38,7 @@ export interface StackOptions extends Overrides {
 /** Reads Pulumi.yaml and the stack's file. @throws naming the file, and every secret that is missing */
 export function readStack(workspace: Workspace, options: StackOptions): PulumiConfig {
   const project = readProject(workspace);
-  const inFile = readStackValues(workspace, sectionPrefix, options);
+  const inFile = readStackValues(workspace, options);
   const opened = openEnvironments(workspace, stackFile(workspace, options), options);
   const raw = applyOverrides({ ...inFile, ...opened?.values }, options);
   const secrets = secretReader(workspace, sectionPrefix, options);
@@ -71,7 +71,7 @@ export function readCliStack(
   encryptedByBackend = false,
 ): { document: Record<string, unknown>; encrypted: readonly ValuePath[]; secrets: StackSecret[] } {
   const document = readYaml(stackFile(workspace, options));
-  const config = applyOverrides(readStackValues(workspace, sectionPrefix, options), options);
+  const config = applyOverrides(readStackValues(workspace, options), options);
   // Which values of an environment (Pulumi ESC) are encrypted is unknown here.
   const encrypted = document["environment"] === undefined ? encryptedPaths(config) : [];
   if (document["encryptionsalt"] !== undefined || document["encryptedkey"] !== undefined) {
@@ -97,7 +97,7 @@ export function readCliStack(
 export function refuseUnsetSecrets(workspace: Workspace, options: StackOptions): void {
   const unset: string[] = [];
   const note = (encrypted: unknown, path: string) => void (encrypted === "unset" && unset.push(path));
-  const values = applyOverrides(readStackValues(workspace, sectionPrefix, options), options);
+  const values = applyOverrides(readStackValues(workspace, options), options);
   for (const [key, value] of Object.entries(values)) mapSecrets(value, key, note);
   if (unset.length === 0) return;
   const commands = unset.map((path) => `  pulumi config set --secret --path '${path}' --stack ${options.stack}`);
@@ -130,7 +130,7 @@ function readProject(workspace: Workspace): { name: string; defaults: Record<str
   return { name, defaults };
 }
 
-function readStackValues(workspace: Workspace, project: string, options: StackOptions): Record<string, unknown> {
+function readStackValues(workspace: Workspace, options: StackOptions): Record<string, unknown> {
   const file = stackFile(workspace, options);
   if (!existsSync(file)) {
     if (options.configFile !== undefined)
@@ -149,7 +149,7 @@ function readStackValues(workspace: Workspace, project: string, options: StackOp
   refuse(basename(file), problems);
   const values: Record<string, unknown> = {};
   for (const [key, value] of Object.entries(config)) {
-    values[key.includes(":") ? key : `${project}:${key}`] = value;
+    values[key.includes(":") ? key : `${sectionPrefix}:${key}`] = value;
   }
   refuseTemplateSecrets(values);
   return values;
