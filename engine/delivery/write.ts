@@ -2,9 +2,8 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, rmSync, wr
 import { dirname, join, resolve } from "node:path";
 import { stackLabel } from "../../components/platform/managed-labels.ts";
 import { layers, layoutVersion } from "../../plan/delivery/index.ts";
-import { parseJson } from "../../plan/texts/index.ts";
 import { toManifest } from "../program/manifest.ts";
-import { renderMarker } from "../program/render-program.ts";
+import { readRenderMarker, renderMarker, type RenderMarker } from "../program/render-program.ts";
 import type { Deployable } from "./deployable.ts";
 
 /** The content of every file of a deployable render, by its path. */
@@ -13,7 +12,13 @@ export function contentsOf({ stack, tool, files, entry }: Deployable): Map<strin
   const contents = new Map(files.map(({ path, object, text }) => [path, text ?? toManifest(object)]));
   if (entry !== undefined) contents.set(`${tool}.yaml`, entry);
   // Without a list of the files: it would conflict in every merge.
-  const marker: Marker = { layout: layoutVersion, stack, tool, protected: keys("protect"), retained: keys("retain") };
+  const marker: RenderMarker = {
+    layout: layoutVersion,
+    stack,
+    tool,
+    protected: keys("protect"),
+    retained: keys("retain"),
+  };
   contents.set(renderMarker, `${JSON.stringify(marker, null, 2)}\n`);
   return contents;
 }
@@ -50,22 +55,11 @@ export function differingFiles(out: string, contents: ReadonlyMap<string, string
   return [...differing, ...ownFiles(folder).flatMap((path) => (contents.has(path) ? [] : [`- ${path}`]))];
 }
 
-interface Marker {
-  readonly stack: string;
-  readonly protected: readonly string[];
-  readonly retained: readonly string[];
-  /** Only set in a render for a tool. */
-  readonly layout?: number;
-  readonly tool?: string;
-  /** Only set in a render for review. */
-  readonly files?: readonly string[];
-}
-
 /** The files of the last render: they have the stack's label, as all of its objects. */
 function ownFiles(folder: string): string[] {
-  const file = join(folder, renderMarker);
-  if (!existsSync(file)) return [];
-  const { stack, tool, files } = parseJson(readFileSync(file, "utf8"), file) as Marker;
+  const marker = readRenderMarker(folder);
+  if (marker === undefined) return [];
+  const { stack, tool, files } = marker;
   // Such a list comes from a repository that others can write to.
   const inFolder = (files ?? [`${tool ?? ""}.yaml`]).filter((name) => /^[\w.-]+\.yaml$/.test(name));
   // SOPS uses a different indentation.

@@ -16,6 +16,20 @@ import { readJsonFile } from "../../machine/files.ts";
 /** Lists the files of a render, so that the next one knows which it owns. Not .json: kubectl would apply it with the rest. */
 export const renderMarker = ".quorum-render";
 
+/** The content of that file. */
+export interface RenderMarker {
+  readonly stack: string;
+  readonly protected?: readonly string[];
+  readonly retained?: readonly string[];
+  /** Only set in a render for a GitOps tool. */
+  readonly layout?: number;
+  readonly tool?: string;
+  /** Only set in a render for review. */
+  readonly files?: readonly string[];
+}
+
+export const readRenderMarker = (folder: string) => readJsonFile<RenderMarker>(join(folder, renderMarker));
+
 /**
  * Writes the stack's objects as plain manifests, one per file, numbered in apply order. Needs no cluster, Docker or credentials: values
  * that are only known during `up` are written as the all-zero digest or as `unset:<name>`.
@@ -25,14 +39,15 @@ export const renderMarker = ".quorum-render";
  */
 export async function render(session: Pick<Session, "config" | "program" | "log">, out: string): Promise<number> {
   const folder = resolve(out);
-  refuseForeignFiles(folder);
+  const own = readRenderMarker(folder)?.files ?? [];
+  refuseForeignFiles(folder, own);
   const objects = await renderObjects(session);
   const width = Math.max(3, String(objects.length).length);
   const files = new Map(
     objects.map((desired, index) => [fileName(desired, String(index + 1).padStart(width, "0")), desired]),
   );
   mkdirSync(folder, { recursive: true });
-  for (const stale of ownFiles(folder)) if (!files.has(stale)) rmSync(join(folder, stale), { force: true });
+  for (const stale of own) if (!files.has(stale)) rmSync(join(folder, stale), { force: true });
   writeFileSync(
     join(folder, renderMarker),
     `${JSON.stringify({ stack: session.config.stack, files: [...files.keys()], ...keptOf(objects) }, null, 2)}\n`,
@@ -122,13 +137,9 @@ function fileName({ object }: DesiredObject, number: string): string {
   return `${parts.join("-").replace(/[^A-Za-z0-9.-]/g, "_")}.yaml`;
 }
 
-function ownFiles(folder: string): string[] {
-  return readJsonFile<{ files: string[] }>(join(folder, renderMarker))?.files ?? [];
-}
-
-function refuseForeignFiles(folder: string): void {
+function refuseForeignFiles(folder: string, earlier: readonly string[]): void {
   if (!existsSync(folder)) return;
-  const own = new Set([...ownFiles(folder), renderMarker]);
+  const own = new Set([...earlier, renderMarker]);
   const foreign = readdirSync(folder).filter((name) => !own.has(name));
   if (foreign.length === 0) return;
   throw new Error(

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { parseJson, parseYaml } from "../../plan/texts/index.ts";
 import { ownerLabel } from "../../components/platform/managed-labels.ts";
 import { describe, identityOf, keyOf, type KubeObject } from "../program/objects.ts";
-import { renderMarker } from "../program/render-program.ts";
+import { renderMarker, type RenderMarker } from "../program/render-program.ts";
 import { layers, layoutVersion, withoutDeliveryAnnotations } from "../../plan/delivery/index.ts";
 
 /** A stack as `render` wrote it. */
@@ -15,13 +15,6 @@ export interface Rendered {
 
 export const emptyRender: Rendered = { objects: new Map(), kept: new Set() };
 
-interface Marker {
-  /** Only set in a render for a GitOps tool. */
-  readonly layout?: number;
-  readonly protected?: readonly string[];
-  readonly retained?: readonly string[];
-}
-
 /**
  * Reads a directory that `npm run render` has written. It may come from an untrusted author, so it is only treated as data.
  *
@@ -30,7 +23,7 @@ interface Marker {
 export function readRendered(folder: string, option: string): Rendered {
   if (!existsSync(folder) || !existsSync(join(folder, renderMarker)))
     throw new Error(`${option} is "${folder}", but it must be a directory that \`npm run render\` has written`);
-  const marker = parseJson(readFileSync(join(folder, renderMarker), "utf8"), renderMarker) as Marker;
+  const marker = parseJson(readFileSync(join(folder, renderMarker), "utf8"), renderMarker) as RenderMarker;
   const objects = new Map<string, KubeObject>();
   const isDeployable = marker.layout === layoutVersion;
   const files = isDeployable ? filesBelow(folder, layers) : filesIn(folder);
