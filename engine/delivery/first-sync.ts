@@ -5,29 +5,18 @@ import { describe, identityOf, keyOf, type KubeObject } from "../program/objects
 import { servingKinds } from "../cluster/live-fields.ts";
 import type { Deployable } from "./deployable.ts";
 
-/** Names of the objects that a tool's first sync changes. */
-export interface FirstSync {
-  readonly created: readonly string[];
-  readonly changed: readonly string[];
-  /** Workloads whose pods are replaced. */
-  readonly restarted: readonly string[];
-  /** One-off Jobs that run, again if they ran before. */
-  readonly run: readonly string[];
-  /** Objects in the cluster that the manifests do not have. */
-  readonly missing: readonly string[];
-}
-
 /**
- * Compares the manifests with the cluster by a dry run.
+ * Describes what a tool's first sync changes, by a dry run of the manifests.
  *
  * @param manager owner of the fields: it removes those that the manifests no longer have
  */
-export async function firstSync(
+export async function firstSyncLines(
   kubectl: Kubectl,
   { files }: Deployable,
   present: readonly KubeObject[],
   manager: string,
-): Promise<FirstSync> {
+  tool: string,
+): Promise<string[]> {
   const live = new LiveObjects(present);
   const wanted = files.map(({ object }) => object as KubeObject);
   const name = (object: KubeObject) => describe(identityOf(object)).replace(/^\S+ /, "");
@@ -45,20 +34,14 @@ export async function firstSync(
   );
   const keys = new Set(wanted.map((object) => keyOf(identityOf(object))));
   const fresh = wanted.filter((object) => !isThere(object));
-  return {
-    created: fresh.filter(({ kind }) => kind !== "Job").map(name),
-    changed: changes.filter((change) => !rolls.includes(change)).map(({ object }) => name(object)),
-    restarted: rolls.map(({ object }) => name(object)),
-    run: fresh.filter(({ kind }) => kind === "Job").map(name),
-    missing: present.filter((object) => !keys.has(keyOf(identityOf(object)))).map(name),
-  };
-}
-
-/** The tool's annotations are on many objects, and do not affect running workloads. */
-const isAnnotation = (path: string) => path.startsWith("metadata.annotations");
-
-export function syncLines({ created, changed, restarted, run, missing }: FirstSync, tool: string): string[] {
-  const line = (names: readonly string[], text: string) => (names.length === 0 ? [] : [`${text}: ${list(names)}`]);
+  const created = fresh.filter(({ kind }) => kind !== "Job");
+  // One-off Jobs run again if they ran before.
+  const run = fresh.filter(({ kind }) => kind === "Job");
+  const changed = changes.filter((change) => !rolls.includes(change)).map(({ object }) => object);
+  const restarted = rolls.map(({ object }) => object);
+  const missing = present.filter((object) => !keys.has(keyOf(identityOf(object))));
+  const line = (objects: readonly KubeObject[], text: string) =>
+    objects.length === 0 ? [] : [`${text}: ${list(objects.map(name))}`];
   return [
     ...line(created, `the first sync creates ${count(created.length, "object")}`),
     ...line(changed, `the first sync changes ${count(changed.length, "object")}`),
@@ -67,3 +50,6 @@ export function syncLines({ created, changed, restarted, run, missing }: FirstSy
     ...line(missing, `not in the manifests, so ${tool} neither changes nor deletes them`),
   ];
 }
+
+/** The tool's annotations are on many objects, and do not affect running workloads. */
+const isAnnotation = (path: string) => path.startsWith("metadata.annotations");

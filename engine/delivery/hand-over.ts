@@ -21,7 +21,7 @@ import type { DeliveryTool } from "../../plan/choices/index.ts";
 import { count } from "../../plan/texts/index.ts";
 import { type Deployable, renderDeployable } from "./deployable.ts";
 import { refuseEntries } from "./entries.ts";
-import { firstSync, syncLines } from "./first-sync.ts";
+import { firstSyncLines } from "./first-sync.ts";
 
 /** Options and callbacks of a handover. */
 export interface HandOverSettings {
@@ -57,8 +57,7 @@ export async function handOverTo(options: Options, tool: DeliveryTool, settings:
   const isDone = present.tool === tool && !present.hasInventory;
   // A dry run by the owner of the fields also shows those that the manifests no longer have.
   const owner = present.tool === undefined ? "quorum" : fieldManagers[present.tool];
-  const sync = await firstSync(kubectl, deployable, present.objects, owner);
-  for (const line of syncLines(sync, title)) log(line);
+  for (const line of await firstSyncLines(kubectl, deployable, present.objects, owner, title)) log(line);
   if (show && !isDone) return log(`${count(movedTo(tool, present).length, "object")} would be handed over to ${title}`);
   if (!show) {
     if (!isDone) {
