@@ -58,9 +58,13 @@ function movedByName(root: string): Record<string, string> {
   const released = Object.keys(parseJson(readFileSync(join(root, file), "utf8"), file) as object);
   const present = globSync("plan/**/*.ts", { cwd: root }).map((path) => path.replaceAll(sep, "/").slice(0, -3));
   const gone = released.filter((path) => path.startsWith("plan/") && !present.includes(path));
-  return Object.fromEntries(
-    gone.flatMap((path) => present.filter((now) => basename(now) === basename(path)).map((now) => [path, now])),
-  );
+  const found = gone.flatMap((path) => {
+    const [now, other] = present.filter((one) => basename(one) === basename(path));
+    if (other !== undefined && !Object.hasOwn(movedModules, path))
+      throw new Error(`the released module ${path} could be ${now} or ${other}; add its line to moved-modules.ts`);
+    return now === undefined ? [] : [[path, now] as const];
+  });
+  return Object.fromEntries(found);
 }
 
 const endings = [".js", ".d.ts"];
