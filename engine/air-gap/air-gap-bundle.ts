@@ -13,7 +13,7 @@ import { checksums, layoutEntries, pushList, textEntry } from "./oci-layout.ts";
 import { bundledManifests, imagesOf, workloadList } from "./bundled-manifests.ts";
 import { atSite } from "./image-references.ts";
 import type { TarEntry } from "./tar.ts";
-import { ownFolder, sourceIn, wantedImages } from "./wanted.ts";
+import { ownFolder, sourceIn, wantedImages } from "./image-sources.ts";
 
 export interface BundleInput {
   /** The configuration as the program reads it, with placeholders for secrets. */

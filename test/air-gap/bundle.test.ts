@@ -10,7 +10,7 @@ import { checkedBlob, findImages, type ImageToBundle } from "../../engine/air-ga
 import { bundledManifests, imagesOf } from "../../engine/air-gap/bundled-manifests.ts";
 import { atSite, byDigest, referencesIn } from "../../engine/air-gap/image-references.ts";
 import { tarOf, tarSize } from "../../engine/air-gap/tar.ts";
-import { wantedImages } from "../../engine/air-gap/wanted.ts";
+import { wantedImages } from "../../engine/air-gap/image-sources.ts";
 import { writeTar } from "../../engine/air-gap/write-tar.ts";
 import { runProcess } from "../../machine/process.ts";
 import { FakeRegistry, user } from "../fake-registry.ts";

@@ -5,7 +5,7 @@ import { initDocuments } from "../../plan/control-plane/hardening/kubeadm-config
 import { planControlPlane } from "../../plan/control-plane/control-plane.ts";
 import { imageReference } from "../../plan/images/images.ts";
 import { imageCatalog } from "../../config/catalog.ts";
-import { wantedImages } from "../../engine/air-gap/wanted.ts";
+import { wantedImages } from "../../engine/air-gap/image-sources.ts";
 import { loadStack } from "../../engine/stack/load-stack.ts";
 import { fetchFromCondaForge } from "../../local/toolchain/conda-forge.ts";
 import { localCatalog, localRelease, onLocalRelease } from "../../local/local-kubernetes.ts";
