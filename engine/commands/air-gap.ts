@@ -3,7 +3,8 @@ import { loadStack, workspace } from "../stack/load-stack.ts";
 import { readOptions } from "../options/options.ts";
 import { readStack } from "../stack/stack.ts";
 import { count } from "../../plan/texts/index.ts";
-import { say, stackOptions } from "./common.ts";
+import { stackOptions } from "./common.ts";
+import { say } from "../output.ts";
 
 /** `npm run bundle`: a stack, its images included, as one file for an air-gapped cluster. */
 export async function bundle(argv: string[]): Promise<number> {

@@ -8,7 +8,7 @@ import { volumeJob, type VolumeJobRequest } from "../jobs/volume-jobs.ts";
 import { restoreVolumes } from "../jobs/volume-restore.ts";
 import { typedPath } from "../options/typed-path.ts";
 import { withObjects } from "../stack/with-objects.ts";
-import { say } from "./common.ts";
+import { say } from "../output.ts";
 import { drillHere, etcdUsage, fetchArchive, keygen, listArchives, open, runTask } from "../jobs/etcd-backup.ts";
 import { type BackupRun, cronJobOf, nameOf, namespaceOf, prefixOf } from "../jobs/volume-backups.ts";
 import { statusOf } from "../cluster/live-fields.ts";

@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { root } from "../../machine/paths.ts";
 import { run } from "../../machine/run.ts";
 import { readOptions } from "../options/options.ts";
-import { say } from "./common.ts";
+import { say } from "../output.ts";
 
 /** `npm run build`: components/ as a package in dist/. */
 export async function build(argv: string[]): Promise<number> {

@@ -1,6 +1,6 @@
 import { checkSteps, runStep } from "../check-steps.ts";
 import { count } from "../../plan/texts/index.ts";
-import { say } from "./common.ts";
+import { say } from "../output.ts";
 
 /**
  * `npm run check`: runs the checks of a pull request; the workflow runs the same steps by name. With names, it only

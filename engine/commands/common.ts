@@ -13,12 +13,7 @@ import type { Config } from "../../config/parse.ts";
 import { registryPort } from "../../local/local-registry.ts";
 import { serviceState } from "../../local/background-service.ts";
 import { readUnavailable } from "../stack/unavailable.ts";
-
-export type Log = (line: string) => void;
-
-export const say: Log = (line) => process.stdout.write(`${line}\n`);
-/** For messages next to machine-readable output. */
-export const sayAside: Log = (line) => process.stderr.write(`${line}\n`);
+import type { Log } from "../output.ts";
 
 export function announceEngine(options: Options, log: Log): EngineChoice {
   const choice = chooseEngine(options.engine);
@@ -154,22 +149,4 @@ async function dockerForBuilds({ stack, configFile, context }: Options): Promise
   const { dockerHost } = await import("../../local/tools.ts");
   // Without a daemon, the provider reports the error when it needs one.
   return dockerHost().catch(() => undefined);
-}
-
-/** Formats stack outputs for users: `urls.app  http://localhost:9376`. */
-export function outputLines(outputs: Readonly<Record<string, unknown>>): string[] {
-  const lines: [string, string][] = [];
-  const walk = (path: string, value: unknown) => {
-    if (value === null) return;
-    if (typeof value !== "object")
-      return void lines.push([path, typeof value === "string" ? value : JSON.stringify(value)]);
-    if (Array.isArray(value) && value.every((item) => typeof item !== "object")) {
-      if (value.length > 0) lines.push([path, value.join(", ")]);
-      return;
-    }
-    for (const [key, item] of Object.entries(value)) walk(`${path}.${key}`, item);
-  };
-  for (const [key, value] of Object.entries(outputs)) walk(key, value);
-  const width = Math.max(0, ...lines.map(([path]) => path.length));
-  return lines.map(([path, value]) => `${path.padEnd(width)}  ${value}`);
 }

@@ -17,7 +17,7 @@ import { readWords } from "../options/options.ts";
 import { presentCluster } from "../hosts/ask-cluster.ts";
 import { askHosts } from "../hosts/run-operation.ts";
 import { forgetHostKey } from "../../machine/host-keys.ts";
-import { say } from "./common.ts";
+import { say } from "../output.ts";
 import { carryOut, type OperationContext } from "../hosts/operation-context.ts";
 import { recover } from "../hosts/recover.ts";
 import { resize } from "../hosts/resize.ts";

@@ -9,7 +9,8 @@ import { refuseDelivered } from "../delivery/refuse-delivered.ts";
 import { openStackCluster } from "../cluster/stack-cluster.ts";
 import { watchFolders } from "../images/watch-folders.ts";
 import { withBalancedUrls } from "../cluster/access-hints.ts";
-import { openSession, outputLines, say } from "./common.ts";
+import { openSession } from "./common.ts";
+import { outputLines, say } from "../output.ts";
 import { bringUpToDevelop } from "./up.ts";
 
 /** An editor writes several files for one change. */

@@ -14,7 +14,7 @@ import { emptyRender, readRendered, type Rendered } from "../rendered-diff/rende
 import { alertFacts, imageFacts, policyFacts, routeFacts } from "../rendered-diff/topics.ts";
 import { readStack } from "../stack/stack.ts";
 import { inTemporaryFolder } from "../../machine/files.ts";
-import { say, sayAside } from "./common.ts";
+import { say, sayAside } from "../output.ts";
 
 /** Exit code of --exit-code if there is a difference; 1 means failure for every command. */
 const differs = 2;

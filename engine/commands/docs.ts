@@ -2,7 +2,7 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { root } from "../../machine/paths.ts";
 import { readOptions } from "../options/options.ts";
-import { say } from "./common.ts";
+import { say } from "../output.ts";
 
 /** `npm run docs`: generates the documentation of the schema and the docstrings; with `--check` it only reports what is out of date. */
 export async function docs(argv: string[]): Promise<number> {

@@ -2,7 +2,8 @@ import { agreement } from "../options/agreement.ts";
 import { withCluster } from "../options/choose-cluster.ts";
 import { refuseDelivered } from "../delivery/refuse-delivered.ts";
 import { readOptions } from "../options/options.ts";
-import { announceEngine, openCli, openSession, say } from "./common.ts";
+import { announceEngine, openCli, openSession } from "./common.ts";
+import { say } from "../output.ts";
 
 /** `npm run down`: deletes all objects that a stack created, except for protected and retained ones. */
 export async function down(argv: string[]): Promise<number> {

@@ -11,7 +11,7 @@ import { accessOf } from "../cluster/stack-cluster.ts";
 import { type Options, readOptions } from "../options/options.ts";
 import { loadStack, workspace } from "../stack/load-stack.ts";
 import { clusterRecord } from "../stack/stack.ts";
-import { type Log, say } from "./common.ts";
+import { type Log, say } from "../output.ts";
 
 /** Keys of the stack file that set a recorded property, for clusters that do not show it. */
 const settingOf: Readonly<Record<string, string>> = {

@@ -1,7 +1,7 @@
 import { type JobRun, listJobs, runJob } from "../jobs/job-runs.ts";
 import { openStackCluster } from "../cluster/stack-cluster.ts";
 import { readVerb } from "../options/verbs.ts";
-import { say } from "./common.ts";
+import { say } from "../output.ts";
 
 /** `npm run job -- list | run NAME`: the jobs of a stack. */
 export async function job(argv: string[]): Promise<number> {

@@ -22,7 +22,7 @@ import { runProcess } from "../../machine/process.ts";
 import { stackFile } from "../stack/stack.ts";
 import { readKubeconfig, toolCluster } from "../../local/tool-clusters.ts";
 import { count, list } from "../../plan/texts/index.ts";
-import { say } from "./common.ts";
+import { say } from "../output.ts";
 import { inspectStack } from "./inspect.ts";
 
 /**

@@ -23,7 +23,7 @@ import { loadStack, workspace } from "../stack/load-stack.ts";
 import { type Options, readOptions } from "../options/options.ts";
 import { runProcess } from "../../machine/process.ts";
 import { inTemporaryFolder } from "../../machine/files.ts";
-import { say, sayAside } from "./common.ts";
+import { say, sayAside } from "../output.ts";
 import { kubectlFor } from "../cluster/stack-cluster.ts";
 
 /**

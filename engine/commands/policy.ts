@@ -3,7 +3,7 @@ import { refusals } from "../../policy/check-policy.ts";
 import { loadStack } from "../stack/load-stack.ts";
 import { readOptions } from "../options/options.ts";
 import { judgeRender, policyExitCode } from "../stack/enforce-policy.ts";
-import { say, sayAside } from "./common.ts";
+import { say, sayAside } from "../output.ts";
 
 /** `npm run policy`: evaluates the policies against a stack's render. Exits with 3 if a mandatory one is violated. */
 export async function policy(argv: string[]): Promise<number> {

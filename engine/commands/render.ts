@@ -4,7 +4,7 @@ import { loadStack, workspace } from "../stack/load-stack.ts";
 import { type Options, readOptions } from "../options/options.ts";
 import { readStack } from "../stack/stack.ts";
 import { count } from "../../plan/texts/index.ts";
-import { type Log, say, sayAside } from "./common.ts";
+import { type Log, say, sayAside } from "../output.ts";
 
 /** `npm run render`: the stack as manifests, to review or to apply. */
 export async function render(argv: string[]): Promise<number> {

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { root } from "../../machine/paths.ts";
 import { Browser } from "../documents/browser.ts";
 import { pause } from "../../machine/process.ts";
-import { say } from "./common.ts";
+import { say } from "../output.ts";
 
 /** Small enough for GitHub to show immediately, even on a slow connection. */
 const mostBytes = 150 * 1024;

@@ -1,7 +1,7 @@
 import { listSecrets, rotateSecret, type SecretRun } from "../jobs/generated-secrets.ts";
 import { openStackCluster } from "../cluster/stack-cluster.ts";
 import { readVerb } from "../options/verbs.ts";
-import { say } from "./common.ts";
+import { say } from "../output.ts";
 
 /** `npm run secret -- list | rotate NAME`: the secrets that are generated in the cluster. */
 export async function secret(argv: string[]): Promise<number> {

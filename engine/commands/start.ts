@@ -12,7 +12,7 @@ import { interrupt, pause } from "../../machine/process.ts";
 import { writeUnavailable } from "../stack/unavailable.ts";
 import { openStackCluster } from "../cluster/stack-cluster.ts";
 import { accessHints, withBalancedUrls } from "../cluster/access-hints.ts";
-import { outputLines, say } from "./common.ts";
+import { outputLines, say } from "../output.ts";
 import { bringObjectsUp, bringUp, type Outputs } from "./up.ts";
 
 /**

@@ -6,7 +6,7 @@ import { type Options, readWords } from "../options/options.ts";
 import { attachedLine, attachTo, imageProblems, stackImages } from "../supply-chain/stack-images.ts";
 import { typedPath } from "../options/typed-path.ts";
 import { readVerb } from "../options/verbs.ts";
-import { say } from "./common.ts";
+import { say } from "../output.ts";
 
 /** Environment variable for the signing key's file, which keeps it off a pipeline's command lines. */
 export const signingKeyVariable = "QUORUM_SIGNING_KEY_FILE";

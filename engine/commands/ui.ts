@@ -2,7 +2,7 @@ import { stackUrls } from "../../plan/urls/index.ts";
 import { openStackCluster } from "../cluster/stack-cluster.ts";
 import { tokenMinutes, uiToken } from "../cluster/ui-token.ts";
 import { readVerb } from "../options/verbs.ts";
-import { say, sayAside } from "./common.ts";
+import { say, sayAside } from "../output.ts";
 
 /** `npm run ui -- token`: prints a token for the cluster's UI, only to standard output. */
 export async function ui(argv: string[]): Promise<number> {

@@ -18,7 +18,8 @@ import {
   toolNamespace,
 } from "../../plan/delivery/index.ts";
 import { originUrl } from "../../stack/build-labels.ts";
-import { type Log, openSession, stackOptions } from "../commands/common.ts";
+import { openSession, stackOptions } from "../commands/common.ts";
+import type { Log } from "../output.ts";
 import type { Options } from "../options/options.ts";
 import { toManifest } from "../program/manifest.ts";
 import { collectObjects, type DesiredObject } from "../program/objects.ts";

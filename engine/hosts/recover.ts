@@ -19,7 +19,7 @@ import { askHosts, runOperation } from "./run-operation.ts";
 import { forgetHostKey } from "../../machine/host-keys.ts";
 import { readSnapshotFile } from "../jobs/snapshot-file.ts";
 import { runProcess } from "../../machine/process.ts";
-import { say } from "../commands/common.ts";
+import { say } from "../output.ts";
 import { carryOut, type OperationContext } from "./operation-context.ts";
 import { bringUp } from "../commands/up.ts";
 import { inTemporaryFolder } from "../../machine/files.ts";

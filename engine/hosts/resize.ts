@@ -19,7 +19,7 @@ import {
   upOutline,
 } from "../../plan/control-plane/operations/index.ts";
 import { refuse } from "../../plan/texts/index.ts";
-import { say } from "../commands/common.ts";
+import { say } from "../output.ts";
 import { bringUp } from "../commands/up.ts";
 import { ExitError } from "../../machine/errors.ts";
 import { forgetHostKey } from "../../machine/host-keys.ts";

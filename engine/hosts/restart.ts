@@ -7,7 +7,7 @@ import {
   restartProblems,
 } from "../../plan/control-plane/operations/index.ts";
 import { refuse } from "../../plan/texts/index.ts";
-import { say } from "../commands/common.ts";
+import { say } from "../output.ts";
 import { readTextFile } from "../../config/text-file.ts";
 import { ExitError } from "../../machine/errors.ts";
 import { presentCluster } from "./ask-cluster.ts";

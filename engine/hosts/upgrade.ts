@@ -1,7 +1,7 @@
 import { refuse } from "../../plan/texts/index.ts";
 import { upgradeOf, upgradeOperation, upgradeProblems } from "../../plan/control-plane/operations/index.ts";
 import { askHosts } from "./run-operation.ts";
-import { say } from "../commands/common.ts";
+import { say } from "../output.ts";
 import { carryOut, type OperationContext } from "./operation-context.ts";
 
 /** `control-plane upgrade`: upgrades to the version in the stack file. */

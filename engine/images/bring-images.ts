@@ -9,7 +9,8 @@ import type { Options } from "../options/options.ts";
 import { bringImages, type ImageToPull } from "../../oci/bring.ts";
 import type { RegistryCredentials } from "../../oci/credentials.ts";
 import { openStackCluster } from "../cluster/stack-cluster.ts";
-import { type Log, stackOptions, usesLocalRegistry } from "../commands/common.ts";
+import { stackOptions, usesLocalRegistry } from "../commands/common.ts";
+import type { Log } from "../output.ts";
 
 /**
  * Copies the workloads' images to the registry that the cluster pulls from; with a mirror, also those of the stack's own components.

@@ -1,7 +1,7 @@
 import { readOptions } from "../options/options.ts";
 import { loadStack, workspace } from "../stack/load-stack.ts";
 import { stackFile } from "../stack/stack.ts";
-import { say } from "../commands/common.ts";
+import { say } from "../output.ts";
 import { count } from "../../plan/texts/index.ts";
 import { imagesIn, resolveTag, shortDigest, unresolvedLines, writeDigests } from "./stack-digests.ts";
 

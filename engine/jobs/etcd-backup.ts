@@ -18,7 +18,7 @@ import { archiveSource, openArchive } from "./etcd-archive.ts";
 import { waitForJob } from "./job-end.ts";
 import type { Options } from "../options/options.ts";
 import { pause } from "../../machine/process.ts";
-import { say } from "../commands/common.ts";
+import { say } from "../output.ts";
 import { jobFromCronJob } from "./job-runs.ts";
 
 export const etcdUsage =

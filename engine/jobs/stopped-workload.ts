@@ -1,7 +1,7 @@
 import type { Kubectl } from "../cluster/kubectl.ts";
 import { entryOf, isSyncedAutomatically } from "../delivery/entries.ts";
 import { getMany, getOne } from "../cluster/read-objects.ts";
-import { say } from "../commands/common.ts";
+import { say } from "../output.ts";
 import type { KubeObject } from "../program/objects.ts";
 import { pause } from "../../machine/process.ts";
 import { annotationsOf, type LivePodSpec, type LivePodTemplate, specOf, statusOf } from "../cluster/live-fields.ts";

@@ -15,7 +15,7 @@ import { pause } from "../../machine/process.ts";
 import type { Kubectl } from "../cluster/kubectl.ts";
 import { getMany, getOne } from "../cluster/read-objects.ts";
 import { openStackCluster } from "../cluster/stack-cluster.ts";
-import { say } from "../commands/common.ts";
+import { say } from "../output.ts";
 import type { Options } from "../options/options.ts";
 import { specOf, statusOf, templateOf } from "../cluster/live-fields.ts";
 import { type FillSource, openFillSource } from "./fill-source.ts";

@@ -2,7 +2,7 @@ import { boundedName, untouchedExitCode, type VolumeBackupPlan } from "../../pla
 import { managedLabels } from "../../components/platform/managed-labels.ts";
 import { specOf } from "../cluster/live-fields.ts";
 import { type BackupRun, cronJobOf, nameOf } from "./volume-backups.ts";
-import { say } from "../commands/common.ts";
+import { say } from "../output.ts";
 import { pause } from "../../machine/process.ts";
 import { getMany, getOne } from "../cluster/read-objects.ts";
 import { conditionsOf, waitForJob } from "./job-end.ts";

@@ -9,7 +9,7 @@ import {
   surelyMeant,
   toolCluster,
 } from "../../local/tool-clusters.ts";
-import type { Log } from "../commands/common.ts";
+import type { Log } from "../output.ts";
 import { ask, canAsk } from "./ask.ts";
 import { loadStack } from "../stack/load-stack.ts";
 import type { Options } from "./options.ts";

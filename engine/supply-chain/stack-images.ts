@@ -5,7 +5,7 @@ import type { Config } from "../../config/parse.ts";
 import { root } from "../../machine/paths.ts";
 import { parseReference } from "../../oci/reference.ts";
 import { type Descriptor, Repository } from "../../oci/repository.ts";
-import type { Log } from "../commands/common.ts";
+import type { Log } from "../output.ts";
 import { attach } from "./attach.ts";
 import { makeSbom, type Sbom, sbomType } from "./sbom.ts";
 import { signatureProblem, signImage } from "./signature.ts";
