@@ -1,7 +1,7 @@
 import { fromHome } from "../../config/home-path.ts";
 import type { Config } from "../../config/parse.ts";
 import { toolPath } from "../../local/tools.ts";
-import { stackOptions } from "../commands/common.ts";
+import { stackOptions } from "../commands/open-engine.ts";
 import { kubeCache, kubeconfigFile } from "./cluster-access.ts";
 import { type KubectlTarget, Kubectl } from "./kubectl.ts";
 import { loadStack, workspace } from "../stack/load-stack.ts";

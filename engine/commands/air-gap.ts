@@ -3,7 +3,7 @@ import { loadStack, workspace } from "../stack/load-stack.ts";
 import { readOptions } from "../options/options.ts";
 import { readStack } from "../stack/stack.ts";
 import { count } from "../../plan/texts/index.ts";
-import { stackOptions } from "./common.ts";
+import { stackOptions } from "./open-engine.ts";
 import { say } from "../output.ts";
 
 /** `npm run bundle`: a stack, its images included, as one file for an air-gapped cluster. */

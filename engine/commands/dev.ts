@@ -9,7 +9,7 @@ import { refuseDelivered } from "../delivery/refuse-delivered.ts";
 import { openStackCluster } from "../cluster/stack-cluster.ts";
 import { watchFolders } from "../images/watch-folders.ts";
 import { withBalancedUrls } from "../cluster/access-hints.ts";
-import { openSession } from "./common.ts";
+import { openSession } from "./open-engine.ts";
 import { outputLines, say } from "../output.ts";
 import { bringUpToDevelop } from "./up.ts";
 

@@ -2,7 +2,7 @@ import { agreement } from "../options/agreement.ts";
 import { withCluster } from "../options/choose-cluster.ts";
 import { refuseDelivered } from "../delivery/refuse-delivered.ts";
 import { readOptions } from "../options/options.ts";
-import { announceEngine, openCli, openSession } from "./common.ts";
+import { announceEngine, openCli, openSession } from "./open-engine.ts";
 import { say } from "../output.ts";
 
 /** `npm run down`: deletes all objects that a stack created, except for protected and retained ones. */

@@ -4,7 +4,7 @@ import { askStack, clusterJson } from "../hosts/ask-cluster.ts";
 import { previewPins } from "../images/pin-tags.ts";
 import { withCluster } from "../options/choose-cluster.ts";
 import { readOptions } from "../options/options.ts";
-import { announceEngine, enforceRender, openCli, openSession } from "./common.ts";
+import { announceEngine, enforceRender, openCli, openSession } from "./open-engine.ts";
 import { say, sayAside } from "../output.ts";
 
 /** `npm run preview`: shows what `up` would change. With --json, standard output contains only one JSON document. */

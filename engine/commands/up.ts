@@ -6,7 +6,7 @@ import { loadStack, workspace } from "../stack/load-stack.ts";
 import { type Options, readOptions } from "../options/options.ts";
 import { withCluster } from "../options/choose-cluster.ts";
 import { beginRound, type ClusterRound } from "../hosts/cluster-round.ts";
-import { announceEngine, enforceRender, openCli, openSession, ownerOf, usesLocalRegistry } from "./common.ts";
+import { announceEngine, enforceRender, openCli, openSession, ownerOf, usesLocalRegistry } from "./open-engine.ts";
 import { type Log, outputLines, say } from "../output.ts";
 import type { EngineChoice, EngineName } from "../options/choose-engine.ts";
 import type { Session } from "../program/session.ts";

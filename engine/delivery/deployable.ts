@@ -18,7 +18,7 @@ import {
   toolNamespace,
 } from "../../plan/delivery/index.ts";
 import { originUrl } from "../../stack/build-labels.ts";
-import { openSession, stackOptions } from "../commands/common.ts";
+import { openSession, stackOptions } from "../commands/open-engine.ts";
 import type { Log } from "../output.ts";
 import type { Options } from "../options/options.ts";
 import { toManifest } from "../program/manifest.ts";

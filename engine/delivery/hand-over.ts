@@ -3,7 +3,7 @@ import { fieldManagers, toolTitles } from "../../plan/delivery/index.ts";
 import { takeLock } from "../../machine/lock.ts";
 import type { Kubectl } from "../cluster/kubectl.ts";
 import { openStackCluster } from "../cluster/stack-cluster.ts";
-import { openSession } from "../commands/common.ts";
+import { openSession } from "../commands/open-engine.ts";
 import type { Log } from "../output.ts";
 import { findLabelled, liveEntry, needsTransfer, replaceAll, transferFields } from "../inventory/adopt.ts";
 import { deliveredBy, isMarker } from "../inventory/delivered.ts";

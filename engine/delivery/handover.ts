@@ -2,7 +2,7 @@ import { canAsk, confirm } from "../options/ask.ts";
 import { chooseEngine } from "../options/choose-engine.ts";
 import type { Options } from "../options/options.ts";
 import { readVerb } from "../options/verbs.ts";
-import { openCli } from "../commands/common.ts";
+import { openCli } from "../commands/open-engine.ts";
 import { say } from "../output.ts";
 import { type DeliveryTool, deliveryTools } from "../../plan/choices/index.ts";
 

@@ -4,7 +4,7 @@ import type { Operation } from "../../plan/control-plane/members/index.ts";
 import { chooseEngine } from "../options/choose-engine.ts";
 import type { Options } from "../options/options.ts";
 import { type OperationSettings, runOperation } from "./run-operation.ts";
-import { openCli } from "../commands/common.ts";
+import { openCli } from "../commands/open-engine.ts";
 import { say } from "../output.ts";
 
 /** Options of an operation on hosts, and the control plane that it is for. */

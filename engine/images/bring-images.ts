@@ -9,7 +9,7 @@ import type { Options } from "../options/options.ts";
 import { bringImages, type ImageToPull } from "../../oci/bring.ts";
 import type { RegistryCredentials } from "../../oci/credentials.ts";
 import { openStackCluster } from "../cluster/stack-cluster.ts";
-import { stackOptions, usesLocalRegistry } from "../commands/common.ts";
+import { stackOptions, usesLocalRegistry } from "../commands/open-engine.ts";
 import type { Log } from "../output.ts";
 
 /**

@@ -4,7 +4,7 @@ import { hasDigest, type NamedImage } from "../../plan/images/index.ts";
 import { list } from "../../plan/texts/index.ts";
 import { defaultsOf } from "../../config/schema/editions.ts";
 import type { Config } from "../../config/parse.ts";
-import { usesLocalRegistry } from "../commands/common.ts";
+import { usesLocalRegistry } from "../commands/open-engine.ts";
 import type { Log } from "../output.ts";
 import type { Options } from "../options/options.ts";
 import { loadStack, workspace } from "../stack/load-stack.ts";

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { attachDocuments } from "../../engine/commands/common.ts";
+import { attachDocuments } from "../../engine/commands/open-engine.ts";
 import { signingKeyVariable } from "../../engine/commands/supply-chain.ts";
 import { type Descriptor, manifestType, Repository } from "../../oci/repository.ts";
 import { attach } from "../../engine/supply-chain/attach.ts";
