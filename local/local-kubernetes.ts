@@ -1,7 +1,8 @@
-import { catalogRelease, controlPlaneImages, type ImageCatalog } from "../plan/images/index.ts";
+import { catalogRelease, controlPlaneImages, type ImageCatalog, imageReference } from "../plan/images/index.ts";
 import { imageCatalog } from "../config/catalog.ts";
 import type { Config } from "../config/parse.ts";
 import { mapValues } from "../plan/texts/index.ts";
+import { registryPort } from "./local-registry.ts";
 import { partVersion, runsPackaged } from "./toolchain/index.ts";
 
 /** The Kubernetes version of this checkout's hosts, without the leading v. */
@@ -30,12 +31,32 @@ export function localCatalog(packaged = runsPackaged()): ImageCatalog {
   return mapValues(catalog, (entry, name) => ({ ...entry, tag: tags[name] ?? entry.tag }));
 }
 
-/** A stack on local hosts uses their Kubernetes version; etcd and CoreDNS always have the shipped versions. */
+/**
+ * A stack on local hosts uses their Kubernetes version; etcd and CoreDNS always have the shipped versions. A stack that uses the local
+ * registry as its mirror gets the images that it has.
+ */
 export function onLocalRelease(config: Config, packaged = runsPackaged()): Config {
   const { controlPlane } = config;
-  if (controlPlane.mode !== "kubeadm" || !controlPlane.local || !packaged) return config;
-  const catalog = localCatalog(packaged);
+  const isLocal = controlPlane.mode === "kubeadm" && controlPlane.local;
+  if (!packaged || !(isLocal || config.images.mirror === `localhost:${registryPort}`)) return config;
+  const here = localCatalog(packaged);
+  const catalog = mapValues(
+    config.images.catalog,
+    (entry, name) => ((isLocal || name === "caddy") && here[name]) || entry,
+  );
+  const images = withCatalog(config.images, catalog);
+  if (!isLocal) return { ...config, images };
   const imageTags = { etcd: catalog["etcd"]?.tag, coredns: catalog["coredns"]?.tag };
   const released = { ...controlPlane, kubernetesVersion: localRelease(packaged), imageTags };
-  return { ...config, images: { ...config.images, catalog }, controlPlane: released };
+  return { ...config, images, controlPlane: released };
+}
+
+/** The settings with another catalog, also in the builds that take a base image from it. */
+function withCatalog(images: Config["images"], catalog: ImageCatalog): Config["images"] {
+  const server = (of: ImageCatalog) => imageReference(of, "caddy", images.mirror);
+  const builds = mapValues(images.builds, (build) => ({
+    ...build,
+    args: mapValues(build.args, (value) => (value === server(images.catalog) ? server(catalog) : value)),
+  }));
+  return { ...images, catalog, builds };
 }

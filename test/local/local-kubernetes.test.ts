@@ -4,12 +4,14 @@ import { expect, test } from "vitest";
 import { initDocuments } from "../../plan/control-plane/hardening/kubeadm-config.ts";
 import { planControlPlane } from "../../plan/control-plane/control-plane.ts";
 import { imageReference } from "../../plan/images/images.ts";
-import { imageCatalog } from "../../config/catalog.ts";
+import { imageCatalog, parseConfig } from "../../config/parse.ts";
 import { wantedImages } from "../../engine/air-gap/image-sources.ts";
 import { loadStack } from "../../engine/stack/load-stack.ts";
 import { fetchFromCondaForge } from "../../local/toolchain/conda-forge.ts";
 import { localCatalog, localRelease, onLocalRelease } from "../../local/local-kubernetes.ts";
 import { partVersion } from "../../local/toolchain/parts.ts";
+import { pageImage } from "../../plan/parts/index.ts";
+import { stackSections } from "../stacks.ts";
 import { fakeProgram, temporaryFolder } from "../engine/programs.ts";
 
 test("binaries are extracted from conda-forge packages, and nothing else is kept", async () => {
@@ -61,4 +63,15 @@ test("hosts with conda-forge's Kubernetes have its version everywhere, and the s
     expect.stringMatching(`kube-apiserver:v${release}$`),
   );
   expect(localCatalog(false)).toEqual(imageCatalog());
+});
+
+test("the page of dashboards is built on the Caddy that the local registry has", () => {
+  const shipped = parseConfig(stackSections("dev"));
+  const guest = { ...shipped, controlPlane: { mode: "existing" } } as typeof shipped;
+  const elsewhere = { ...guest, images: { ...guest.images, mirror: "mirror.example.com" } };
+  const server = (config: typeof shipped) => onLocalRelease(config, true).images.builds[pageImage]?.args["SERVER"];
+  const packaged = `localhost:5000/library/caddy:${partVersion("caddy", true).slice(1)}`;
+  expect([shipped, guest].map(server)).toEqual([packaged, packaged]);
+  expect(onLocalRelease(guest, true).images.catalog["kube-proxy"]).toEqual(imageCatalog()["kube-proxy"]);
+  expect(onLocalRelease(elsewhere, true)).toBe(elsewhere);
 });
