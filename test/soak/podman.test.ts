@@ -34,6 +34,12 @@ function make(dockerfile: string, ofStack: object = credentials) {
   return maker.make(registration({ type: "docker:index/image:Image", name: "web", inputs }));
 }
 
+/** The image that the registry has under its tag. */
+async function pushed(): Promise<string> {
+  const answer = await new Repository(registry, "shop/web", credentials).find("dev");
+  return `${registry}/shop/web@${answer.state === "found" ? answer.digest : answer.state}`;
+}
+
 // Debian 12 has only Podman 4.3.
 describe.skipIf(findProgram("micromamba") === undefined)("Podman 5 in place of Docker", () => {
   beforeAll(async () => {
@@ -78,9 +84,7 @@ describe.skipIf(findProgram("micromamba") === undefined)("Podman 5 in place of D
 
   it("builds an image and pushes it to a registry on loopback, with the stack's credentials", async () => {
     const { outputs } = await make("FROM scratch\nARG TITLE\nLABEL title=$TITLE\nCOPY page.txt /\n");
-    const found = await new Repository(registry, "shop/web", credentials).find("dev");
-    expect(found.state).toBe("found");
-    expect(outputs["repoDigest"]).toBe(`${registry}/shop/web@${found.digest}`);
+    expect(outputs["repoDigest"]).toBe(await pushed());
   });
 
   it("pushes with the credentials of podman login", async () => {
@@ -89,8 +93,7 @@ describe.skipIf(findProgram("micromamba") === undefined)("Podman 5 in place of D
     const { username, password } = credentials;
     await run(podman, ["login", "--tls-verify=false", "--username", username, "--password", password, registry]);
     const { outputs } = await make("FROM scratch\nCOPY page.txt /other\n", {});
-    const found = await new Repository(registry, "shop/web", credentials).find("dev");
-    expect(outputs["repoDigest"]).toBe(`${registry}/shop/web@${found.digest}`);
+    expect(outputs["repoDigest"]).toBe(await pushed());
   });
 
   it("names Podman's setting if a base image is in a registry without TLS", async () => {
