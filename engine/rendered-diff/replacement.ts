@@ -1,5 +1,6 @@
 import type { FieldChange } from "../program/object-diff.ts";
 import { groupOf, type KubeObject } from "../program/objects.ts";
+import { parseQuantity } from "../../plan/objects/index.ts";
 import { listOf, mapOf } from "../../plan/texts/index.ts";
 import { at, podSpec } from "./tree-values.ts";
 
@@ -125,16 +126,9 @@ function versionsOf(object: KubeObject): string[] {
   return listOf(at(object, "spec", "versions")).map((version) => String(mapOf(version)["name"]));
 }
 
-const units: Readonly<Record<string, number>> = { "": 1, k: 1e3, M: 1e6, G: 1e9, T: 1e12, P: 1e15 };
-
 function shrinks(before: KubeObject, after: KubeObject): boolean {
-  const [from, to] = [before, after].map((object) => bytes(at(object, "spec", "resources", "requests", "storage")));
+  const [from, to] = [before, after].map((object) =>
+    parseQuantity(at(object, "spec", "resources", "requests", "storage")),
+  );
   return from !== undefined && to !== undefined && to < from;
-}
-
-function bytes(quantity: unknown): number | undefined {
-  const [, number, unit = "", binary] = /^([\d.]+)(k|K|M|G|T|P)?(i)?$/.exec(String(quantity)) ?? [];
-  if (number === undefined) return undefined;
-  const power = ["", "k", "M", "G", "T", "P"].indexOf(unit.replace("K", "k"));
-  return Number(number) * (binary === "i" ? 1024 ** power : (units[unit] ?? 1));
 }

@@ -264,7 +264,7 @@ function podWidening(before: KubeObject | undefined, after: KubeObject): string[
   const had = powersOf(podSpec(before));
   const more = powersOf(podSpec(after)).filter((power) => !had.includes(power));
   // For a new pod, only report what the Pod Security level `restricted` would reject.
-  const news = before === undefined ? more.filter((power) => !/^a (token|writable)/.test(power)) : more;
+  const news = before === undefined ? more.filter((power) => !/^a (ServiceAccount token|writable)/.test(power)) : more;
   const [from, to] = [before, after].map((object) => text(podSpec(object)?.["serviceAccountName"], "default"));
   return [
     // The fields of a new object are not listed, so everything that is omitted here would go unnoticed.

@@ -483,6 +483,13 @@ describe("widened access", () => {
       /its pods get: privileged \(\w+\); hostPath \/; hostPath \/sys; hostPath \/proc; hostNetwork; hostPID/,
     );
   });
+
+  test("a ServiceAccount token is reported for existing pods only", () => {
+    const spec = { ...pod("registry.example.com/shop:v1"), automountServiceAccountToken: true };
+    const mounted = deployment("shop", { template: { spec } });
+    expect(markdown([], [mounted])).not.toContain("its pods get");
+    expect(markdown([deployment("shop")], [mounted])).toContain("its pods get: a ServiceAccount token");
+  });
 });
 
 test("a built image reports whether its sources change", () => {
@@ -496,4 +503,12 @@ test("a built image reports whether its sources change", () => {
   expect(buildFacts(dev, argued, { base: root, head: root })).toMatchObject([
     { what: "app", from: expect.stringMatching(/^[0-9a-f]{10}$/) },
   ]);
+});
+
+test.each(["1Gi", "1e9", "1000000000"])("a claim that shrinks to %s is reported like any other", (storage) => {
+  const claim = (size: string) =>
+    object("v1", "PersistentVolumeClaim", "data", { spec: { resources: { requests: { storage: size } } } });
+  const heading = (size: string) => markdown([claim("2Gi")], [claim(size)]).match(/^#+ .*/gm);
+  expect(heading(storage)).toEqual(heading("500Mi"));
+  expect(heading(storage)).not.toEqual(heading("3Gi"));
 });
