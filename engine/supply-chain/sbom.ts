@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { gunzipSync } from "node:zlib";
+import { gunzipSync, zstdDecompressSync } from "node:zlib";
 import { parseJson } from "../../plan/texts/index.ts";
 import { root } from "../../machine/paths.ts";
 import { inTemporaryFolder } from "../../machine/files.ts";
@@ -155,7 +155,7 @@ export async function systemParts(repository: Repository, digest: string): Promi
   if (inner !== undefined) return systemParts(repository, inner.digest);
   const layers: LayerParts[] = [];
   for (const { digest: layer } of found.manifest.layers ?? [])
-    layers.push(await remembered("system", layer, async () => partsOfLayer(await repository.blob(layer))));
+    layers.push(await remembered("layer", layer, async () => partsOfLayer(await repository.blob(layer))));
   const files = new Map(layers.flatMap((layer) => Object.entries(layer.files)));
   const packages = [...files].flatMap(([path, text]) => (databases.test(path) ? readDpkgStatus(text) : []));
   const release = releaseFiles.map((path) => files.get(path)).find((text) => text !== undefined);
@@ -180,7 +180,8 @@ interface LayerParts {
 }
 
 async function partsOfLayer(bytes: Buffer): Promise<LayerParts> {
-  const tar = bytes[0] === 0x1f && bytes[1] === 0x8b ? gunzipSync(bytes) : bytes;
+  const magic = bytes.toString("hex", 0, 4);
+  const tar = magic.startsWith("1f8b") ? gunzipSync(bytes) : magic === "28b52ffd" ? zstdDecompressSync(bytes) : bytes;
   const found: Record<string, string> = {};
   let node: string | undefined;
   const read = (offset: number, size: number) => Promise.resolve(tar.subarray(offset, offset + size));

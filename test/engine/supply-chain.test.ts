@@ -2,7 +2,7 @@ import { generateKeyPairSync, randomUUID, sign } from "node:crypto";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { gzipSync } from "node:zlib";
+import { gzipSync, zstdCompressSync } from "node:zlib";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { attachDocuments } from "../../engine/commands/open-engine.ts";
 import { signingKeyVariable } from "../../engine/commands/supply-chain.ts";
@@ -57,7 +57,8 @@ describe.each([true, false])("a registry with its referrers API %s", (referrers)
       "./usr/local/bin/node": "\0ELF\0node.js/v24.21.0\0more",
       "./usr/lib/os-release": 'PRETTY_NAME="Debian GNU/Linux 12"\nVERSION_ID="12"\nID=debian\n',
     };
-    const upper = await at.putBlob("layer", gzipSync(tarOf({ ...files, "etc/passwd": "root" })));
+    const compress = referrers ? gzipSync : zstdCompressSync;
+    const upper = await at.putBlob("layer", compress(tarOf({ ...files, "etc/passwd": "root" })));
     subject = await at.putManifest(
       { schemaVersion: 2, mediaType: manifestType, config, layers: [lower, upper] },
       "dev",
