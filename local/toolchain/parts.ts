@@ -8,7 +8,7 @@ import { root } from "../../machine/paths.ts";
 /**
  * A component is a Go module under `local/toolchain/<part>/`: its go.mod pins the release and its dependencies.
  *
- * For Kubernetes and etcd these are the dependencies of the release. Other components use the dependencies that they share
+ * For Kubernetes these are the dependencies of the release. Other components use the dependencies that they share
  * with Kubernetes (its libraries, gRPC, protobuf, golang.org/x) in the versions of `local/toolchain/kubernetes/go.mod`, so
  * that each package is compiled only once: otherwise half of what a first `npm test` compiles would be compiled several times.
  * If a release requires a newer version, its go.mod excludes that, as a `replace` would give the package another identity.
@@ -81,7 +81,7 @@ const watchedGroups = "admissionregistration|coordination|core|discovery|flowcon
 const otherGroup = `(?!(?:${watchedGroups}|internalinterfaces)\\b)\\w+`;
 
 /**
- * client-go without the informers of other API groups, which are a tenth of what a first `npm start` would compile. A component that
+ * client-go without the informers of other API groups and of alpha and beta versions, which are a tenth of what a first `npm start` would compile. A component that
  * uses one of them fails to compile.
  */
 const fewInformers: ModulePatch = {
@@ -93,6 +93,12 @@ const fewInformers: ModulePatch = {
       `^\\t\\w+\\(\\) ${otherGroup}\\.Interface\\n`,
       `^func .*\\(\\) ${otherGroup}\\.Interface {\\n.*\\n}\\n`,
     ].join("|"),
+    ...Object.fromEntries(
+      ["admissionregistration", "flowcontrol", "networking", "storage"].map((group) => [
+        `informers/${group}/interface.go`,
+        "^\\t[vV]1(alpha|beta).*\\n|^func .* V1(alpha|beta).*\\n.*\\n}\\n",
+      ]),
+    ),
   },
 };
 

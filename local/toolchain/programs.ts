@@ -50,7 +50,7 @@ const compilerFlags = () => [
     ..."apimachinery cli-runtime client-go/rest client-go/tools kube-openapi kubectl"
       .split(" ")
       .map((name) => `k8s.io/${name}/...`),
-    "sigs.k8s.io/...",
+    ..."json kustomize structured-merge-diff yaml".split(" ").map((name) => `sigs.k8s.io/${name}/...`),
     "go.etcd.io/...",
     "go.yaml.in/...",
     "golang.org/x/...",
@@ -59,7 +59,9 @@ const compilerFlags = () => [
     "github.com/fxamacker/...",
     "github.com/gogo/...",
     "github.com/json-iterator/...",
-    "github.com/prometheus/...",
+    ..."client_golang client_model common procfs prometheus"
+      .split(" ")
+      .map((name) => `github.com/prometheus/${name}/...`),
     "helm.sh/...",
   ].map((inlined) => `-gcflags=${inlined}=-dwarf=false`),
 ];

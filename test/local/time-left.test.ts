@@ -5,7 +5,7 @@ test("the remaining build time is estimated from this machine's speed so far", (
   const left = new TimeLeft();
   expect(String(left)).toBe("");
   left.expect(["kubernetes", "registry", "caddy", "victoria-logs"]);
-  // Half of 342, 98, 55 and 20 s, as two are built at a time.
+  // Half of 342, 85, 55 and 66 s, as two are built at a time.
   expect(String(left)).toBe("; left: 4 programs, about 5 min");
   // Twice as fast as usual.
   left.done("kubernetes", 171);
