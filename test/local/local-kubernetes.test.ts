@@ -66,7 +66,8 @@ test("hosts with conda-forge's Kubernetes have its version everywhere, and the s
 });
 
 test("the page of dashboards is built on the Caddy that the local registry has", () => {
-  const shipped = parseConfig(stackSections("dev"));
+  const sections = stackSections("dev");
+  const shipped = parseConfig({ ...sections, images: { ...(sections["images"] as object), unavailable: ["grafana"] } });
   const guest = { ...shipped, controlPlane: { mode: "existing" } } as typeof shipped;
   const elsewhere = { ...guest, images: { ...guest.images, mirror: "mirror.example.com" } };
   const server = (config: typeof shipped) => onLocalRelease(config, true).images.builds[pageImage]?.args["SERVER"];
