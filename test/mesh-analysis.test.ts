@@ -30,8 +30,8 @@ function analyze(objects: readonly KubeObject[]): string {
   }
 }
 
-// `npm test` and `npm run check -- mesh` build istioctl, which takes minutes the first time; unit tests take seconds,
-// and skip this if it is not built.
+// `npm test` downloads istioctl. Compiling it takes minutes, so only `.ci/run` and `npm run check -- mesh` do that; without it
+// these tests are skipped.
 describe.skipIf(!existsSync(istioctl)).each(["dev", "prod"] as const)("istioctl, on stack %s with a mesh", (stack) => {
   let objects: KubeObject[];
   beforeAll(async () => {

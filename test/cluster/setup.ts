@@ -1,10 +1,10 @@
 import { writeFileSync } from "node:fs";
-import { chooseRelease } from "../../local/choose-release.ts";
+import { chooseRelease, compileVariable } from "../../local/choose-release.ts";
 import { madeHosts, hostState } from "../../local/hosts.ts";
 import { ensureImages } from "../../local/local-images.ts";
 import { findBrowser } from "../../engine/documents/browser.ts";
 import { ensureCheckers, ensurePackages, install } from "../../local/packages.ts";
-import { ensureParts } from "../../local/toolchain/programs.ts";
+import { ensureParts, fetchPart } from "../../local/toolchain/programs.ts";
 import { ensureEnvoy } from "../real-envoy.ts";
 import { kubernetesVersions, schemaLocation } from "../conformance/schemas.ts";
 import { quorum, startRecord, type StartRecord } from "./quorum.ts";
@@ -29,8 +29,12 @@ export async function prepare(): Promise<void> {
 
 /** Builds the other binaries that check generated files. */
 export async function prepareChecks(): Promise<void> {
-  const checks = ["istioctl", "kubeconform", "kube-score", "cyclonus", "helm", "actionlint", "gitleaks"] as const;
+  const checks = ["kubeconform", "kube-score", "cyclonus", "helm", "actionlint", "gitleaks"] as const;
   await ensureParts(checks, sayLine);
+  // Like Kubernetes, it is only compiled on request, as CI does: that takes three minutes.
+  if (process.env[compileVariable] === "1") await ensureParts(["istioctl"], sayLine);
+  else if (!(await fetchPart("istioctl", sayLine)))
+    sayLine("istioctl cannot be downloaded, so its tests are skipped; to compile it: npm run check -- mesh");
   // Without it, the tests that need it are skipped, like others whose binaries are missing.
   await ensureEnvoy().catch((error: unknown) => sayLine(`no Envoy for the unit tests: ${(error as Error).message}`));
   for (const version of kubernetesVersions) await schemaLocation(version);
