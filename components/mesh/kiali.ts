@@ -11,6 +11,7 @@ import {
 } from "../../plan/mesh/index.ts";
 import { contentHash } from "../../plan/texts/index.ts";
 import type { ExposureArgs } from "../platform/exposure.ts";
+import { configMapVolume, secretVolume } from "../platform/part-files.ts";
 import {
   exposedService,
   partAccount,
@@ -78,31 +79,18 @@ export class Kiali extends pulumi.ComponentResource {
 
 function podOf({ image, priorityClassName, authoritySecret }: KialiArgs, config: pulumi.Output<string>): PartPod {
   const get = { httpGet: { path: "/healthz", port: "http" }, timeoutSeconds: 3 };
-  const secret = (secretName: pulumi.Input<string>, key: string, path: string) => ({
-    secret: { secretName, items: [{ key, path }], defaultMode: 0o440 },
-  });
   return {
     token: true,
     userId,
     priorityClassName,
     volumes: [
-      { name: "config", mountPath: "/kiali-configuration", readOnly: true, source: { configMap: { name: config } } },
-      {
-        name: "signing-key",
-        mountPath: kialiSecretFile.folder,
-        readOnly: true,
-        source: secret(kialiSecret.name, kialiSecret.key, kialiSecretFile.file),
-      },
-      ...(authoritySecret === undefined
-        ? []
-        : [
-            {
-              name: "authority",
-              mountPath: caBundleFolder,
-              readOnly: true,
-              source: secret(authoritySecret, "ca.crt", "additional-ca-bundle.pem"),
-            },
-          ]),
+      configMapVolume("config", "/kiali-configuration", config),
+      ...secretVolume("signing-key", kialiSecretFile.folder, kialiSecret.name, [
+        { key: kialiSecret.key, path: kialiSecretFile.file },
+      ]),
+      ...secretVolume("authority", caBundleFolder, authoritySecret, [
+        { key: "ca.crt", path: "additional-ca-bundle.pem" },
+      ]),
     ],
     container: {
       name: "kiali",

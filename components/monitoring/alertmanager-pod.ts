@@ -7,6 +7,7 @@ import {
   retentionHours,
 } from "../../plan/monitoring/rules/index.ts";
 import { containerResources } from "../platform/container-resources.ts";
+import { secretVolume } from "../platform/part-files.ts";
 import type { PartPod } from "../platform/part-pods.ts";
 import { softSpread } from "../../plan/objects/index.ts";
 import type { AlertmanagerArgs } from "./alertmanager.ts";
@@ -69,7 +70,6 @@ export function alertmanagerPod(args: AlertmanagerArgs, { config, credentials }:
   const { cpuMillis, memoryMiB, priorityClassName } = { ...parts.alertmanager.usual, ...args };
   const get = (path: string) => ({ httpGet: { path, port: "web", ...probeScheme(args.tls) }, timeoutSeconds: 3 });
   const port = ports.alertmanagerCluster;
-  const from = (secretName: pulumi.Output<string>) => ({ secret: { secretName, defaultMode: 0o440 } });
   return {
     userId,
     priorityClassName,
@@ -79,10 +79,8 @@ export function alertmanagerPod(args: AlertmanagerArgs, { config, credentials }:
       topologySpreadConstraints: softSpread({ app: parts.alertmanager.pods.app }),
     },
     volumes: [
-      { name: "config", mountPath: alertmanagerFiles.folder, readOnly: true, source: from(config) },
-      ...(credentials === undefined
-        ? []
-        : [{ name: "credentials", mountPath: credentialsFolder, readOnly: true, source: from(credentials) }]),
+      ...secretVolume("config", alertmanagerFiles.folder, config),
+      ...secretVolume("credentials", credentialsFolder, credentials),
       { name: "data", mountPath: statePath },
       ...tlsVolume(args.tls),
     ],

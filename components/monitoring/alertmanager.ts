@@ -23,6 +23,7 @@ import {
   type Receiver,
 } from "../../plan/monitoring/rules/index.ts";
 import type { ExposureArgs } from "../platform/exposure.ts";
+import { partFiles } from "../platform/part-files.ts";
 import { partAccount, partMetadata, partStatefulSet } from "../platform/part-pods.ts";
 import { podBudget } from "../platform/pod-budget.ts";
 import { shownHash } from "../platform/shown-hash.ts";
@@ -102,15 +103,14 @@ export class Alertmanager extends pulumi.ComponentResource {
     const parent = { parent: this };
     const metadata = partMetadata(parts.alertmanager.pods, namespace);
     const account = partAccount(name, metadata, parent);
+    const create = partFiles(name, metadata, parent);
     const files = pulumi.secret(configurationFiles(args));
-    const config = new k8s.core.v1.Secret(
-      `${name}-config`,
-      { metadata: { ...metadata, name: "alertmanager-config" }, stringData: files },
-      parent,
-    );
     const credentials = alertmanagerCredentials(args);
-    const hasCredentials = Object.keys(credentials).length > 0;
-    const secret = hasCredentials ? makeCredentials(name, metadata, credentials, parent) : undefined;
+    const secrets = {
+      config: create.secret("config", files),
+      // Separate from the generated configuration, so that users can also create this Secret manually.
+      credentials: create.secretUnlessEmpty("credentials", credentials),
+    };
     this.service = new k8s.core.v1.Service(
       `${name}-service`,
       { metadata, spec: { type: "ClusterIP", selector, ports: [webPort] } },
@@ -121,12 +121,12 @@ export class Alertmanager extends pulumi.ComponentResource {
     const peers = makePeers(name, namespace, parent);
     const { replicas, storageGiB } = { ...parts.alertmanager.usual, ...args };
     if (replicas > 1) podBudget(`${name}-budget`, metadata, parent);
-    const read = pulumi.all([files, credentials]).apply(([config, secrets]) => ({ ...config, ...secrets }));
+    const read = pulumi.all([files, credentials]).apply(([config, given]) => ({ ...config, ...given }));
     const configHash = shownHash(read, pulumi.interpolate`alertmanager/${namespace}`);
     this.statefulSet = partStatefulSet(
       name,
       {
-        ...alertmanagerPod(args, { config: config.metadata.name, credentials: secret?.metadata.name }),
+        ...alertmanagerPod(args, secrets),
         metadata,
         account,
         replicas,
@@ -142,21 +142,6 @@ export class Alertmanager extends pulumi.ComponentResource {
     );
     this.registerOutputs({});
   }
-}
-
-/** Separate from the generated configuration, so that users can also create this Secret manually. */
-function makeCredentials(
-  name: string,
-  metadata: ReturnType<typeof partMetadata>,
-  credentials: Readonly<Record<string, Text>>,
-  parent: pulumi.CustomResourceOptions,
-): k8s.core.v1.Secret {
-  const stringData = pulumi.secret(credentials);
-  return new k8s.core.v1.Secret(
-    `${name}-credentials`,
-    { metadata: { ...metadata, name: "alertmanager-credentials" }, stringData },
-    parent,
-  );
 }
 
 function configurationFiles(args: AlertmanagerArgs): pulumi.Output<Record<string, string>> {

@@ -1,4 +1,4 @@
-import * as k8s from "@pulumi/kubernetes";
+import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { contentHash } from "../../plan/texts/index.ts";
 import {
@@ -19,6 +19,7 @@ import {
 } from "../../plan/parts/index.ts";
 import { containerResources } from "../platform/container-resources.ts";
 import type { ExposureArgs } from "../platform/exposure.ts";
+import { configMapVolume, partFiles } from "../platform/part-files.ts";
 import {
   type Mounted,
   partAccount,
@@ -94,14 +95,7 @@ export class DashboardsPage extends pulumi.ComponentResource {
   private volumes(resourceName: string, args: DashboardsPageArgs, config: Record<string, string>): Mounted[] {
     const { dashboards, namespace, scrapeIntervalSeconds = 15, links = {} } = args;
     const { stack = { name: "", urls: {}, skipped: [] }, runbooks } = args;
-    const metadata = partMetadata(pods, namespace);
-    const configMap = (suffix: string, data: Readonly<Record<string, string>>) => ({
-      name: new k8s.core.v1.ConfigMap(
-        `${resourceName}-${suffix}`,
-        { metadata: { ...metadata, name: `${metadata.name}-${suffix}` }, data },
-        { parent: this },
-      ).metadata.name,
-    });
+    const { configMap } = partFiles(resourceName, partMetadata(pods, namespace), { parent: this });
     const site = planSite(dashboards, {
       scrapeIntervalSeconds,
       stack,
@@ -115,14 +109,9 @@ export class DashboardsPage extends pulumi.ComponentResource {
         .flatMap(({ configMaps }) => configMaps)
         .map((map) => configMap(map.name, map.data)),
     ];
-    const sources = data.map((one) => ({ configMap: one }));
+    const sources = data.map((name) => ({ configMap: { name } }));
     return [
-      {
-        name: "config",
-        mountPath: pagesPaths.config,
-        readOnly: true,
-        source: { configMap: configMap("config", config) },
-      },
+      configMapVolume("config", pagesPaths.config, configMap("config", config)),
       { name: "data", mountPath: pagesPaths.data, readOnly: true, source: { projected: { sources } } },
       tmpVolume(8),
       ...tlsVolume(args.tls),

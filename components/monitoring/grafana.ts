@@ -12,6 +12,7 @@ import {
   planDashboards,
 } from "../../plan/monitoring/index.ts";
 import type { ExposureArgs } from "../platform/exposure.ts";
+import { partFiles } from "../platform/part-files.ts";
 import { partAccount, partMetadata, type PartMetadata, partService, partStatefulSet } from "../platform/part-pods.ts";
 import { shownHash } from "../platform/shown-hash.ts";
 import { filesByKey, grafanaPod } from "./grafana-pod.ts";
@@ -44,7 +45,6 @@ export interface GrafanaArgs extends Omit<GrafanaSettings, "signIn" | "folders" 
   readonly memoryMiB?: number;
 }
 
-const selector = { app: "grafana" };
 /** Grafana with its database on a volume, and provisioned datasources and dashboards. */
 export class Grafana extends pulumi.ComponentResource {
   /** Its single pod, with the volume `data`. */
@@ -56,23 +56,28 @@ export class Grafana extends pulumi.ComponentResource {
     super("quorum:monitoring:Grafana", name, {}, opts);
     const { namespace, signIn } = args;
     const metadata = partMetadata(parts.grafana.pods, namespace);
-    const account = partAccount(name, metadata, { parent: this });
+    const parent = { parent: this };
+    const account = partAccount(name, metadata, parent);
+    const create = partFiles(name, metadata, parent);
     const folders = planDashboards(args.dashboards);
     const files = { ...grafanaFiles({ ...args, folders }), ...caFile(signIn) };
-    const config = this.configMap(`${name}-config`, namespace, "grafana-config", filesByKey(files));
-    const client = signIn && this.client(name, namespace, signIn.clientSecret);
+    const config = create.configMap("config", filesByKey(files));
+    const client = signIn && create.secret("sign-in", { [clientSecretFile]: signIn.clientSecret });
     const secrets = datasourceSecrets(args.ownDatasources ?? []);
-    const passwords = this.passwords(name, namespace, secrets);
+    const passwords = create.secretUnlessEmpty("datasources", secrets);
     const dashboards = folders.map(({ folder, configMaps }) => ({
       folder,
-      names: configMaps.map((map) => this.configMap(`${name}-${map.name}`, namespace, map.name, map.data)),
+      names: configMaps.map(({ name: object, data }) => {
+        const configMap = { metadata: { ...metadata, name: object }, data };
+        return new k8s.core.v1.ConfigMap(`${name}-${object}`, configMap, parent).metadata.name;
+      }),
     }));
     this.service = this.answer(name, metadata, args.expose);
     const { storageGiB } = { ...parts.grafana.usual, ...args };
     const mounted = {
       config,
       files: Object.keys(files),
-      secrets: [client, passwords].flatMap((secret) => secret?.metadata.name ?? []),
+      secrets: [client, passwords].filter((secret) => secret !== undefined),
       tls: args.tls,
       dashboards,
     };
@@ -88,44 +93,9 @@ export class Grafana extends pulumi.ComponentResource {
         storageClassName: args.storageClassName,
         retain: args.retainVolume,
       },
-      { parent: this },
+      parent,
     );
     this.registerOutputs({});
-  }
-
-  private configMap(
-    resourceName: string,
-    namespace: pulumi.Input<string>,
-    name: string,
-    data: Readonly<Record<string, string>>,
-  ): pulumi.Output<string> {
-    const metadata = { name, namespace, labels: selector };
-    return new k8s.core.v1.ConfigMap(resourceName, { metadata, data }, { parent: this }).metadata.name;
-  }
-
-  private client(name: string, namespace: pulumi.Input<string>, secret: pulumi.Input<string>): k8s.core.v1.Secret {
-    return new k8s.core.v1.Secret(
-      `${name}-sign-in`,
-      {
-        metadata: { name: "grafana-sign-in", namespace, labels: selector },
-        stringData: { [clientSecretFile]: pulumi.secret(secret) },
-      },
-      { parent: this },
-    );
-  }
-
-  private passwords(
-    name: string,
-    namespace: pulumi.Input<string>,
-    secrets: Readonly<Record<string, pulumi.Input<string>>>,
-  ): k8s.core.v1.Secret | undefined {
-    if (Object.keys(secrets).length === 0) return undefined;
-    const metadata = { name: "grafana-datasources", namespace, labels: selector };
-    return new k8s.core.v1.Secret(
-      `${name}-datasources`,
-      { metadata, stringData: pulumi.secret(secrets) },
-      { parent: this },
-    );
   }
 
   private answer(name: string, metadata: PartMetadata, expose: ExposureArgs | undefined): k8s.core.v1.Service {

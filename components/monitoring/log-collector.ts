@@ -5,6 +5,7 @@ import { collectorConfigFile, collectorMemory, parts, type PartTls, ports } from
 import type { Party } from "../../plan/calls/index.ts";
 import type { LogStore } from "../../plan/monitoring/logs/index.ts";
 import { containerResources } from "../platform/container-resources.ts";
+import { configMapVolume } from "../platform/part-files.ts";
 import { type Mounted, partAccount, partMetadata, type PartPod } from "../platform/part-pods.ts";
 import { accountSubjects, grantClusterRole } from "../platform/rbac.ts";
 import { tlsVolume } from "./tls-files.ts";
@@ -58,15 +59,10 @@ export function collectorPod(
 ): PartPod {
   const { image, cpuMillis, memoryMiB, tls, priorityClassName } = { ...parts.logAgent.usual, ...args };
   const probe = { httpGet: { path: "/", port: "health" }, timeoutSeconds: 3 };
-  const source = { configMap: { name: config } };
   return {
     token: true,
     priorityClassName,
-    volumes: [
-      { name: "config", mountPath: dirname(collectorConfigFile), readOnly: true, source },
-      ...folders,
-      ...tlsVolume(tls),
-    ],
+    volumes: [configMapVolume("config", dirname(collectorConfigFile), config), ...folders, ...tlsVolume(tls)],
     container: {
       name,
       image,

@@ -1,11 +1,12 @@
-import * as k8s from "@pulumi/kubernetes";
+import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { parts, type PartTls } from "../../plan/parts/index.ts";
 import { contentHash } from "../../plan/texts/index.ts";
 import { lokiConfig, lokiData, type LokiSettings } from "../../plan/monitoring/logs/index.ts";
 import { containerResources } from "../platform/container-resources.ts";
 import type { ExposureArgs } from "../platform/exposure.ts";
-import { partAccount, partConfig, type PartMetadata, partMetadata, type PartPod } from "../platform/part-pods.ts";
+import { configMapVolume, partFiles } from "../platform/part-files.ts";
+import { partAccount, partConfig, partMetadata, type PartPod } from "../platform/part-pods.ts";
 import { shownHash } from "../platform/shown-hash.ts";
 import { goMemoryLimit } from "./go-memory-limit.ts";
 import { logStore } from "./log-store.ts";
@@ -66,11 +67,11 @@ export class Loki extends pulumi.ComponentResource {
     const account = partAccount(resourceName, metadata, parent);
     const text = lokiConfig({ retentionDays, memoryMiB, tls: args.tls !== undefined, s3, streams });
     const config = partConfig(resourceName, metadata, text, parent);
-    const key = this.objectStoreKey(resourceName, metadata, s3);
+    const key = partFiles(resourceName, metadata, parent).secretUnlessEmpty("s3", keyOf(s3));
     const { service, statefulSet } = logStore(
       resourceName,
       {
-        ...podOf(args, config, key?.metadata.name),
+        ...podOf(args, config, key),
         metadata,
         account,
         port: parts.loki.port,
@@ -87,20 +88,6 @@ export class Loki extends pulumi.ComponentResource {
     this.service = service;
     this.statefulSet = statefulSet;
     this.registerOutputs({});
-  }
-
-  private objectStoreKey(
-    resourceName: string,
-    metadata: PartMetadata,
-    s3: LokiArgs["s3"],
-  ): k8s.core.v1.Secret | undefined {
-    const stringData = keyOf(s3);
-    if (Object.keys(stringData).length === 0) return undefined;
-    return new k8s.core.v1.Secret(
-      `${resourceName}-s3`,
-      { metadata: { ...metadata, name: `${name}-s3` }, stringData: pulumi.secret(stringData) },
-      { parent: this },
-    );
   }
 }
 
@@ -124,7 +111,7 @@ function podOf(args: LokiArgs, config: pulumi.Output<string>, key: pulumi.Output
     // Time to flush its memory to disk, so that a restart has little to replay.
     pod: { terminationGracePeriodSeconds: 120 },
     volumes: [
-      { name: "config", mountPath: configFolder, readOnly: true, source: { configMap: { name: config } } },
+      configMapVolume("config", configFolder, config),
       { name: "data", mountPath: lokiData },
       ...tlsVolume(args.tls),
     ],

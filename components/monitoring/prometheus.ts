@@ -24,6 +24,7 @@ import { planSpread, type PodHost } from "../../plan/workload/index.ts";
 import { containerResources } from "../platform/container-resources.ts";
 import { dataVolume } from "../platform/data-volume.ts";
 import type { ExposureArgs } from "../platform/exposure.ts";
+import { partFiles, secretVolume } from "../platform/part-files.ts";
 import { partAccount, partPod, type PartPod } from "../platform/part-pods.ts";
 import { podBudget } from "../platform/pod-budget.ts";
 import { publicService } from "./public-service.ts";
@@ -127,23 +128,14 @@ export class Prometheus extends pulumi.ComponentResource {
     const account = partAccount(name, metadata, parent);
     const { jobs, places = {} } = args;
     const grants = scrapeGrants(name, { jobs, places, namespace, account, labels: selector }, parent);
-    const config = new k8s.core.v1.ConfigMap(
-      `${name}-config`,
-      {
-        metadata: { name: `${name}-config`, namespace, labels: selector },
-        data: {
-          "prometheus.yml": configuration(args),
-          ...(args.tls && { [webConfigFile]: webConfig, [clientConfigFile]: clientConfig }),
-        },
-      },
-      parent,
-    );
-    const rules = new k8s.core.v1.ConfigMap(
-      `${name}-rules`,
-      { metadata: { name: `${name}-rules`, namespace, labels: selector }, data: ruleFiles(args.rules ?? {}) },
-      parent,
-    );
-    const credentials = this.credentials(name, args);
+    const create = partFiles(name, metadata, parent);
+    const config = create.configMap("config", {
+      "prometheus.yml": configuration(args),
+      ...(args.tls && { [webConfigFile]: webConfig, [clientConfigFile]: clientConfig }),
+    });
+    const rules = create.configMap("rules", ruleFiles(args.rules ?? {}));
+    // Prometheus reads these files for each request, so a changed one needs no restart.
+    const credentials = create.secretUnlessEmpty("credentials", args.credentials ?? {});
     const peers = new k8s.core.v1.Service(
       `${name}-peers`,
       {
@@ -163,24 +155,13 @@ export class Prometheus extends pulumi.ComponentResource {
           selector: { matchLabels: selector },
           template: {
             metadata: podMetadata(args),
-            spec: partPod(account, podOf(args, [config.metadata.name, rules.metadata.name], credentials)),
+            spec: partPod(account, podOf(args, [config, rules], credentials)),
           },
           ...dataVolume({ ...args, labels: selector, storageGiB, retain: args.retainVolumes }),
         },
       },
       { parent: this, dependsOn: grants },
     );
-  }
-
-  /** Prometheus reads these files for each request, so a changed one needs no restart. */
-  private credentials(
-    name: string,
-    { credentials = {}, namespace }: PrometheusArgs,
-  ): pulumi.Output<string> | undefined {
-    if (Object.keys(credentials).length === 0) return undefined;
-    const metadata = { name: `${name}-credentials`, namespace, labels: selector };
-    const stringData = pulumi.secret(credentials);
-    return new k8s.core.v1.Secret(`${name}-credentials`, { metadata, stringData }, { parent: this }).metadata.name;
   }
 
   /** Clients inside the cluster have a separate Service, as the port of the external one is configurable. */
@@ -269,16 +250,7 @@ function podOf(
     volumes: [
       { name: "config", mountPath: "/etc/prometheus", readOnly: true, source: configuration },
       { name: "data", mountPath: "/prometheus" },
-      ...(credentials === undefined
-        ? []
-        : [
-            {
-              name: "credentials",
-              mountPath: credentialsFolder,
-              readOnly: true,
-              source: { secret: { secretName: credentials, defaultMode: 0o440 } },
-            },
-          ]),
+      ...secretVolume("credentials", credentialsFolder, credentials),
       ...tlsVolume(args.tls),
       ...(meshed
         ? [{ name: certificatesVolume, mountPath: meshCertificates, readOnly: true, source: certificates }]

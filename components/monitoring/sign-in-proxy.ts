@@ -12,6 +12,7 @@ import {
   tlsFolder,
 } from "../../plan/parts/index.ts";
 import { contentHash } from "../../plan/texts/index.ts";
+import { configMapVolume, secretVolume } from "../platform/part-files.ts";
 import { partAccount, partDeployment, partMetadata, type PartPod, partService } from "../platform/part-pods.ts";
 import { shownHash } from "../platform/shown-hash.ts";
 import { softSpread } from "../../plan/objects/index.ts";
@@ -78,12 +79,11 @@ export class SignInProxy extends pulumi.ComponentResource {
 function podOf(args: SignInProxyArgs, config: pulumi.Output<string>, client: pulumi.Output<string>): PartPod {
   const memory = `${proxyNeeds.memoryMiB}Mi`;
   const get = (path: string) => ({ httpGet: { path, port: "http" }, timeoutSeconds: 3 });
-  const secret = { secretName: client, defaultMode: 0o440 };
   return {
     priorityClassName: args.priorityClassName,
     volumes: [
-      { name: "config", mountPath: proxyPaths.config, readOnly: true, source: { configMap: { name: config } } },
-      { name: "secret", mountPath: proxyPaths.secret, readOnly: true, source: { secret } },
+      configMapVolume("config", proxyPaths.config, config),
+      ...secretVolume("secret", proxyPaths.secret, client),
       ...tlsVolume(args.tls),
     ],
     container: {

@@ -1,6 +1,7 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import { type PartTls, tlsFolder, webConfig, webConfigFile, webConfigFolder } from "../../plan/parts/index.ts";
+import { configMapVolume, secretVolume } from "../platform/part-files.ts";
 import type { Mounted } from "../platform/part-pods.ts";
 
 /**
@@ -13,9 +14,7 @@ export function tlsVolume(tls: PartTls | undefined): Mounted[] {
   const authority = [{ key: "ca.crt", path: "ca.crt" }];
   // Listed individually: a Secret without the CA, as from some issuers, must prevent the pod from starting.
   const own = ["tls.crt", "tls.key"].map((key) => ({ key, path: key }));
-  const items = serves ? [...own, ...authority] : authority;
-  const source = { secret: { secretName, items, defaultMode: 0o440 } };
-  return [{ name: "tls", mountPath: tlsFolder, readOnly: true, source }];
+  return secretVolume("tls", tlsFolder, secretName, serves ? [...own, ...authority] : authority);
 }
 
 /** For a probe: the kubelet does not verify certificates. */
@@ -38,6 +37,5 @@ export function webConfigMap(
 /** Mounts of that file and of the certificate that it refers to. */
 export function webVolume(tls: PartTls | undefined, configMap: pulumi.Output<string> | undefined): Mounted[] {
   if (configMap === undefined) return tlsVolume(tls);
-  const source = { configMap: { name: configMap } };
-  return [...tlsVolume(tls), { name: "web", mountPath: webConfigFolder, readOnly: true, source }];
+  return [...tlsVolume(tls), configMapVolume("web", webConfigFolder, configMap)];
 }

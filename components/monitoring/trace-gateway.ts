@@ -5,6 +5,7 @@ import { collectorConfigFile, collectorMemory, parts, type PartTls, ports } from
 import { contentHash } from "../../plan/texts/index.ts";
 import { gatewayConfig, gatewayPodVariable, type MetricsStore } from "../../plan/monitoring/logs/index.ts";
 import { containerResources } from "../platform/container-resources.ts";
+import { configMapVolume } from "../platform/part-files.ts";
 import { partAccount, partConfig, partDeployment, partMetadata, type PartPod } from "../platform/part-pods.ts";
 import { softSpread } from "../../plan/objects/index.ts";
 import { tlsVolume } from "./tls-files.ts";
@@ -104,15 +105,11 @@ export class TraceGateway extends pulumi.ComponentResource {
 function podOf(args: TraceGatewayArgs, config: pulumi.Output<string>): PartPod {
   const { cpuMillis, memoryMiB, priorityClassName } = { ...usual, ...args };
   const probe = { httpGet: { path: "/", port: "health" }, timeoutSeconds: 3 };
-  const source = { configMap: { name: config } };
   return {
     priorityClassName,
     // Time to deliver queued data.
     pod: { terminationGracePeriodSeconds: 30, topologySpreadConstraints: softSpread(selector) },
-    volumes: [
-      { name: "config", mountPath: dirname(collectorConfigFile), readOnly: true, source },
-      ...tlsVolume(args.tls),
-    ],
+    volumes: [configMapVolume("config", dirname(collectorConfigFile), config), ...tlsVolume(args.tls)],
     container: {
       name: pods.app,
       image: args.image,

@@ -1,9 +1,10 @@
-import * as k8s from "@pulumi/kubernetes";
+import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { parts } from "../../plan/parts/index.ts";
 import { type ElasticsearchSettings, zipkinEnvironment } from "../../plan/monitoring/logs/index.ts";
 import { containerResources } from "../platform/container-resources.ts";
 import type { ExposureArgs } from "../platform/exposure.ts";
+import { partFiles } from "../platform/part-files.ts";
 import {
   partAccount,
   partDeployment,
@@ -12,6 +13,7 @@ import {
   partService,
   tmpVolume,
 } from "../platform/part-pods.ts";
+import { fromSecret } from "../platform/secret-environment.ts";
 import { shownHash } from "../platform/shown-hash.ts";
 import { publicService } from "./public-service.ts";
 
@@ -39,7 +41,6 @@ export interface ZipkinArgs {
 
 const { pods, port, usual } = parts.zipkin;
 const name = pods.app;
-const selector = { app: name };
 
 /** Zipkin: stores traces and shows them. */
 export class Zipkin extends pulumi.ComponentResource {
@@ -53,14 +54,19 @@ export class Zipkin extends pulumi.ComponentResource {
     const parent = { parent: this };
     const metadata = partMetadata(pods, args.namespace);
     const account = partAccount(resourceName, metadata, parent);
-    const password = this.password(resourceName, args);
+    const password = args.elasticsearch?.password;
+    const stored = password === undefined ? undefined : { password };
+    const secret = stored && partFiles(resourceName, metadata, parent).secret("elasticsearch", stored);
     this.deployment = partDeployment(
       resourceName,
       {
-        ...podOf(args, password?.secret),
+        ...podOf(args, secret),
         metadata,
         account,
-        annotations: password?.annotations ?? {},
+        // A change of the password restarts the pod.
+        annotations: {
+          ...(stored && { "quorum.dev/secret-hash": shownHash(stored, pulumi.interpolate`zipkin/${args.namespace}`) }),
+        },
         // Spans in memory belong to one process: two pods would each show only some of them.
         ...(args.elasticsearch === undefined && { strategy: { type: "Recreate" } }),
       },
@@ -70,22 +76,6 @@ export class Zipkin extends pulumi.ComponentResource {
     if (args.expose !== undefined)
       publicService(`${resourceName}-public`, { metadata, expose: args.expose, port: "http" }, parent);
     this.registerOutputs({});
-  }
-
-  /** The password of Elasticsearch; a change restarts the pod. */
-  private password(resourceName: string, { elasticsearch, namespace }: ZipkinArgs) {
-    const password = elasticsearch?.password;
-    if (password === undefined) return undefined;
-    const secret = new k8s.core.v1.Secret(
-      `${resourceName}-elasticsearch`,
-      {
-        metadata: { name: `${name}-elasticsearch`, namespace, labels: selector },
-        stringData: { password: pulumi.secret(password) },
-      },
-      { parent: this },
-    );
-    const hash = shownHash({ password }, pulumi.interpolate`zipkin/${namespace}`);
-    return { secret: secret.metadata.name, annotations: { "quorum.dev/secret-hash": hash } };
   }
 }
 
@@ -102,9 +92,7 @@ function podOf(args: ZipkinArgs, secret: pulumi.Output<string> | undefined): Par
       image: args.image,
       env: [
         ...Object.entries(environment).map(([variable, value]) => ({ name: variable, value })),
-        ...(secret === undefined
-          ? []
-          : [{ name: "ES_PASSWORD", valueFrom: { secretKeyRef: { name: secret, key: "password" } } }]),
+        ...(secret === undefined ? [] : [fromSecret("ES_PASSWORD", secret, "password")]),
       ],
       ports: [{ name: "http", containerPort: port, protocol: "TCP" }],
       // Java needs minutes to start while builds use the CPU: a shorter limit would restart it over and over.

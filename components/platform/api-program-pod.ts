@@ -1,5 +1,6 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
+import { configMapVolume } from "./part-files.ts";
 import { type PartMetadata, partPod } from "./part-pods.ts";
 
 export interface ApiProgramArgs {
@@ -21,9 +22,7 @@ export function apiProgramPod(args: ApiProgramArgs): k8s.types.input.core.v1.Pod
   return partPod(args.account, {
     token: true,
     pod: { restartPolicy: "Never" },
-    volumes: [
-      { name: "program", mountPath: "/program", readOnly: true, source: { configMap: { name: args.program } } },
-    ],
+    volumes: [configMapVolume("program", "/program", args.program)],
     container: {
       name: args.name,
       image: args.image,

@@ -5,6 +5,7 @@ import { registryConfig, registryPaths, registryRestartName } from "../../plan/p
 import { platformParts } from "../../plan/parts/index.ts";
 import { certificate } from "./certificate.ts";
 import { dataVolume } from "./data-volume.ts";
+import { partFiles } from "./part-files.ts";
 import { PodRestart } from "./pod-restart.ts";
 import { restrictedContainer, restrictedPod } from "./restricted.ts";
 import { shownHash } from "./shown-hash.ts";
@@ -63,14 +64,7 @@ export class Registry extends pulumi.ComponentResource {
     const account = partAccount(name, metadata, parent);
     const text = registryConfig();
     const config = new k8s.core.v1.ConfigMap(`${name}-config`, { metadata, data: { "config.yml": text } }, parent);
-    const users = new k8s.core.v1.Secret(
-      `${name}-users`,
-      {
-        metadata: { ...metadata, name: `${pods.app}-users` },
-        stringData: { htpasswd: pulumi.secret(args.htpasswd) },
-      },
-      parent,
-    );
+    const users = partFiles(name, metadata, parent).secret("users", { htpasswd: args.htpasswd });
     if (args.tls.issuer !== undefined) {
       certificate(
         `${name}-certificate`,
@@ -96,7 +90,7 @@ export class Registry extends pulumi.ComponentResource {
           selector: { matchLabels: selector },
           template: {
             metadata: { labels: selector, annotations },
-            spec: podSpec(args, account, config.metadata.name, users.metadata.name),
+            spec: podSpec(args, account, config.metadata.name, users),
           },
           ...dataVolume({ ...args, labels: selector, storageGiB: args.storageGiB ?? 100, retain: args.retainVolume }),
         },

@@ -9,8 +9,10 @@ import {
   volumeBackupTimes,
 } from "../../plan/platform/index.ts";
 import { podTolerations } from "../../plan/workload/index.ts";
+import { configMapVolume, secretVolume } from "./part-files.ts";
 import { partPod, tmpVolume } from "./part-pods.ts";
 import { podOfUser, restrictedContainer } from "./restricted.ts";
+import { fromSecret } from "./secret-environment.ts";
 
 export interface VolumeBackupArgs {
   /** Namespace of the claims, in which the backup jobs run. */
@@ -170,13 +172,8 @@ function podSpec(
         readOnly: true,
         source: args.clone === true ? cloneOf(args, backup) : claim,
       },
-      { name: "script", mountPath: scriptPath, readOnly: true, source: { configMap: { name: script } } },
-      {
-        name: "settings",
-        mountPath: settingsPath,
-        readOnly: true,
-        source: { secret: { secretName: secret, defaultMode: 0o440, items } },
-      },
+      configMapVolume("script", scriptPath, script),
+      ...secretVolume("settings", settingsPath, secret, items),
       // restic's cache of the repository's index, and data that are read for verification.
       tmpVolume(2048),
     ],
@@ -259,6 +256,6 @@ function environment(
   };
   return [
     ...Object.entries(plain).map(([name, value]) => ({ name, value })),
-    ...Object.entries(secrets).map(([name, key]) => ({ name, valueFrom: { secretKeyRef: { name: secret, key } } })),
+    ...Object.entries(secrets).map(([name, key]) => fromSecret(name, secret, key)),
   ];
 }
