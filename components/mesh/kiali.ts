@@ -12,14 +12,8 @@ import {
 import { contentHash } from "../../plan/texts/index.ts";
 import type { ExposureArgs } from "../platform/exposure.ts";
 import { configMapVolume, secretVolume } from "../platform/part-files.ts";
-import {
-  exposedService,
-  partAccount,
-  partConfig,
-  partDeployment,
-  partMetadata,
-  type PartPod,
-} from "../platform/part-pods.ts";
+import { partAccount, partConfig, partDeployment, partMetadata, type PartPod } from "../platform/part-pods.ts";
+import { selectingService, servicePort } from "../platform/part-services.ts";
 import { accountSubjects, grantClusterRole, grantRole } from "../platform/rbac.ts";
 
 export interface KialiArgs extends KialiSettings {
@@ -72,7 +66,8 @@ export class Kiali extends pulumi.ComponentResource {
       },
       { parent: this, dependsOn: grants },
     );
-    exposedService(name, { metadata, expose: args.expose, port: args.expose?.port ?? port }, parent);
+    const ports = [servicePort("http", args.expose?.port ?? port)];
+    selectingService(`${name}-service`, { metadata, expose: args.expose, ports }, parent);
     this.registerOutputs({});
   }
 }

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import * as k8s from "@pulumi/kubernetes";
+import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import {
   alertmanagerPeers,
@@ -24,11 +24,11 @@ import {
 } from "../../plan/monitoring/rules/index.ts";
 import type { ExposureArgs } from "../platform/exposure.ts";
 import { partFiles } from "../platform/part-files.ts";
-import { partAccount, partMetadata, partStatefulSet } from "../platform/part-pods.ts";
+import { partAccount, type PartMetadata, partMetadata, partStatefulSet } from "../platform/part-pods.ts";
+import { partService, selectingService, servicePort } from "../platform/part-services.ts";
 import { podBudget } from "../platform/pod-budget.ts";
 import { shownHash } from "../platform/shown-hash.ts";
 import { alertmanagerPod } from "./alertmanager-pod.ts";
-import { publicService } from "./public-service.ts";
 
 type Text = pulumi.Input<string>;
 type Only<Kind extends keyof Receiver> = NonNullable<Receiver[Kind]>;
@@ -80,7 +80,6 @@ export interface AlertmanagerArgs extends MessageLinks {
   readonly tls?: PartTls | undefined;
 }
 
-const selector = { app: parts.alertmanager.pods.app };
 const messagesFile = join(import.meta.dirname, "../../data/alertmanager/messages.tmpl");
 
 /**
@@ -111,14 +110,12 @@ export class Alertmanager extends pulumi.ComponentResource {
       // Separate from the generated configuration, so that users can also create this Secret manually.
       credentials: create.secretUnlessEmpty("credentials", credentials),
     };
-    this.service = new k8s.core.v1.Service(
-      `${name}-service`,
-      { metadata, spec: { type: "ClusterIP", selector, ports: [webPort] } },
+    this.service = partService(
+      name,
+      { metadata, ports: { web: parts.alertmanager.port }, expose: args.expose },
       parent,
     );
-    if (args.expose !== undefined)
-      publicService(`${name}-public`, { metadata, expose: args.expose, port: "web" }, parent);
-    const peers = makePeers(name, namespace, parent);
+    const peers = makePeers(name, metadata, parent);
     const { replicas, storageGiB } = { ...parts.alertmanager.usual, ...args };
     if (replicas > 1) podBudget(`${name}-budget`, metadata, parent);
     const read = pulumi.all([files, credentials]).apply(([config, given]) => ({ ...config, ...given }));
@@ -167,37 +164,22 @@ function configurationFiles(args: AlertmanagerArgs): pulumi.Output<Record<string
     }));
 }
 
-const webPort = { name: "web", protocol: "TCP", port: parts.alertmanager.port, targetPort: "web" };
-
 /**
  * A headless Service with the names of all replicas, ready or not: Prometheus sends alerts to each of them, and they discover each other.
  */
-function makePeers(
-  name: string,
-  namespace: pulumi.Input<string>,
-  parent: pulumi.CustomResourceOptions,
-): k8s.core.v1.Service {
-  const port = ports.alertmanagerCluster;
-  return new k8s.core.v1.Service(
+function makePeers(name: string, metadata: PartMetadata, parent: pulumi.CustomResourceOptions): k8s.core.v1.Service {
+  return selectingService(
     `${name}-peers`,
     {
       // The Service is created before its pods.
-      metadata: {
-        name: alertmanagerPeers,
-        namespace,
-        labels: selector,
-        annotations: { "pulumi.com/skipAwait": "true" },
-      },
-      spec: {
-        clusterIP: "None",
-        publishNotReadyAddresses: true,
-        selector,
-        ports: [
-          webPort,
-          { name: "cluster-tcp", protocol: "TCP", port, targetPort: "cluster-tcp" },
-          { name: "cluster-udp", protocol: "UDP", port, targetPort: "cluster-udp" },
-        ],
-      },
+      metadata: { ...metadata, name: alertmanagerPeers, annotations: { "pulumi.com/skipAwait": "true" } },
+      clusterIP: "None",
+      publishNotReadyAddresses: true,
+      ports: [
+        servicePort("web", parts.alertmanager.port),
+        servicePort("cluster-tcp", ports.alertmanagerCluster),
+        servicePort("cluster-udp", ports.alertmanagerCluster, "UDP"),
+      ],
     },
     parent,
   );

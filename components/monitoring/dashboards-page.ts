@@ -26,11 +26,10 @@ import {
   partDeployment,
   partMetadata,
   type PartPod,
-  partService,
   tmpVolume,
 } from "../platform/part-pods.ts";
+import { partService } from "../platform/part-services.ts";
 import { goMemoryLimit } from "./go-memory-limit.ts";
-import { publicService } from "./public-service.ts";
 import { tlsVolume } from "./tls-files.ts";
 
 export interface DashboardsPageArgs {
@@ -86,9 +85,7 @@ export class DashboardsPage extends pulumi.ComponentResource {
       },
       parent,
     );
-    this.service = partService(resourceName, { metadata, ports: { http: port } }, parent);
-    if (args.expose !== undefined)
-      publicService(`${resourceName}-public`, { metadata, expose: args.expose, port: "http" }, parent);
+    this.service = partService(resourceName, { metadata, ports: { http: port }, expose: args.expose }, parent);
     this.registerOutputs({});
   }
 

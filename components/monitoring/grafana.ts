@@ -13,10 +13,10 @@ import {
 } from "../../plan/monitoring/index.ts";
 import type { ExposureArgs } from "../platform/exposure.ts";
 import { partFiles } from "../platform/part-files.ts";
-import { partAccount, partMetadata, type PartMetadata, partService, partStatefulSet } from "../platform/part-pods.ts";
+import { partAccount, partMetadata, partStatefulSet } from "../platform/part-pods.ts";
+import { partService } from "../platform/part-services.ts";
 import { shownHash } from "../platform/shown-hash.ts";
 import { filesByKey, grafanaPod } from "./grafana-pod.ts";
-import { publicService } from "./public-service.ts";
 
 export interface GrafanaArgs extends Omit<GrafanaSettings, "signIn" | "folders" | "ownDatasources"> {
   /** The user's own datasources. @default none */
@@ -72,7 +72,7 @@ export class Grafana extends pulumi.ComponentResource {
         return new k8s.core.v1.ConfigMap(`${name}-${object}`, configMap, parent).metadata.name;
       }),
     }));
-    this.service = this.answer(name, metadata, args.expose);
+    this.service = partService(name, { metadata, ports: { http: parts.grafana.port }, expose: args.expose }, parent);
     const { storageGiB } = { ...parts.grafana.usual, ...args };
     const mounted = {
       config,
@@ -96,13 +96,6 @@ export class Grafana extends pulumi.ComponentResource {
       parent,
     );
     this.registerOutputs({});
-  }
-
-  private answer(name: string, metadata: PartMetadata, expose: ExposureArgs | undefined): k8s.core.v1.Service {
-    const parent = { parent: this };
-    const service = partService(name, { metadata, ports: { http: parts.grafana.port } }, parent);
-    if (expose !== undefined) publicService(`${name}-public`, { metadata, expose, port: "http" }, parent);
-    return service;
   }
 }
 

@@ -3,7 +3,8 @@ import * as pulumi from "@pulumi/pulumi";
 import { parts, type PartTls, ports, webConfigFile, webConfigFolder } from "../../plan/parts/index.ts";
 import { namespacedResources, serviceFlags, watchedResources, watchRules } from "../../plan/monitoring/index.ts";
 import { containerResources } from "../platform/container-resources.ts";
-import { partAccount, partDeployment, partMetadata, type PartPod, partService } from "../platform/part-pods.ts";
+import { partAccount, partDeployment, partMetadata, type PartPod } from "../platform/part-pods.ts";
+import { partService } from "../platform/part-services.ts";
 import { accountSubjects, type GrantArgs, grantClusterRole, grantRole } from "../platform/rbac.ts";
 import { probeScheme, webConfigMap, webVolume } from "./tls-files.ts";
 

@@ -1,8 +1,8 @@
-import * as k8s from "@pulumi/kubernetes";
+import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import type { ExposureArgs } from "../platform/exposure.ts";
 import { type PartPods, partStatefulSet } from "../platform/part-pods.ts";
-import { publicService } from "./public-service.ts";
+import { partService, selectingService, servicePort } from "../platform/part-services.ts";
 
 interface LogStorePods extends PartPods {
   /** Port of its container, named `http`. */
@@ -24,26 +24,14 @@ export function logStore(
 ): { readonly service: k8s.core.v1.Service; readonly statefulSet: k8s.apps.v1.StatefulSet } {
   const { metadata } = pods;
   const { storageClassName, retainVolume, expose } = args;
-  const service = (suffix: string, serviceName: string, spec: k8s.types.input.core.v1.ServiceSpec) =>
-    new k8s.core.v1.Service(
-      `${name}-${suffix}`,
-      {
-        metadata: { ...metadata, name: serviceName },
-        spec: {
-          ...spec,
-          selector: metadata.labels,
-          ports: [{ name: "http", port, protocol: "TCP", targetPort: "http" }],
-        },
-      },
-      opts,
-    );
-  const headless = service("headless", `${metadata.name}-headless`, { clusterIP: "None" });
-  const inside = service("service", metadata.name, { type: "ClusterIP" });
+  const named = { ...metadata, name: `${metadata.name}-headless` };
+  const ports = [servicePort("http", port)];
+  const headless = selectingService(`${name}-headless`, { metadata: named, clusterIP: "None", ports }, opts);
+  const service = partService(name, { metadata, ports: { http: port }, expose }, opts);
   const statefulSet = partStatefulSet(
     name,
     { ...pods, serviceName: headless.metadata.name, storageClassName, retain: retainVolume },
     opts,
   );
-  if (expose !== undefined) publicService(`${name}-public`, { metadata, expose, port: "http" }, opts);
-  return { service: inside, statefulSet };
+  return { service, statefulSet };
 }

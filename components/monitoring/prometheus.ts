@@ -26,8 +26,8 @@ import { dataVolume } from "../platform/data-volume.ts";
 import type { ExposureArgs } from "../platform/exposure.ts";
 import { partFiles, secretVolume } from "../platform/part-files.ts";
 import { partAccount, partPod, type PartPod } from "../platform/part-pods.ts";
+import { partService, selectingService } from "../platform/part-services.ts";
 import { podBudget } from "../platform/pod-budget.ts";
-import { publicService } from "./public-service.ts";
 import { scrapeGrants } from "./scrape-grants.ts";
 import { probeScheme, tlsVolume } from "./tls-files.ts";
 
@@ -114,15 +114,7 @@ export class Prometheus extends pulumi.ComponentResource {
 
   constructor(name: string, args: PrometheusArgs, opts?: pulumi.ComponentResourceOptions) {
     super("quorum:monitoring:Prometheus", name, {}, opts);
-    this.statefulSet = this.serveSeries(name, args);
-    this.service = this.answer(name, args);
-    if (withDefaults(args).replicas > 1)
-      podBudget(`${name}-budget`, { name, namespace: args.namespace, labels: selector }, { parent: this });
-    this.registerOutputs({});
-  }
-
-  private serveSeries(name: string, args: PrometheusArgs): k8s.apps.v1.StatefulSet {
-    const { namespace, replicas, storageGiB } = withDefaults(args);
+    const { namespace, replicas, storageGiB, expose } = withDefaults(args);
     const parent = { parent: this };
     const metadata = { name, namespace, labels: selector };
     const account = partAccount(name, metadata, parent);
@@ -136,15 +128,16 @@ export class Prometheus extends pulumi.ComponentResource {
     const rules = create.configMap("rules", ruleFiles(args.rules ?? {}));
     // Prometheus reads these files for each request, so a changed one needs no restart.
     const credentials = create.secretUnlessEmpty("credentials", args.credentials ?? {});
-    const peers = new k8s.core.v1.Service(
+    const peers = selectingService(
       `${name}-peers`,
       {
-        metadata: { name: `${name}-peers`, namespace, labels: selector },
-        spec: { clusterIP: "None", selector, ports: [{ name: "web", port: prometheusPort, targetPort: "web" }] },
+        metadata: { ...metadata, name: `${name}-peers` },
+        clusterIP: "None",
+        ports: [{ name: "web", port: prometheusPort, targetPort: "web" }],
       },
       parent,
     );
-    return new k8s.apps.v1.StatefulSet(
+    this.statefulSet = new k8s.apps.v1.StatefulSet(
       `${name}-server`,
       {
         metadata,
@@ -162,30 +155,12 @@ export class Prometheus extends pulumi.ComponentResource {
       },
       { parent: this, dependsOn: grants },
     );
-  }
-
-  /** Clients inside the cluster have a separate Service, as the port of the external one is configurable. */
-  private answer(name: string, { namespace, expose }: PrometheusArgs): k8s.core.v1.Service {
-    const parent = { parent: this };
-    const metadata = { name, namespace, labels: selector };
     // Replicas scrape at different times, and one that was down has a gap: graphs would jump if requests alternated
     // between them. A client stays with one replica as long as it is ready.
     const sessionAffinity = "ClientIP";
-    if (expose !== undefined)
-      publicService(`${name}-public`, { metadata, expose, port: "web", sessionAffinity }, parent);
-    return new k8s.core.v1.Service(
-      `${name}-service`,
-      {
-        metadata,
-        spec: {
-          type: "ClusterIP",
-          selector,
-          sessionAffinity,
-          ports: [{ name: "web", protocol: "TCP", port: prometheusPort, targetPort: "web" }],
-        },
-      },
-      parent,
-    );
+    this.service = partService(name, { metadata, ports: { web: prometheusPort }, expose, sessionAffinity }, parent);
+    if (replicas > 1) podBudget(`${name}-budget`, metadata, parent);
+    this.registerOutputs({});
   }
 }
 

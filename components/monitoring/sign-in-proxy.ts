@@ -13,7 +13,8 @@ import {
 } from "../../plan/parts/index.ts";
 import { contentHash } from "../../plan/texts/index.ts";
 import { configMapVolume, secretVolume } from "../platform/part-files.ts";
-import { partAccount, partDeployment, partMetadata, type PartPod, partService } from "../platform/part-pods.ts";
+import { partAccount, partDeployment, partMetadata, type PartPod } from "../platform/part-pods.ts";
+import { partService } from "../platform/part-services.ts";
 import { shownHash } from "../platform/shown-hash.ts";
 import { softSpread } from "../../plan/objects/index.ts";
 import { tlsVolume } from "./tls-files.ts";

@@ -1,5 +1,5 @@
 import { dirname } from "node:path/posix";
-import * as k8s from "@pulumi/kubernetes";
+import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { collectorConfigFile, collectorMemory, parts, type PartTls, ports } from "../../plan/parts/index.ts";
 import { contentHash } from "../../plan/texts/index.ts";
@@ -7,6 +7,7 @@ import { gatewayConfig, gatewayPodVariable, type MetricsStore } from "../../plan
 import { containerResources } from "../platform/container-resources.ts";
 import { configMapVolume } from "../platform/part-files.ts";
 import { partAccount, partConfig, partDeployment, partMetadata, type PartPod } from "../platform/part-pods.ts";
+import { selectingService, servicePort } from "../platform/part-services.ts";
 import { softSpread } from "../../plan/objects/index.ts";
 import { tlsVolume } from "./tls-files.ts";
 
@@ -73,32 +74,15 @@ export class TraceGateway extends pulumi.ComponentResource {
       },
       parent,
     );
-    this.service = this.answer(resourceName, args);
-    this.registerOutputs({});
-  }
-
-  private answer(resourceName: string, args: TraceGatewayArgs): k8s.core.v1.Service {
-    return new k8s.core.v1.Service(
-      `${resourceName}-service`,
+    const otlp = [
       {
-        metadata: partMetadata(pods, args.namespace),
-        spec: {
-          type: "ClusterIP",
-          selector,
-          ports: [
-            {
-              name: "otlp-grpc",
-              ...(args.tls === undefined && { appProtocol: "kubernetes.io/h2c" }),
-              port: ports.otlpGrpc,
-              protocol: "TCP",
-              targetPort: "otlp-grpc",
-            },
-            { name: "otlp-http", port: ports.otlpHttp, protocol: "TCP", targetPort: "otlp-http" },
-          ],
-        },
+        ...servicePort("otlp-grpc", ports.otlpGrpc),
+        ...(args.tls === undefined && { appProtocol: "kubernetes.io/h2c" }),
       },
-      { parent: this },
-    );
+      servicePort("otlp-http", ports.otlpHttp),
+    ];
+    this.service = selectingService(`${resourceName}-service`, { metadata, ports: otlp }, parent);
+    this.registerOutputs({});
   }
 }
 

@@ -5,17 +5,10 @@ import { type ElasticsearchSettings, zipkinEnvironment } from "../../plan/monito
 import { containerResources } from "../platform/container-resources.ts";
 import type { ExposureArgs } from "../platform/exposure.ts";
 import { partFiles } from "../platform/part-files.ts";
-import {
-  partAccount,
-  partDeployment,
-  partMetadata,
-  type PartPod,
-  partService,
-  tmpVolume,
-} from "../platform/part-pods.ts";
+import { partAccount, partDeployment, partMetadata, type PartPod, tmpVolume } from "../platform/part-pods.ts";
+import { partService } from "../platform/part-services.ts";
 import { fromSecret } from "../platform/secret-environment.ts";
 import { shownHash } from "../platform/shown-hash.ts";
-import { publicService } from "./public-service.ts";
 
 export interface ZipkinArgs {
   /** Namespace of its pod, which must exist. */
@@ -72,9 +65,7 @@ export class Zipkin extends pulumi.ComponentResource {
       },
       parent,
     );
-    this.service = partService(resourceName, { metadata, ports: { http: port } }, parent);
-    if (args.expose !== undefined)
-      publicService(`${resourceName}-public`, { metadata, expose: args.expose, port: "http" }, parent);
+    this.service = partService(resourceName, { metadata, ports: { http: port }, expose: args.expose }, parent);
     this.registerOutputs({});
   }
 }

@@ -3,7 +3,8 @@ import * as pulumi from "@pulumi/pulumi";
 import { viewerAccount } from "../../plan/platform/index.ts";
 import { platformParts } from "../../plan/parts/index.ts";
 import type { ExposureArgs } from "./exposure.ts";
-import { exposedService, partAccount, partDeployment, partMetadata, type PartPod, tmpVolume } from "./part-pods.ts";
+import { partAccount, partDeployment, partMetadata, type PartPod, tmpVolume } from "./part-pods.ts";
+import { selectingService, servicePort } from "./part-services.ts";
 import { restrictedPod } from "./restricted.ts";
 import { accountSubjects, rbacGroup } from "./rbac.ts";
 
@@ -38,7 +39,8 @@ export class ClusterUi extends pulumi.ComponentResource {
     const account = partAccount(name, metadata, { parent: this });
     this.view(`${name}-viewer`, args, this.account(`${name}-viewer`, viewerAccount, namespace));
     partDeployment(name, { ...podOf(args), metadata, account }, { parent: this });
-    exposedService(name, { metadata, expose: args.expose, port: args.expose?.port ?? 80 }, { parent: this });
+    const ports = [servicePort("http", args.expose?.port ?? 80)];
+    selectingService(`${name}-service`, { metadata, expose: args.expose, ports }, { parent: this });
     this.registerOutputs({});
   }
 

@@ -1,7 +1,7 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { exposure } from "./exposure.ts";
 import { partAccount, partDeployment, partMetadata } from "./part-pods.ts";
+import { selectingService, servicePort } from "./part-services.ts";
 import { classLabel, controllerOf, type IngressControllerArgs, selector, traefikPod } from "./traefik-pod.ts";
 import { accountSubjects, grantClusterRole, grantRole } from "./rbac.ts";
 
@@ -28,7 +28,10 @@ export class IngressController extends pulumi.ComponentResource {
     const metadata = partMetadata(selector, namespace);
     const account = partAccount(name, metadata, { parent: this });
     const grants = this.grant(name, args, account);
-    const service = this.serve(name, args);
+    const { httpPort, httpsPort, ...balancer } = args.expose;
+    const expose = { ...balancer, port: httpPort };
+    const ports = [servicePort("web", httpPort), servicePort("websecure", httpsPort)];
+    const service = selectingService(`${name}-service`, { metadata, expose, ports }, { parent: this });
     const deployment = partDeployment(
       name,
       { ...traefikPod(args, service.metadata.name), metadata, account, replicas: args.replicas ?? 2 },
@@ -62,27 +65,6 @@ export class IngressController extends pulumi.ComponentResource {
       },
       { parent: this, dependsOn: [deployment] },
     ).metadata.name;
-  }
-
-  private serve(name: string, { namespace, expose }: IngressControllerArgs): k8s.core.v1.Service {
-    const { httpPort, httpsPort, ...balancer } = expose;
-    const { type, annotations, ...fields } = exposure({ ...balancer, port: httpPort });
-    return new k8s.core.v1.Service(
-      `${name}-service`,
-      {
-        metadata: { name: "traefik", namespace, labels: selector, annotations: annotations ?? {} },
-        spec: {
-          type,
-          selector,
-          ...fields,
-          ports: [
-            { name: "web", port: httpPort, protocol: "TCP", targetPort: "web" },
-            { name: "websecure", port: httpsPort, protocol: "TCP", targetPort: "websecure" },
-          ],
-        },
-      },
-      { parent: this },
-    );
   }
 
   private grant(name: string, args: IngressControllerArgs, account: pulumi.Output<string>): pulumi.CustomResource[] {

@@ -5,7 +5,6 @@ import { binaryQuantity } from "./container-resources.ts";
 import { type DataVolume, dataVolume } from "./data-volume.ts";
 import { podBudget } from "./pod-budget.ts";
 import { restrictedContainer, restrictedPod } from "./restricted.ts";
-import { exposure, type ExposureArgs } from "./exposure.ts";
 
 type Container = k8s.types.input.core.v1.Container;
 type PodSpec = k8s.types.input.core.v1.PodSpec;
@@ -202,42 +201,6 @@ export function partStatefulSet(
     },
     opts,
   );
-}
-
-/** A Service for clients in the cluster, with the names of the container's ports. */
-export function partService(
-  name: string,
-  { metadata, ports }: { readonly metadata: PartMetadata; readonly ports: Readonly<Record<string, number>> },
-  opts: pulumi.CustomResourceOptions,
-): k8s.core.v1.Service {
-  return new k8s.core.v1.Service(
-    `${name}-service`,
-    {
-      metadata,
-      spec: {
-        type: "ClusterIP",
-        selector: metadata.labels,
-        ports: Object.entries(ports).map(([port, number]) => {
-          return { name: port, port: number, protocol: "TCP", targetPort: port };
-        }),
-      },
-    },
-    opts,
-  );
-}
-
-/** The Service of a component with one port: of type LoadBalancer if it is exposed. */
-export function exposedService(
-  name: string,
-  args: { metadata: PartMetadata; expose: ExposureArgs | undefined; port: pulumi.Input<number>; portName?: string },
-  opts: pulumi.CustomResourceOptions,
-): k8s.core.v1.Service {
-  const { metadata, port, portName = "http" } = args;
-  const { annotations, ...reach } = exposure(args.expose);
-  const ports = [{ name: portName, port, protocol: "TCP", targetPort: portName }];
-  const spec = { ...reach, selector: metadata.labels, ports };
-  const own = { ...metadata, ...(annotations && { annotations }) };
-  return new k8s.core.v1.Service(`${name}-service`, { metadata: own, spec }, opts);
 }
 
 /** The ConfigMap with a component's `config.yaml`. @returns its name */

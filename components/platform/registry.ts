@@ -9,7 +9,8 @@ import { partFiles } from "./part-files.ts";
 import { PodRestart } from "./pod-restart.ts";
 import { restrictedContainer, restrictedPod } from "./restricted.ts";
 import { shownHash } from "./shown-hash.ts";
-import { exposedService, partAccount } from "./part-pods.ts";
+import { partAccount } from "./part-pods.ts";
+import { selectingService, servicePort } from "./part-services.ts";
 
 export interface RegistryArgs {
   /** Namespace of its pod, which must contain the Secret of `tls`. */
@@ -72,9 +73,9 @@ export class Registry extends pulumi.ComponentResource {
         parent,
       );
     }
-    const publicPort = args.port ?? 443;
-    const reached = { metadata, expose: { port: publicPort }, port: publicPort, portName: "https" };
-    this.service = exposedService(name, reached, parent);
+    const expose = { port: args.port ?? 443 };
+    const ports = [servicePort("https", expose.port)];
+    this.service = selectingService(`${name}-service`, { metadata, expose, ports }, parent);
     // distribution reads its users only at startup: a change restarts the pod.
     const annotations = {
       "quorum.dev/config-hash": contentHash({ text }),

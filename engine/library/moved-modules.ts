@@ -8,6 +8,8 @@ export const movedModules: Readonly<Record<string, string | readonly string[]>> 
     "components/monitoring/log-collector",
     "components/earlier/earlier-log-collector",
   ],
+  "components/monitoring/public-service": "components/platform/part-services",
+  "components/platform/part-pods": ["components/platform/part-pods", "components/platform/part-services"],
   "components/platform/soft-spread": "plan/objects/soft-spread",
   "components/workload/args": ["components/workload/args", "plan/workload/probes"],
   "components/workload/files": "components/workload/workload-files",
