@@ -1,4 +1,4 @@
-import * as k8s from "@pulumi/kubernetes";
+import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import {
   clientConfig,
@@ -22,10 +22,9 @@ import {
 } from "../../plan/monitoring/scrape/index.ts";
 import { planSpread, type PodHost } from "../../plan/workload/index.ts";
 import { containerResources } from "../platform/container-resources.ts";
-import { dataVolume } from "../platform/data-volume.ts";
 import type { ExposureArgs } from "../platform/exposure.ts";
 import { partFiles, secretVolume } from "../platform/part-files.ts";
-import { partAccount, partPod, type PartPod } from "../platform/part-pods.ts";
+import { partAccount, type PartPod, partStatefulSet } from "../platform/part-pods.ts";
 import { partService, selectingService } from "../platform/part-services.ts";
 import { podBudget } from "../platform/pod-budget.ts";
 import { scrapeGrants } from "./scrape-grants.ts";
@@ -137,21 +136,20 @@ export class Prometheus extends pulumi.ComponentResource {
       },
       parent,
     );
-    this.statefulSet = new k8s.apps.v1.StatefulSet(
-      `${name}-server`,
+    this.statefulSet = partStatefulSet(
+      name,
       {
+        ...podOf(args, [config, rules], credentials),
         metadata,
-        spec: {
-          replicas,
-          serviceName: peers.metadata.name,
-          podManagementPolicy: "Parallel",
-          selector: { matchLabels: selector },
-          template: {
-            metadata: podMetadata(args),
-            spec: partPod(account, podOf(args, [config, rules], credentials)),
-          },
-          ...dataVolume({ ...args, labels: selector, storageGiB, retain: args.retainVolumes }),
-        },
+        account,
+        podLabels: args.proxyLabels,
+        annotations: isMeshed(args) ? proxyAnnotations : undefined,
+        replicas,
+        serviceName: peers.metadata.name,
+        podManagementPolicy: "Parallel",
+        storageGiB,
+        storageClassName: args.storageClassName,
+        retain: args.retainVolumes,
       },
       { parent: this, dependsOn: grants },
     );
@@ -189,19 +187,15 @@ function ruleFiles(rules: Readonly<Record<string, string>>): Record<string, stri
 
 const certificatesVolume = "istio-certs";
 
-function podMetadata({ proxyLabels = {} }: PrometheusArgs): k8s.types.input.meta.v1.ObjectMeta {
-  if (Object.keys(proxyLabels).length === 0) return { labels: selector };
-  return {
-    labels: { ...selector, ...proxyLabels },
-    annotations: {
-      "traffic.sidecar.istio.io/includeInboundPorts": "",
-      "traffic.sidecar.istio.io/includeOutboundIPRanges": "",
-      "sidecar.istio.io/rewriteAppHTTPProbers": "false",
-      "sidecar.istio.io/userVolumeMount": JSON.stringify({ [certificatesVolume]: { mountPath: proxyCertificates } }),
-      "proxy.istio.io/config": JSON.stringify({ proxyMetadata: { OUTPUT_CERTS: proxyCertificates } }),
-    },
-  };
-}
+const isMeshed = ({ proxyLabels = {} }: PrometheusArgs) => Object.keys(proxyLabels).length > 0;
+
+const proxyAnnotations = {
+  "traffic.sidecar.istio.io/includeInboundPorts": "",
+  "traffic.sidecar.istio.io/includeOutboundIPRanges": "",
+  "sidecar.istio.io/rewriteAppHTTPProbers": "false",
+  "sidecar.istio.io/userVolumeMount": JSON.stringify({ [certificatesVolume]: { mountPath: proxyCertificates } }),
+  "proxy.istio.io/config": JSON.stringify({ proxyMetadata: { OUTPUT_CERTS: proxyCertificates } }),
+};
 
 function podOf(
   args: PrometheusArgs,
@@ -210,7 +204,6 @@ function podOf(
 ): PartPod {
   const { cpuMillis, memoryMiB, retentionDays, storageGiB, priorityClassName } = withDefaults(args);
   const get = (path: string) => ({ httpGet: { path, port: "web", ...probeScheme(args.tls) }, timeoutSeconds: 3 });
-  const meshed = Object.keys(args.proxyLabels ?? {}).length > 0;
   const configuration = { projected: { sources: files.map((name) => ({ configMap: { name } })) } };
   const certificates = { emptyDir: { medium: "Memory", sizeLimit: "1Mi" } };
   return {
@@ -227,7 +220,7 @@ function podOf(
       { name: "data", mountPath: "/prometheus" },
       ...secretVolume("credentials", credentialsFolder, credentials),
       ...tlsVolume(args.tls),
-      ...(meshed
+      ...(isMeshed(args)
         ? [{ name: certificatesVolume, mountPath: meshCertificates, readOnly: true, source: certificates }]
         : []),
     ],

@@ -1,6 +1,7 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import type { Party } from "../../plan/calls/index.ts";
+import { withoutKeys } from "../../plan/texts/index.ts";
 import { binaryQuantity } from "./container-resources.ts";
 import { type DataVolume, dataVolume } from "./data-volume.ts";
 import { podBudget } from "./pod-budget.ts";
@@ -20,6 +21,11 @@ export interface Mounted extends k8s.types.input.core.v1.VolumeMount {
 /** Space for temporary files: containers have a read-only root file system. */
 export function tmpVolume(sizeMiB: number): Mounted {
   return { name: "tmp", mountPath: "/tmp", source: { emptyDir: { sizeLimit: binaryQuantity(sizeMiB) } } };
+}
+
+/** The `volumeMounts` of a container with these volumes. */
+export function mountsOf(volumes: readonly Mounted[]): k8s.types.input.core.v1.VolumeMount[] {
+  return volumes.map((volume) => withoutKeys({ ...volume }, "source") as Omit<Mounted, "source">);
 }
 
 /** The single container of a platform component's pods, and additional fields of the pod. */
@@ -42,11 +48,7 @@ export interface PartPod {
  */
 export function partPod(account: pulumi.Input<string>, args: PartPod): PodSpec {
   const { container, volumes = [], userId, token = false, priorityClassName, pod } = args;
-  const places = volumes.map(({ name, source, ...mount }) => ({
-    mount: { name, ...mount },
-    volume: source && { name, ...source },
-  }));
-  const sources = places.flatMap(({ volume }) => volume ?? []);
+  const sources = volumes.flatMap(({ name, source }) => (source ? [{ name, ...source }] : []));
   return {
     serviceAccountName: account,
     automountServiceAccountToken: token,
@@ -59,7 +61,7 @@ export function partPod(account: pulumi.Input<string>, args: PartPod): PodSpec {
         imagePullPolicy: "IfNotPresent",
         securityContext: restrictedContainer,
         ...container,
-        ...(volumes.length > 0 && { volumeMounts: places.map(({ mount }) => mount) }),
+        ...(volumes.length > 0 && { volumeMounts: mountsOf(volumes) }),
       },
     ],
     ...(sources.length > 0 && { volumes: sources }),
@@ -95,15 +97,15 @@ export function partAccount(
 export interface PartPods extends PartPod {
   readonly metadata: PartMetadata;
   readonly account: pulumi.Input<string>;
+  /** Labels of the pods in addition to the selector's. */
+  readonly podLabels?: Readonly<Record<string, string>> | undefined;
   /** Hashes of content that the process reads only at startup, so that a change restarts the pod. */
   readonly annotations?: Readonly<Record<string, pulumi.Input<string>>> | undefined;
 }
 
-function templateOf({ metadata: { labels }, account, annotations, ...pod }: PartPods) {
-  return {
-    selector: { matchLabels: labels },
-    template: { metadata: { labels, ...(annotations && { annotations }) }, spec: partPod(account, pod) },
-  };
+function templateOf({ metadata: { labels }, account, podLabels, annotations, ...pod }: PartPods) {
+  const metadata = { labels: { ...labels, ...podLabels }, ...(annotations && { annotations }) };
+  return { selector: { matchLabels: labels }, template: { metadata, spec: partPod(account, pod) } };
 }
 
 /** A Deployment; with several replicas, a PodDisruptionBudget allows one to be unavailable. */

@@ -4,12 +4,11 @@ import { contentHash } from "../../plan/texts/index.ts";
 import { registryConfig, registryPaths, registryRestartName } from "../../plan/platform/index.ts";
 import { platformParts } from "../../plan/parts/index.ts";
 import { certificate } from "./certificate.ts";
-import { dataVolume } from "./data-volume.ts";
-import { partFiles } from "./part-files.ts";
+import { configMapVolume, partFiles, secretVolume } from "./part-files.ts";
 import { PodRestart } from "./pod-restart.ts";
-import { restrictedContainer, restrictedPod } from "./restricted.ts";
+import { restrictedContainer } from "./restricted.ts";
 import { shownHash } from "./shown-hash.ts";
-import { partAccount } from "./part-pods.ts";
+import { mountsOf, partAccount, partMetadata, type PartPod, partStatefulSet, tmpVolume } from "./part-pods.ts";
 import { selectingService, servicePort } from "./part-services.ts";
 
 export interface RegistryArgs {
@@ -40,7 +39,6 @@ export interface RegistryArgs {
 }
 
 const { pods, port } = platformParts.registry;
-const selector = { app: pods.app };
 /** Directories that the garbage collection scans. */
 const folders = ["repositories", "blobs"].map((name) => `${registryPaths.data}/docker/registry/v2/${name}`);
 
@@ -61,7 +59,7 @@ export class Registry extends pulumi.ComponentResource {
     super("quorum:platform:Registry", name, {}, opts);
     const { namespace } = args;
     const parent = { parent: this };
-    const metadata = { name: pods.app, namespace, labels: selector };
+    const metadata = partMetadata(pods, namespace);
     const account = partAccount(name, metadata, parent);
     const text = registryConfig();
     const config = new k8s.core.v1.ConfigMap(`${name}-config`, { metadata, data: { "config.yml": text } }, parent);
@@ -81,20 +79,17 @@ export class Registry extends pulumi.ComponentResource {
       "quorum.dev/config-hash": contentHash({ text }),
       "quorum.dev/users-hash": shownHash({ htpasswd: args.htpasswd }, pulumi.interpolate`registry/${namespace}`),
     };
-    this.statefulSet = new k8s.apps.v1.StatefulSet(
-      `${name}-server`,
+    this.statefulSet = partStatefulSet(
+      name,
       {
+        ...podOf(args, config.metadata.name, users),
         metadata,
-        spec: {
-          replicas: 1,
-          serviceName: this.service.metadata.name,
-          selector: { matchLabels: selector },
-          template: {
-            metadata: { labels: selector, annotations },
-            spec: podSpec(args, account, config.metadata.name, users),
-          },
-          ...dataVolume({ ...args, labels: selector, storageGiB: args.storageGiB ?? 100, retain: args.retainVolume }),
-        },
+        account,
+        annotations,
+        serviceName: this.service.metadata.name,
+        storageGiB: args.storageGiB ?? 100,
+        storageClassName: args.storageClassName,
+        retain: args.retainVolume,
       },
       parent,
     );
@@ -113,76 +108,48 @@ export class Registry extends pulumi.ComponentResource {
   }
 }
 
-function podSpec(
-  args: RegistryArgs,
-  account: pulumi.Output<string>,
-  config: pulumi.Output<string>,
-  users: pulumi.Output<string>,
-): k8s.types.input.core.v1.PodSpec {
+function podOf(args: RegistryArgs, config: pulumi.Output<string>, users: pulumi.Output<string>): PartPod {
   const probe = { httpGet: { path: "/", port: "https", scheme: "HTTPS" }, timeoutSeconds: 3 };
   const configFile = `${registryPaths.config}/config.yml`;
+  const volumes = [
+    { name: "data", mountPath: registryPaths.data },
+    configMapVolume("config", registryPaths.config, config),
+    ...secretVolume("users", registryPaths.users, users),
+    ...secretVolume("certificate", registryPaths.certificate, args.tls.secretName),
+    tmpVolume(256),
+  ];
   const common = {
     image: args.image,
     imagePullPolicy: "IfNotPresent",
     env: [{ name: "OTEL_TRACES_EXPORTER", value: "none" }],
     securityContext: restrictedContainer,
-    volumeMounts: [
-      { name: "data", mountPath: registryPaths.data },
-      { name: "config", mountPath: registryPaths.config, readOnly: true },
-      { name: "users", mountPath: registryPaths.users, readOnly: true },
-      { name: "certificate", mountPath: registryPaths.certificate, readOnly: true },
-      { name: "tmp", mountPath: "/tmp" },
-    ],
+    volumeMounts: mountsOf(volumes),
+    resources: {
+      requests: { cpu: "100m", memory: "256Mi", "ephemeral-storage": "64Mi" },
+      limits: { cpu: "1", memory: "512Mi", "ephemeral-storage": "512Mi" },
+    },
   };
-  const resources = {
-    requests: { cpu: "100m", memory: "256Mi", "ephemeral-storage": "64Mi" },
-    limits: { cpu: "1", memory: "512Mi", "ephemeral-storage": "512Mi" },
-  };
+  // If no image was ever pushed, the garbage collection would fail because of missing directories.
+  const createFolders = `for (const folder of ${JSON.stringify(folders)}) require("node:fs").mkdirSync(folder, { recursive: true })`;
   return {
-    serviceAccountName: account,
-    automountServiceAccountToken: false,
-    enableServiceLinks: false,
-    ...(args.priorityClassName === undefined ? {} : { priorityClassName: args.priorityClassName }),
-    securityContext: restrictedPod(),
-    // Time to finish pushes.
-    terminationGracePeriodSeconds: 60,
-    initContainers: [
-      {
-        ...common,
-        name: "folders",
-        image: args.nodeImage,
-        // If no image was ever pushed, the garbage collection would fail because of missing directories.
-        command: [
-          "node",
-          "-e",
-          `for (const folder of ${JSON.stringify(folders)}) require("node:fs").mkdirSync(folder, { recursive: true })`,
-        ],
-        resources,
-      },
-      {
-        ...common,
-        name: "garbage-collection",
-        command: ["registry", "garbage-collect", configFile],
-        resources,
-      },
-    ],
-    containers: [
-      {
-        ...common,
-        name: pods.app,
-        command: ["registry", "serve", configFile],
-        ports: [{ name: "https", containerPort: port, protocol: "TCP" }],
-        startupProbe: { ...probe, periodSeconds: 1, failureThreshold: 60 },
-        readinessProbe: { ...probe, periodSeconds: 5, failureThreshold: 2 },
-        livenessProbe: { ...probe, periodSeconds: 10, failureThreshold: 6 },
-        resources,
-      },
-    ],
-    volumes: [
-      { name: "config", configMap: { name: config } },
-      { name: "users", secret: { secretName: users, defaultMode: 0o440 } },
-      { name: "certificate", secret: { secretName: args.tls.secretName, defaultMode: 0o440 } },
-      { name: "tmp", emptyDir: { sizeLimit: "256Mi" } },
-    ],
+    priorityClassName: args.priorityClassName,
+    volumes,
+    pod: {
+      // Time to finish pushes.
+      terminationGracePeriodSeconds: 60,
+      initContainers: [
+        { ...common, name: "folders", image: args.nodeImage, command: ["node", "-e", createFolders] },
+        { ...common, name: "garbage-collection", command: ["registry", "garbage-collect", configFile] },
+      ],
+    },
+    container: {
+      ...common,
+      name: pods.app,
+      command: ["registry", "serve", configFile],
+      ports: [{ name: "https", containerPort: port, protocol: "TCP" }],
+      startupProbe: { ...probe, periodSeconds: 1, failureThreshold: 60 },
+      readinessProbe: { ...probe, periodSeconds: 5, failureThreshold: 2 },
+      livenessProbe: { ...probe, periodSeconds: 10, failureThreshold: 6 },
+    },
   };
 }
