@@ -6,7 +6,7 @@ import { figuresFolder } from "../../plan/monitoring/index.ts";
 import { containerResources } from "../platform/container-resources.ts";
 import { restrictedContainer } from "../platform/restricted.ts";
 import { programText } from "../programs/program-text.ts";
-import { partAccount } from "../platform/part-pods.ts";
+import { partAccount, partCronJob, podFailurePolicy } from "../platform/part-pods.ts";
 
 type PodSpec = k8s.types.input.core.v1.PodSpec;
 type Volume = k8s.types.input.core.v1.Volume;
@@ -71,45 +71,31 @@ export function careJob(name: string, args: CareJobArgs, job: CareJob, parent: p
     { metadata, data: Object.fromEntries(job.files.map((file) => [file, programText(join("etcd-care", file))])) },
     { parent },
   );
-  const spec = podSpec(args, job, { account, program: program.metadata.name });
-  return new k8s.batch.v1.CronJob(
+  const { startingDeadlineSeconds, activeDeadlineSeconds } = careTimes[job.task];
+  return partCronJob(
     `${name}-cronjob`,
     {
       metadata,
-      spec: {
-        schedule: args.schedule,
-        timeZone: args.timeZone,
-        concurrencyPolicy: "Forbid",
-        startingDeadlineSeconds: careTimes[job.task].startingDeadlineSeconds,
-        successfulJobsHistoryLimit: 3,
-        failedJobsHistoryLimit: 3,
-        jobTemplate: {
-          metadata: { labels },
-          spec: {
-            backoffLimit: 1,
-            activeDeadlineSeconds: careTimes[job.task].activeDeadlineSeconds,
-            podFailurePolicy: {
-              rules: [{ action: "Ignore", onPodConditions: [{ type: "DisruptionTarget", status: "True" }] }],
-            },
-            template: { metadata: { labels }, spec },
-          },
-        },
-      },
+      schedule: args.schedule,
+      timeZone: args.timeZone,
+      startingDeadlineSeconds,
+      job: { backoffLimit: 1, activeDeadlineSeconds, podFailurePolicy },
+      pod: podSpec(args, job, account, program.metadata.name),
     },
     { parent },
   );
-}
-
-interface Parts {
-  readonly account: pulumi.Output<string>;
-  readonly program: pulumi.Output<string>;
 }
 
 /**
  * The pod runs as root, because only root can read its files, but drops all other privileges of root. It has the pod
  * network, no ServiceAccount token, and only the host directories that its task needs.
  */
-function podSpec(args: CareJobArgs, job: CareJob, { account, program }: Parts): PodSpec {
+function podSpec(
+  args: CareJobArgs,
+  job: CareJob,
+  account: pulumi.Input<string>,
+  program: pulumi.Input<string>,
+): PodSpec {
   const { priorityClassName } = args;
   return {
     serviceAccountName: account,

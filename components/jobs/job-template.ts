@@ -5,6 +5,7 @@ import { callEnvironment, type CallSettings, jobLabel } from "../../plan/jobs/in
 import { mergePod } from "../../plan/objects/index.ts";
 import { podTolerations, type ResourceSettings } from "../../plan/workload/index.ts";
 import { derive } from "../platform/derive.ts";
+import { podFailurePolicy } from "../platform/part-pods.ts";
 import { makeAccount, needsToken } from "../workload/account.ts";
 import type { PlacementArgs, ResourceArgs, SecretArgs, WorkloadArgs } from "../workload/args.ts";
 import { inOrder } from "../workload/environment.ts";
@@ -139,10 +140,7 @@ export function jobSpec(args: JobArgs, parts: JobParts): k8s.types.input.batch.v
     ...(args.completions !== undefined && { completions: args.completions }),
     ...(args.completionMode !== undefined && { completionMode: args.completionMode }),
     ...(args.ttlSeconds === undefined ? {} : { ttlSecondsAfterFinished: args.ttlSeconds }),
-    // A pod that is evicted by a drain or a preemption does not count as failed.
-    podFailurePolicy: {
-      rules: [{ action: "Ignore", onPodConditions: [{ type: "DisruptionTarget", status: "True" }] }],
-    },
+    podFailurePolicy,
     template: {
       metadata: {
         labels: { ...args.labels, ...parts.labels },

@@ -1,10 +1,8 @@
-import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { generatedLabel, type GeneratedSecret, generatorName } from "../../plan/platform/index.ts";
 import { contentHash } from "../../plan/texts/index.ts";
-import { apiProgramJob } from "./api-program-pod.ts";
+import { apiProgramJob, writingRules } from "./api-program-pod.ts";
 import { programText } from "../programs/program-text.ts";
-import { accountSubjects, grantRole } from "./rbac.ts";
 
 /** Location of a Job that writes Secrets in other namespaces. */
 export interface JobPlace {
@@ -36,62 +34,27 @@ export class GeneratedSecrets extends pulumi.ComponentResource {
 
   constructor(name: string, args: GeneratedSecretsArgs, opts?: pulumi.ComponentResourceOptions) {
     super("quorum:platform:GeneratedSecrets", name, {}, opts);
-    const { namespace } = args;
+    const { namespace, image, secrets } = args;
     const place = args.job ?? { namespace, name: generatorName };
     const script = programText("generate-secrets.mjs");
-    const labels = { app: place.name };
-    const metadata = { ...place, labels };
-    const account = new k8s.core.v1.ServiceAccount(
-      `${name}-account`,
-      { metadata, automountServiceAccountToken: false },
-      { parent: this },
-    );
-    const binding = this.grant(name, args, account);
-    const program = new k8s.core.v1.ConfigMap(
-      `${name}-program`,
-      { metadata, data: { "generate-secrets.mjs": script } },
-      { parent: this },
-    );
-    const plan = pulumi.jsonStringify({
-      namespace,
-      labels: { "app.kubernetes.io/managed-by": "quorum", [generatedLabel]: args.stack },
-      secrets: args.secrets,
-    });
-    // Jobs are immutable: any change of the content changes the name.
-    const hash = contentHash({ script, image: args.image, secrets: JSON.stringify(args.secrets) });
+    const labels = { "app.kubernetes.io/managed-by": "quorum", [generatedLabel]: args.stack };
+    // A colon is not allowed in services' names, so the Role cannot belong to one.
+    const roleName = args.job === undefined ? generatorName : `quorum:${generatorName}`;
+    const role = { name: roleName, namespace, labels: { app: generatorName } };
     const job = apiProgramJob(
       name,
       {
-        metadata: { ...metadata, name: `${place.name}-${hash.slice(0, 8)}` },
+        metadata: { ...place, labels: { app: place.name } },
         name: generatorName,
-        image: args.image,
-        file: "generate-secrets.mjs",
-        program: program.metadata.name,
-        account: account.metadata.name,
-        env: [{ name: "PLAN", value: plan }],
+        image,
+        files: { "generate-secrets.mjs": script },
+        plan: { namespace, labels, secrets },
+        hash: contentHash({ script, image, secrets: JSON.stringify(secrets) }),
+        roles: [{ name, metadata: role, rules: writingRules(secrets.map((secret) => secret.name)) }],
       },
-      { parent: this, dependsOn: [binding] },
+      this,
     );
     this.namespace = pulumi.all([namespace, job.metadata.name]).apply(([made]) => made);
     this.registerOutputs({});
-  }
-
-  /** RBAC cannot restrict `create` by resource name; all other verbs are restricted to the Secrets' names. */
-  private grant(
-    name: string,
-    args: GeneratedSecretsArgs,
-    { metadata: account }: k8s.core.v1.ServiceAccount,
-  ): k8s.rbac.v1.RoleBinding {
-    const { namespace, job, secrets } = args;
-    // A colon is not allowed in services' names, so the Role cannot belong to one.
-    const roleName = job === undefined ? generatorName : `quorum:${generatorName}`;
-    const metadata = { name: roleName, namespace, labels: { app: generatorName } };
-    const resourceNames = secrets.map((secret) => secret.name);
-    const rules = [
-      { apiGroups: [""], resources: ["secrets"], verbs: ["create"] },
-      { apiGroups: [""], resources: ["secrets"], resourceNames, verbs: ["get", "update"] },
-    ];
-    const subjects = accountSubjects(account.name, account.namespace);
-    return grantRole(name, { metadata, rules, subjects }, { parent: this });
   }
 }

@@ -205,6 +205,27 @@ export function partStatefulSet(
   );
 }
 
+interface PartCronJob extends Omit<k8s.types.input.batch.v1.CronJobSpec, "jobTemplate"> {
+  readonly metadata: PartMetadata;
+  readonly job: Omit<k8s.types.input.batch.v1.JobSpec, "template">;
+  readonly pod: PodSpec;
+}
+
+/** A CronJob whose runs never overlap. Its Jobs and their pods have its labels. */
+export function partCronJob(name: string, args: PartCronJob, opts: pulumi.CustomResourceOptions): k8s.batch.v1.CronJob {
+  const { metadata, job, pod, ...fields } = args;
+  const { labels } = metadata;
+  const jobTemplate = { metadata: { labels }, spec: { ...job, template: { metadata: { labels }, spec: pod } } };
+  const history = { successfulJobsHistoryLimit: 3, failedJobsHistoryLimit: 3 };
+  const spec = { concurrencyPolicy: "Forbid", ...history, ...fields, jobTemplate };
+  return new k8s.batch.v1.CronJob(name, { metadata, spec }, opts);
+}
+
+/** A pod that is evicted by a drain or a preemption does not count as failed. */
+export const podFailurePolicy = {
+  rules: [{ action: "Ignore", onPodConditions: [{ type: "DisruptionTarget", status: "True" }] }],
+};
+
 /** The ConfigMap with a component's `config.yaml`. @returns its name */
 export function partConfig(
   name: string,

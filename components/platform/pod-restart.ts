@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { apiProgramPod } from "./api-program-pod.ts";
 import { programText } from "../programs/program-text.ts";
 import { accountSubjects, grantRole } from "./rbac.ts";
-import { partAccount } from "./part-pods.ts";
+import { partAccount, partCronJob } from "./part-pods.ts";
 
 export interface PodRestartArgs {
   /** Namespace of the pod, in which the CronJob runs too. */
@@ -38,41 +38,28 @@ export class PodRestart extends pulumi.ComponentResource {
       { metadata, data: { "restart-pod.mjs": script } },
       parent,
     );
-    new k8s.batch.v1.CronJob(
+    partCronJob(
       `${name}-job`,
       {
         metadata,
-        spec: {
-          schedule: args.schedule,
-          timeZone: "Etc/UTC",
-          concurrencyPolicy: "Forbid",
-          startingDeadlineSeconds: 3600,
-          successfulJobsHistoryLimit: 1,
-          failedJobsHistoryLimit: 3,
-          jobTemplate: {
-            metadata: { labels },
-            spec: {
-              // A second restart would not fix whatever prevented the first one from succeeding.
-              backoffLimit: 0,
-              activeDeadlineSeconds: timeoutSeconds + 60,
-              template: {
-                metadata: { labels },
-                spec: apiProgramPod({
-                  name: "restart",
-                  image: args.image,
-                  file: "restart-pod.mjs",
-                  program: program.metadata.name,
-                  account,
-                  env: [
-                    { name: "POD", value: args.pod },
-                    { name: "NAMESPACE", valueFrom: { fieldRef: { fieldPath: "metadata.namespace" } } },
-                    { name: "TIMEOUT_SECONDS", value: String(timeoutSeconds) },
-                  ],
-                }),
-              },
-            },
-          },
-        },
+        schedule: args.schedule,
+        timeZone: "Etc/UTC",
+        startingDeadlineSeconds: 3600,
+        successfulJobsHistoryLimit: 1,
+        // A second restart would not fix whatever prevented the first one from succeeding.
+        job: { backoffLimit: 0, activeDeadlineSeconds: timeoutSeconds + 60 },
+        pod: apiProgramPod({
+          name: "restart",
+          image: args.image,
+          file: "restart-pod.mjs",
+          program: program.metadata.name,
+          account,
+          env: [
+            { name: "POD", value: args.pod },
+            { name: "NAMESPACE", valueFrom: { fieldRef: { fieldPath: "metadata.namespace" } } },
+            { name: "TIMEOUT_SECONDS", value: String(timeoutSeconds) },
+          ],
+        }),
       },
       { parent: this, dependsOn: [binding] },
     );

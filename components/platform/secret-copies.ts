@@ -1,11 +1,9 @@
-import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { contentHash } from "../../plan/texts/index.ts";
 import { generatorName } from "../../plan/platform/index.ts";
-import { apiProgramJob } from "./api-program-pod.ts";
+import { apiProgramJob, writingRules } from "./api-program-pod.ts";
 import type { JobPlace } from "./generated-secrets.ts";
 import { programText } from "../programs/program-text.ts";
-import { accountSubjects, grantRole } from "./rbac.ts";
 
 export interface SecretCopiesArgs {
   /** Namespace of the original Secrets, as an output that waits for them. */
@@ -30,63 +28,35 @@ export class SecretCopies extends pulumi.ComponentResource {
 
   constructor(resource: string, args: SecretCopiesArgs, opts?: pulumi.ComponentResourceOptions) {
     super("quorum:platform:SecretCopies", resource, {}, opts);
-    const parent = { parent: this };
-    const { from, copies, job: place = { namespace: from, name: generatorName } } = args;
-    // NetworkPolicies allow pods with this label to connect to the API server.
-    const labels = { app: place.name };
-    const metadata = { name, namespace: place.namespace, labels };
-    const account = new k8s.core.v1.ServiceAccount(
-      `${resource}-account`,
-      { metadata, automountServiceAccountToken: false },
-      parent,
-    );
+    const { from, copies, image, job: place = { namespace: from, name: generatorName } } = args;
     const all = [...new Set(Object.values(copies).flatMap(({ secrets }) => secrets))].sort();
-    const grants = [
-      this.grant(`${resource}-from`, from, account, [{ ...ofSecrets(all), verbs: ["get"] }]),
-      ...Object.entries(copies).map(([place, { namespace, secrets }]) =>
-        this.grant(`${resource}-${place}`, namespace, account, [
-          { apiGroups: [""], resources: ["secrets"], verbs: ["create"] },
-          { ...ofSecrets(secrets), verbs: ["get", "update"] },
-        ]),
-      ),
+    const reading = [{ apiGroups: [""], resources: ["secrets"], resourceNames: all, verbs: ["get"] }];
+    const roles = [
+      { name: `${resource}-from`, metadata: { name, namespace: from }, rules: reading },
+      ...Object.entries(copies).map(([place, { namespace, secrets }]) => ({
+        name: `${resource}-${place}`,
+        metadata: { name, namespace },
+        rules: writingRules(secrets),
+      })),
     ];
     const data = Object.fromEntries(files.map((file) => [file, programText(file)]));
-    const program = new k8s.core.v1.ConfigMap(`${resource}-program`, { metadata, data }, parent);
     const targets = Object.values(copies).map(({ namespace, secrets }) => ({ namespace, names: [...secrets] }));
-    const plan = pulumi.jsonStringify({ from, copies: targets });
     const wanted = Object.entries(copies).map(([place, { secrets }]) => [place, secrets]);
-    // Jobs are immutable: any change of the content changes the name.
-    const hash = contentHash({ ...data, image: args.image, copies: JSON.stringify(wanted) });
     const job = apiProgramJob(
       resource,
       {
-        metadata: { ...metadata, name: `${name}-${hash.slice(0, 8)}` },
+        // NetworkPolicies allow pods with this label to connect to the API server.
+        metadata: { name, namespace: place.namespace, labels: { app: place.name } },
         name,
-        image: args.image,
-        file: "copy-secrets.mjs",
-        program: program.metadata.name,
-        account: account.metadata.name,
-        env: [{ name: "PLAN", value: plan }],
+        image,
+        files: data,
+        plan: { from, copies: targets },
+        hash: contentHash({ ...data, image, copies: JSON.stringify(wanted) }),
+        roles,
       },
-      { parent: this, dependsOn: grants },
+      this,
     );
     this.done = pulumi.all([from, job.metadata.name]).apply(([made]) => made);
     this.registerOutputs({});
   }
-
-  private grant(
-    resource: string,
-    namespace: pulumi.Input<string>,
-    account: k8s.core.v1.ServiceAccount,
-    rules: k8s.types.input.rbac.v1.PolicyRule[],
-  ): k8s.rbac.v1.RoleBinding {
-    const subjects = accountSubjects(account.metadata.name, account.metadata.namespace);
-    return grantRole(resource, { metadata: { name, namespace }, rules, subjects }, { parent: this });
-  }
 }
-
-const ofSecrets = (names: readonly string[]) => ({
-  apiGroups: [""],
-  resources: ["secrets"],
-  resourceNames: [...names],
-});

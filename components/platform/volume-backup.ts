@@ -10,7 +10,7 @@ import {
 } from "../../plan/platform/index.ts";
 import { podTolerations } from "../../plan/workload/index.ts";
 import { configMapVolume, secretVolume } from "./part-files.ts";
-import { partPod, tmpVolume } from "./part-pods.ts";
+import { partCronJob, partPod, tmpVolume } from "./part-pods.ts";
 import { podOfUser, restrictedContainer } from "./restricted.ts";
 import { fromSecret } from "./secret-environment.ts";
 
@@ -73,20 +73,20 @@ export class VolumeBackup extends pulumi.ComponentResource {
       parent,
     );
     const secret = new k8s.core.v1.Secret(`${name}-secret`, { metadata, stringData: secretTexts(args) }, parent);
-    this.cronJobs = args.backups.map(
-      (backup) =>
-        new k8s.batch.v1.CronJob(
-          `${name}-${backup.job}`,
-          {
-            metadata: { name: backup.job, namespace: args.namespace, labels: jobLabels(backup) },
-            spec: cronJobSpec(args, backup, {
-              account: account.metadata.name,
-              script: script.metadata.name,
-              secret: secret.metadata.name,
-            }),
-          },
-          parent,
-        ),
+    const shared = { account: account.metadata.name, script: script.metadata.name, secret: secret.metadata.name };
+    this.cronJobs = args.backups.map((backup) =>
+      partCronJob(
+        `${name}-${backup.job}`,
+        {
+          metadata: { name: backup.job, namespace: args.namespace, labels: jobLabels(backup) },
+          schedule: args.schedule ?? "17 2 * * *",
+          timeZone: args.timeZone ?? "Etc/UTC",
+          startingDeadlineSeconds: volumeBackupTimes.startingDeadlineSeconds,
+          job: { backoffLimit: 2, activeDeadlineSeconds: volumeBackupTimes.activeDeadlineSeconds },
+          pod: podSpec(args, backup, shared),
+        },
+        parent,
+      ),
     );
     this.registerOutputs({});
   }
@@ -121,30 +121,6 @@ function jobLabels({ app, job, service, volume }: ClaimBackup): Record<string, s
     "quorum.dev/job": job,
     "quorum.dev/backup-of": service,
     "quorum.dev/volume": volume,
-  };
-}
-
-function cronJobSpec(
-  args: VolumeBackupArgs,
-  backup: ClaimBackup,
-  shared: Shared,
-): k8s.types.input.batch.v1.CronJobSpec {
-  const labels = jobLabels(backup);
-  return {
-    schedule: args.schedule ?? "17 2 * * *",
-    timeZone: args.timeZone ?? "Etc/UTC",
-    concurrencyPolicy: "Forbid",
-    startingDeadlineSeconds: volumeBackupTimes.startingDeadlineSeconds,
-    successfulJobsHistoryLimit: 3,
-    failedJobsHistoryLimit: 3,
-    jobTemplate: {
-      metadata: { labels },
-      spec: {
-        backoffLimit: 2,
-        activeDeadlineSeconds: volumeBackupTimes.activeDeadlineSeconds,
-        template: { metadata: { labels }, spec: podSpec(args, backup, shared) },
-      },
-    },
   };
 }
 
