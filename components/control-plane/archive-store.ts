@@ -1,6 +1,7 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import type { ArchiveStore, S3Store } from "../../plan/control-plane/care/index.ts";
+import { claimSpec } from "../platform/data-volume.ts";
 import { restrictedContainer } from "../platform/restricted.ts";
 import { fromSecret } from "../platform/secret-environment.ts";
 import { carePaths } from "./care-job.ts";
@@ -47,7 +48,14 @@ export class ArchiveVolume extends pulumi.ComponentResource {
     this.#args = args;
     const { claim, s3 } = args.store;
     const metadata = { name: storeName, namespace: args.namespace };
-    if (claim !== undefined) this.#claim = this.claimOf(name, args, claim);
+    if (claim !== undefined) {
+      const retain = args.retain ?? true;
+      this.#claim = new k8s.core.v1.PersistentVolumeClaim(
+        `${name}-claim`,
+        { metadata, spec: claimSpec(claim.storageGiB, claim.className ?? args.storageClassName) },
+        { parent: this, protect: retain, retainOnDelete: retain },
+      );
+    }
     if (s3 !== undefined) {
       this.#secret = new k8s.core.v1.Secret(
         `${name}-secret`,
@@ -63,23 +71,6 @@ export class ArchiveVolume extends pulumi.ComponentResource {
       );
     }
     this.registerOutputs({});
-  }
-
-  private claimOf(name: string, args: ArchiveVolumeArgs, claim: NonNullable<ArchiveStore["claim"]>) {
-    const retain = args.retain ?? true;
-    const storageClassName = claim.className ?? args.storageClassName;
-    return new k8s.core.v1.PersistentVolumeClaim(
-      `${name}-claim`,
-      {
-        metadata: { name: storeName, namespace: args.namespace },
-        spec: {
-          accessModes: ["ReadWriteOnce"],
-          resources: { requests: { storage: `${claim.storageGiB}Gi` } },
-          ...(storageClassName === undefined ? {} : { storageClassName }),
-        },
-      },
-      { parent: this, protect: retain, retainOnDelete: retain },
-    );
   }
 
   /**

@@ -24,6 +24,7 @@ export interface MetricsServerArgs {
 /** The namespace that the API server's aggregation and the upstream manifest use. */
 const namespace = "kube-system";
 const selector = { "k8s-app": "metrics-server" };
+const metadata = { name: "metrics-server", namespace, labels: selector };
 const securePort = 10_250;
 
 /**
@@ -35,16 +36,12 @@ export class MetricsServer extends pulumi.ComponentResource {
   constructor(name: string, args: MetricsServerArgs, opts?: pulumi.ComponentResourceOptions) {
     super("quorum:monitoring:MetricsServer", name, {}, opts);
     const parent = { parent: this };
-    const account = new k8s.core.v1.ServiceAccount(
-      `${name}-account`,
-      { metadata: { name: "metrics-server", namespace, labels: selector } },
-      parent,
-    );
+    const account = new k8s.core.v1.ServiceAccount(`${name}-account`, { metadata }, parent);
     const grants = this.grant(name, account.metadata.name);
     new k8s.apps.v1.Deployment(
       `${name}-deployment`,
       {
-        metadata: { name: "metrics-server", namespace, labels: selector },
+        metadata,
         spec: {
           replicas: args.replicas ?? 1,
           selector: { matchLabels: selector },
@@ -57,7 +54,7 @@ export class MetricsServer extends pulumi.ComponentResource {
     const service = new k8s.core.v1.Service(
       `${name}-service`,
       {
-        metadata: { name: "metrics-server", namespace, labels: selector },
+        metadata,
         spec: {
           selector,
           ports: [{ name: "https", appProtocol: "https", port: 443, protocol: "TCP", targetPort: "https" }],
@@ -104,14 +101,14 @@ export class MetricsServer extends pulumi.ComponentResource {
       },
       parent,
     );
-    const metadata = { name: "system:metrics-server", labels: selector };
+    const clusterWide = { name: "system:metrics-server", labels: selector };
     const rules = [
       { apiGroups: [""], resources: ["nodes/metrics"], verbs: ["get"] },
       { apiGroups: [""], resources: ["pods", "nodes"], verbs: read },
     ];
     return [
       reader,
-      grantClusterRole(name, { metadata, rules, subjects }, parent),
+      grantClusterRole(name, { metadata: clusterWide, rules, subjects }, parent),
       new k8s.rbac.v1.ClusterRoleBinding(
         `${name}-delegator`,
         {

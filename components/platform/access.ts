@@ -2,7 +2,6 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import {
   type AccessGroups,
-  type AccessRole,
   accessRoles,
   clusterRules,
   clusterWideName,
@@ -29,55 +28,30 @@ export class Access extends pulumi.ComponentResource {
     for (const [place, namespace] of Object.entries(args.namespaces)) {
       for (const role of accessRoles) {
         const rules = namespaceRules(role, place as Place, args.clusterRoleOf !== undefined);
-        this.allow(`${name}-${place}-${role}`, { role, rules }, namespace, groupsOf(args.groups, role));
+        const metadata = { name: `quorum-${role}`, namespace };
+        this.allow("Role", `${name}-${place}-${role}`, metadata, rules, groupsOf(args.groups, role));
       }
     }
-    if (args.clusterRoleOf !== undefined) this.allowCluster(name, args.clusterRoleOf, args.groups.operators);
+    if (args.clusterRoleOf !== undefined) {
+      const metadata = { name: clusterWideName(args.clusterRoleOf, "operator") };
+      this.allow("ClusterRole", `${name}-cluster-operator`, metadata, clusterRules, args.groups.operators);
+    }
     this.registerOutputs({});
   }
 
   private allow(
+    kind: "Role" | "ClusterRole",
     name: string,
-    { role, rules }: { readonly role: AccessRole; readonly rules: readonly Rule[] },
-    namespace: pulumi.Input<string>,
+    metadata: k8s.types.input.meta.v1.ObjectMeta,
+    rules: readonly Rule[],
     groups: readonly string[],
   ): void {
-    const metadata = { name: `quorum-${role}`, namespace };
-    const made = new k8s.rbac.v1.Role(name, { metadata, rules: rules.map(plainRule) }, { parent: this });
+    const role = new k8s.rbac.v1[kind](name, { metadata, rules: rules.map(plainRule) }, { parent: this });
     if (groups.length === 0) return;
-    new k8s.rbac.v1.RoleBinding(
-      `${name}-binding`,
-      {
-        metadata,
-        roleRef: { apiGroup: rbacGroup, kind: "Role", name: made.metadata.name },
-        subjects: subjects(groups),
-      },
-      { parent: this },
-    );
+    const roleRef = { apiGroup: rbacGroup, kind, name: role.metadata.name };
+    const subjects = groups.map((group) => ({ apiGroup: rbacGroup, kind: "Group", name: group }));
+    new k8s.rbac.v1[`${kind}Binding`](`${name}-binding`, { metadata, roleRef, subjects }, { parent: this });
   }
-
-  private allowCluster(name: string, stack: string, groups: readonly string[]): void {
-    const metadata = { name: clusterWideName(stack, "operator") };
-    const made = new k8s.rbac.v1.ClusterRole(
-      `${name}-cluster-operator`,
-      { metadata, rules: clusterRules.map(plainRule) },
-      { parent: this },
-    );
-    if (groups.length === 0) return;
-    new k8s.rbac.v1.ClusterRoleBinding(
-      `${name}-cluster-operator-binding`,
-      {
-        metadata,
-        roleRef: { apiGroup: rbacGroup, kind: "ClusterRole", name: made.metadata.name },
-        subjects: subjects(groups),
-      },
-      { parent: this },
-    );
-  }
-}
-
-function subjects(groups: readonly string[]): k8s.types.input.rbac.v1.Subject[] {
-  return groups.map((name) => ({ apiGroup: rbacGroup, kind: "Group", name }));
 }
 
 function plainRule({ apiGroups, resources, verbs }: Rule): k8s.types.input.rbac.v1.PolicyRule {

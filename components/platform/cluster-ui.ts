@@ -37,19 +37,16 @@ export class ClusterUi extends pulumi.ComponentResource {
     const { namespace } = args;
     const metadata = partMetadata(pods, namespace);
     const account = partAccount(name, metadata, { parent: this });
-    this.view(`${name}-viewer`, args, this.account(`${name}-viewer`, viewerAccount, namespace));
+    const viewer = new k8s.core.v1.ServiceAccount(
+      `${name}-viewer`,
+      { metadata: { ...metadata, name: viewerAccount }, automountServiceAccountToken: false },
+      { parent: this },
+    );
+    this.view(`${name}-viewer`, args, viewer.metadata.name);
     partDeployment(name, { ...podOf(args), metadata, account }, { parent: this });
     const ports = [servicePort("http", args.expose?.port ?? 80)];
     selectingService(`${name}-service`, { metadata, expose: args.expose, ports }, { parent: this });
     this.registerOutputs({});
-  }
-
-  private account(name: string, accountName: string, namespace: pulumi.Input<string>): pulumi.Output<string> {
-    return new k8s.core.v1.ServiceAccount(
-      name,
-      { metadata: { name: accountName, namespace, labels: selector }, automountServiceAccountToken: false },
-      { parent: this },
-    ).metadata.name;
   }
 
   /**

@@ -1,5 +1,6 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
+import { derive } from "./derive.ts";
 
 /** A volume for each pod of a StatefulSet. */
 export interface DataVolume {
@@ -24,15 +25,19 @@ export function dataVolume({
 > {
   return {
     persistentVolumeClaimRetentionPolicy: { whenDeleted: retain ? "Retain" : "Delete", whenScaled: "Retain" },
-    volumeClaimTemplates: [
-      {
-        metadata: { name: "data", labels },
-        spec: {
-          accessModes: ["ReadWriteOnce"],
-          resources: { requests: { storage: `${storageGiB}Gi` } },
-          ...(storageClassName === undefined ? {} : { storageClassName }),
-        },
-      },
-    ],
+    volumeClaimTemplates: [{ metadata: { name: "data", labels }, spec: claimSpec(storageGiB, storageClassName) }],
+  };
+}
+
+/** The spec of a PersistentVolumeClaim. @param storageClassName undefined: the cluster's default class */
+export function claimSpec(
+  storageGiB: pulumi.Input<number>,
+  storageClassName: pulumi.Input<string> | undefined,
+  accessMode = "ReadWriteOnce",
+): k8s.types.input.core.v1.PersistentVolumeClaimSpec {
+  return {
+    accessModes: [accessMode],
+    resources: { requests: { storage: derive(storageGiB, (size: number) => `${size}Gi`) } },
+    ...(storageClassName === undefined ? {} : { storageClassName }),
   };
 }

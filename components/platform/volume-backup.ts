@@ -9,6 +9,7 @@ import {
   volumeBackupTimes,
 } from "../../plan/platform/index.ts";
 import { podTolerations } from "../../plan/workload/index.ts";
+import { claimSpec } from "./data-volume.ts";
 import { configMapVolume, secretVolume } from "./part-files.ts";
 import { partCronJob, partPod, tmpVolume } from "./part-pods.ts";
 import { podOfUser, restrictedContainer } from "./restricted.ts";
@@ -195,11 +196,8 @@ function besideItsPod({ beside }: ClaimBackup): k8s.types.input.core.v1.Affinity
 
 /** A claim that is a clone of the service's, and is deleted with the pod. */
 function cloneOf(args: VolumeBackupArgs, backup: ClaimBackup): Omit<k8s.types.input.core.v1.Volume, "name"> {
-  const storageClassName = backup.className ?? args.storageClassName;
   const spec = {
-    accessModes: ["ReadWriteOnce"],
-    resources: { requests: { storage: `${backup.storageGiB}Gi` } },
-    ...(storageClassName === undefined ? {} : { storageClassName }),
+    ...claimSpec(backup.storageGiB, backup.className ?? args.storageClassName),
     dataSource: { kind: "PersistentVolumeClaim", name: backup.claim },
   };
   return { ephemeral: { volumeClaimTemplate: { spec } } };

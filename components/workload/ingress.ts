@@ -81,7 +81,7 @@ export class ServiceIngress extends pulumi.ComponentResource {
     const { namespace, tls } = args;
     const hostnames = hostnamesOf(args);
     const labels = { app: serviceName };
-    const users = args.basicAuth && this.users(name, serviceName, { ...args, basicAuth: args.basicAuth });
+    const users = args.basicAuth && this.users(name, serviceName, namespace, args.basicAuth);
     const { path, pathType, annotations } = ingressPath(args, args.patterns ?? false);
     const auth = users
       ? pulumi.all([users.metadata.name, serviceName]).apply(([secret, realm]) => basicAuthAnnotations(secret, realm))
@@ -129,10 +129,8 @@ export class ServiceIngress extends pulumi.ComponentResource {
   private users(
     name: string,
     serviceName: pulumi.Input<string>,
-    {
-      namespace,
-      basicAuth,
-    }: ServiceIngressArgs & { readonly basicAuth: Readonly<Record<string, pulumi.Input<string>>> },
+    namespace: pulumi.Input<string>,
+    basicAuth: Readonly<Record<string, pulumi.Input<string>>>,
   ): k8s.core.v1.Secret {
     const lines = pulumi
       .all([namespace, serviceName, pulumi.secret(basicAuth)])
@@ -179,7 +177,7 @@ export class ServiceIngress extends pulumi.ComponentResource {
       ...(args.annotations && { annotations: { ...args.annotations } }),
     };
     const parentRefs = attachedTo(tls !== undefined ? secure : plain === undefined ? undefined : [plain]);
-    this.httpRoute(`${name}-route`, metadata, { hostnames, parentRefs, rule });
+    this.httpRoute(`${name}-route`, metadata, { hostnames, parentRefs, rules: [rule] });
     if (tls === undefined || plain === undefined) return;
     const redirect = {
       matches: rule.matches,
@@ -190,25 +188,13 @@ export class ServiceIngress extends pulumi.ComponentResource {
     this.httpRoute(
       `${name}-redirect`,
       { ...metadata, name: derive(serviceName, (service: string) => `${service}.redirect`) },
-      { hostnames, parentRefs: attachedTo([plain]), rule: redirect },
+      { hostnames, parentRefs: attachedTo([plain]), rules: [redirect] },
     );
   }
 
-  private httpRoute(
-    name: string,
-    metadata: k8s.types.input.meta.v1.ObjectMeta,
-    route: { readonly hostnames: pulumi.Input<string>[]; readonly parentRefs: object[]; readonly rule: object },
-  ): void {
-    new k8s.apiextensions.CustomResource(
-      name,
-      {
-        apiVersion: gatewayApi,
-        kind: "HTTPRoute",
-        metadata,
-        spec: { parentRefs: route.parentRefs, hostnames: route.hostnames, rules: [route.rule] },
-      },
-      { parent: this },
-    );
+  private httpRoute(name: string, metadata: k8s.types.input.meta.v1.ObjectMeta, spec: object): void {
+    const route = { apiVersion: gatewayApi, kind: "HTTPRoute", metadata, spec };
+    new k8s.apiextensions.CustomResource(name, route, { parent: this });
   }
 }
 

@@ -1,6 +1,7 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import { podSelector, scaleMetrics, versionedName, type WorkloadPlan } from "../../plan/workload/index.ts";
+import { podBudget } from "../platform/pod-budget.ts";
 import type { WorkloadArgs } from "./args.ts";
 import type { Controller } from "./controller.ts";
 
@@ -15,21 +16,7 @@ export function makeScaling(
   const { serviceName, version } = args;
   const labels = podSelector(serviceName, version);
   const metadata = { name: versionedName(serviceName, version), namespace: args.namespace, labels };
-  if (plan.budget !== undefined) {
-    new k8s.policy.v1.PodDisruptionBudget(
-      `${name}-budget`,
-      {
-        metadata,
-        spec: {
-          maxUnavailable: plan.budget,
-          selector: { matchLabels: labels },
-          // A pod that is not ready serves no requests: it must not prevent its node from being drained.
-          unhealthyPodEvictionPolicy: "AlwaysAllow",
-        },
-      },
-      opts,
-    );
-  }
+  if (plan.budget !== undefined) podBudget(`${name}-budget`, metadata, opts, plan.budget);
   const { autoscale } = args;
   if (autoscale === undefined || plan.scale === undefined) return;
   new k8s.autoscaling.v2.HorizontalPodAutoscaler(

@@ -1,7 +1,7 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import { podVolumeName, workloadNames } from "../../plan/workload/index.ts";
-import { derive } from "../platform/derive.ts";
+import { claimSpec } from "../platform/data-volume.ts";
 import type { VolumeArgs, WorkloadArgs } from "./args.ts";
 
 type ClaimingArgs = Pick<WorkloadArgs, "namespace" | "volumes" | "retainVolumes" | "storageClassName">;
@@ -25,7 +25,7 @@ export function claimedVolumes(
           // A StorageClass may bind a claim only when a pod uses it, and `up` waits for the pod's workload anyway.
           annotations: { "pulumi.com/skipAwait": "true" },
         },
-        spec: claimSpec(settings, args),
+        spec: specOf(settings, args),
       },
       { parent, protect: retain, retainOnDelete: retain },
     );
@@ -47,19 +47,11 @@ export function claimTemplates(
     persistentVolumeClaimRetentionPolicy: { whenDeleted: retain ? "Retain" : "Delete", whenScaled: "Retain" },
     volumeClaimTemplates: volumes.map(([volume, settings]) => ({
       metadata: { name: volume, labels: { app: serviceName } },
-      spec: claimSpec(settings, args),
+      spec: specOf(settings, args),
     })),
   };
 }
 
-function claimSpec(
-  { storageGiB, className, accessMode }: VolumeArgs,
-  args: ClaimingArgs,
-): k8s.types.input.core.v1.PersistentVolumeClaimSpec {
-  const storageClassName = className ?? args.storageClassName;
-  return {
-    accessModes: [accessMode ?? "ReadWriteOnce"],
-    resources: { requests: { storage: derive(storageGiB, (size: number) => `${size}Gi`) } },
-    ...(storageClassName === undefined ? {} : { storageClassName }),
-  };
+function specOf({ storageGiB, className, accessMode }: VolumeArgs, args: ClaimingArgs) {
+  return claimSpec(storageGiB, className ?? args.storageClassName, accessMode);
 }
