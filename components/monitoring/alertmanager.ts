@@ -24,7 +24,7 @@ import {
 } from "../../plan/monitoring/rules/index.ts";
 import type { ExposureArgs } from "../platform/exposure.ts";
 import { partFiles } from "../platform/part-files.ts";
-import { partAccount, type PartMetadata, partMetadata, partStatefulSet } from "../platform/part-pods.ts";
+import { type PartMetadata, partMetadata, partStatefulSet } from "../platform/part-pods.ts";
 import { partService, selectingService, servicePort } from "../platform/part-services.ts";
 import { podBudget } from "../platform/pod-budget.ts";
 import { shownHash } from "../platform/shown-hash.ts";
@@ -101,7 +101,6 @@ export class Alertmanager extends pulumi.ComponentResource {
     const { namespace } = args;
     const parent = { parent: this };
     const metadata = partMetadata(parts.alertmanager.pods, namespace);
-    const account = partAccount(name, metadata, parent);
     const create = partFiles(name, metadata, parent);
     const files = pulumi.secret(configurationFiles(args));
     const credentials = alertmanagerCredentials(args);
@@ -125,7 +124,6 @@ export class Alertmanager extends pulumi.ComponentResource {
       {
         ...alertmanagerPod(args, secrets),
         metadata,
-        account,
         replicas,
         serviceName: peers.metadata.name,
         // Replicas discover each other when they start.

@@ -20,14 +20,7 @@ import {
 import { containerResources } from "../platform/container-resources.ts";
 import type { ExposureArgs } from "../platform/exposure.ts";
 import { configMapVolume, partFiles } from "../platform/part-files.ts";
-import {
-  type Mounted,
-  partAccount,
-  partDeployment,
-  partMetadata,
-  type PartPod,
-  tmpVolume,
-} from "../platform/part-pods.ts";
+import { type Mounted, partDeployment, partMetadata, type PartPod, tmpVolume } from "../platform/part-pods.ts";
 import { partService } from "../platform/part-services.ts";
 import { goMemoryLimit } from "./go-memory-limit.ts";
 import { tlsVolume } from "./tls-files.ts";
@@ -79,7 +72,6 @@ export class DashboardsPage extends pulumi.ComponentResource {
       {
         ...podOf(args, this.volumes(resourceName, args, config)),
         metadata,
-        account: partAccount(resourceName, metadata, parent),
         // The server reads its configuration only at startup, but the pages' data at each request.
         annotations: { "quorum.dev/config-hash": contentHash(config) },
       },

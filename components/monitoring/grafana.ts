@@ -13,7 +13,7 @@ import {
 } from "../../plan/monitoring/index.ts";
 import type { ExposureArgs } from "../platform/exposure.ts";
 import { partFiles } from "../platform/part-files.ts";
-import { partAccount, partMetadata, partStatefulSet } from "../platform/part-pods.ts";
+import { partMetadata, partStatefulSet } from "../platform/part-pods.ts";
 import { partService } from "../platform/part-services.ts";
 import { shownHash } from "../platform/shown-hash.ts";
 import { filesByKey, grafanaPod } from "./grafana-pod.ts";
@@ -57,7 +57,6 @@ export class Grafana extends pulumi.ComponentResource {
     const { namespace, signIn } = args;
     const metadata = partMetadata(parts.grafana.pods, namespace);
     const parent = { parent: this };
-    const account = partAccount(name, metadata, parent);
     const create = partFiles(name, metadata, parent);
     const folders = planDashboards(args.dashboards);
     const files = { ...grafanaFiles({ ...args, folders }), ...caFile(signIn) };
@@ -86,7 +85,6 @@ export class Grafana extends pulumi.ComponentResource {
       {
         ...grafanaPod(args, mounted),
         metadata,
-        account,
         serviceName: this.service.metadata.name,
         annotations: annotations(files, namespace, signIn, secrets),
         storageGiB,

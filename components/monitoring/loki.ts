@@ -6,7 +6,7 @@ import { lokiConfig, lokiData, type LokiSettings } from "../../plan/monitoring/l
 import { containerResources } from "../platform/container-resources.ts";
 import type { ExposureArgs } from "../platform/exposure.ts";
 import { configMapVolume, partFiles } from "../platform/part-files.ts";
-import { partAccount, partConfig, partMetadata, type PartPod } from "../platform/part-pods.ts";
+import { partConfig, partMetadata, type PartPod } from "../platform/part-pods.ts";
 import { shownHash } from "../platform/shown-hash.ts";
 import { goMemoryLimit } from "./go-memory-limit.ts";
 import { logStore } from "./log-store.ts";
@@ -64,7 +64,6 @@ export class Loki extends pulumi.ComponentResource {
     const { namespace, retentionDays, storageGiB, memoryMiB, s3, streams } = withDefaults(args);
     const parent = { parent: this };
     const metadata = partMetadata(parts.loki.pods, namespace);
-    const account = partAccount(resourceName, metadata, parent);
     const text = lokiConfig({ retentionDays, memoryMiB, tls: args.tls !== undefined, s3, streams });
     const config = partConfig(resourceName, metadata, text, parent);
     const key = partFiles(resourceName, metadata, parent).secretUnlessEmpty("s3", keyOf(s3));
@@ -73,7 +72,6 @@ export class Loki extends pulumi.ComponentResource {
       {
         ...podOf(args, config, key),
         metadata,
-        account,
         port: parts.loki.port,
         // It reads its configuration only at startup: a change restarts the pod.
         annotations: {

@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { parts, type PartTls, webConfigFile, webConfigFolder } from "../../plan/parts/index.ts";
 import { figuresFolder, figuresMount, nodeExporterFlags, rootMount } from "../../plan/monitoring/index.ts";
 import { containerResources } from "../platform/container-resources.ts";
-import { partAccount, partDaemonSet, partMetadata, type PartPod } from "../platform/part-pods.ts";
+import { partDaemonSet, partMetadata, type PartPod } from "../platform/part-pods.ts";
 import { goMemoryLimit } from "./go-memory-limit.ts";
 import { probeScheme, webConfigMap, webVolume } from "./tls-files.ts";
 
@@ -38,9 +38,8 @@ export class NodeExporter extends pulumi.ComponentResource {
   constructor(resourceName: string, args: NodeExporterArgs, opts?: pulumi.ComponentResourceOptions) {
     super("quorum:monitoring:NodeExporter", resourceName, {}, opts);
     const metadata = partMetadata(parts.nodeExporter.pods, args.namespace);
-    const account = partAccount(resourceName, metadata, { parent: this });
     const web = webConfigMap(resourceName, args.tls, metadata, { parent: this });
-    this.daemonSet = partDaemonSet(resourceName, { ...podOf(args, web), metadata, account }, { parent: this });
+    this.daemonSet = partDaemonSet(resourceName, { ...podOf(args, web), metadata }, { parent: this });
     this.registerOutputs({});
   }
 }

@@ -13,7 +13,7 @@ import {
 } from "../../plan/parts/index.ts";
 import { contentHash } from "../../plan/texts/index.ts";
 import { configMapVolume, secretVolume } from "../platform/part-files.ts";
-import { partAccount, partDeployment, partMetadata, type PartPod } from "../platform/part-pods.ts";
+import { partDeployment, partMetadata, type PartPod } from "../platform/part-pods.ts";
 import { partService } from "../platform/part-services.ts";
 import { shownHash } from "../platform/shown-hash.ts";
 import { softSpread } from "../../plan/objects/index.ts";
@@ -44,7 +44,6 @@ export class SignInProxy extends pulumi.ComponentResource {
     const { namespace, signIn } = args;
     const metadata = partMetadata({ app: name }, namespace);
     const parent = { parent: this };
-    const account = partAccount(name, metadata, parent);
     const files = {
       "oauth2-proxy.cfg": signInProxyConfig(signIn, args),
       ...(signIn.caCertificate !== undefined && { "ca.crt": signIn.caCertificate }),
@@ -66,7 +65,6 @@ export class SignInProxy extends pulumi.ComponentResource {
       {
         ...podOf(args, config.metadata.name, client.metadata.name),
         metadata,
-        account,
         annotations,
         replicas: args.replicas ?? 1,
         pod: { topologySpreadConstraints: softSpread(metadata.labels, ["kubernetes.io/hostname"]) },

@@ -6,7 +6,7 @@ import { contentHash } from "../../plan/texts/index.ts";
 import { gatewayConfig, gatewayPodVariable, type MetricsStore } from "../../plan/monitoring/logs/index.ts";
 import { containerResources } from "../platform/container-resources.ts";
 import { configMapVolume } from "../platform/part-files.ts";
-import { partAccount, partConfig, partDeployment, partMetadata, type PartPod } from "../platform/part-pods.ts";
+import { partConfig, partDeployment, partMetadata, type PartPod } from "../platform/part-pods.ts";
 import { selectingService, servicePort } from "../platform/part-services.ts";
 import { softSpread } from "../../plan/objects/index.ts";
 import { tlsVolume } from "./tls-files.ts";
@@ -59,7 +59,6 @@ export class TraceGateway extends pulumi.ComponentResource {
     super("quorum:monitoring:TraceGateway", resourceName, {}, opts);
     const parent = { parent: this };
     const metadata = partMetadata(pods, args.namespace);
-    const account = partAccount(resourceName, metadata, parent);
     const text = gatewayConfig({ ...usual, redact: [], ...args, tls: args.tls !== undefined });
     const config = partConfig(resourceName, metadata, text, parent);
     this.deployment = partDeployment(
@@ -67,7 +66,6 @@ export class TraceGateway extends pulumi.ComponentResource {
       {
         ...podOf(args, config),
         metadata,
-        account,
         replicas: args.replicas ?? usual.replicas,
         // It reads its configuration only at startup: a change restarts the pod.
         annotations: { "quorum.dev/config-hash": contentHash({ text }) },

@@ -4,7 +4,7 @@ import { parts, type PartTls } from "../../plan/parts/index.ts";
 import { victoriaLogsData, victoriaLogsFlags, victoriaLogsKey } from "../../plan/monitoring/logs/index.ts";
 import { containerResources } from "../platform/container-resources.ts";
 import type { ExposureArgs } from "../platform/exposure.ts";
-import { partAccount, partMetadata, type PartPod } from "../platform/part-pods.ts";
+import { partMetadata, type PartPod } from "../platform/part-pods.ts";
 import { goMemoryLimit } from "./go-memory-limit.ts";
 import { logStore } from "./log-store.ts";
 import { probeScheme, tlsVolume } from "./tls-files.ts";
@@ -47,14 +47,9 @@ export class VictoriaLogs extends pulumi.ComponentResource {
   constructor(resourceName: string, args: VictoriaLogsArgs, opts?: pulumi.ComponentResourceOptions) {
     super("quorum:monitoring:VictoriaLogs", resourceName, {}, opts);
     const { namespace, storageGiB } = { ...usual, ...args };
-    const parent = { parent: this };
     const metadata = partMetadata(pods, namespace);
-    const account = partAccount(resourceName, metadata, parent);
-    const { service, statefulSet } = logStore(
-      resourceName,
-      { ...podOf(args), metadata, account, port, storageGiB, args },
-      parent,
-    );
+    const store = { ...podOf(args), metadata, port, storageGiB, args };
+    const { service, statefulSet } = logStore(resourceName, store, { parent: this });
     this.service = service;
     this.statefulSet = statefulSet;
     this.registerOutputs({});

@@ -5,7 +5,7 @@ import { type ElasticsearchSettings, zipkinEnvironment } from "../../plan/monito
 import { containerResources } from "../platform/container-resources.ts";
 import type { ExposureArgs } from "../platform/exposure.ts";
 import { partFiles } from "../platform/part-files.ts";
-import { partAccount, partDeployment, partMetadata, type PartPod, tmpVolume } from "../platform/part-pods.ts";
+import { partDeployment, partMetadata, type PartPod, tmpVolume } from "../platform/part-pods.ts";
 import { partService } from "../platform/part-services.ts";
 import { fromSecret } from "../platform/secret-environment.ts";
 import { shownHash } from "../platform/shown-hash.ts";
@@ -46,7 +46,6 @@ export class Zipkin extends pulumi.ComponentResource {
     super("quorum:monitoring:Zipkin", resourceName, {}, opts);
     const parent = { parent: this };
     const metadata = partMetadata(pods, args.namespace);
-    const account = partAccount(resourceName, metadata, parent);
     const password = args.elasticsearch?.password;
     const stored = password === undefined ? undefined : { password };
     const secret = stored && partFiles(resourceName, metadata, parent).secret("elasticsearch", stored);
@@ -55,7 +54,6 @@ export class Zipkin extends pulumi.ComponentResource {
       {
         ...podOf(args, secret),
         metadata,
-        account,
         // A change of the password restarts the pod.
         annotations: {
           ...(stored && { "quorum.dev/secret-hash": shownHash(stored, pulumi.interpolate`zipkin/${args.namespace}`) }),

@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { viewerAccount } from "../../plan/platform/index.ts";
 import { platformParts } from "../../plan/parts/index.ts";
 import type { ExposureArgs } from "./exposure.ts";
-import { partAccount, partDeployment, partMetadata, type PartPod, tmpVolume } from "./part-pods.ts";
+import { partDeployment, partMetadata, type PartPod, tmpVolume } from "./part-pods.ts";
 import { selectingService, servicePort } from "./part-services.ts";
 import { restrictedPod } from "./restricted.ts";
 import { accountSubjects, rbacGroup } from "./rbac.ts";
@@ -36,14 +36,13 @@ export class ClusterUi extends pulumi.ComponentResource {
     super("quorum:platform:ClusterUi", name, {}, opts);
     const { namespace } = args;
     const metadata = partMetadata(pods, namespace);
-    const account = partAccount(name, metadata, { parent: this });
     const viewer = new k8s.core.v1.ServiceAccount(
       `${name}-viewer`,
       { metadata: { ...metadata, name: viewerAccount }, automountServiceAccountToken: false },
       { parent: this },
     );
     this.view(`${name}-viewer`, args, viewer.metadata.name);
-    partDeployment(name, { ...podOf(args), metadata, account }, { parent: this });
+    partDeployment(name, { ...podOf(args), metadata }, { parent: this });
     const ports = [servicePort("http", args.expose?.port ?? 80)];
     selectingService(`${name}-service`, { metadata, expose: args.expose, ports }, { parent: this });
     this.registerOutputs({});

@@ -96,16 +96,19 @@ export function partAccount(
 /** The pods of a component, regardless of the workload's kind. */
 export interface PartPods extends PartPod {
   readonly metadata: PartMetadata;
-  readonly account: pulumi.Input<string>;
+  /** ServiceAccount of the pods. @default a new one, without permissions */
+  readonly account?: pulumi.Input<string>;
   /** Labels of the pods in addition to the selector's. */
   readonly podLabels?: Readonly<Record<string, string>> | undefined;
   /** Hashes of content that the process reads only at startup, so that a change restarts the pod. */
   readonly annotations?: Readonly<Record<string, pulumi.Input<string>>> | undefined;
 }
 
-function templateOf({ metadata: { labels }, account, podLabels, annotations, ...pod }: PartPods) {
+function templateOf(name: string, args: PartPods, opts: pulumi.CustomResourceOptions) {
+  const { account = partAccount(name, args.metadata, { ...opts, dependsOn: [] }), podLabels, annotations } = args;
+  const { labels } = args.metadata;
   const metadata = { labels: { ...labels, ...podLabels }, ...(annotations && { annotations }) };
-  return { selector: { matchLabels: labels }, template: { metadata, spec: partPod(account, pod) } };
+  return { selector: { matchLabels: labels }, template: { metadata, spec: partPod(account, args) } };
 }
 
 /** A Deployment; with several replicas, a PodDisruptionBudget allows one to be unavailable. */
@@ -120,7 +123,7 @@ export function partDeployment(
   opts: pulumi.CustomResourceOptions,
 ): k8s.apps.v1.Deployment {
   const { replicas = 1, strategy = surging, ...pods } = args;
-  const spec = { replicas, revisionHistoryLimit: 5, strategy, ...templateOf(pods) };
+  const spec = { replicas, revisionHistoryLimit: 5, strategy, ...templateOf(name, pods, opts) };
   const deployment = new k8s.apps.v1.Deployment(`${name}-deployment`, { metadata: args.metadata, spec }, opts);
   if (replicas > 1) podBudget(`${name}-budget`, args.metadata, { ...opts, dependsOn: [] });
   return deployment;
@@ -167,7 +170,7 @@ export function partDaemonSet(
       spec: {
         revisionHistoryLimit: 5,
         updateStrategy: { type: "RollingUpdate", rollingUpdate: { maxUnavailable: "10%" } },
-        ...templateOf({ ...args, pod: { ...everywhere, ...pod } }),
+        ...templateOf(name, { ...args, pod: { ...everywhere, ...pod } }, opts),
       },
     },
     opts,
@@ -197,7 +200,7 @@ export function partStatefulSet(
         replicas,
         serviceName,
         ...(podManagementPolicy && { podManagementPolicy }),
-        ...templateOf(pods),
+        ...templateOf(name, pods, opts),
         ...dataVolume({ labels: args.metadata.labels, storageGiB, storageClassName, retain }),
       },
     },

@@ -8,7 +8,7 @@ import { configMapVolume, partFiles, secretVolume } from "./part-files.ts";
 import { PodRestart } from "./pod-restart.ts";
 import { restrictedContainer } from "./restricted.ts";
 import { shownHash } from "./shown-hash.ts";
-import { mountsOf, partAccount, partMetadata, type PartPod, partStatefulSet, tmpVolume } from "./part-pods.ts";
+import { mountsOf, partMetadata, type PartPod, partStatefulSet, tmpVolume } from "./part-pods.ts";
 import { selectingService, servicePort } from "./part-services.ts";
 
 export interface RegistryArgs {
@@ -60,7 +60,6 @@ export class Registry extends pulumi.ComponentResource {
     const { namespace } = args;
     const parent = { parent: this };
     const metadata = partMetadata(pods, namespace);
-    const account = partAccount(name, metadata, parent);
     const text = registryConfig();
     const config = new k8s.core.v1.ConfigMap(`${name}-config`, { metadata, data: { "config.yml": text } }, parent);
     const users = partFiles(name, metadata, parent).secret("users", { htpasswd: args.htpasswd });
@@ -84,7 +83,6 @@ export class Registry extends pulumi.ComponentResource {
       {
         ...podOf(args, config.metadata.name, users),
         metadata,
-        account,
         annotations,
         serviceName: this.service.metadata.name,
         storageGiB: args.storageGiB ?? 100,
