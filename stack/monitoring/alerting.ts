@@ -3,15 +3,16 @@ import { Alertmanager, type ReceiverArgs } from "../../components/monitoring/ale
 import { calledService, placeOf } from "../../plan/calls/index.ts";
 import { callUrl } from "../../plan/jobs/index.ts";
 import { alertmanagerWarnings, availabilityWarnings } from "../../plan/monitoring/rules/index.ts";
-import { partPriorityClass, partTls } from "../../plan/parts/index.ts";
 import { stackUrls } from "../../plan/urls/index.ts";
 import type { StackConfig } from "../../config.ts";
 import type { StackContext } from "../context.ts";
 import type { Platform } from "../platform.ts";
+import { partArgs } from "./part-args.ts";
 import { mapValues } from "../../plan/texts/index.ts";
 
 /** Creates Alertmanager with its receivers. */
-export function makeAlerting({ config, provider, images }: StackContext, platform: Platform): void {
+export function makeAlerting(context: StackContext, platform: Platform): void {
+  const { config, provider } = context;
   const { alertmanager } = config.monitoring;
   const kind = stackKind(config);
   const warnings = [...alertmanagerWarnings(config.monitoring, kind), ...availabilityWarnings(config.monitoring, kind)];
@@ -22,15 +23,11 @@ export function makeAlerting({ config, provider, images }: StackContext, platfor
     "alertmanager",
     {
       ...alertmanager,
-      namespace: platform.nameOf("monitoring"),
-      image: images.thirdParty("alertmanager"),
-      tls: partTls("alertmanager", config.monitoring),
+      ...partArgs("alertmanager", context, platform),
       receivers: receiverArgs(config),
       deadMansSwitch: deadMansSwitch && { ...deadMansSwitch, url: addressOf(deadMansSwitch, config) },
       externalUrl: stackUrls(config)["alertmanager"],
-      storageClassName: platform.storageClassName,
       retainVolumes: config.storage.retain,
-      priorityClassName: partPriorityClass(config.platform),
     },
     { provider },
   );

@@ -12,6 +12,7 @@ import type { StackContext } from "../context.ts";
 import type { Platform } from "../platform.ts";
 import { mapValues } from "../../plan/texts/index.ts";
 import { rulesOf } from "./metrics.ts";
+import { partArgs } from "./part-args.ts";
 
 /** Creates the dashboards for all metrics. */
 export function makeDashboards(context: StackContext, platform: Platform): void {
@@ -57,7 +58,8 @@ function makePage({ config, provider, images, stack }: StackContext, platform: P
   );
 }
 
-function makeGrafana({ config, provider, images }: StackContext, platform: Platform, canHave: Presence): void {
+function makeGrafana(context: StackContext, platform: Platform, canHave: Presence): void {
+  const { config, provider } = context;
   const { monitoring } = config;
   const { grafana, signIn } = monitoring;
   const datasources = datasourceUids.filter((uid) => monitoring[uid].enabled);
@@ -66,23 +68,20 @@ function makeGrafana({ config, provider, images }: StackContext, platform: Platf
     "grafana",
     {
       ...grafana,
+      ...partArgs("grafana", context, platform),
       namespace: platform.withSecrets("monitoring"),
-      image: images.thirdParty("grafana"),
       url: urls["grafana"],
       dashboards: grafanaDashboards(grafana.dashboards, {
         datasources,
         logsPage: urls["victoriaLogs"],
         canHave,
       }),
-      tls: partTls("grafana", monitoring),
       datasources: Object.fromEntries(datasources.map((uid) => [uid, insideUrl(uid, monitoring.tls !== undefined)])),
       ownDatasources: grafana.datasources,
       serviceNamespaces: mapValues(config.services, (one) => config.namespaces[placeOf(one)]),
       scrapeIntervalSeconds: steadyInterval(monitoring.prometheus.scrapeIntervalSeconds),
       signIn,
-      storageClassName: platform.storageClassName,
       retainVolume: config.storage.retain,
-      priorityClassName: partPriorityClass(config.platform),
     },
     { provider },
   );

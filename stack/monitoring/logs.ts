@@ -8,40 +8,22 @@ import { logStores } from "../../plan/monitoring/logs/index.ts";
 import { partPriorityClass, partTls } from "../../plan/parts/index.ts";
 import type { StackContext } from "../context.ts";
 import type { Platform } from "../platform.ts";
+import { partArgs } from "./part-args.ts";
 
 /** Logs of pods and nodes, and events of the cluster. */
-export function makeLogs({ config, provider, images }: StackContext, platform: Platform): void {
+export function makeLogs(context: StackContext, platform: Platform): void {
+  const { config, provider, images } = context;
   const { loki, victoriaLogs, collector } = config.monitoring;
-  const namespace = platform.nameOf("monitoring");
-  const priorityClassName = partPriorityClass(config.platform);
-  const { storageClassName } = platform;
-  const store = { namespace, storageClassName, retainVolume: config.storage.retain, priorityClassName };
+  const retainVolume = config.storage.retain;
   if (loki.enabled) {
     void pulumi.log.info(logSizingText(logSizing(config), loki));
     for (const { key, text } of logSizingProblems(config)) void pulumi.log.warn(`${key} ${text}`);
-    new Loki(
-      "loki",
-      {
-        ...loki,
-        streams: streamsOf(config),
-        ...store,
-        image: images.thirdParty("loki"),
-        tls: partTls("loki", config.monitoring),
-      },
-      { provider },
-    );
+    const args = { ...loki, ...partArgs("loki", context, platform), streams: streamsOf(config), retainVolume };
+    new Loki("loki", args, { provider });
   }
   if (victoriaLogs.enabled) {
-    new VictoriaLogs(
-      "victoria-logs",
-      {
-        ...victoriaLogs,
-        ...store,
-        image: images.thirdParty("victoria-logs"),
-        tls: partTls("victoriaLogs", config.monitoring),
-      },
-      { provider },
-    );
+    const args = { ...victoriaLogs, ...partArgs("victoriaLogs", context, platform), retainVolume };
+    new VictoriaLogs("victoria-logs", args, { provider });
   }
   if (!collector.agent.enabled) return;
   const args = {
@@ -50,9 +32,10 @@ export function makeLogs({ config, provider, images }: StackContext, platform: P
     lokiNamespace: config.namespaces.monitoring,
     stores: logStores(config.monitoring),
     redact: collector.redact,
-    priorityClassName,
+    priorityClassName: partPriorityClass(config.platform),
   };
   const tls = (name: "logAgent" | "eventCollector") => ({ tls: partTls(name, config.monitoring) });
+  const namespace = platform.nameOf("monitoring");
   const agents = platform.nameOf("agents");
   const onNodes = { dockerLogs: config.cluster?.dockerLogs, readsOnly: config.cluster?.platform === "gke-autopilot" };
   new LogAgent("otel-agent", { ...args, ...tls("logAgent"), ...onNodes, namespace: agents }, { provider });

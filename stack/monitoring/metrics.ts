@@ -7,7 +7,7 @@ import { Prometheus, type PrometheusArgs } from "../../components/monitoring/pro
 import { careRules } from "../../plan/control-plane/care/index.ts";
 import { withLayout } from "../../plan/control-plane/balancer/index.ts";
 import { jobRules } from "../../plan/jobs/index.ts";
-import { partPriorityClass, partTls, podInjectionLabels } from "../../plan/parts/index.ts";
+import { podInjectionLabels } from "../../plan/parts/index.ts";
 import {
   alertmanagerTargets,
   credentialFiles,
@@ -25,6 +25,7 @@ import { podHosts } from "../../plan/workload/index.ts";
 import { stackWorkloads } from "../../plan/workloads/index.ts";
 import type { StackContext } from "../context.ts";
 import type { Platform } from "../platform.ts";
+import { partArgs } from "./part-args.ts";
 
 /** Creates the metrics components. */
 export function makeMetrics(context: StackContext, platform: Platform): void {
@@ -37,7 +38,7 @@ export function makeMetrics(context: StackContext, platform: Platform): void {
 }
 
 function makePrometheus(context: StackContext, platform: Platform): void {
-  const { stack, config, provider, images } = context;
+  const { stack, config, provider } = context;
   const { prometheus, alertmanager } = config.monitoring;
   const size = sizing(config);
   const jobs = withSampleLimits(scrapeJobs(withLayout(config)), prometheus.samplesPerTarget, size);
@@ -48,6 +49,7 @@ function makePrometheus(context: StackContext, platform: Platform): void {
     "prometheus",
     {
       ...prometheus,
+      ...partArgs("prometheus", context, platform),
       credentials: {
         ...credentialFiles(
           "scrape",
@@ -60,21 +62,16 @@ function makePrometheus(context: StackContext, platform: Platform): void {
       },
       namespace: platform.inMesh("monitoring"),
       proxyLabels: podInjectionLabels(config.mesh),
-      image: images.thirdParty("prometheus"),
       jobs,
-      tls: partTls("prometheus", config.monitoring),
       places: placesOf(context, platform),
       externalLabels: { cluster: clusterOf(config), stack },
       alertmanagers: alertmanager.enabled
         ? alertmanagerTargets(alertmanager.replicas, config.namespaces.monitoring)
         : [],
-      otlpReceiver: prometheus.otlpReceiver,
       alertRelabelling: quietRelabelling(stackWorkloads(config), ingressBackends(config)),
       hosts: podHosts(config.controlPlane),
       externalUrl: stackUrls(config)["prometheus"],
-      priorityClassName: partPriorityClass(config.platform),
       rules: rulesOf(config, jobs),
-      storageClassName: platform.storageClassName,
       retainVolumes: config.storage.retain,
     },
     { provider },
@@ -125,14 +122,14 @@ function clusterOf({ controlPlane }: StackContext["config"]): string {
 
 /** Creates the exporters for node and cluster object metrics. */
 function makeExporters(context: StackContext, platform: Platform): void {
-  const { config, provider, images } = context;
+  const { config, provider } = context;
   const { kubeStateMetrics, nodeExporter } = config.monitoring;
   if (kubeStateMetrics.enabled) {
     new KubeStateMetrics(
       "kube-state-metrics",
       {
         ...kubeStateMetrics,
-        namespace: platform.nameOf("monitoring"),
+        ...partArgs("kubeStateMetrics", context, platform),
         // On a shared platform, only the owner may read objects of the whole cluster.
         namespaces:
           config.platform === "shared"
@@ -141,9 +138,6 @@ function makeExporters(context: StackContext, platform: Platform): void {
                 ...Object.entries(platform.added ?? {}).map(([name, there]) => [`added-${name}`, there] as const),
               ])
             : undefined,
-        image: images.thirdParty("kube-state-metrics"),
-        tls: partTls("kubeStateMetrics", config.monitoring),
-        priorityClassName: partPriorityClass(config.platform),
       },
       { provider },
     );
@@ -151,12 +145,7 @@ function makeExporters(context: StackContext, platform: Platform): void {
   if (nodeExporter.enabled) {
     new NodeExporter(
       "node-exporter",
-      {
-        ...nodeExporter,
-        namespace: platform.nameOf("agents"),
-        image: images.thirdParty("node-exporter"),
-        tls: partTls("nodeExporter", config.monitoring),
-      },
+      { ...nodeExporter, ...partArgs("nodeExporter", context, platform) },
       { provider },
     );
   }

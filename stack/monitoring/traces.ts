@@ -1,24 +1,27 @@
 import { TraceGateway } from "../../components/monitoring/trace-gateway.ts";
 import { Zipkin } from "../../components/monitoring/zipkin.ts";
-import { partPriorityClass, partTls } from "../../plan/parts/index.ts";
+import { partPriorityClass } from "../../plan/parts/index.ts";
 import { scrapesGateway } from "../../plan/monitoring/existing/index.ts";
 import { linesOfTrace, type MetricsStore } from "../../plan/monitoring/logs/index.ts";
 import type { ProbeArgs } from "../../plan/workload/index.ts";
 import { stackUrls } from "../../plan/urls/index.ts";
 import type { StackContext } from "../context.ts";
 import type { Platform } from "../platform.ts";
+import { partArgs } from "./part-args.ts";
 
 /** Creates the trace storage, and the gateway that receives the applications' traces and logs. */
-export function makeTraces({ config, provider, images }: StackContext, platform: Platform): void {
+export function makeTraces(context: StackContext, platform: Platform): void {
+  const { config, provider, images } = context;
   const { zipkin, loki, victoriaLogs, collector } = config.monitoring;
   const logsUrl = stackUrls(config)["victoriaLogs"];
-  const common = {
-    namespace: platform.nameOf("monitoring"),
-    priorityClassName: partPriorityClass(config.platform),
-  };
   if (zipkin.enabled) {
-    const image = images.thirdParty("zipkin");
-    const args = { ...zipkin, ...common, image, logsUrl: logsUrl && linesOfTrace(logsUrl) };
+    const args = {
+      ...zipkin,
+      namespace: platform.nameOf("monitoring"),
+      image: images.thirdParty("zipkin"),
+      logsUrl: logsUrl && linesOfTrace(logsUrl),
+      priorityClassName: partPriorityClass(config.platform),
+    };
     new Zipkin("zipkin", args, { provider });
   }
   if (collector.gateway.enabled) {
@@ -26,15 +29,13 @@ export function makeTraces({ config, provider, images }: StackContext, platform:
       "otel-gateway",
       {
         ...collector.gateway,
-        ...common,
+        ...partArgs("gateway", context, platform),
         zipkin: zipkin.enabled,
         loki: loki.enabled,
         victoriaLogs: victoriaLogs.enabled,
         samplePercent: collector.samplePercent,
         redact: collector.redact,
         metrics: takesMetrics(config.monitoring) ? metricsStore(config) : undefined,
-        tls: partTls("gateway", config.monitoring),
-        image: images.thirdParty("opentelemetry-collector"),
       },
       { provider },
     );
