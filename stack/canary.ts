@@ -28,14 +28,10 @@ export async function judgeCanaries(context: StackContext): Promise<void> {
   const canaries = isMeshed(config.mesh) ? judgedCanaries(config.services) : [];
   if (pulumi.runtime.isDryRun() || canaries.length === 0) return;
   const cluster = await awaitedCluster(access);
-  for (const canary of canaries) await judgeStep(canary, { config, cluster });
+  for (const canary of canaries) await judgeStep(canary, config, cluster);
 }
 
-interface Judging extends Pick<StackContext, "config"> {
-  readonly cluster: StackCluster;
-}
-
-async function judgeStep(canary: Canary, { config, cluster }: Judging): Promise<void> {
+async function judgeStep(canary: Canary, config: StackContext["config"], cluster: StackCluster): Promise<void> {
   const { monitoring, namespaces } = config;
   const secure = serves("prometheus", monitoring);
   const place: PrometheusPlace = {
@@ -48,12 +44,8 @@ async function judgeStep(canary: Canary, { config, cluster }: Judging): Promise<
     const step = `canary ${canary.service} ${canary.settings.to} from ${now} % to ${canaryPercent(canary.settings)} %`;
     const found = await figures(canary, namespaces.apps, (expressions) =>
       askPrometheus(kubectl, place, expressions).catch((error: unknown) => {
-        throw new Error(
-          `${step}: rejected, as Prometheus is unavailable (${(error as Error).message}); ${wayOut(canary)}`,
-          {
-            cause: error,
-          },
-        );
+        const reason = `Prometheus is unavailable (${(error as Error).message})`;
+        throw new Error(`${step}: rejected, as ${reason}; ${wayOut(canary)}`, { cause: error });
       }),
     );
     const { allowed, lines } = judge(canary, now, found);
@@ -73,11 +65,8 @@ async function figures(
   const by = async (source: MetricSource) => {
     const sides = (["new", "old"] as const).map((which) => figureQueries(canary, namespace, source, which));
     const numbers = await ask(sides.flatMap(({ requests, errors, p95Seconds }) => [requests, errors, p95Seconds]));
-    const [fresh, old] = [numbers.slice(0, 3), numbers.slice(3)].map(([requests, errors, p95]) =>
-      figuresOf(requests, errors, p95),
-    );
-    if (fresh === undefined || old === undefined) throw new Error("Prometheus returned too few results");
-    return { new: fresh, old };
+    const at = (first: number) => figuresOf(numbers[first], numbers[first + 1], numbers[first + 2]);
+    return { new: at(0), old: at(3) };
   };
   const istio = await by("istio");
   return istio.new.requests > 0 || istio.old.requests > 0 ? istio : by("app");

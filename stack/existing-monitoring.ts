@@ -6,7 +6,7 @@ import {
   type LiveGrafana,
   type LivePrometheus,
 } from "../plan/monitoring/existing/index.ts";
-import type { ReadApiPath } from "./scrape-targets.ts";
+import { type ReadApiPath, readItems } from "./scrape-targets.ts";
 
 /** API group of the Prometheus operator. */
 const operatorGroup = "monitoring.coreos.com";
@@ -28,7 +28,7 @@ export async function findMonitoring(
   warn: (warning: string) => void,
 ): Promise<ExistingMonitoring | undefined> {
   const all = async <Value extends Found>(path: string) =>
-    ((await read<{ items: Value[] }>(path))?.items ?? []).filter(({ metadata }) => !own.includes(metadata.namespace));
+    (await readItems<Value>(read, path)).filter(({ metadata }) => !own.includes(metadata.namespace));
   const pods = (label: string, value: string) =>
     all<LiveGrafana & Found>(`/api/v1/pods?labelSelector=${encodeURIComponent(`${label}=${value}`)}`);
   const prometheus = groups.includes(operatorGroup)

@@ -1,6 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { FoundCluster, ScrapeJob } from "../plan/monitoring/scrape/index.ts";
 import { change } from "../components/platform/managed-labels.ts";
+import type { ReadApiPath } from "./scrape-targets.ts";
 import { parseJson, parseYaml } from "../plan/texts/index.ts";
 
 /** Prometheus' ConfigMap, on which the detected cluster facts are recorded. */
@@ -24,10 +25,7 @@ export function recordFound(found: FoundCluster): pulumi.ResourceTransformation 
 }
 
 /** The facts that the last `up` used, as far as its objects record them. */
-export async function readFound(
-  read: <Value>(path: string) => Promise<Value | undefined>,
-  namespace: string,
-): Promise<Partial<FoundCluster>> {
+export async function readFound(read: ReadApiPath, namespace: string): Promise<Partial<FoundCluster>> {
   const live = await read<LiveConfig>(`/api/v1/namespaces/${namespace}/configmaps/${configMap}`);
   const recorded = live?.metadata?.annotations?.[annotation];
   if (recorded !== undefined) return parseJson(recorded, `the annotation ${annotation}`) as Partial<FoundCluster>;

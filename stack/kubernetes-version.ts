@@ -1,7 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { StackConfig } from "../config.ts";
 import { readPath, withCluster } from "./cluster-reads.ts";
-import { knownCluster } from "./known-value.ts";
 
 /**
  * The Kubernetes version that charts are rendered for: that of the stack file or of the cluster's record, or else the cluster's own.
@@ -18,9 +17,7 @@ export async function kubernetesVersionOf({
   const isAsked = controlPlane.mode === "existing" && !offline && Object.keys(charts).length > 0;
   if (kubernetesVersion !== undefined || !isAsked) return kubernetesVersion;
   const { context, kubeconfig } = controlPlane;
-  const cluster = await knownCluster({ context, ...(kubeconfig !== undefined && { kubeconfig }) });
-  if (cluster === undefined) return undefined;
-  const answer = await withCluster(cluster, (kubectl) =>
+  const answer = await withCluster({ context, kubeconfig }, (kubectl) =>
     readPath<{ readonly gitVersion: string }>(kubectl, "/version"),
   ).catch((error: unknown) => {
     void pulumi.log.warn(

@@ -34,6 +34,7 @@ import {
   ingressPods,
   type MonitoredNamespaces,
   type ReadApiPath,
+  readItems,
 } from "./scrape-targets.ts";
 
 /** A property of the cluster that could not be read. */
@@ -53,6 +54,7 @@ interface ReadOptions {
   readonly warn: (warning: string) => void;
 }
 
+const admission = "/apis/admissionregistration.k8s.io/v1";
 const listedNodes = 50;
 /** Maximum number of node pools whose kubelet is queried: one per pool, as they share their configuration. */
 const mostPools = 10;
@@ -73,19 +75,15 @@ export async function readCluster(
   // If either side has no owner, the name decides.
   const isOwn = ({ labels = {} }: Pick<Metadata, "labels"> = {}) =>
     labels[stackLabel] === stack && (owner === undefined || (labels[ownerLabel] ?? owner) === owner);
-  const items = async <Item extends { readonly metadata?: Metadata }>(path: string): Promise<Item[]> =>
-    ((await read<ObjectList<Item>>(path))?.items ?? []).filter(({ metadata }) => !isOwn(metadata));
+  const items = async <Item>(path: string): Promise<Item[]> =>
+    (await readItems<Item & { readonly metadata?: Metadata }>(read, path)).filter(({ metadata }) => !isOwn(metadata));
   const lists = {
     version: once(async () => (await read<{ gitVersion: string }>("/version"))?.gitVersion ?? ""),
     nodes: once(async () => (await read<ObjectList<LiveNode>>(`/api/v1/nodes?limit=${listedNodes}`)) ?? { items: [] }),
     groups: once(async () =>
       ((await read<{ groups: { name: string }[] }>("/apis"))?.groups ?? []).map(({ name }) => name),
     ),
-    webhooks: once(() =>
-      items<LiveWebhooks & { metadata?: Metadata }>(
-        "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations",
-      ),
-    ),
+    webhooks: once(() => items<LiveWebhooks>(`${admission}/validatingwebhookconfigurations`)),
   };
   const programs = once(() => findPrograms(read));
   const kubelets = once(async () => askKubelets(read, (await lists.nodes()).items));
@@ -118,7 +116,7 @@ export async function readCluster(
     dns: async () => findDns(read, await kubelets()),
     apiPorts: async () =>
       apiPortsOf(
-        await items<EndpointSlice & { metadata?: Metadata }>(
+        await items<EndpointSlice>(
           "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices?labelSelector=kubernetes.io%2Fservice-name%3Dkubernetes",
         ),
       ),
@@ -148,14 +146,11 @@ export async function readCluster(
     },
     istio: async () => {
       if (!(await lists.groups()).includes("networking.istio.io")) return undefined;
-      const configurations = await items<{
-        readonly metadata: Metadata;
-        readonly webhooks?: readonly InjectionWebhook[];
-      }>("/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations");
-      return findIstio(
-        read,
-        configurations.flatMap(({ webhooks = [] }) => webhooks),
+      const configurations = await items<{ webhooks?: InjectionWebhook[] }>(
+        `${admission}/mutatingwebhookconfigurations`,
       );
+      const webhooks = configurations.flatMap((one) => one.webhooks ?? []);
+      return findIstio(read, webhooks);
     },
     scrape: async () => findTargets(read, await programs(), monitored, warn),
     monitoring: async () => findMonitoring(read, await lists.groups(), monitored.own, warn),
@@ -183,8 +178,8 @@ const systemConfigMap = (name: string) => `/api/v1/namespaces/kube-system/config
 
 async function findBoundClaims(read: ReadApiPath, namespaces: readonly string[]): Promise<string[]> {
   const found = [...new Set(namespaces)].map(async (namespace) => {
-    const list = await read<ObjectList<LiveClaim>>(`/api/v1/namespaces/${namespace}/persistentvolumeclaims`);
-    const bound = (list?.items ?? []).filter(({ status }) => status?.phase === "Bound");
+    const claims = await readItems<LiveClaim>(read, `/api/v1/namespaces/${namespace}/persistentvolumeclaims`);
+    const bound = claims.filter(({ status }) => status?.phase === "Bound");
     return bound.map(({ metadata }) => `${namespace}/${metadata.name}`);
   });
   return (await Promise.all(found)).flat().sort();
@@ -219,19 +214,13 @@ async function askKubelets(read: ReadApiPath, nodes: readonly LiveNode[]): Promi
 
 async function findDns(read: ReadApiPath, kubelets: readonly KubeletConfig[]): Promise<RecordedCluster["dns"]> {
   const addresses = [...new Set(kubelets.flatMap(({ clusterDNS = [] }) => clusterDNS))];
+  const at = (address: string) =>
+    readItems<LiveService>(read, `/api/v1/services?fieldSelector=spec.clusterIP%3D${address}`);
   const [services, caches] = await Promise.all([
-    Promise.all(
-      addresses.map((address) =>
-        read<ObjectList<LiveService>>(`/api/v1/services?fieldSelector=spec.clusterIP%3D${address}`),
-      ),
-    ),
-    read<ObjectList<LivePod>>("/api/v1/pods?labelSelector=k8s-app%3Dnode-local-dns"),
+    Promise.all(addresses.map(at)),
+    readItems<LivePod>(read, "/api/v1/pods?labelSelector=k8s-app%3Dnode-local-dns"),
   ]);
-  return dnsServers(
-    addresses,
-    services.flatMap((list) => list?.items ?? []),
-    caches?.items ?? [],
-  );
+  return dnsServers(addresses, services.flat(), caches);
 }
 
 const gatewayApi = "gateway.networking.k8s.io";

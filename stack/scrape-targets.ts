@@ -14,6 +14,11 @@ import type { Slice, StackKeys } from "../config/schema/slice.ts";
 /** Reads a path of the API server; undefined if nothing exists there. */
 export type ReadApiPath = <Value>(path: string) => Promise<Value | undefined>;
 
+/** The objects of the list at a path; empty if nothing exists there. */
+export async function readItems<Item>(read: ReadApiPath, path: string): Promise<readonly Item[]> {
+  return (await read<{ readonly items: readonly Item[] }>(path))?.items ?? [];
+}
+
 /** The namespaces that a stack's monitoring searches for targets. */
 export interface MonitoredNamespaces {
   /** The stack's own namespaces, whose targets it already knows. */
@@ -43,8 +48,7 @@ export function monitoredNamespaces({
 
 /** Finds pods of common cluster add-ons. */
 export async function findPrograms(read: ReadApiPath): Promise<readonly FoundPod[]> {
-  const found = await read<{ items: FoundPod[] }>(`/api/v1/pods?labelSelector=${encodeURIComponent(knownPrograms)}`);
-  return found?.items ?? [];
+  return readItems(read, `/api/v1/pods?labelSelector=${encodeURIComponent(knownPrograms)}`);
 }
 
 /** The ingress controllers among these pods. */
@@ -73,9 +77,7 @@ async function findMonitored(
 ): Promise<readonly OwnTarget[]> {
   if (namespaces.length === 0) return [];
   const all = async <Value>(path: string) =>
-    (await Promise.all(namespaces.map((one) => read<{ items: Value[] }>(path.replace("*", one))))).flatMap(
-      (list) => list?.items ?? [],
-    );
+    (await Promise.all(namespaces.map((one) => readItems<Value>(read, path.replace("*", one))))).flat();
   const group = "/apis/monitoring.coreos.com/v1/namespaces/*";
   const [serviceMonitors, podMonitors, services, pods] = await Promise.all([
     all<Omit<Monitor, "kind">>(`${group}/servicemonitors`),
