@@ -5,6 +5,7 @@ export type Fields = Readonly<Record<string, unknown>>;
 
 /** A container, and its path in the object. */
 export interface ContainerPlace {
+  readonly pod: PodPlace;
   readonly container: Fields;
   /** Path of the container in its object, such as `spec.template.spec.containers.web`. */
   readonly path: string;
@@ -78,16 +79,19 @@ export function podsOf(input: PolicyInput): PodPlace[] {
   });
 }
 
-export function containersOf({ spec, path }: PodPlace): ContainerPlace[] {
+export function containersOf(pod: PodPlace): ContainerPlace[] {
   const read = (field: "initContainers" | "containers") =>
-    listOf(spec[field]).map((value) => {
+    listOf(pod.spec[field]).map((value) => {
       const container = mapOf(value);
       // An init container that is always restarted is a sidecar: it runs as long as the pod does.
       const init = field === "initContainers" && container["restartPolicy"] !== "Always";
-      return { container, path: `${path}.${field}.${textOf(container["name"]) ?? "?"}`, init };
+      return { pod, container, path: `${pod.path}.${field}.${textOf(container["name"]) ?? "?"}`, init };
     });
   return [...read("initContainers"), ...read("containers")];
 }
+
+/** The containers of all pods. */
+export const allContainers = (input: PolicyInput): ContainerPlace[] => podsOf(input).flatMap(containersOf);
 
 export function finding(object: PolicyObject, field: string, text: string): Finding {
   return { object: nameOf(object), field, text };

@@ -19,17 +19,11 @@ export const noWildcardAccess: StackRule = {
 function roleFindings(role: PolicyObject): Finding[] {
   return listOf(role["rules"]).flatMap((value, index) => {
     const rule = mapOf(value);
-    const wild = ["apiGroups", "resources", "verbs", "nonResourceURLs"].flatMap((field) =>
-      listOf(rule[field]).includes("*")
-        ? [
-            finding(
-              role,
-              `rules.${index}.${field}`,
-              `is ${show(rule[field])}, but a role must list what it allows; list only what is used`,
-            ),
-          ]
-        : [],
-    );
+    const wild = ["apiGroups", "resources", "verbs", "nonResourceURLs"].flatMap((field) => {
+      if (!listOf(rule[field]).includes("*")) return [];
+      const text = `is ${show(rule[field])}, but a role must list what it allows; list only what is used`;
+      return [finding(role, `rules.${index}.${field}`, text)];
+    });
     const rising = listOf(rule["verbs"]).filter((verb) => risingVerbs.includes(String(verb)));
     if (rising.length === 0) return wild;
     const text = `has ${show(rising)}, which allows privilege escalation; remove it`;

@@ -4,6 +4,7 @@ import { listOf, mapOf } from "../../plan/texts/index.ts";
 
 /** A range with a shorter prefix is not a specific destination, but a large part of the Internet. */
 const leastPrefix = 8;
+const tooLarge = `but the largest allowed range is /${leastPrefix}; list the ranges of the destinations`;
 
 export const defaultDeny: StackRule = {
   name: "default-deny",
@@ -75,42 +76,24 @@ function policyFindings(policy: PolicyObject): Finding[] {
     return listOf(to).flatMap((peer) => {
       const cidr = at(peer, "ipBlock", "cidr");
       if (typeof cidr !== "string" || prefixOf(cidr) >= leastPrefix) return [];
-      return [
-        finding(
-          policy,
-          field,
-          `is ${show(cidr)}, but the largest allowed range is /${leastPrefix}; list the ranges of the destinations`,
-        ),
-      ];
+      return [finding(policy, field, `is ${show(cidr)}, ${tooLarge}`)];
     });
   });
 }
 
 function entryFindings(entry: PolicyObject): Finding[] {
-  const spec = mapOf(entry["spec"]);
+  const { hosts, addresses, ports, exportTo } = mapOf(entry["spec"]);
   const found: Finding[] = [];
-  for (const host of listOf(spec["hosts"]))
-    if (String(host).startsWith("*"))
-      found.push(finding(entry, "spec.hosts", `has ${show(host)}, but wildcards are not allowed; list each host`));
-  for (const address of listOf(spec["addresses"]))
-    if (prefixOf(String(address)) < leastPrefix)
-      found.push(
-        finding(
-          entry,
-          "spec.addresses",
-          `has ${show(address)}, but the largest allowed range is /${leastPrefix}; list the ranges of the destinations`,
-        ),
-      );
-  if (listOf(spec["ports"]).length === 0)
-    found.push(finding(entry, "spec.ports", "is empty, which allows all ports; list them"));
-  const exported = listOf(spec["exportTo"]);
-  if (exported.length === 0 || exported.includes("*"))
-    found.push(
-      finding(
-        entry,
-        "spec.exportTo",
-        `is ${show(spec["exportTo"])}, but an entry must only be exported to namespaces that need it; set it to ["."]`,
-      ),
+  const tell = (field: string, text: string) => found.push(finding(entry, `spec.${field}`, text));
+  for (const host of listOf(hosts))
+    if (String(host).startsWith("*")) tell("hosts", `has ${show(host)}, but wildcards are not allowed; list each host`);
+  for (const address of listOf(addresses))
+    if (prefixOf(String(address)) < leastPrefix) tell("addresses", `has ${show(address)}, ${tooLarge}`);
+  if (listOf(ports).length === 0) tell("ports", "is empty, which allows all ports; list them");
+  if (listOf(exportTo).length === 0 || listOf(exportTo).includes("*"))
+    tell(
+      "exportTo",
+      `is ${show(exportTo)}, but an entry must only be exported to namespaces that need it; set it to ["."]`,
     );
   return found;
 }

@@ -1,66 +1,56 @@
 import { listOf, mapOf, secretIn, secretName } from "../../plan/texts/index.ts";
-import { containersOf, finding, objectsOf, podsOf, textOf } from "../object-fields.ts";
-import type { Finding, PolicyInput, StackRule } from "../rule-types.ts";
+import { allContainers, type ContainerPlace, finding, objectsOf, textOf } from "../object-fields.ts";
+import type { Finding, PolicyObject, StackRule } from "../rule-types.ts";
 
 export const noPlainSecrets: StackRule = {
   name: "no-plain-secrets",
   scope: "object",
   description:
     "Secret values are only in Secrets: never in a pod's environment variables or arguments, nor in a ConfigMap.",
-  check: (input) => [...configMapFindings(input), ...podFindings(input)],
+  check: (input) => [
+    ...objectsOf(input, "ConfigMap").flatMap(configMapFindings),
+    ...allContainers(input).flatMap((place) => [...variableFindings(place), ...commandFindings(place)]),
+  ],
 };
 
-function configMapFindings(input: PolicyInput): Finding[] {
-  return objectsOf(input, "ConfigMap").flatMap((map) =>
-    Object.entries(mapOf(map["data"])).flatMap(([key, value]) => {
-      const text = textOf(value) ?? "";
-      const what = secretIn(text) ?? (secretName.test(key) && isLiteral(text) ? "a secret by its name" : undefined);
-      if (what === undefined) return [];
-      return [
-        finding(
-          map,
-          `data["${key}"]`,
-          `contains ${what}, but ConfigMaps are widely readable; move it to a Secret and mount that`,
-        ),
-      ];
-    }),
-  );
+const byName = "a secret by its name";
+
+/** The kind of secret that a named value is; undefined if it is none. */
+function secretOf(name: string, value: unknown): string | undefined {
+  const text = textOf(value) ?? "";
+  return secretIn(text) ?? (secretName.test(name) && isLiteral(text) ? byName : undefined);
 }
 
-function podFindings(input: PolicyInput): Finding[] {
-  return podsOf(input).flatMap((pod) =>
-    containersOf(pod).flatMap(({ container, path }) => [
-      ...listOf(container["env"]).flatMap((entry) => {
-        const { name, value } = mapOf(entry);
-        const text = textOf(value) ?? "";
-        const what =
-          secretIn(text) ?? (secretName.test(String(name)) && isLiteral(text) ? "a secret by its name" : undefined);
-        if (what === undefined) return [];
-        const fix = "take it from a Secret with valueFrom.secretKeyRef";
-        return [
-          finding(
-            pod.object,
-            `${path}.env.${String(name)}`,
-            `contains ${what} in plain text, visible to everyone who can view pods; ${fix}`,
-          ),
-        ];
-      }),
-      ...["command", "args"].flatMap((field) => {
-        const parts = listOf(container[field]).map((part) => textOf(part) ?? "");
-        const what =
-          parts.map(secretIn).find((one) => one !== undefined) ??
-          (parts.some((part, index) => isSecretOption(part, parts[index + 1])) ? "a secret by its name" : undefined);
-        if (what === undefined) return [];
-        return [
-          finding(
-            pod.object,
-            `${path}.${field}`,
-            `contains ${what}, which is visible to all processes on the node; read it from a mounted Secret`,
-          ),
-        ];
-      }),
-    ]),
-  );
+function configMapFindings(map: PolicyObject): Finding[] {
+  return Object.entries(mapOf(map["data"])).flatMap(([key, value]) => {
+    const what = secretOf(key, value);
+    if (what === undefined) return [];
+    const text = `contains ${what}, but ConfigMaps are widely readable; move it to a Secret and mount that`;
+    return [finding(map, `data["${key}"]`, text)];
+  });
+}
+
+function variableFindings({ pod, container, path }: ContainerPlace): Finding[] {
+  return listOf(container["env"]).flatMap((entry) => {
+    const { name, value } = mapOf(entry);
+    const what = secretOf(String(name), value);
+    if (what === undefined) return [];
+    const fix = "take it from a Secret with valueFrom.secretKeyRef";
+    const text = `contains ${what} in plain text, visible to everyone who can view pods; ${fix}`;
+    return [finding(pod.object, `${path}.env.${String(name)}`, text)];
+  });
+}
+
+function commandFindings({ pod, container, path }: ContainerPlace): Finding[] {
+  return ["command", "args"].flatMap((field) => {
+    const parts = listOf(container[field]).map((part) => textOf(part) ?? "");
+    const what =
+      parts.map(secretIn).find((one) => one !== undefined) ??
+      (parts.some((part, index) => isSecretOption(part, parts[index + 1])) ? byName : undefined);
+    if (what === undefined) return [];
+    const text = `contains ${what}, which is visible to all processes on the node; read it from a mounted Secret`;
+    return [finding(pod.object, `${path}.${field}`, text)];
+  });
 }
 
 /** `--password=x`, or `--password` before `x`. */

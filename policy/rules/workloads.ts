@@ -1,4 +1,4 @@
-import { at, containersOf, type Fields, finding, nameOf, objectsOf, podsOf, show } from "../object-fields.ts";
+import { allContainers, at, type Fields, finding, nameOf, objectsOf, podsOf, show } from "../object-fields.ts";
 import type { Finding, PolicyInput, PolicyObject, StackRule } from "../rule-types.ts";
 import { listOf, mapOf } from "../../plan/texts/index.ts";
 
@@ -13,22 +13,14 @@ export const resources: StackRule = {
   name: "resources",
   scope: "object",
   description: "Every container has CPU and memory requests and a memory limit, so that no pod can starve another.",
-  check: (input) =>
-    podsOf(input).flatMap((pod) =>
-      containersOf(pod).flatMap(({ container, path }) =>
-        needed.flatMap(([kind, resource]) =>
-          at(container, "resources", kind, resource) === undefined
-            ? [
-                finding(
-                  pod.object,
-                  `${path}.resources.${kind}.${resource}`,
-                  "is missing, but each container needs requests of cpu and memory and a limit of memory; set it",
-                ),
-              ]
-            : [],
-        ),
-      ),
-    ),
+  check: (input) => {
+    const text = "is missing, but each container needs requests of cpu and memory and a limit of memory; set it";
+    return allContainers(input).flatMap(({ pod, container, path }) =>
+      needed
+        .filter(([kind, resource]) => at(container, "resources", kind, resource) === undefined)
+        .map(([kind, resource]) => finding(pod.object, `${path}.resources.${kind}.${resource}`, text)),
+    );
+  },
 };
 
 const probeFields = ["readinessProbe", "livenessProbe"] as const;
@@ -37,27 +29,16 @@ export const probes: StackRule = {
   name: "probes",
   scope: "object",
   description: "Containers with ports have readiness and liveness probes.",
-  check: (input) =>
-    podsOf(input)
-      .filter(({ serves }) => serves)
-      .flatMap((pod) =>
-        containersOf(pod)
-          // A container without a port serves no requests.
-          .filter(({ container, init }) => !init && listOf(container["ports"]).length > 0)
-          .flatMap(({ container, path }) =>
-            probeFields.flatMap((field) =>
-              container[field] === undefined
-                ? [
-                    finding(
-                      pod.object,
-                      `${path}.${field}`,
-                      "is missing, but containers with ports need a readinessProbe and a livenessProbe; add one with httpGet, tcpSocket, grpc or exec",
-                    ),
-                  ]
-                : [],
-            ),
-          ),
-      ),
+  check: (input) => {
+    const text =
+      "is missing, but containers with ports need a readinessProbe and a livenessProbe; add one with httpGet, tcpSocket, grpc or exec";
+    return allContainers(input).flatMap(({ pod, container, path, init }) => {
+      // A container without a port serves no requests.
+      if (!pod.serves || init || listOf(container["ports"]).length === 0) return [];
+      const missing = probeFields.filter((field) => container[field] === undefined);
+      return missing.map((field) => finding(pod.object, `${path}.${field}`, text));
+    });
+  },
 };
 
 export const budgets: StackRule = {
