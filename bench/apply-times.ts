@@ -1,14 +1,15 @@
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse } from "yaml";
+import { shellQuote } from "../plan/texts/index.ts";
 import { toManifest } from "../engine/program/manifest.ts";
 import { tryRun } from "../machine/run.ts";
 import { toolPath } from "../local/tools.ts";
-import { kubeconfig } from "./local-cluster-times.ts";
 import { asAtFirst, byFirstRelease } from "./first-release.ts";
-import { type MeasuredCommand, type Medians, measure, runCommand, type Sample, summarize } from "./measure.ts";
+import { measure, type MeasuredCommand, type Medians, quorum, runCommand, type Sample, summarize } from "./measure.ts";
+import { kubeconfig } from "./monitoring-cluster.ts";
 import { countByKind, type ManifestObject } from "./manifest-objects.ts";
-import { benchDir, launcher } from "./bench-paths.ts";
+import { benchDir } from "./bench-paths.ts";
 import {
   cdk8s,
   growthRows,
@@ -20,7 +21,7 @@ import {
   sizesUpTo,
 } from "./render.ts";
 import { type BenchCluster, type BenchService, clusterNamespaces, generateServices } from "./generated-services.ts";
-import { type Row, toRow } from "./table.ts";
+import { comparedRows, type Row } from "./table.ts";
 
 const steps = ["diff", "first apply", "no-change apply"] as const;
 type Step = (typeof steps)[number];
@@ -47,40 +48,26 @@ export async function benchDelivery(options: RenderOptions): Promise<Row[]> {
   const { contexts } = parse(readFileSync(kubeconfig, "utf8")) as { contexts: { name: string }[] };
   const cluster: BenchCluster = { kubeconfig, context: contexts[0]?.name ?? "" };
   const model = await renderModel(cluster);
-  const results = new Map<Step, Map<number, Map<string, Medians>>>(steps.map((step) => [step, new Map()]));
+  const bySize = () => new Map<number, Map<string, Medians>>();
+  const results = { diff: bySize(), "first apply": bySize(), "no-change apply": bySize() };
   const rows: Row[] = [];
   for (const size of sizesUpTo(options.most)) {
     const { contestants, objects } = await prepareSize(size, cluster, model, options);
     const rounds = options.rounds ?? (size === 1000 ? 1 : 3);
+    const taken = new Map<string, Record<Step, Sample[]>>();
     for (const [name, contestant] of contestants) {
       options.log(`${size} services: ${rounds} rounds of ${name}`);
-      const figures = await benchContestant(name, contestant, rounds);
-      for (const step of steps) {
-        const ofStep = results.get(step);
-        ofStep?.set(size, (ofStep.get(size) ?? new Map<string, Medians>()).set(name, figures[step]));
-      }
+      taken.set(name, await benchContestant(name, contestant, rounds));
     }
     const note = `${countByKind(objects)}, of which no pod is scheduled; diff: of one service's change; quorum waits until all is ready, the others do not`;
-    for (const step of steps)
-      rows.push(...stepRows(size, step, results.get(step)?.get(size), step === "diff" ? note : undefined));
+    for (const step of steps) {
+      const figures = new Map([...taken].map(([name, samples]) => [name, summarize(samples[step])]));
+      results[step].set(size, figures);
+      const what = `${size.toLocaleString("en")} services, ${step}`;
+      rows.push(...comparedRows(what, figures, ours, step === "diff" ? { note } : {}));
+    }
   }
-  for (const step of steps)
-    rows.push(...growthRows(results.get(step) ?? new Map(), ours, `${step}, each further service`));
-  return rows;
-}
-
-function stepRows(
-  size: number,
-  step: Step,
-  figures: ReadonlyMap<string, Medians> | undefined,
-  note: string | undefined,
-): Row[] {
-  const own = figures?.get(ours)?.seconds ?? NaN;
-  return [...(figures ?? [])].map(([name, taken]) => ({
-    ...toRow(`${size.toLocaleString("en")} services, ${step}: ${name}`, taken),
-    ratio: taken.seconds / own,
-    note: name === ours ? note : undefined,
-  }));
+  return [...rows, ...steps.flatMap((step) => growthRows(results[step], ours, `${step}, each further service`))];
 }
 
 /** Always cleans up at the end. @throws if the diff does not show the change */
@@ -88,7 +75,7 @@ async function benchContestant(
   name: string,
   { commands, remove }: Contestant,
   rounds: number,
-): Promise<Record<Step, Medians>> {
+): Promise<Record<Step, Sample[]>> {
   const taken: Record<Step, Sample[]> = { diff: [], "first apply": [], "no-change apply": [] };
   for (let round = 0; round < rounds; round++) {
     try {
@@ -101,8 +88,7 @@ async function benchContestant(
       for (const command of remove) await tryRun(command.file, command.args, command.env ? { env: command.env } : {});
     }
   }
-  const entries = steps.map((step) => [step, summarize(taken[step])]);
-  return Object.fromEntries(entries) as Record<Step, Medians>;
+  return taken;
 }
 
 /** The services for a size, with a different greeting in the first. */
@@ -136,12 +122,12 @@ export async function prepareSize(
   const sweep = kube("delete", "namespace", ...clusterNamespaces, "--ignore-not-found");
   const contestants = new Map<string, Contestant>();
 
-  const byQuorum = (run: (args: readonly string[]) => MeasuredCommand): Contestant => {
+  const byQuorum = (run: typeof quorum): Contestant => {
     const command = (name: string, when: "before" | "after") =>
-      run([
+      run(
         ...[name, "--stack", stack, "--config-file", join(place(when), "stack.yaml")],
         ...["--engine", "direct", ...(name === "preview" ? [] : ["--timeout", "3600"])],
-      ]);
+      );
     return {
       commands: {
         "first apply": command("up", "before"),
@@ -151,15 +137,12 @@ export async function prepareSize(
       remove: [command("down", "before"), sweep],
     };
   };
-  contestants.set(
-    ours,
-    byQuorum((args) => ({ file: process.execPath, args: [launcher, ...args], worker: "cli.ts" })),
-  );
+  contestants.set(ours, byQuorum(quorum));
   const { first } = options;
   if ("path" in first)
     contestants.set(
       asAtFirst,
-      byQuorum((args) => byFirstRelease(first.path, args, kubectl)),
+      byQuorum((...args) => byFirstRelease(first.path, args, kubectl)),
     );
 
   const manifests = (when: "before" | "after", all: readonly ManifestObject[]) => {
@@ -177,14 +160,13 @@ export async function prepareSize(
     remove: [sweep],
   });
 
-  const synth = [before, after].map(({ commands }) => commands.get(cdk8s));
-  if (synth[0] !== undefined && synth[1] !== undefined) {
-    const [first, second] = [synth[0], synth[1]];
+  const [synth, synthChanged] = [before, after].map(({ commands }) => commands.get(cdk8s));
+  if (synth !== undefined && synthChanged !== undefined) {
     contestants.set("cdk8s synth and kubectl", {
       commands: {
-        "first apply": inTurn(first, apply(join(place("before"), "cdk8s"))),
-        "no-change apply": inTurn(first, apply(join(place("before"), "cdk8s"))),
-        diff: inTurn(second, diff(join(place("after"), "cdk8s"))),
+        "first apply": inTurn(synth, apply(join(place("before"), "cdk8s"))),
+        "no-change apply": inTurn(synth, apply(join(place("before"), "cdk8s"))),
+        diff: inTurn(synthChanged, diff(join(place("after"), "cdk8s"))),
       },
       remove: [sweep],
     });
@@ -210,8 +192,7 @@ export async function prepareSize(
 
 /** Chains two commands: the second runs if the first succeeds. */
 function inTurn(first: MeasuredCommand, second: MeasuredCommand): MeasuredCommand {
-  const quoted = ({ file, args }: MeasuredCommand) =>
-    [file, ...args].map((text) => `'${text.replaceAll("'", `'\\''`)}'`).join(" ");
+  const quoted = ({ file, args }: MeasuredCommand) => [file, ...args].map(shellQuote).join(" ");
   return {
     file: "/bin/sh",
     args: ["-c", `${quoted(first)} && ${quoted(second)}`],

@@ -1,10 +1,11 @@
 import { planControlPlane } from "../plan/control-plane/index.ts";
 import type { HostSettings, KubeadmSettings } from "../plan/control-plane/layout/index.ts";
+import type { Log } from "../engine/commands/common.ts";
 import { loadStack } from "../engine/stack/load-stack.ts";
 import { behindBalancer } from "../test/cluster/host-loss.ts";
 import { type OwnHosts, type OwnHostsOptions, withOwnHosts } from "../test/cluster/own-hosts.ts";
 import { beginByHand } from "./kubeadm-by-hand.ts";
-import { median } from "./measure.ts";
+import { median, timed } from "./measure.ts";
 import type { Row } from "./table.ts";
 
 const planRounds = 20;
@@ -12,15 +13,15 @@ const writers = 8;
 const writingMillis = 15_000;
 
 /** Measures planning, creation and writes for control planes of 1 and 3 local hosts. */
-export async function benchControlPlane(log: (line: string) => void): Promise<Row[]> {
+export async function benchControlPlane(log: Log): Promise<Row[]> {
   const three = behindBalancer("bench");
   const [name = "", address = ""] = Object.entries(three.hosts)[0] ?? [];
   const one: OwnHostsOptions = { name: "bench", hosts: { [name]: address } };
   const direct = { ...three, controlPlane: { endpoint: `${address}:6443` } };
   return [
     ...[10, 100, 1000].map(benchPlan),
-    ...(await benchHosts("1 host", one, one, log, async (own) => [await benchWrites("1 member", own, log)])),
-    ...(await benchHosts("3 hosts", three, direct, log, async (own) => [await benchWrites("3 members", own, log)])),
+    ...(await benchHosts("1 host", "1 member", one, one, log)),
+    ...(await benchHosts("3 hosts", "3 members", three, direct, log)),
   ];
 }
 
@@ -45,13 +46,13 @@ export function benchPlan(count: number): Row {
   });
 }
 
-/** Time from hosts without Kubernetes to Ready nodes, with `up` and with kubeadm by hand; then operations on the cluster of `up`. */
+/** Time from hosts without Kubernetes to Ready nodes, with `up` and with kubeadm by hand; then writes to the cluster of `up`. */
 async function benchHosts(
   what: string,
+  members: string,
   ours: OwnHostsOptions,
   theirs: OwnHostsOptions,
-  log: (line: string) => void,
-  more: (own: OwnHosts) => Promise<Row[]>,
+  log: Log,
 ): Promise<Row[]> {
   log(`kubeadm by hand on ${what}`);
   const byHand = await withOwnHosts(theirs, async (own) => timed(() => beginByHand(own)));
@@ -69,13 +70,13 @@ async function benchHosts(
         ratio: byHand / up,
         note: "without any of these; its endpoint is the first host",
       },
-      ...(await more(own)),
+      await benchWrites(members, own, log),
     ];
   });
 }
 
 /** Measures write throughput and latency with concurrent writers, each of which waits for its response. */
-async function benchWrites(what: string, own: OwnHosts, log: (line: string) => void): Promise<Row> {
+async function benchWrites(what: string, own: OwnHosts, log: Log): Promise<Row> {
   log(`writes with ${what}`);
   const all = await Promise.all(
     Array.from({ length: writers }, (_, index) => own.write({ namespace: `bench-${index}`, pauseMillis: 0 })),
@@ -90,12 +91,6 @@ async function benchWrites(what: string, own: OwnHosts, log: (line: string) => v
     remark: `${rate.toFixed(0)} writes/s`,
     note: `ConfigMaps through the endpoint by ${writers} clients at once, ${writingMillis / 1000} s; ${failed} calls failed`,
   });
-}
-
-async function timed(work: () => Promise<unknown>): Promise<number> {
-  const began = performance.now();
-  await work();
-  return (performance.now() - began) / 1000;
 }
 
 export function row(measurement: string, taken: readonly number[], more: Pick<Row, "remark" | "note"> = {}): Row {

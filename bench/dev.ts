@@ -5,12 +5,13 @@ import { join } from "node:path";
 import { parseDocument } from "yaml";
 import { registryPort } from "../local/local-registry.ts";
 import { dockerHost, toolPath } from "../local/tools.ts";
-import { stateDir } from "../machine/paths.ts";
 import { pause, runProcess } from "../machine/process.ts";
 import { provideBases } from "./dev-bases.ts";
-import { type BenchOptions, median, runCommand } from "./measure.ts";
+import { refuseWithoutCluster } from "./local-cluster-times.ts";
+import { type BenchOptions, median, quorum, runCommand } from "./measure.ts";
+import { kubeconfig } from "./monitoring-cluster.ts";
 import { launcher, root } from "./bench-paths.ts";
-import { type Row, time } from "./table.ts";
+import { type Row, spread, time } from "./table.ts";
 
 /** Typical starter apps, each with its source file and its dependency file, if any. */
 const apps = {
@@ -26,6 +27,7 @@ const answerSeconds = 300;
 
 /** Time from saving a change until the cluster serves it: with `npm run dev`, and manually with Docker and kubectl. */
 export async function benchDev({ rounds = 5, log }: BenchOptions): Promise<Row[]> {
+  refuseWithoutCluster();
   await provideBases(log);
   const rows: Row[] = [];
   for (const name of Object.keys(apps) as AppName[]) {
@@ -44,38 +46,29 @@ async function benchApp(name: AppName, rounds: number): Promise<Row[]> {
   const stackFile = join(root, `Pulumi.${stack}.yaml`);
   cpSync(join(import.meta.dirname, "apps", name), folder, { recursive: true });
   try {
-    await quorum("new", stack, "--from", folder);
-    const plain = await developed(stack, async (url) => {
-      const ours = await changes(name, folder, url, rounds);
-      return [...ours, ...(await changedDependency(name, folder, url))];
-    });
+    await runCommand(quorum("new", stack, "--from", folder));
+    const [ours, dependency] = await developed(
+      stack,
+      async (url) => [await changes(name, folder, url, rounds), await changedDependency(name, folder, url)] as const,
+    );
     const byHand = await changesByHand(name, folder, rounds);
     addVolume(stackFile);
     const withVolume = await developed(stack, (url) => changes(name, folder, url, rounds));
-    const [ours, ...dependency] = plain;
+    const manual = spread(`${name}: the same by docker build, docker push and kubectl set image`, byHand);
     return [
-      row(`${name}: a changed line runs`, ours),
-      row(`${name}: the same by docker build, docker push and kubectl set image`, byHand, ours),
-      row(`${name}: a changed line runs, with a volume`, withVolume[0]),
-      ...dependency.map((taken) => row(`${name}: a changed dependency runs`, taken)),
+      spread(`${name}: a changed line runs`, ours),
+      { ...manual, ratio: (manual.seconds ?? 0) / (median(ours) ?? 1) },
+      spread(`${name}: a changed line runs, with a volume`, withVolume),
+      ...(dependency.length === 0 ? [] : [spread(`${name}: a changed dependency runs`, dependency)]),
     ];
   } finally {
-    await quorum("down", "--stack", stack, "--yes").catch(() => undefined);
+    await runCommand(quorum("down", "--stack", stack, "--yes")).catch(() => undefined);
     // `down` keeps the volume, and the namespace with it.
-    const kubeconfig = join(stateDir, "dev.kubeconfig");
     await runProcess(await toolPath("kubectl"), ["--kubeconfig", kubeconfig, "delete", "namespace", stack]);
     rmSync(stackFile, { force: true });
     rmSync(join(folder, ".."), { recursive: true, force: true });
   }
 }
-
-function row(measurement: string, taken: readonly number[] = [], ours?: readonly number[]): Row {
-  const seconds = median(taken) ?? 0;
-  const range = [Math.min(...taken), Math.max(...taken)] as const;
-  return { measurement, seconds, range, ratio: ours && seconds / (median(ours) ?? 1) };
-}
-
-const quorum = (...args: string[]) => runCommand({ file: process.execPath, args: [launcher, ...args] });
 
 /** Runs `work` while `npm run dev` watches the stack's directory. */
 async function developed<Result>(stack: string, work: (url: string) => Promise<Result>): Promise<Result> {
@@ -125,7 +118,7 @@ const answers = async (url: string, text: string) => {
   return answer === text ? true : undefined;
 };
 
-async function changes(name: AppName, folder: string, url: string, rounds: number): Promise<number[][]> {
+async function changes(name: AppName, folder: string, url: string, rounds: number): Promise<number[]> {
   const taken: number[] = [];
   for (let round = 0; round < rounds; round++) {
     const began = performance.now();
@@ -136,10 +129,10 @@ async function changes(name: AppName, folder: string, url: string, rounds: numbe
     );
     taken.push((performance.now() - began) / 1000);
   }
-  return [taken];
+  return taken;
 }
 
-async function changedDependency(name: AppName, folder: string, url: string): Promise<number[][]> {
+async function changedDependency(name: AppName, folder: string, url: string): Promise<number[]> {
   const { dependency } = apps[name];
   if (dependency === undefined) return [];
   const file = join(folder, dependency.file);
@@ -150,7 +143,7 @@ async function changedDependency(name: AppName, folder: string, url: string): Pr
 /** The manual workflow without quorum, in a separate namespace. */
 async function changesByHand(name: AppName, folder: string, rounds: number): Promise<number[]> {
   const namespace = `bench-by-hand-${name}`;
-  const access = ["--kubeconfig", join(stateDir, "dev.kubeconfig")];
+  const access = ["--kubeconfig", kubeconfig];
   const host = await dockerHost();
   const env: Record<string, string> = host === undefined ? {} : { DOCKER_HOST: host };
   const [docker, kubectl] = [await toolPath("docker"), await toolPath("kubectl")];

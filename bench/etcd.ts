@@ -7,12 +7,13 @@ import { backup } from "../components/programs/etcd-care/backup.mjs";
 import { chooseArchive, drill, sourceOf } from "../components/programs/etcd-care/drill.mjs";
 import { bump, etcdClient, scratchEtcd } from "../components/programs/etcd-care/etcd.mjs";
 import { archivesOf, openStore } from "../components/programs/etcd-care/store.mjs";
+import type { Log } from "../engine/commands/common.ts";
 import { ensurePart } from "../local/toolchain/index.ts";
 import { programs, RealEtcd } from "../test/components/care/real-etcd.ts";
 import { freePort } from "../test/free-port.ts";
-import { type BenchOptions, median } from "./measure.ts";
+import { type BenchOptions, median, timed } from "./measure.ts";
 import { benchDir } from "./bench-paths.ts";
-import type { Row } from "./table.ts";
+import { type Row, spread } from "./table.ts";
 
 const sizes = [10_000, 100_000];
 /** Roughly the size of a Kubernetes object. */
@@ -28,7 +29,7 @@ export async function benchEtcd({ rounds = usualRounds, log }: BenchOptions): Pr
   return rows;
 }
 
-async function benchSize(keys: number, rounds: number, log: (line: string) => void): Promise<Row[]> {
+async function benchSize(keys: number, rounds: number, log: Log): Promise<Row[]> {
   mkdirSync(benchDir, { recursive: true });
   const folder = mkdtempSync(join(benchDir, "etcd-"));
   const etcd = await RealEtcd.start(1, ["--max-txn-ops=2000"]);
@@ -41,11 +42,7 @@ async function benchSize(keys: number, rounds: number, log: (line: string) => vo
     const world = await worldOf(etcd, folder);
     const taken = new Map<string, number[]>();
     for (let round = 0; round < rounds; round += 1) {
-      for (const [name, work] of world.contestants) {
-        const began = performance.now();
-        await work();
-        taken.set(name, [...(taken.get(name) ?? []), (performance.now() - began) / 1000]);
-      }
+      for (const [name, work] of world.contestants) taken.set(name, [...(taken.get(name) ?? []), await timed(work)]);
     }
     return rowsOf(keys, taken, statSync(world.snapshot).size);
   } finally {
@@ -144,9 +141,7 @@ function rowsOf(keys: number, taken: ReadonlyMap<string, readonly number[]>, byt
     [ourDrill, undefined],
   ]);
   return [...taken].map(([name, each], index): Row => ({
-    measurement: `${keys.toLocaleString("en")} keys: ${name}`,
-    seconds: of(name),
-    range: [Math.min(...each), Math.max(...each)],
+    ...spread(`${keys.toLocaleString("en")} keys: ${name}`, each),
     ratio: ratios.get(name),
     remark:
       index === 0

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { parse, stringify } from "yaml";
 import { checkOutRelease } from "../test/soak/first-release.ts";
 import { runCommand } from "./measure.ts";
-import { type Cluster, namespace as monitoring, stack } from "./monitoring-cluster.ts";
+import { type Cluster, namespace as monitoring, readStackDocument, stack } from "./monitoring-cluster.ts";
 import { benchDir, root } from "./bench-paths.ts";
 
 /** Workloads that are compared. */
@@ -47,9 +47,7 @@ export async function renderDev(commit?: string): Promise<Manifest[]> {
   rmSync(work, { recursive: true, force: true });
   const checkout = commit === undefined ? root : join(work, "checkout");
   if (commit !== undefined) checkOutRelease(checkout, commit);
-  const document = parse(readFileSync(join(checkout, `Pulumi.${stack}.yaml`), "utf8")) as {
-    config: Record<string, object>;
-  };
+  const document = readStackDocument<Record<string, object>>(checkout);
   Object.assign(document.config["quorum:monitoring"] ?? {}, { grafana: { enabled: false } });
   const [file, out] = [`${work}.yaml`, join(work, "rendered")];
   writeFileSync(file, stringify(document));
@@ -63,14 +61,8 @@ export async function renderDev(commit?: string): Promise<Manifest[]> {
 export async function copiesOf(rendered: readonly Manifest[], namespace: string, cluster: Cluster): Promise<object[]> {
   const names = [...compared, logStore];
   const metadata = (name: string) => ({ name, namespace, labels: { ...labels, copy: name } });
-  const answer = await cluster.kubectl([
-    "get",
-    "deployments,statefulsets,daemonsets",
-    "--all-namespaces",
-    "-o",
-    "json",
-  ]);
-  const live = (JSON.parse(answer) as { items: Manifest[] }).items;
+  const kinds = "deployments,statefulsets,daemonsets";
+  const { items: live } = await cluster.get<{ items: Manifest[] }>(kinds, "--all-namespaces");
   const isCopied = (one: Manifest) => names.includes(one.metadata.name) && one.spec?.template !== undefined;
   const pods = rendered.filter(isCopied).map((one) => {
     const { name, namespace: home } = one.metadata;

@@ -3,12 +3,12 @@ import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import type { Log } from "../engine/commands/common.ts";
 import { buildLibrary } from "../engine/library/build-library.ts";
 import { run } from "../machine/run.ts";
 import { root } from "./bench-paths.ts";
+import { timed } from "./measure.ts";
 import { type Row, time } from "./table.ts";
-
-type Log = (line: string) => void;
 
 /** Runs the example with mocks, and prints its output. */
 const runExample = `
@@ -53,9 +53,7 @@ async function install(name: string, source: string, peers: string, log: Log): P
   const program = `${peers}-${name === "Git" ? "git" : "archive"}`;
   cpSync(peers, program, { recursive: true, verbatimSymlinks: true });
   const before = sizeOf(program);
-  const began = performance.now();
-  await npm(["install", source], program);
-  const seconds = (performance.now() - began) / 1000;
+  const seconds = await timed(() => npm(["install", source], program));
   const added = sizeOf(program) - before;
   const own = sizeOf(join(program, "node_modules", "quorum"));
   const output = await run(process.execPath, ["--input-type=module", "--eval", runExample], { cwd: program });

@@ -1,21 +1,19 @@
-import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { parse, stringify } from "yaml";
+import { stringify } from "yaml";
 import { toManifest } from "../engine/program/manifest.ts";
 import { workspace } from "../engine/stack/load-stack.ts";
 import { readUnavailable } from "../engine/stack/unavailable.ts";
 import { hostState, madeHosts } from "../local/hosts.ts";
-import { stateDir } from "../machine/paths.ts";
 import { toolPath } from "../local/tools.ts";
-import { type BenchOptions, type MeasuredCommand, measureInTurn, runCommand } from "./measure.ts";
+import { type BenchOptions, type MeasuredCommand, measureInTurn, quorum, runCommand } from "./measure.ts";
+import { kubeconfig, readStackDocument, stack } from "./monitoring-cluster.ts";
 import { countByKind, type ManifestObject, readManifests } from "./manifest-objects.ts";
-import { benchDir, launcher, root } from "./bench-paths.ts";
-import { type Row, toRow } from "./table.ts";
+import { benchDir } from "./bench-paths.ts";
+import type { Row } from "./table.ts";
 
-const stack = "dev";
 /** Target duration of a no-op `up` on 2 cores. */
 const aimedSeconds = 5;
-export const kubeconfig = join(stateDir, `${stack}.kubeconfig`);
 const manifestsFile = join(benchDir, "cluster-objects.yaml");
 
 /** Why the local cluster cannot be measured now; undefined when it can. */
@@ -61,11 +59,12 @@ export async function benchCluster({ rounds = 5, log }: BenchOptions): Promise<R
     },
     [names.kubectl]: { note: `as a dry run on the server, of ${countByKind(objects)}` },
   };
-  return [...figures].map(([name, taken]) => ({ ...toRow(name, taken), ratio: taken.seconds / own, ...about[name] }));
-}
-
-function quorum(...args: string[]): MeasuredCommand {
-  return { file: process.execPath, args: [launcher, ...args], worker: "cli.ts" };
+  return [...figures].map(([name, taken]) => ({
+    measurement: name,
+    ...taken,
+    ratio: taken.seconds / own,
+    ...about[name],
+  }));
 }
 
 /** Renders the stack into a single file for kubectl. */
@@ -80,9 +79,7 @@ async function renderAsStarted(): Promise<ManifestObject[]> {
 
 /** The stack file as `up` reads it on local hosts: without components whose image is unavailable on this machine. */
 function asStarted(): string {
-  const document = parse(readFileSync(join(root, `Pulumi.${stack}.yaml`), "utf8")) as {
-    config: { "quorum:images": { unavailable?: string[] } };
-  };
+  const document = readStackDocument<{ "quorum:images": { unavailable?: string[] } }>();
   const images = document.config["quorum:images"];
   images.unavailable = [...(images.unavailable ?? []), ...readUnavailable(workspace, stack)];
   const file = join(benchDir, "cluster.yaml");

@@ -1,13 +1,14 @@
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { basename, join } from "node:path";
 import { pathToFileURL } from "node:url";
+import type { Log } from "../engine/commands/common.ts";
 import { lastLines, type ProcessResult, runProcess } from "../machine/process.ts";
-import { benchDir, root } from "./bench-paths.ts";
+import { benchDir, launcher, root } from "./bench-paths.ts";
 
 export interface BenchOptions {
   /** Number of repetitions; for `idle`, minutes. @default that of the benchmark */
   readonly rounds: number | undefined;
-  readonly log: (line: string) => void;
+  readonly log: Log;
 }
 
 /** A command whose run is measured. */
@@ -42,6 +43,18 @@ interface WorkerReport {
 const reportsFile = join(benchDir, "reports.jsonl");
 const preload = pathToFileURL(join(import.meta.dirname, "report-process.js")).href;
 
+/** A command of this checkout, as `npm run` starts it. */
+export function quorum(...args: readonly string[]): MeasuredCommand {
+  return { file: process.execPath, args: [launcher, ...args], worker: "cli.ts" };
+}
+
+/** Duration of some work in seconds. */
+export async function timed(work: () => unknown): Promise<number> {
+  const began = performance.now();
+  await work();
+  return (performance.now() - began) / 1000;
+}
+
 /** Runs a command once. @throws with the last lines of its output if it fails */
 export async function runCommand(command: MeasuredCommand): Promise<ProcessResult> {
   const result = await runProcess(command.file, command.args, { cwd: root, env: command.env ?? {} });
@@ -54,9 +67,7 @@ export async function measure(command: MeasuredCommand): Promise<Sample> {
   rmSync(reportsFile, { force: true });
   const options = `${process.env["NODE_OPTIONS"] ?? ""} --import=${preload}`.trim();
   const reporting = command.worker === undefined ? {} : { NODE_OPTIONS: options, QUORUM_BENCH_REPORTS: reportsFile };
-  const began = performance.now();
-  await runCommand({ ...command, env: { ...command.env, ...reporting } });
-  const seconds = (performance.now() - began) / 1000;
+  const seconds = await timed(() => runCommand({ ...command, env: { ...command.env, ...reporting } }));
   const worker = readReports().find(({ script }) => basename(script) === command.worker);
   return {
     seconds,
@@ -74,9 +85,8 @@ function readReports(): WorkerReport[] {
 
 /** Median of each value over several samples. */
 export interface Medians extends Sample {
-  readonly rounds: number;
-  readonly fastestSeconds: number;
-  readonly slowestSeconds: number;
+  /** Fastest and slowest round. */
+  readonly range: readonly [number, number];
 }
 
 /** Interleaves the commands' runs, so that temporary load on the machine affects all of them equally. */
@@ -98,9 +108,7 @@ export function summarize(samples: readonly Sample[]): Medians {
     inProcessSeconds: median(samples.map((sample) => sample.inProcessSeconds)),
     peakMiB: median(samples.map((sample) => sample.peakMiB)),
     cpuSeconds: median(samples.map((sample) => sample.cpuSeconds)),
-    rounds: samples.length,
-    fastestSeconds: Math.min(...seconds),
-    slowestSeconds: Math.max(...seconds),
+    range: [Math.min(...seconds), Math.max(...seconds)],
   };
 }
 

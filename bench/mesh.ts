@@ -3,11 +3,12 @@ import { refuseForeignBridge } from "../local/network.ts";
 import { type OwnHosts, withOwnHosts } from "../test/cluster/own-hosts.ts";
 import { declared, Msgd, pay, PayChain, paySections, times } from "../test/cluster/pay-chain.ts";
 import { mapValues } from "../plan/texts/index.ts";
+import type { Log } from "../engine/commands/common.ts";
 import { containersOf, cpuSeconds } from "./container-cpu.ts";
-import { type LoadResult, putLoad } from "./load.ts";
+import { putLoad } from "./load.ts";
 import { type BenchOptions, median, quantile } from "./measure.ts";
 import { benchRoutes } from "./mesh-routes.ts";
-import type { Row } from "./table.ts";
+import { type Row, spread } from "./table.ts";
 
 const perSecond = 200;
 const loadSeconds = 10;
@@ -84,7 +85,7 @@ interface Measured {
 /** Measured containers by role; a role that a route does not have uses no CPU time. */
 type Watched = Readonly<Record<keyof Measured["cpu"], string | undefined>>;
 
-async function benchLoads(own: OwnHosts, rounds: number, log: (line: string) => void): Promise<Row[]> {
+async function benchLoads(own: OwnHosts, rounds: number, log: Log): Promise<Row[]> {
   const ways = await Promise.all(
     [meshed, bare].map(async (way) => {
       const [caller, callee] = [await containersOf(own, way.from), await containersOf(own, way.to)];
@@ -107,15 +108,15 @@ async function benchLoads(own: OwnHosts, rounds: number, log: (line: string) => 
 
 type Cpu = Record<keyof Measured["cpu"], number>;
 
-/** CPU time of the containers during `work`, and its duration, in seconds. */
-async function cpuDuring(watched: Watched, work: () => Promise<unknown>): Promise<{ cpu: Cpu; seconds: number }> {
+/** CPU time of the containers during `work`, and its duration, in seconds, with its result. */
+async function cpuDuring<Result>(watched: Watched, work: () => Promise<Result>) {
   const look = () =>
     Object.entries(watched).map(([what, id]): [string, number] => [what, id === undefined ? 0 : cpuSeconds(id)]);
   const began = performance.now();
   const before = new Map(look());
-  await work();
+  const result = await work();
   const cpu = Object.fromEntries(look().map(([what, after]) => [what, after - (before.get(what) ?? 0)])) as Cpu;
-  return { cpu, seconds: (performance.now() - began) / 1000 };
+  return { result, cpu, seconds: (performance.now() - began) / 1000 };
 }
 
 async function loadOnce(
@@ -124,18 +125,10 @@ async function loadOnce(
   watched: Watched,
   idle: { readonly cpu: Cpu; readonly seconds: number },
 ): Promise<Measured> {
-  let result: LoadResult | undefined;
-  const { cpu, seconds } = await cpuDuring(watched, async () => {
-    result = await putLoad(own, {
-      from,
-      url: `http://${to}/health`,
-      perSecond,
-      seconds: loadSeconds,
-      warmUpSeconds,
-    });
-  });
-  if (result === undefined || result.seconds.length === 0)
-    throw new Error(`of the load from ${from} on ${to} no request was answered: ${JSON.stringify(result?.failed)}`);
+  const load = { from, url: `http://${to}/health`, perSecond, seconds: loadSeconds, warmUpSeconds };
+  const { result, cpu, seconds } = await cpuDuring(watched, () => putLoad(own, load));
+  if (result.seconds.length === 0)
+    throw new Error(`of the load from ${from} on ${to} no request was answered: ${JSON.stringify(result.failed)}`);
   const { sent, failed } = result;
   const perRequest = mapValues<number, number>(
     cpu,
@@ -187,7 +180,7 @@ export function loadRows(inMesh: readonly Measured[], outside: readonly Measured
 }
 
 /** Time from the start of an `up` that moves all requests to another version to the last response of the previous one. */
-async function benchShifts(own: OwnHosts, log: (line: string) => void): Promise<Row> {
+async function benchShifts(own: OwnHosts, log: Log): Promise<Row> {
   const chain = new PayChain(own);
   const [taken, ups]: [number[], number[]] = [[], []];
   let failed = 0;
@@ -225,8 +218,4 @@ async function upOnceWatched(own: OwnHosts): Promise<{ began: number; seconds: n
   const began = Date.now();
   const { seconds } = await own.up();
   return { began, seconds };
-}
-
-function spread(measurement: string, taken: readonly number[]): Row {
-  return { measurement, seconds: median(taken), range: [Math.min(...taken), Math.max(...taken)] };
 }

@@ -1,11 +1,18 @@
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { parse } from "yaml";
 import { runProcess } from "../machine/process.ts";
-import { stateDir } from "../machine/paths.ts";
+import { root, stateDir } from "../machine/paths.ts";
 
 export const stack = "dev";
 /** Namespace of the cluster's monitoring. */
 export const namespace = "monitoring";
-const kubeconfig = join(stateDir, `${stack}.kubeconfig`);
+export const kubeconfig = join(stateDir, `${stack}.kubeconfig`);
+
+/** The content of the stack's file in a checkout. */
+export function readStackDocument<Config>(checkout = root): { readonly config: Config } {
+  return parse(readFileSync(join(checkout, `Pulumi.${stack}.yaml`), "utf8")) as { config: Config };
+}
 
 export interface MetricSample {
   readonly labels: Readonly<Record<string, string>>;
@@ -29,6 +36,11 @@ export class Cluster {
     if (ended.code !== 0)
       throw new Error(`kubectl ${args.join(" ")} ended with exit code ${ended.code}\n${ended.stderr}`);
     return ended.stdout;
+  }
+
+  /** The objects that `kubectl get` returns for these arguments. */
+  async get<Found>(...args: readonly string[]): Promise<Found> {
+    return JSON.parse(await this.kubectl(["get", ...args, "-o", "json"])) as Found;
   }
 
   async vector(query: string, pod = "prometheus-0", place = namespace): Promise<MetricSample[]> {

@@ -1,4 +1,5 @@
 import { parse, stringify } from "yaml";
+import type { LiveConfigMap } from "../plan/cluster/index.ts";
 import { withoutKeys } from "../plan/texts/index.ts";
 import { type Cluster, namespace } from "./monitoring-cluster.ts";
 
@@ -10,15 +11,9 @@ export const podsNamespace = "bench-pods";
 
 /** A Prometheus with the same scrape jobs as the stack's, but with all series and without rules. */
 export async function peerObjects(cluster: Cluster): Promise<object> {
-  const { spec } = JSON.parse(
-    await cluster.kubectl(["get", "pod", "prometheus-0", "--namespace", namespace, "-o", "json"]),
-  ) as {
-    spec: { serviceAccountName: string; securityContext: object; containers: ServerContainer[] };
-  };
+  const { spec } = await cluster.get<ServerPod>("pod", "prometheus-0", "--namespace", namespace);
   const [server] = spec.containers.filter(({ name }) => name === "prometheus");
-  const { data } = JSON.parse(
-    await cluster.kubectl(["get", "configmap", "prometheus-config", "--namespace", namespace, "-o", "json"]),
-  ) as { data: Record<string, string> };
+  const { data = {} } = await cluster.get<LiveConfigMap>("configmap", "prometheus-config", "--namespace", namespace);
   const { global, scrape_configs } = parse(data["prometheus.yml"] ?? "") as {
     global: { scrape_interval: string };
     scrape_configs: Record<string, unknown>[];
@@ -70,17 +65,17 @@ export async function peerObjects(cluster: Cluster): Promise<object> {
   };
 }
 
-interface ServerContainer {
-  readonly name: string;
-  readonly image: string;
-  readonly securityContext: object;
+interface ServerPod {
+  readonly spec: {
+    readonly serviceAccountName: string;
+    readonly securityContext: object;
+    readonly containers: readonly { readonly name: string; readonly image: string; readonly securityContext: object }[];
+  };
 }
 
 /** The pause image, which every node has. */
 export async function pauseImage(cluster: Cluster): Promise<string> {
-  const { items } = JSON.parse(await cluster.kubectl(["get", "nodes", "-o", "json"])) as {
-    items: { status: { images: { names: string[] }[] } }[];
-  };
+  const { items } = await cluster.get<{ items: { status: { images: { names: string[] }[] } }[] }>("nodes");
   const names = items.flatMap(({ status }) => status.images.flatMap((image) => image.names));
   return names.find((name) => /\/pause[:@]/.test(name)) ?? "registry.k8s.io/pause:3.10.2";
 }

@@ -1,15 +1,16 @@
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { parse, stringify } from "yaml";
+import { stringify } from "yaml";
 import { sizeOf } from "../plan/monitoring/sizing/index.ts";
+import type { Log } from "../engine/commands/common.ts";
 import { toolPath } from "../local/tools.ts";
 import { refuseWithoutCluster } from "./local-cluster-times.ts";
-import { type BenchOptions, median, runCommand } from "./measure.ts";
-import { Cluster, namespace, type MetricSample, stack } from "./monitoring-cluster.ts";
+import { type BenchOptions, median, quorum, runCommand } from "./measure.ts";
+import { Cluster, type MetricSample, namespace, readStackDocument, stack } from "./monitoring-cluster.ts";
 import { morePods, pauseImage, peer, peerObjects, podObjects, podsNamespace } from "./monitoring-peer.ts";
-import { benchDir, launcher, root } from "./bench-paths.ts";
-import type { Row } from "./table.ts";
+import { benchDir, root } from "./bench-paths.ts";
+import { type Row, spread } from "./table.ts";
 
 /** Time until a one-minute rate reflects only the new state. */
 const settleSeconds = 90;
@@ -79,7 +80,7 @@ async function sizesOf(cluster: Cluster, pod: string): Promise<Sizes> {
 }
 
 /** Compares the stack's Prometheus with one that scrapes the same targets and keeps all series, before and after adding pods. */
-async function measureSizes(cluster: Cluster, log: (line: string) => void): Promise<Row[]> {
+async function measureSizes(cluster: Cluster, log: Log): Promise<Row[]> {
   const both = async () =>
     Promise.all([sizesOf(cluster, "prometheus-0"), sizesOf(cluster, peer), partsOf(cluster)] as const);
   try {
@@ -160,11 +161,7 @@ async function partsOf(cluster: Cluster): Promise<Row[]> {
 async function measureNewRule(cluster: Cluster, rounds: number): Promise<Row> {
   const rules = join(benchDir, "rules.yaml");
   const config = join(benchDir, "monitoring.yaml");
-  const up = (file?: string) =>
-    runCommand({
-      file: process.execPath,
-      args: [launcher, "up", "--stack", stack, ...(file === undefined ? [] : ["--config-file", file])],
-    });
+  const up = (...more: string[]) => runCommand(quorum("up", "--stack", stack, ...more));
   mkdirSync(benchDir, { recursive: true });
   const taken: { up: number; all: number }[] = [];
   try {
@@ -174,7 +171,7 @@ async function measureNewRule(cluster: Cluster, rounds: number): Promise<Row> {
       writeFileSync(rules, stringify({ groups: [group] }));
       writeFileSync(config, withRules(relative(root, rules)));
       const began = performance.now();
-      await up(config);
+      await up("--config-file", config);
       const applied = performance.now();
       while (Number.isNaN(await cluster.number(record))) {
         if (performance.now() - applied > 300_000) throw new Error(`${record} was not recorded within 5 minutes`);
@@ -188,17 +185,13 @@ async function measureNewRule(cluster: Cluster, rounds: number): Promise<Row> {
   }
   const all = taken.map((each) => each.all);
   return {
-    measurement: "a new rule, from `up` to its first sample",
-    seconds: median(all),
-    range: [Math.min(...all), Math.max(...all)],
+    ...spread("a new rule, from `up` to its first sample", all),
     remark: `of it ${median(taken.map((each) => each.up))?.toFixed(1)} s the up`,
   };
 }
 
 function withRules(file: string): string {
-  const document = parse(readFileSync(join(root, `Pulumi.${stack}.yaml`), "utf8")) as {
-    config: { "quorum:monitoring": { prometheus: { rules?: string[] } } };
-  };
+  const document = readStackDocument<{ "quorum:monitoring": { prometheus: { rules?: string[] } } }>();
   document.config["quorum:monitoring"].prometheus.rules = [file];
   return stringify(document);
 }

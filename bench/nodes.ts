@@ -3,12 +3,14 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parse, stringify } from "yaml";
 import { parts, ports } from "../plan/parts/index.ts";
+import type { Log } from "../engine/commands/common.ts";
 import { refuseForeignBridge } from "../local/network.ts";
 import { registryPort } from "../local/local-registry.ts";
 import { binaryPath } from "../local/toolchain/index.ts";
 import { type OwnHosts, withOwnHosts } from "../test/cluster/own-hosts.ts";
 import { stateDir, succeed } from "../test/cluster/quorum.ts";
 import { beginByHand } from "./kubeadm-by-hand.ts";
+import type { BenchOptions } from "./measure.ts";
 import { Cluster, namespace as monitoring } from "./monitoring-cluster.ts";
 import { namespace as load, podsPerNode, SimulatedNodes } from "./simulated-nodes.ts";
 import { formatReport, type Row } from "./table.ts";
@@ -26,7 +28,7 @@ const agents = "monitoring-agents";
  * Resource usage of the monitoring on an existing cluster that grows to 50 nodes: a kubeadm cluster with nodes
  * simulated by kwok, and a stack with default settings, which does not set the cluster's size.
  */
-export async function benchNodes({ log }: { readonly log: (line: string) => void }): Promise<Row[]> {
+export async function benchNodes({ log }: Pick<BenchOptions, "log">): Promise<Row[]> {
   await refuseForeignBridge();
   const options = { name, hosts: { [name]: "10.210.0.92" } };
   return withOwnHosts(
@@ -79,12 +81,7 @@ function writeStack(own: OwnHosts): string {
   return configFile;
 }
 
-async function measureSize(
-  own: OwnHosts,
-  nodes: SimulatedNodes,
-  count: number,
-  log: (line: string) => void,
-): Promise<Row[]> {
+async function measureSize(own: OwnHosts, nodes: SimulatedNodes, count: number, log: Log): Promise<Row[]> {
   log(`${count} nodes with ${podsPerNode} pods each`);
   await nodes.grow(count);
   const { stdout, stderr } = await succeed([

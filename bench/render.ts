@@ -2,7 +2,7 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { asAtFirst, byFirstRelease } from "./first-release.ts";
-import { type MeasuredCommand, type Medians, measureInTurn, runCommand } from "./measure.ts";
+import { type MeasuredCommand, measureInTurn, type Medians, quorum, runCommand } from "./measure.ts";
 import {
   countByKind,
   type ManifestObject,
@@ -10,7 +10,7 @@ import {
   readManifests,
   refuseOtherObjects,
 } from "./manifest-objects.ts";
-import { benchDir, launcher } from "./bench-paths.ts";
+import { benchDir } from "./bench-paths.ts";
 import {
   type BenchCluster,
   type BenchService,
@@ -18,7 +18,7 @@ import {
   generateServices,
   modelService,
 } from "./generated-services.ts";
-import { type Row, time, toRow } from "./table.ts";
+import { comparedRows, type Row, time } from "./table.ts";
 import { ofModelService, ofNoService, writeChart, writeObjectsModule } from "./templates.ts";
 import type { FoundTool } from "./peer-tools.ts";
 
@@ -76,9 +76,7 @@ function renderArguments(stack: string, out: string, configFile?: string): strin
   return ["render", "--stack", stack, ...config, "--out", out];
 }
 
-function renderCommand(...render: Parameters<typeof renderArguments>): MeasuredCommand {
-  return { file: process.execPath, args: [launcher, ...renderArguments(...render)], worker: "cli.ts" };
-}
+const renderCommand = (...render: Parameters<typeof renderArguments>) => quorum(...renderArguments(...render));
 
 /** Stack dev as each release ships it. */
 async function benchDev({ rounds = 5, first, log }: RenderOptions): Promise<Row[]> {
@@ -89,12 +87,7 @@ async function benchDev({ rounds = 5, first, log }: RenderOptions): Promise<Row[
   log("render of dev");
   for (const command of commands.values()) await runCommand(command);
   const figures = await measureInTurn(commands, rounds);
-  const own = figures.get(ours)?.seconds ?? NaN;
-  return [...figures].map(([name, taken]) => ({
-    ...toRow(`dev: ${name}`, taken),
-    ratio: taken.seconds / own,
-    note: name === ours ? countByKind(readManifests(out("dev"))) : undefined,
-  }));
+  return comparedRows("dev", figures, ours, { note: countByKind(readManifests(out("dev"))) });
 }
 
 /** The objects of the model service. */
@@ -176,7 +169,7 @@ export async function prepare(
   }
   if ("path" in options.helm) {
     writeChart(file("chart"), parts, services);
-    const template = helmCommand(options.helm.path, file("chart"));
+    const template = { file: options.helm.path, args: ["template", "bench", file("chart")], env: helmHome() };
     commands.set(helm, template);
     proofs.set(helm, () => runCommand(template).then(({ stdout }) => parseManifests(stdout)));
   }
@@ -187,10 +180,6 @@ export async function prepare(
   return { commands, proofs };
 }
 
-function helmCommand(path: string, chart: string): MeasuredCommand {
-  return { file: path, args: ["template", "bench", chart], env: helmHome() };
-}
-
 /** A separate Helm home, so that the user's repositories and plugins are not read. */
 export function helmHome(): Record<string, string> {
   const home = (name: string) => join(benchFolder(), "helm", name);
@@ -199,13 +188,10 @@ export function helmHome(): Record<string, string> {
 
 function sizeRows(size: number, objects: readonly ManifestObject[], figures: Results): Row[] {
   const own = figures.get(ours)?.seconds ?? NaN;
-  const floorSeconds = figures.get(floor)?.seconds ?? NaN;
-  return [...figures].map(([name, taken]) => ({
-    ...toRow(`${size.toLocaleString("en")} services: ${name}`, taken),
-    ratio: taken.seconds / own,
-    remark: name === ours ? ofFloor(size, own / floorSeconds) : undefined,
-    note: name === ours ? `${countByKind(objects)}; the peers make the same, field by field` : undefined,
-  }));
+  return comparedRows(`${size.toLocaleString("en")} services`, figures, ours, {
+    remark: ofFloor(size, own / (figures.get(floor)?.seconds ?? NaN)),
+    note: `${countByKind(objects)}; the peers make the same, field by field`,
+  });
 }
 
 function ofFloor(size: number, multiple: number): string {

@@ -1,6 +1,8 @@
 import { mkdirSync } from "node:fs";
+import { list } from "../plan/texts/index.ts";
 import { readWords } from "../engine/options/options.ts";
 import { benchCluster, clusterProblem, leftOutRow, refuseWithoutCluster } from "./local-cluster-times.ts";
+import type { BenchOptions } from "./measure.ts";
 import { benchControlPlane } from "./control-plane.ts";
 import { benchDelivery } from "./apply-times.ts";
 import { benchEtcd } from "./etcd.ts";
@@ -18,10 +20,25 @@ import { benchStart, type StartKind, startRows } from "./start.ts";
 import { formatReport, type Row } from "./table.ts";
 import { describeSurroundings, findCdk8s, findHelm, type FoundTool } from "./peer-tools.ts";
 
-const usage =
-  "npm run bench -- [render|delivery|cluster|control-plane|host-loss|etcd|mesh|monitoring|idle|nodes|start|dev|library] [--rounds N] [--most 10|100|1000] [--cold|--published]";
-
 const log = (line: string) => console.error(line);
+
+/** The benchmarks that compare with no other tool. */
+const withoutPeers: Readonly<Record<string, (options: Wanted & BenchOptions) => Promise<Row[]>>> = {
+  cluster: async (options) => [...(await benchCluster(options)), ...startRows()],
+  "control-plane": () => benchControlPlane(log),
+  "host-loss": benchHostLoss,
+  etcd: benchEtcd,
+  mesh: benchMesh,
+  monitoring: benchMonitoring,
+  idle: benchIdle,
+  nodes: benchNodes,
+  start: ({ start }) => benchStart({ kind: start, log }),
+  dev: benchDev,
+  library: () => benchLibrary(log),
+};
+
+const known = ["render", "delivery", ...Object.keys(withoutPeers)];
+const usage = `npm run bench -- [${known.join("|")}] [--rounds N] [--most 10|100|1000] [--cold|--published]`;
 
 interface Measured {
   readonly rows: readonly Row[];
@@ -74,46 +91,17 @@ function readArguments(argv: string[]): Wanted & { readonly part: string | undef
 }
 
 async function measurePart(part: string | undefined, wanted: Wanted): Promise<Measured> {
-  const { rounds, start } = wanted;
-  switch (part) {
-    case undefined:
-      return measureUsual(clusterProblem(), {
-        render: () => measureRender(wanted),
-        delivery: (peers) => benchDelivery({ ...peers, ...wanted, log }),
-        cluster: () => benchCluster({ rounds, log }),
-      });
-    case "render":
-      return measureRender(wanted);
-    case "delivery":
-      return measureDelivery(wanted);
-    case "cluster":
-      return { rows: [...(await benchCluster({ rounds, log })), ...startRows()], peers: {} };
-    case "control-plane":
-      return { rows: await benchControlPlane(log), peers: {} };
-    case "host-loss":
-      return { rows: await benchHostLoss({ rounds, log }), peers: {} };
-    case "etcd":
-      return { rows: await benchEtcd({ rounds, log }), peers: {} };
-    case "monitoring":
-      return { rows: await benchMonitoring({ rounds, log }), peers: {} };
-    case "idle":
-      return { rows: await benchIdle({ rounds, log }), peers: {} };
-    case "nodes":
-      return { rows: await benchNodes({ log }), peers: {} };
-    case "mesh":
-      return { rows: await benchMesh({ rounds, log }), peers: {} };
-    case "library":
-      return { rows: await benchLibrary(log), peers: {} };
-    case "start":
-      return { rows: await benchStart({ kind: start, log }), peers: {} };
-    case "dev":
-      refuseWithoutCluster();
-      return { rows: await benchDev({ rounds, log }), peers: {} };
-    default:
-      throw new Error(
-        `bench is asked for "${part}", but it knows render, delivery, cluster, control-plane, host-loss, etcd, mesh, monitoring, idle, nodes, start, dev and library; ${usage}`,
-      );
-  }
+  if (part === undefined)
+    return measureUsual(clusterProblem(), {
+      render: () => measureRender(wanted),
+      delivery: (peers) => benchDelivery({ ...peers, ...wanted, log }),
+      cluster: () => benchCluster({ ...wanted, log }),
+    });
+  if (part === "render") return measureRender(wanted);
+  if (part === "delivery") return measureDelivery(wanted);
+  const bench = Object.hasOwn(withoutPeers, part) ? withoutPeers[part] : undefined;
+  if (bench === undefined) throw new Error(`bench is asked for "${part}", but it knows ${list(known)}; ${usage}`);
+  return { rows: await bench({ ...wanted, log }), peers: {} };
 }
 
 interface UsualParts<Beside extends Measured> {

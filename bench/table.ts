@@ -1,4 +1,4 @@
-import type { Medians } from "./measure.ts";
+import { median, type Medians } from "./measure.ts";
 
 /** A row of the table. Missing results are omitted. */
 export interface Row {
@@ -16,9 +16,28 @@ export interface Row {
   readonly note?: string | undefined;
 }
 
-export function toRow(measurement: string, figures: Medians): Row {
-  const { seconds, inProcessSeconds, cpuSeconds, peakMiB, fastestSeconds, slowestSeconds } = figures;
-  return { measurement, seconds, inProcessSeconds, cpuSeconds, peakMiB, range: [fastestSeconds, slowestSeconds] };
+/** The median and the range of several durations. */
+export function spread(measurement: string, taken: readonly number[]): Row {
+  return { measurement, seconds: median(taken), range: [Math.min(...taken), Math.max(...taken)] };
+}
+
+/**
+ * A row for each compared tool, with its time as a multiple of quorum's.
+ *
+ * @param about additional fields of quorum's row
+ */
+export function comparedRows(
+  what: string,
+  figures: ReadonlyMap<string, Medians>,
+  ours: string,
+  about: Pick<Row, "remark" | "note">,
+): Row[] {
+  return [...figures].map(([name, taken]) => ({
+    measurement: `${what}: ${name}`,
+    ...taken,
+    ratio: taken.seconds / (figures.get(ours)?.seconds ?? NaN),
+    ...(name === ours && about),
+  }));
 }
 
 const columns: readonly { readonly title: string; readonly right: boolean; readonly cell: (row: Row) => string }[] = [
