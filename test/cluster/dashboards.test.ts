@@ -35,7 +35,6 @@ describe.skipIf(!isThere)("dashboards in a browser:", () => {
       /% errors\s+apps\/metricsdemo\s+[\d.]+ per second/,
     );
     const logs = `[...document.querySelectorAll("a")].filter(({ innerText }) => innerText.trim() === "Logs").map(({ href }) => decodeURIComponent(href))`;
-    // After a failed scrape of kube-state-metrics, the page lists no workloads until its next refresh.
     await expect
       .poll(() => page.read<string[]>(logs), { timeout: 60_000, interval: 500 })
       .toContainEqual(expect.stringMatching(/pod=~"metricsdemo-\[/));

@@ -1,3 +1,4 @@
+import { asOfScrape, lastScrape } from "./last-scrape.ts";
 import { prometheusUrl } from "./prometheus-url.tsx";
 
 /** One value of an instant query, with its labels. */
@@ -20,6 +21,12 @@ export async function ask(query: string): Promise<Sample[]> {
   if (answer.data === undefined)
     throw new Error(`Prometheus gives no answer: ${answer.error ?? `${response.status} ${response.statusText}`}`);
   return answer.data.result.map(({ metric, value: [, value] }) => ({ labels: metric, value: Number(value) }));
+}
+
+/** A function that returns the last known values of a metric of kube-state-metrics, all from the same scrape. */
+async function lastState(): Promise<(metric: string) => Promise<Sample[]>> {
+  const [scrape] = await ask(lastScrape);
+  return async (metric) => (scrape === undefined ? [] : ask(asOfScrape(metric, scrape.value)));
 }
 
 /** A workload of the cluster, and how many of its pods are ready. */
@@ -54,9 +61,10 @@ const kinds = [
 
 /** Unhealthy workloads first, then by name. */
 export async function workloads(): Promise<Workload[]> {
+  const stateOf = await lastState();
   const found = await Promise.all(
     kinds.map(async ({ kind, label, wanted, ready }) => {
-      const [all, there] = await Promise.all([ask(wanted), ask(ready)]);
+      const [all, there] = await Promise.all([stateOf(wanted), stateOf(ready)]);
       const keyOf = ({ labels }: Sample) => `${labels["namespace"]}/${labels[label]}`;
       const readyOf = new Map(there.map((sample) => [keyOf(sample), sample.value]));
       return all.map((sample): Workload => ({
@@ -76,9 +84,10 @@ export const isWell = ({ wanted, ready }: Workload): boolean => ready >= wanted;
 
 /** Load balancer addresses of Services of all stacks in the cluster, by namespace and name. */
 export async function addresses(): Promise<Readonly<Record<string, string>>> {
+  const stateOf = await lastState();
   const [opened, balanced] = await Promise.all([
-    ask("kube_service_annotations"),
-    ask("kube_service_status_load_balancer_ingress"),
+    stateOf("kube_service_annotations"),
+    stateOf("kube_service_status_load_balancer_ingress"),
   ]);
   const keyOf = ({ labels }: Sample) => `${labels["namespace"]}/${labels["service"]}`;
   const hosts = new Map(balanced.map((sample) => [keyOf(sample), sample.labels["hostname"] || sample.labels["ip"]]));
