@@ -1,5 +1,6 @@
-import { request as plainRequest } from "node:http";
+import { type IncomingMessage, request as plainRequest } from "node:http";
 import { request as secureRequest } from "node:https";
+import { text as textOf } from "node:stream/consumers";
 import { numberOf } from "../plan/mesh/routes/index.ts";
 import { parts } from "../plan/parts/index.ts";
 import { parseJson, withoutKubeconfig } from "../plan/texts/index.ts";
@@ -76,7 +77,7 @@ function forwardedPort(child: ReturnType<KubectlClient["start"]>): Promise<numbe
   });
 }
 
-function query(
+async function query(
   port: number,
   expression: string,
   { tls }: PrometheusPlace,
@@ -84,22 +85,16 @@ function query(
 ): Promise<unknown> {
   const path = `/api/v1/query?${new URLSearchParams({ query: expression }).toString()}`;
   const options = { host: "127.0.0.1", port, path, timeout: answerMilliseconds, agent: false as const };
-  return new Promise((resolve, reject) => {
+  const response = await new Promise<IncomingMessage>((resolve, reject) => {
     const request =
       tls === undefined
         ? plainRequest(options)
         : secureRequest({ ...options, servername: tls.serverName, ...(authority !== undefined && { ca: authority }) });
     request.once("timeout", () => request.destroy(new Error(`no answer within ${answerMilliseconds / 1000} s`)));
     request.once("error", reject);
-    request.once("response", (response) => {
-      let body = "";
-      response.setEncoding("utf8").on("data", (text: string) => (body += text));
-      response.once("error", reject);
-      response.once("end", () => {
-        if (response.statusCode === 200) resolve(parseJson(body, "Prometheus' answer"));
-        else reject(new Error(`it answered ${response.statusCode ?? 0}: ${body.slice(0, 200)}`));
-      });
-    });
-    request.end();
+    request.once("response", resolve).end();
   });
+  const body = await textOf(response);
+  if (response.statusCode !== 200) throw new Error(`it answered ${response.statusCode ?? 0}: ${body.slice(0, 200)}`);
+  return parseJson(body, "Prometheus' answer");
 }
