@@ -15,16 +15,22 @@ export const wholeRun = "QUORUM_TEST_WHOLE_RUN";
 const say = (text: string) => process.stderr.write(text);
 const sayLine = (line: string) => say(`${line}\n`);
 
+async function installAll(): Promise<void> {
+  await ensurePackages(sayLine);
+  await ensureCheckers(sayLine);
+  // For tests that open web pages.
+  await install(() => (findBrowser() === undefined ? ["chromium"] : []), sayLine);
+}
+
 /**
  * Builds the cluster binaries; unit tests check generated files with some of them, such as kubeadm and promtool. A
  * first build exceeds a test's timeout.
  */
 export async function prepare(): Promise<void> {
-  await ensurePackages(sayLine);
-  await ensureCheckers(sayLine);
   await chooseRelease(sayLine);
   const monitoring = ["prometheus", "alertmanager", "victoria-logs", "opentelemetry-collector"] as const;
-  await ensureParts(["kubernetes", "registry", "etcd", ...monitoring], sayLine);
+  // Compiling needs none of the packages.
+  await Promise.all([installAll(), ensureParts(["kubernetes", "registry", "etcd", ...monitoring], sayLine)]);
 }
 
 /** Builds the other binaries that check generated files. */
@@ -46,8 +52,6 @@ export async function bringUp(): Promise<void> {
   const started = await quorum(["start"], {}, say);
   writeFileSync(startRecord, JSON.stringify({ started, wasRunning } satisfies StartRecord));
   if (started.code !== 0) throw new Error(`npm start ended with ${started.code}\n${started.stdout}\n${started.stderr}`);
-  // For tests that open web pages.
-  await install(() => (findBrowser() === undefined ? ["chromium"] : []), sayLine);
   await ensureImages(["restic", "perl", "node", "haproxy", "keepalived"], sayLine);
 }
 
