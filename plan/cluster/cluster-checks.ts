@@ -1,7 +1,7 @@
 import { list, type Problem } from "../texts/index.ts";
 import type { PlatformName } from "../choices/index.ts";
 import type { ServiceKeys, Slice } from "../../config/schema/slice.ts";
-import { ciliumWarnings, type MeshNeeds, meshProblems } from "./mesh-fit.ts";
+import { ciliumWarnings, type MeshNeeds, meshProblems } from "./recorded-mesh.ts";
 import type { ClusterRecord } from "./record.ts";
 
 /** Service settings that depend on cluster features. */
