@@ -1,4 +1,4 @@
-import { isMapping, mapValues, type Problem } from "../plan/texts/index.ts";
+import { isMapping, listOf, mapValues, type Problem } from "../plan/texts/index.ts";
 import type { Mapping } from "../plan/objects/index.ts";
 import { respellResources } from "./resource-spelling.ts";
 
@@ -38,16 +38,14 @@ function inOneForm(at: string, name: string, value: unknown, written: Map<string
   if (name === "resources")
     return respellResources(value, (ours, theirs) => written.set(`${at}.${ours}`, `${at}.${theirs}`));
   if (name !== "versions") return value;
-  const versions = Object.entries(value).map(([version, one]) => {
-    if (!isMapping(one)) return [version, one] as const;
-    return [version, mapValues(one, (own, key) => inOneForm(`${at}.${version}.${key}`, key, own, written))] as const;
-  });
-  return Object.fromEntries(versions);
+  return mapValues(value, (one, version) =>
+    isMapping(one) ? mapValues(one, (own, key) => inOneForm(`${at}.${version}.${key}`, key, own, written)) : one,
+  );
 }
 
 /** Converts `[{ name: A, value: b }, A=b]`, the list forms of Kubernetes and Compose. */
 function variables(value: unknown): unknown {
-  const entries = asList(value)?.map((one): [string, unknown] | undefined => {
+  const entries = listOf(value).map((one): [string, unknown] | undefined => {
     if (typeof one === "string" && one.includes("=")) return splitAt(one, one.indexOf("="));
     if (!isMapping(one) || typeof one["name"] !== "string") return undefined;
     const { name, value: text, valueFrom } = one;
@@ -58,7 +56,7 @@ function variables(value: unknown): unknown {
 
 /** Converts `[8080, { name: metrics, port: 9090 }]`; an unnamed port is named after its number. */
 function namedPorts(value: unknown): unknown {
-  const entries = asList(value)?.map((one): [string, unknown] | undefined => {
+  const entries = listOf(value).map((one): [string, unknown] | undefined => {
     if (typeof one === "number") return [`port-${one}`, one];
     if (!isMapping(one)) return undefined;
     const port = one["port"] ?? one["containerPort"];
@@ -70,8 +68,8 @@ function namedPorts(value: unknown): unknown {
 }
 
 /** The entries as a mapping; undefined if one is invalid, or two have the same name. */
-function allNamed(entries: readonly ([string, unknown] | undefined)[] | undefined): Mapping | undefined {
-  if (entries === undefined || entries.length === 0) return undefined;
+function allNamed(entries: readonly ([string, unknown] | undefined)[]): Mapping | undefined {
+  if (entries.length === 0) return undefined;
   const named = entries.filter((one) => one !== undefined);
   const made = Object.fromEntries(named);
   return Object.keys(made).length === entries.length ? made : undefined;
@@ -96,5 +94,3 @@ function words(value: unknown): string {
 function splitAt(text: string, index: number): [string, string] {
   return [text.slice(0, index), text.slice(index + 1)];
 }
-
-const asList = (value: unknown): readonly unknown[] | undefined => (Array.isArray(value) ? value : undefined);

@@ -3,7 +3,7 @@ import { knownImage, type KnownImages } from "../plan/images/index.ts";
 import { answersHttp, homeOf, portsOf, serviceResources, withExposedPorts } from "../plan/workload/index.ts";
 import { placeOf } from "../plan/calls/index.ts";
 import { boundedName } from "../plan/platform/index.ts";
-import { mapValues } from "../plan/texts/index.ts";
+import { mapValues, present } from "../plan/texts/index.ts";
 import type { jobSchema } from "./schema/jobs.ts";
 import type { namespacesSchema } from "./schema/platform.ts";
 import type { serviceSchema } from "./schema/services.ts";
@@ -127,7 +127,7 @@ function byOrigin(volumes: GivenService["volumes"]) {
     {};
   for (const [name, volume] of Object.entries(volumes)) {
     const { mountPath, storageGiB, className, accessMode, readOnly, retain, backup, hostPath, ...sources } = volume;
-    const source = defined({
+    const source = present({
       ...sources,
       hostPath: typeof hostPath === "string" ? { path: hostPath } : hostPath,
     });
@@ -141,8 +141,3 @@ type Claim = Pick<
   GivenVolume,
   "mountPath" | "storageGiB" | "className" | "accessMode" | "readOnly" | "retain" | "backup"
 >;
-
-function defined<Value extends object>(value: Value): { [Key in keyof Value]: Exclude<Value[Key], undefined> } {
-  const entries = Object.entries(value).filter(([, one]) => one !== undefined);
-  return Object.fromEntries(entries) as { [Key in keyof Value]: Exclude<Value[Key], undefined> };
-}

@@ -1,4 +1,4 @@
-import { isMapping, kindOf, withoutKeys } from "../plan/texts/index.ts";
+import { isMapping, kindOf, listOf, mapOf, mapValues, withoutKeys } from "../plan/texts/index.ts";
 import type { DeliveryTool } from "../plan/choices/index.ts";
 
 /** Settings that override a stack file, depending on where it is run. */
@@ -45,7 +45,7 @@ export function applyOverrides(sections: Values, overrides: Overrides): Record<s
   if (overrides.allowsTags === true) result["quorum:images"] = { ...given(), digests: "allowed" };
   if (unavailableImages.length > 0) {
     const images = given();
-    const named = Array.isArray(images["unavailable"]) ? (images["unavailable"] as unknown[]) : [];
+    const named = listOf(images["unavailable"]);
     result["quorum:images"] = { ...images, unavailable: [...new Set([...named, ...unavailableImages])] };
   }
   return result;
@@ -54,15 +54,11 @@ export function applyOverrides(sections: Values, overrides: Overrides): Record<s
 /** Nodes on this machine have its architecture, regardless of those in other clusters. */
 function loadedImages(images: Record<string, unknown>): Record<string, unknown> {
   const platform = `linux/${process.arch === "x64" ? "amd64" : process.arch}`;
-  const builds = Object.entries(isMapping(images["builds"]) ? images["builds"] : {});
+  const builds = mapValues(mapOf(images["builds"]), (build) => (isMapping(build) ? { platform, ...build } : build));
   return {
     digests: "allowed",
     ...images,
-    ...(builds.length > 0 && {
-      builds: Object.fromEntries(
-        builds.map(([name, build]) => [name, isMapping(build) ? { platform, ...build } : build]),
-      ),
-    }),
+    ...(Object.keys(builds).length > 0 && { builds }),
   };
 }
 

@@ -1,4 +1,4 @@
-import { type Problem, secretIn, secretName } from "../plan/texts/index.ts";
+import { type Problem, secretIn, secretName, textsIn } from "../plan/texts/index.ts";
 import type { StoredConfig, ValuePath } from "./encrypted.ts";
 import { isSecretItself } from "./secret-keys.ts";
 
@@ -12,9 +12,9 @@ export function plainSecrets({ raw, secretSections, encrypted }: StoredConfig): 
     secretSections.includes(place[0] ?? "") &&
     (encrypted === undefined || encrypted.some((path) => path.every((key, index) => key === place[index])));
   return textsIn(raw)
-    .filter(({ place, text }) => isSecret(place, text) && !isEncrypted(place))
-    .map(({ place }) => ({
-      key: `quorum:${place.join(".")}`,
+    .filter(({ path, text }) => isSecret(path, text) && !isEncrypted(path))
+    .map(({ path }) => ({
+      key: `quorum:${path.join(".")}`,
       text: "is a secret in plain text, visible to everyone who can read the stack file; write { secure: unset }, and set the value as described in docs/environments.md",
     }));
 }
@@ -24,10 +24,4 @@ function isSecret(place: ValuePath, text: string): boolean {
   if (text === "" || text.includes("$(")) return false;
   if (isSecretItself(place)) return true;
   return others.test(place.join(".")) && (secretIn(text) !== undefined || secretName.test(place.at(-1) ?? ""));
-}
-
-function textsIn(value: unknown, place: ValuePath = []): { readonly place: ValuePath; readonly text: string }[] {
-  if (typeof value === "string") return [{ place, text: value }];
-  if (typeof value !== "object" || value === null) return [];
-  return Object.entries(value).flatMap(([key, one]) => textsIn(one, [...place, key]));
 }

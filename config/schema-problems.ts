@@ -1,6 +1,6 @@
 import type { z } from "zod";
 import { placeOfField } from "../plan/objects/index.ts";
-import { didYouMean, type Problem, valueAt } from "../plan/texts/index.ts";
+import { type Problem, suggestion, valueAt } from "../plan/texts/index.ts";
 import { otherKey, otherValue } from "./other-names.ts";
 
 /** Path segments below which a value may be secret. Messages never show one. */
@@ -71,12 +71,11 @@ export function unknownKey(
   value?: unknown,
   removal = "remove it",
 ): Problem {
-  const near = didYouMean(name, known);
   const places = known.length > shownKeys ? "see docs/configuration.md for all keys" : `use one of ${known.join(", ")}`;
   const fix =
     otherKey(at, typeof value === "string" || typeof value === "number" ? String(value) : "…") ??
     kubernetesFix(at, name, known) ??
-    (near === undefined ? `${removal}, or ${places}` : `did you mean ${near}?`);
+    suggestion(name, known, `${removal}, or ${places}`);
   return { key: at, text: `is not a known key; ${fix}` };
 }
 

@@ -1,13 +1,10 @@
 import { resourceWarnings } from "../plan/workload/index.ts";
-import { isMapping } from "../plan/texts/index.ts";
+import { mapOf } from "../plan/texts/index.ts";
 import type { Raw } from "./values.ts";
 
 /** Warnings that depend on how the stack file is written, before defaults are filled in. */
 export function writtenWarnings(raw: Raw): string[] {
-  return ["services", "jobs"].flatMap((section) => {
-    const all = raw[section];
-    return Object.entries(isMapping(all) ? all : {}).flatMap(([name, one]) =>
-      resourceWarnings(`quorum:${section}.${name}`, one),
-    );
-  });
+  return ["services", "jobs"].flatMap((section) =>
+    Object.entries(mapOf(raw[section])).flatMap(([name, one]) => resourceWarnings(`quorum:${section}.${name}`, one)),
+  );
 }

@@ -1,6 +1,7 @@
 import { buildNamed, type ImagePlaces, repositoryOf, thirdPartyImage } from "../images/index.ts";
 import { type Additions, type Container, objectsOf, type PodTemplate } from "../calls/index.ts";
 import { pullSecretName } from "../platform/index.ts";
+import { textsIn } from "../texts/index.ts";
 import { accountOf } from "./tokens.ts";
 
 /** The images of pods, those of volumes included. */
@@ -21,13 +22,8 @@ const fullReference =
  */
 export function mentionedRepositories(additions: Additions): string[] {
   const objects = Object.values(additions).flatMap(objectsOf);
-  const texts = objects.filter(({ kind }) => kind !== "CustomResourceDefinition").flatMap(textsIn);
-  return [...new Set(texts.flatMap((text) => text.match(fullReference) ?? []).map(repositoryOf))].sort();
-}
-
-function textsIn(value: unknown): string[] {
-  if (typeof value === "string") return [value];
-  return typeof value === "object" && value !== null ? Object.values(value).flatMap(textsIn) : [];
+  const texts = objects.filter(({ kind }) => kind !== "CustomResourceDefinition").flatMap((one) => textsIn(one));
+  return [...new Set(texts.flatMap(({ text }) => text.match(fullReference) ?? []).map(repositoryOf))].sort();
 }
 
 /** Pods whose images are resolved to full references, or to the mirror, like those of services. Builds keep their names until they are built. */

@@ -1,6 +1,6 @@
 import { type Additions, objectsOf, type PodSecurityLevel } from "../calls/index.ts";
 import { type ChartObject, isClusterScopedBy } from "../objects/index.ts";
-import { mapValues } from "../texts/index.ts";
+import { mapValues, withoutKeys } from "../texts/index.ts";
 
 /** Namespaces that every cluster has. */
 const givenNamespaces = ["default", "kube-node-lease", "kube-public", "kube-system"];
@@ -60,8 +60,7 @@ export function withScopes(additions: Additions): Additions {
   return mapValues(additions, (one) => {
     const placed = (object: ChartObject): ChartObject => {
       if (!isClusterScopedBy(definitions, object)) return object;
-      const metadata = Object.entries(object.metadata).filter(([field]) => field !== "namespace");
-      return { ...object, metadata: Object.fromEntries(metadata) as ChartObject["metadata"] };
+      return { ...object, metadata: withoutKeys(object.metadata, "namespace") as ChartObject["metadata"] };
     };
     return { ...one, objects: { ...one.objects, rest: one.objects.rest.map(placed) } };
   });

@@ -1,4 +1,4 @@
-import { didYouMean, list, oneProblem, type Problem } from "../texts/index.ts";
+import { list, oneProblem, type Problem, suggestion } from "../texts/index.ts";
 import { type Call, calleeOf } from "./calls.ts";
 import { elsewhereProblems } from "./elsewhere-checks.ts";
 import type { Place } from "./parties.ts";
@@ -55,11 +55,11 @@ export function undeclared(
   },
 ): Problem {
   const { declared, external = [], added = [] } = known;
-  const near = didYouMean(callee, [...declared, ...external, ...added]);
-  const fix =
-    near === undefined
-      ? `declare it in quorum:services, write ${callee}.NAMESPACE for one in another namespace, or use outbound for what is outside the cluster`
-      : `did you mean ${near}?`;
+  const fix = suggestion(
+    callee,
+    [...declared, ...external, ...added],
+    `declare it in quorum:services, write ${callee}.NAMESPACE for one in another namespace, or use outbound for what is outside the cluster`,
+  );
   const places = [
     "quorum:services",
     ...(external.length > 0 ? ["quorum:mesh.external"] : []),

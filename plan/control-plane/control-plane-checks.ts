@@ -17,6 +17,7 @@ import {
 } from "./layout/index.ts";
 import { balancerProblems } from "./balancer/index.ts";
 import {
+  claimName,
   contains,
   formatSubnet,
   list,
@@ -165,14 +166,13 @@ function addressProblems(settings: KubeadmSettings): Problem[] {
   const seen = new Map<string, string>();
   for (const [name, host] of byName(settings)) {
     const key = `quorum:controlPlane.hosts.${name}.address`;
-    const other = seen.get(host.address);
+    const other = claimName(seen, host.address, name);
     if (other !== undefined) {
       problems.push({
         key,
         text: `is ${host.address}, but host ${other} already has that address; set a different one for each host`,
       });
     }
-    seen.set(host.address, other ?? name);
     const address = parseAddress(host.address);
     for (const [subnetName, subnet] of [["podSubnet", podSubnet] as const, ["serviceSubnet", serviceSubnet] as const]) {
       if (address !== undefined && subnet && contains(subnet, address)) {

@@ -219,18 +219,13 @@ const namedInRow = 4;
 
 /** Groups failures of the same kind and impact into one row. */
 function gathered(losses: readonly Loss[]): [string, Loss][] {
-  const rows = new Map<string, [Loss, ...Loss[]]>();
-  for (const loss of losses) {
-    const { kind, reads, writes, scheduling, data, events, apiRestarts } = loss;
-    const key = [kind, reads, writes, scheduling, data, events, apiRestarts].join();
-    const row = rows.get(key);
-    if (row === undefined) rows.set(key, [loss]);
-    else row.push(loss);
-  }
+  const rows = Map.groupBy(losses, ({ kind, reads, writes, scheduling, data, events, apiRestarts }) =>
+    [kind, reads, writes, scheduling, data, events, apiRestarts].join(),
+  );
   return [...rows.values()].map((row): [string, Loss] => {
     const named = row.slice(0, namedInRow).map(({ what }) => what);
     const more = row.length - named.length;
-    return [`${named.join("; ")}${more > 0 ? `; ${more} more` : ""}`, row[0]];
+    return [`${named.join("; ")}${more > 0 ? `; ${more} more` : ""}`, row[0] as Loss];
   });
 }
 

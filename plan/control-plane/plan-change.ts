@@ -2,7 +2,7 @@ import { compareCluster, type HostDifference } from "./cluster-differences.ts";
 import { type ClusterState, upgradeOutline, versionProblems } from "./operations/index.ts";
 import type { ControlPlanePlan, EtcdCluster } from "./layout/index.ts";
 import { type MemberChange, type MemberStep, type OperationOutline, planMemberChange } from "./members/index.ts";
-import { didYouMean, list, type Problem } from "../texts/index.ts";
+import { list, type Problem, suggestion } from "../texts/index.ts";
 
 /** The changes from one plan of a control plane to another. */
 export interface PlanChange {
@@ -138,9 +138,8 @@ function factsOf({ quorum, tolerance, kubernetesVersion, endpoint }: ControlPlan
 }
 
 function unknownHost(name: string, known: readonly string[]): Problem {
-  const near = didYouMean(name, known);
   return {
     key: "--dead",
-    text: `contains "${name}", but it must be a host of the previous plan; ${near === undefined ? `use one of ${list(known, "or")}` : `did you mean ${near}?`}`,
+    text: `contains "${name}", but it must be a host of the previous plan; ${suggestion(name, known, `use one of ${list(known, "or")}`)}`,
   };
 }

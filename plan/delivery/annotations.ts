@@ -1,4 +1,5 @@
 import type { DeliveryTool } from "../choices/index.ts";
+import { withoutKeys } from "../texts/index.ts";
 import type { DeliveredObject, DeliveryLayer } from "./layout.ts";
 
 /** Information about an object that the tools need in addition to its manifest. */
@@ -71,9 +72,7 @@ export function settled(object: DeliveredObject): DeliveredObject {
     return { ...object, spec: { ...spec, persistentVolumeClaimRetentionPolicy: retention } };
   }
   // The tools would re-create a Job that deletes itself. Its name has a hash of what it runs, so a change is a new Job.
-  if (object.kind === "Job" && spec?.["ttlSecondsAfterFinished"] !== undefined) {
-    const kept = Object.entries(spec).filter(([field]) => field !== "ttlSecondsAfterFinished");
-    return { ...object, spec: Object.fromEntries(kept) };
-  }
+  if (object.kind === "Job" && spec?.["ttlSecondsAfterFinished"] !== undefined)
+    return { ...object, spec: withoutKeys(spec, "ttlSecondsAfterFinished") };
   return object;
 }

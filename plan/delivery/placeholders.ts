@@ -1,3 +1,4 @@
+import { textsIn } from "../texts/index.ts";
 import type { DeliveredObject } from "./layout.ts";
 
 /** Prefix of a secret's placeholder in a render; the secret's key follows it. */
@@ -8,9 +9,8 @@ export type StringPart = string | { readonly key: string };
 
 /** The keys of secrets in the values of a stack, as they are in its placeholders. */
 export function placeholderKeys(values: unknown): string[] {
-  if (typeof values === "string") return values.startsWith(mark) ? [values.slice(mark.length)] : [];
-  if (typeof values !== "object" || values === null) return [];
-  return [...new Set(Object.values(values).flatMap(placeholderKeys))];
+  const marked = textsIn(values).filter(({ text }) => text.startsWith(mark));
+  return [...new Set(marked.map(({ text }) => text.slice(mark.length)))];
 }
 
 /** Splits strings at their placeholders. A user's own string can have the mark too, so only the stack's keys count. */

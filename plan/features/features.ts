@@ -1,3 +1,4 @@
+import { mapValues } from "../texts/index.ts";
 import { withoutCalls, withoutParts } from "./skipped-components.ts";
 import { careImages, careOf, withoutCare } from "../control-plane/care/index.ts";
 import { type ImageNeeds, jobImage } from "./required-images.ts";
@@ -98,12 +99,10 @@ function withoutMesh<Mesh extends NonNullable<ImageNeeds["mesh"]>>(
 function withoutIngress<Service extends object>(
   services: Readonly<Record<string, Service>>,
 ): Record<string, Service & { readonly ingress: undefined }> {
-  return Object.fromEntries(
-    Object.entries(services).map(([name, service]) => {
-      // With the stack's controller missing, the service would otherwise be open to an unknown controller.
-      const { exposedTo: places } = service as { readonly exposedTo?: readonly string[] | undefined };
-      const exposedTo = places?.filter((place) => place !== "ingress");
-      return [name, { ...service, ingress: undefined, ...(exposedTo && { exposedTo }) }];
-    }),
-  );
+  return mapValues(services, (service: Service) => {
+    // With the stack's controller missing, the service would otherwise be open to an unknown controller.
+    const { exposedTo: places } = service as { readonly exposedTo?: readonly string[] | undefined };
+    const exposedTo = places?.filter((place) => place !== "ingress");
+    return { ...service, ingress: undefined, ...(exposedTo && { exposedTo }) };
+  });
 }

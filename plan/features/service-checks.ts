@@ -1,6 +1,6 @@
 import { imageNameProblem, type ImageSources } from "../images/index.ts";
 import { imagesByKey } from "../workloads/index.ts";
-import type { Problem } from "../texts/index.ts";
+import { claimName, type Problem } from "../texts/index.ts";
 import type { ServiceKeys, Slice } from "../../config/schema/slice.ts";
 
 /** The external address and ports of a Service. */
@@ -59,14 +59,13 @@ function exposureProblems(
     ];
     for (const { at, port, protocol } of ports) {
       const place = placeOf({ ...expose, port }, oneAddress, protocol);
-      const other = taken.get(place);
+      const other = claimName(taken, place, key);
       if (other !== undefined) {
         problems.push({
           key: `${key}.${at}`,
           text: `is ${port}, but ${other} already has that port; set another${oneAddress ? "" : ", or different hostnames"}`,
         });
       }
-      taken.set(place, other ?? key);
     }
   }
   return problems;

@@ -1,5 +1,6 @@
 import { calleeOf } from "../calls/index.ts";
 import type { StartedJob } from "../jobs/index.ts";
+import { mapValues, withoutKeys } from "../texts/index.ts";
 import type { Skipped } from "./features.ts";
 import { type ImageNeeds, imagesOfService, serviceImage } from "./required-images.ts";
 import type { ServiceImages } from "../workloads/index.ts";
@@ -45,17 +46,10 @@ export function withoutServices<Value extends object>(
   all: Readonly<Record<string, Value>>,
   leftOut: ReadonlyMap<string, unknown>,
 ): Record<string, Value> {
-  return Object.fromEntries(
-    Object.entries(all)
-      .filter(([name]) => !leftOut.has(name))
-      .map(([name, value]): [string, Value] => {
-        const { calls } = value as Caller;
-        return [
-          name,
-          calls === undefined ? value : { ...value, calls: calls.filter((call) => !leftOut.has(calleeOf(call))) },
-        ];
-      }),
-  );
+  return mapValues(withoutKeys(all, ...leftOut.keys()), (value: Value) => {
+    const { calls } = value as Caller;
+    return calls === undefined ? value : { ...value, calls: calls.filter((call) => !leftOut.has(calleeOf(call))) };
+  });
 }
 
 /** The jobs that only call a skipped service. */

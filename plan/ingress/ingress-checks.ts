@@ -11,7 +11,7 @@ import {
   tlsSecretName,
 } from "./ingress.ts";
 import { type IngressPorts, platformParts } from "../parts/index.ts";
-import { oneProblem, type Problem } from "../texts/index.ts";
+import { claimName, oneProblem, type Problem } from "../texts/index.ts";
 import { ignoredProtection } from "./traefik-annotations.ts";
 
 interface CheckedService extends Slice<ServiceKeys, "headless" | "affinitySeconds?"> {
@@ -225,8 +225,7 @@ function certificateProblems(entries: readonly NamedEntry[]): Problem[] {
   const first = new Map<string, NamedEntry>();
   return entries.flatMap(([name, ingress]): Problem[] => {
     if (ingress.tls === undefined) return [];
-    const [other, before] = first.get(ingress.hostname) ?? [name, ingress];
-    first.set(ingress.hostname, [other, before]);
+    const [other, before] = claimName(first, ingress.hostname, [name, ingress]) ?? [name, ingress];
     const key = `quorum:services.${name}.ingress.tls`;
     const [secret, wanted] = [tlsSecretName(name, ingress), tlsSecretName(other, before)];
     if (secret !== wanted) {
@@ -248,8 +247,7 @@ function issuerProblems(entries: readonly NamedEntry[]): Problem[] {
   return entries.flatMap(([name, ingress]): Problem[] => {
     if (ingress.tls === undefined) return [];
     const secret = tlsSecretName(name, ingress);
-    const [other, before] = first.get(secret) ?? [name, ingress];
-    first.set(secret, [other, before]);
+    const [other, before] = claimName(first, secret, [name, ingress]) ?? [name, ingress];
     const [issuer, wanted] = [ingress.tls.issuer, before.tls?.issuer];
     if (issuer === wanted || ingress.hostname === before.hostname) return [];
     const has = wanted === undefined ? "has none" : `has "${wanted}"`;

@@ -1,4 +1,4 @@
-import { oneProblem, type Problem } from "../texts/index.ts";
+import { claimName, oneProblem, type Problem } from "../texts/index.ts";
 import type { IngressSettings } from "./ingress.ts";
 
 /** A service's name, with its ingress settings. */
@@ -19,8 +19,7 @@ function samePathProblems(entries: readonly Entry[]): Problem[] {
   const taken = new Map<string, string>();
   return entries.flatMap(([name, { hostname, path }]): Problem[] => {
     const place = `${hostname}${folder(path)}`;
-    const other = taken.get(place);
-    taken.set(place, other ?? name);
+    const other = claimName(taken, place, name);
     if (other === undefined) return [];
     return oneProblem(
       `quorum:services.${name}.ingress.path`,

@@ -1,4 +1,5 @@
 import type { IngressPorts } from "../parts/index.ts";
+import { byKey } from "../texts/index.ts";
 
 /** A service's settings for external requests, by an Ingress or an HTTPRoute. */
 export interface IngressSettings {
@@ -154,7 +155,7 @@ export function gatewayListeners(services: IngressServices, { httpPort, httpsPor
   }
   return [
     { name: httpListener, port: httpPort, protocol: "HTTP", allowedRoutes },
-    ...[...secure].sort(byText).map(([hostname, name]): Listener => ({
+    ...[...secure].sort(byKey).map(([hostname, name]): Listener => ({
       name: httpsListener(hostname),
       hostname,
       port: httpsPort,
@@ -189,7 +190,7 @@ export function sharedCertificates(services: IngressServices): SharedCertificate
       ? [{ secretName: tlsSecretName(service, ingress), issuer: ingress.tls.issuer, names: hostnamesOf(ingress) }]
       : [],
   );
-  return [...Map.groupBy(secure, ({ secretName }) => secretName)].sort(byText).flatMap(([secretName, together]) => {
+  return [...Map.groupBy(secure, ({ secretName }) => secretName)].sort(byKey).flatMap(([secretName, together]) => {
     const hostnames = [...new Set(together.flatMap(({ names }) => names))].sort();
     const [first] = together;
     if (first === undefined || together.every(({ names }) => new Set(names).size === hostnames.length)) return [];
@@ -210,8 +211,4 @@ function withoutSlash(path: string): string {
 
 function escaped(path: string): string {
   return path.replaceAll(".", "\\.");
-}
-
-function byText([a]: readonly [string, unknown], [b]: readonly [string, unknown]): number {
-  return a < b ? -1 : 1;
 }

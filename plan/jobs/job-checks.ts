@@ -1,5 +1,5 @@
 import type { Call } from "../calls/index.ts";
-import { didYouMean, oneProblem, type Problem, problemsBelow } from "../texts/index.ts";
+import { oneProblem, type Problem, problemsBelow, suggestion } from "../texts/index.ts";
 import { imageNameProblem, type ImageSources } from "../images/index.ts";
 import {
   callsWithoutPort,
@@ -96,8 +96,7 @@ function orderProblems(
     return [{ key: `${key}.before`, text: "is set, but services cannot wait for a schedule; remove one of them" }];
   return before.flatMap((service, index) => {
     if (Object.hasOwn(services, service)) return [];
-    const near = didYouMean(service, Object.keys(services));
-    const fix = near === undefined ? "declare it in quorum:services" : `did you mean ${near}?`;
+    const fix = suggestion(service, Object.keys(services), "declare it in quorum:services");
     return [{ key: `${key}.before.${index}`, text: `is "${service}", but there is no such service; ${fix}` }];
   });
 }

@@ -3,8 +3,9 @@ import { meshPorts, parts, proxyStatsPath } from "../parts/index.ts";
 import { type Connection, type Party, type Place, sameParty } from "../calls/index.ts";
 import type { Mapping } from "../objects/index.ts";
 import type { Slice, StackKeys } from "../../config/schema/slice.ts";
+import { byKey, present } from "../texts/index.ts";
 import { hasIdentity, hasProxy, type MembershipNeeds } from "./members.ts";
-import { type MeshObject, present, security } from "./routes/index.ts";
+import { type MeshObject, security } from "./routes/index.ts";
 
 /** Settings that the authorization policies depend on. */
 export interface AuthorizationNeeds extends MembershipNeeds {
@@ -78,22 +79,20 @@ function rulesOf(taken: readonly Connection[], needs: AuthorizationNeeds): Mappi
     operation: operationOf(connection),
   }));
   const together = Map.groupBy(rules, ({ operation }) => JSON.stringify(operation));
-  return [...together]
-    .sort(([a], [b]) => (a < b ? -1 : 1))
-    .flatMap(([, group]) => {
-      const principals = [...new Set(group.flatMap(({ source }) => source ?? []))].sort();
-      const [first] = group;
-      const namespaces = [...new Set(group.flatMap((one) => one.namespaces))];
-      const from = [
-        ...(principals.length > 0 ? [{ source: { principals } }] : []),
-        ...(namespaces.length > 0 ? [{ source: { namespaces } }] : []),
-        // Callers without any certificate. Clients in the mesh that are not listed above are still denied.
-        ...(group.some(({ source }) => source === undefined) ? [{ source: { notPrincipals: ["*"] } }] : []),
-      ];
-      const operation = first?.operation ?? {};
-      // Callers that may send any request are allowed by a rule without an operation.
-      return [{ from, ...(Object.keys(operation).length > 0 && { to: [{ operation }] }) }];
-    });
+  return [...together].sort(byKey).flatMap(([, group]) => {
+    const principals = [...new Set(group.flatMap(({ source }) => source ?? []))].sort();
+    const [first] = group;
+    const namespaces = [...new Set(group.flatMap((one) => one.namespaces))];
+    const from = [
+      ...(principals.length > 0 ? [{ source: { principals } }] : []),
+      ...(namespaces.length > 0 ? [{ source: { namespaces } }] : []),
+      // Callers without any certificate. Clients in the mesh that are not listed above are still denied.
+      ...(group.some(({ source }) => source === undefined) ? [{ source: { notPrincipals: ["*"] } }] : []),
+    ];
+    const operation = first?.operation ?? {};
+    // Callers that may send any request are allowed by a rule without an operation.
+    return [{ from, ...(Object.keys(operation).length > 0 && { to: [{ operation }] }) }];
+  });
 }
 
 /**

@@ -1,5 +1,6 @@
 import { hostnamesOf, type IngressServices, type SharedCertificate, tlsSecretName } from "../ingress/index.ts";
 import { gatewaySelector, ingressGateway, type IngressPorts } from "../parts/index.ts";
+import { byKey } from "../texts/index.ts";
 
 /** One server of a Gateway, in the form of networking.istio.io/v1. */
 export interface GatewayServer {
@@ -66,7 +67,7 @@ function namesOf(services: IngressServices): { readonly plain: string[]; readonl
     const tls = ingress.tls && { secretName: tlsSecretName(service, ingress), issuer: ingress.tls.issuer };
     for (const hostname of hostnamesOf(ingress)) names.set(hostname, names.get(hostname) ?? tls);
   }
-  const all = [...names].sort(([a], [b]) => (a < b ? -1 : 1));
+  const all = [...names].sort(byKey);
   const secure = all.flatMap(([hostname, tls]) => (tls === undefined ? [] : [{ hostname, ...tls }]));
   return {
     plain: all.flatMap(([hostname, tls]) => (tls === undefined ? [hostname] : [])),

@@ -1,6 +1,7 @@
 import type { ConnectionPlan } from "../connections/index.ts";
 import { isParty, type Place, sameParty, serviceHost } from "../calls/index.ts";
 import type { Mapping } from "../objects/index.ts";
+import { present } from "../texts/index.ts";
 import { type AuthorizationNeeds, principalOf } from "./authorization.ts";
 import {
   calledPort,
@@ -11,7 +12,6 @@ import {
   type MeshObject,
   networking,
   neverArrived,
-  present,
   retryPolicy,
   rulesOf,
   seconds,

@@ -1,4 +1,4 @@
-import { list, type Problem } from "../texts/index.ts";
+import { claimName, list, type Problem } from "../texts/index.ts";
 import { type IngressConfig, tlsPortProblem } from "../ingress/index.ts";
 import { type ReachedPart, reachedParts } from "../parts/index.ts";
 
@@ -77,8 +77,7 @@ function hostnameProblems(reached: readonly Reaching[], { hostnames }: AccessSur
     Object.entries(hostnames).flatMap(([name, own]) => [own].flat().map((one) => [one, `quorum:services.${name}`])),
   );
   return reached.flatMap(({ part, hostname }): Problem[] => {
-    const other = taken.get(hostname);
-    taken.set(hostname, other ?? `${key}.${part}`);
+    const other = claimName(taken, hostname, `${key}.${part}`);
     if (other === undefined) return [];
     const text = `is ${hostname}, but ${other}.ingress already has that hostname, and components cannot share one; set another`;
     return [{ key: `${key}.${part}.ingress.hostname`, text }];

@@ -1,4 +1,13 @@
-import { isMapping, list, oneProblem, parseJson, type Problem, type UnreadableText } from "../texts/index.ts";
+import {
+  byKey,
+  claimName,
+  isMapping,
+  list,
+  oneProblem,
+  parseJson,
+  type Problem,
+  type UnreadableText,
+} from "../texts/index.ts";
 
 /** A dashboard as it was read. */
 export interface DashboardFile {
@@ -83,13 +92,12 @@ function identityProblems(file: string, { uid, title }: Dashboard, owners: Map<s
     const text = `${got}, but it is used in links, so it must be 1 to 40 letters, digits, hyphens and underscores; set a permanent one`;
     problems.push({ key: `${file}: uid`, text });
   } else {
-    const other = owners.get(uid);
+    const other = claimName(owners, uid, file);
     if (other !== undefined)
       problems.push({
         key: `${file}: uid`,
         text: `is "${uid}", but ${other} already has that uid; change one of them`,
       });
-    owners.set(uid, other ?? file);
   }
   if (typeof title !== "string" || title.trim() === "")
     problems.push({ key: `${file}: title`, text: "is missing, but users find a dashboard by its title; set one" });
@@ -102,8 +110,7 @@ function panelProblems(file: string, { panels }: Dashboard): Problem[] {
     const { id, title } = panel;
     const name = typeof title === "string" && title !== "" ? `"${title}"` : "a panel without a title";
     if (id === undefined || id === null) return [];
-    const other = titles.get(id);
-    titles.set(id, other ?? name);
+    const other = claimName(titles, id, name);
     if (other === undefined) return [];
     return oneProblem(
       `${file}: panels`,
@@ -155,7 +162,7 @@ export function datasourcesIn(value: unknown): string[] {
 export function planDashboards(files: readonly DashboardFile[], prefix = "grafana-dashboards"): DashboardFolder[] {
   const folders = Map.groupBy(files, ({ folder }) => folder);
   return [...folders]
-    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .sort(byKey)
     .map(([folder, own]) => ({ folder, title: titleOf(folder), configMaps: packed(`${prefix}-${folder}`, own) }));
 }
 
@@ -164,7 +171,7 @@ function packed(name: string, files: readonly DashboardFile[]): DashboardFolder[
   const maps: { bytes: number; readonly data: Record<string, string> }[] = [];
   const byUid = files
     .map(({ text }): [string, string] => [String((parseJson(text, "the dashboard") as Dashboard).uid), text])
-    .sort(([a], [b]) => (a < b ? -1 : 1));
+    .sort(byKey);
   for (const [uid, text] of byUid) {
     const bytes = Buffer.byteLength(text);
     let map = maps.find((each) => each.bytes + bytes <= roomBytes);

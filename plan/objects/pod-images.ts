@@ -1,4 +1,5 @@
-import { isMapping, type Mapping } from "./merge.ts";
+import { listOf } from "../texts/index.ts";
+import { isMapping, type Mapping, mappingOf } from "./merge.ts";
 
 const containerLists = ["initContainers", "containers"] as const;
 
@@ -10,14 +11,12 @@ export interface PodImage {
 }
 
 export function podImages(pod: Mapping = {}): PodImage[] {
-  return containerLists.flatMap((list) => {
-    const items: unknown = pod[list];
-    if (!Array.isArray(items)) return [];
-    return items.flatMap((one: unknown, index) => {
-      const image = isMapping(one) ? one["image"] : undefined;
+  return containerLists.flatMap((list) =>
+    listOf(pod[list]).flatMap((one, index) => {
+      const { image } = mappingOf(one);
       return typeof image === "string" ? [{ path: `${list}.${index}.image`, image }] : [];
-    });
-  });
+    }),
+  );
 }
 
 /** The same `pod` with each image resolved by `reference`: image names work as for services. */

@@ -1,4 +1,5 @@
-import { isMapping, type Mapping } from "./merge.ts";
+import { listOf } from "../texts/index.ts";
+import { isMapping, type Mapping, valueAtPath } from "./merge.ts";
 import type { PodChanges } from "./pod.ts";
 import { parseQuantity } from "./quantity.ts";
 
@@ -23,18 +24,12 @@ const byDefault: ContainerNeeds = { cpuMillis: 100, memoryMiB: 128, ephemeralMiB
  */
 export function containerNeeds(own: ContainerNeeds, { pod = {}, container = {} }: PodChanges): ContainerNeeds[] {
   const main = withResources(own, container);
-  const added = ["initContainers", "containers"].flatMap((list) => {
-    const items: unknown = pod[list];
-    return Array.isArray(items) ? items.filter(isMapping) : [];
-  });
+  const added = [...listOf(pod["initContainers"]), ...listOf(pod["containers"])].filter(isMapping);
   return [main, ...added.map((one) => withResources(one["image"] === undefined ? main : byDefault, one))];
 }
 
 function withResources(needs: ContainerNeeds, { resources }: Mapping): ContainerNeeds {
-  const said = (part: string, name: string): number | undefined => {
-    const amounts = isMapping(resources) ? resources[part] : undefined;
-    return isMapping(amounts) ? parseQuantity(amounts[name]) : undefined;
-  };
+  const said = (part: string, name: string) => parseQuantity(valueAtPath(resources, `${part}.${name}`));
   const most = (name: string, unit: number, otherwise: number) => {
     const amounts = [said("requests", name), said("limits", name)].filter((amount) => amount !== undefined);
     return amounts.length === 0 ? otherwise : Math.ceil(Math.max(...amounts) / unit);

@@ -1,4 +1,5 @@
 import { type AppPlace, isAppPlace, type Place, placeOf, type SecuredPods } from "../calls/index.ts";
+import { byKey } from "../texts/index.ts";
 
 /** A generated Secret, as configured. */
 export interface GeneratedSecretSettings {
@@ -24,16 +25,11 @@ export const generatedLabel = "quorum.dev/generated-for";
 export function planGeneratedSecrets(
   settings: Readonly<Record<string, GeneratedSecretSettings>>,
 ): { readonly place: Place; readonly secrets: readonly GeneratedSecret[] }[] {
-  const byPlace = Map.groupBy(
-    Object.entries(settings).sort(([a], [b]) => (a < b ? -1 : 1)),
-    ([, { namespace }]) => namespace,
-  );
-  return [...byPlace]
-    .sort(([a], [b]) => (a < b ? -1 : 1))
-    .map(([place, entries]) => ({
-      place,
-      secrets: entries.map(([name, { keys, length }]) => ({ name, keys: [...new Set(keys)].sort(), length })),
-    }));
+  const byPlace = Map.groupBy(Object.entries(settings).sort(byKey), ([, { namespace }]) => namespace);
+  return [...byPlace].sort(byKey).map(([place, entries]) => ({
+    place,
+    secrets: entries.map(([name, { keys, length }]) => ({ name, keys: [...new Set(keys)].sort(), length })),
+  }));
 }
 
 /** A Job that creates Secrets. */

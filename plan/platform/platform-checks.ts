@@ -1,5 +1,5 @@
 import type { Place } from "../calls/index.ts";
-import type { Problem } from "../texts/index.ts";
+import { claimName, type Problem } from "../texts/index.ts";
 import type { Slice, StackKeys } from "../../config/schema/slice.ts";
 
 /** Settings that can require objects outside the stack's own namespaces. */
@@ -95,14 +95,13 @@ export function namespaceProblems(namespaces: Readonly<Record<Place, string>>): 
         text: `is "${name}", but it must be a namespace of this stack's own, as down deletes it; set another name`,
       });
     }
-    const other = taken.get(name);
+    const other = claimName(taken, name, key);
     if (other !== undefined) {
       problems.push({
         key: `quorum:namespaces.${key}`,
         text: `is "${name}", but ${other} already has that name; set another name`,
       });
     }
-    taken.set(name, other ?? key);
   }
   return problems;
 }

@@ -1,3 +1,5 @@
+import { byKey } from "../texts/index.ts";
+
 /** Name of the image pull Secret of a namespace. */
 export const pullSecretName = "quorum-pull";
 
@@ -6,7 +8,7 @@ export function dockerConfig(
   credentials: Readonly<Record<string, { readonly username: string; readonly password: string }>>,
 ): string {
   const auths = Object.entries(credentials)
-    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .sort(byKey)
     .map(([host, { username, password }]) => [
       hostKey(host),
       { username, password, auth: Buffer.from(`${username}:${password}`).toString("base64") },

@@ -1,5 +1,6 @@
 import { isTrusted } from "../images/index.ts";
 import type { Slice, StackKeys } from "../../config/schema/slice.ts";
+import { textsIn } from "../texts/index.ts";
 
 /** Settings that make a stack rely on third-party workloads whose images admission may reject. */
 export interface AdmissionReliance extends Slice<
@@ -23,7 +24,7 @@ export function admissionWarnings(settings: AdmissionReliance): string[] {
   const { controlPlane, images, monitoring, platform, registry, security, services } = settings;
   if (platform === "shared") return [];
   const exempt = (namespaces: readonly string[]) => namespaces.some((one) => security.exemptNamespaces.includes(one));
-  const issuer = issuerKey("quorum", { services, monitoring, registry });
+  const issuer = issuerKey({ services, monitoring, registry });
   const warnings: string[] = [];
   if (issuer !== undefined && !exempt([certManager.namespace]) && !isTrusted(`${certManager.image}:v1`, images.trusted))
     warnings.push(
@@ -43,14 +44,10 @@ export function admissionWarnings(settings: AdmissionReliance): string[] {
   return warnings;
 }
 
-/** The first key below that specifies a cert-manager issuer. */
-function issuerKey(key: string, value: unknown): string | undefined {
-  if (typeof value !== "object" || value === null) return undefined;
-  for (const [name, each] of Object.entries(value)) {
-    const below = `${key}${key === "quorum" ? ":" : "."}${name}`;
-    const found =
-      name === "issuer" && typeof each === "string" && key.endsWith(".tls") ? below : issuerKey(below, each);
-    if (found !== undefined) return found;
-  }
-  return undefined;
+/** The first key that specifies a cert-manager issuer. */
+function issuerKey(sections: object): string | undefined {
+  const found = textsIn(sections).find(
+    ({ path }) => path.at(-1) === "issuer" && path.join(".").endsWith(".tls.issuer"),
+  );
+  return found && `quorum:${found.path.join(".")}`;
 }

@@ -6,6 +6,7 @@ import { type CareControlPlane, careNeeds } from "../control-plane/care/index.ts
 import type { ContainerNeeds } from "../objects/index.ts";
 import { type StackWorkload, stackWorkloads, type WorkloadSources } from "../workloads/index.ts";
 import type { StackKeys } from "../../config/schema/slice.ts";
+import { present } from "../texts/index.ts";
 
 /** The ResourceQuota of a namespace. */
 export interface Quota {
@@ -171,8 +172,7 @@ export function quotaOf(purpose: Place, needs: QuotaNeeds, nodes: number): Quota
     storageGiB: roundUp(storageGiB),
     loadBalancers,
   };
-  const given = Object.entries(needs.security.quota[purpose] ?? {}).filter(([, value]) => value !== undefined);
-  return { ...sized, ...(Object.fromEntries(given) as Partial<Quota>) };
+  return { ...sized, ...present(needs.security.quota[purpose] ?? {}) };
 }
 
 /** Rounds up to the next of 1, 2, 5, 10, 20, 50 and so on, so that the quota does not change with every added pod. */

@@ -1,4 +1,5 @@
 import { createHash, scryptSync } from "node:crypto";
+import { byKey } from "./collections.ts";
 
 /** Short, stable digest of a mapping of strings, regardless of the order of its keys. */
 export function contentHash(content: Readonly<Record<string, string>>): string {
@@ -33,5 +34,5 @@ const known = new Map<string, string>();
 const digits = 16;
 
 function sorted(content: Readonly<Record<string, string>>): string {
-  return JSON.stringify(Object.entries(content).sort(([a], [b]) => (a < b ? -1 : 1)));
+  return JSON.stringify(Object.entries(content).sort(byKey));
 }

@@ -18,7 +18,10 @@ export {
   mapOf,
   mapTexts,
   mapValues,
+  present,
+  textsIn,
   valueAt,
   withoutEmptyFields,
   withoutKeys,
 } from "./values.ts";
+export { byKey, claimName, sum } from "./collections.ts";

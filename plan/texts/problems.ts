@@ -61,6 +61,12 @@ export function didYouMean(name: string, known: readonly string[]): string | und
   return ranked[0]?.candidate;
 }
 
+/** The fix for an unknown name: the known one that was probably meant, if any is similar. */
+export function suggestion(name: string, known: readonly string[], otherwise: string): string {
+  const near = didYouMean(name, known);
+  return near === undefined ? otherwise : `did you mean ${near}?`;
+}
+
 /** "1 object", "2 objects". */
 export function count(number: number, thing: string): string {
   return `${number} ${thing}${number === 1 ? "" : "s"}`;

@@ -2,6 +2,7 @@ import { type ExposedPart, exposedParts, type IngressPorts, isServer, serves } f
 import { victoriaLogsPage } from "../monitoring/logs/index.ts";
 import { hostnamesOf } from "../ingress/index.ts";
 import type { Exposure } from "../features/index.ts";
+import { byKey } from "../texts/index.ts";
 
 /** Settings of a configuration that determine its URLs. */
 export interface UrlSettings {
@@ -68,7 +69,7 @@ export function stackUrls(
       const scheme = service.protocol === "tcp" ? "tcp" : "http";
       return service.expose === undefined ? [] : [[name, urlOf(service.expose, fallback, scheme)]];
     })
-    .sort(([a], [b]) => (a < b ? -1 : 1));
+    .sort(byKey);
   const app = webApp(services);
   const parts: readonly (readonly [string, ReachedPart])[] = [
     ...exposedParts.map((name) => [name, monitoring[name]] as const),

@@ -1,4 +1,4 @@
-import { didYouMean, list, oneProblem, type Problem } from "../texts/index.ts";
+import { claimName, didYouMean, list, oneProblem, type Problem } from "../texts/index.ts";
 import type { JobKeys, Slice } from "../../config/schema/slice.ts";
 
 type Texts = Readonly<Record<string, string>>;
@@ -51,8 +51,7 @@ function twiceProblems(key: string, places: Readonly<Record<string, Texts>>, res
       if (setting !== undefined) {
         return oneProblem(at, `is set, but ${key}.${setting} sets ${variable} of the process; remove it and set that`);
       }
-      const other = taken.get(variable);
-      taken.set(variable, other ?? place);
+      const other = claimName(taken, variable, place);
       return other === undefined
         ? []
         : [{ key: at, text: `is set, but ${key}.${other}.${variable} is too; remove one of them` }];

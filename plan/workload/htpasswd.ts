@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
 import { encodeBase64, hashSync } from "bcryptjs";
+import { byKey } from "../texts/index.ts";
 
 /** 2^8 rounds, some ten milliseconds: the controller computes them for each request. */
 const cost = 8;
@@ -18,7 +19,7 @@ export const longestPasswordBytes = 72;
  */
 export function htpasswd(place: string, users: Readonly<Record<string, string>>): string {
   const lines = Object.entries(users)
-    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .sort(byKey)
     .map(([user, password]) => `${user}:${hashSync(password, saltOf(`${place}/${user}`))}\n`);
   return lines.join("");
 }

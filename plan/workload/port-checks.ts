@@ -1,5 +1,5 @@
 import { type Call, calleeOf } from "../calls/index.ts";
-import { list, oneProblem, type Problem } from "../texts/index.ts";
+import { claimName, list, oneProblem, type Problem } from "../texts/index.ts";
 import type { ServiceKeys, Slice } from "../../config/schema/slice.ts";
 import { type PortedService, portsOf } from "./ports.ts";
 import type { ProbeArgs } from "./probes.ts";
@@ -41,8 +41,7 @@ export function portProblems(name: string, service: ListeningService): Problem[]
   const taken = new Map<string, string>();
   const twice = ports.flatMap(({ name: port, port: number, protocol }): Problem[] => {
     const place = `${number}/${protocol}`;
-    const other = taken.get(place);
-    taken.set(place, other ?? port);
+    const other = claimName(taken, place, port);
     if (other === undefined) return [];
     return [{ key: `${key}.ports.${port}`, text: `is ${place}, but ${other} is too; remove one of them` }];
   });

@@ -1,4 +1,5 @@
 import { mappingOf, parseQuantity } from "../objects/index.ts";
+import { listOf } from "../texts/index.ts";
 import { planResources } from "./resources.ts";
 
 /** A `resources` mapping of a stack file, with its key. */
@@ -85,12 +86,9 @@ function limitsAlone(places: readonly Place[]): string[] {
 /** The resources of each container in `container` and `pod`; without its own image a container inherits those of the service. */
 function containerPlaces(key: string, written: unknown, inherited: readonly Place[]): Place[][] {
   const { container, pod } = mappingOf(written);
-  const added = ["containers", "initContainers"].flatMap((list) => {
-    const items = mappingOf(pod)[list];
-    return Array.isArray(items)
-      ? items.map((one: unknown, index) => [`${key}.pod.${list}.${index}`, one] as const)
-      : [];
-  });
+  const added = ["containers", "initContainers"].flatMap((list) =>
+    listOf(mappingOf(pod)[list]).map((one, index) => [`${key}.pod.${list}.${index}`, one] as const),
+  );
   return [[`${key}.container`, container] as const, ...added].map(([at, one]) => [
     placeOf(at, one),
     ...(mappingOf(one)["image"] === undefined ? inherited : []),

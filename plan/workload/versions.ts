@@ -1,5 +1,6 @@
 import type { PodChanges } from "../objects/index.ts";
 import type { ServiceKeys, Slice } from "../../config/schema/slice.ts";
+import { present } from "../texts/index.ts";
 import type { AutoscaleSettings } from "./scaling.ts";
 
 /** The settings that a version overrides; undefined: as in the service. */
@@ -50,7 +51,7 @@ export function workloadsOf<Service extends Versioned>(service: Service): Versio
 
 /** A number of replicas and an autoscaler are mutually exclusive: the version's own setting wins. */
 function over(service: Versioned, { replicas, autoscale, resources = {}, ...own }: VersionSettings): Versioned {
-  const given = Object.fromEntries(Object.entries(resources).filter(([, value]) => value !== undefined));
+  const given = present(resources);
   return {
     // The plan only needs to know which containers there may be; the pods themselves are merged by Kubernetes' rules.
     ...(own.pod && { pod: { ...service.pod, ...own.pod } }),

@@ -1,5 +1,5 @@
 import type { Call } from "../calls/index.ts";
-import { oneProblem, type Problem, problemsBelow } from "../texts/index.ts";
+import { claimName, oneProblem, type Problem, problemsBelow } from "../texts/index.ts";
 import { planResources } from "./resources.ts";
 import { scaleOf } from "./scaling.ts";
 import { hostsOf, type PodHost, zonesHold } from "./spread.ts";
@@ -196,8 +196,7 @@ function nameProblems(services: Readonly<Record<string, CheckedWorkload>>, gener
   return Object.entries(services).flatMap(([name, service]) => {
     const key = `quorum:services.${name}`;
     return derivedObjects(name, service).flatMap((object): Problem[] => {
-      const owner = owners.get(object);
-      owners.set(object, owner ?? key);
+      const owner = claimName(owners, object, key);
       if (owner === undefined) return [];
       return oneProblem(
         key,

@@ -1,4 +1,5 @@
 import type { HardeningSettings, IssuerSettings } from "../layout/index.ts";
+import { byKey } from "../../texts/index.ts";
 
 /** Paths that need no authentication: probes of kubelets and load balancers have no credentials. */
 export const openPaths = ["/livez", "/readyz", "/healthz"];
@@ -13,7 +14,7 @@ export const serviceAccountIssuer = "https://kubernetes.default.svc.cluster.loca
  * @see https://kubernetes.io/docs/reference/access-authn-authz/authentication/#using-authentication-configuration
  */
 export function authenticationDocument({ issuers }: Pick<HardeningSettings, "issuers">): Record<string, unknown> {
-  const named = Object.entries(issuers).sort(([a], [b]) => (a < b ? -1 : 1));
+  const named = Object.entries(issuers).sort(byKey);
   return {
     apiVersion: "apiserver.config.k8s.io/v1",
     kind: "AuthenticationConfiguration",
@@ -32,7 +33,7 @@ function authenticator(name: string, issuer: IssuerSettings): Record<string, unk
       ...(certificateAuthority === undefined ? {} : { certificateAuthority }),
     },
     claimValidationRules: Object.entries(requiredClaims)
-      .sort(([a], [b]) => (a < b ? -1 : 1))
+      .sort(byKey)
       .map(([claim, requiredValue]) => ({ claim, requiredValue })),
     claimMappings: {
       username: { claim: issuer.usernameClaim, prefix: issuer.usernamePrefix ?? `${name}:` },

@@ -1,3 +1,4 @@
+import { byKey } from "../../texts/index.ts";
 import { quorumOf } from "./host-settings.ts";
 
 /** Control-plane components on one host. */
@@ -118,10 +119,9 @@ export function lossesOf(placements: readonly Placement[], down: readonly string
 
 /** Zones or physical machines that have several of the hosts. */
 function groups(placements: readonly Placement[], by: "zone" | "hypervisor"): [string, string[]][] {
-  const found = new Map<string, string[]>();
-  for (const placement of placements) {
-    const place = placement[by];
-    if (place !== undefined) found.set(place, [...(found.get(place) ?? []), placement.host]);
-  }
-  return [...found].filter(([, hosts]) => hosts.length > 1).sort(([a], [b]) => (a < b ? -1 : 1));
+  return [...Map.groupBy(placements, (placement) => placement[by])]
+    .flatMap(([place, inside]): [string, string[]][] =>
+      place === undefined || inside.length < 2 ? [] : [[place, inside.map(({ host }) => host)]],
+    )
+    .sort(byKey);
 }

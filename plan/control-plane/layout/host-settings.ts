@@ -1,6 +1,6 @@
 import type { BalancerSettings } from "./balancer-settings.ts";
 import type { HardeningSettings } from "./hardening-settings.ts";
-import { parseAddress, parseSubnet, part, type Subnet } from "../../texts/index.ts";
+import { byKey, parseAddress, parseSubnet, part, type Subnet } from "../../texts/index.ts";
 
 /** A taint, as in Kubernetes. */
 export interface NodeTaint {
@@ -154,7 +154,7 @@ export function isNode(role: HostSettings["role"]): boolean {
 
 /** Hosts sorted by name: the order of keys in a file is irrelevant. */
 export function byName(settings: KubeadmSettings): [string, HostSettings][] {
-  return Object.entries(settings.hosts).sort(([a], [b]) => (a < b ? -1 : 1));
+  return Object.entries(settings.hosts).sort(byKey);
 }
 
 /** Number of hosts that fit into a pod subnet. */

@@ -1,3 +1,4 @@
+import { byKey, sum } from "../../texts/index.ts";
 import { givenEndpoint } from "./given-endpoint.ts";
 import { byName, type HostSettings, type KubeadmSettings } from "./host-settings.ts";
 import type { Placement } from "./failure-impact.ts";
@@ -80,7 +81,7 @@ export interface CountedSettings extends Goal {
 
 /** The totals of `placeComponents`, computed from only the settings that determine them. */
 export function countParts(settings: CountedSettings): PartCounts {
-  const hosts = Object.entries(settings.hosts).sort(([a], [b]) => (a < b ? -1 : 1));
+  const hosts = Object.entries(settings.hosts).sort(byKey);
   const of = (wanted: string) => hosts.filter(([, { role }]) => role === wanted);
   const [controlPlane, dedicated, forEvents] = [of("control-plane"), of("etcd"), of("events")];
   const members = memberCounts(dedicated.length > 0 ? dedicated : controlPlane, settings);
@@ -97,7 +98,7 @@ export function countParts(settings: CountedSettings): PartCounts {
   };
 }
 
-const total = (counts: Counts) => [...counts.values()].reduce((sum, count) => sum + count, 0);
+const total = (counts: Counts) => sum([...counts.values()]);
 
 /** The most reliable host: by the user's setting, then by name. */
 function mostReliable(hosts: readonly Named[]): string | undefined {

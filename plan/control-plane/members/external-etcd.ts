@@ -11,7 +11,7 @@ import {
 import { etcdManifest } from "./etcd-manifest.ts";
 import { certificateDocuments, toYaml } from "../hardening/index.ts";
 import { certificatesConfig, memberFunctions, membersFolder } from "./member-functions.ts";
-import { indent, lines, putFile, shellQuote, shellText } from "../../texts/index.ts";
+import { indent, lines, putFile, shellQuote, shellText, withoutKeys } from "../../texts/index.ts";
 
 /** The members on a host that kubeadm does not create. */
 export function generatedMembers(plan: ControlPlanePlan, host: string): EtcdMember[] {
@@ -120,9 +120,8 @@ export const standaloneUnit = "/etc/systemd/system/kubelet.service.d/20-quorum-e
  */
 export function standaloneKubeletLines(settings: KubeadmSettings, host: PlannedHost): string[] {
   const config = `${hostFolder}/kubelet-standalone.yaml`;
-  const asked = Object.entries({ ...settings.kubelet, ...host.kubelet });
   // There is no API server to sign a certificate.
-  const fields = Object.fromEntries(asked.filter(([name]) => name !== "serverTLSBootstrap"));
+  const fields = withoutKeys({ ...settings.kubelet, ...host.kubelet }, "serverTLSBootstrap");
   const document = {
     cgroupDriver: "systemd",
     ...fields,

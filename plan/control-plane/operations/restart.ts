@@ -12,7 +12,7 @@ import {
 import type { ClusterState } from "./cluster-state.ts";
 import { machinesOf } from "./replace.ts";
 import { drainLine, readyScriptOf } from "./upgrade-scripts.ts";
-import { didYouMean, lines, list, prelude, type Problem, putFile, shellText } from "../../texts/index.ts";
+import { lines, list, prelude, type Problem, putFile, shellText, suggestion } from "../../texts/index.ts";
 
 /** The hosts to restart, and the script to run on each first. */
 export interface Restart {
@@ -31,13 +31,10 @@ export function restartProblems({ plan, found, hosts }: Restart): Problem[] {
   const silent = found.members.filter(({ answers, learner }) => !answers && !learner).map(({ host }) => host);
   const unready = found.nodes.filter(({ ready }) => !ready).map(({ name }) => name);
   return [
-    ...unknown.map((name) => {
-      const near = didYouMean(name, names);
-      return {
-        key: "restart",
-        text: `lists "${name}", but it must be a host of the stack file; ${near === undefined ? `use ${list(names, "or")}` : `did you mean ${near}?`}`,
-      };
-    }),
+    ...unknown.map((name) => ({
+      key: "restart",
+      text: `lists "${name}", but it must be a host of the stack file; ${suggestion(name, names, `use ${list(names, "or")}`)}`,
+    })),
     // A host may be restarted because it is down, but only if it is the only one.
     ...[...new Set([...silent, ...unready])]
       .filter((name, _, down) => down.length > 1 || !hosts.includes(name))

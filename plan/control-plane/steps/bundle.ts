@@ -1,4 +1,5 @@
 import { adminKubeconfig, type ControlPlanePlan, type PlannedHost, type StepContext } from "../layout/index.ts";
+import { byKey } from "../../texts/index.ts";
 import { type HostScript, hostScripts, kubeconfigStep } from "./host-scripts.ts";
 import { isRead, runnerScript } from "./bundle-runner.ts";
 
@@ -56,9 +57,7 @@ function hostFiles(plan: ControlPlanePlan, scripts: readonly NumberedScript[]): 
     for (const { script } of scripts.filter((one) => one.host.name === host.name)) {
       for (const [, path = "", , , text = ""] of script.matchAll(written)) files.set(path, text);
     }
-    return [...files]
-      .sort(([a], [b]) => (a < b ? -1 : 1))
-      .map(([path, text]) => ({ path: `hosts/${host.name}${path}`, text }));
+    return [...files].sort(byKey).map(([path, text]) => ({ path: `hosts/${host.name}${path}`, text }));
   });
 }
 

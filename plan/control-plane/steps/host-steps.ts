@@ -31,7 +31,7 @@ import { noBalancerLines } from "../balancer/index.ts";
 import { proxyLines, serviceLines } from "./host-services.ts";
 import { machineLines } from "./machine-checks.ts";
 import { newcomerLines } from "./newcomer-checks.ts";
-import { lines, prelude, putFile, shellQuote, shellText } from "../../texts/index.ts";
+import { byKey, lines, prelude, putFile, shellQuote, shellText } from "../../texts/index.ts";
 
 /** Seconds to wait for a host's container runtime to start. */
 const runtimeSeconds = 30;
@@ -158,7 +158,7 @@ export function nodeScript({ settings, plan }: StepContext, host: PlannedHost): 
  */
 function nodeKeyLines({ hosts }: KubeadmSettings, { name, sshAddress }: PlannedHost): string[] {
   const { labels = {}, taints = [] } = hosts[name] ?? {};
-  const pairs = Object.entries(labels).sort(([a], [b]) => (a < b ? -1 : 1));
+  const pairs = Object.entries(labels).sort(byKey);
   const keys = [
     ...pairs.map(([label]) => `label:${label}`),
     ...taints.map(({ key, effect }) => `taint:${key}:${effect}`),

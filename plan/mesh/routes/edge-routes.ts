@@ -1,7 +1,8 @@
 import { hostnamesOf } from "../../ingress/index.ts";
 import type { Mapping } from "../../objects/index.ts";
+import { byKey, present } from "../../texts/index.ts";
 import { httpRule, matchesOf } from "./istio-routes.ts";
-import { type MeshObject, networking, present } from "./mesh-object.ts";
+import { type MeshObject, networking } from "./mesh-object.ts";
 import { planRoutes, type RouteTable, type Rule } from "./routes.ts";
 import type { EdgeAddress, TextMatch, TrafficService } from "./traffic-settings.ts";
 
@@ -40,21 +41,19 @@ export function edgeRoutes(
     );
     return table === undefined ? [] : hostnamesOf(address).map((hostname) => ({ table, address, hostname }));
   });
-  return [...Map.groupBy(reached, ({ hostname }) => hostname)]
-    .sort(([a], [b]) => (a < b ? -1 : 1))
-    .map(([hostname, together]) => ({
-      apiVersion: networking,
-      kind: "VirtualService",
-      name: edgeName(hostname),
-      spec: {
-        hosts: [hostname],
-        gateways: [gateway],
-        exportTo: [gatewayNamespace],
-        http: together
-          .toSorted((a, b) => b.address.path.length - a.address.path.length)
-          .flatMap(({ table, address }) => table.rules.flatMap((rule) => edgeRules(table, rule, address))),
-      },
-    }));
+  return [...Map.groupBy(reached, ({ hostname }) => hostname)].sort(byKey).map(([hostname, together]) => ({
+    apiVersion: networking,
+    kind: "VirtualService",
+    name: edgeName(hostname),
+    spec: {
+      hosts: [hostname],
+      gateways: [gateway],
+      exportTo: [gatewayNamespace],
+      http: together
+        .toSorted((a, b) => b.address.path.length - a.address.path.length)
+        .flatMap(({ table, address }) => table.rules.flatMap((rule) => edgeRules(table, rule, address))),
+    },
+  }));
 }
 
 /** The dot avoids conflicts with routes of services. Object names cannot contain `*`. */

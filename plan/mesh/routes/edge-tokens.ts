@@ -1,5 +1,6 @@
 import { hostnamesOf } from "../../ingress/index.ts";
 import { gatewaySelector, ingressGateway } from "../../parts/index.ts";
+import { byKey } from "../../texts/index.ts";
 import { type MeshObject, security } from "./mesh-object.ts";
 import type { EdgeAddress, JwtSettings } from "./traffic-settings.ts";
 
@@ -54,29 +55,27 @@ function denials({ except }: JwtSettings, services: Addresses): object[] {
       : hostnamesOf(ingress).map((hostname) => ({ ...ingress, hostname, free: except.includes(name) })),
   );
   const all = [...new Set(reached.map(({ hostname }) => hostname))].sort();
-  return [...Map.groupBy(reached, ({ hostname }) => hostname)]
-    .sort(([a], [b]) => (a < b ? -1 : 1))
-    .flatMap(([hostname, together]) =>
-      together
-        .filter(({ free }) => !free)
-        .map(({ path }) => {
-          const freed = together.filter((one) => one.free && one.path.length > path.length).map((one) => one.path);
-          return {
-            from: [{ source: { notRequestPrincipals: ["*"] } }],
-            to: [
-              {
-                operation: {
-                  ...namedHosts(hostname, all),
-                  paths: below(path),
-                  // Browsers send CORS preflight requests without a token.
-                  notMethods: ["OPTIONS"],
-                  ...(freed.length > 0 && { notPaths: freed.flatMap(below) }),
-                },
+  return [...Map.groupBy(reached, ({ hostname }) => hostname)].sort(byKey).flatMap(([hostname, together]) =>
+    together
+      .filter(({ free }) => !free)
+      .map(({ path }) => {
+        const freed = together.filter((one) => one.free && one.path.length > path.length).map((one) => one.path);
+        return {
+          from: [{ source: { notRequestPrincipals: ["*"] } }],
+          to: [
+            {
+              operation: {
+                ...namedHosts(hostname, all),
+                paths: below(path),
+                // Browsers send CORS preflight requests without a token.
+                notMethods: ["OPTIONS"],
+                ...(freed.length > 0 && { notPaths: freed.flatMap(below) }),
               },
-            ],
-          };
-        }),
-    );
+            },
+          ],
+        };
+      }),
+  );
 }
 
 /**

@@ -1,5 +1,5 @@
 import { calleeOf, within } from "../../calls/index.ts";
-import { attempt, list, oneProblem, parseJson, type Problem, problemsBelow } from "../../texts/index.ts";
+import { attempt, claimName, list, oneProblem, parseJson, type Problem, problemsBelow } from "../../texts/index.ts";
 import { calledPort, externalHostName, isReadable, isWildcard } from "./external.ts";
 import { retryProblems } from "./handling-checks.ts";
 import { isMember, isMeshed, type MeshMode } from "../../parts/index.ts";
@@ -191,8 +191,7 @@ function clashProblems(hosts: Readonly<Record<string, ExternalHost>>): Problem[]
       external.host === undefined
         ? undefined
         : Object.entries(hosts).find(([other, one]) => other < name && one.host === external.host);
-    const owner = taken.get(place);
-    taken.set(place, owner ?? name);
+    const owner = claimName(taken, place, name);
     if (owner === undefined && same !== undefined && (isHandled(external) || isHandled(same[1])))
       return oneProblem(
         `quorum:mesh.external.${name}.host`,

@@ -1,8 +1,8 @@
-import { contentHash, formatSubnet, parseSubnet, without } from "../../texts/index.ts";
+import { contentHash, formatSubnet, parseSubnet, present, without } from "../../texts/index.ts";
 import type { Connection } from "../../calls/index.ts";
 import type { Mapping } from "../../objects/index.ts";
 import { retryPolicy, trafficPolicy } from "./istio-routes.ts";
-import { type MeshObject, networking, present, seconds } from "./mesh-object.ts";
+import { type MeshObject, networking, seconds } from "./mesh-object.ts";
 import type { Policy } from "./routes.ts";
 import type { ExternalHost } from "./traffic-settings.ts";
 

@@ -1,7 +1,7 @@
-import { oneProblem, type Problem } from "../../texts/index.ts";
+import { oneProblem, present, type Problem } from "../../texts/index.ts";
 import { versionedName } from "../../workload/index.ts";
 import type { Mapping } from "../../objects/index.ts";
-import { gatewayApi, type MeshObject, present, seconds } from "./mesh-object.ts";
+import { gatewayApi, type MeshObject, seconds } from "./mesh-object.ts";
 import type { Match, RouteTable, Rule } from "./routes.ts";
 import type { MatchSettings, RouteSettings, TextMatch } from "./traffic-settings.ts";
 

@@ -13,7 +13,7 @@ export {
 export { gatewayRoute } from "./gateway-routes.ts";
 export { istioRoutes, type IstioRoutes, neverArrived, retryPolicy } from "./istio-routes.ts";
 export { withKnownPorts } from "./known-ports.ts";
-export { gatewayApi, type MeshObject, networking, present, seconds, security } from "./mesh-object.ts";
+export { gatewayApi, type MeshObject, networking, seconds, security } from "./mesh-object.ts";
 export { planRoutes, type RouteTable } from "./routes.ts";
 export { canaryPercent } from "./shares.ts";
 export { trafficConfigProblems } from "./traffic-config.ts";

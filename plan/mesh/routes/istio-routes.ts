@@ -1,6 +1,7 @@
 import { versionedName } from "../../workload/index.ts";
 import type { Mapping } from "../../objects/index.ts";
-import { type MeshObject, networking, present, seconds } from "./mesh-object.ts";
+import { present } from "../../texts/index.ts";
+import { type MeshObject, networking, seconds } from "./mesh-object.ts";
 import { type Affinity, hasRules, type Policy, type RouteTable, type Rule } from "./routes.ts";
 import type { ConnectionLimits, Locality, OutlierSettings, RetrySettings, TextMatch } from "./traffic-settings.ts";
 

@@ -26,8 +26,3 @@ export function seconds(millis: number): string {
   if (millis % 1000 === 0) return `${whole}s`;
   return String(millis).length <= mostDigits ? `${millis}ms` : `${whole}s${millis % 1000}ms`;
 }
-
-/** A mapping without its undefined values. */
-export function present<Value extends object>(value: Value): Partial<Value> {
-  return Object.fromEntries(Object.entries(value).filter(([, one]) => one !== undefined)) as Partial<Value>;
-}

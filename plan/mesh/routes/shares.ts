@@ -1,3 +1,4 @@
+import { sum } from "../../texts/index.ts";
 import type { CanarySettings, TrafficService } from "./traffic-settings.ts";
 
 /** A version's share of the requests, in percent. */
@@ -42,11 +43,11 @@ export function sharesOf(versions: NonNullable<TrafficService["versions"]>, cana
  * the first.
  */
 function scaleTo(shares: readonly Share[], total: number): ReadonlyMap<string, number> {
-  const sum = shares.reduce((all, { percent }) => all + percent, 0);
-  if (sum === 0) return new Map();
-  const exact = shares.map(({ version, percent }) => ({ version, exact: (percent * total) / sum }));
+  const weights = sum(shares.map(({ percent }) => percent));
+  if (weights === 0) return new Map();
+  const exact = shares.map(({ version, percent }) => ({ version, exact: (percent * total) / weights }));
   const scaled = new Map(exact.map(({ version, exact: value }) => [version, Math.floor(value)]));
-  const left = total - [...scaled.values()].reduce((all, value) => all + value, 0);
+  const left = total - sum([...scaled.values()]);
   const rests = exact
     .map(({ version, exact: value }) => ({ version, rest: value - Math.floor(value) }))
     .sort((a, b) => b.rest - a.rest);

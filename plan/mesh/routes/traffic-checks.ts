@@ -1,6 +1,6 @@
 import { localityProblems } from "./locality-checks.ts";
 import { type Call, calleeOf, isLimited, placeOf, type SecuredPods } from "../../calls/index.ts";
-import { list, oneProblem, type Problem } from "../../texts/index.ts";
+import { byKey, list, oneProblem, type Problem } from "../../texts/index.ts";
 import { gatewayProblems } from "./gateway-routes.ts";
 import { isMember, isMeshed, type MeshMode } from "../../parts/index.ts";
 import { handlingProblems, textMatchProblems } from "./handling-checks.ts";
@@ -160,7 +160,7 @@ function matchProblems(
 }
 
 function conditions({ headers, path, methods }: MatchSettings): string {
-  const sorted = Object.entries(headers).sort(([a], [b]) => (a < b ? -1 : 1));
+  const sorted = Object.entries(headers).sort(byKey);
   return JSON.stringify([sorted, path ?? null, methods === undefined ? null : [...methods].sort()]);
 }
 

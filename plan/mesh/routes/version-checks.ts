@@ -1,4 +1,4 @@
-import { didYouMean, list, oneProblem, type Problem } from "../../texts/index.ts";
+import { claimName, list, oneProblem, type Problem, suggestion } from "../../texts/index.ts";
 import { hasOutsideService, slugOf, versionedName, workloadNames } from "../../workload/index.ts";
 import { isMeshed } from "../../parts/index.ts";
 import { givenWeights, whole } from "./shares.ts";
@@ -116,8 +116,7 @@ export function canaryProblems(
 }
 
 export function unknownVersion(key: string, version: string, versions: readonly string[]): Problem {
-  const near = didYouMean(version, versions);
-  const fix = near === undefined ? "use one of them, or add it to versions" : `did you mean ${near}?`;
+  const fix = suggestion(version, versions, "use one of them, or add it to versions");
   const known = versions.length === 0 ? "the service has no versions" : `the service has ${list(versions)}`;
   return { key, text: `is "${version}", but ${known}; ${fix}` };
 }
@@ -136,8 +135,7 @@ export function versionNameProblems(services: Readonly<Record<string, CheckedTra
     Object.keys(versions).flatMap((version): Problem[] => {
       const key = `quorum:services.${name}.versions.${version}`;
       const made = versionedName(name, version);
-      const owner = owners.get(made);
-      owners.set(made, owner ?? key);
+      const owner = claimName(owners, made, key);
       if (owner === undefined) return [];
       return oneProblem(
         key,

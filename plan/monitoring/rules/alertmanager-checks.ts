@@ -1,5 +1,5 @@
 import { calledService } from "../../calls/index.ts";
-import { didYouMean, list, oneProblem, type Problem } from "../../texts/index.ts";
+import { list, oneProblem, type Problem, suggestion } from "../../texts/index.ts";
 import type { Slice, StackKeys } from "../../../config/schema/slice.ts";
 import { severities } from "./alertmanager-config.ts";
 
@@ -112,8 +112,7 @@ function receiverProblems(at: string, receiver: ReceiverWanted, around: Alertman
   const known = [...severities, ...(around.ownSeverities ?? [])];
   for (const [index, severity] of (wanted ?? []).entries()) {
     if (known.includes(severity)) continue;
-    const near = didYouMean(severity, known);
-    const fix = near === undefined ? `use ${list(known, "or")}` : `did you mean ${near}?`;
+    const fix = suggestion(severity, known, `use ${list(known, "or")}`);
     const text = `is "${severity}", but no alert has that severity; ${fix}`;
     problems.push({ key: `${at}.severities.${index}`, text });
   }
@@ -138,8 +137,7 @@ function targetProblems(at: string, { url, call }: Target, around: AlertmanagerS
   if (url !== undefined) return urlProblems(`${at}.url`, url, around);
   const name = calledService(call ?? "");
   if (around.services.includes(name)) return [];
-  const near = didYouMean(name, around.services);
-  const fix = near === undefined ? "declare it in quorum:services" : `did you mean ${near}?`;
+  const fix = suggestion(name, around.services, "declare it in quorum:services");
   return [{ key: `${at}.call`, text: `is "${call ?? ""}", but there is no service "${name}"; ${fix}` }];
 }
 

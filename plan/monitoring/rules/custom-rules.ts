@@ -1,5 +1,5 @@
 import { stringify } from "yaml";
-import { didYouMean, list, oneProblem, parseYaml, type Problem } from "../../texts/index.ts";
+import { list, oneProblem, parseYaml, type Problem, suggestion } from "../../texts/index.ts";
 import type { StackKeys } from "../../../config/schema/slice.ts";
 import { watchdog } from "./alertmanager-config.ts";
 import type { RuleText } from "./rule-files.ts";
@@ -66,8 +66,11 @@ export function ruleChangeProblems(files: readonly RuleText[], { disabledRules, 
     .flatMap(({ rules }) => rules.filter(({ alert }) => alert !== undefined));
   const unknown = (at: string, name: string): Problem[] => {
     if (alerts.some((rule) => isMeant(name, rule))) return [];
-    const near = didYouMean(name, [...new Set(alerts.flatMap((rule) => [rule.alert ?? "", nameOf(rule)]))]);
-    const fix = near === undefined ? "see docs/runbooks/README.md for all alerts" : `did you mean ${near}?`;
+    const fix = suggestion(
+      name,
+      [...new Set(alerts.flatMap((rule) => [rule.alert ?? "", nameOf(rule)]))],
+      "see docs/runbooks/README.md for all alerts",
+    );
     return [{ key: at, text: `contains ${name}, but data/rules has no such alert; ${fix}` }];
   };
   return [

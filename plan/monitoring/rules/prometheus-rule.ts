@@ -1,5 +1,5 @@
 import { stringify } from "yaml";
-import { parseYaml } from "../../texts/index.ts";
+import { attempt, parseYaml } from "../../texts/index.ts";
 
 interface RuleObject {
   readonly kind?: unknown;
@@ -13,13 +13,8 @@ interface RuleObject {
  */
 export function ruleFileOf(text: string, file: string): string {
   if (!text.includes("PrometheusRule")) return text;
-  let content: RuleObject | undefined;
-  try {
-    content = parseYaml(text, file) as RuleObject | undefined;
-  } catch {
-    // The checks of the file report the error.
-    return text;
-  }
+  // The checks of the file report a syntax error.
+  const content = attempt(() => parseYaml(text, file)) as RuleObject | undefined;
   const objects = content?.kind === "List" ? (content.items ?? []) : [content ?? {}];
   const groups = objects.flatMap(({ kind, spec }) => (kind === "PrometheusRule" ? [spec?.groups] : []));
   if (groups.length < objects.length || !groups.every(isList)) return text;

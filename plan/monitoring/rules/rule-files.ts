@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { kindOf, oneProblem, parseYaml, type Problem, type UnreadableText } from "../../texts/index.ts";
+import { claimName, kindOf, oneProblem, parseYaml, type Problem, type UnreadableText } from "../../texts/index.ts";
 import { expressionProblems } from "../promql/index.ts";
 import { templateFault } from "./rule-templates.ts";
 
@@ -190,8 +190,7 @@ function repeated(files: readonly ReadFile[]): Problem[] {
   const groups = files.flatMap((file) => file.groups.map(({ name, rules }) => ({ ...file, name, rules })));
   const first = new Map<string, string>();
   const problems = groups.flatMap(({ file, shipped, name }) => {
-    const before = first.get(name);
-    first.set(name, before ?? file);
+    const before = claimName(first, name, file);
     const key = `${file}: group ${name}`;
     return [
       ...(before === undefined ? [] : [{ key, text: `has the same name as a group of ${before}; rename it` }]),
@@ -218,8 +217,7 @@ function repeatedRules(rules: readonly PlacedRule[]): Problem[] {
     const { file, shipped, name, rule } = placed;
     const ruleName = "alert" in rule ? rule.alert : rule.record;
     const exact = `${ruleName} ${JSON.stringify(Object.entries(rule.labels ?? {}).sort())}`;
-    const [before, same] = [first.get(ruleName), first.get(exact)];
-    for (const key of [ruleName, exact]) if (!first.has(key)) first.set(key, placed);
+    const [before, same] = [claimName(first, ruleName, placed), claimName(first, exact, placed)];
     // An alert belongs to one file, which its runbook and its tests cover; a series can be recorded for many services.
     const elsewhere = before && before.file !== file && ("alert" in rule || before.shipped !== shipped);
     const taken = elsewhere ? before : same;

@@ -1,6 +1,7 @@
 import { type CountedSettings, countParts, type PartCounts } from "../../control-plane/layout/index.ts";
 import { scaleOf, workloadsOf } from "../../workload/index.ts";
 import { type StackWorkload, stackWorkloads, type WorkloadSources } from "../../workloads/index.ts";
+import { sum } from "../../texts/index.ts";
 import { type MonitoringPods, nodePods, ownPods } from "./pods.ts";
 
 /** Settings of a stack that determine how many pods and hosts it has. */
@@ -79,9 +80,4 @@ export function nodesOf({ controlPlane }: CountNeeds): number {
 /** Number of control-plane components; an existing cluster may have several of each, of which only one API server responds. */
 export function partsOf({ controlPlane }: CountNeeds): PartCounts {
   return controlPlane.mode === "existing" ? assumedParts : countParts(controlPlane);
-}
-
-/** The sum; 0 for an empty list. */
-export function sum(amounts: readonly number[]): number {
-  return amounts.reduce((total, amount) => total + amount, 0);
 }

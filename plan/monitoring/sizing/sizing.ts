@@ -1,14 +1,6 @@
 import type { Slice, StackKeys } from "../../../config/schema/slice.ts";
-import {
-  type CountNeeds,
-  nodesOf,
-  partsOf,
-  podsOf,
-  podsOfCluster,
-  podsOfStack,
-  runsPerJob,
-  sum,
-} from "./pod-counts.ts";
+import { sum } from "../../texts/index.ts";
+import { type CountNeeds, nodesOf, partsOf, podsOf, podsOfCluster, podsOfStack, runsPerJob } from "./pod-counts.ts";
 import { type Call, calleeOf } from "../../calls/index.ts";
 import { hasEgressGateway, isMeshed, type MeshMode } from "../../parts/index.ts";
 import type { MonitoringPods } from "./pods.ts";
