@@ -1,4 +1,4 @@
-import { stringify } from "yaml";
+import { constantRule, constantRuleFile } from "../parts/index.ts";
 import { largestGapSeconds } from "./schedule.ts";
 
 /** Settings of a CronJob that determine the maximum age of its last success. */
@@ -63,17 +63,14 @@ export function jobRules(workloads: readonly WatchedWorkload[]): string {
 
 /** The same, with the maximum age of each CronJob's last success. */
 export function watchRules(cronJobs: readonly WatchedCronJob[], oneOffJobs: readonly WatchedOneOffJob[]): string {
-  const constant = (record: string, value: number, labels: Readonly<Record<string, string>>) => ({
-    record,
-    expr: `vector(${value})`,
-    labels,
-  });
   const rules = [
     ...cronJobs.flatMap(({ namespace, cronJob: cronjob, kind, maxAgeSeconds: seconds }) => [
-      constant("quorum:cronjob_info", 1, { namespace, cronjob, kind }),
-      constant("quorum:cronjob_max_age_seconds", seconds, { namespace, cronjob, kind }),
+      constantRule("quorum:cronjob_info", 1, { namespace, cronjob, kind }),
+      constantRule("quorum:cronjob_max_age_seconds", seconds, { namespace, cronjob, kind }),
     ]),
-    ...oneOffJobs.map(({ namespace, job }) => constant("quorum:one_off_job_info", 1, { namespace, one_off_job: job })),
+    ...oneOffJobs.map(({ namespace, job }) =>
+      constantRule("quorum:one_off_job_info", 1, { namespace, one_off_job: job }),
+    ),
   ];
-  return stringify({ groups: [{ name: "quorum-jobs-configured", rules }] });
+  return constantRuleFile("jobs", rules);
 }

@@ -42,3 +42,4 @@ export {
   webConfigFile,
   webConfigFolder,
 } from "./tls.ts";
+export { constantRule, constantRuleFile } from "./constant-rules.ts";

@@ -13,6 +13,7 @@ export type PartSettings<One, Name extends PartName = PartName> = {
 export interface Present {
   readonly enabled: boolean;
 }
+export type Replicated = Present & { readonly replicas?: number | undefined };
 interface Wanted {
   readonly enabled?: boolean | undefined;
   readonly cpuMillis?: number | undefined;

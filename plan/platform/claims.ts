@@ -4,15 +4,13 @@ import {
   type PartName,
   type PartSettings,
   partsWithVolume,
-  type Present,
+  type Replicated,
   rows,
   settingsOf,
   titleOf,
 } from "../parts/index.ts";
 import { scaleOf, type ScaleSettings, workloadNames } from "../workload/index.ts";
 import type { ServiceKeys, Slice } from "../../config/schema/slice.ts";
-
-type Replicated = Present & { readonly replicas?: number | undefined };
 
 /** Settings of a stack that decide which PersistentVolumeClaims it has. */
 interface ClaimSources {

@@ -9,12 +9,7 @@ import {
 } from "../layout/index.ts";
 import { balancerMetricsPort, planBalancer } from "./balancer.ts";
 
-/** Scrape jobs of an API server, its controller manager and its scheduler. */
-const setJobs = {
-  api: "apiserver",
-  controllerManager: "kube-controller-manager",
-  scheduler: "kube-scheduler",
-} as const;
+/** Static pods of an API server, its controller manager and its scheduler. */
 const setPods = {
   api: "kube-apiserver",
   controllerManager: "kube-controller-manager",
@@ -39,7 +34,7 @@ export function controlPlaneLayout(settings: KubeadmSettings): ControlPlaneLayou
   const instances = apiInstances(settings, placements);
   const several = instances.some(({ number }) => number > 1);
   const sets = (["api", "controllerManager", "scheduler"] as const).map((part) => [
-    setJobs[part],
+    part === "api" ? "apiserver" : setPods[part],
     instances.map(({ address, ports, host, number }) => ({
       address: `${address}:${ports[part]}`,
       node: host,

@@ -1,4 +1,3 @@
-import { stringify } from "yaml";
 import {
   type Connection,
   type Graph,
@@ -11,6 +10,7 @@ import {
 } from "../../calls/index.ts";
 import { maxAgeSeconds } from "../../jobs/index.ts";
 import { apiInstances, etcdMembers, type KubeadmSettings, placeComponents } from "../layout/index.ts";
+import { constantRule, constantRuleFile } from "../../parts/index.ts";
 
 interface Timed {
   /** Five cron fields, or a shorthand such as @hourly. */
@@ -243,26 +243,15 @@ function host(address: string) {
  */
 export function careRules(controlPlane: CareControlPlane): string {
   const care = careOf(controlPlane);
-  const tasks = (Object.keys(careNames) as CareTask[]).flatMap((task) => {
+  const rules = (Object.keys(careNames) as CareTask[]).flatMap((task) => {
     const timed = care[task];
-    return timed === undefined ? [] : [{ task, seconds: maxAgeSeconds({ ...timed, ...careTimes[task] }) }];
+    if (timed === undefined) return [];
+    return [
+      constantRule("quorum:etcd_care_info", 1, { task }),
+      constantRule("quorum:etcd_care_max_age_seconds", maxAgeSeconds({ ...timed, ...careTimes[task] }), { task }),
+    ];
   });
-  const constant = (record: string, value: number, task: CareTask) => ({
-    record,
-    expr: `vector(${value})`,
-    labels: { task },
-  });
-  return stringify({
-    groups: [
-      {
-        name: "quorum-etcd-care-configured",
-        rules: tasks.flatMap(({ task, seconds }) => [
-          constant("quorum:etcd_care_info", 1, task),
-          constant("quorum:etcd_care_max_age_seconds", seconds, task),
-        ]),
-      },
-    ],
-  });
+  return constantRuleFile("etcd-care", rules);
 }
 
 /** Warnings about etcd's backups and maintenance. */

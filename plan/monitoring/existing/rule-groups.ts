@@ -1,8 +1,7 @@
 import type { SyntaxNode } from "@lezer/common";
 import { parser } from "@prometheus-io/lezer-promql";
-import type { Labels } from "../../calls/index.ts";
-import { parseYaml } from "../../texts/index.ts";
 import type { Relabelling } from "../scrape/index.ts";
+import { type ParsedRule, rulesIn } from "../rules/index.ts";
 
 /**
  * Rule files about a stack's workloads; rules for nodes and the control plane are left to the cluster's own monitoring.
@@ -11,17 +10,9 @@ const workloadRules = ["configured-services", "configured-workloads", "configure
 /** Series of data/rules/workloads.yaml that they and the dashboards need. Alerts on pods are usually part of the cluster's Prometheus. */
 const neededSeries = /^(pod:workload:info|container:(cpu|memory)_)/;
 
-interface Rule {
-  readonly record?: string;
-  readonly alert?: string;
-  readonly expr: string;
-  readonly labels?: Labels;
-  readonly annotations?: Labels;
-}
-
 interface Group {
   readonly name: string;
-  readonly rules: readonly Rule[];
+  readonly rules: readonly ParsedRule[];
 }
 
 /** What distinguishes a stack from everything else that the same Prometheus monitors. */
@@ -43,11 +34,11 @@ export function prometheusRuleGroups(rules: Readonly<Record<string, string>>, sc
   const base = runbooksUrl === undefined ? "" : `${runbooksUrl.replace(/\/$/, "")}/`;
   const rulesOf = (file: string) => {
     const text = (rules[file] ?? "groups: []").replaceAll("runbook_url: ", () => `runbook_url: ${base}`);
-    return (parseYaml(text, file) as { readonly groups: readonly Group[] }).groups.flatMap((group) => group.rules);
+    return rulesIn(text, file);
   };
   const series = rulesOf("workloads").filter(({ record = "" }) => neededSeries.test(record));
   const matcher = `namespace=~"${[...new Set(namespaces)].sort().join("|")}"`;
-  const adapted = (rule: Rule): Rule => ({
+  const adapted = (rule: ParsedRule): ParsedRule => ({
     ...rule,
     expr: withKubeletJob(limited(rule.expr, matcher)),
     ...(rule.labels?.["severity"] === "critical" && { labels: { ...rule.labels, severity: severityOf(quiet) } }),

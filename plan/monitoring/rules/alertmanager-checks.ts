@@ -1,11 +1,8 @@
 import { calledService } from "../../calls/index.ts";
 import { list, oneProblem, type Problem, suggestion } from "../../texts/index.ts";
 import type { Slice, StackKeys } from "../../../config/schema/slice.ts";
+import type { Present } from "../../parts/index.ts";
 import { severities } from "./alertmanager-config.ts";
-
-interface Present {
-  readonly enabled: boolean;
-}
 
 type Target = Slice<NonNullable<StackKeys["monitoring"]["alertmanager"]["deadMansSwitch"]>, "url?" | "call?">;
 

@@ -4,7 +4,7 @@ import type { StackKeys } from "../../../config/schema/slice.ts";
 import { watchdog } from "./alertmanager-config.ts";
 import type { RuleText } from "./rule-files.ts";
 import { withThreshold } from "./thresholds.ts";
-import type { ParsedRule } from "./series-presence.ts";
+import { type ParsedRule, rulesIn } from "./series-presence.ts";
 
 /** A stack's overrides of data/rules: alerts by name, or by name and severity if several have the same name. */
 export interface RuleChanges {
@@ -61,9 +61,7 @@ function customized(rule: ParsedRule, all: RuleChanges["customRules"]): ParsedRu
 /** Rule changes that match no alert, or that cannot be applied to it. */
 export function ruleChangeProblems(files: readonly RuleText[], { disabledRules, customRules }: RuleChanges): Problem[] {
   if (disabledRules.length === 0 && Object.keys(customRules).length === 0) return [];
-  const alerts = files
-    .flatMap(({ file, text }) => (parseYaml(text, file) as RuleFile).groups)
-    .flatMap(({ rules }) => rules.filter(({ alert }) => alert !== undefined));
+  const alerts = files.flatMap(({ file, text }) => rulesIn(text, file)).filter(({ alert }) => alert !== undefined);
   const unknown = (at: string, name: string): Problem[] => {
     if (alerts.some((rule) => isMeant(name, rule))) return [];
     const fix = suggestion(

@@ -15,6 +15,6 @@ export { ingressBackends } from "./ingress-backends.ts";
 export { quietRelabelling } from "./quiet-workloads.ts";
 export { ruleFileOf } from "./prometheus-rule.ts";
 export { ruleFileProblems, ruleGroups, type RuleText } from "./rule-files.ts";
-export { seriesPresence } from "./series-presence.ts";
+export { type ParsedRule, rulesIn, seriesPresence } from "./series-presence.ts";
 export { serviceRules } from "./service-rules.ts";
 export { workloadRules } from "./workload-rules.ts";

@@ -19,6 +19,12 @@ export interface ParsedRule {
   readonly labels?: Readonly<Record<string, string>>;
 }
 
+/** The rules of all groups of a rule file that is already checked. */
+export function rulesIn(text: string, file: string): ParsedRule[] {
+  const { groups = [] } = (parseYaml(text, file) ?? {}) as { groups?: readonly { rules?: readonly ParsedRule[] }[] };
+  return groups.flatMap((group) => group.rules ?? []);
+}
+
 interface Matcher {
   readonly label: string;
   readonly fits: (value: string) => boolean;
@@ -49,14 +55,7 @@ function remembered<Value>(all: Map<string, Value>, text: string, read: (text: s
 
 /** Returns a test for whether an expression can ever have a result in a stack, based on the sources of its series. */
 export function seriesPresence({ jobs, rules }: SeriesMakers): (expression: string) => boolean {
-  const all = Object.entries(rules).flatMap(([file, text]) =>
-    remembered(readRules, text, () => {
-      const { groups = [] } = (parseYaml(text, file) ?? {}) as {
-        groups?: readonly { rules?: readonly ParsedRule[] }[];
-      };
-      return groups.flatMap((group) => group.rules ?? []);
-    }),
-  );
+  const all = Object.entries(rules).flatMap(([file, text]) => remembered(readRules, text, () => rulesIn(text, file)));
   const recorded = Map.groupBy(all, ({ record }) => record);
   const known = new Map<string, boolean>();
 

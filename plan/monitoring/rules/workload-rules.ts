@@ -1,5 +1,5 @@
-import { stringify } from "yaml";
 import type { StackWorkload } from "../../workloads/index.ts";
+import { constantRule, constantRuleFile } from "../../parts/index.ts";
 import type { IngressBackend } from "./ingress-backends.ts";
 
 /** Kinds with pods that alerts find by the name of their object; CronJobs and backups have rules of their own. */
@@ -10,16 +10,12 @@ export function workloadRules(workloads: readonly StackWorkload[], backends: rea
   const rules = [
     ...workloads
       .filter(({ kind }) => watchedKinds.includes(kind))
-      .map(({ namespace, kind, name: workload, service }) => ({
-        record: "quorum:workload_info",
-        expr: "vector(1)",
-        labels: { namespace, kind, workload, service },
-      })),
-    ...backends.map(({ backend, namespace, service }) => ({
-      record: "quorum:ingress_backend_info",
-      expr: "vector(1)",
-      labels: { backend, namespace, service },
-    })),
+      .map(({ namespace, kind, name: workload, service }) =>
+        constantRule("quorum:workload_info", 1, { namespace, kind, workload, service }),
+      ),
+    ...backends.map(({ backend, namespace, service }) =>
+      constantRule("quorum:ingress_backend_info", 1, { backend, namespace, service }),
+    ),
   ];
-  return stringify({ groups: [{ name: "quorum-workloads-configured", rules }] });
+  return constantRuleFile("workloads", rules);
 }

@@ -54,37 +54,21 @@ export function clusterJobs(needs: ClusterNeeds): ScrapeJob[] {
   const jobs = [
     ...nodeJobs(needs),
     ...apiServerJobs(),
-    ...(isReachable(needs) ? [...controlPlaneJobs(), ...eventsJobs(targets), ...balancerJobs(targets)] : []),
+    ...(isReachable(needs) ? [...controlPlaneJobs(), ...layoutJobs(targets)] : []),
     dnsJob(),
   ];
   return jobs.map((job) => atTargets(job, targets[job.job_name]));
 }
 
-/** The etcd of events has its own job: in a common one its members would count towards the other cluster's quorum. */
-function eventsJobs(targets: ControlPlaneLayout["targets"]): ScrapeJob[] {
-  const [first] = targets[eventsJob] ?? [];
-  if (first === undefined) return [];
+/** Jobs that only exist with the static targets of a layout. */
+function layoutJobs(targets: ControlPlaneLayout["targets"]): ScrapeJob[] {
+  const undiscovered = { kubernetes_sd_configs: [], relabel_configs: [] };
   return [
-    {
-      job_name: eventsJob,
-      kubernetes_sd_configs: [],
-      relabel_configs: [],
-      metric_relabel_configs: [leaveOut(etcdLeftOut)],
-    },
-  ];
-}
-
-/** The API servers' HAProxy on each host: a host that is down stays a target. */
-function balancerJobs(targets: ControlPlaneLayout["targets"]): ScrapeJob[] {
-  if (targets[balancerJob] === undefined) return [];
-  return [
-    {
-      job_name: balancerJob,
-      kubernetes_sd_configs: [],
-      relabel_configs: [],
-      metric_relabel_configs: [keep(balancerFamilies)],
-    },
-  ];
+    // The etcd of events has its own job: in a common one its members would count towards the other cluster's quorum.
+    { job_name: eventsJob, ...undiscovered, metric_relabel_configs: [leaveOut(etcdLeftOut)] },
+    // The API servers' HAProxy on each host: a host that is down stays a target.
+    { job_name: balancerJob, ...undiscovered, metric_relabel_configs: [keep(balancerFamilies)] },
+  ].filter(({ job_name }) => targets[job_name]?.[0] !== undefined);
 }
 
 /**

@@ -2,7 +2,7 @@ import { type Connection, type Party, tcp, toAddress } from "../../calls/index.t
 import type { ValueOf } from "../../../config/schema/slice.ts";
 import type { scrape } from "../../../config/schema/prometheus.ts";
 import { credentialFields, type Credentials } from "./scrape-credentials.ts";
-import { type Relabelling, type ScrapeJob, selectedJob } from "./scrape-job.ts";
+import { podJob, type Relabelling, type ScrapeJob } from "./scrape-job.ts";
 
 /** An additional scrape target outside the stack: addresses, or pods in other namespaces. */
 export interface OwnTarget
@@ -29,8 +29,7 @@ export function ownTargetJobs(wanted: readonly OwnTarget[]): ScrapeJob[] {
     };
     if (pods === undefined)
       return { ...common, kubernetes_sd_configs: [], static_configs: [{ targets, labels }], relabel_configs: [] };
-    const selector = Object.entries(pods.labels ?? {}).map(([key, value]) => `${key}=${value}`);
-    const found = selectedJob(job, pods.namespace, selector.join(","), pods.port);
+    const found = podJob(job, pods.namespace, pods.labels ?? {}, pods.port);
     const added = Object.entries(labels).map(([name, value]): Relabelling => ({
       target_label: name,
       replacement: value.replaceAll("$", "$$$$"),

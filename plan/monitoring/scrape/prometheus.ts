@@ -1,5 +1,5 @@
 import { stringify } from "yaml";
-import { alertmanagerPeers, parts, tlsFiles } from "../../parts/index.ts";
+import { alertmanagerPeers, constantRule, constantRuleFile, parts, tlsFiles } from "../../parts/index.ts";
 import { steadyInterval } from "./intervals.ts";
 import { type RemoteWrite, remoteWriteConfig } from "./remote-write.ts";
 import type { Relabelling, ScrapeJob } from "./scrape-job.ts";
@@ -109,35 +109,23 @@ export function scrapeRules(settings: {
   /** Address that one of the hosts must have, if node-exporter reports their addresses. */
   readonly balancerAddress?: string | undefined;
 }): string {
-  const constant = (record: string, value: number, labels?: Readonly<Record<string, string>>) => ({
-    record,
-    expr: `vector(${value})`,
-    ...(labels && { labels }),
-  });
-  return stringify({
-    groups: [
-      {
-        name: "quorum-prometheus-configured",
-        rules: [
-          constant("quorum:prometheus_expected_series", settings.expectedSeries),
-          constant("quorum:prometheus_samples_per_target", settings.samplesPerTarget),
-          ...settings.jobs.flatMap(({ job_name: job, sample_limit }) =>
-            sample_limit === undefined ? [] : [constant("quorum:scrape_job_samples_per_target", sample_limit, { job })],
-          ),
-          constant("quorum:prometheus_replicas", settings.replicas),
-          ...(settings.alertmanagers === 0 ? [] : [constant("quorum:alertmanager_members", settings.alertmanagers)]),
-          ...settings.expectedJobs.map((job) => constant("quorum:scrape_job_info", 1, { job })),
-          ...Object.entries(settings.expectedTargets ?? {}).map(([job, targets]) =>
-            constant("quorum:scrape_job_targets", targets, { job }),
-          ),
-          ...(settings.controlPlaneOfOthers === true ? [constant("quorum:control_plane_of_others_info", 1)] : []),
-          ...(settings.balancerAddress === undefined
-            ? []
-            : [constant("quorum:balancer_address_info", 1, { address: settings.balancerAddress })]),
-        ],
-      },
-    ],
-  });
+  return constantRuleFile("prometheus", [
+    constantRule("quorum:prometheus_expected_series", settings.expectedSeries),
+    constantRule("quorum:prometheus_samples_per_target", settings.samplesPerTarget),
+    ...settings.jobs.flatMap(({ job_name: job, sample_limit }) =>
+      sample_limit === undefined ? [] : [constantRule("quorum:scrape_job_samples_per_target", sample_limit, { job })],
+    ),
+    constantRule("quorum:prometheus_replicas", settings.replicas),
+    ...(settings.alertmanagers === 0 ? [] : [constantRule("quorum:alertmanager_members", settings.alertmanagers)]),
+    ...settings.expectedJobs.map((job) => constantRule("quorum:scrape_job_info", 1, { job })),
+    ...Object.entries(settings.expectedTargets ?? {}).map(([job, targets]) =>
+      constantRule("quorum:scrape_job_targets", targets, { job }),
+    ),
+    ...(settings.controlPlaneOfOthers === true ? [constantRule("quorum:control_plane_of_others_info", 1)] : []),
+    ...(settings.balancerAddress === undefined
+      ? []
+      : [constantRule("quorum:balancer_address_info", 1, { address: settings.balancerAddress })]),
+  ]);
 }
 
 /** Value of Prometheus' size retention for a volume. */

@@ -2,7 +2,7 @@ import type { Slice, StackKeys } from "../../../config/schema/slice.ts";
 import { sum } from "../../texts/index.ts";
 import { type CountNeeds, nodesOf, partsOf, podsOf, podsOfCluster, podsOfStack, runsPerJob } from "./pod-counts.ts";
 import { type Call, calleeOf } from "../../calls/index.ts";
-import { hasEgressGateway, isMeshed, type MeshMode } from "../../parts/index.ts";
+import { hasEgressGateway, isMeshed, type MeshMode, type Replicated } from "../../parts/index.ts";
 import type { MonitoringPods } from "./pods.ts";
 import { blockShare, type ScrapeNeeds } from "../scrape/index.ts";
 
@@ -163,13 +163,7 @@ export function sizingText(size: Sizing, { retentionDays, storageGiB, memoryMiB 
 export function estimatedSeries(needs: SizingNeeds): number {
   const { monitoring, ingress } = needs;
   const scraped = Object.values(needs.services).filter(({ scrape }) => scrape);
-  const replicasOf = ({
-    enabled,
-    replicas = 1,
-  }: {
-    readonly enabled: boolean;
-    readonly replicas?: number | undefined;
-  }) => (enabled ? replicas : 0);
+  const replicasOf = ({ enabled, replicas = 1 }: Replicated) => (enabled ? replicas : 0);
   const nodes = nodesOf(needs);
   const own = [
     sum(scraped.map((service) => podsOf(service, nodes))) * seriesOf.service,
