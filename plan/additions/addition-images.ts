@@ -1,5 +1,5 @@
 import { buildNamed, type ImagePlaces, repositoryOf, thirdPartyImage } from "../images/index.ts";
-import { type Additions, type Container, objectsOf, type PodTemplate } from "../calls/index.ts";
+import { type Additions, type Container, objectsOf, type PodTemplate, withContainers } from "../calls/index.ts";
 import { pullSecretName } from "../platform/index.ts";
 import { textsIn } from "../texts/index.ts";
 import { accountOf } from "./tokens.ts";
@@ -28,8 +28,7 @@ export function mentionedRepositories(additions: Additions): string[] {
 
 /** Pods whose images are resolved to full references, or to the mirror, like those of services. Builds keep their names until they are built. */
 export function placedImages(pods: PodTemplate, places: ImagePlaces): PodTemplate {
-  const { spec = {} } = pods;
-  const { containers = [], initContainers, volumes } = spec;
+  const volumes = pods.spec?.volumes;
   const placed = (one: Container) => (one.image === undefined ? one : { ...one, image: placeOf(one.image, places) });
   const mounted = (volume: Volume) => {
     const image = imageOfVolume(volume);
@@ -39,12 +38,7 @@ export function placedImages(pods: PodTemplate, places: ImagePlaces): PodTemplat
   };
   return {
     ...pods,
-    spec: {
-      ...spec,
-      containers: containers.map(placed),
-      ...(initContainers && { initContainers: initContainers.map(placed) }),
-      ...(volumes && { volumes: volumes.map(mounted) }),
-    },
+    spec: { ...withContainers(pods, placed), ...(volumes && { volumes: volumes.map(mounted) }) },
   };
 }
 

@@ -1,4 +1,4 @@
-import type { Container, Labels, PodTemplate } from "../calls/index.ts";
+import { type Container, type Labels, type PodTemplate, withContainers } from "../calls/index.ts";
 
 /**
  * Adapts pods to the Pod Security level of the services' namespace. Missing security settings are added: most manifests
@@ -8,21 +8,19 @@ import type { Container, Labels, PodTemplate } from "../calls/index.ts";
  */
 export function settledPods(pods: PodTemplate, labels: Labels): PodTemplate {
   const { spec = {} } = pods;
-  const { containers = [], initContainers, securityContext = {} } = spec;
+  const { containers = [], securityContext = {} } = spec;
   const asRoot = [securityContext, ...containers.map((one) => one.securityContext)].some(
     (one) => one?.["runAsUser"] === 0,
   );
   return {
     ...withLabels(pods, labels),
     spec: {
-      ...spec,
+      ...withContainers(pods, restricted),
       securityContext: {
         ...(!asRoot && { runAsNonRoot: true }),
         seccompProfile: { type: "RuntimeDefault" },
         ...securityContext,
       },
-      containers: containers.map(restricted),
-      ...(initContainers && { initContainers: initContainers.map(restricted) }),
     },
   };
 }

@@ -32,10 +32,12 @@ export interface AddedPort {
   readonly protocol: "TCP" | "UDP";
 }
 
-interface ServiceSpec {
+/** The fields of a Service that determine which pods and ports it leads to. */
+export interface ServiceSpec {
   readonly selector?: Labels;
   readonly type?: string;
   readonly ports?: readonly {
+    readonly name?: string;
     readonly port: number;
     readonly targetPort?: number | string;
     readonly protocol?: string;
@@ -47,7 +49,7 @@ export function servicesOf(name: string, addition: Addition): AddedService[] {
   return objects
     .filter(({ kind, apiVersion }) => kind === "Service" && apiVersion === "v1")
     .map((object) => {
-      const { selector, ports = [] } = specOf(object);
+      const { selector, ports = [] } = serviceSpecOf(object);
       return {
         addition: name,
         podSecurity: addition.podSecurity,
@@ -112,7 +114,9 @@ export interface Entry {
 export function entriesOf(name: string, addition: Addition): Entry[] {
   const objects = objectsOf(addition);
   const services = servicesOf(name, addition).filter(({ beside }) => beside);
-  const published = objects.filter((one) => one.kind === "Service" && publicTypes.includes(specOf(one).type ?? ""));
+  const published = objects.filter(
+    (one) => one.kind === "Service" && publicTypes.includes(serviceSpecOf(one).type ?? ""),
+  );
   const named = {
     outside: published.map(({ metadata }) => metadata.name),
     ingress: objects.filter(({ kind }) => kind === "Ingress" || kind === "HTTPRoute").flatMap(backendsOf),
@@ -157,22 +161,33 @@ interface Routes {
   readonly defaultBackend?: Backend;
   readonly rules?: readonly {
     readonly http?: { readonly paths?: readonly { readonly backend?: Backend }[] };
-    readonly backendRefs?: readonly { readonly name: string }[];
+    readonly backendRefs?: readonly { readonly name: string; readonly port?: number }[];
   }[];
 }
 interface Backend {
-  readonly service?: { readonly name: string; readonly namespace?: string };
+  readonly service?: {
+    readonly name: string;
+    readonly namespace?: string;
+    readonly port?: { readonly name?: string; readonly number?: number };
+  };
 }
 
 /** Names of the backend Services of an Ingress or an HTTPRoute. */
 function backendsOf(object: ChartObject): string[] {
-  const { defaultBackend, rules = [] } = (object["spec"] ?? {}) as Routes;
-  const backends = [defaultBackend, ...rules.flatMap(({ http }) => (http?.paths ?? []).map(({ backend }) => backend))];
-  const routed = rules.flatMap(({ backendRefs = [] }) => backendRefs.map(({ name }) => name));
-  return [...backends.flatMap((one) => one?.service?.name ?? []), ...routed];
+  const { defaultBackend } = (object["spec"] ?? {}) as Routes;
+  return [defaultBackend?.service?.name ?? [], ...ruleBackends(object).map(({ name }) => name)].flat();
 }
 
-const specOf = (object: ChartObject) => (object["spec"] ?? {}) as ServiceSpec;
+/** The Services that the rules of an Ingress or an HTTPRoute lead to, each with its port. */
+export function ruleBackends(object: ChartObject): { name: string; port?: number | string | undefined }[] {
+  const { rules = [] } = (object["spec"] ?? {}) as Routes;
+  return rules.flatMap(({ http, backendRefs = [] }) => {
+    const services = (http?.paths ?? []).flatMap(({ backend }) => backend?.service ?? []);
+    return [...services.map(({ name, port }) => ({ name, port: port?.name ?? port?.number })), ...backendRefs];
+  });
+}
+
+export const serviceSpecOf = (object: ChartObject) => (object["spec"] ?? {}) as ServiceSpec;
 
 /** Resolves a named port to its number in the pods. */
 function numberOf(name: string, selector: Labels, objects: readonly ChartObject[]): number | undefined {

@@ -11,8 +11,12 @@ export {
   calledObjects,
   calledServices,
   entriesOf,
+  isSelected,
+  ruleBackends,
   servicesOf,
   servicesOfApiServers,
+  type ServiceSpec,
+  serviceSpecOf,
 } from "./addition-services.ts";
 export { settled } from "./settle.ts";
 export { withAdmittedTokens } from "./tokens.ts";

@@ -1,4 +1,4 @@
-import type { Container, PodTemplate } from "../calls/index.ts";
+import { type Container, type PodTemplate, withContainers } from "../calls/index.ts";
 import { parseQuantity } from "../objects/index.ts";
 
 /** Limits of containers without their own, which `quorum:security` sets. */
@@ -29,14 +29,5 @@ export function withLimitsAboveRequests(pods: PodTemplate, limits?: ContainerLim
     if (raised.length === 0) return container;
     return { ...container, resources: { ...container.resources, limits: { ...own, ...Object.fromEntries(raised) } } };
   };
-  const { spec = {} } = pods;
-  const { containers = [], initContainers } = spec;
-  return {
-    ...pods,
-    spec: {
-      ...spec,
-      containers: containers.map(limited),
-      ...(initContainers && { initContainers: initContainers.map(limited) }),
-    },
-  };
+  return { ...pods, spec: withContainers(pods, limited) };
 }

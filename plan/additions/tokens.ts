@@ -1,5 +1,12 @@
 import { type ChartObject, type ObjectIdentity, type Patches, setsField } from "../objects/index.ts";
-import { type Additions, type Container, objectsOf, type PodTemplate, withPods } from "../calls/index.ts";
+import {
+  type Additions,
+  type Container,
+  objectsOf,
+  type PodTemplate,
+  withContainers,
+  withPods,
+} from "../calls/index.ts";
 import { mapValues } from "../texts/index.ts";
 
 type Subject = Omit<ObjectIdentity, "apiVersion">;
@@ -47,7 +54,7 @@ function withoutMount(pods: PodTemplate, isBound: boolean): PodTemplate {
   const { spec = {} } = pods;
   if (accountOf(pods) !== "default") return pods;
   const needsToken = spec["automountServiceAccountToken"] ?? isBound;
-  return { ...pods, spec: { ...(needsToken ? withTokenVolume(spec) : spec), automountServiceAccountToken: false } };
+  return { ...pods, spec: { ...(needsToken ? withTokenVolume(pods) : spec), automountServiceAccountToken: false } };
 }
 
 const tokenMount = { name: "api-access", mountPath: "/var/run/secrets/kubernetes.io/serviceaccount", readOnly: true };
@@ -64,17 +71,11 @@ const tokenVolume = {
   },
 };
 
-function withTokenVolume(spec: NonNullable<PodTemplate["spec"]>): NonNullable<PodTemplate["spec"]> {
-  const { containers = [], initContainers, volumes = [] } = spec;
+function withTokenVolume(pods: PodTemplate): NonNullable<PodTemplate["spec"]> {
   const mounted = (one: Container): Container => {
     const { volumeMounts = [] } = one;
     const isMounted = volumeMounts.some(({ mountPath }) => mountPath === tokenMount.mountPath);
     return isMounted ? one : { ...one, volumeMounts: [...volumeMounts, tokenMount] };
   };
-  return {
-    ...spec,
-    containers: containers.map(mounted),
-    ...(initContainers && { initContainers: initContainers.map(mounted) }),
-    volumes: [...volumes, tokenVolume],
-  };
+  return { ...withContainers(pods, mounted), volumes: [...(pods.spec?.volumes ?? []), tokenVolume] };
 }

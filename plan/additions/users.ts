@@ -1,6 +1,6 @@
 import { imageInNeedOfUser, type ImageInNeedOfUser, type KnownImages } from "../images/index.ts";
 import { firstUnprivilegedPort, userOf } from "../workload/index.ts";
-import type { Container, PodTemplate } from "../calls/index.ts";
+import { type Container, type PodTemplate, withContainers } from "../calls/index.ts";
 
 const scratchVolume = "quorum-writable";
 /** Fields of the pod and container security contexts. */
@@ -37,7 +37,7 @@ export function withKnownUsers(pods: PodTemplate, known: KnownImages): PodTempla
   return {
     ...pods,
     spec: {
-      ...spec,
+      ...withContainers(pods, fitted),
       securityContext: {
         ...(isShared && userAndGroup(first)),
         fsGroup: group,
@@ -48,8 +48,6 @@ export function withKnownUsers(pods: PodTemplate, known: KnownImages): PodTempla
         }),
         ...securityContext,
       },
-      containers: containers.map(fitted),
-      ...(initContainers && { initContainers: initContainers.map(fitted) }),
       ...(needsFolders && { volumes: [...volumes, { name: scratchVolume, emptyDir: {} }] }),
     },
   };

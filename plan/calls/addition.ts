@@ -95,3 +95,16 @@ export function withPods(object: ChartObject, change: (pods: PodTemplate) => Pod
   const jobTemplate = spec["jobTemplate"] as { readonly spec: Spec };
   return { ...object, spec: { ...spec, jobTemplate: { ...jobTemplate, spec: { ...jobTemplate.spec, template } } } };
 }
+
+/** A pod's spec with each of its containers and init containers changed. */
+export function withContainers(
+  { spec = {} }: PodTemplate,
+  change: (container: Container) => Container,
+): NonNullable<PodTemplate["spec"]> {
+  const { containers = [], initContainers } = spec;
+  return {
+    ...spec,
+    containers: containers.map(change),
+    ...(initContainers && { initContainers: initContainers.map(change) }),
+  };
+}

@@ -1,9 +1,7 @@
-import { selects } from "../objects/index.ts";
+import { type Selector, selects } from "../objects/index.ts";
 import { list } from "../texts/index.ts";
 import type { ConnectionPlan } from "./connections.ts";
 import { isParty, type Labels, type Place, podLabels } from "../calls/index.ts";
-
-type Selector = Parameters<typeof selects>[0];
 
 /** A call to a namespace outside the stack. */
 export interface CallElsewhere {

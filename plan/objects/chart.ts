@@ -1,5 +1,5 @@
 import { createdObjects, withRunNames } from "./hooks.ts";
-import { isClusterScoped, type ObjectIdentity } from "./kinds.ts";
+import { isClusterScoped } from "./kinds.ts";
 import { list, parseYamlStream, withoutKeys } from "../texts/index.ts";
 
 /** An object as a chart renders it. */
@@ -107,8 +107,7 @@ function named(object: Partial<ChartObject>): ChartObject {
 /** Helm puts objects without a namespace into the release's; the chart's CRDs determine the scope of its own kinds. */
 function placed(object: ChartObject, namespace: string, all: readonly ChartObject[]): ChartObject {
   const kept = withoutKeys(object, "status") as ChartObject;
-  if (kept.metadata.namespace !== undefined || isClusterScoped(identityOf(kept)) || isClusterScopedBy(all, kept))
-    return kept;
+  if (kept.metadata.namespace !== undefined || isClusterScoped(kept) || isClusterScopedBy(all, kept)) return kept;
   return { ...kept, metadata: { ...kept.metadata, namespace } };
 }
 
@@ -132,10 +131,6 @@ export function isClusterScopedBy(all: readonly ChartObject[], { apiVersion, kin
     const { group, names, scope } = one["spec"] as { group: string; names: { kind: string }; scope: string };
     return group === apiVersion.split("/")[0] && names.kind === kind && scope === "Cluster";
   });
-}
-
-function identityOf({ apiVersion, kind, metadata }: ChartObject): ObjectIdentity {
-  return { apiVersion, kind, namespace: metadata.namespace, name: metadata.name };
 }
 
 /** An object's name in error messages. */

@@ -1,5 +1,6 @@
 import { shortKeys } from "./short-keys.ts";
 import { type Field, fieldsOf } from "./types.ts";
+import { pathBelow } from "./type-problems.ts";
 
 const places = { container: "core.v1.Container", pod: "core.v1.PodSpec" } as const satisfies Record<string, Field>;
 /** Pod fields that a service or a job must not set. */
@@ -20,11 +21,9 @@ export function placeOfField(name: string, known: readonly string[]): string | u
   for (const place of ["pod", "container"] as const)
     if (fieldsOf(places[place])?.[name] !== undefined) return `${place}.${name}`;
   for (const place of ["container", "pod"] as const) {
-    const inner = Object.entries(fieldsOf(places[place]) ?? {}).filter(
-      ([, type]) => fieldsOf(type)?.[name] !== undefined,
-    );
     // `exec` is a field of several probes, and it is unknown which one is meant.
-    if (inner.length === 1) return `${place}.${inner[0]?.[0] ?? ""}.${name}`;
+    const path = pathBelow(name, places[place]);
+    if (path !== undefined) return `${place}.${path}`;
   }
   return undefined;
 }

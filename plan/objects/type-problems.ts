@@ -112,7 +112,7 @@ function mappingProblems(key: string, value: Mapping, type: Field): Problem[] {
 const nameOf = (type: Field) => (typeof type === "string" ? (type.split(".").at(-1) ?? type) : "a mapping");
 
 function hint(field: string, type: Field, known: Mapping): string {
-  const deeper = placeOf(field, type);
+  const deeper = pathBelow(field, type);
   if (deeper !== undefined) return `write it as ${deeper}`;
   const near = didYouMean(field, Object.keys(known));
   if (near === undefined && "containers" in known && fieldOf("core.v1.Container", field) !== undefined)
@@ -123,7 +123,7 @@ function hint(field: string, type: Field, known: Mapping): string {
 }
 
 /** The path of a field below a type, through mappings only: `runAsUser` of a pod is in `securityContext`. */
-function placeOf(field: string, type: Field): string | undefined {
+export function pathBelow(field: string, type: Field): string | undefined {
   const inner = Object.entries(fieldsOf(type) ?? {}).filter(([, one]) => fieldsOf(one)?.[field] !== undefined);
   return inner.length === 1 ? `${inner[0]?.[0] ?? ""}.${field}` : undefined;
 }

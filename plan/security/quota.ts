@@ -1,4 +1,4 @@
-import { defaultLimits } from "../additions/index.ts";
+import { defaultLimits, serviceSpecOf } from "../additions/index.ts";
 import { type AppPlace, inPlace, isAppPlace, objectsOf, type Place } from "../calls/index.ts";
 import { type MonitoringPods, nodePods, ownPods } from "../monitoring/sizing/index.ts";
 import { hasEgressGateway, isMeshed, type MeshMode } from "../parts/index.ts";
@@ -149,10 +149,10 @@ function loadBalancersIn(place: AppPlace, { services, additions = {} }: QuotaNee
   const exposed = Object.values(inPlace(services, place)).filter(({ expose }) => expose !== undefined);
   const added = Object.values(inPlace(additions, place)).flatMap((addition) =>
     objectsOf(addition).filter(
-      ({ kind, metadata, spec }) =>
-        kind === "Service" &&
-        metadata.namespace === addition.namespace &&
-        (spec as { readonly type?: string } | undefined)?.type === "LoadBalancer",
+      (one) =>
+        one.kind === "Service" &&
+        one.metadata.namespace === addition.namespace &&
+        serviceSpecOf(one).type === "LoadBalancer",
     ),
   );
   return exposed.length + added.length;

@@ -7,16 +7,22 @@ import { needsOfContainer } from "./container-needs.ts";
 import { customWorkloads } from "./custom-workloads.ts";
 import type { StackWorkload } from "./workloads.ts";
 
-interface Spec {
+/** The fields of a workload's or a claim's spec that are used here. */
+export interface AddedSpec {
+  readonly ordinals?: { readonly start?: number };
+  readonly storageClassName?: string;
   readonly replicas?: number;
   readonly parallelism?: number;
   readonly schedule?: string;
   readonly timeZone?: string;
   readonly startingDeadlineSeconds?: number;
   readonly activeDeadlineSeconds?: number;
-  readonly jobTemplate?: { readonly spec?: Spec };
+  readonly jobTemplate?: { readonly spec?: AddedSpec };
   readonly resources?: { readonly requests?: { readonly storage?: string } };
-  readonly volumeClaimTemplates?: readonly { readonly spec?: Spec }[];
+  readonly volumeClaimTemplates?: readonly {
+    readonly metadata: { readonly name: string };
+    readonly spec?: AddedSpec;
+  }[];
 }
 
 /**
@@ -42,12 +48,11 @@ export function workloadsOfAddition(
       namespace,
       place: placeOf(namespace),
     } as const;
-    return [...ownWorkload(object, limits), ...(isBuiltIn(object) ? [] : operatedWorkloads(object, limits))].map(
-      (one) => ({
-        ...identity,
-        ...one,
-      }),
-    );
+    const operated = isBuiltIn(object) || podsOf(object) !== undefined ? [] : customWorkloads(object["spec"], limits);
+    return [...ownWorkload(object, limits), ...operated].map((one) => ({
+      ...identity,
+      ...one,
+    }));
   });
 }
 
@@ -55,7 +60,7 @@ type Needs = Pick<StackWorkload, "scale" | "times" | "containers" | "claimsGiB">
 
 function ownWorkload(object: ChartObject, limits?: ContainerLimits): Needs[] {
   const { kind } = object;
-  const spec = (object["spec"] ?? {}) as Spec;
+  const spec = (object["spec"] ?? {}) as AddedSpec;
   const pods = podsOf(object);
   const claims = kind === "PersistentVolumeClaim" ? [spec] : (spec.volumeClaimTemplates ?? []).map((one) => one.spec);
   if (pods === undefined && (claims.length === 0 || !isBuiltIn(object))) return [];
@@ -70,7 +75,7 @@ function ownWorkload(object: ChartObject, limits?: ContainerLimits): Needs[] {
   ];
 }
 
-function scaleOf(kind: string, spec: Spec): Scale | undefined {
+function scaleOf(kind: string, spec: AddedSpec): Scale | undefined {
   if (kind === "DaemonSet") return undefined;
   const replicas = spec.replicas ?? spec.parallelism ?? spec.jobTemplate?.spec?.parallelism ?? 1;
   return { minReplicas: replicas, maxReplicas: replicas };
@@ -80,7 +85,7 @@ function scaleOf(kind: string, spec: Spec): Scale | undefined {
 const assumedDeadlines = { startingDeadlineSeconds: 200, activeDeadlineSeconds: 12 * 3600 };
 
 /** @returns undefined for a schedule or a time zone that Kubernetes rejects */
-function timesOf({ schedule = "", timeZone = "Etc/UTC", startingDeadlineSeconds, jobTemplate }: Spec) {
+function timesOf({ schedule = "", timeZone = "Etc/UTC", startingDeadlineSeconds, jobTemplate }: AddedSpec) {
   if (timeZoneProblem(timeZone) !== undefined || scheduleProblem(schedule, timeZone) !== undefined) return undefined;
   const times: RunTimes = {
     schedule,
@@ -91,16 +96,7 @@ function timesOf({ schedule = "", timeZone = "Etc/UTC", startingDeadlineSeconds,
   return times;
 }
 
-function operatedWorkloads(object: ChartObject, limits?: ContainerLimits): Needs[] {
-  return podsOf(object) !== undefined
-    ? []
-    : customWorkloads(object["spec"], limits).map(({ replicas, containers, claimsGiB }) => ({
-        scale: { minReplicas: replicas, maxReplicas: replicas },
-        containers,
-        claimsGiB,
-      }));
-}
-
-function storageOf({ resources }: Spec = {}): number {
+/** The size of a claim in GiB. */
+export function storageOf({ resources }: AddedSpec = {}): number {
   return Math.ceil((parseQuantity(resources?.requests?.storage) ?? 0) / 2 ** 30);
 }

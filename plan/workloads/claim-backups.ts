@@ -7,20 +7,10 @@ import {
   type PodSecurityLevel,
   type PodTemplate,
 } from "../calls/index.ts";
-import { type ChartObject, parseQuantity } from "../objects/index.ts";
+import type { ChartObject } from "../objects/index.ts";
 import { type BackedUpService, claimBackup, type VolumeBackupPlan, volumeBackups } from "../platform/index.ts";
 import type { TolerationSettings } from "../workload/index.ts";
-
-interface Claim {
-  readonly storageClassName?: string;
-  readonly resources?: { readonly requests?: { readonly storage?: string } };
-}
-
-interface StatefulSpec {
-  readonly replicas?: number;
-  readonly ordinals?: { readonly start?: number };
-  readonly volumeClaimTemplates?: readonly { readonly metadata: { readonly name: string }; readonly spec?: Claim }[];
-}
+import { type AddedSpec, storageOf } from "./addition-workloads.ts";
 
 /** Every claim that is backed up: those of services, and those of manifests and charts with `backup: true`. */
 export function stackBackups({
@@ -51,7 +41,7 @@ function backupOfClaim(addition: Addition, declared: ChartObject): VolumeBackupP
   const pods = users.length === 0 ? undefined : podsOf(owner ?? (users[0] as ChartObject));
   return {
     ...claimBackup({ service: owner?.metadata.name ?? claim, volume: claim, claim, ordinal: undefined }),
-    ...factsOf(addition, namespace, { pods, volume: volumeOf(pods, claim) }, declared["spec"] as Claim | undefined),
+    ...factsOf(addition, namespace, { pods, volume: volumeOf(pods, claim) }, declared["spec"] as AddedSpec | undefined),
     beside: owner === undefined ? {} : (pods?.metadata?.labels ?? {}),
     mountedBy: users.flatMap(({ kind, metadata: { name } }): NonNullable<VolumeBackupPlan["mountedBy"]> => {
       if (kind === "Deployment") return [{ kind: "deployment", name }];
@@ -63,7 +53,7 @@ function backupOfClaim(addition: Addition, declared: ChartObject): VolumeBackupP
 
 function backupsOfTemplates(addition: Addition, set: ChartObject): VolumeBackupPlan[] {
   const { name: service, namespace } = set.metadata;
-  const { replicas = 1, ordinals: { start = 0 } = {}, volumeClaimTemplates = [] } = (set["spec"] ?? {}) as StatefulSpec;
+  const { replicas = 1, ordinals: { start = 0 } = {}, volumeClaimTemplates = [] } = (set["spec"] ?? {}) as AddedSpec;
   const pods = podsOf(set);
   return volumeClaimTemplates.flatMap(({ metadata: { name: volume }, spec }) =>
     Array.from({ length: replicas }, (_, index) => {
@@ -93,7 +83,7 @@ interface Mount {
 }
 
 /** The settings that a claim's backup inherits from the pods that use it. */
-function factsOf(addition: Addition, namespace: string | undefined, mount: Mount, claim: Claim = {}) {
+function factsOf(addition: Addition, namespace: string | undefined, mount: Mount, claim: AddedSpec = {}) {
   const { tolerations, nodeSelector } = mount.pods?.spec ?? {};
   const podSecurity = levelOf(addition, namespace);
   return {
@@ -103,7 +93,7 @@ function factsOf(addition: Addition, namespace: string | undefined, mount: Mount
     user: userOfFiles(mount, podSecurity),
     tolerations: (tolerations ?? []) as readonly TolerationSettings[],
     nodeSelector: (nodeSelector ?? {}) as Readonly<Record<string, string>>,
-    storageGiB: Math.max(1, Math.ceil((parseQuantity(claim.resources?.requests?.storage) ?? 0) / 2 ** 30)),
+    storageGiB: Math.max(1, storageOf(claim)),
     className: claim.storageClassName,
   };
 }

@@ -1,10 +1,11 @@
 import type { ContainerLimits } from "../additions/index.ts";
 import { type ContainerNeeds, isMapping, type Mapping, parseQuantity } from "../objects/index.ts";
+import type { Scale } from "../workload/index.ts";
 import { defaultNeeds, needsOfContainer } from "./container-needs.ts";
 
 /** Pods and volumes that an operator creates for a custom resource. */
 export interface CustomWorkload {
-  readonly replicas: number;
+  readonly scale: Scale;
   readonly containers: readonly ContainerNeeds[];
   readonly claimsGiB: readonly number[];
 }
@@ -64,7 +65,7 @@ function needsOfResources(resources: Mapping, defaults?: ContainerLimits): Need[
 function workloadOf(replicas: number, needs: readonly Need[]): CustomWorkload {
   const containers = needs.flatMap((need) => ("container" in need ? [need.container] : []));
   return {
-    replicas,
+    scale: { minReplicas: replicas, maxReplicas: replicas },
     containers,
     claimsGiB: needs.flatMap((need) => ("claimGiB" in need ? [need.claimGiB] : [])),
   };

@@ -1,4 +1,4 @@
-import { type ChartObject, isBuiltIn } from "../objects/index.ts";
+import { type ChartObject, isBuiltIn, titleOf } from "../objects/index.ts";
 import { type StackWorkload, stackWorkloads, type WorkloadSources } from "./workloads.ts";
 
 /** Names of the namespaces in which a workload has volumes. */
@@ -28,8 +28,4 @@ export function volumeHolders(sources: WorkloadSources): (object: ChartObject) =
 
 function withClaims(sources: WorkloadSources): StackWorkload[] {
   return stackWorkloads(sources).filter(({ claimsGiB }) => claimsGiB.length > 0);
-}
-
-function titleOf({ kind, name, namespace }: Pick<StackWorkload, "kind" | "name" | "namespace">): string {
-  return `${kind} ${namespace}/${name}`;
 }

@@ -1,7 +1,6 @@
 import {
   type Addition,
   type Additions,
-  type Labels,
   objectsOf,
   type Place,
   placeOf,
@@ -11,6 +10,7 @@ import {
 import type { ChartObject } from "../../objects/index.ts";
 import { type ReachedService, servicePortOf } from "../../workload/index.ts";
 import type { ServiceKeys, Slice } from "../../../config/schema/slice.ts";
+import { isSelected, ruleBackends, serviceSpecOf } from "../../additions/index.ts";
 
 /** A workload behind the ingress controller, by the name that Traefik's metrics have for it. */
 export interface IngressBackend {
@@ -51,35 +51,13 @@ function backendName(api: "Ingress" | "HTTPRoute", namespace: string, service: s
   return `${parts.join("-").replace(/[^a-z0-9]+/gi, "-")}@${provider}`;
 }
 
-interface BackendReference {
-  readonly service?: { readonly name: string; readonly port?: { readonly name?: string; readonly number?: number } };
-}
-
-interface RouteSpec {
-  readonly rules?: readonly {
-    readonly http?: { readonly paths?: readonly { readonly backend: BackendReference }[] };
-    readonly backendRefs?: readonly { readonly name: string; readonly port?: number }[];
-  }[];
-}
-
 function backendsOfAddition(addition: Addition): IngressBackend[] {
   const objects = objectsOf(addition);
   return objects.flatMap((object): IngressBackend[] => {
     const { kind, metadata } = object;
     if (kind !== "Ingress" && kind !== "HTTPRoute") return [];
     const { namespace = addition.namespace } = metadata;
-    const { rules = [] } = (object["spec"] ?? {}) as RouteSpec;
-    const found = rules.flatMap(
-      ({ http, backendRefs = [] }) =>
-        [
-          ...(http?.paths ?? []).map(({ backend: { service } }) => [
-            service?.name,
-            service?.port?.name ?? service?.port?.number,
-          ]),
-          ...backendRefs.map(({ name, port }) => [name, port]),
-        ] as const,
-    );
-    return found.flatMap(([name, port]) =>
+    return ruleBackends(object).flatMap(({ name, port }) =>
       typeof name !== "string" || port === undefined
         ? []
         : [
@@ -97,11 +75,8 @@ function backendsOfAddition(addition: Addition): IngressBackend[] {
 function workloadOf(service: string, namespace: string, objects: readonly ChartObject[]): string {
   const isHere = ({ metadata }: ChartObject) => metadata.namespace === undefined || metadata.namespace === namespace;
   const found = objects.find((one) => one.kind === "Service" && one.metadata.name === service && isHere(one));
-  const { selector = {} } = (found?.["spec"] ?? {}) as { readonly selector?: Labels };
-  const wanted = Object.entries(selector);
-  const workload = objects.find((one) => {
-    const labels = podsOf(one)?.metadata?.labels ?? {};
-    return wanted.length > 0 && isHere(one) && wanted.every(([key, value]) => labels[key] === value);
-  });
+  const { selector = {} } = found === undefined ? {} : serviceSpecOf(found);
+  if (Object.keys(selector).length === 0) return service;
+  const workload = objects.find((one) => isHere(one) && isSelected(podsOf(one) ?? {}, selector));
   return workload?.metadata.name ?? service;
 }

@@ -1,3 +1,4 @@
+import type { Container } from "../../calls/index.ts";
 import type { OwnTarget } from "./own-targets.ts";
 
 /** Properties of a cluster that are detected if the stack file does not set them. */
@@ -66,9 +67,7 @@ export interface FoundPod {
   };
   readonly spec: {
     readonly hostNetwork?: boolean;
-    readonly containers: readonly {
-      readonly ports?: readonly { readonly name?: string; readonly containerPort: number }[];
-    }[];
+    readonly containers: readonly Pick<Container, "ports">[];
   };
 }
 

@@ -1,9 +1,8 @@
-import { selects } from "../../objects/index.ts";
-import type { Labels } from "../../calls/index.ts";
+import { type Selector, selects } from "../../objects/index.ts";
+import type { Container, Labels } from "../../calls/index.ts";
+import type { ServiceSpec } from "../../additions/index.ts";
 import { foundTarget } from "./found-cluster.ts";
 import type { OwnTarget } from "./own-targets.ts";
-
-type Selector = Parameters<typeof selects>[0];
 
 interface Metadata {
   readonly name: string;
@@ -40,23 +39,12 @@ export interface Monitor {
 
 export interface MonitoredService {
   readonly metadata: Metadata;
-  readonly spec: {
-    readonly selector?: Labels;
-    readonly ports?: readonly {
-      readonly name?: string;
-      readonly port: number;
-      readonly targetPort?: number | string;
-    }[];
-  };
+  readonly spec: ServiceSpec;
 }
 
 export interface MonitoredPod {
   readonly metadata: Metadata;
-  readonly spec: {
-    readonly containers: readonly {
-      readonly ports?: readonly { readonly name?: string; readonly containerPort: number }[];
-    }[];
-  };
+  readonly spec: { readonly containers: readonly Pick<Container, "ports">[] };
 }
 
 /** The targets of monitors, and warnings about fields that are not supported. */

@@ -1,3 +1,4 @@
+import type { ServiceSpec } from "../../additions/index.ts";
 import { podJob, type ScrapeJob } from "./scrape-job.ts";
 import type { ChartObject } from "../../objects/index.ts";
 import { additionLabel, type Additions, type Labels, objectsOf, podsOf } from "../../calls/index.ts";
@@ -50,10 +51,7 @@ interface Target extends Pick<ScrapedPods, "labels" | "port" | "path"> {
 /** @returns undefined for an object without the annotation, or without a port */
 function targetOf(object: ChartObject): Target | undefined {
   const pods = podsOf(object);
-  const spec = (object["spec"] ?? {}) as {
-    readonly selector?: Labels & { readonly matchLabels?: Labels };
-    readonly ports?: readonly { readonly port: number; readonly targetPort?: number | string }[];
-  };
+  const spec = (object["spec"] ?? {}) as ServiceSpec & { readonly selector?: { readonly matchLabels?: Labels } };
   const annotations = ((pods === undefined ? object.metadata.annotations : pods.metadata?.["annotations"]) ??
     {}) as Labels;
   const ports =
