@@ -24,6 +24,7 @@ export const movedModules: Readonly<Record<string, string | readonly string[]>> 
   "plan/additions/services": "plan/additions/addition-services",
   "plan/connections/connections": ["plan/connections/connections", "plan/calls/calls"],
   "plan/connections/mesh-connections": ["plan/connections/mesh-connections", "components/earlier/earlier-parts"],
+  "plan/connections/monitoring-connections": ["plan/connections/monitoring-connections", "plan/calls/addresses"],
   "plan/connections/monitoring-parts": [
     "plan/parts/scraped-parts",
     "plan/parts/sign-in",

@@ -7,6 +7,7 @@ import {
   elsewhereOf,
   isLimited,
   objectsOf,
+  placeNamed,
   podsOf,
   undeclared,
 } from "../calls/index.ts";
@@ -60,7 +61,7 @@ export function additionProblems(
 }
 
 function ownNamespaceProblems({ key, ownNamespace }: Addition, { namespaces }: AdditionSurroundings): Problem[] {
-  const [place] = Object.entries(namespaces).find(([, name]) => name === ownNamespace) ?? [];
+  const place = placeNamed(ownNamespace, namespaces);
   if (place === undefined) return [];
   const text = `is "${ownNamespace ?? ""}", but that is quorum:namespaces.${place}; choose another one, or remove it`;
   return [{ key: `${key}.namespace`, text }];

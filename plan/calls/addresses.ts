@@ -1,6 +1,6 @@
 import { parseAddress } from "../texts/index.ts";
 import { elsewhereOf } from "./calls.ts";
-import { type Connection, type Party, tcp } from "./parties.ts";
+import { type Connection, outboundOf, type OutboundSettings, type Party, tcp } from "./parties.ts";
 
 export const anywhere = "0.0.0.0/0";
 
@@ -17,4 +17,20 @@ export function toAddress(from: Party, address: string, why: string): Connection
   // This is the Service's port, but policies match the pods' port.
   const { namespace } = inside;
   return { from, to: { kind: "elsewhere", namespace }, port: undefined, protocol: "TCP", why };
+}
+
+/** A TCP port of every address, for a destination whose addresses are unknown. */
+export const anywhereAt = (port: number): OutboundSettings => ({ subnet: anywhere, port, protocol: "TCP" });
+
+/** Port of a URL. A render's placeholder for a secret URL counts as https. */
+export function portOf(url: string): number {
+  const { port, protocol } = URL.parse(url) ?? { port: "", protocol: "https:" };
+  if (port !== "") return Number(port);
+  return protocol === "http:" ? 80 : 443;
+}
+
+/** Allows a peer to connect to the server of a URL. @param outbound its addresses, if the stack file has them */
+export function toUrl(from: Party, url: string, outbound: OutboundSettings | undefined, why: string): Connection[] {
+  if (outbound !== undefined) return outboundOf(from, [outbound], why);
+  return [toAddress(from, `${new URL(url).hostname}:${portOf(url)}`, why)];
 }

@@ -22,17 +22,11 @@ export interface CallSettings {
 }
 
 /** Requests that a caller may send. An unset field allows everything. */
-export interface Asked {
-  readonly methods?: readonly string[] | undefined;
-  readonly paths?: readonly string[] | undefined;
-}
+export type Asked = Pick<CallSettings, "methods" | "paths">;
 
 /** Pods in a namespace outside the stack, as a call specifies them. */
-export interface Elsewhere {
+export interface Elsewhere extends Pick<CallSettings, "service" | "labels" | "port"> {
   readonly namespace: string;
-  readonly service?: string | undefined;
-  readonly labels?: Readonly<Record<string, string>> | undefined;
-  readonly port?: number | undefined;
 }
 
 /** `redis.data:6379`, also with the rest of the Service's DNS name. */

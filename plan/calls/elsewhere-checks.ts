@@ -1,7 +1,7 @@
 import { isAppPlace } from "./app-places.ts";
 import { oneProblem, type Problem } from "../texts/index.ts";
 import { type Call, elsewhereOf, isLimited } from "./calls.ts";
-import type { Place } from "./parties.ts";
+import { type Place, placeNamed } from "./parties.ts";
 
 /**
  * Problems in a call to another namespace.
@@ -16,10 +16,10 @@ export function elsewhereProblems(
   const other = elsewhereOf(call);
   if (other === undefined) return typeof call === "string" ? undefined : strayProblems(key, call);
   const { namespace, service } = other;
-  const [place] = Object.entries(namespaces).find(([, name]) => name === namespace) ?? [];
+  const place = placeNamed(namespace, namespaces);
   const at = typeof call === "string" ? key : `${key}.namespace`;
   const got = typeof call === "string" ? call : namespace;
-  if (place !== undefined && isAppPlace(place as Place))
+  if (place !== undefined && isAppPlace(place))
     return oneProblem(
       at,
       `is "${got}", but ${namespace} is the namespace of the services; write ${service ?? "the service's name"}`,

@@ -1,5 +1,5 @@
 export * from "./addition.ts";
-export { anywhere, toAddress } from "./addresses.ts";
+export { anywhere, anywhereAt, portOf, toAddress, toUrl } from "./addresses.ts";
 export { callsApiServer } from "./api-server.ts";
 export * from "./app-places.ts";
 export { callProblems, undeclared } from "./call-checks.ts";

@@ -85,6 +85,14 @@ export interface Graph {
 }
 
 export const nobody: Graph = { parties: [], connections: [] };
+export const outside: Endpoint = { kind: "outside" };
+
+export function joinGraphs(graphs: readonly Graph[]): Graph {
+  return {
+    parties: graphs.flatMap(({ parties }) => parties),
+    connections: graphs.flatMap(({ connections }) => connections),
+  };
+}
 
 interface AccountedPods extends SecuredPods {
   /** Existing ServiceAccount of the pods. @default a ServiceAccount named after the service or the job */
@@ -97,7 +105,7 @@ export function service(name: string, pods: AccountedPods): Party {
 }
 
 export function job(name: string, pods: AccountedPods): Party {
-  return { kind: "job", place: placeOf(pods), app: name, account: pods.serviceAccount?.name ?? name };
+  return { ...service(name, pods), kind: "job" };
 }
 
 /**
@@ -151,4 +159,9 @@ export interface DnsPods {
   readonly labels: Readonly<Record<string, string>>;
   /** Container port: policies match the packets that reach the pod. */
   readonly port: number;
+}
+
+/** The purpose of a namespace; undefined if it is not one of the stack's. */
+export function placeNamed(name: string | undefined, namespaces: Readonly<Partial<Record<Place, string>>>) {
+  return (Object.keys(namespaces) as Place[]).find((place) => namespaces[place] === name);
 }

@@ -1,4 +1,4 @@
-import type { Connection, Elsewhere, Party, Place } from "../calls/index.ts";
+import { type Connection, type Elsewhere, type Party, type Place, placeNamed } from "../calls/index.ts";
 import { oneProblem, type Problem } from "../texts/index.ts";
 
 /** Pods in a namespace outside the stack that connect to pods of the stack. */
@@ -33,7 +33,7 @@ export function clientProblems(
   namespaces: Readonly<Partial<Record<Place, string>>> = {},
 ): Problem[] {
   return clients.flatMap(({ namespace }, index) => {
-    const [place] = Object.entries(namespaces).find(([, name]) => name === namespace) ?? [];
+    const place = placeNamed(namespace, namespaces);
     if (place === undefined) return [];
     return oneProblem(
       `${key}.calledFrom.${index}`,

@@ -15,12 +15,13 @@ import {
   type NetworkSettings,
   outboundOf,
   type OutboundSettings,
+  outside,
   type Party,
   type Place,
   type SecuredPods,
   service,
   tcp,
-  toAddress,
+  toUrl,
 } from "../calls/index.ts";
 import { compareText } from "../texts/index.ts";
 import { additionParts } from "./addition-connections.ts";
@@ -32,18 +33,11 @@ import type { CareControlPlane } from "../control-plane/care/index.ts";
 import type { BackedUpService } from "../platform/index.ts";
 import { type Client, clientConnections } from "./client-connections.ts";
 import { type ExposedPort, hasPeers, type PortedService, portsOf } from "../workload/index.ts";
-import { portOf } from "./monitoring-connections.ts";
 import { parts, ports } from "../parts/index.ts";
 import { controllerOf, platformConnections, type PlatformSettings } from "./platform-connections.ts";
 
 /** Service settings that determine its connections. */
-export interface ServiceConnections extends BackedUpService, PortedService, SecuredPods {
-  readonly calls: readonly Call[];
-  /** RBAC permissions. @default none */
-  readonly access?: object | undefined;
-  /** Existing ServiceAccount, whose permissions are unknown. @default none */
-  readonly serviceAccount?: { readonly name?: string | undefined } | undefined;
-  readonly outbound: readonly OutboundSettings[];
+export interface ServiceConnections extends BackedUpService, PortedService, Omit<JobConnections, "call"> {
   readonly expose?: { readonly ports?: readonly ExposedPort[] | undefined } | undefined;
   readonly ingress?: Certified["ingress"];
   /** @default outside with `expose`, ingress with `ingress` */
@@ -89,7 +83,6 @@ export interface ConnectionPlan extends Graph {
 
 const dnsPort = 53;
 const otlpPorts = [ports.otlpGrpc, ports.otlpHttp];
-const outside: Endpoint = { kind: "outside" };
 
 /** Derives all connections that a configuration allows. The configuration must already be validated. */
 export function planConnections(settings: ConnectionSettings): ConnectionPlan {
@@ -176,8 +169,7 @@ function telemetryOf(own: Party, why: string, { monitoring }: ConnectionSettings
   if (monitoring.collector.gateway.enabled) return otlpPorts.map((port) => tcp(own, parts.gateway.pods, port, why));
   if (monitoring.existing?.otlp === undefined) return [];
   const { endpoint, outbound } = monitoring.existing.otlp;
-  if (outbound !== undefined) return outboundOf(own, [outbound], why);
-  return [toAddress(own, `${new URL(endpoint).hostname}:${portOf(endpoint)}`, why)];
+  return toUrl(own, endpoint, outbound, why);
 }
 
 function apiServerCalls(

@@ -1,6 +1,6 @@
 import { datasourceAddress, type OwnDatasource } from "../monitoring/index.ts";
 import { parts } from "../parts/index.ts";
-import { type Connection, outboundOf, type SecuredPods, service, tcp, toAddress } from "../calls/index.ts";
+import { anywhereAt, type Connection, outboundOf, type SecuredPods, service, tcp, toAddress } from "../calls/index.ts";
 import { type PortedService, portsOf } from "../workload/index.ts";
 
 /** Stack settings that determine which servers Grafana queries in addition to the monitoring components. */
@@ -16,7 +16,7 @@ export interface DatasourceNeeds {
 }
 
 /** Grafana's plugin catalog, which has no stable address. */
-const catalog = { subnet: "0.0.0.0/0", port: 443, protocol: "TCP" } as const;
+const catalog = anywhereAt(443);
 
 /** Connections from Grafana to the user's own datasources, and to download their plugins. */
 export function datasourceConnections({ services, monitoring }: DatasourceNeeds): Connection[] {

@@ -13,12 +13,15 @@ import {
   ports,
 } from "../parts/index.ts";
 import {
+  anywhere,
   callsApiServer,
   type ClusterNetwork,
   type Connection,
   type Endpoint,
   type Graph,
+  joinGraphs,
   nobody,
+  outside,
   type Party,
   type Place,
   type SecuredPods,
@@ -26,6 +29,7 @@ import {
   tcp,
 } from "../calls/index.ts";
 import type { Slice, StackKeys } from "../../config/schema/slice.ts";
+import { parseAddress } from "../texts/index.ts";
 import { type ExternalHosts, gatewayToExternal } from "./external-connections.ts";
 
 /** Settings of a mesh that determine network access in it. */
@@ -49,7 +53,6 @@ export interface MeshConnectionNeeds extends Slice<
 }
 
 const key = "quorum:mesh";
-const outside: Endpoint = { kind: "outside" };
 
 /**
  * Connections to and from Istio's components. Every proxy in the mesh connects to istiod for its certificate and its
@@ -66,18 +69,14 @@ export function meshPart(needs: MeshConnectionNeeds, network: ClusterNetwork): G
     ...(scraped ? [tcp(parts.prometheus.pods, control, meshPorts.xds, key), ...scrapedProxies(needs)] : []),
   ];
   if (mesh.mode === "existing") return { parties: [], connections: proxies };
-  const graphs = [
+  return joinGraphs([
     { parties: [], connections: proxies },
     installedGraph(scraped, network),
     tokenGraph(mesh),
     hasEgressGateway(mesh) ? egressGraph(needs) : nobody,
     needs.ingress.controller === "istio" ? gatewayGraph(needs) : nobody,
     mesh.kiali?.enabled === true ? kialiGraph(needs) : nobody,
-  ];
-  return {
-    parties: graphs.flatMap(({ parties }) => parties),
-    connections: graphs.flatMap(({ connections }) => connections),
-  };
+  ]);
 }
 
 /** The services' proxies, which Prometheus scrapes over mutual TLS. */
@@ -139,14 +138,11 @@ function ofAnyGateway(own: Party, { collector: traces, prometheus: scraped, tls 
   ];
 }
 
-/** An IPv4 address, in the form that a URL normalizes it to. */
-const ipv4 = /^\d{1,3}(\.\d{1,3}){3}$/;
-
 /** istiod fetches the signing keys of the token issuers and passes them to the gateway's pods. */
 function tokenGraph({ jwt }: MeshSettings): Graph {
   if (jwt?.jwksUri === undefined) return nobody;
   const { hostname, port } = new URL(jwt.jwksUri);
-  const ranges = ipv4.test(hostname) ? [`${hostname}/32`] : (jwt.subnets ?? ["0.0.0.0/0"]);
+  const ranges = parseAddress(hostname) === undefined ? (jwt.subnets ?? [anywhere]) : [`${hostname}/32`];
   const to = ranges.map((subnet): Endpoint => ({ kind: "subnet", subnet }));
   return {
     parties: [],

@@ -1,5 +1,5 @@
 import {
-  anywhere,
+  anywhereAt,
   callsApiServer,
   type ClusterNetwork,
   type Connection,
@@ -7,9 +7,11 @@ import {
   type Graph,
   outboundOf,
   type OutboundSettings,
+  outside,
   type Party,
+  portOf,
   tcp,
-  toAddress,
+  toUrl,
 } from "../calls/index.ts";
 import type { Slice, StackKeys } from "../../config/schema/slice.ts";
 import type { Certified } from "./challenge-connections.ts";
@@ -87,7 +89,6 @@ export interface MonitoringNeeds {
   readonly platform: "owned" | "shared";
 }
 
-const outside: Endpoint = { kind: "outside" };
 const key = "quorum:monitoring";
 
 /**
@@ -200,40 +201,27 @@ export function receiverPorts(
     ]),
   ].filter((url) => typeof url === "string");
   const mail = Object.values(settings.receivers).flatMap(({ email }) => (email ? [smtpPort(email.smarthost)] : []));
-  return [...new Set([...urls.map(portOf), ...mail])]
-    .sort((a, b) => a - b)
-    .map((port) => ({ subnet: anywhere, port, protocol: "TCP" }));
+  return [...new Set([...urls.map(portOf), ...mail])].sort((a, b) => a - b).map(anywhereAt);
 }
 
 function smtpPort(smarthost: string): number {
   return Number(smarthost.slice(smarthost.lastIndexOf(":") + 1));
 }
 
-/** Port of a URL. A render's placeholder for a secret URL counts as https. */
-export function portOf(url: string): number {
-  const { port, protocol } = URL.parse(url) ?? { port: "", protocol: "https:" };
-  if (port !== "") return Number(port);
-  return protocol === "http:" ? 80 : 443;
-}
-
 function signInCalls(from: Party, { signIn }: MonitoringConnections): Connection[] {
   if (signIn === undefined) return [];
   const { issuerUrl, tokenUrl, apiUrl, outbound } = signIn;
   const ports = new Set([issuerUrl, tokenUrl, apiUrl].filter((url) => url !== undefined).map(portOf));
-  const provider = [...ports].map((port) => ({ subnet: anywhere, port, protocol: "TCP" as const }));
-  return outboundOf(from, outbound === undefined ? provider : [outbound], `${key}.signIn`);
+  return outboundOf(from, outbound === undefined ? [...ports].map(anywhereAt) : [outbound], `${key}.signIn`);
 }
 
 function storedLines({ loki: { s3 } }: MonitoringConnections): Connection[] {
-  if (s3 === undefined) return [];
-  const why = `${keyOf("loki")}.s3`;
-  if (s3.outbound !== undefined) return outboundOf(parts.loki.pods, [s3.outbound], why);
-  return [toAddress(parts.loki.pods, `${new URL(s3.endpoint).hostname}:${portOf(s3.endpoint)}`, why)];
+  return s3 === undefined ? [] : toUrl(parts.loki.pods, s3.endpoint, s3.outbound, `${keyOf("loki")}.s3`);
 }
 
 function spans({ zipkin: { elasticsearch } }: MonitoringConnections): Connection[] {
   if (elasticsearch === undefined) return [];
-  const { url, outbound = { subnet: anywhere, port: portOf(url), protocol: "TCP" as const } } = elasticsearch;
+  const { url, outbound = anywhereAt(portOf(url)) } = elasticsearch;
   return outboundOf(parts.zipkin.pods, [outbound], `${keyOf("zipkin")}.elasticsearch`);
 }
 

@@ -4,6 +4,7 @@ import {
   type ClusterNetwork,
   type Endpoint,
   type Graph,
+  joinGraphs,
   nobody,
   outboundOf,
   type OutboundSettings,
@@ -62,11 +63,7 @@ const graphsOf: readonly ((settings: PlatformSettings, network: ClusterNetwork) 
 ];
 
 export function platformConnections(settings: PlatformSettings, network: ClusterNetwork): Graph {
-  const graphs = graphsOf.map((graphOf) => graphOf(settings, network));
-  return {
-    parties: graphs.flatMap(({ parties }) => parties),
-    connections: graphs.flatMap(({ connections }) => connections),
-  };
+  return joinGraphs(graphsOf.map((graphOf) => graphOf(settings, network)));
 }
 
 /** Pods of the ingress controller; or any external client, if the controller does not run in pods. */

@@ -1,4 +1,5 @@
 import {
+  anywhereAt,
   type Connection,
   type Graph,
   nobody,
@@ -214,7 +215,7 @@ export function carePart(controlPlane: CareControlPlane): Graph {
   const toStore = (task: CareTask): Connection[] => {
     const s3 = backup?.store.s3;
     if (s3 === undefined) return [];
-    const out = s3.outbound ?? { subnet: "0.0.0.0/0", port: storePort(s3.endpoint), protocol: "TCP" };
+    const out = s3.outbound ?? anywhereAt(storePort(s3.endpoint));
     return outboundOf(careParty(task), [out], `${key}.backup.store.s3`);
   };
   return {

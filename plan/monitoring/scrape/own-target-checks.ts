@@ -1,4 +1,4 @@
-import type { Place } from "../../calls/index.ts";
+import { type Place, placeNamed } from "../../calls/index.ts";
 import type { Problem } from "../../texts/index.ts";
 import type { Credentials } from "./scrape-credentials.ts";
 import type { OwnTarget } from "./own-targets.ts";
@@ -38,7 +38,7 @@ function targetProblems(at: string, target: OwnTarget, around: TargetSurrounding
   if (around.jobs.filter((name) => name === job).length > 1)
     problems.push({ key: `${at}.job`, text: `is "${job}", but another job has that name; rename it` });
   if (pods === undefined) return problems;
-  const [place] = Object.entries(around.namespaces).find(([, name]) => name === pods.namespace) ?? [];
+  const place = placeNamed(pods.namespace, around.namespaces);
   if (place !== undefined) {
     const text = `is "${pods.namespace}", but that is quorum:namespaces.${place}, whose services are scraped with their setting scrape; use that`;
     problems.push({ key: `${at}.pods.namespace`, text });

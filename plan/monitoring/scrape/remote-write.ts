@@ -1,4 +1,4 @@
-import { type Connection, outboundOf, type OutboundSettings, type Party, toAddress } from "../../calls/index.ts";
+import { type Connection, type OutboundSettings, type Party, toUrl } from "../../calls/index.ts";
 import { credentialFields, type Credentials } from "./scrape-credentials.ts";
 import { oneOf } from "./scrape-job.ts";
 
@@ -44,9 +44,5 @@ export function remoteWriteConfig(wanted: readonly RemoteWrite[]): readonly Read
 
 /** Connections from Prometheus to these endpoints. */
 export function remoteWriteConnections(from: Party, wanted: readonly RemoteWrite[], why: string): Connection[] {
-  return wanted.flatMap(({ url, outbound }) => {
-    if (outbound !== undefined) return outboundOf(from, [outbound], why);
-    const { hostname, port, protocol } = new URL(url);
-    return [toAddress(from, `${hostname}:${port || (protocol === "http:" ? "80" : "443")}`, why)];
-  });
+  return wanted.flatMap(({ url, outbound }) => toUrl(from, url, outbound, why));
 }

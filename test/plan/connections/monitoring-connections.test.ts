@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { planConnections } from "../../../plan/connections/connections.ts";
-import { portOf } from "../../../plan/connections/monitoring-connections.ts";
+import { portOf } from "../../../plan/calls/addresses.ts";
 import type { Endpoint } from "../../../plan/calls/parties.ts";
 import { everyPart } from "../no-monitoring.ts";
 import { aService, connectionSettings, type Settings } from "./connection-settings.ts";
