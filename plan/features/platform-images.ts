@@ -1,4 +1,4 @@
-import { bringsPolicyEnforcer, policyEnforcer } from "../platform/index.ts";
+import { bringsPolicyEnforcer, harborImagePlaces, policyEnforcer } from "../platform/index.ts";
 import { platformParts, type PlatformRow } from "../parts/index.ts";
 import type { ImageNeeds } from "./required-images.ts";
 
@@ -6,17 +6,7 @@ import type { ImageNeeds } from "./required-images.ts";
 export const istioImages = ["istiod", "istio-proxy", "istio-cni"] as const;
 
 /** Images of Harbor's chart, as its values name them. */
-export const harborImages = [
-  "harbor-nginx",
-  "harbor-portal",
-  "harbor-core",
-  "harbor-jobservice",
-  "harbor-registry",
-  "harbor-registryctl",
-  "harbor-database",
-  "harbor-redis",
-  "harbor-exporter",
-] as const;
+export const harborImages: readonly string[] = Object.keys(harborImagePlaces);
 
 type Needs = Omit<ImageNeeds, "monitoring">;
 

@@ -74,7 +74,8 @@ function policiesOf(party: Party, taken: readonly Connection[], needs: Authoriza
 /** One rule for all callers that are allowed the same requests. */
 function rulesOf(taken: readonly Connection[], needs: AuthorizationNeeds): Mapping[] {
   const rules = taken.map((connection) => ({
-    source: sourceOf(connection, needs),
+    // Undefined for a caller without a certificate.
+    source: hasIdentity(connection.from, needs) ? principalOf(connection.from, needs) : undefined,
     namespaces: namespacesOf(connection, needs),
     operation: operationOf(connection),
   }));
@@ -104,11 +105,6 @@ function namespacesOf({ from }: Connection, { ingress = {} }: AuthorizationNeeds
   const { controllerNamespace, controllerNetwork, gateway } = ingress;
   const isController = from.kind === (controllerNetwork === "outside" ? "outside" : "controller");
   return isController ? [controllerNamespace ?? gateway?.namespace ?? []].flat() : [];
-}
-
-/** @returns undefined for a caller without a certificate */
-function sourceOf({ from }: Connection, needs: AuthorizationNeeds): string | undefined {
-  return hasIdentity(from, needs) ? principalOf(from, needs) : undefined;
 }
 
 /** A peer's principal in the mesh. */

@@ -2,6 +2,8 @@ import { agentResources } from "../security/index.ts";
 import { usualGraceSeconds } from "../ingress/index.ts";
 import { type ClusterDomainParts, serviceHost } from "../calls/index.ts";
 import { softSpread } from "../objects/index.ts";
+import type { StackKeys } from "../../config/schema/slice.ts";
+import { planResources } from "../workload/index.ts";
 import { neverArrived } from "./routes/index.ts";
 import { cniAgent, drainFor, egressGateway, gatewaySelector, ingressGateway, meshPorts } from "../parts/index.ts";
 import { keptProxySeries } from "./proxy-series.ts";
@@ -22,12 +24,7 @@ export interface IstioSettings {
   readonly platform?: string | undefined;
 }
 
-interface ProxyResources {
-  readonly cpuMillis: number;
-  readonly cpuLimitMillis: number;
-  readonly memoryMiB: number;
-  readonly memoryLimitMiB: number;
-}
+type ProxyResources = Readonly<StackKeys["mesh"]["proxy"]>;
 
 /** References of Istio's images. */
 export interface IstioImages {
@@ -41,6 +38,7 @@ export interface TraceSink extends ClusterDomainParts {
   readonly port: number;
 }
 
+type Requests = Pick<ProxyResources, "cpuMillis" | "memoryMiB">;
 type Values = Readonly<Record<string, unknown>>;
 
 /** Names of the mesh's providers in Telemetry objects. */
@@ -102,10 +100,7 @@ export function istiodValues(
     rollingMaxSurge: 1,
     rollingMaxUnavailable: 0,
     ...seccomp,
-    resources: {
-      requests: { cpu: `${istiod.cpuMillis}m`, memory: `${istiod.memoryMiB}Mi` },
-      limits: { cpu: `${Math.max(1000, 2 * istiod.cpuMillis)}m`, memory: `${istiod.memoryMiB}Mi` },
-    },
+    resources: podResources(istiod),
     topologySpreadConstraints: softSpread({ app: "istiod" }),
     env: {
       PILOT_ENABLE_WORKLOAD_ENTRY_AUTOREGISTRATION: "false",
@@ -197,12 +192,7 @@ interface GatewayOptions {
 }
 
 /** Values of the chart `gateway` for the ingress gateway. */
-export function ingressGatewayValues(
-  gateway: { readonly cpuMillis: number; readonly memoryMiB: number },
-  expose: GatewayExposure,
-  options: GatewayOptions,
-): Values {
-  const port = (name: string, number: number) => ({ name, port: number, targetPort: number, protocol: "TCP" });
+export function ingressGatewayValues(gateway: Requests, expose: GatewayExposure, options: GatewayOptions): Values {
   return {
     ...gatewayPods(ingressGateway.app, gateway, options),
     labels: { app: ingressGateway.app, ...gatewaySelector(ingressGateway) },
@@ -220,27 +210,28 @@ export function ingressGatewayValues(
 /**
  * Values of the chart `gateway` for the egress gateway. It has no certificates of its own, so it cannot read Secrets.
  */
-export function egressGatewayValues(
-  gateway: { readonly cpuMillis: number; readonly memoryMiB: number },
-  options: GatewayOptions,
-): Values {
-  // The port names tell proxies the protocol: all requests arrive over HTTP/2.
-  const port = (name: string, number: number) => ({ name, port: number, targetPort: number, protocol: "TCP" });
+export function egressGatewayValues(gateway: Requests, options: GatewayOptions): Values {
   return {
     ...gatewayPods(egressGateway.app, gateway, options),
     labels: { app: egressGateway.app, ...gatewaySelector(egressGateway) },
     rbac: { enabled: false },
     service: {
       type: "ClusterIP",
+      // The port names tell proxies the protocol: all requests arrive over HTTP/2.
       ports: [port("http2-requests", meshPorts.egressRequests), port("tls-streams", meshPorts.egressStreams)],
     },
   };
 }
 
+const port = (name: string, number: number) => ({ name, port: number, targetPort: number, protocol: "TCP" });
+
+/** Requests with the default limits of a service. */
+const podResources = ({ cpuMillis, memoryMiB }: Requests) => proxyResources(planResources({ cpuMillis, memoryMiB }));
+
 /** Common settings of all gateway pods. */
 function gatewayPods(
   name: string,
-  { cpuMillis, memoryMiB }: { readonly cpuMillis: number; readonly memoryMiB: number },
+  requests: Requests,
   { replicas, priorityClassName, gracePeriodSeconds = usualGraceSeconds }: GatewayOptions,
 ): Values {
   return {
@@ -255,10 +246,7 @@ function gatewayPods(
     strategy: { rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } },
     podDisruptionBudget: { minAvailable: 1 },
     imagePullPolicy: "IfNotPresent",
-    resources: {
-      requests: { cpu: `${cpuMillis}m`, memory: `${memoryMiB}Mi` },
-      limits: { cpu: `${Math.max(1000, 2 * cpuMillis)}m`, memory: `${memoryMiB}Mi` },
-    },
+    resources: podResources(requests),
     securityContext: {
       ...seccomp,
       runAsNonRoot: true,

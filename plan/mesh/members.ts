@@ -1,4 +1,4 @@
-import { type Endpoint, isParty, type Party } from "../calls/index.ts";
+import { type Endpoint, isParty, type Party, sameParty } from "../calls/index.ts";
 import { ingressGateway, isMember, isMeshed, type MeshMode, parts } from "../parts/index.ts";
 import type { Slice, StackKeys } from "../../config/schema/slice.ts";
 
@@ -20,9 +20,5 @@ export function hasProxy(party: Party, { mesh, services, jobs }: MembershipNeeds
  */
 export function hasIdentity(endpoint: Endpoint, needs: MembershipNeeds): endpoint is Party {
   if (!isParty(endpoint) || !isMeshed(needs.mesh)) return false;
-  if (
-    [ingressGateway, parts.prometheus.pods].some(({ place, app }) => place === endpoint.place && app === endpoint.app)
-  )
-    return true;
-  return hasProxy(endpoint, needs);
+  return sameParty(endpoint, ingressGateway) || sameParty(endpoint, parts.prometheus.pods) || hasProxy(endpoint, needs);
 }

@@ -1,6 +1,6 @@
 import { defaultLimits, serviceSpecOf } from "../additions/index.ts";
 import { type AppPlace, inPlace, isAppPlace, objectsOf, type Place } from "../calls/index.ts";
-import { type MonitoringPods, nodePods, ownPods } from "../monitoring/sizing/index.ts";
+import { type MonitoringPart, type MonitoringPods, nodePods, ownPods } from "../monitoring/sizing/index.ts";
 import { hasEgressGateway, isMeshed, type MeshMode } from "../parts/index.ts";
 import { type CareControlPlane, careNeeds } from "../control-plane/care/index.ts";
 import type { ContainerNeeds } from "../objects/index.ts";
@@ -80,29 +80,24 @@ export function needOf(purpose: Place, needs: QuotaNeeds, nodes = 1): Quota {
   switch (purpose) {
     case "monitoring":
       return sum(
-        ownPods(needs.monitoring).map(({ replicas = 1, expose, cpuMillis, memoryMiB, storageGiB = 0 }) => ({
-          ...times({ ...nothing, pods: 1, cpuMillis, memoryMiB, storageGiB }, replicas),
-          loadBalancers: expose === undefined ? 0 : 1,
+        ownPods(needs.monitoring).map((part) => ({
+          ...podsNeed(part),
+          loadBalancers: part.expose === undefined ? 0 : 1,
         })),
       );
     case "agents":
       return sum([
         ...nodePods(needs.monitoring).map(({ cpuMillis, memoryMiB }) =>
-          times({ ...nothing, pods: 1, cpuMillis, memoryMiB }, nodes),
+          podsNeed({ cpuMillis, memoryMiB, replicas: nodes }),
         ),
-        ...careNeeds(careSettings(needs)).map(({ cpuMillis, memoryMiB }) => ({
-          ...nothing,
-          pods: 1,
-          cpuMillis,
-          memoryMiB,
-        })),
+        ...careNeeds(needs.controlPlane ?? { mode: "existing" }).map(podsNeed),
       ]);
     case "registry":
       return { ...nothing, storageGiB: needs.registry?.storageGiB ?? 0 };
     case "mesh":
       return needs.mesh?.mode === "install" ? sum(controlPods(needs.mesh).map(podsNeed)) : nothing;
     case "meshAgents":
-      return times({ ...nothing, pods: 1, ...agentResources }, nodes);
+      return podsNeed({ ...agentResources, replicas: nodes });
     case "ingress":
     case "ui":
       return nothing;
@@ -117,8 +112,8 @@ function controlPods(mesh: MeshPods): ReplicatedPods[] {
   return [mesh.istiod, ...(mesh.egress !== undefined && hasEgressGateway(mesh) ? [mesh.egress] : [])];
 }
 
-function podsNeed({ cpuMillis, memoryMiB, replicas }: ReplicatedPods): Quota {
-  return times({ ...nothing, pods: 1, cpuMillis, memoryMiB }, replicas);
+function podsNeed({ cpuMillis, memoryMiB, storageGiB = 0, replicas = 1 }: Omit<MonitoringPart, "enabled">): Quota {
+  return times({ ...nothing, pods: 1, cpuMillis, memoryMiB, storageGiB }, replicas);
 }
 
 function appsNeed(place: AppPlace, needs: QuotaNeeds, nodes: number): Quota {
@@ -197,7 +192,7 @@ export function containerRange(needs: QuotaNeeds): ContainerRange {
     ...countedWorkloads(needs).flatMap(({ containers }) => containers),
     ...ownPods(needs.monitoring).map(({ cpuMillis, memoryMiB }) => ({ cpuMillis, memoryMiB, ephemeralMiB: 0 })),
     ...meshContainers(needs.mesh),
-    ...careNeeds(careSettings(needs)),
+    ...careNeeds(needs.controlPlane ?? { mode: "existing" }),
   ];
   // A CPU limit is at least twice the request, so doubling again leaves headroom for a larger one.
   const largest = (of: (one: ContainerNeeds) => number) => Math.max(...all.map(of));
@@ -210,10 +205,6 @@ export function containerRange(needs: QuotaNeeds): ContainerRange {
       ephemeralMiB: Math.max(leastMax.ephemeralMiB, 2 * largest((one) => one.ephemeralMiB)),
     },
   };
-}
-
-function careSettings({ controlPlane = { mode: "existing" } }: QuotaNeeds): CareControlPlane {
-  return controlPlane;
 }
 
 function meshContainers(mesh: MeshPods | undefined): ContainerNeeds[] {

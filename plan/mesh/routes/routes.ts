@@ -4,7 +4,6 @@ import { type Share, sharesOf, whole } from "./shares.ts";
 import type {
   ConnectionLimits,
   FaultSettings,
-  Handling,
   Locality,
   MatchSettings,
   OutlierSettings,
@@ -104,6 +103,7 @@ function tableOf(
   { namespace, atEdge }: { readonly namespace: string; readonly atEdge: boolean },
 ): RouteTable {
   const { versions = {}, canary, route = plain } = service;
+  const { mirror, timeoutMillis, retries, fault } = route;
   const shares = sharesOf(versions, canary);
   return {
     service: name,
@@ -113,7 +113,7 @@ function tableOf(
     subsets: Object.keys(versions).map((version) => ({ version, name: slugOf(version) })),
     rules: [
       ...route.matches.map((match, index) => matchingRule(match, index, route, shares)),
-      { name: "default", match: undefined, shares: given(shares), mirror: route.mirror, ...handlingOf(route) },
+      { name: "default", match: undefined, shares: given(shares), mirror, timeoutMillis, retries, fault },
     ],
     policy: policyOf(route, affinityOf(service, atEdge)),
     ...(canary !== undefined && { annotations: { [canaryAnnotation]: JSON.stringify(canary) } }),
@@ -128,7 +128,7 @@ function matchingRule(one: MatchSettings, index: number, route: RouteSettings, s
       : one.weights === undefined
         ? shares
         : Object.entries(one.weights).map(([version, percent]) => ({ version, percent }));
-  const { timeoutMillis, retries } = handlingOf({ ...handlingOf(route), ...withoutUndefined(one) });
+  const { timeoutMillis = route.timeoutMillis, retries = route.retries } = one;
   return {
     name: `match-${index}`,
     match: { headers: one.headers, path: one.path, methods: one.methods },
@@ -143,14 +143,6 @@ function matchingRule(one: MatchSettings, index: number, route: RouteSettings, s
 /** A version without requests appears in no route. */
 function given(shares: readonly Share[]): Share[] {
   return shares.filter(({ percent }) => percent > 0);
-}
-
-function handlingOf({ timeoutMillis, retries, fault }: Handling): Pick<Rule, "timeoutMillis" | "retries" | "fault"> {
-  return { timeoutMillis, retries, fault };
-}
-
-function withoutUndefined({ timeoutMillis, retries }: Handling): Handling {
-  return { ...(timeoutMillis !== undefined && { timeoutMillis }), ...(retries !== undefined && { retries }) };
 }
 
 function affinityOf({ affinitySeconds: seconds, ingress }: TrafficService, atEdge: boolean): Affinity | undefined {

@@ -1,11 +1,11 @@
-import { type Call, clusterNetwork, type NetworkSettings } from "../../calls/index.ts";
+import { clusterNetwork, type NetworkSettings } from "../../calls/index.ts";
 import type { Problem } from "../../texts/index.ts";
 import { workloadEntries } from "../../workloads/index.ts";
 import type { Slice, StackKeys } from "../../../config/schema/slice.ts";
 import { externalProblems } from "./external-checks.ts";
 import { withKnownPorts } from "./known-ports.ts";
 import { isMeshed, type MeshMode } from "../../parts/index.ts";
-import { type CheckedTraffic, trafficProblems } from "./traffic-checks.ts";
+import { type CheckedTraffic, trafficProblems, type TrafficSurroundings } from "./traffic-checks.ts";
 import type { ExternalHost, JwtSettings } from "./traffic-settings.ts";
 
 /** The parts of a configuration that determine traffic between services. */
@@ -15,7 +15,7 @@ export interface TrafficConfig extends Slice<StackKeys, "ingress.controller" | "
     readonly jwt?: JwtSettings | undefined;
   };
   readonly services: Readonly<Record<string, CheckedTraffic>>;
-  readonly jobs: Readonly<Record<string, { readonly calls: readonly Call[]; readonly mesh?: boolean | undefined }>>;
+  readonly jobs: TrafficSurroundings["jobs"];
   readonly controlPlane: NetworkSettings & { readonly local?: boolean };
 }
 

@@ -10,7 +10,7 @@ import {
 } from "../../parts/index.ts";
 
 /** A monitoring component, and the resource requests of each of its pods. */
-interface MonitoringPart {
+export interface MonitoringPart {
   readonly enabled: boolean;
   /** @default 1 */
   readonly replicas?: number | undefined;
