@@ -81,15 +81,8 @@ function otherClusters({ clusterName }: ControlPlanePlan, { hosts }: ClusterStat
  * changed hosts.
  */
 function changedSettings(plan: ControlPlanePlan, { hosts }: ClusterState): HostDifference[] {
-  const { kubernetesVersion, endpoint, network } = plan;
-  const wanted = {
-    kubernetesVersion,
-    endpoint,
-    "network.podSubnet": network.podSubnet,
-    "network.serviceSubnet": network.serviceSubnet,
-  };
   return hosts.flatMap(({ host, facts }) =>
-    Object.entries(wanted).flatMap(([key, value]): HostDifference[] => {
+    Object.entries(fixedSettings(plan)).flatMap(([key, value]): HostDifference[] => {
       const was = facts[key];
       if (was === undefined || was === value) return [];
       const operation = { kubernetesVersion: `upgrade ${value}`, endpoint: "endpoint" }[key];
@@ -104,6 +97,12 @@ function changedSettings(plan: ControlPlanePlan, { hosts }: ClusterState): HostD
       ];
     }),
   );
+}
+
+/** Those settings by their keys, as the first host records them. */
+export function fixedSettings({ kubernetesVersion, endpoint, network }: ControlPlanePlan): Record<string, string> {
+  const { podSubnet, serviceSubnet } = network;
+  return { kubernetesVersion, endpoint, "network.podSubnet": podSubnet, "network.serviceSubnet": serviceSubnet };
 }
 
 function changedAddresses(plan: ControlPlanePlan, found: ClusterState): HostDifference[] {

@@ -1,5 +1,5 @@
 import { compareCluster, type HostDifference, differenceLines } from "./cluster-differences.ts";
-import type { Answer, ClusterState, FoundMember } from "./operations/index.ts";
+import { type Answer, type ClusterState, type FoundMember, standingWith, votersOf } from "./operations/index.ts";
 import { type ControlPlanePlan, type EtcdCluster, lossesOf, type Placement, toleranceOf } from "./layout/index.ts";
 import { type Standing, standingOf } from "./members/index.ts";
 import { shownSteps } from "./steps/index.ts";
@@ -14,13 +14,9 @@ export interface ClusterReport extends Omit<ClusterState, "hosts"> {
 
 export function reportCluster(plan: ControlPlanePlan, found: ClusterState): ClusterReport {
   const { nodes, members, alarms, addressHolders, leaving } = found;
-  const voters = votersOf(members);
-  const standing = standingOf(voters.length, voters.filter(({ answers }) => answers).length);
+  const standing = standingWith(members);
   return { nodes, members, alarms, addressHolders, leaving, standing, differences: compareCluster(plan, found) };
 }
-
-const votersOf = (members: readonly FoundMember[], cluster: EtcdCluster = "main") =>
-  members.filter((member) => member.cluster === cluster && !member.learner);
 
 /** The state of the cluster compared with the plan, and each difference with its fix. */
 export function clusterLines(plan: ControlPlanePlan, answer: Answer<ClusterReport>): string[] {

@@ -1,5 +1,5 @@
-import { compareCluster, type HostDifference } from "./cluster-differences.ts";
-import { type ClusterState, upgradeOutline, versionProblems } from "./operations/index.ts";
+import { compareCluster, fixedSettings, type HostDifference } from "./cluster-differences.ts";
+import { type ClusterState, machinesOf, upgradeOutline, versionProblems } from "./operations/index.ts";
 import type { ControlPlanePlan, EtcdCluster } from "./layout/index.ts";
 import { type MemberChange, type MemberStep, type OperationOutline, planMemberChange } from "./members/index.ts";
 import { list, type Problem, suggestion } from "../texts/index.ts";
@@ -93,17 +93,11 @@ function inTurn({ from, to, dead }: MemberChange): { steps: ChangeStep[]; proble
 
 /** A running cluster that matches the plan, except for dead hosts. */
 export function asFound(plan: ControlPlanePlan, dead: readonly string[]): ClusterState {
-  const { clusterName, kubernetesVersion, endpoint, network, first } = plan;
+  const { clusterName, kubernetesVersion, first } = plan;
   const lives = (name: string) => !dead.includes(name);
-  const facts = {
-    kubernetesVersion,
-    endpoint,
-    "network.podSubnet": network.podSubnet,
-    "network.serviceSubnet": network.serviceSubnet,
-  };
   const serving = (name: string) => plan.apiServers.filter(({ host }) => host === name);
   return {
-    hosts: [...plan.hosts, ...plan.etcdHosts].map(({ name, role }) =>
+    hosts: machinesOf(plan).map(({ name, role }) =>
       lives(name)
         ? {
             host: name,
@@ -111,7 +105,7 @@ export function asFound(plan: ControlPlanePlan, dead: readonly string[]): Cluste
             authorities: role === "control-plane",
             joined: name === first.name ? undefined : "whole",
             pods: serving(name).map(({ number }) => `kube-apiserver${number === 1 ? "" : number}`),
-            facts: name === first.name ? facts : {},
+            facts: name === first.name ? fixedSettings(plan) : {},
           }
         : { host: name, authorities: false, pods: [], facts: {} },
     ),

@@ -5,6 +5,7 @@ import {
   manifests,
   onlyRun,
   type PlannedHost,
+  type StepContext,
 } from "../layout/index.ts";
 import { encryptionConfig, encryptionFolder } from "./api-server-files.ts";
 import { lines, prelude, shellText } from "../../texts/index.ts";
@@ -49,10 +50,7 @@ function reloadFunctions(plan: ControlPlanePlan, host: PlannedHost): string {
   return `${shellText("hosts/encryption-reload.sh", values)}\n`;
 }
 
-interface Context {
-  readonly settings: KubeadmSettings;
-  readonly plan: ControlPlanePlan;
-}
+type Context = Pick<StepContext, "settings" | "plan">;
 
 /**
  * On the host that bootstraps the cluster, before its API server starts: generates the key, and the configuration that

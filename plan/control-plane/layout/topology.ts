@@ -24,12 +24,7 @@ interface Goal {
  */
 export function placeComponents(settings: KubeadmSettings): Placement[] {
   const hosts = byName(settings);
-  const controlPlane = hosts.filter(([, { role }]) => role === "control-plane");
-  const dedicated = hosts.filter(([, { role }]) => role === "etcd");
-  const forEvents = hosts.filter(([, { role }]) => role === "events");
-  const members = memberCounts(dedicated.length > 0 ? dedicated : controlPlane, settings);
-  const events = forEvents.length > 0 ? memberCounts(forEvents, settings) : members;
-  const instances = instanceCounts(controlPlane, members, settings);
+  const { members, events, instances } = countsByHost(settings);
   const workers = hosts.some(([, { role }]) => role === "worker");
   const endpoint = endpointAddress(settings, members, instances);
   return hosts.map(([host, { role, zone, hypervisor, schedulable, address, storage }]) => {
@@ -40,7 +35,7 @@ export function placeComponents(settings: KubeadmSettings): Placement[] {
       zone,
       hypervisor,
       etcd,
-      events: settings.etcd.events === "own" ? (events.get(host) ?? 0) : 0,
+      events: events.get(host) ?? 0,
       apiServers: each,
       schedulers: each,
       controllerManagers: each,
@@ -81,14 +76,9 @@ export interface CountedSettings extends Goal {
 
 /** The totals of `placeComponents`, computed from only the settings that determine them. */
 export function countParts(settings: CountedSettings): PartCounts {
-  const hosts = Object.entries(settings.hosts).sort(byKey);
-  const of = (wanted: string) => hosts.filter(([, { role }]) => role === wanted);
-  const [controlPlane, dedicated, forEvents] = [of("control-plane"), of("etcd"), of("events")];
-  const members = memberCounts(dedicated.length > 0 ? dedicated : controlPlane, settings);
-  const shared = forEvents.length > 0 ? memberCounts(forEvents, settings) : members;
-  const events = settings.etcd?.events === "own" ? shared : new Map<string, number>();
-  const apiServers = total(instanceCounts(controlPlane, members, settings));
-  const onNodes = (counts: Counts) => total(new Map(controlPlane.map(([name]) => [name, counts.get(name) ?? 0])));
+  const { controlPlane, members, events, instances } = countsByHost(settings);
+  const apiServers = total(instances);
+  const onNodes = (counts: Counts) => sum(controlPlane.map(([name]) => counts.get(name) ?? 0));
   return {
     apiServers,
     members: total(members),
@@ -96,6 +86,16 @@ export function countParts(settings: CountedSettings): PartCounts {
     // An API server has a controller manager and a scheduler with it.
     staticPods: 3 * apiServers + onNodes(members) + onNodes(events),
   };
+}
+
+function countsByHost(settings: CountedSettings) {
+  const hosts = Object.entries(settings.hosts).sort(byKey);
+  const of = (wanted: string) => hosts.filter(([, { role }]) => role === wanted);
+  const [controlPlane, dedicated, forEvents] = [of("control-plane"), of("etcd"), of("events")];
+  const members = memberCounts(dedicated.length > 0 ? dedicated : controlPlane, settings);
+  const shared = forEvents.length > 0 ? memberCounts(forEvents, settings) : members;
+  const events = settings.etcd?.events === "own" ? shared : new Map<string, number>();
+  return { controlPlane, members, events, instances: instanceCounts(controlPlane, members, settings) };
 }
 
 const total = (counts: Counts) => sum([...counts.values()]);

@@ -11,6 +11,7 @@ export {
   etcdClientPort,
   etcdFunctions,
   etcdUtility,
+  hostStep,
   type Operation,
   type OperationOutline,
   type OperationStep,

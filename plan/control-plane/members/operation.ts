@@ -57,6 +57,15 @@ export interface OperationOutline extends Omit<Operation, "steps"> {
   readonly steps: readonly Omit<OperationStep, "script" | "file">[];
 }
 
+export function hostStep(
+  host: { readonly name: string },
+  what: string,
+  script: string,
+  standing: StepStanding,
+): OperationStep {
+  return { host: host.name, what, script, standing };
+}
+
 /** A step that does not change the members. */
 export function unchanged(standing: Standing): StepStanding {
   return { before: standing, during: standing, after: standing };

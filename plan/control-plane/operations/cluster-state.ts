@@ -1,5 +1,12 @@
 import { type ControlPlanePlan, type EtcdCluster, hostFolder, sshAnnotation } from "../layout/index.ts";
-import { etcdFunctions, type HostFindings, membershipText, parseFindings } from "../members/index.ts";
+import {
+  etcdFunctions,
+  type HostFindings,
+  membershipText,
+  parseFindings,
+  type Standing,
+  standingOf,
+} from "../members/index.ts";
 import { lines, list, parseJson, prelude, shellText } from "../../texts/index.ts";
 
 /** A value that was read from a cluster, or the reason why it could not be read. */
@@ -65,6 +72,16 @@ export interface FoundMember {
   /** Whether it runs and has a leader. */
   readonly answers: boolean;
   readonly leads: boolean;
+}
+
+/** The members of one etcd cluster that have a vote. */
+export const votersOf = (members: readonly FoundMember[], cluster: EtcdCluster = "main") =>
+  members.filter((member) => member.cluster === cluster && !member.learner);
+
+/** Health of the main etcd with these members. */
+export function standingWith(members: readonly FoundMember[]): Standing {
+  const voters = votersOf(members);
+  return standingOf(voters.length, voters.filter(({ answers }) => answers).length);
 }
 
 const nodeFields = [

@@ -5,6 +5,8 @@ export {
   type FoundMember,
   type FoundNode,
   parseCluster,
+  standingWith,
+  votersOf,
 } from "./cluster-state.ts";
 export { endpointHost, endpointOperation, previousEndpoint } from "./endpoint.ts";
 export { type LeavingHost, leavingHosts, movedHosts } from "./leaving-hosts.ts";

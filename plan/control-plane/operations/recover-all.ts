@@ -1,12 +1,5 @@
 import type { PlannedHost } from "../layout/index.ts";
-import {
-  becoming,
-  type Operation,
-  type OperationStep,
-  standingOf,
-  type StepStanding,
-  unchanged,
-} from "../members/index.ts";
+import { becoming, hostStep, type Operation, type OperationStep, standingOf, unchanged } from "../members/index.ts";
 import { mainOf, RecoverAllScripts } from "./recover-all-scripts.ts";
 import { notesOf, runningOf, shownSource, stopSteps } from "./recover-notes.ts";
 import { copyOf, membersOf, type Recovery } from "./recovery.ts";
@@ -31,12 +24,6 @@ export function allMembers(recovery: Recovery): Operation {
       ? { from: { host: source.host, path: to }, to }
       : { from: { file: source.file }, to };
   };
-  const step = (host: PlannedHost, what: string, script: string, standing: StepStanding): OperationStep => ({
-    host: host.name,
-    what,
-    script,
-    standing,
-  });
   const started = (count: number) => {
     const names = hosts.slice(0, count).map(({ name }) => name);
     return standingOf(voters, mainOf(plan).filter(({ host }) => names.includes(host)).length);
@@ -46,12 +33,12 @@ export function allMembers(recovery: Recovery): Operation {
     standing: before,
     notes: notesOf(recovery, membersOf(findings, plan.members), []),
     steps: [
-      step(plan.first, "records the start of the recovery", scripts.note(), unchanged(before)),
+      hostStep(plan.first, "records the start of the recovery", scripts.note(), unchanged(before)),
       ...stopSteps(hosts, before, stopped, (host) => scripts.stopAll(host)),
       ...(source?.kind === "survivor"
         ? [
-            step(
-              { ...plan.first, name: source.host },
+            hostStep(
+              { name: source.host },
               "copies the data of its member",
               scripts.copy(source.host),
               unchanged(stopped),
@@ -61,7 +48,7 @@ export function allMembers(recovery: Recovery): Operation {
       ...(source === undefined
         ? []
         : holders.map((host) => ({
-            ...step(
+            ...hostStep(
               host,
               "restores the data of its members with revisions raised by 1,000,000,000; the old data is moved away",
               scripts.restoreAll(host, source.kind === "snapshot" && source.summed),
@@ -70,12 +57,12 @@ export function allMembers(recovery: Recovery): Operation {
             file: fileOf(host),
           }))),
       ...hosts.map((host, index) =>
-        step(host, "starts what was stopped", scripts.startAll(host), becoming(started(index), started(index + 1))),
+        hostStep(host, "starts what was stopped", scripts.startAll(host), becoming(started(index), started(index + 1))),
       ),
       ...holders
         .slice(0, 1)
-        .map((host) => step(host, "waits until every member is healthy", scripts.members(), unchanged(whole))),
-      step(plan.first, "waits until every API server is ready", scripts.served(), unchanged(whole)),
+        .map((host) => hostStep(host, "waits until every member is healthy", scripts.members(), unchanged(whole))),
+      hostStep(plan.first, "waits until every API server is ready", scripts.served(), unchanged(whole)),
     ],
   };
 }

@@ -1,7 +1,8 @@
-import type { ControlPlanePlan, PlannedHost } from "../layout/index.ts";
+import type { ControlPlanePlan } from "../layout/index.ts";
 import {
   becoming,
   etcdFunctions,
+  hostStep,
   type Operation,
   type OperationStep,
   recoveries,
@@ -43,39 +44,40 @@ function fromOneMember(recovery: Recovery): Operation {
   const before = restored ? standingOf(1, 1) : standingOf(members.length, runningOf(members));
   const stopped = restored ? before : standingOf(members.length, 0);
   const alone = standingOf(1, 1);
-  const step = (host: PlannedHost, what: string, script: string, more: Partial<OperationStep> = {}): OperationStep => ({
-    host: host.name,
-    what,
-    script,
-    ...more,
-  });
   return {
     title: `cluster ${plan.clusterName} is restored from ${shownSource(recovery)}`,
     standing: before,
     notes: notesOf(recovery, members, others),
     steps: [
-      step(first, "checks the machine and records the start of the recovery", scripts.begin(), {
-        standing: unchanged(before),
-      }),
+      hostStep(first, "checks the machine and records the start of the recovery", scripts.begin(), unchanged(before)),
       ...stopSteps([first, ...others], before, stopped, (host) => scripts.stop(host)),
       ...dataSteps(recovery, scripts, stopped),
-      step(first, "starts etcd with one member, then API server, scheduler and controller manager", scripts.start(), {
-        standing: becoming(restored ? before : standingOf(1, 0), alone, standingOf(1, 0)),
-      }),
+      hostStep(
+        first,
+        "starts etcd with one member, then API server, scheduler and controller manager",
+        scripts.start(),
+        becoming(restored ? before : standingOf(1, 0), alone, standingOf(1, 0)),
+      ),
       ...others.map((host) =>
-        step(host, "moves its old data and credentials away, to join as a new machine", scripts.setAside(host), {
-          standing: unchanged(alone),
-        }),
+        hostStep(
+          host,
+          "moves its old data and credentials away, to join as a new machine",
+          scripts.setAside(host),
+          unchanged(alone),
+        ),
       ),
       ...(plan.members.length === 1
         ? []
         : [
-            step(first, "removes the other control-plane hosts from the cluster until they rejoin", scripts.forget(), {
-              standing: unchanged(alone),
-            }),
+            hostStep(
+              first,
+              "removes the other control-plane hosts from the cluster until they rejoin",
+              scripts.forget(),
+              unchanged(alone),
+            ),
           ]),
-      step(first, "labels, taints and kubelet certificate", nodeScript(context, first), { standing: unchanged(alone) }),
-      step(first, "records the end of the recovery", scripts.end(), { standing: unchanged(alone) }),
+      hostStep(first, "labels, taints and kubelet certificate", nodeScript(context, first), unchanged(alone)),
+      hostStep(first, "records the end of the recovery", scripts.end(), unchanged(alone)),
     ],
   };
 }

@@ -8,6 +8,7 @@ import {
 import {
   becoming,
   etcdFunctions,
+  hostStep,
   type Operation,
   type OperationOutline,
   type OperationStep,
@@ -18,7 +19,7 @@ import {
 } from "../members/index.ts";
 import { releaseScript } from "../balancer/index.ts";
 import { stepsOf } from "../steps/index.ts";
-import type { ClusterState, FoundMember } from "./cluster-state.ts";
+import { type ClusterState, type FoundMember, standingWith } from "./cluster-state.ts";
 import * as scripts from "./leave-scripts.ts";
 import { type LeavingHost, leavingHosts, movedHosts, podOf } from "./leaving-hosts.ts";
 import { leadScript, machinesOf } from "./replace.ts";
@@ -101,7 +102,7 @@ export function resizeBefore(input: ResizeInput): Operation {
   ];
   return {
     title: `resize of cluster ${plan.clusterName}`,
-    standing: new Votes(found.members).now,
+    standing: standingWith(found.members),
     undoes: stepsOf(plan, [...promoted, ...moved.map(({ name }) => name)]),
     steps,
   };
@@ -155,7 +156,7 @@ export function upOutline(input: ResizeInput): OperationOutline["steps"][number]
   return {
     host: "all hosts",
     what: `up: ${change}; hosts that stay no longer use those that leave`,
-    standing: becoming(new Votes(start.members).now, new Votes(afterUp(input).members).now),
+    standing: becoming(standingWith(start.members), standingWith(afterUp(input).members)),
   };
 }
 
@@ -195,16 +196,14 @@ export function promotedWorkers({ hosts }: ControlPlanePlan, found: ClusterState
 class Votes {
   now: Standing;
   constructor(members: readonly FoundMember[]) {
-    const voters = members.filter(({ cluster, learner }) => cluster === "main" && !learner);
-    this.now = standingOf(voters.length, voters.filter(({ answers }) => answers).length);
+    this.now = standingWith(members);
   }
 
   /** The effect of removing these members. */
   without(members: readonly FoundMember[]) {
     const before = this.now;
-    const gone = members.filter(({ cluster, learner }) => cluster === "main" && !learner);
-    const alive = gone.filter(({ answers }) => answers).length;
-    this.now = standingOf(before.voters - gone.length, before.alive - alive);
+    const gone = standingWith(members);
+    this.now = standingOf(before.voters - gone.voters, before.alive - gone.alive);
     return becoming(before, this.now);
   }
 }
@@ -275,10 +274,7 @@ function leavingSteps(input: ResizeInput, host: LeavingHost, count: Votes): Oper
   const first = plan.first.name;
   const out = to === "out";
   const volumes = abandoned.filter(({ node }) => node === name);
-  const step = (on: string, what: string, script: string): OperationStep => ({
-    ...{ host: on, what, script },
-    standing: unchanged(count.now),
-  });
+  const step = (on: string, what: string, script: string) => hostStep({ name: on }, what, script, unchanged(count.now));
   return [
     step(
       first,
@@ -324,7 +320,7 @@ function fewerSteps(input: ResizeInput, host: LeavingHost, count: Votes): Operat
 /** Whether the cluster's failure tolerance drops to zero. */
 export function losesTolerance({ plan, found }: ResizeInput): boolean {
   const planned = plan.etcd.filter(({ cluster }) => cluster === "main").length;
-  return toleranceOf(planned) === 0 && new Votes(found.members).now.tolerance > 0;
+  return toleranceOf(planned) === 0 && standingWith(found.members).tolerance > 0;
 }
 
 /** Machines of the cluster that are not in the plan, with the address for SSH. */

@@ -6,10 +6,9 @@ import {
   restarting,
   spareLine,
   type Standing,
-  standingOf,
   unchanged,
 } from "../members/index.ts";
-import type { ClusterState } from "./cluster-state.ts";
+import { type ClusterState, standingWith } from "./cluster-state.ts";
 import { machinesOf } from "./replace.ts";
 import { drainLine, readyScriptOf } from "./upgrade-scripts.ts";
 import { lines, list, prelude, type Problem, putFile, shellText, suggestion } from "../../texts/index.ts";
@@ -48,8 +47,7 @@ export function restartProblems({ plan, found, hosts }: Restart): Problem[] {
 /** Restarts hosts one at a time: workers first, the host of etcd's leader last. */
 export function restartOperation(restart: Restart): Operation {
   const { plan, found, hosts } = restart;
-  const voters = found.members.filter(({ cluster, learner }) => cluster === "main" && !learner);
-  const whole = standingOf(voters.length, voters.filter(({ answers }) => answers).length);
+  const whole = standingWith(found.members);
   const rank = (name: string) =>
     found.members.some(({ host, leads }) => host === name && leads) ? 2 : Number(plan.members.includes(name));
   const chosen = machinesOf(plan).filter(({ name }) => hosts.includes(name));
