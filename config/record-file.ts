@@ -4,7 +4,7 @@ import { stringify } from "yaml";
 import type { ClusterRecord } from "../plan/cluster/index.ts";
 import type { ExistingMonitoring } from "../plan/monitoring/existing/index.ts";
 import type { OwnTarget } from "../plan/monitoring/scrape/index.ts";
-import { parseJson, parseYaml, refuse, withoutEmptyFields } from "../plan/texts/index.ts";
+import { InputError, parseJson, parseYaml, withoutEmptyFields } from "../plan/texts/index.ts";
 import { schemaProblems } from "./schema-problems.ts";
 import { clusterRecordSchema } from "./schema/cluster-record.ts";
 import { readTextFile } from "./text-file.ts";
@@ -35,11 +35,10 @@ function checkedRecord(value: unknown, name: string): RecordedCluster {
   const result = clusterRecordSchema.safeParse(value);
   if (result.success) return { ...result.data, scrape: result.data.scrape.map((one) => ({ ...one, found: true })) };
   const problems = schemaProblems(result.error.issues, { key: "", value, secret: false });
-  refuse(
+  throw new InputError(
     name,
     problems.map((problem) => ({ ...problem, key: problem.key.replace(/^\./, "") || name })),
   );
-  throw new Error(`${name} is rejected without a reason`);
 }
 
 /** The content of a record file, without the schema's default values. */

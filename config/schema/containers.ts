@@ -3,6 +3,7 @@ import { cpu, memory, volumeSize } from "./quantities.ts";
 import {
   aliases,
   alsoWrittenAs,
+  anyText,
   choice,
   dnsName,
   folder,
@@ -84,7 +85,7 @@ const labelValue = /^([A-Za-z0-9]([A-Za-z0-9._-]{0,61}[A-Za-z0-9])?)?$/;
 
 export const annotations = named(
   text("the key of an annotation", "example.com/reload", labelKey, 316),
-  z.string({ error: "a string; put it in quotes" }),
+  anyText,
   "annotations",
 );
 

@@ -6,7 +6,6 @@ import { hardeningKeys } from "./hardening.ts";
 import { memory, volumeSize } from "./quantities.ts";
 import {
   aliases,
-  asMapping,
   integer,
   localName,
   text,
@@ -20,6 +19,7 @@ import {
   settings,
   list,
   hostname,
+  variantError,
 } from "./shapes.ts";
 
 const sshHost = hostname("203.0.113.11", "an IPv4 address or a DNS name");
@@ -118,12 +118,7 @@ const balancer = z.discriminatedUnion(
       ),
     }),
   ],
-  {
-    error: (issue) =>
-      issue.code === "invalid_union"
-        ? "one of given, haproxy, kube-vip; set it to one of them"
-        : `a mapping with kind given, haproxy or kube-vip; ${asMapping}`,
-  },
+  variantError("kind", ["given", "haproxy", "kube-vip"]),
 );
 
 const hostPort = /^[a-z0-9]([a-z0-9.-]*[a-z0-9])?:([1-9]\d{0,4})$/;
@@ -288,10 +283,5 @@ export const controlPlaneSchema = z.discriminatedUnion(
         .describe("Additional names and addresses in the API server's certificate."),
     }),
   ],
-  {
-    error: (issue) =>
-      issue.code === "invalid_union"
-        ? "one of existing, kubeadm; set it to one of them"
-        : `a mapping with mode existing or kubeadm; ${asMapping}`,
-  },
+  variantError("mode", ["existing", "kubeadm"]),
 );

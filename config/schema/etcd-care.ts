@@ -2,6 +2,7 @@ import { z } from "zod";
 import { memory, volumeSize } from "./quantities.ts";
 import { outbound } from "./services.ts";
 import { allowed, choice, dnsName, flag, folder, integer, list, mapping, text } from "./shapes.ts";
+import { pemCertificate, s3Endpoint, secretText } from "./remote-stores.ts";
 
 const timeZone = text("an IANA time zone", "Europe/Berlin", /^[A-Za-z_]+(\/[A-Za-z0-9_+-]+)*$/).default("Etc/UTC");
 const schedule = (usual: string) =>
@@ -30,12 +31,7 @@ const store = mapping({
       "A separate volume, with a StorageClass whose volumes are not on the hosts. It is kept when the stack is deleted.",
     ),
   s3: mapping({
-    endpoint: text(
-      "the URL of an S3-compatible store",
-      "https://s3.example.com",
-      /^https?:\/\/[^\s/@]+$/,
-      259,
-    ).describe("URL of the store."),
+    endpoint: s3Endpoint.describe("URL of the store."),
     bucket: text("the name of a bucket", "quorum-prod", /^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$/).describe(
       "Name of the bucket.",
     ),
@@ -48,20 +44,9 @@ const store = mapping({
     provider: choice(["AWS", "Ceph", "Minio", "SeaweedFS", "Wasabi", "Other"])
       .default("Other")
       .describe("Provider of the store, as in rclone, for provider-specific requests."),
-    accessKeyId: text("a secret", "one created by `pulumi config set --secret --path`").describe(
-      "Access key of the store.",
-    ),
-    secretAccessKey: text("a secret", "one created by `pulumi config set --secret --path`").describe(
-      "Secret key of the store.",
-    ),
-    caCertificate: text(
-      "a certificate in PEM form",
-      "-----BEGIN CERTIFICATE-----…",
-      /^-----BEGIN CERTIFICATE-----/,
-      65_536,
-    )
-      .optional()
-      .describe("CA of the store's certificate, if it is not a public one."),
+    accessKeyId: secretText.describe("Access key of the store."),
+    secretAccessKey: secretText.describe("Secret key of the store."),
+    caCertificate: pemCertificate.optional().describe("CA of the store's certificate, if it is not a public one."),
     outbound: outbound
       .optional()
       .describe("Address of the store for the NetworkPolicy. Default: all addresses, at the port of the endpoint."),

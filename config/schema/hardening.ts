@@ -1,6 +1,5 @@
-import { z } from "zod";
 import { memory } from "./quantities.ts";
-import { choice, dnsLabel, flag, integer, label, list, mapping, named, text } from "./shapes.ts";
+import { anyText, choice, dnsLabel, flag, integer, label, list, mapping, named, text } from "./shapes.ts";
 
 const resource = text(
   "a kind as resource or resource.group, in lower case",
@@ -23,24 +22,15 @@ const issuer = mapping({
   usernameClaim: text("a claim", "sub", /^[^\s]+$/, 253)
     .default("sub")
     .describe("Claim with the user name."),
-  usernamePrefix: z
-    .string({ error: "a string; put it in quotes" })
+  usernamePrefix: anyText
     .max(253)
     .optional()
     .describe("Prefix of every user name. Default: the name of the issuer here and a colon."),
   groupsClaim: text("a claim", "groups", /^[^\s]+$/, 253)
     .optional()
     .describe("Claim with the groups. Default: no groups."),
-  groupsPrefix: z
-    .string({ error: "a string; put it in quotes" })
-    .max(253)
-    .default("")
-    .describe("Prefix of every group name."),
-  requiredClaims: named(
-    text("a claim", "hd", /^[^\s]+$/, 253),
-    z.string({ error: "a string; put it in quotes" }),
-    "claims that a token must have",
-  )
+  groupsPrefix: anyText.max(253).default("").describe("Prefix of every group name."),
+  requiredClaims: named(text("a claim", "hd", /^[^\s]+$/, 253), anyText, "claims that a token must have")
     .default({})
     .describe("Claims and values that a token must have."),
   certificateAuthority: text(

@@ -1,9 +1,10 @@
 import { z } from "zod";
 import { asMapping, text, label, choice, mapping, named, registryHost, texts, list, localName } from "./shapes.ts";
+import { secretText } from "./remote-stores.ts";
 
 const credentials = mapping({
   username: text("the registry's user name", "robot").describe("User name at the registry."),
-  password: text("a secret", "one created by `pulumi config set --secret --path`").describe("Password or token."),
+  password: secretText.describe("Password or token."),
 });
 
 const build = mapping({

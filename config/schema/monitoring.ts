@@ -5,6 +5,7 @@ import { existingMonitoring } from "./existing-monitoring.ts";
 import { prometheusSchema } from "./prometheus.ts";
 import { expose, outbound } from "./services.ts";
 import { dnsName, fields, flag, integer, list, mapping, named, text } from "./shapes.ts";
+import { s3Endpoint } from "./remote-stores.ts";
 
 const datasource = mapping({
   name: text("a datasource's name", "shop-db", /^[A-Za-z0-9][\w .-]*$/, 40).describe("Name of the datasource."),
@@ -59,9 +60,7 @@ const dashboards = mapping({
 
 /** An S3-compatible store. */
 const logStore = mapping({
-  endpoint: text("the URL of an S3-compatible store", "https://s3.example.com", /^https?:\/\/[^\s/@]+$/, 259).describe(
-    "URL of the store.",
-  ),
+  endpoint: s3Endpoint.describe("URL of the store."),
   bucket: text("the name of a bucket", "logs", /^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$/).describe("Name of the bucket."),
   region: text("a region", "eu-central-1", /^[a-z0-9-]+$/, 63)
     .default("us-east-1")

@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { volumeSize } from "./quantities.ts";
-import { asMapping, dnsName, hostname, integer, localName, mapping, text } from "./shapes.ts";
+import { dnsName, hostname, integer, localName, mapping, text, variantError } from "./shapes.ts";
+import { secretText } from "./remote-stores.ts";
 
 const shared = {
   hostname: hostname("registry.example.com").describe("Hostname of the registry, for users and nodes."),
@@ -38,7 +39,7 @@ export const registrySchema = z.discriminatedUnion(
     mapping({
       kind: z.literal("harbor").describe("Harbor, with its UI, projects and scans."),
       ...shared,
-      internalSecret: text("a secret", "one created by `pulumi config set --secret --path`").describe(
+      internalSecret: secretText.describe(
         "Secret from which those between Harbor's components are derived. Changing it changes all of them.",
       ),
       chart: text("a directory, an archive or a chart repository", "vendor/harbor-1.18.0.tgz", localName)
@@ -48,10 +49,5 @@ export const registrySchema = z.discriminatedUnion(
         ),
     }),
   ],
-  {
-    error: (issue) =>
-      issue.code === "invalid_union"
-        ? "one of distribution, harbor; set it to one of them"
-        : `a mapping with kind distribution or harbor; ${asMapping}`,
-  },
+  variantError("kind", ["distribution", "harbor"]),
 );

@@ -137,6 +137,7 @@ export function alsoWrittenAs<Schema extends z.ZodType>(schema: Schema, others: 
 
 /** The fix for a value that is not a mapping. */
 export const asMapping = "use key: value pairs";
+export const anyText = z.string({ error: "a string; put it in quotes" });
 /** The fix for a value that is not a list. */
 const asList = "use a list, with a dash before each item";
 
@@ -189,14 +190,14 @@ export const settings = fields.overwrite((given) => mapTexts(given, asTruthValue
 const asTruthValue = (text: string) => (/^(yes|on)$/i.test(text) ? true : /^(no|off)$/i.test(text) ? false : text);
 
 export const texts = (what: string) =>
-  z.record(z.string(), z.string({ error: "a string; put it in quotes" }), {
+  z.record(z.string(), anyText, {
     error: `a mapping of ${what}; ${asMapping}`,
   });
 /** Environment of a process, with names that every shell accepts. */
 export const environment = () =>
   named(
     text("the name of an environment variable", "LOG_LEVEL", /^[A-Za-z_][A-Za-z0-9_]*$/, 253),
-    z.string({ error: "a string; put it in quotes" }),
+    anyText,
     "environment variables",
   );
 /**
@@ -205,7 +206,7 @@ export const environment = () =>
  */
 export const variable = forms(
   [
-    z.string({ error: "a string; put it in quotes" }),
+    anyText,
     z.int({ error: "a string or an integer; put it in quotes" }).transform(String),
     z.boolean().transform(String),
     mapping({
@@ -247,7 +248,7 @@ export const files = () =>
       253,
     ),
     textOr(
-      z.string({ error: "a string; put it in quotes" }),
+      anyText,
       /** The content of a file next to the stack file. */
       mapping({ file: text(filePath, "site.conf").describe("Path of the file.") }).transform(({ file }, { issues }) => {
         const found = readOrFault(file);
@@ -267,3 +268,11 @@ export const words = (what: string) =>
   });
 export const list = <Item extends z.ZodType>(item: Item, what: string) =>
   z.array(item, { error: `a list of ${what}; ${asList}` });
+
+/** The message for a mapping whose `key` selects one of several schemas. */
+export const variantError = (key: string, names: readonly string[]) => ({
+  error: ({ code }: z.core.$ZodRawIssue) =>
+    code === "invalid_union"
+      ? `one of ${names.join(", ")}; set it to one of them`
+      : `a mapping with ${key} ${names.slice(0, -1).join(", ")} or ${names.at(-1)}; ${asMapping}`,
+});

@@ -1,5 +1,6 @@
 import { outbound } from "./services.ts";
 import { aliases, integer, text, choice, flag, mapping, texts, dnsName } from "./shapes.ts";
+import { pemCertificate, secretText } from "./remote-stores.ts";
 
 export const storageSchema = mapping({
   provisioner: choice(["local-path", "existing"])
@@ -26,18 +27,13 @@ export const backupSchema = mapping({
     // Renders have placeholders for secrets.
     /^((s3|rest|azure|gs|b2|swift):\S+|unset:\S+)$/,
   ).describe("URL of a restic repository outside the cluster."),
-  password: text("a secret", "one created by `pulumi config set --secret --path`").describe(
+  password: secretText.describe(
     "Encryption password of the repository. Store it outside the cluster too: without it, backups are unreadable.",
   ),
   environment: texts("environment variables")
     .default({})
     .describe("Environment variables of restic, such as AWS_ACCESS_KEY_ID."),
-  caCertificate: text(
-    "a certificate in PEM form",
-    "-----BEGIN CERTIFICATE-----…",
-    /^-----BEGIN CERTIFICATE-----/,
-    65_536,
-  )
+  caCertificate: pemCertificate
     .optional()
     .describe("CA of the repository server's certificate, if it is not a public one."),
   outbound: outbound
