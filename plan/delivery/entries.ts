@@ -33,12 +33,6 @@ export function entryObjects(tool: DeliveryTool, settings: EntrySettings): Deliv
   return [];
 }
 
-/** Names of the entry objects, with their resource name for kubectl. */
-export const entryKinds = {
-  argocd: { resource: "applications.argoproj.io", names: ["platform", "apps"] },
-  flux: { resource: "kustomizations.kustomize.toolkit.fluxcd.io", names: ["cluster", "platform", "apps", "routes"] },
-} as const;
-
 export const entryName = (stack: string, part: string): string => `${stack.toLowerCase().replace(/_/g, "-")}-${part}`;
 
 /**

@@ -39,17 +39,9 @@ export interface ResizeInput {
 }
 
 /**
- * Removes the hosts and roles that are no longer in the plan from a running cluster. `up` runs between the two parts:
- * new hosts join before others leave, so that the failure tolerance never falls below that of the start and the end.
+ * The steps before `up`: they remove lost hosts, and prepare those that `up` gives another role. Other hosts leave after it, so that the
+ * failure tolerance never falls below that of the start and the end.
  */
-export interface Resize {
-  /** Removes lost hosts, and prepares those that `up` gives another role. */
-  readonly before: Operation;
-  /** Removes the others, one at a time. */
-  readonly after: Operation;
-}
-
-/** The steps before `up`. */
 export function resizeBefore(input: ResizeInput): Operation {
   const { settings, plan, found, dead } = input;
   const leaving = leavingHosts(plan, found);

@@ -3,9 +3,6 @@ import { parseAddress, type Problem } from "../../texts/index.ts";
 import type { ValueOf } from "../../../config/schema/slice.ts";
 import type { existingMonitoring } from "../../../config/schema/existing-monitoring.ts";
 
-/** Pods of an agent that scrapes pods with the annotations `prometheus.io/*`. */
-export type ExistingAgent = NonNullable<ExistingMonitoring["agent"]>;
-
 /** Monitoring that a cluster already has. */
 export type ExistingMonitoring = ValueOf<typeof existingMonitoring>;
 
