@@ -1,6 +1,6 @@
 import type { Problem } from "../texts/index.ts";
+import { scheduleTextProblems } from "../jobs/index.ts";
 import type { BackedUpService } from "./volume-backup.ts";
-import { scheduleProblem, timeZoneProblem } from "../jobs/index.ts";
 
 /** Settings that determine whether the stack's backups can run. */
 export interface StorageSettings {
@@ -63,15 +63,9 @@ function backupProblems(
       text: "is set, but no volume is backed up; set backup: true on a volume of a service, or remove it",
     });
   }
-  const zone = timeZoneProblem(backup.timeZone);
-  if (zone !== undefined) {
-    problems.push({ key: "quorum:backup.timeZone", text: `is "${backup.timeZone}", but ${zone}` });
-  } else {
-    const schedule = scheduleProblem(backup.schedule, backup.timeZone);
-    if (schedule !== undefined) {
-      problems.push({ key: "quorum:backup.schedule", text: `is "${backup.schedule}", but ${schedule}` });
-    }
-  }
+  problems.push(
+    ...scheduleTextProblems("quorum:backup.schedule", backup.schedule, "quorum:backup.timeZone", backup.timeZone),
+  );
   if (backup.clone === true && localPath) {
     problems.push({
       key: "quorum:backup.clone",
