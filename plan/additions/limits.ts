@@ -1,11 +1,9 @@
 import { type Container, type PodTemplate, withContainers } from "../calls/index.ts";
 import { parseQuantity } from "../objects/index.ts";
+import type { StackKeys } from "../../config/schema/slice.ts";
 
 /** Limits of containers without their own, which `quorum:security` sets. */
-export interface ContainerLimits {
-  readonly memoryMiB?: number | undefined;
-  readonly ephemeralMiB?: number | undefined;
-}
+export type ContainerLimits = Readonly<StackKeys["security"]["containerLimits"]>;
 
 /** The limits that the LimitRange gives to a container without its own. */
 export function defaultLimits({ memoryMiB = 256, ephemeralMiB = 256 }: ContainerLimits = {}) {

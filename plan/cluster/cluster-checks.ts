@@ -1,6 +1,6 @@
 import { list, type Problem } from "../texts/index.ts";
 import type { PlatformName } from "../choices/index.ts";
-import type { ServiceKeys, Slice } from "../../config/schema/slice.ts";
+import type { ServiceKeys, Slice, StackKeys } from "../../config/schema/slice.ts";
 import { ciliumWarnings, type MeshNeeds, meshProblems } from "./recorded-mesh.ts";
 import type { ClusterRecord } from "./record.ts";
 
@@ -10,13 +10,13 @@ interface ClusterService extends Slice<ServiceKeys, "expose?.port?" | "expose?.a
 }
 
 /** Stack settings that depend on features of an existing cluster. */
-export interface ClusterRequirements {
+export interface ClusterRequirements extends Slice<
+  StackKeys,
+  "platform" | "storage.className?" | "monitoring.metricsServer.enabled"
+> {
   readonly cluster?: ClusterRecord | undefined;
-  readonly platform: "owned" | "shared";
   readonly services: Readonly<Record<string, ClusterService>>;
-  readonly storage: { readonly className?: string | undefined };
   readonly ingress: { readonly controller: string; readonly className?: string | undefined };
-  readonly monitoring: { readonly metricsServer: { readonly enabled: boolean } };
   readonly mesh: MeshNeeds;
 }
 

@@ -24,6 +24,7 @@ import {
   toUrl,
 } from "../calls/index.ts";
 import { compareText } from "../texts/index.ts";
+import type { JobKeys, ServiceKeys, Slice } from "../../config/schema/slice.ts";
 import { additionParts } from "./addition-connections.ts";
 import { callsOf } from "./call-connections.ts";
 import type { Certified } from "./challenge-connections.ts";
@@ -37,29 +38,20 @@ import { parts, ports } from "../parts/index.ts";
 import { controllerOf, platformConnections, type PlatformSettings } from "./platform-connections.ts";
 
 /** Service settings that determine its connections. */
-export interface ServiceConnections extends BackedUpService, PortedService, Omit<JobConnections, "call"> {
+export interface ServiceConnections
+  extends BackedUpService, PortedService, Omit<JobConnections, "call">, Slice<ServiceKeys, "exposedTo?" | "traces?"> {
   readonly expose?: { readonly ports?: readonly ExposedPort[] | undefined } | undefined;
   readonly ingress?: Certified["ingress"];
-  /** @default outside with `expose`, ingress with `ingress` */
-  readonly exposedTo?: readonly ("outside" | "ingress")[] | undefined;
   /** Clients in namespaces outside the stack. @default none */
   readonly calledFrom?: readonly Client[] | undefined;
   readonly scrape: boolean;
   /** Where Prometheus scrapes. @default the main port */
   readonly scrapeAt?: { readonly port?: number | undefined; readonly path?: string | undefined } | undefined;
-  /** Whether it sends its traces. @default true */
-  readonly traces?: boolean | undefined;
 }
 
 /** Job settings that determine its connections. */
-export interface JobConnections extends SecuredPods {
-  /** `service/path` */
-  readonly call?: string | undefined;
+export interface JobConnections extends SecuredPods, Slice<JobKeys, "call?" | "access?.{}" | "serviceAccount?.name?"> {
   readonly calls: readonly Call[];
-  /** RBAC permissions. @default none */
-  readonly access?: object | undefined;
-  /** Existing ServiceAccount, whose permissions are unknown. @default none */
-  readonly serviceAccount?: { readonly name?: string | undefined } | undefined;
   readonly outbound: readonly OutboundSettings[];
 }
 

@@ -1,15 +1,13 @@
 import { egressGateway, egressPortOf } from "../parts/index.ts";
 import { anywhere, type Connection, type Endpoint, type Party, tcp } from "../calls/index.ts";
+import type { Slice, StackKeys } from "../../config/schema/slice.ts";
 
 /** Network location of a host outside the mesh. */
-export interface ExternalPlace {
-  readonly host?: string | undefined;
-  readonly address?: string | undefined;
-  readonly port: number;
+export interface ExternalPlace extends Slice<
+  StackKeys["mesh"]["external"][string],
+  "host?" | "address?" | "port" | "subnets?" | "gateway?"
+> {
   readonly protocol?: string | undefined;
-  readonly subnets?: readonly string[] | undefined;
-  /** Whether callers reach it through the egress gateway. */
-  readonly gateway?: boolean | undefined;
 }
 
 /** The fields of quorum:mesh.external that NetworkPolicies depend on. */

@@ -1,18 +1,14 @@
 import { groupOf } from "../objects/index.ts";
 import type { DeliveryTool } from "../choices/index.ts";
+import type { Slice, StackKeys } from "../../config/schema/slice.ts";
 import { ignoredFields } from "./annotations.ts";
 import type { DeliveredObject, DeliveryLayer } from "./layout.ts";
 
 /** Where a tool reads the manifests of a stack. */
-export interface DeliverySource {
-  /** URL of the Git repository, or of an OCI artifact as `oci://…`. */
-  readonly repository: string | undefined;
-  readonly revision: string;
-  /** Directory of the manifests there. */
-  readonly path: string;
-  /** Secret with credentials for Flux. */
-  readonly secretName?: string | undefined;
-}
+export type DeliverySource = Slice<
+  StackKeys["delivery"]["source"],
+  "repository?" | "revision" | "path" | "secretName?"
+>;
 
 export interface EntrySettings {
   readonly stack: string;

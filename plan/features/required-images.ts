@@ -6,7 +6,7 @@ import type { EnforcedNetwork } from "../platform/index.ts";
 import { type Mapping, podImages } from "../objects/index.ts";
 import { controlPlaneImages, type ImageCatalog } from "../images/index.ts";
 import { type ServiceImages, workloadEntries } from "../workloads/index.ts";
-import type { JobKeys, Slice } from "../../config/schema/slice.ts";
+import type { JobKeys, Slice, StackKeys } from "../../config/schema/slice.ts";
 import { platformImages } from "./platform-images.ts";
 
 /** Settings of a job that determine which image it needs. */
@@ -15,22 +15,21 @@ export interface JobImages extends Slice<JobKeys, "call?" | "image?"> {
 }
 
 /** Settings of a configuration that determine which third-party images it needs. */
-export interface ImageNeeds {
+export interface ImageNeeds extends Slice<
+  StackKeys,
+  "storage.provisioner" | "ingress.controller" | "mesh?.mode" | "mesh?.kiali.enabled"
+> {
   readonly images: {
     readonly builds: Readonly<Record<string, { readonly digest?: string | undefined }>>;
     readonly catalog?: ImageCatalog | undefined;
   };
   readonly jobs?: Readonly<Record<string, JobImages>> | undefined;
-  readonly storage: { readonly provisioner: "local-path" | "existing" };
   readonly monitoring: MonitoringImages;
   readonly security: { readonly generatedSecrets: Readonly<Record<string, unknown>> };
   readonly backup?: object | undefined;
   readonly registry?: { readonly kind: "distribution" | "harbor" } | undefined;
-  readonly ingress: { readonly controller: "traefik" | "istio" | "existing" };
   readonly services?: Readonly<Record<string, ServiceImages & { readonly ingress?: object | undefined }>> | undefined;
   readonly ui: { readonly headlamp: { readonly enabled: boolean } };
-  readonly mesh?:
-    { readonly mode: "install" | "existing" | "off"; readonly kiali: { readonly enabled: boolean } } | undefined;
   readonly controlPlane: CareControlPlane &
     EnforcedNetwork &
     ({ readonly mode: "existing" } | { readonly mode: "kubeadm"; readonly balancer?: BalancerSettings | undefined });

@@ -1,10 +1,8 @@
 import { didYouMean, type Problem } from "../texts/index.ts";
+import type { IngressSettings } from "./ingress.ts";
 
 /** Parts of an Ingress or an HTTPRoute that its annotations are checked against. */
-export interface AnnotatedRoute {
-  readonly api: "Ingress" | "HTTPRoute";
-  readonly annotations?: Readonly<Record<string, string>> | undefined;
-}
+export type AnnotatedRoute = Pick<IngressSettings, "api" | "annotations">;
 
 /**
  * Annotations of ingress-nginx that Traefik supports. Snippets are not among them: Traefik is started without them.

@@ -13,23 +13,16 @@ import { scheduleProblem, timeZoneProblem } from "./schedule.ts";
 import { startOrder } from "./start-order.ts";
 
 /** Job settings that the checks need. Types are already checked. */
-export interface CheckedJob {
-  readonly schedule?: string | undefined;
-  readonly timeZone: string;
-  readonly call?: string | undefined;
+export interface CheckedJob
+  extends
+    Slice<JobKeys, "schedule?" | "timeZone" | "suspend" | "before?" | "activeDeadlineSeconds" | "ttlSeconds?">,
+    Slice<JobKeys, "call?" | "callTimeoutSeconds" | "callRetries">,
+    Slice<
+      JobKeys,
+      "image?" | "command?" | "secrets.env" | "secrets.generated" | "volumes?.*.backup?" | "completions?"
+    > {
   readonly calls?: readonly Call[] | undefined;
-  readonly callTimeoutSeconds: number;
-  readonly callRetries: number;
-  readonly image?: string | undefined;
-  readonly command?: readonly string[] | undefined;
   readonly env: Readonly<Record<string, string>>;
-  readonly secrets: Slice<JobKeys["secrets"], "env" | "generated">;
-  readonly volumes?: Readonly<Record<string, { readonly backup?: boolean | undefined }>> | undefined;
-  readonly before?: readonly string[] | undefined;
-  readonly suspend: boolean;
-  readonly activeDeadlineSeconds: number;
-  readonly ttlSeconds?: number | undefined;
-  readonly completions?: number | undefined;
   readonly completionMode?: string | undefined;
 }
 

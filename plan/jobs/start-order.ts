@@ -1,11 +1,8 @@
 import { type Call, calledService, calleeOf } from "../calls/index.ts";
+import type { JobKeys, Slice } from "../../config/schema/slice.ts";
 
 /** Settings of a job that determine when it starts. */
-export interface StartedJob {
-  /** Services that start after it. */
-  readonly before?: readonly string[] | undefined;
-  /** `service/path` */
-  readonly call?: string | undefined;
+export interface StartedJob extends Slice<JobKeys, "before?" | "call?"> {
   readonly calls?: readonly Call[] | undefined;
 }
 

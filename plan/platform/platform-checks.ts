@@ -3,16 +3,15 @@ import { claimName, type Problem } from "../texts/index.ts";
 import type { Slice, StackKeys } from "../../config/schema/slice.ts";
 
 /** Settings that can require objects outside the stack's own namespaces. */
-export interface PlatformNeeds {
-  readonly platform: "owned" | "shared";
-  readonly namespaces: Readonly<Record<Place, string>>;
+export interface PlatformNeeds extends Slice<
+  StackKeys,
+  "platform" | "namespaces.*" | "storage.provisioner?" | "ingress.controller"
+> {
   readonly security: { readonly signatures?: unknown; readonly exemptNamespaces: readonly string[] };
-  readonly storage: { readonly provisioner?: "local-path" | "existing" | undefined };
   readonly monitoring: Slice<
     StackKeys["monitoring"],
     "metricsServer.enabled?" | "nodeExporter.enabled?" | "collector.agent.enabled?"
   >;
-  readonly ingress: { readonly controller: "traefik" | "istio" | "existing" };
   readonly controlPlane: { readonly mode: "existing" | "kubeadm" };
   readonly mesh?: { readonly mode: string } | undefined;
 }

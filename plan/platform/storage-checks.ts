@@ -1,5 +1,7 @@
 import type { Problem } from "../texts/index.ts";
+import type { backupSchema } from "../../config/schema/storage.ts";
 import { scheduleTextProblems } from "../jobs/index.ts";
+import type { Slice, ValueOf } from "../../config/schema/slice.ts";
 import type { BackedUpService } from "./volume-backup.ts";
 
 /** Settings that determine whether the stack's backups can run. */
@@ -7,15 +9,11 @@ export interface StorageSettings {
   readonly services: Readonly<Record<string, BackedUpService & { readonly autoscale?: object | undefined }>>;
   /** Keys of the manifests and charts whose volumes are backed up. @default none */
   readonly backedUpEntries?: readonly string[] | undefined;
-  readonly backup?:
-    | {
-        readonly clone?: boolean | undefined;
-        readonly environment: Readonly<Record<string, unknown>>;
-        readonly schedule: string;
-        readonly timeZone: string;
-        readonly keep: Readonly<Record<"last" | "daily" | "weekly" | "monthly", number>>;
-      }
-    | undefined;
+  readonly backup?: CheckedBackup | undefined;
+}
+
+interface CheckedBackup extends Slice<ValueOf<typeof backupSchema>, "clone?" | "schedule" | "timeZone" | "keep"> {
+  readonly environment: Readonly<Record<string, unknown>>;
 }
 
 /** Environment variables that the backup sets itself. */
@@ -51,11 +49,7 @@ export function storageProblems(
   return backup === undefined ? problems : [...problems, ...backupProblems(backup, wanted, localPath)];
 }
 
-function backupProblems(
-  backup: NonNullable<StorageSettings["backup"]>,
-  wanted: boolean,
-  localPath: boolean,
-): Problem[] {
+function backupProblems(backup: CheckedBackup, wanted: boolean, localPath: boolean): Problem[] {
   const problems: Problem[] = [];
   if (!wanted) {
     problems.push({

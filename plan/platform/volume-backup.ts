@@ -7,18 +7,12 @@ import type { ServiceKeys, Slice } from "../../config/schema/slice.ts";
 type BackedUpVolume = Slice<ServiceKeys["volumes"][string], "backup?" | "storageGiB?" | "className?">;
 
 /** Settings of a service that determine which of its volumes are backed up. */
-export interface BackedUpService extends SecuredPods {
-  /** @default Deployment */
-  readonly kind?: "Deployment" | "StatefulSet" | "DaemonSet" | undefined;
-  readonly replicas?: number | undefined;
+export interface BackedUpService
+  extends
+    SecuredPods,
+    Slice<ServiceKeys, "kind?" | "replicas?" | "placement?.nodeSelector?" | "placement?.tolerations?"> {
   readonly user?: string | undefined;
   readonly volumes?: Readonly<Record<string, BackedUpVolume>> | undefined;
-  readonly placement?:
-    | {
-        readonly nodeSelector?: Readonly<Record<string, string>> | undefined;
-        readonly tolerations?: readonly TolerationSettings[] | undefined;
-      }
-    | undefined;
 }
 
 /** The backup of one claim: a service's volume, or for a StatefulSet the volume of one pod. */

@@ -1,6 +1,6 @@
 import type { Call } from "../../calls/index.ts";
-import type { Protocol, ReachedService } from "../../workload/index.ts";
-import type { ValueOf } from "../../../config/schema/slice.ts";
+import type { ReachedService } from "../../workload/index.ts";
+import type { ServiceKeys, Slice, ValueOf } from "../../../config/schema/slice.ts";
 import type {
   canarySchema,
   connections,
@@ -50,17 +50,10 @@ export interface RouteSettings extends Handling, Omit<ValueOf<typeof routeSchema
 export type CanarySettings = ValueOf<typeof canarySchema>;
 
 /** Settings of a service that determine how requests are routed to it. */
-export interface TrafficService extends ReachedService {
-  readonly versions?: Readonly<Record<string, { readonly weight?: number | undefined }>> | undefined;
-  readonly canary?: CanarySettings | undefined;
+export interface TrafficService
+  extends ReachedService, Slice<ServiceKeys, "versions?.*.weight?" | "canary?" | "mesh?" | "affinitySeconds?"> {
   readonly route?: RouteSettings | undefined;
-  /** @default true */
-  readonly mesh?: boolean | undefined;
-  /** @default http */
-  readonly protocol?: Protocol | undefined;
   readonly ingress?: EdgeAddress | undefined;
-  /** Time for which a client stays with one pod. @default each request is balanced separately */
-  readonly affinitySeconds?: number | undefined;
   readonly calls: readonly Call[];
 }
 

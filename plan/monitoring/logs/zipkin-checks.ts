@@ -1,14 +1,14 @@
 import { oneProblem, type Problem } from "../../texts/index.ts";
+import type { Slice, StackKeys } from "../../../config/schema/slice.ts";
 import { memoryFor, spansIn, type ZipkinSettings } from "./zipkin.ts";
 
 /** The part of the monitoring that is checked here. */
 export interface ZipkinWanted {
-  readonly zipkin: ZipkinSettings & {
-    readonly enabled: boolean;
-    readonly elasticsearch?:
-      | { readonly url: string; readonly username?: string | undefined; readonly password?: string | undefined }
-      | undefined;
-  };
+  readonly zipkin: ZipkinSettings &
+    Slice<
+      StackKeys["monitoring"]["zipkin"],
+      "enabled" | "elasticsearch?.url" | "elasticsearch?.username?" | "elasticsearch?.password?"
+    >;
 }
 
 /** Contradictions in the settings of Zipkin's span storage. */

@@ -4,10 +4,11 @@ import type { Slice, StackKeys } from "../../../config/schema/slice.ts";
 import type { Present } from "../../parts/index.ts";
 import { severities } from "./alertmanager-config.ts";
 
-type Target = Slice<NonNullable<StackKeys["monitoring"]["alertmanager"]["deadMansSwitch"]>, "url?" | "call?">;
+type Settings = StackKeys["monitoring"]["alertmanager"];
+type Target = Slice<NonNullable<Settings["deadMansSwitch"]>, "url?" | "call?">;
 
 interface ReceiverWanted extends Slice<
-  StackKeys["monitoring"]["alertmanager"]["receivers"][string],
+  Settings["receivers"][string],
   | "email?.smarthost"
   | "email?.username?"
   | "email?.password?"
@@ -22,14 +23,9 @@ interface ReceiverWanted extends Slice<
 /** Settings of the monitoring that determine the receivers of alerts. */
 export interface AlertmanagerWanted {
   readonly prometheus: Present;
-  readonly alertmanager: {
-    readonly enabled: boolean;
-    /** Whether the stack needs no notifications. */
-    readonly unattended: boolean;
+  readonly alertmanager: Slice<Settings, "enabled" | "unattended" | "groupIntervalSeconds" | "repeatHours"> & {
     readonly receivers: Readonly<Record<string, ReceiverWanted>>;
     readonly deadMansSwitch?: Target | undefined;
-    readonly groupIntervalSeconds: number;
-    readonly repeatHours: number;
   };
 }
 
@@ -178,10 +174,7 @@ function unsetProblems(at: string, secret: string | undefined, { complete }: Ale
 
 /** A stack with its own real cluster must be able to send notifications. */
 function mustReach(
-  {
-    prometheus,
-    alertmanager,
-  }: { readonly prometheus: Present; readonly alertmanager: { readonly unattended: boolean } },
+  { prometheus, alertmanager }: Slice<StackKeys["monitoring"], "prometheus.enabled" | "alertmanager.unattended">,
   { platform, local }: Pick<AlertmanagerSurroundings, "platform" | "local">,
 ): boolean {
   return platform === "owned" && !local && prometheus.enabled && !alertmanager.unattended;
