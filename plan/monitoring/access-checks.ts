@@ -6,6 +6,7 @@ interface Reached {
   readonly enabled: boolean;
   readonly ingress?: { readonly hostname: string; readonly tls?: object | undefined } | undefined;
 }
+type Reaching = NonNullable<Reached["ingress"]> & { readonly part: ReachedPart };
 
 const endpoints = { authUrl: "authorization_endpoint", tokenUrl: "token_endpoint", apiUrl: "userinfo_endpoint" };
 type Endpoint = keyof typeof endpoints;
@@ -41,12 +42,6 @@ export function accessProblems(monitoring: AccessWanted, surroundings: AccessSur
     ...hostnameProblems(reached, surroundings),
     ...(monitoring.signIn === undefined ? [] : signInProblems(monitoring.signIn, monitoring.grafana, surroundings)),
   ];
-}
-
-interface Reaching {
-  readonly part: ReachedPart;
-  readonly hostname: string;
-  readonly tls?: object | undefined;
 }
 
 function ingressProblems(

@@ -1,3 +1,12 @@
+const calicoKinds = [
+  "BGPConfiguration",
+  "BGPPeer",
+  "FelixConfiguration",
+  "GlobalNetworkPolicy",
+  "GlobalNetworkSet",
+  "IPPool",
+];
+
 /** Cluster-scoped kinds of widespread operators, by API group: a stack that uses an operator often does not have its definitions. */
 export const operatorKinds: Readonly<Record<string, readonly string[] | "all">> = {
   "apiextensions.crossplane.io": "all",
@@ -25,22 +34,8 @@ export const operatorKinds: Readonly<Record<string, readonly string[] | "all">> 
   "policy.networking.k8s.io": ["AdminNetworkPolicy", "BaselineAdminNetworkPolicy", "ClusterNetworkPolicy"],
   "policy.sigstore.dev": ["ClusterImagePolicy", "TrustRoot"],
   "postgresql.cnpg.io": ["ClusterImageCatalog"],
-  "projectcalico.org": [
-    "BGPConfiguration",
-    "BGPPeer",
-    "FelixConfiguration",
-    "GlobalNetworkPolicy",
-    "GlobalNetworkSet",
-    "IPPool",
-  ],
-  "crd.projectcalico.org": [
-    "BGPConfiguration",
-    "BGPPeer",
-    "FelixConfiguration",
-    "GlobalNetworkPolicy",
-    "GlobalNetworkSet",
-    "IPPool",
-  ],
+  "projectcalico.org": calicoKinds,
+  "crd.projectcalico.org": calicoKinds,
   "snapshot.storage.k8s.io": ["VolumeSnapshotClass", "VolumeSnapshotContent"],
   "tekton.dev": ["ClusterTask"],
   "templates.gatekeeper.sh": "all",

@@ -1,7 +1,10 @@
 import type { HostScript } from "./host-scripts.ts";
 import { shellQuote, shellText } from "../../texts/index.ts";
 
-type Numbered = HostScript & { readonly id: string };
+export interface NumberedScript extends HostScript {
+  /** Its position and its name, such as `03-cp-a-init`. */
+  readonly id: string;
+}
 
 /** Whether a later step reads a step's output. */
 export function isRead(scripts: readonly HostScript[], name: string): boolean {
@@ -13,7 +16,7 @@ export function isRead(scripts: readonly HostScript[], name: string): boolean {
  * its script and its input, so a step whose script or input has changed runs again, as does every step that reads its
  * output.
  */
-export function runnerScript(scripts: readonly Numbered[]): string {
+export function runnerScript(scripts: readonly NumberedScript[]): string {
   const table = scripts.map(({ id, name, host, input }) =>
     [id, name, host.name, host.address, input ?? "-", isRead(scripts, name) ? "yes" : "no"].join(" "),
   );

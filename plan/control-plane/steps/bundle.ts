@@ -1,7 +1,7 @@
 import { adminKubeconfig, type ControlPlanePlan, type PlannedHost, type StepContext } from "../layout/index.ts";
 import { byKey } from "../../texts/index.ts";
-import { type HostScript, hostScripts, kubeconfigStep } from "./host-scripts.ts";
-import { isRead, runnerScript } from "./bundle-runner.ts";
+import { hostScripts, kubeconfigStep } from "./host-scripts.ts";
+import { isRead, type NumberedScript, runnerScript } from "./bundle-runner.ts";
 
 /** One file of a bundle, by its path in it. */
 export interface BundleFile {
@@ -14,11 +14,6 @@ export const bundleMarker = "bundle.json";
 
 /** Files that the hosts add to the directory while the bundle is executed; a new bundle keeps them. */
 export const bundleMemory = ["exchange", "progress"];
-
-interface NumberedScript extends HostScript {
-  /** Its position and its name, such as `03-cp-a-init`. */
-  readonly id: string;
-}
 
 /**
  * The steps of a plan as files, for hosts without SSH access: an operator carries the directory from host to host, and

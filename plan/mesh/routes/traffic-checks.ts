@@ -164,10 +164,7 @@ function conditions({ headers, path, methods }: MatchSettings): string {
   return JSON.stringify([sorted, path ?? null, methods === undefined ? null : [...methods].sort()]);
 }
 
-interface Caller extends SecuredPods {
-  readonly calls: readonly Call[];
-  readonly mesh?: boolean | undefined;
-}
+type Caller = SecuredPods & TrafficSurroundings["jobs"][string];
 
 function callProblems(
   key: string,

@@ -1,4 +1,5 @@
 import type { Container } from "../../calls/index.ts";
+import type { KubeletConfig, ObjectList } from "../../cluster/index.ts";
 import type { OwnTarget } from "./own-targets.ts";
 
 /** Properties of a cluster that are detected if the stack file does not set them. */
@@ -12,10 +13,7 @@ export interface FoundCluster {
 }
 
 /** One page of a list, with the API server's count of remaining items. */
-export interface CountedList {
-  readonly metadata: { readonly remainingItemCount?: number };
-  readonly items: readonly { readonly metadata: { readonly name: string } }[];
-}
+export type CountedList = Required<ObjectList<{ readonly metadata: { readonly name: string } }>>;
 
 /** The number of items, rounded up, so that a few more change nothing. */
 export function countOf({ metadata, items }: CountedList): number {
@@ -27,7 +25,7 @@ export function countOf({ metadata, items }: CountedList): number {
 
 /** The fields of a kubelet's configuration that determine its certificate, from /configz. */
 export interface KubeletAnswer {
-  readonly kubeletconfig?: { readonly serverTLSBootstrap?: boolean; readonly tlsCertFile?: string };
+  readonly kubeletconfig?: KubeletConfig;
 }
 
 /**
