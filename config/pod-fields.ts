@@ -1,15 +1,7 @@
 import { imageNameProblem, type ImageSources } from "../plan/images/index.ts";
 import { isMeshed, type MeshMode } from "../plan/parts/index.ts";
-import {
-  isMapping,
-  type KubernetesSources,
-  type Mapping,
-  mappingOf,
-  podImages,
-  podProblems,
-  sourceProblems,
-} from "../plan/objects/index.ts";
-import type { Problem } from "../plan/texts/index.ts";
+import { type KubernetesSources, type Mapping, podImages, podProblems, sourceProblems } from "../plan/objects/index.ts";
+import { isMapping, mapOf, type Problem } from "../plan/texts/index.ts";
 import { type MountedFolders, mountProblems } from "../plan/workload/index.ts";
 
 /** Context for validating `pod` and `container` of services and jobs. */
@@ -45,23 +37,23 @@ export function placeProblems(
  */
 export function podFieldProblems(raw: Mapping, { images, mesh }: Surroundings): Problem[] {
   return ["services", "jobs"].flatMap((section) =>
-    Object.entries(mappingOf(raw[section])).flatMap(([name, one]) => {
-      const service = mappingOf(one);
+    Object.entries(mapOf(raw[section])).flatMap(([name, one]) => {
+      const service = mapOf(one);
       const hasOwnPlace = ["baseline", "privileged"].includes(service["podSecurity"] as string);
       const meshed = isMeshed(mesh) && service["mesh"] !== false && !hasOwnPlace;
       const key = `quorum:${section}.${name}`;
-      const versions = Object.entries(mappingOf(service["versions"]));
+      const versions = Object.entries(mapOf(service["versions"]));
       const all = [
         [key, one] as const,
         ...versions.map(([version, own]) => [`${key}.versions.${version}`, own] as const),
       ];
       return all.flatMap(([at, value]) => {
-        const given = mappingOf(value);
+        const given = mapOf(value);
         // Values that are not mappings are already reported.
         if ([given["pod"], given["container"]].some((field) => field !== undefined && !isMapping(field))) return [];
         return [
           ...podProblems(at, given, { main: name, meshed }),
-          ...podImages(mappingOf(given["pod"])).flatMap(
+          ...podImages(mapOf(given["pod"])).flatMap(
             ({ path, image }) => imageNameProblem(`${at}.pod.${path}`, image, images) ?? [],
           ),
         ];

@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { isMapping, type Mapping } from "../plan/objects/index.ts";
+import { isPlainMapping, type Mapping } from "../plan/objects/index.ts";
 import { mapValues } from "../plan/texts/index.ts";
 
 /** Fields that identify an object: everyone who can list objects can read them. */
@@ -23,7 +23,7 @@ export function hideTexts(secrets: readonly string[], isMeant: (type: string) =>
     if (pulumi.Output.isInstance(value) || value instanceof Promise)
       return pulumi.output(value as pulumi.Input<object>).apply((known: unknown) => hide(known, path));
     if (Array.isArray(value)) return value.map((one: unknown) => hide(one, `${path}[]`));
-    if (!isMapping(value)) return value;
+    if (!isPlainMapping(value)) return value;
     return mapValues(value, (one, key) => hide(one, path === "" ? key : `${path}.${key}`));
   };
   pulumi.runtime.registerStackTransformation(({ type, props, opts }) =>

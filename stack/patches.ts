@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import {
   type ChangeLater,
   isFor,
-  isMapping,
+  isPlainMapping,
   kubernetesTypes,
   type Mapping,
   mayBeFor,
@@ -90,7 +90,7 @@ function isMet(pattern: string, { namespace, ...object }: WantedObject): boolean
 /** Defers the choice between two values only where they differ, so that a preview shows everything else. */
 function ifMet(before: unknown, after: unknown, meets: pulumi.Output<boolean>): unknown {
   if (before === after) return before;
-  if (!isMapping(before) || !isMapping(after)) return meets.apply((met) => (met ? after : before));
+  if (!isPlainMapping(before) || !isPlainMapping(after)) return meets.apply((met) => (met ? after : before));
   const keys = new Set([...Object.keys(before), ...Object.keys(after)]);
   return Object.fromEntries([...keys].map((key) => [key, ifMet(before[key], after[key], meets)]));
 }

@@ -123,6 +123,7 @@ export const movedModules: Readonly<Record<string, string | readonly string[]>> 
   "plan/platform/registry": ["plan/platform/registry", "components/earlier/earlier-parts"],
   "plan/platform/security-checks": ["plan/security/security-checks", "components/earlier/earlier-names"],
   "plan/platform/volume-backup": ["plan/platform/volume-backup", "components/earlier/earlier-workloads"],
+  "plan/pod/merge": ["plan/objects/merge", "components/earlier/earlier-names"],
   "plan/workload/ingress": ["plan/ingress/ingress", "plan/parts/platform-parts", "components/earlier/earlier-parts"],
   "plan/workload/left-out-services": ["plan/features/skipped-services", "components/earlier/earlier-services"],
   "plan/workload/root-users": ["plan/security/root-users", "components/earlier/earlier-workloads"],

@@ -1,7 +1,7 @@
 export * from "./chart.ts";
 export { hookPhases, runsOnlyOnce } from "./hooks.ts";
 export { clusterScopedGroups, groupOf, isBuiltIn, isClusterScoped, type ObjectIdentity } from "./kinds.ts";
-export { type ChangeLater, directive, isMapping, type Mapping, mappingOf, merge } from "./merge.ts";
+export { type ChangeLater, directive, isPlainMapping, type Mapping, merge } from "./merge.ts";
 export { placeOfField } from "./misplaced-field.ts";
 export * from "./patches.ts";
 export { podImages, withImages } from "./pod-images.ts";

@@ -31,10 +31,10 @@ export const directive = "$patch";
  */
 export function merge(ours: unknown, theirs: unknown, type?: Field, later: ChangeLater = takeTheirs): unknown {
   if (theirs === undefined) return ours;
-  if (theirs === null || (isMapping(theirs) && theirs[directive] === "delete")) return undefined;
-  if (isOpaque(ours) && (isMapping(theirs) || keysOf(type) !== undefined))
+  if (theirs === null || (isPlainMapping(theirs) && theirs[directive] === "delete")) return undefined;
+  if (isOpaque(ours) && (isPlainMapping(theirs) || keysOf(type) !== undefined))
     return later(ours, (known) => merge(known, theirs, type, later));
-  if (isMapping(theirs)) return mergeMappings(isMapping(ours) ? ours : {}, theirs, type, later);
+  if (isPlainMapping(theirs)) return mergeMappings(isPlainMapping(ours) ? ours : {}, theirs, type, later);
   if (Array.isArray(theirs)) return mergeLists(Array.isArray(ours) ? ours : [], theirs, type, later);
   return theirs;
 }
@@ -62,7 +62,8 @@ function outdated(ours: Mapping, given: Mapping, type: Field | undefined): strin
 function mergeLists(ours: readonly unknown[], theirs: readonly unknown[], type: Field | undefined, later: ChangeLater) {
   const item = typeof type === "object" && "list" in type ? type.list : undefined;
   const keys = keysOf(type);
-  const isWhole = (one: unknown) => isMapping(one) && one[directive] === "replace" && Object.keys(one).length === 1;
+  const isWhole = (one: unknown) =>
+    isPlainMapping(one) && one[directive] === "replace" && Object.keys(one).length === 1;
   const merged = keys === undefined || theirs.some(isWhole) ? [] : [...ours];
   for (const one of theirs.filter((each) => !isWhole(each))) {
     const identity = keys && identityOf(one, keys);
@@ -76,7 +77,7 @@ function mergeLists(ours: readonly unknown[], theirs: readonly unknown[], type: 
 
 /** The merge key of a list item; undefined if it cannot be determined. */
 export function identityOf(item: unknown, keys: readonly string[]): string | undefined {
-  if (!isMapping(item)) return undefined;
+  if (!isPlainMapping(item)) return undefined;
   // Ports without a protocol are TCP.
   const parts = keys.map((key) => item[key] ?? (key === "protocol" ? "TCP" : undefined));
   const texts = parts.filter((part) => typeof part === "string" || typeof part === "number");
@@ -92,7 +93,8 @@ export function fieldOf(type: Field | undefined, key: string): Field | undefined
   return typeof type === "object" && "map" in type ? type.map : fieldsOf(type)?.[key];
 }
 
-export function isMapping(value: unknown): value is Mapping {
+/** Whether a value is a mapping, and no instance of a class, such as a Pulumi output. */
+export function isPlainMapping(value: unknown): value is Mapping {
   if (typeof value !== "object" || value === null) return false;
   const prototype: unknown = Object.getPrototypeOf(value);
   return prototype === Object.prototype || prototype === null;
@@ -100,13 +102,13 @@ export function isMapping(value: unknown): value is Mapping {
 
 /** Whether a value may have content that cannot be inspected. */
 function isOpaque(value: unknown): boolean {
-  return typeof value === "object" && value !== null && !isMapping(value) && !Array.isArray(value);
+  return typeof value === "object" && value !== null && !isPlainMapping(value) && !Array.isArray(value);
 }
 
-/** The value if it is a mapping, otherwise an empty one. */
-export const mappingOf = (value: unknown): Mapping => (isMapping(value) ? value : {});
+/** The value if it is a plain mapping, otherwise an empty one. */
+export const plainMappingOf = (value: unknown): Mapping => (isPlainMapping(value) ? value : {});
 
 /** The value at a path such as `spec.template`. */
 export function valueAtPath(value: unknown, path: string): unknown {
-  return path.split(".").reduce((place, part) => mappingOf(place)[part], value);
+  return path.split(".").reduce((place, part) => plainMappingOf(place)[part], value);
 }

@@ -1,5 +1,5 @@
 import { didYouMean, glob, type Problem } from "../texts/index.ts";
-import { type Mapping, mappingOf, valueAtPath } from "./merge.ts";
+import { type Mapping, plainMappingOf, valueAtPath } from "./merge.ts";
 import { typeProblems } from "./type-problems.ts";
 import { kubernetesTypes } from "./types.ts";
 
@@ -76,11 +76,11 @@ function kindProblems(key: string, kind: string, change: Mapping): Problem[] {
 /** Fields that a patch must not set on an object, because another object determines them. */
 export function objectProblems(pattern: string, ours: Mapping, change: Mapping): Problem[] {
   const at = (path: string, text: string): Problem => ({ key: `${section}.${pattern}.${path}`, text });
-  const selected = mappingOf(valueAtPath(ours, "spec.selector.matchLabels"));
+  const selected = plainMappingOf(valueAtPath(ours, "spec.selector.matchLabels"));
   const labels = "spec.template.metadata.labels";
-  const autoscaled = mappingOf(valueAtPath(ours, "metadata.annotations"))["quorum.dev/replicas"] !== undefined;
+  const autoscaled = plainMappingOf(valueAtPath(ours, "metadata.annotations"))["quorum.dev/replicas"] !== undefined;
   return [
-    ...Object.keys(mappingOf(valueAtPath(change, labels)))
+    ...Object.keys(plainMappingOf(valueAtPath(change, labels)))
       .filter((label) => label in selected)
       .map((label) => at(`${labels}.${label}`, "is set, but selectors use it; remove it")),
     ...(autoscaled && valueAtPath(change, "spec.replicas") !== undefined

@@ -1,5 +1,5 @@
 import { listOf } from "../texts/index.ts";
-import { isMapping, type Mapping, mappingOf } from "./merge.ts";
+import { isPlainMapping, type Mapping, plainMappingOf } from "./merge.ts";
 
 const containerLists = ["initContainers", "containers"] as const;
 
@@ -13,7 +13,7 @@ export interface PodImage {
 export function podImages(pod: Mapping = {}): PodImage[] {
   return containerLists.flatMap((list) =>
     listOf(pod[list]).flatMap((one, index) => {
-      const { image } = mappingOf(one);
+      const { image } = plainMappingOf(one);
       return typeof image === "string" ? [{ path: `${list}.${index}.image`, image }] : [];
     }),
   );
@@ -29,7 +29,7 @@ export function withImages<Pod extends Mapping>(
     const items: unknown = pod[list];
     if (!Array.isArray(items)) return [];
     const named = items.map((one: unknown) =>
-      isMapping(one) && typeof one["image"] === "string" ? { ...one, image: reference(one["image"]) } : one,
+      isPlainMapping(one) && typeof one["image"] === "string" ? { ...one, image: reference(one["image"]) } : one,
     );
     return [[list, named] as const];
   });

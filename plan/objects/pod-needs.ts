@@ -1,5 +1,5 @@
 import { listOf } from "../texts/index.ts";
-import { isMapping, type Mapping, valueAtPath } from "./merge.ts";
+import { isPlainMapping, type Mapping, valueAtPath } from "./merge.ts";
 import type { PodChanges } from "./pod.ts";
 import { parseQuantity } from "./quantity.ts";
 
@@ -24,7 +24,7 @@ const byDefault: ContainerNeeds = { cpuMillis: 100, memoryMiB: 128, ephemeralMiB
  */
 export function containerNeeds(own: ContainerNeeds, { pod = {}, container = {} }: PodChanges): ContainerNeeds[] {
   const main = withResources(own, container);
-  const added = [...listOf(pod["initContainers"]), ...listOf(pod["containers"])].filter(isMapping);
+  const added = [...listOf(pod["initContainers"]), ...listOf(pod["containers"])].filter(isPlainMapping);
   return [main, ...added.map((one) => withResources(one["image"] === undefined ? main : byDefault, one))];
 }
 

@@ -1,5 +1,5 @@
 import type { Problem } from "../texts/index.ts";
-import { directive, type Mapping, mappingOf, valueAtPath } from "./merge.ts";
+import { directive, type Mapping, plainMappingOf, valueAtPath } from "./merge.ts";
 import { shortKeys } from "./short-keys.ts";
 import { typeProblems } from "./type-problems.ts";
 
@@ -28,8 +28,8 @@ export function podProblems(key: string, given: Mapping, { main, meshed }: PodCo
   ];
   // Values of the wrong type cannot be checked further.
   if (typed.length > 0) return typed;
-  const pod = mappingOf(given["pod"]);
-  const container = mappingOf(given["container"]);
+  const pod = plainMappingOf(given["pod"]);
+  const container = plainMappingOf(given["container"]);
   const items = Array.isArray(pod["containers"]) ? (pod["containers"] as readonly unknown[]) : [];
   const problems: Problem[] = [
     ...ownFields(`${key}.pod`, pod, {
@@ -46,11 +46,11 @@ export function podProblems(key: string, given: Mapping, { main, meshed }: PodCo
     ...saidTwice(`${key}.pod`, pod, given, shortKeys.pod),
     ...containerProblems(`${key}.container`, container, given),
   ];
-  if (pod["containers"] === null || items.some((one) => mappingOf(one)[directive] === "replace"))
+  if (pod["containers"] === null || items.some((one) => plainMappingOf(one)[directive] === "replace"))
     problems.push({ key: `${key}.pod.containers`, text: `removes ${main}, the main container; remove that directive` });
   items.forEach((one, index) => {
     const at = `${key}.pod.containers.${index}`;
-    const item = mappingOf(one);
+    const item = plainMappingOf(one);
     if (item["name"] !== main) return;
     if (item[directive] === "delete")
       problems.push({ key: at, text: `removes ${main}, the main container; remove it` });
@@ -71,7 +71,7 @@ function containerProblems(at: string, container: Mapping, given: Mapping): Prob
     }),
     ...saidTwice(at, container, given, shortKeys.container),
     ...variables.flatMap((one, index) => {
-      const name = String(mappingOf(one)["name"]);
+      const name = String(plainMappingOf(one)["name"]);
       const place = variablePlaces.find((each) => hasVariable(valueAtPath(given, each), name));
       return place === undefined ? [] : [{ key: `${at}.env.${index}`, text: twice(`${place}.${name}`) }];
     }),
@@ -81,8 +81,8 @@ function containerProblems(at: string, container: Mapping, given: Mapping): Prob
 /** Variables may also be a list, as in Kubernetes. */
 function hasVariable(variables: unknown, name: string): boolean {
   return Array.isArray(variables)
-    ? variables.some((one) => mappingOf(one)["name"] === name || String(one).startsWith(`${name}=`))
-    : name in mappingOf(variables);
+    ? variables.some((one) => plainMappingOf(one)["name"] === name || String(one).startsWith(`${name}=`))
+    : name in plainMappingOf(variables);
 }
 
 function ownFields(at: string, value: Mapping, texts: Readonly<Record<string, string>>): Problem[] {

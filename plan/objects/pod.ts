@@ -1,4 +1,4 @@
-import { type ChangeLater, directive, isMapping, type Mapping, mappingOf, merge } from "./merge.ts";
+import { type ChangeLater, directive, isPlainMapping, type Mapping, plainMappingOf, merge } from "./merge.ts";
 import { parseQuantity } from "./quantity.ts";
 
 /** Kubernetes' own fields that a service or a job adds to its pods. */
@@ -44,12 +44,14 @@ export function mergePod<Spec extends object>(ours: Spec, changes: PodChanges, o
 
   const known = new Set(containerLists.flatMap((list) => listOf(before[list]).map(({ name }) => name)));
   const complete = (one: unknown) =>
-    !isMapping(one) || one[directive] !== undefined || known.has(one["name"])
+    !isPlainMapping(one) || one[directive] !== undefined || known.has(one["name"])
       ? one
       : change(addedContainer(one, main, changed, of.resources), one);
   const lists = containerLists.flatMap((list) => {
     const items = pod[list];
-    return Array.isArray(items) ? [[list, items.filter((one) => !isMapping(one) || !isMain(one)).map(complete)]] : [];
+    return Array.isArray(items)
+      ? [[list, items.filter((one) => !isPlainMapping(one) || !isMain(one)).map(complete)]]
+      : [];
   });
   const containers = listOf(before["containers"]).map((one) => (isMain(one) ? changed : one));
   const spec = merge({ ...before, containers }, { ...pod, ...Object.fromEntries(lists) }, "core.v1.PodSpec", of.later);
@@ -75,9 +77,9 @@ function addedContainer(
 
 /** Requests must not exceed limits: if only one of the two is set, the default of the other is adjusted. */
 function withinLimits(container: Mapping, change: unknown): Mapping {
-  const [resources, said] = [container, change].map((one) => mappingOf(mappingOf(one)["resources"]));
-  const [requests, limits] = ["requests", "limits"].map((part) => mappingOf(resources?.[part]));
-  const isSaid = (part: string, name: string) => mappingOf(said?.[part])[name] !== undefined;
+  const [resources, said] = [container, change].map((one) => plainMappingOf(plainMappingOf(one)["resources"]));
+  const [requests, limits] = ["requests", "limits"].map((part) => plainMappingOf(resources?.[part]));
+  const isSaid = (part: string, name: string) => plainMappingOf(said?.[part])[name] !== undefined;
   const moved = Object.entries(requests ?? {}).flatMap(([name, request]) => {
     const limit = limits?.[name];
     const fits = (parseQuantity(request) ?? 0) <= (parseQuantity(limit) ?? Infinity);
@@ -87,7 +89,7 @@ function withinLimits(container: Mapping, change: unknown): Mapping {
   return moved.reduce<Mapping>((one, next) => merge(one, { resources: next }, containerType) as Mapping, container);
 }
 
-const listOf = (value: unknown): readonly Mapping[] => (Array.isArray(value) ? value.filter(isMapping) : []);
+const listOf = (value: unknown): readonly Mapping[] => (Array.isArray(value) ? value.filter(isPlainMapping) : []);
 
 const pick = (from: Mapping, keys: readonly string[]): Mapping =>
   Object.fromEntries(keys.filter((key) => from[key] !== undefined).map((key) => [key, from[key]]));

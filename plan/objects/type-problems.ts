@@ -1,5 +1,5 @@
 import { didYouMean, list, oneProblem, type Problem } from "../texts/index.ts";
-import { directive, fieldOf, identityOf, isMapping, keysOf, type Mapping } from "./merge.ts";
+import { directive, fieldOf, identityOf, isPlainMapping, keysOf, type Mapping } from "./merge.ts";
 import { parseQuantity } from "./quantity.ts";
 import { alternativesOf, type Field, fieldsOf } from "./types.ts";
 
@@ -26,7 +26,7 @@ export function typeProblems(key: string, value: unknown, type: Field | undefine
     return say(`is ${JSON.stringify(value)}, but it must be ${list(type.values, "or")}; ${fix}`);
   }
   if (typeof type === "object" || fieldsOf(type) !== undefined) {
-    if (!isMapping(value)) return say(`is ${kindOf(value)}, but it must be a mapping; write key: value pairs`);
+    if (!isPlainMapping(value)) return say(`is ${kindOf(value)}, but it must be a mapping; write key: value pairs`);
     return mappingProblems(key, value, type);
   }
   const wanted = scalars[type];
@@ -38,7 +38,7 @@ const scalars: Readonly<Record<string, { readonly fits: (value: unknown) => bool
   boolean: { fits: (value) => typeof value === "boolean", words: "true or false; write one of them, without quotes" },
   integer: { fits: Number.isInteger, words: "an integer; write it without quotes and without a unit" },
   number: { fits: (value) => typeof value === "number", words: "a number; write it without quotes" },
-  object: { fits: isMapping, words: "a mapping; write key: value pairs" },
+  object: { fits: isPlainMapping, words: "a mapping; write key: value pairs" },
   "integer|string": {
     fits: (value) => typeof value === "string" || Number.isInteger(value),
     words: "an integer or a string; write one of them",
@@ -51,14 +51,14 @@ const scalars: Readonly<Record<string, { readonly fits: (value: unknown) => bool
 
 function kindOf(value: unknown): string {
   if (Array.isArray(value)) return "a list";
-  if (isMapping(value)) return "a mapping";
+  if (isPlainMapping(value)) return "a mapping";
   return typeof value === "string" && value.length > 60 ? "a long string" : JSON.stringify(value);
 }
 
 /** How to write a value that is meant as a list. */
 function asList(value: unknown, type: { readonly list: Field; readonly keys?: readonly string[] }): string {
   const [first] = type.keys ?? [];
-  if (isMapping(value) && first !== undefined && !(first in value))
+  if (isPlainMapping(value) && first !== undefined && !(first in value))
     return `write an item for each, such as [{ ${first}: ${Object.keys(value)[0] ?? "…"}, … }]`;
   return type.list === "string" && typeof value === "string"
     ? `write [${value.trim().split(/\s+/).join(", ")}]`
@@ -73,14 +73,14 @@ function listProblems(
   const keys = keysOf(type);
   return items.flatMap((item, index) => {
     const at = `${key}.${index}`;
-    const how = isMapping(item) ? item[directive] : undefined;
+    const how = isPlainMapping(item) ? item[directive] : undefined;
     if (how === "replace") return [];
     if (how === "delete" && keys === undefined)
       return oneProblem(
         at,
         "cannot be deleted, as items of this list have no name; write the complete list without it",
       );
-    const missing = isMapping(item) && keys !== undefined && identityOf(item, keys) === undefined;
+    const missing = isPlainMapping(item) && keys !== undefined && identityOf(item, keys) === undefined;
     const named = keys?.filter((one) => one !== "protocol") ?? [];
     return [
       ...(missing ? [{ key: at, text: `has no ${list(named)}, which identifies the items of this list; add it` }] : []),

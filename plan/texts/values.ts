@@ -1,4 +1,4 @@
-/** Whether a value is an object, and not a list. That of `plan/objects` also rejects instances of classes, such as outputs. */
+/** Whether a value is an object, and not a list. `isPlainMapping` also rejects instances of classes, such as outputs. */
 export function isMapping(value: unknown): value is Record<string, unknown> {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }

@@ -1,5 +1,5 @@
-import { mappingOf, parseQuantity } from "../objects/index.ts";
-import { listOf } from "../texts/index.ts";
+import { parseQuantity } from "../objects/index.ts";
+import { listOf, mapOf } from "../texts/index.ts";
 import { planResources } from "./resources.ts";
 
 /** A `resources` mapping of a stack file, with its key. */
@@ -26,14 +26,14 @@ const kinds = {
  * @param written that service or job in the stack file
  */
 export function resourceWarnings(key: string, written: unknown): string[] {
-  const { versions } = mappingOf(written);
+  const { versions } = mapOf(written);
   const own = placeOf(key, written);
   return [
     ...saidTwice(own),
     ...raisedLimit([own]),
     ...limitsAlone([own]),
     ...containerPlaces(key, written, [own]).flatMap(limitsAlone),
-    ...Object.entries(mappingOf(versions)).flatMap(([version, one]) => {
+    ...Object.entries(mapOf(versions)).flatMap(([version, one]) => {
       const at = `${key}.versions.${version}`;
       const places = [placeOf(at, one), own] as const;
       const saysMemory =
@@ -49,11 +49,11 @@ export function resourceWarnings(key: string, written: unknown): string[] {
 
 /** A Kubernetes field next to our own key for it, which takes precedence. */
 function saidTwice([at, resources]: Place): string[] {
-  const given = mappingOf(resources);
+  const given = mapOf(resources);
   return (["cpu", "memory"] as const).flatMap((name) =>
     (["requests", "limits"] as const).flatMap((part) => {
       const ours = kinds[name][part];
-      if (given[ours] === undefined || mappingOf(given[part])[name] === undefined) return [];
+      if (given[ours] === undefined || mapOf(given[part])[name] === undefined) return [];
       return [`${at}.${part}.${name} is ignored, as ${ours} is set too; remove one of them`];
     }),
   );
@@ -85,17 +85,17 @@ function limitsAlone(places: readonly Place[]): string[] {
 
 /** The resources of each container in `container` and `pod`; without its own image a container inherits those of the service. */
 function containerPlaces(key: string, written: unknown, inherited: readonly Place[]): Place[][] {
-  const { container, pod } = mappingOf(written);
+  const { container, pod } = mapOf(written);
   const added = ["containers", "initContainers"].flatMap((list) =>
-    listOf(mappingOf(pod)[list]).map((one, index) => [`${key}.pod.${list}.${index}`, one] as const),
+    listOf(mapOf(pod)[list]).map((one, index) => [`${key}.pod.${list}.${index}`, one] as const),
   );
   return [[`${key}.container`, container] as const, ...added].map(([at, one]) => [
     placeOf(at, one),
-    ...(mappingOf(one)["image"] === undefined ? inherited : []),
+    ...(mapOf(one)["image"] === undefined ? inherited : []),
   ]);
 }
 
-const placeOf = (key: string, written: unknown): Place => [`${key}.resources`, mappingOf(written)["resources"]];
+const placeOf = (key: string, written: unknown): Place => [`${key}.resources`, mapOf(written)["resources"]];
 
 const defaultRequest = (name: keyof typeof kinds): Omit<Amount, "isField"> => {
   const { least, unit, suffix } = kinds[name];
@@ -106,13 +106,13 @@ const defaultRequest = (name: keyof typeof kinds): Omit<Amount, "isField"> => {
 function amountOf(name: keyof typeof kinds, part: "requests" | "limits", places: readonly Place[]): Amount | undefined {
   const { unit, suffix, [part]: ours } = kinds[name];
   const found = places.flatMap(([key, resources]): Amount[] => {
-    const own = mappingOf(resources)[ours];
+    const own = mapOf(resources)[ours];
     const ownAmount = typeof own === "number" ? own * unit : parseQuantity(own);
     if (ownAmount !== undefined) {
       const text = typeof own === "number" ? `${own}${suffix}` : String(own);
       return [{ key: `${key}.${ours}`, text, amount: ownAmount, isField: false }];
     }
-    const field = mappingOf(mappingOf(resources)[part])[name];
+    const field = mapOf(mapOf(resources)[part])[name];
     const amount = parseQuantity(field);
     return amount === undefined ? [] : [{ key: `${key}.${part}.${name}`, text: String(field), amount, isField: true }];
   });

@@ -1,5 +1,6 @@
 import { type ContainerLimits, defaultLimits } from "../additions/index.ts";
-import { type ContainerNeeds, isMapping, parseQuantity } from "../objects/index.ts";
+import { type ContainerNeeds, parseQuantity } from "../objects/index.ts";
+import { mapOf } from "../texts/index.ts";
 
 /** Requests and limits of a container without its own, by the LimitRange of its namespace. */
 export function defaultNeeds(limits?: ContainerLimits): ContainerNeeds {
@@ -9,8 +10,8 @@ export function defaultNeeds(limits?: ContainerLimits): ContainerNeeds {
 /** Resource requests and limits of a container from a third-party spec. */
 export function needsOfContainer({ resources }: { readonly resources?: unknown }, limitsOf?: ContainerLimits) {
   const otherwise = defaultNeeds(limitsOf);
-  const { requests, limits } = isMapping(resources) ? resources : {};
-  const amountOf = (amounts: unknown, name: string) => (isMapping(amounts) ? parseQuantity(amounts[name]) : undefined);
+  const { requests, limits } = mapOf(resources);
+  const amountOf = (amounts: unknown, name: string) => parseQuantity(mapOf(amounts)[name]);
   const mebibytes = (bytes: number) => Math.ceil(bytes / 2 ** 20);
   const cpuLimit = amountOf(limits, "cpu");
   const cpu = amountOf(requests, "cpu") ?? cpuLimit;
