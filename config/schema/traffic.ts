@@ -26,7 +26,7 @@ const millis = (example: number) => integer(1, 3_600_000, example);
 const percent = integer(1, 100, 10);
 
 /** One of exact, prefix and regex. */
-export const textMatch = mapping({
+const textMatch = mapping({
   exact: text("text", "tester", /^[^\n]+$/, 255)
     .optional()
     .describe("The whole value."),
@@ -74,7 +74,7 @@ export const retries = mapping({
     .describe("Limit on concurrent retries, so that they do not overload a failing service."),
 });
 
-export const fault = mapping({
+const fault = mapping({
   delay: mapping({
     millis: millis(2000).describe("Length of the delay."),
     percent: percent.describe("Share of the requests that are delayed."),

@@ -2,7 +2,6 @@ import { agentResources } from "../security/index.ts";
 import { usualGraceSeconds } from "../ingress/index.ts";
 import { type ClusterDomainParts, serviceHost } from "../calls/index.ts";
 import { softSpread } from "../objects/index.ts";
-import type { StackKeys } from "../../config/schema/slice.ts";
 import { planResources } from "../workload/index.ts";
 import { neverArrived } from "./routes/index.ts";
 import { cniAgent, drainFor, egressGateway, gatewaySelector, ingressGateway, meshPorts } from "../parts/index.ts";
@@ -24,7 +23,12 @@ export interface IstioSettings {
   readonly platform?: string | undefined;
 }
 
-type ProxyResources = Readonly<StackKeys["mesh"]["proxy"]>;
+interface ProxyResources {
+  readonly cpuMillis: number;
+  readonly cpuLimitMillis: number;
+  readonly memoryMiB: number;
+  readonly memoryLimitMiB: number;
+}
 
 /** References of Istio's images. */
 export interface IstioImages {

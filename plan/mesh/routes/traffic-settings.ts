@@ -1,27 +1,31 @@
 import type { Call } from "../../calls/index.ts";
 import type { ReachedService } from "../../workload/index.ts";
 import type { ServiceKeys, Slice, ValueOf } from "../../../config/schema/slice.ts";
-import type {
-  canarySchema,
-  connections,
-  fault,
-  match,
-  outliers,
-  retries,
-  routeSchema,
-  textMatch,
-} from "../../../config/schema/traffic.ts";
+import type { canarySchema, match, routeSchema } from "../../../config/schema/traffic.ts";
 import type { external, jwt } from "../../../config/schema/mesh.ts";
 import type { IngressSettings } from "../../ingress/index.ts";
 
 /** A string match; set one of the three fields. */
-export type TextMatch = ValueOf<typeof textMatch>;
-
-export interface RetrySettings extends Omit<ValueOf<typeof retries>, "on"> {
-  readonly on?: readonly string[] | undefined;
+export interface TextMatch {
+  readonly exact?: string | undefined;
+  readonly prefix?: string | undefined;
+  /** An RE2 expression, which must match the whole string. */
+  readonly regex?: string | undefined;
 }
 
-export type FaultSettings = ValueOf<typeof fault>;
+export interface RetrySettings {
+  /** Additional attempts after the first. */
+  readonly attempts: number;
+  readonly perTryMillis?: number | undefined;
+  readonly on?: readonly string[] | undefined;
+  readonly budget?: { readonly percent: number; readonly min: number } | undefined;
+}
+
+export interface FaultSettings {
+  readonly delay?: { readonly millis: number; readonly percent: number } | undefined;
+  readonly abort?: { readonly status: number; readonly percent: number } | undefined;
+  readonly inProduction: boolean;
+}
 
 /** Handling of a request, apart from its destination. */
 export interface Handling {
@@ -34,9 +38,23 @@ export interface MatchSettings extends Handling, Omit<ValueOf<typeof match>, key
   readonly methods?: readonly string[] | undefined;
 }
 
-export type ConnectionLimits = ValueOf<typeof connections>;
+export interface ConnectionLimits {
+  readonly max?: number | undefined;
+  readonly pending?: number | undefined;
+  readonly requests?: number | undefined;
+  readonly requestsEach?: number | undefined;
+  readonly retries?: number | undefined;
+  readonly connectMillis?: number | undefined;
+  readonly idleSeconds?: number | undefined;
+}
 
-export type OutlierSettings = ValueOf<typeof outliers>;
+export interface OutlierSettings {
+  readonly consecutive5xx: number;
+  readonly intervalSeconds: number;
+  readonly ejectionSeconds: number;
+  readonly maxEjectionPercent: number;
+  readonly minHealthPercent: number;
+}
 
 /** Traffic distribution in percent, by the caller's locality and then by the destination's: `region/zone/subzone`. */
 export type LocalityWeights = Readonly<Record<string, Readonly<Record<string, number>>>>;
