@@ -1,6 +1,6 @@
 import { planControlPlane } from "../plan/control-plane/index.ts";
 import type { HostSettings, KubeadmSettings } from "../plan/control-plane/layout/index.ts";
-import type { Log } from "../engine/commands/common.ts";
+import type { Log } from "../engine/output.ts";
 import { loadStack } from "../engine/stack/load-stack.ts";
 import { behindBalancer } from "../test/cluster/host-loss.ts";
 import { type OwnHosts, type OwnHostsOptions, withOwnHosts } from "../test/cluster/own-hosts.ts";

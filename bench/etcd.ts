@@ -7,7 +7,7 @@ import { backup } from "../components/programs/etcd-care/backup.mjs";
 import { chooseArchive, drill, sourceOf } from "../components/programs/etcd-care/drill.mjs";
 import { bump, etcdClient, scratchEtcd } from "../components/programs/etcd-care/etcd.mjs";
 import { archivesOf, openStore } from "../components/programs/etcd-care/store.mjs";
-import type { Log } from "../engine/commands/common.ts";
+import type { Log } from "../engine/output.ts";
 import { ensurePart } from "../local/toolchain/index.ts";
 import { programs, RealEtcd } from "../test/components/care/real-etcd.ts";
 import { freePort } from "../test/free-port.ts";

@@ -3,7 +3,7 @@ import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { Log } from "../engine/commands/common.ts";
+import type { Log } from "../engine/output.ts";
 import { buildLibrary } from "../engine/library/build-library.ts";
 import { run } from "../machine/run.ts";
 import { root } from "./bench-paths.ts";

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { basename, join } from "node:path";
 import { pathToFileURL } from "node:url";
-import type { Log } from "../engine/commands/common.ts";
+import type { Log } from "../engine/output.ts";
 import { lastLines, type ProcessResult, runProcess } from "../machine/process.ts";
 import { benchDir, launcher, root } from "./bench-paths.ts";
 

@@ -3,7 +3,7 @@ import { refuseForeignBridge } from "../local/network.ts";
 import { type OwnHosts, withOwnHosts } from "../test/cluster/own-hosts.ts";
 import { declared, Msgd, pay, PayChain, paySections, times } from "../test/cluster/pay-chain.ts";
 import { mapValues } from "../plan/texts/index.ts";
-import type { Log } from "../engine/commands/common.ts";
+import type { Log } from "../engine/output.ts";
 import { containersOf, cpuSeconds } from "./container-cpu.ts";
 import { putLoad } from "./load.ts";
 import { type BenchOptions, median, quantile } from "./measure.ts";

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parse, stringify } from "yaml";
 import { parts, ports } from "../plan/parts/index.ts";
-import type { Log } from "../engine/commands/common.ts";
+import type { Log } from "../engine/output.ts";
 import { refuseForeignBridge } from "../local/network.ts";
 import { registryPort } from "../local/local-registry.ts";
 import { binaryPath } from "../local/toolchain/index.ts";
