@@ -59,7 +59,6 @@ export default defineConfig({
           name: "unit",
           include: ["test/**/*.test.ts", "app/test/**/*.test.ts"],
           exclude: ["test/cluster/**", "test/soak/**"],
-          globalSetup: ["test/check-programs.ts"],
           env: { QUORUM_NOTHING_BUILT: "1" },
           // A worker reuses its loaded modules for all of its files, which saves a quarter of the CPU time.
           isolate: false,

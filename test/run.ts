@@ -95,7 +95,7 @@ async function runProject(
     const covered = extra.includes("--coverage");
     const env = {
       ...process.env,
-      ...(project === "unit" && !beside ? {} : { [wholeRun]: "1" }),
+      [wholeRun]: "1",
       // V8's coverage is less precise for code from the compile cache.
       ...(covered ? { NODE_DISABLE_COMPILE_CACHE: "1" } : {}),
     };
@@ -134,7 +134,6 @@ async function runProject(
     skipped: report.numPendingTests + report.numTodoTests,
     failures: failed,
     taken: [
-      // In a full run, the unit test lane first builds the binaries that check generated files.
       { what: `before the first test of ${project}`, millis: firstTest - began },
       ...report.testResults.map(({ name, startTime, endTime }) => ({
         what: relative(root, name),
@@ -189,7 +188,6 @@ export async function main(argv: string[]): Promise<number> {
     taken.push({ what, millis: performance.now() - began });
   };
   const liveOnClusters = async ({ lanes }: (typeof onClusters)["cluster" | "soak"]) => {
-    await timed("npm start", bringUp);
     const lane = async (groups: readonly (readonly string[])[], first: boolean) => {
       for (const group of groups) await Promise.all(group.map((project, place) => live(project, !first || place > 0)));
     };
@@ -201,8 +199,9 @@ export async function main(argv: string[]): Promise<number> {
       // This comes first, since some unit tests check generated files with binaries that are built for the cluster
       // (kubeadm, promtool).
       await timed("building the parts of clusters", prepare);
-      // Otherwise the unit test lane builds them, in parallel with the clusters.
-      if (which !== "all") await timed("building the programs that check files", prepareChecks);
+      // Before the unit tests: they would take the CPU from the compiler, and are better run while the clusters wait.
+      const steps = [timed("npm start", bringUp), timed("building the programs that check files", prepareChecks)];
+      for (const ended of await Promise.allSettled(steps)) if (ended.status === "rejected") throw ended.reason;
       const clusters = onClusters[which === "soak" ? "soak" : "cluster"];
       const lanes = [liveOnClusters(clusters)];
       if (which === "all") lanes.push(live("unit", true));

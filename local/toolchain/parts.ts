@@ -299,6 +299,7 @@ export const parts = {
   },
   actionlint: {
     module: "github.com/rhysd/actionlint",
+    packages: ["actionlint"],
     binaries: { actionlint: "github.com/rhysd/actionlint/cmd/actionlint" },
     versionFlags: (version) => `-X github.com/rhysd/actionlint.version=${version.slice(1)}`,
   },
