@@ -45,10 +45,11 @@ export async function askExistingCluster(kubectl: Kubectl): Promise<ExistingClus
     answered(async () => {
       const jobs = await list(["cronjobs", "--all-namespaces"]);
       return jobs.filter(savesEtcd).map((job) => {
-        const { lastSuccessfulTime: last } = statusOf(job);
+        const dateOf = (time: unknown) => (typeof time === "string" ? new Date(time) : undefined);
         return {
           name: `${job.metadata.namespace}/${job.metadata.name}`,
-          last: last === undefined ? undefined : new Date(last),
+          last: dateOf(statusOf(job).lastSuccessfulTime),
+          created: dateOf(job.metadata["creationTimestamp"]),
         };
       });
     }),

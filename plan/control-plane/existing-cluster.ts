@@ -13,8 +13,7 @@ export interface ExistingCluster {
   readonly failing: Answer<readonly string[]>;
   /** Certificates by purpose. Those of kubelets are read from each node. */
   readonly certificates: readonly { readonly what: string; readonly ends: Answer<Date> }[];
-  /** etcd backup jobs, each with its last success. */
-  readonly backups: Answer<readonly { readonly name: string; readonly last: Date | undefined }[]>;
+  readonly backups: Answer<readonly EtcdBackupJob[]>;
   /** Images of all workloads in the cluster, regardless of their owner. */
   readonly images: Answer<readonly { readonly namespace: string; readonly image: string }[]>;
 }
@@ -23,6 +22,13 @@ export interface EtcdAnswer {
   readonly pod: string;
   readonly ready: boolean;
   readonly metrics: Answer<{ readonly leader: boolean; readonly bytes: number; readonly quota: number }>;
+}
+
+interface EtcdBackupJob {
+  readonly name: string;
+  /** Its last success. */
+  readonly last: Date | undefined;
+  readonly created?: Date | undefined;
 }
 
 /** One row of the report. */
@@ -160,19 +166,18 @@ function lifeOf(ends: Date, now: Date): Omit<ExistingRow, "what"> {
     : { found };
 }
 
-function backupFound(
-  backups: readonly { readonly name: string; readonly last: Date | undefined }[],
-  now: Date,
-): Omit<ExistingRow, "what"> {
+function backupFound(backups: readonly EtcdBackupJob[], now: Date): Omit<ExistingRow, "what"> {
   if (backups.length === 0)
     return { found: "none seen", warning: "no CronJob backs up etcd; backups by external tools are not detected" };
-  const hours = backups.map(({ name, last }) => ({
-    name,
-    hours: last === undefined ? undefined : Math.floor((now.getTime() - last.getTime()) / 3_600_000),
-  }));
-  const old = hours.filter((one) => one.hours === undefined || one.hours > backupHoursWarning).map(({ name }) => name);
+  const hoursSince = (time: Date) => Math.floor((now.getTime() - time.getTime()) / 3_600_000);
+  // A new CronJob has not had its first turn yet.
+  const old = backups
+    .filter(({ last, created = new Date(0) }) => hoursSince(last ?? created) > backupHoursWarning)
+    .map(({ name }) => name);
   return {
-    found: hours.map((one) => `${one.name}: ${one.hours === undefined ? "never" : `${one.hours} h ago`}`).join(", "),
+    found: backups
+      .map(({ name, last }) => `${name}: ${last === undefined ? "never" : `${hoursSince(last)} h ago`}`)
+      .join(", "),
     ...(old.length === 0 ? {} : { warning: `older than ${backupHoursWarning} h: ${list(old)}` }),
   };
 }

@@ -132,10 +132,17 @@ describe("the report on an existing cluster", () => {
     ],
     [
       "a backup that never ran",
-      { backups: { value: [{ name: "b", last: undefined }] } },
+      {
+        backups: {
+          value: [
+            { name: "b", last: undefined },
+            { name: "new", last: undefined, created: inDays(-1) },
+          ],
+        },
+      },
       "backups of etcd",
-      "b: never",
-      /older than 48 h: b/,
+      "b: never, new: never",
+      /older than 48 h: b$/,
     ],
     ["no backup", { backups: { value: [] } }, "backups of etcd", "none seen", /no CronJob backs up etcd/],
     ["a failing check", { failing: { value: ["etcd"] } }, "readiness", "etcd fail", /readyz/],
