@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
 import {
   address,
@@ -69,14 +70,15 @@ describe.skipIf(!isThere)("dashboards in a browser:", () => {
   test("the query field completes names", async () => {
     const page = await browser().open(`${address}ask`, size);
     await page.settled(60);
-    await page.read(`document.querySelector(".cm-content").focus()`);
-    for (const letter of "kube_node_inf") await page.read(`document.execCommand("insertText", false, "${letter}")`);
     const offered = `document.querySelector(".cm-tooltip-autocomplete")?.innerText ?? ""`;
-    await eventually(
-      "names are offered",
-      20,
-      async () => (await page.read<string>(offered)).includes("kube_node_info") || undefined,
-    );
+    // The editor only offers names after a keystroke, and on a busy machine it may not have had them at the last one.
+    await eventually("names are offered", 60, async () => {
+      await page.read(`document.querySelector(".cm-content").focus(); document.execCommand("selectAll")`);
+      for (const letter of "kube_node_inf") await page.read(`document.execCommand("insertText", false, "${letter}")`);
+      await page.settled(60);
+      await sleep(2000);
+      return (await page.read<string>(offered)).includes("kube_node_info") || undefined;
+    });
     await page.close();
   });
 
