@@ -38,7 +38,7 @@ describe("a volume", () => {
     await kubectl(["delete", "pod", "shop-0", "-n", shop.stack.apps]);
 
     const planned = await shop.backup("restore", "shop/data");
-    expect(planned.stdout).toMatch(/stop statefulset backup-apps\/shop: 1 pods[^]*add --yes/);
+    expect(planned.stdout).toMatch(/stop statefulset backup-apps\/shop: 1 pods[^]*run it with --yes/);
     const { stdout } = await shop.backup("restore", "shop/data", "--yes");
     expect(stdout).toMatch(/made claim data-shop-0[^]*restored and verified/);
     await shop.ready();
