@@ -193,7 +193,7 @@ describe("a generated secret", () => {
       expect(text).not.toContain(plain(first["password"]));
       expect(text).not.toContain(first["password"]);
     }
-    expect(log).toContain(`${secretName}: made`);
+    expect(log).toContain(`${secretName}: created`);
   });
 
   test("is passed to jobs too, as are secrets that the user sets", async () => {

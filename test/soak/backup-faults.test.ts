@@ -44,7 +44,7 @@ describe("a restore", () => {
     const shopSet = ["patch", "statefulset", "shop", "-n", shop.stack.apps];
     await kubectl([...shopSet, "--type=merge", "-p", JSON.stringify(patch)]);
     const { stdout } = await shop.backup("restore", "shop/data", "--yes");
-    expect(stdout).toMatch(/is stopped by a restore that did not end[^]*going on with a restore/);
+    expect(stdout).toMatch(/is stopped by an incomplete restore[^]*resuming an incomplete restore/);
     await shop.ready();
     expect(await shop.read("orders")).toContain(precious);
     expect(await shop.files()).toEqual(["orders"]);
@@ -54,7 +54,7 @@ describe("a restore", () => {
 describe("a repository", () => {
   it("reports a wrong password", async () => {
     await shop.setPassword("another password");
-    expect(await failing("check")).toMatch(/the password of quorum:backup does not open the repository/);
+    expect(await failing("check")).toMatch(/the password of quorum:backup is wrong for this repository/);
     await shop.setPassword();
   });
 
@@ -65,7 +65,7 @@ describe("a repository", () => {
     bytes.writeUInt8((bytes[20] ?? 0) ^ 0xff, 20);
     writeFileSync(pack, bytes);
     expect(await failing("check", "shop/data/0")).toMatch(/the repository is damaged/);
-    expect(await failing("run", "shop/data")).toMatch(/the repository is damaged, so no backup is taken away/);
+    expect(await failing("run", "shop/data")).toMatch(/the repository is damaged, so no backup is deleted/);
     expect(shop.snapshotFiles()).toEqual(expect.arrayContaining(before));
   });
 });

@@ -50,7 +50,7 @@ it("copied from host to host, it creates a cluster of new machines without SSH a
     visits.push(at);
     const last = await visit(at);
     if (last === "all steps are done") break;
-    const [, next] = /go on at (\S+) /.exec(last) ?? [];
+    const [, next] = /continue on (\S+) /.exec(last) ?? [];
     if (next === undefined || visits.length > 10) throw new Error(`after ${visits.join(", ")}: ${last}`);
     at = next;
   }

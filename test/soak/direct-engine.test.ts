@@ -164,9 +164,7 @@ describe("the direct engine on a real API server", () => {
   test("rejects a change to an immutable field, by object and field, and changes nothing", async () => {
     await up(session([space(), idle("one"), settings("a", { x: "1" })]));
     const message = await failureOf(() => up(session([space(), idle("two"), settings("a", { x: "2" })])));
-    expect(message).toMatch(
-      /Deployment engine-test-\d\/idle: spec\.selector cannot be changed once the object is there; give the object a new name/,
-    );
+    expect(message).toMatch(/Deployment engine-test-\d\/idle: spec\.selector is immutable; rename the object/);
     expect(await data("a")).toEqual({ x: "1" });
     const invalid: Wanted = {
       apiVersion: "v1",
@@ -185,7 +183,7 @@ describe("the direct engine on a real API server", () => {
     const wanted = [space(), settings("theirs", { x: "ours" })];
     for (const work of [() => preview(session(wanted), false), () => up(session(wanted))]) {
       expect(await failureOf(work)).toMatch(
-        /^2 objects of the program are in the cluster already, made by someone else; .*\n {2}v1 Namespace engine-test-\d\n {2}v1 ConfigMap engine-test-\d\/theirs$/,
+        /^2 objects of the program already exist in the cluster, but do not belong to the stack; .*\n {2}v1 Namespace engine-test-\d\n {2}v1 ConfigMap engine-test-\d\/theirs$/,
       );
     }
     await down(session(wanted));

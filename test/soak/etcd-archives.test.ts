@@ -101,7 +101,7 @@ afterAll(async () => {
 describe("etcd archives in an object store", () => {
   test("are encrypted, read back before they get their final name, and listed", async () => {
     const { stdout } = await succeed(["backup", "run", "etcd", ...stack()]);
-    expect(stdout).toMatch(/: whole\n[^]*stored archives-\d{8}T\d{6}Z-\d+\.tar\.age, /);
+    expect(stdout).toMatch(/: verified\n[^]*stored archives-\d{8}T\d{6}Z-\d+\.tar\.age, /);
     const names = stored();
     expect(names).toEqual([
       expect.stringMatching(/^archives-\d{8}T\d{6}Z-\d+\.tar\.age$/),
@@ -162,7 +162,7 @@ describe("etcd archives in an object store", () => {
     const closed = await own.tryOperate("recover", ...from, "--key", inFolder("other-key"));
     expect([closed.code, closed.stderr]).toEqual([
       1,
-      expect.stringContaining("none of the given keys opens this file"),
+      expect.stringContaining("none of the given keys decrypts this file"),
     ]);
     const { seconds } = await own.operate("recover", ...from, "--key", inFolder("key"));
     console.log(`recovered from the archive in ${Math.round(seconds)} s`);

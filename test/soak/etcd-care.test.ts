@@ -21,7 +21,7 @@ describe("etcd", () => {
   it("is backed up, and the archive describes its content", async () => {
     const { stdout } = await succeed(["backup", "run", "etcd"]);
     expect(stdout).toMatch(
-      /saving https:\/\/10\.210\.0\.11:2379 [^]*: whole\n[^]*stored quorum-dev-\d{8}T\d{6}Z-\d+\.tar, /,
+      /saving https:\/\/10\.210\.0\.11:2379 [^]*: verified\n[^]*stored quorum-dev-\d{8}T\d{6}Z-\d+\.tar, /,
     );
     expect((await succeed(["backup", "list", "etcd"])).stdout).toContain(`${newest()}  of `);
     await eventually("Prometheus has the figures", 60, async () =>
@@ -33,7 +33,9 @@ describe("etcd", () => {
 
   it("is restored by the drill, in the cluster and on this machine, with the cluster's data", async () => {
     const { stdout } = await succeed(["backup", "drill", "etcd"]);
-    expect(stdout).toMatch(/restored as it was[^]*restored as recover does it[^]*the drill succeeded/);
+    expect(stdout).toMatch(
+      /restored: revision, keys and hash match[^]*restored as recover does it[^]*the drill succeeded/,
+    );
     const { stdout: fetched } = await succeed(["backup", "fetch", "etcd", "--to", folder]);
     const archive = fetched.trim().split("\n").at(-1) ?? "";
     expect(readFileSync(archive).equals(readFileSync(join(store, newest())))).toBe(true);
@@ -54,7 +56,7 @@ describe("etcd", () => {
     try {
       const { code, stdout } = await quorum(["backup", "drill", "etcd"]);
       expect(code).toBe(1);
-      expect(stdout).toContain("restore-drill: the archive is not what was stored");
+      expect(stdout).toContain("restore-drill: the archive differs from what was stored");
       await eventually("Prometheus has the failure", 60, async () =>
         (await query('quorum:etcd_care_last_run_succeeded{task="drill"} == 0')) === undefined ? undefined : true,
       );
@@ -66,7 +68,7 @@ describe("etcd", () => {
 
   it("is maintained: member sizes and certificate expiry are reported", async () => {
     const log = await maintainEtcd();
-    expect(log).toMatch(/etcd https:\/\/10\.210\.0\.11:2379: [\d.]+ MiB, [\d.]+ MiB of it in use, leads/);
+    expect(log).toMatch(/etcd https:\/\/10\.210\.0\.11:2379: [\d.]+ MiB, [\d.]+ MiB of it in use, leader/);
     const day = 86_400;
     await eventually("Prometheus knows when certificates end", 60, async () =>
       ((await query('quorum_control_plane_certificate_end_timestamp_seconds{certificate="API server"} - time()')) ??

@@ -103,7 +103,7 @@ describe("three hosts under constant writes through their virtual IP address", (
     await own.remake(victim);
     const { stdout, seconds } = await own.operate("replace", victim);
     say(`replace: ${Math.round(seconds)} s`);
-    expect(stdout).toMatch(/2 of 2 etcd members answer/);
+    expect(stdout).toMatch(/2 of 2 etcd members are healthy/);
     await healthy(3);
     expect((await own.members(victim)).followers).toHaveLength(2);
     // Regardless of the first host's record of the old node, the new kubelet has a certificate from the cluster.

@@ -39,19 +39,19 @@ test("a renewal completes on every host: API servers have new certificates too",
     );
   const before = await serials();
   const { stdout } = await own.operate("renew");
-  expect(stdout.match(/3 of 3 etcd members answer/g)).toHaveLength(3);
+  expect(stdout.match(/3 of 3 etcd members are healthy/g)).toHaveLength(3);
   const after = await serials();
   for (const [index, serial] of after.entries()) expect(serial).not.toBe(before[index]);
 });
 
 test("a broken member gets its data from the others", async () => {
   await own.ssh(b, breakLog);
-  expect((await own.operate("recover", "--member", b)).stdout).toContain("3 of 3 etcd members answer");
+  expect((await own.operate("recover", "--member", b)).stdout).toContain("3 of 3 etcd members are healthy");
 });
 
 test("a lost quorum is restored from the survivor", async () => {
   await own.kill(b);
   await own.kill(c);
-  expect((await own.operate("recover")).stdout).toContain("1 of 1 etcd members answer");
+  expect((await own.operate("recover")).stdout).toContain("1 of 1 etcd members are healthy");
   expect(await missingObjects(own, "keep", objects)).toEqual([]);
 });

@@ -53,8 +53,8 @@ describe("one host", () => {
     ["renews certificates and kubeconfigs", 400],
     ["renews certificates and kubeconfigs", 4000],
     ["renews certificates and kubeconfigs", 9000],
-    ["signs what the kubelet of", 400],
-    ["forgets the old administrator's kubeconfig", 100],
+    ["approves the certificate requests of the kubelet of", 400],
+    ["removes the old administrator's kubeconfig", 100],
   ])("renew is killed as it %s, after %i ms; rerun, it reaches the same state", async (step, moment) => {
     const whole = await state(own, host);
     const serial = () => own.ssh(host, "openssl x509 -noout -serial -in /etc/kubernetes/pki/apiserver.crt");

@@ -97,7 +97,9 @@ describe("a misbehaving service", () => {
     own.change({ sections: sections({ canary: canary(2), route }, both) });
     const { code, stdout, stderr } = await own.tryUp();
     expect(code, stdout).toBe(1);
-    expect(stderr).toMatch(/canary svcb bad from 50 % to 100 %: refused, as bad fails more often/);
+    expect(stderr).toMatch(
+      /canary svcb bad from 50 % to 100 %: refused, as bad has an error rate that is more than [\d.]+ percentage points higher/,
+    );
     expect(stderr).toMatch(/bad: \d+ requests, 100\.0 % failed/);
     const outliers = { consecutive5xx: 3, intervalSeconds: 1, ejectionSeconds: 60, maxEjectionPercent: 100 };
     await upWith({ canary: canary(1), route: { ...route, outliers } }, both);

@@ -77,7 +77,7 @@ describe("the mesh sample stack", () => {
 
   test("prints its URL, and shows it on its home page", async () => {
     expect(started.stdout).toMatch(/http:\/\/localhost:9377\b/);
-    const front = /what runs, and whether it is well: (\S+)/.exec(started.stdout)?.[1] ?? "";
+    const front = /cluster overview: (\S+)/.exec(started.stdout)?.[1] ?? "";
     expect(front).toBe("http://localhost:3002");
     expect(await (await fetch(`${front}/dashboards/data/site.json`)).text()).toContain("http://localhost:9377");
   });

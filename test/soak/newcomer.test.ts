@@ -37,7 +37,7 @@ function edit(changes: readonly (readonly [readonly string[], unknown])[]): void
 
 /** The mesh settings that docs/mesh.md adds to stack dev. */
 function meshOfTheDocuments(): unknown {
-  const written = /^The one host of stack dev[^]*?```yaml\n([^]*?)```/m.exec(
+  const written = /^For a mesh in stack `dev`[^]*?```yaml\n([^]*?)```/m.exec(
     readFileSync(join(clone, "docs", "mesh.md"), "utf8"),
   );
   return (parse(written?.[1] ?? "") as { config: Record<string, unknown> }).config["quorum:mesh"];

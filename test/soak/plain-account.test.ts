@@ -64,7 +64,7 @@ async function typed(line: string): Promise<string> {
 /** The README's commands for your own app, without their comments. */
 function ownAppCommands(): string[] {
   const [, block = ""] =
-    /## Your own app[^]*?```sh\n([^]*?)```/.exec(readFileSync(join(root, "README.md"), "utf8")) ?? [];
+    /## Deploy your own app[^]*?```sh\n([^]*?)```/.exec(readFileSync(join(root, "README.md"), "utf8")) ?? [];
   return block.split("\n").flatMap((line) => line.replace(/\s+#.*/, "") || []);
 }
 
@@ -146,7 +146,7 @@ it("an account without root gets its own app running with only the README's comm
     eventually(String(words), 600, () => Promise.resolve(words.exec(watching.said()) ?? undefined));
   await hears(/watching .*web/);
   writeFileSync(join(clone, "web/server.js"), app["web/server.js"].replace('" 1"', '" 2"'));
-  await hears(/web: the change runs after/);
+  await hears(/web: the change is running after/);
   await eventually("the changed page", 60, async () => (await page()) === "hello 2" || undefined);
   process.kill(-(watching.child.pid ?? 0), "SIGINT");
   // npm itself exits on the signal; its child process reports any problem.

@@ -31,7 +31,7 @@ const steps = [
   "checks the machine",
   "stops etcd",
   "restores the data",
-  "begins again",
+  "starts etcd with one member",
   "labels, taints",
   "records the end of the recovery",
 ];

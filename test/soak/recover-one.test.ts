@@ -42,15 +42,15 @@ describe("a single host", () => {
   test("that is healthy is not recovered, and the alternatives are listed", async () => {
     const { code, stderr } = await own.tryOperate("recover");
     expect(code).not.toBe(0);
-    expect(stderr).toMatch(/has a quorum: etcd of f-64 answers.*replace HOST.*recover --member HOST.*npm run up/);
+    expect(stderr).toMatch(/has a quorum: etcd of f-64 is healthy.*replace HOST.*recover --member HOST.*npm run up/);
   });
 
   test("with a corrupt log is restored from its own data, with revisions far beyond the old ones", async () => {
     const before = await revision();
     await own.ssh(host, breakLog);
     const { stdout } = await own.operate("recover");
-    expect(stdout).toMatch(/brought back from the data of f-64, revision \d+/);
-    expect(stdout).toContain("1 of 1 etcd members are healthy, quorum is 1 must agree: 0 can fail");
+    expect(stdout).toMatch(/is restored from the data of f-64, revision \d+/);
+    expect(stdout).toContain("1 of 1 etcd members are healthy, quorum is 1: 0 can fail");
     expect(await missingObjects(own, "keep", objects)).toEqual([]);
     expect((await revision()) - before).toBeGreaterThan(1_000_000_000n - 1000n);
     expect(await own.ssh(host, "ls -d /var/lib/etcd-aside-*/member")).toContain("/member");
@@ -62,7 +62,7 @@ describe("a single host", () => {
     const refused = await own.tryOperate("recover");
     expect(refused.stderr).toMatch(/--from is survivor, but no host has intact etcd data \(f-64: none\)/);
     const { stdout } = await own.operate("recover", "--from", snapshot);
-    expect(stdout).toContain("has lost its data and begun an empty cluster");
+    expect(stdout).toContain("has lost its data and started an empty cluster");
     expect(stdout).toContain("Lost: every write after keep.db");
     expect(await missingObjects(own, "keep", objects)).toEqual([]);
     // The snapshot is older than the previous recovery, and its revisions must exceed those too.
@@ -74,12 +74,12 @@ describe("a single host", () => {
     await own.ssh(host, breakLog);
     const whole = readFileSync(snapshot);
     writeFileSync(cut, whole.subarray(0, whole.length - 4096));
-    expect((await own.tryOperate("recover", "--from", cut)).stderr).toMatch(/cut short/);
+    expect((await own.tryOperate("recover", "--from", cut)).stderr).toMatch(/truncated/);
     const changed = Buffer.from(whole);
     changed[changed.length / 2] = (changed[changed.length / 2] ?? 0) ^ 1;
     writeFileSync(cut, changed);
     expect((await own.tryOperate("recover", "--from", cut)).stderr).toMatch(/checksum is wrong/);
-    expect((await own.tryOperate("recover", "--from", "/nowhere")).stderr).toMatch(/there is no such file/);
+    expect((await own.tryOperate("recover", "--from", "/nowhere")).stderr).toMatch(/that file does not exist/);
     await own.operate("recover", "--from", snapshot);
   });
 });
@@ -91,10 +91,10 @@ describe("a lost machine", () => {
     expect(refused.stderr).toMatch(/host key/);
     const { stdout, stderr, code } = await own.tryOperate("recover", "--dead", host, "--from", snapshot);
     // Without an archive the encryption keys are lost; only unencrypted objects would be restored.
-    expect([code, stdout + stderr]).toEqual([1, expect.stringMatching(/gives no keys of encryption/)]);
+    expect([code, stdout + stderr]).toEqual([1, expect.stringMatching(/has no encryption keys/)]);
     own.change({ controlPlane: { encryption: { provider: "identity" } } });
     const again = await own.operate("recover", "--dead", host, "--from", snapshot);
-    expect(again.stdout).toContain("new ones are made");
+    expect(again.stdout).toContain("new ones are created");
     expect(await missingObjects(own, "keep", objects)).toEqual([]);
   });
 });

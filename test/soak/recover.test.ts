@@ -38,7 +38,7 @@ describe("a member with corrupt files", () => {
     await own.ssh(b, breakLog);
     const { stdout } = await own.operate("recover", "--member", b);
     expect(stdout).toContain("2 of 3, 0 can fail");
-    expect(stdout).toContain("3 of 3 etcd members are healthy, quorum is 2 must agree: 1 can fail");
+    expect(stdout).toContain("3 of 3 etcd members are healthy, quorum is 2: 1 can fail");
     await writer.progress(20, 30);
     await writer.stop();
     expect(await writer.lost()).toEqual([]);
@@ -83,7 +83,7 @@ describe.each([
     await own.remake(b);
     await own.remake(c);
     const joined = await own.operate("recover", "--dead", `${b},${c}`);
-    expect(joined.stdout).toContain("3 of 3 etcd members answer");
+    expect(joined.stdout).toContain("3 of 3 etcd members are healthy");
     await writer.stop();
     expect(writer.backwards).toEqual([]);
     expect(await memberCount(a)).toBe(3);

@@ -42,7 +42,7 @@ test("an image has an SBOM and a signature", async () => {
   const before = await quorum(["supply-chain", "verify", "--config-file", stack(publicKey)]);
   expect(before.code).toBe(1);
   // The registry outlives the cluster: it might have a previous run's signature, made with another key.
-  expect(before.stdout).toMatch(/has no signature( by the key of \S+)?; sign it with/);
+  expect(before.stdout).toMatch(/has no signature( that matches \S+)?; sign it with/);
 
   const attached = await succeed(["supply-chain", "attach", "--config-file", stack(publicKey), "--key", key]);
   expect(attached.stdout).toContain(`${digest}: SBOM of`);
@@ -53,5 +53,5 @@ test("an image has an SBOM and a signature", async () => {
   expect(purls.some((purl) => /^pkg:generic\/node@\d+\.\d+\.\d+$/.test(purl))).toBe(true);
 
   const after = await succeed(["supply-chain", "verify", "--config-file", stack(publicKey)]);
-  expect(after.stdout).toContain("signature is right");
+  expect(after.stdout).toContain("signature verified");
 });

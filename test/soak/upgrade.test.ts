@@ -27,18 +27,18 @@ describe("one host", () => {
       /VERSION is "latest", but it must be a full version/,
     );
     own.change({ controlPlane: ofRelease("1.38.0") });
-    expect((await own.tryOperate("upgrade", "1.38.0")).stderr).toMatch(/no minor can be skipped/);
+    expect((await own.tryOperate("upgrade", "1.38.0")).stderr).toMatch(/minor versions cannot be skipped/);
     own.change({ controlPlane: ofRelease("1.35.9") });
-    expect((await own.tryOperate("upgrade", "1.35.9")).stderr).toMatch(/no version goes back/);
+    expect((await own.tryOperate("upgrade", "1.35.9")).stderr).toMatch(/downgrades are not supported/);
     own.change({ controlPlane: ofRelease(currentVersion) });
   });
 
   test.each([
-    "saves a snapshot",
-    "kubeadm takes etcd",
-    "its kubelet restarts",
+    "saves an etcd snapshot",
+    "upgrades etcd, API server",
+    "restarts its kubelet",
     "waits until up-8 is Ready",
-    "notes that the cluster runs",
+    "records that the cluster runs",
   ])("killed by SIGKILL as it %s, and finally rerun: the same state, and nothing is lost", async (step) => {
     await killedWhen(
       ["control-plane", "upgrade", currentVersion, ...own.flags()],
@@ -49,7 +49,7 @@ describe("one host", () => {
 
   test("and ends at the new version, including etcd's", async () => {
     const { stdout } = await own.operate("upgrade", currentVersion);
-    expect(stdout).toContain("One member: the API does not answer while etcd");
+    expect(stdout).toContain("One member: the API is down while etcd");
     expect(await serverVersion(own)).toBe(`v${currentVersion}`);
     expect(await kubelets(own)).toEqual([`v${currentVersion}`]);
     expect(await etcdVersion(own, host)).toMatch(/^3\.7\./);
@@ -81,10 +81,8 @@ describe("three hosts", () => {
     own.change({ controlPlane: ofRelease(currentVersion, { balancer }) });
     const before = writer.now();
     const { stdout, seconds } = await own.operate("upgrade", currentVersion);
-    expect(stdout).toMatch(/goes from Kubernetes 1\.36\.\d+ to .*, etcd from 3\.6\.\d+ to 3\.7\.\d+/);
-    expect(
-      stdout.match(/3 of 3 etcd members are healthy, quorum is 2 must agree: 1 can fail/g)?.length,
-    ).toBeGreaterThanOrEqual(3);
+    expect(stdout).toMatch(/upgrade of cluster \S+ from Kubernetes 1\.36\.\d+ to .*, etcd from 3\.6\.\d+ to 3\.7\.\d+/);
+    expect(stdout.match(/3 of 3 etcd members are healthy, quorum is 2: 1 can fail/g)?.length).toBeGreaterThanOrEqual(3);
     await writer.progress(20, 60);
     console.log(
       `upgrade of three hosts in ${Math.round(seconds)} s, ${writer.acknowledged.length} writes, longest gap ${Math.round(writer.longestGap(before).millis)} ms, ${writer.failed.length} calls failed`,

@@ -243,7 +243,7 @@ describe("a year of a three-host control plane behind a firewall", () => {
       await behindFirewall(name);
     }
     const { stdout: joined } = await own.operate("recover", "--dead", `${second},${third}`);
-    expect(joined).toContain("3 of 3 etcd members answer");
+    expect(joined).toContain("3 of 3 etcd members are healthy");
     expect(await writer.lost()).toEqual([]);
     await later.progress(20, 120);
     await later.stop();
