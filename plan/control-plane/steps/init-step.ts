@@ -33,6 +33,7 @@ export function initScript(context: StepContext): string {
   const { settings, plan, mirror } = context;
   const { first } = plan;
   const config = `${hostFolder}/init.yaml`;
+  const hasOwnDns = settings.imageTags?.coredns !== undefined;
   return lines(
     prelude,
     onlyRun(first),
@@ -53,7 +54,7 @@ export function initScript(context: StepContext): string {
     `    conf=/etc/kubernetes/$file.conf`,
     `    [ ! -e "$conf" ] || { kubectl --kubeconfig "$conf" config current-context >/dev/null 2>&1 && grep -q client-key "$conf"; } || mv -f "$conf" "$conf.broken"`,
     `  done`,
-    ...resumedAddonLines(settings),
+    ...(hasOwnDns ? [`  resumed="$resumed --skip-phases=addon/coredns"`] : []),
     `fi`,
     `: > ${hostFolder}/init.started`,
     certificatesScript(isBeyond(plan, first) ? certificatesConfig : config),
@@ -62,6 +63,7 @@ export function initScript(context: StepContext): string {
     ...beginningOfEtcd(context, config),
     `kubeadm init --config ${config} --skip-phases=show-join-command $resumed >&2 || fail "kubeadm init failed on ${first.name} (${first.address}); its output is above, and the next run continues from here"`,
     ...balancerBegunLines(plan),
+    ...(hasOwnDns ? [missingDnsLine(config)] : []),
     ...etcdStepLines(context, first, "yes", "last"),
     ...secondSetLines(plan, first),
     ...apiEndpointLines(plan, first),
@@ -160,12 +162,10 @@ function addonLines({ imageTags }: KubeadmSettings, config: string): string[] {
   ];
 }
 
-/** The same for an interrupted `kubeadm init` that had got as far as CoreDNS. */
-function resumedAddonLines({ imageTags }: KubeadmSettings): string[] {
-  if (imageTags?.coredns === undefined) return [];
-  return [
-    `  if kubectl --request-timeout 10s -n kube-system get service kube-dns >/dev/null 2>&1; then resumed="$resumed --skip-phases=addon/coredns"; fi`,
-  ];
+/** The same after an interrupted `kubeadm init` and in a recovery: only the running API server can tell whether the data has CoreDNS. */
+function missingDnsLine(config: string): string {
+  const service = "kubectl -n kube-system get service kube-dns --ignore-not-found -o name";
+  return `found=$(${service}); [ -n "$found" ] || kubeadm init phase addon coredns --config ${config} >&2`;
 }
 
 function changeLines(context: StepContext, config: string): string {

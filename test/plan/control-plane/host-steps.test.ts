@@ -235,6 +235,19 @@ describe("on a host", () => {
       expect(host.read("etc/kubernetes/pki/ca.key")).toBe(made);
     });
 
+    it.each([
+      ["keeps the one in restored data", "service/kube-dns", 0],
+      ["adds a missing one", "", 1],
+    ])("with a CoreDNS that kubeadm may not know, %s", (_, found, added) => {
+      const ownDns = contextOf({ ...one.settings, imageTags: { coredns: "v9.0.0" } });
+      host.write("etc/kubernetes/quorum/init.started", "");
+      host.program("kubectl", `case "$*" in *kube-dns*) printf %s '${found}' ;; esac`);
+      host.run(initScript(ownDns));
+      const calls = host.calls("kubeadm init");
+      expect(calls.find((call) => call.startsWith("kubeadm init --config"))).toContain("--skip-phases=addon/coredns");
+      expect(calls.filter((call) => call.startsWith("kubeadm init phase addon coredns"))).toHaveLength(added);
+    });
+
     it("generates certificates atomically, and keeps a user-provided CA", () => {
       host.write("etc/kubernetes/pki/ca.crt", "given");
       host.write("etc/kubernetes/pki/ca.key", "given");
