@@ -165,9 +165,11 @@ describe.skipIf(!existsSync(collector))("the running gateway", () => {
 
   test("serves requests from metrics and spans with the names and labels that the rules read", async () => {
     await gateway.start({ metrics: { healthPaths: ["/status"] } });
+    // As in an SDK's export, all points have one time: only such points are added up.
+    const timeUnixNano = `${Date.now()}000000`;
     const point = (route: string) => ({
       attributes: [text("http.route", route), { key: "http.status_code", value: { intValue: 500 } }],
-      timeUnixNano: `${Date.now()}000000`,
+      timeUnixNano,
       count: 2,
       sum: 400,
       explicitBounds: [250],
