@@ -29,9 +29,10 @@ export async function saveSnapshot(own: OwnHosts, host: string, folder: string, 
 
 /** The state of a control-plane host, without time-dependent parts. */
 export function stateOf(own: OwnHosts, host: string): Promise<string> {
+  // Without backups: kubeadm keeps one of the kubelet's configuration in tmp whenever it writes that again.
   return own.ssh(
     host,
-    `ls /etc/kubernetes /etc/kubernetes/manifests /etc/kubernetes/pki /etc/kubernetes/pki/etcd | grep -v '\\.old$'
+    `ls /etc/kubernetes /etc/kubernetes/manifests /etc/kubernetes/pki /etc/kubernetes/pki/etcd | grep -v -e '\\.old$' -e '^tmp$'
 ls -d /var/lib/etcd/member
 [ ! -e /etc/kubernetes/quorum/recoveries/under-way ] || echo under way
 [ ! -e /etc/kubernetes/quorum/recoveries/fixing ] || echo fixing
