@@ -2,6 +2,7 @@ import { createHash } from "node:crypto";
 import { chownSync, copyFileSync, mkdirSync, readFileSync, symlinkSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { parseJson } from "../plan/texts/index.ts";
+import { machineArch } from "../machine/machine-facts.ts";
 import { run } from "../machine/run.ts";
 import type { ImageRuntimeSettings } from "../oci/build-image.ts";
 import { istioCharts } from "./charts.ts";
@@ -220,7 +221,7 @@ export const recipes: Readonly<Record<string, Recipe>> = {
       await fetchJar(zipkinJar, join(image, "zipkin", "zipkin.jar"));
     },
     settings: {
-      Env: [`${usualPath}:/usr/lib/jvm/java-17-openjdk-${process.arch === "x64" ? "amd64" : process.arch}/bin`],
+      Env: [`${usualPath}:/usr/lib/jvm/java-17-openjdk-${machineArch}/bin`],
       WorkingDir: "/zipkin",
       User: "10001:10001",
       ExposedPorts: ports(9411),

@@ -2,6 +2,7 @@ import { spawn } from "node:child_process";
 import { createHash } from "node:crypto";
 import { basename, join } from "node:path";
 import { type CatalogImage, type ImageCatalog, imageReference } from "../plan/images/index.ts";
+import { machineArch } from "../machine/machine-facts.ts";
 import { ensureDir, stateDir } from "../machine/paths.ts";
 import { twoAtATime } from "../machine/side-by-side.ts";
 import { makeLayer, putImage } from "../oci/build-image.ts";
@@ -21,7 +22,7 @@ const mirror = `localhost:${registryPort}`;
 /** The registry's IPv4 address, which works regardless of how localhost resolves. */
 const registry = `127.0.0.1:${registryPort}`;
 /** Local hosts have this machine's architecture. */
-export const machinePlatform = `linux/${process.arch === "x64" ? "amd64" : process.arch}`;
+export const machinePlatform = `linux/${machineArch}`;
 
 /** The digest that the local registry has for a tag. */
 async function digestOf(repository: string, tag: string): Promise<string | undefined> {

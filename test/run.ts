@@ -143,6 +143,11 @@ async function runProject(
   };
 }
 
+/** Waits for all, so that none is left running. @throws the first failure */
+async function allEnded(work: readonly Promise<void>[]): Promise<void> {
+  for (const ended of await Promise.allSettled(work)) if (ended.status === "rejected") throw ended.reason;
+}
+
 /** The slowest items, one per line. */
 function slowest(taken: readonly Taken[]): string {
   const longest = [...taken].sort((a, b) => b.millis - a.millis).slice(0, listed);
@@ -200,12 +205,11 @@ export async function main(argv: string[]): Promise<number> {
       // (kubeadm, promtool).
       await timed("building the parts of clusters", prepare);
       // Before the unit tests: they would take the CPU from the compiler, and are better run while the clusters wait.
-      const steps = [timed("npm start", bringUp), timed("building the programs that check files", prepareChecks)];
-      for (const ended of await Promise.allSettled(steps)) if (ended.status === "rejected") throw ended.reason;
+      await allEnded([timed("npm start", bringUp), timed("building the programs that check files", prepareChecks)]);
       const clusters = onClusters[which === "soak" ? "soak" : "cluster"];
       const lanes = [liveOnClusters(clusters)];
       if (which === "all") lanes.push(live("unit", true));
-      for (const ended of await Promise.allSettled(lanes)) if (ended.status === "rejected") throw ended.reason;
+      await allEnded(lanes);
       // Unit tests run services in the directory that the last end-to-end tests remove.
       // Hosts that ran before the tests are kept: that project would skip its only test, and so count as failed.
       if (!readStart().wasRunning) for (const project of clusters.last) await live(project, false);

@@ -5,6 +5,7 @@ import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import type { ReadableStream } from "node:stream/web";
 import { reasonOf } from "../../oci/client.ts";
+import { machineArch } from "../../machine/machine-facts.ts";
 import { run } from "../../machine/run.ts";
 
 /** Download URLs of a project's binaries and their checksums. */
@@ -133,10 +134,9 @@ export function publishedFiles(
   const release = releases[part];
   if (release === undefined) return undefined;
   const os = process.platform === "win32" ? "windows" : process.platform;
-  const arch = process.arch === "x64" ? "amd64" : process.arch;
   const files = new Map<string, PublishedFile>();
   for (const program of programs) {
-    const wanted = { version, os, arch, program };
+    const wanted = { version, os, arch: machineArch, program };
     const url = release.file(wanted);
     const others = files.get(url)?.programs ?? [];
     files.set(url, { url, checksums: release.checksums(wanted), programs: [...others, program] });
