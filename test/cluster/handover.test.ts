@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
@@ -68,20 +68,12 @@ describe("a stack that is handed over to Argo CD", () => {
     expect(back.stdout).toMatch(/handed over from Argo CD/);
     expect(await appliers()).toEqual(["quorum"]);
     // As after an interruption: one object was transferred, but not those that record who manages the stack.
-    const deployment = await kubectl([
-      "get",
-      "deployment",
-      "web",
-      "-n",
-      stack.apps,
-      "--show-managed-fields",
-      "-o",
-      "json",
-    ]);
-    const file = join(out, "half.json");
-    writeFileSync(file, deployment.replace('"manager": "quorum"', '"manager": "argocd-controller"'));
-    expect(readFileSync(file, "utf8")).toContain("argocd-controller");
-    await kubectl(["replace", "-f", file]);
+    // A patch, as the Deployment's controller may change its status at any time, and `replace` would then conflict.
+    const web = ["deployment", "web", "-n", stack.apps];
+    const fields = await kubectl(["get", ...web, "--show-managed-fields", "-o", "jsonpath={.metadata.managedFields}"]);
+    const moved = fields.replace('"manager":"quorum"', '"manager":"argocd-controller"');
+    await kubectl(["patch", ...web, "--type=merge", "--patch", `{"metadata":{"managedFields":${moved}}}`]);
+    expect((await appliers()).sort()).toEqual(["argocd-controller", "quorum"]);
     await succeed(["handover", "argocd", ...about(sections(both)), "--yes"]);
     expect(await appliers()).toEqual(["argocd-controller"]);
     await succeed(["handover", "quorum", ...about(sections(both)), "--yes"]);
