@@ -77,14 +77,23 @@ export async function* archiveOf(folder: string): AsyncGenerator<Uint8Array> {
   if ((await ended) !== 0) throw new Error(`tar could not pack ${folder}; its output is above`);
 }
 
+/** The images that have to be built by their recipes, because their registries are unreachable. */
+export async function imagesToBuild(names: readonly string[]): Promise<string[]> {
+  const catalog = localCatalog();
+  const found: string[] = [];
+  for (const name of names) {
+    const { image = "", recipe } = catalog[name] ?? {};
+    if (recipe !== undefined && (await whyUnreachable(parseReference(image).registry)) !== undefined) found.push(name);
+  }
+  return found;
+}
+
 /** Builds the root file systems of images that no registry has: while components are compiling, this costs no additional time. */
 export async function ensureLayers(names: readonly string[], log: (line: string) => void): Promise<void> {
   const catalog = localCatalog();
-  for (const name of names) {
-    const { image = "", recipe = "" } = catalog[name] ?? {};
-    const { debian, extracted } = recipes[recipe] ?? {};
-    if (debian !== undefined && (await whyUnreachable(parseReference(image).registry)) !== undefined)
-      await debianLayer(debian, log, extracted && onlyExtracted);
+  for (const name of await imagesToBuild(names)) {
+    const { debian, extracted } = recipes[catalog[name]?.recipe ?? ""] ?? {};
+    if (debian !== undefined) await debianLayer(debian, log, extracted && onlyExtracted);
   }
 }
 

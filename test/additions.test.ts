@@ -1,10 +1,10 @@
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { binaryPath } from "../local/toolchain/programs.ts";
+import { hasHelm } from "./helm.ts";
 import type { PolicySpec } from "../plan/connections/network-policies.ts";
 import { passes, type Point, type Policy } from "./plan/connections/policy-evaluator.ts";
 import { nothingWatches } from "./plan/no-monitoring.ts";
@@ -195,7 +195,7 @@ describe("extra manifests", () => {
   });
 });
 
-describe.skipIf(!existsSync(binaryPath("helm", "helm")))("a chart", () => {
+describe.skipIf(!hasHelm)("a chart", () => {
   const cache = { chart: "test/fixtures/cache-chart", values: { password: "hush" } };
 
   it("can be called by its Service name or its chart name", async () => {

@@ -1,5 +1,4 @@
 import type { KubeObject } from "../engine/program/objects.ts";
-import { ensurePart } from "../local/toolchain/programs.ts";
 import { objectsOf, runProgram } from "./program-objects.ts";
 import { runnableSections, type Sections } from "./stacks.ts";
 
@@ -48,6 +47,5 @@ export function meshedSections(stack: "dev" | "prod"): Sections {
 
 /** The objects of such a stack, including those of Istio's charts. */
 export async function meshedObjects(stack: "dev" | "prod"): Promise<KubeObject[]> {
-  await ensurePart("helm", console.log);
   return objectsOf(await runProgram(meshedSections(stack), { stack }), stack);
 }

@@ -1,6 +1,5 @@
-import { existsSync } from "node:fs";
 import { beforeAll, describe, expect, it, vi } from "vitest";
-import { binaryPath } from "../local/toolchain/programs.ts";
+import { hasHelm } from "./helm.ts";
 import { runProgram } from "./program-objects.ts";
 import type { Recording } from "./recorder.ts";
 import { runnableSections, type Sections } from "./stacks.ts";
@@ -295,7 +294,7 @@ it("rejects an invalid configuration before anything is registered", async () =>
   );
 });
 
-const meshes = existsSync(binaryPath("helm", "helm")) ? [false, true] : [false];
+const meshes = hasHelm ? [false, true] : [false];
 
 it.each(meshes)("no service depends on the resources of other services (mesh %s)", async (mesh) => {
   const dependencies = async (count: number) => {

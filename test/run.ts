@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "no
 import { setPriority, tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import { readStart } from "./cluster/quorum.ts";
-import { bringUp, prepare, prepareChecks, wholeRun } from "./cluster/setup.ts";
+import { bringUp, prepare, wholeRun } from "./cluster/setup.ts";
 
 interface Counts {
   passed: number;
@@ -100,14 +100,13 @@ async function runProject(
       ...(covered ? { NODE_DISABLE_COMPILE_CACHE: "1" } : {}),
     };
     // Requests to clusters have timeouts; unit tests use only the CPU time that the clusters leave.
-    const last = beside && project === "unit";
     const child = spawn(process.execPath, args, {
       cwd: root,
       env,
       stdio: ["ignore", output, output],
-      detached: last,
+      detached: beside,
     });
-    if (last && child.pid !== undefined) giveWay(child.pid);
+    if (beside && child.pid !== undefined) giveWay(child.pid);
     for (const stream of [child.stdout, child.stderr]) stream?.on("data", (part: Buffer) => said.push(part));
     const pass = (signal: NodeJS.Signals) => child.kill(signal);
     process.once("SIGINT", pass).once("SIGTERM", pass);
@@ -155,12 +154,12 @@ function slowest(taken: readonly Taken[]): string {
 }
 
 /**
- * Projects that need clusters: parallel lanes, since they mostly wait, and then the final projects. A lane is a
- * sequence of groups. The app's tests run first and alone: they count lost requests, and a starved machine loses some.
+ * Projects that need clusters. They run one at a time: on two cores a second cluster starves the pods of the first, and a browser
+ * aborts its requests when a new host adds a network interface. Unit tests use the time in which they wait.
  */
 const onClusters = {
-  cluster: { lanes: [[["apps"], ["parts", "hosts"], ["changes"]]], last: ["end"] },
-  soak: { lanes: [[["soak"]]], last: [] },
+  cluster: { first: ["apps", "parts", "changes", "hosts"], last: ["end"] },
+  soak: { first: ["soak"], last: [] },
 } as const;
 
 /**
@@ -192,24 +191,18 @@ export async function main(argv: string[]): Promise<number> {
     await work();
     taken.push({ what, millis: performance.now() - began });
   };
-  const liveOnClusters = async ({ lanes }: (typeof onClusters)["cluster" | "soak"]) => {
-    const lane = async (groups: readonly (readonly string[])[], first: boolean) => {
-      for (const group of groups) await Promise.all(group.map((project, place) => live(project, !first || place > 0)));
-    };
-    await Promise.all(lanes.map((groups, place) => lane(groups, place === 0)));
+  const liveOnClusters = async (projects: readonly string[]) => {
+    await timed("npm start", bringUp);
+    for (const project of projects) await live(project, false);
   };
   try {
     if (which === "unit") await live("unit", false);
     else {
       // This comes first, since some unit tests check generated files with binaries that are built for the cluster
       // (kubeadm, promtool).
-      await timed("building the parts of clusters", prepare);
-      // Before the unit tests: they would take the CPU from the compiler, and are better run while the clusters wait.
-      await allEnded([timed("npm start", bringUp), timed("building the programs that check files", prepareChecks)]);
+      await timed("building programs", prepare);
       const clusters = onClusters[which === "soak" ? "soak" : "cluster"];
-      const lanes = [liveOnClusters(clusters)];
-      if (which === "all") lanes.push(live("unit", true));
-      await allEnded(lanes);
+      await allEnded([liveOnClusters(clusters.first), ...(which === "all" ? [live("unit", true)] : [])]);
       // Unit tests run services in the directory that the last end-to-end tests remove.
       // Hosts that ran before the tests are kept: that project would skip its only test, and so count as failed.
       if (!readStart().wasRunning) for (const project of clusters.last) await live(project, false);

@@ -1,23 +1,21 @@
 import { join } from "node:path";
-import { beforeAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { summarize } from "../../bench/measure.ts";
 import { growthRows, prepare, proveSame, renderModel } from "../../bench/render.ts";
 import { measureUsual } from "../../bench/run-benchmarks.ts";
 import { generateServices } from "../../bench/generated-services.ts";
 import { formatReport } from "../../bench/table.ts";
-import { binaryPath, ensurePart } from "../../local/toolchain/programs.ts";
+import { toolPath } from "../../local/tools.ts";
 import { temporaryFolder } from "../engine/programs.ts";
 
 describe("the render and delivery benchmarks", () => {
-  beforeAll(async () => void (await ensurePart("helm", () => undefined)), 600_000);
-
   // On a cluster, as in the delivery benchmark, the services are of a different kind.
   it.each([
     ["a render", undefined, "Deployment"],
     ["a delivery", { kubeconfig: "/nowhere", context: "bench" }, "DaemonSet"],
   ])("require every tool of %s to create the same objects", async (_, cluster, kind) => {
     const peers = {
-      helm: { path: binaryPath("helm", "helm"), version: "" },
+      helm: { path: await toolPath("helm"), version: "" },
       cdk8s: { missing: "not installed" },
       first: { missing: "" },
     };

@@ -1,7 +1,6 @@
-import { afterAll, aroundEach, beforeAll, expect } from "vitest";
+import { afterAll, beforeAll, expect } from "vitest";
 import { Browser } from "../../engine/documents/browser.ts";
 import type { Site } from "../../plan/monitoring/dashboards-site.ts";
-import { whileInterfacesStay } from "./interfaces.ts";
 import { devHere } from "./left-out.ts";
 
 export const address = "http://localhost:3001/dashboards/";
@@ -34,7 +33,6 @@ export function withBrowser(): () => Browser {
     browser = await Browser.start();
   });
   afterAll(() => browser.end());
-  aroundEach((run) => whileInterfacesStay(run));
   return () => browser;
 }
 

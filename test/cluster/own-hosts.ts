@@ -6,7 +6,6 @@ import { runProcess } from "../../machine/process.ts";
 import { ensureLocal } from "../../local/cluster.ts";
 import { gatewayOf, type LocalHost, removeHost, sshKeyFile, startHost, stopHost } from "../../local/hosts.ts";
 import { binaryPath } from "../../local/toolchain/programs.ts";
-import { whileInterfacesStay } from "./interfaces.ts";
 import { hostsOf, type OwnHostsOptions, refuseTakenAddresses, serviceSubnetOf, stackText } from "./own-hosts-file.ts";
 import { type Ended, quorum, stateDir, succeed } from "./quorum.ts";
 import { ConstantWriter, type WriterOptions } from "./writer.ts";
@@ -47,7 +46,7 @@ export class OwnHosts {
         images: [...controlPlaneImages, ...(options.images ?? [])],
         ports: [],
       };
-      await whileInterfacesStay(() => ensureLocal(needs, log));
+      await ensureLocal(needs, log);
       return own;
     } catch (error) {
       await own.remove();
@@ -117,18 +116,18 @@ export class OwnHosts {
 
   /** Cuts the host's power and its link, so that the others receive nothing more from it; its disks are kept. */
   async kill(name: string): Promise<void> {
-    await whileInterfacesStay(() => stopHost(this.#host(name).name));
+    await stopHost(this.#host(name).name);
   }
 
   /** Powers on a killed host. */
   async start(name: string): Promise<void> {
     const network = { gateway: gatewayOf(this.hosts), serviceSubnet: serviceSubnetOf(this.#options) };
-    await whileInterfacesStay(() => startHost(this.#host(name), this.hosts, network));
+    await startHost(this.#host(name), this.hosts, network);
   }
 
   /** Creates a new machine with the same name and address, and empty disks. The engine still has the old host key. */
   async remake(name: string): Promise<void> {
-    await whileInterfacesStay(() => removeHost(this.#host(name).name));
+    await removeHost(this.#host(name).name);
     await this.start(name);
   }
 
@@ -200,7 +199,7 @@ export class OwnHosts {
   /** Removes the hosts and all files of the stack. Can be repeated, also for hosts that do not exist. */
   async remove(): Promise<void> {
     for (const writer of this.#writers.splice(0)) await writer.stop();
-    for (const { name } of this.everyHost) await whileInterfacesStay(() => removeHost(name));
+    for (const { name } of this.everyHost) await removeHost(name);
     for (const file of [`${this.name}.kubeconfig`, `${this.name}.unavailable.json`, `test-own-${this.name}.yaml`])
       rmSync(join(stateDir, file), { force: true });
   }

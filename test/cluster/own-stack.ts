@@ -6,7 +6,7 @@ import { type Ended, kubeconfig, root, stateDir, succeed, quorum } from "./quoru
 
 export type Sections = Readonly<Record<string, unknown>>;
 
-/** A second stack on the cluster of stack dev, in its own namespaces, so that tests can run in parallel. */
+/** A second stack on the cluster of stack dev, in its own namespaces. */
 export class OwnStack {
   readonly name: string;
   readonly apps: string;

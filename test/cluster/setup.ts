@@ -1,10 +1,15 @@
-import { writeFileSync } from "node:fs";
+import { existsSync, writeFileSync } from "node:fs";
+import { delimiter, join } from "node:path";
+import { loadStack } from "../../engine/stack/load-stack.ts";
 import { chooseRelease, compileVariable } from "../../local/choose-release.ts";
 import { madeHosts, hostState } from "../../local/hosts.ts";
-import { ensureImages } from "../../local/local-images.ts";
+import { ensureImages, ensureLayers, imagesToBuild, partsOf } from "../../local/local-images.ts";
+import { localNeeds } from "../../local/needs.ts";
 import { findBrowser } from "../../engine/documents/browser.ts";
-import { ensureCheckers, ensurePackages, install } from "../../local/packages.ts";
-import { ensureParts, fetchPart } from "../../local/toolchain/programs.ts";
+import { ensureCheckers, ensurePackages, findProgram, install } from "../../local/packages.ts";
+import { fetchFromCondaForge } from "../../local/toolchain/conda-forge.ts";
+import { ensureParts, fetchPart, hostParts } from "../../local/toolchain/programs.ts";
+import { cacheDir, ensureDir } from "../../machine/paths.ts";
 import { ensureEnvoy } from "../real-envoy.ts";
 import { kubernetesVersions, schemaLocation } from "../conformance/schemas.ts";
 import { quorum, startRecord, type StartRecord } from "./quorum.ts";
@@ -22,25 +27,51 @@ async function installAll(): Promise<void> {
   await install(() => (findBrowser() === undefined ? ["chromium"] : []), sayLine);
 }
 
+/** The latest Helm 3 of conda-forge. */
+const packagedHelm = "3.19.0";
+
+/** Uses a helm that needs no compiling, as users do: quorum's own, the machine's, or conda-forge's, which is added to the PATH. */
+async function findsHelm(): Promise<boolean> {
+  if ((await fetchPart("helm", sayLine)) || findProgram("helm") !== undefined) return true;
+  const folder = ensureDir(join(cacheDir, "tools", `helm-v${packagedHelm}`));
+  if (!existsSync(join(folder, "helm"))) {
+    if ((await fetchFromCondaForge(["kubernetes-helm"], packagedHelm, ["helm"], folder)) !== undefined) return false;
+    sayLine(`helm v${packagedHelm} downloaded from conda-forge`);
+  }
+  process.env["PATH"] = `${folder}${delimiter}${process.env["PATH"] ?? ""}`;
+  return true;
+}
+
 /**
- * Builds the cluster binaries; unit tests check generated files with some of them, such as kubeadm and promtool. A
- * first build exceeds a test's timeout.
+ * Builds every binary of the run: a first build exceeds a test's timeout, and a cluster that waits for the compiler
+ * takes CPU time from it.
  */
 export async function prepare(): Promise<void> {
   await chooseRelease(sayLine);
-  const monitoring = ["prometheus", "alertmanager", "victoria-logs", "opentelemetry-collector"] as const;
+  const compiles = process.env[compileVariable] === "1";
+  const { images } = localNeeds(loadStack("dev"), "dev");
+  const parts = new Set([
+    ...hostParts,
+    // Unit tests check generated files with these.
+    ...(["opentelemetry-collector", "prometheus", "alertmanager", "victoria-logs"] as const),
+    ...partsOf(await imagesToBuild(images)),
+    ...(compiles || !(await findsHelm()) ? (["helm"] as const) : []),
+    ...(["cyclonus", "gitleaks", "kube-score", "kubeconform", "actionlint"] as const),
+  ]);
   // Compiling needs none of the packages.
-  await Promise.all([installAll(), ensureParts(["kubernetes", "registry", "etcd", ...monitoring], sayLine)]);
-}
-
-/** Builds the other binaries that check generated files. */
-export async function prepareChecks(): Promise<void> {
-  const checks = ["kubeconform", "kube-score", "cyclonus", "helm", "actionlint", "gitleaks"] as const;
-  await ensureParts(checks, sayLine);
+  await Promise.all([
+    installAll()
+      .then(() => ensureLayers(images, sayLine))
+      .then(fetchForChecks),
+    ensureParts([...parts], sayLine),
+  ]);
   // Like Kubernetes, it is only compiled on request, as CI does: that takes three minutes.
-  if (process.env[compileVariable] === "1") await ensureParts(["istioctl"], sayLine);
+  if (compiles) await ensureParts(["istioctl"], sayLine);
   else if (!(await fetchPart("istioctl", sayLine)))
     sayLine("istioctl cannot be downloaded, so its tests are skipped; to compile it: npm run check -- mesh");
+}
+
+async function fetchForChecks(): Promise<void> {
   // Without it, the tests that need it are skipped, like others whose binaries are missing.
   await ensureEnvoy().catch((error: unknown) => sayLine(`no Envoy for the unit tests: ${(error as Error).message}`));
   for (const version of kubernetesVersions) await schemaLocation(version);
@@ -59,6 +90,5 @@ export async function bringUp(): Promise<void> {
 export default async function setup(): Promise<void> {
   if (process.env[wholeRun] === "1") return;
   await prepare();
-  await prepareChecks();
   await bringUp();
 }

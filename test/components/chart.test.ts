@@ -1,17 +1,16 @@
-import { existsSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { Chart } from "../../components/platform/chart.ts";
-import { binaryPath } from "../../local/toolchain/programs.ts";
+import { hasHelm, helm } from "../helm.ts";
 import { record } from "../recorder.ts";
 
 const chart = join(import.meta.dirname, "../fixtures/chart");
-const helm = binaryPath("helm", "helm");
 const make = (values: Record<string, unknown>, preview = false) =>
   record(() => void new Chart("example", { helm, chart, namespace: "tools", values }), { preview });
 
-describe.skipIf(!existsSync(helm))("a chart", () => {
+describe.skipIf(!hasHelm)("a chart", () => {
   it.each([true, false])("creates one resource per object (preview %s)", async (preview) => {
     expect((await make({ password: "p" }, preview)).names().slice(1).sort()).toEqual([
       "kubernetes:apiextensions.k8s.io/v1:CustomResourceDefinition::example-customresourcedefinition-widgets.example.com",

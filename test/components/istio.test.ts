@@ -1,4 +1,3 @@
-import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
 import { parse } from "yaml";
@@ -7,10 +6,9 @@ import { istioChartsAt } from "../../components/mesh/istio-charts.ts";
 import { istioCharts } from "../../local/charts.ts";
 import { cacheDir } from "../../machine/paths.ts";
 import { istioRelease } from "../../local/toolchain/releases.ts";
-import { binaryPath } from "../../local/toolchain/programs.ts";
+import { hasHelm, helm } from "../helm.ts";
 import { record, type Recording } from "../recorder.ts";
 
-const helm = binaryPath("helm", "helm");
 let charts: IstioArgs["charts"];
 beforeAll(async () => {
   // Rendering them again for each test would take most of its time.
@@ -51,7 +49,7 @@ interface PodSpec {
   }[];
 }
 
-describe.skipIf(!existsSync(helm))("Istio", () => {
+describe.skipIf(!hasHelm)("Istio", () => {
   test("has the same objects in a preview and an update", async () => {
     const names = (await make()).names();
     expect(names.filter((name) => name.includes("CustomResourceDefinition"))).toHaveLength(15);

@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
@@ -13,7 +13,7 @@ import {
   placeholderKeys,
   Placeholders,
 } from "../../plan/delivery/index.ts";
-import { binaryPath } from "../../local/toolchain/programs.ts";
+import { hasHelm, helm } from "../helm.ts";
 import { runProcess } from "../../machine/process.ts";
 import { temporaryFolder } from "../engine/programs.ts";
 
@@ -101,7 +101,7 @@ it("a Secret that someone else creates is described by its keys; generated text 
 });
 
 // Templates of the External Secrets Operator are Go templates with Sprig functions, like Helm's.
-it.skipIf(!existsSync(binaryPath("helm", "helm")))("an ExternalSecret results in the same Secret", async () => {
+it.skipIf(!hasHelm)("an ExternalSecret results in the same Secret", async () => {
   const texts = {
     "config.yml": 'url: unset:monitoring.x.url\nother: "unset:monitoring.x.url2"\ntemplate: "{{ .Status }}"\n',
     repository: "s3:unset:monitoring.x.url/path",
@@ -131,7 +131,7 @@ it.skipIf(!existsSync(binaryPath("helm", "helm")))("an ExternalSecret results in
   for (const [name, template] of Object.entries(spec.target.template.data)) {
     const body = `{{- define "one" }}${template}{{ end }}data: {{ include "one" .Values | b64enc }}\n`;
     writeFileSync(join(chart, "templates/one.yaml"), body);
-    const { stdout, stderr } = await runProcess(binaryPath("helm", "helm"), ["template", "x", chart]);
+    const { stdout, stderr } = await runProcess(helm, ["template", "x", chart]);
     const { data } = (parse(stdout) ?? {}) as { data?: string };
     expect(data, stderr).toBeDefined();
     rendered[name] = Buffer.from(data ?? "", "base64").toString();

@@ -1,8 +1,7 @@
-import { existsSync } from "node:fs";
 import { expect, it } from "vitest";
 import { parseConfig } from "../../config/parse.ts";
 import type { KubeObject } from "../../engine/program/objects.ts";
-import { binaryPath } from "../../local/toolchain/programs.ts";
+import { hasHelm } from "../helm.ts";
 import { podsOf } from "../../plan/calls/index.ts";
 import { classlessClaims, safeguardWarnings } from "../../plan/platform/index.ts";
 import { objectsOf, runProgram } from "../program-objects.ts";
@@ -10,7 +9,7 @@ import type { Sections } from "../stacks.ts";
 import { recordOf, sheetOf, stack } from "./sheets.ts";
 
 /** Istio's charts are rendered by helm. */
-const withHelm = it.skipIf(!existsSync(binaryPath("helm", "helm")));
+const withHelm = it.skipIf(!hasHelm);
 
 async function objectsOn(platform: string, more: Sections = {}): Promise<KubeObject[]> {
   const cluster = { file: "cluster.dev.yaml", record: await recordOf(sheetOf(platform)) };
