@@ -53,7 +53,11 @@ export async function patchedModFile(
     }
     for (const [target, pattern] of Object.entries(deletions)) {
       const file = join(copy, target);
-      writeFileSync(file, readFileSync(file, "utf8").replaceAll(new RegExp(pattern, "gm"), ""));
+      const text = readFileSync(file, "utf8");
+      const left = text.replaceAll(new RegExp(pattern, "gm"), "");
+      if (left === text)
+        throw new Error(`${module}: nothing in ${target} matches ${pattern}; adapt the patch to this release`);
+      writeFileSync(file, left);
     }
     await run(go, ["mod", "edit", `-replace=${module}=${copy}`, modFile], { cwd: part });
   }

@@ -60,6 +60,10 @@ describe("a module with some files replaced", () => {
         `example.com/dns: "${text}" must be in old.go exactly once, but occurs ${times} times; adapt`,
       );
     }
+    const unmatched = [{ module: "example.com/dns", files: {}, deletions: { "list.go": "^c" } }];
+    await expect(patchedModFile(fakeGo(module), part, unmatched, target)).rejects.toThrow(
+      "example.com/dns: nothing in list.go matches ^c; adapt",
+    );
     chmodSync(join(module, "dns"), 0o755);
     expect(patchFiles(patches)).toEqual(["own.go.txt"]);
   });
