@@ -20,6 +20,16 @@ const waitingTests = [
   ...["encryption", "host-steps", "member-functions"].map((name) => `plan/control-plane/${name}`),
 ].map((name) => `test/${name}.test.ts`);
 
+/**
+ * Node loads these directories itself, once per worker; vitest would load them again after each `vi.resetModules()`, and
+ * slow down every call between modules. No test mocks them. Coverage only counts the modules that vitest loads.
+ */
+const loadedByNode = process.argv.includes("--coverage")
+  ? []
+  : ["components", "config", "local", "machine", "oci", "plan", "policy"].map(
+      (folder) => new RegExp(`^${import.meta.dirname.replaceAll(/[^\w/]/g, ".")}/${folder}/`),
+    );
+
 const order = [...appStories, ...partStories, ...changeStories];
 
 class StoryOrder extends BaseSequencer {
@@ -62,6 +72,7 @@ export default defineConfig({
           env: { QUORUM_NOTHING_BUILT: "1" },
           // A worker reuses its loaded modules for all of its files, which saves a quarter of the CPU time.
           isolate: false,
+          server: { deps: { external: loadedByNode } },
           // These tests get the CPU time that the clusters leave, a tenth on a slow machine: the timeout only ends hanging tests.
           testTimeout: 1_200_000,
           hookTimeout: 1_200_000,

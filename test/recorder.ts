@@ -74,7 +74,9 @@ export async function record(program: () => unknown, options: RecordOptions = {}
     response.setUrn(urn);
     if (!preview && resource.custom) response.setId(`id-${resource.name}`);
     const computed = preview ? {} : (options.computed?.(resource) ?? computedOutputs(resource));
-    response.setObject(encode({ ...resource.inputs, ...computed }));
+    // Encoding is a tenth of a run, and most outputs are the inputs.
+    const isEcho = Object.keys(computed).length === 0 && resource.secretPaths.length === 0;
+    response.setObject(isEcho ? request.getObject() : encode({ ...resource.inputs, ...computed }));
     return response;
   };
   const monitor = {
