@@ -62,10 +62,10 @@ export function failures(project: string, code: number, { success, numPassedTest
 
 /** Lowers the CPU priority of a process. @param pid a session leader */
 function giveWay(pid: number): void {
-  setPriority(pid, 5);
+  setPriority(pid, 10);
   // With autogroups, Linux divides CPU time between sessions first, so a priority counts only within one.
   const session = `/proc/${pid}/autogroup`;
-  if (existsSync(session)) writeFileSync(session, "5");
+  if (existsSync(session)) writeFileSync(session, "10");
 }
 
 /**
@@ -192,7 +192,6 @@ export async function main(argv: string[]): Promise<number> {
     taken.push({ what, millis: performance.now() - began });
   };
   const liveOnClusters = async (projects: readonly string[]) => {
-    await timed("npm start", bringUp);
     for (const project of projects) await live(project, false);
   };
   try {
@@ -201,6 +200,8 @@ export async function main(argv: string[]): Promise<number> {
       // This comes first, since some unit tests check generated files with binaries that are built for the cluster
       // (kubeadm, promtool).
       await timed("building programs", prepare);
+      // Without the unit tests: a first start leaves no CPU time for them.
+      await timed("npm start", bringUp);
       const clusters = onClusters[which === "soak" ? "soak" : "cluster"];
       await allEnded([liveOnClusters(clusters.first), ...(which === "all" ? [live("unit", true)] : [])]);
       // Unit tests run services in the directory that the last end-to-end tests remove.
