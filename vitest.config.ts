@@ -17,6 +17,7 @@ const partStories = storyFiles("security", "logs", "queries", "dashboards", "otl
 const waitingTests = [
   "components/care/care",
   "monitoring/proof",
+  "plan/monitoring/log-agent",
   ...["encryption", "host-steps", "member-functions"].map((name) => `plan/control-plane/${name}`),
 ].map((name) => `test/${name}.test.ts`);
 
