@@ -1,8 +1,8 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, linkSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { hostname, userInfo } from "node:os";
 import { join } from "node:path";
-import { attempt } from "../plan/texts/index.ts";
-import { readJsonFile, type Workspace } from "./files.ts";
+import { attempt, parseJson } from "../plan/texts/index.ts";
+import type { Workspace } from "./files.ts";
 import { pause } from "./process.ts";
 
 interface Holder {
@@ -45,18 +45,34 @@ function tryLock(file: string): (() => void) | Holder {
     began: processBeginning(process.pid),
     since: new Date().toISOString(),
   } satisfies Holder);
-  for (let attempt = 0; attempt < 3; attempt++) {
-    try {
-      writeFileSync(file, content, { flag: "wx" });
-      return () => rmSync(file, { force: true });
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code !== "EEXIST") throw error;
-    }
+  while (!createWhole(file, content)) {
     const holder = readHolder(file);
-    if (holder !== undefined && lives(holder)) return holder;
-    rmSync(file, { force: true });
+    if (holder === "released") continue;
+    if (holder !== "dead") return holder;
+    // Under a second lock, and read again: another process may have replaced the dead one's lock with its own.
+    const removing = tryLock(`${file}.dead`);
+    if (typeof removing !== "function") return removing;
+    if (readHolder(file) === "dead") rmSync(file, { force: true });
+    removing();
   }
-  throw new Error(`other runs repeatedly acquire ${file}; wait until they end`);
+  return () => rmSync(file, { force: true });
+}
+
+/** Creates a file that others never see without its content. @returns false if it exists */
+function createWhole(file: string, content: string): boolean {
+  const whole = `${file}.${process.pid}`;
+  writeFileSync(whole, content);
+  try {
+    linkSync(whole, file);
+    return true;
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === "EEXIST" || existsSync(file)) return false;
+    // Some shared folders have no hard links.
+    writeFileSync(file, content, { flag: "wx" });
+    return true;
+  } finally {
+    rmSync(whole, { force: true });
+  }
 }
 
 /** Identifies this run to other users. */
@@ -100,9 +116,18 @@ function lives(holder: Holder): boolean {
   return processLives(holder.pid) && (holder.began === undefined || holder.began === processBeginning(holder.pid));
 }
 
-function readHolder(file: string): Holder | undefined {
-  // If it fails, the owner died while writing the file, or has just released it; either way, the lock is free.
-  return attempt(() => readJsonFile<Holder>(file));
+function readHolder(file: string): Holder | "released" | "dead" {
+  let text: string;
+  try {
+    text = readFileSync(file, "utf8");
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === "ENOENT" ? "released" : "dead";
+  }
+  // After a power loss, the file can be incomplete.
+  const holder = attempt(() => parseJson(text, file) as Holder);
+  if (holder !== undefined && lives(holder)) return holder;
+  // The holder may have released the lock and exited since the file was read.
+  return attempt(() => readFileSync(file, "utf8")) === text ? "dead" : "released";
 }
 
 /**

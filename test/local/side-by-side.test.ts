@@ -1,4 +1,4 @@
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { runProcess } from "../../machine/process.ts";
@@ -56,4 +56,25 @@ it("a process waits for a build that another process has started", async () => {
   const processes = ["a", "b", "c"].map(() => runProcess(process.execPath, ["--input-type=module", "-e", code]));
   for (const { code: ended } of await Promise.all(processes)) expect(ended).toBe(0);
   expect(readFileSync(join(folder, "log"), "utf8")).toBe("begins ends ".repeat(3));
+});
+
+it("a lock has one holder, however often processes compete for it, also after its holder has died", async () => {
+  const folder = temporaryFolder();
+  writeFileSync(join(folder, "dev.lock"), JSON.stringify({ pid: process.pid, began: "an earlier process" }));
+  const code = `
+    import { rmSync, writeFileSync } from "node:fs";
+    import { takeLock } from "${join(import.meta.dirname, "../../machine/lock.ts")}";
+    for (let held = 0; held < 2000; ) {
+      try {
+        using lock = takeLock({ stateDir: "${folder}" }, "dev");
+        writeFileSync("${folder}/inside", "", { flag: "wx" });
+        rmSync("${folder}/inside");
+        held++;
+      } catch (error) {
+        if (!/^another run/.test(error.message)) throw error;
+      }
+    }`;
+  const processes = ["a", "b", "c"].map(() => runProcess(process.execPath, ["--input-type=module", "-e", code]));
+  for (const ended of await Promise.all(processes)) expect(ended).toMatchObject({ code: 0, stderr: "" });
+  expect(readdirSync(folder)).toEqual([]);
 });
