@@ -1,3 +1,4 @@
+export { type Database, type DatabaseEngine, databaseOf } from "./databases.ts";
 export * from "./image-names.ts";
 export {
   builtReference,
