@@ -126,18 +126,29 @@ function byOrigin(volumes: GivenService["volumes"]) {
   const mounts: Record<string, { mountPath: string; readOnly: boolean; source: Readonly<Record<string, unknown>> }> =
     {};
   for (const [name, volume] of Object.entries(volumes)) {
-    const { mountPath, storageGiB, className, accessMode, readOnly, retain, backup, hostPath, ...sources } = volume;
+    const { claimName, hostPath, ...settings } = volume;
+    const { mountPath, storageGiB, className, accessMode, readOnly, retain, backup, ...sources } = settings;
     const source = present({
       ...sources,
       hostPath: typeof hostPath === "string" ? { path: hostPath } : hostPath,
     });
     if (storageGiB === undefined) mounts[name] = { mountPath, readOnly: readOnly ?? false, source };
-    else claims[name] = { mountPath, storageGiB, className, accessMode, readOnly, retain, backup };
+    else
+      claims[name] = {
+        mountPath,
+        storageGiB,
+        className,
+        accessMode,
+        readOnly,
+        retain,
+        backup,
+        ...present({ claimName }),
+      };
   }
   return { claims, mounts };
 }
 
 type Claim = Pick<
   GivenVolume,
-  "mountPath" | "storageGiB" | "className" | "accessMode" | "readOnly" | "retain" | "backup"
+  "mountPath" | "storageGiB" | "claimName" | "className" | "accessMode" | "readOnly" | "retain" | "backup"
 >;

@@ -18,7 +18,7 @@ const change = [...cluster, "engine", "timeout", "existing", "yes"] as const sat
 export const commands: Readonly<Record<string, Command>> = {
   start: {
     summary: "start the local cluster and deploy stack dev",
-    options: [...change, "compile"],
+    options: [...change, "allow-empty-volumes", "compile"],
     load: async () => (await import("./commands/start.ts")).start,
   },
   new: {
@@ -34,17 +34,17 @@ export const commands: Readonly<Record<string, Command>> = {
   },
   up: {
     summary: "deploy a stack",
-    options: [...change, "target"],
+    options: [...change, "allow-empty-volumes", "target"],
     load: async () => (await import("./commands/up.ts")).up,
   },
   dev: {
     summary: "deploy a stack and reload your app's code on every change",
-    options: [...cluster, "timeout", "existing", "yes"],
+    options: [...cluster, "timeout", "existing", "yes", "allow-empty-volumes"],
     load: async () => (await import("./commands/dev.ts")).dev,
   },
   preview: {
     summary: "preview the changes of up without applying them",
-    options: [...cluster, "engine", "json", "existing", "target"],
+    options: [...cluster, "engine", "json", "existing", "allow-empty-volumes", "target"],
     load: async () => (await import("./commands/preview.ts")).preview,
   },
   down: {
@@ -70,7 +70,7 @@ export const commands: Readonly<Record<string, Command>> = {
   },
   diff: {
     summary: "compare a stack's rendered manifests with those of a Git revision",
-    options: [...stack, "base", "base-dir", "head-dir", "out", "exit-code"],
+    options: [...stack, "base", "base-dir", "head-dir", "out", "exit-code", "allow-empty-volumes"],
     load: async () => (await import("./commands/diff.ts")).diff,
   },
   bundle: {

@@ -193,7 +193,7 @@ describe("the artifact of a fork's run", () => {
     expect(called).toEqual(
       ["dev", "prod"].map(
         (stack) =>
-          `npm run --silent diff -- --stack ${stack} --base ${base} --head-dir left/${stack} --config-file left/Pulumi.${stack}.yaml --out out/${stack}.md`,
+          `npm run --silent diff -- --stack ${stack} --base ${base} --head-dir left/${stack} --config-file left/Pulumi.${stack}.yaml --out out/${stack}.md --allow-empty-volumes`,
       ),
     );
     expect(existsSync(join(cwd, "left/dev/001.yaml"))).toBe(false);

@@ -5,7 +5,7 @@ out=$1
 mkdir -p "$out/diff"
 git rev-parse 'HEAD^1' > "$out/base"
 for stack in dev prod; do
-  npm run --silent diff -- --stack "$stack" --base 'HEAD^1' --out "$out/diff/$stack.md"
+  npm run --silent diff -- --stack "$stack" --base 'HEAD^1' --out "$out/diff/$stack.md" ${ALLOW_EMPTY_VOLUMES:+--allow-empty-volumes}
   cat "$out/diff/$stack.md" >> "${GITHUB_STEP_SUMMARY:-/dev/null}"
   npm run --silent render -- --stack "$stack" --out "$out/$stack"
   cp "Pulumi.$stack.yaml" "$out/Pulumi.$stack.yaml"

@@ -13,5 +13,5 @@ fi
 mkdir -p "$out"
 for stack in dev prod; do
   npm run --silent diff -- --stack "$stack" --base "$base" --head-dir "$rendered/$stack" \
-    --config-file "$rendered/Pulumi.$stack.yaml" --out "$out/$stack.md"
+    --config-file "$rendered/Pulumi.$stack.yaml" --out "$out/$stack.md" --allow-empty-volumes
 done

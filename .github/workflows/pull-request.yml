@@ -102,6 +102,8 @@ jobs:
           package-manager-cache: false
       - name: Compare the renders
         run: .github/scripts/render-pull-request.sh rendered
+        env:
+          ALLOW_EMPTY_VOLUMES: ${{ contains(github.event.pull_request.labels.*.name, 'allow-empty-volumes') && 'true' || '' }}
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
           name: rendered

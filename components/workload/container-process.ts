@@ -84,7 +84,9 @@ export function processOf(
           ...(subPath !== undefined && { subPath }),
           readOnly: true,
         })),
-        ...Object.entries(volumes).map(([name, one]) => mounted(fromTemplates ? name : podVolumeName(name), one)),
+        ...Object.entries(volumes).map(([name, one]) =>
+          mounted(fromTemplates && one.claimName === undefined ? name : podVolumeName(name), one),
+        ),
         ...Object.entries(mounts).map(([name, one]) => mounted(podVolumeName(name), one)),
       ],
     },

@@ -1,25 +1,31 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
-import { podVolumeName, workloadNames } from "../../plan/workload/index.ts";
+import { podVolumeName, sharedClaimOf } from "../../plan/workload/index.ts";
 import { claimSpec } from "../platform/data-volume.ts";
 import type { VolumeArgs, WorkloadArgs } from "./args.ts";
 
-type ClaimingArgs = Pick<WorkloadArgs, "namespace" | "volumes" | "retainVolumes" | "storageClassName">;
+type ClaimingArgs = Pick<WorkloadArgs, "kind" | "namespace" | "volumes" | "retainVolumes" | "storageClassName">;
 
-/** Creates the claims of a Deployment, and returns the volumes of its pod. */
+/** Creates the claims that do not come from the templates of a StatefulSet, and returns the volumes of the pod. */
 export function claimedVolumes(
   name: string,
   serviceName: string,
   args: ClaimingArgs,
   parent: pulumi.Resource,
 ): k8s.types.input.core.v1.Volume[] {
-  return Object.entries(args.volumes ?? {}).map(([volume, settings]) => {
+  return Object.entries(args.volumes ?? {}).flatMap(([volume, settings]) => {
+    const claimName = sharedClaimOf(serviceName, args.kind, volume, settings);
+    if (claimName === undefined) return [];
+    // With its own name, the resource is independent of service and volume. Aliases cover setting and removing that name.
+    const named = `claim-${claimName}`;
+    const [resource, earlier] =
+      settings.claimName === undefined ? [`${name}-volume-${volume}`, [named]] : [named, derivedNames(claimName)];
     const retain = settings.retain ?? args.retainVolumes ?? true;
     const claim = new k8s.core.v1.PersistentVolumeClaim(
-      `${name}-volume-${volume}`,
+      resource,
       {
         metadata: {
-          name: workloadNames(serviceName).claim(volume),
+          name: claimName,
           namespace: args.namespace,
           labels: { app: serviceName },
           // A StorageClass may bind a claim only when a pod uses it, and `up` waits for the pod's workload anyway.
@@ -27,10 +33,17 @@ export function claimedVolumes(
         },
         spec: specOf(settings, args),
       },
-      { parent, protect: retain, retainOnDelete: retain },
+      { parent, protect: retain, retainOnDelete: retain, aliases: earlier.map((one) => ({ name: one })) },
     );
     return { name: podVolumeName(volume), persistentVolumeClaim: { claimName: claim.metadata.name } };
   });
+}
+
+/** The resource names of all volumes whose claim has this name by default: any hyphen may be the one after the service. */
+function derivedNames(claimName: string): string[] {
+  return [...claimName.matchAll(/-/g)].map(
+    ({ index }) => `${claimName.slice(0, index)}-volume${claimName.slice(index)}`,
+  );
 }
 
 /** The volumeClaimTemplates of a StatefulSet. */
@@ -38,7 +51,7 @@ export function claimTemplates(
   serviceName: string,
   args: WorkloadArgs,
 ): Pick<k8s.types.input.apps.v1.StatefulSetSpec, "persistentVolumeClaimRetentionPolicy" | "volumeClaimTemplates"> {
-  const volumes = Object.entries(args.volumes ?? {});
+  const volumes = Object.entries(args.volumes ?? {}).filter(([, { claimName }]) => claimName === undefined);
   const [first] = volumes;
   if (first === undefined) return {};
   const retain = first[1].retain ?? args.retainVolumes ?? true;

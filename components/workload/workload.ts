@@ -44,7 +44,7 @@ export class Workload extends pulumi.ComponentResource {
     const account = makeAccount(name, identity, args, this);
     const files = workloadFiles(name, serviceName, args, this);
     const { kind = "Deployment" } = args;
-    const claimed = kind === "StatefulSet" ? [] : claimedVolumes(name, serviceName, args, this);
+    const claimed = claimedVolumes(name, serviceName, args, this);
     const named = kind === "StatefulSet" && !(args.headless ?? false);
     if (named) new k8s.core.v1.Service(`${name}-peers`, peersArgs(names.peers, serviceName, args), parent);
     const governingService = named ? names.peers : serviceName;

@@ -166,6 +166,11 @@ const volume = mapping({
     .describe(
       "Size of its PersistentVolumeClaim in GiB. Existing volumes keep their size: for a StatefulSet, changes are rejected.",
     ),
+  claimName: text("the name of a PersistentVolumeClaim", "db-data", dnsName, 253)
+    .optional()
+    .describe(
+      "Name of its PersistentVolumeClaim, and so of its backups: it keeps the data if the service, the volume or the kind changes. Not for a StatefulSet with several pods. Default: `SERVICE-VOLUME`; `VOLUME-SERVICE-0` and so on for a StatefulSet.",
+    ),
   className: text("the name of a StorageClass", "local-path", dnsName, 253)
     .optional()
     .register(aliases, { names: ["storageClassName"] })
@@ -193,6 +198,8 @@ const volume = mapping({
     say("storageGiB", "an integer from 1 to 65536; set it, for example to 10, or add a source, such as emptyDir: {}");
   if (source !== undefined && value.storageGiB !== undefined)
     say("storageGiB", `absent, as the volume comes from ${source}; remove one of them`);
+  if (source !== undefined && value.claimName !== undefined)
+    say("claimName", `absent, as the volume comes from ${source}; remove one of them`);
   if (given.length > 1) say(given[1] ?? "", `the only source, but ${source ?? ""} is set too; remove one of them`);
 });
 

@@ -48,6 +48,9 @@ function explain(line: string, object: KubeObject): string {
   const field = /^\[?([\w.[\]"/-]+):/.exec(said)?.[1] ?? "a field";
   const { namespace } = object.metadata;
   const remove = `kubectl delete ${object.kind.toLowerCase()} ${object.metadata.name}${namespace === undefined ? "" : ` -n ${namespace}`}`;
+  // Deleting it with its dependents can delete its claims, and a new name gives it empty ones.
+  if (object.kind === "StatefulSet" && "volumeClaimTemplates" in (object["spec"] as object))
+    return `${field} is immutable; delete it without its claims (${remove} --cascade=orphan), then its pods, and run up again`;
   return `${field} is immutable; rename the object, or delete it first (${remove}) and run up again`;
 }
 

@@ -2,6 +2,9 @@ import { existsSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Config } from "../../config/parse.ts";
+import { knownImages } from "../../config/read-known-images.ts";
+import { dataChanges } from "../../plan/workloads/index.ts";
+import { refuseChanges, refusedOf } from "../inventory/data-guards.ts";
 import { loadStack, workspace } from "../stack/load-stack.ts";
 import { type Options, readOptions } from "../options/options.ts";
 import { runProcess } from "../../machine/process.ts";
@@ -22,7 +25,8 @@ const differs = 2;
 /**
  * `npm run diff`: the changes in a stack's rendered objects since a Git revision, as Markdown for a pull request.
  * Needs no cluster, Docker or credentials, and shows no secrets.
- * Exit codes: 0 if the comparison succeeded, 1 if it failed; with --exit-code, 2 if there is a difference.
+ * Exit codes: 0 if the comparison succeeded, 1 if it failed; with --exit-code, 2 if there is a difference;
+ * 3 if a change of volumes is refused.
  */
 export async function diff(argv: string[]): Promise<number> {
   const options = readOptions("diff", argv);
@@ -38,7 +42,14 @@ export async function diff(argv: string[]): Promise<number> {
       headDir === undefined ? await renderHead(options, join(folder, "head")) : readRendered(headDir, "--head-dir");
     const changes = compareRenders(before.render, head);
     const images = [...before.builds, ...imageFacts(before.render, head)];
+    const data = dataChanges({
+      before: [...before.render.objects.values()],
+      after: [...head.objects.values()],
+      services: Object.keys(config.services),
+      known: knownImages(),
+    });
     const report = {
+      data,
       stack: options.stack,
       base: before.name,
       head: headDir === undefined ? await headName() : `the render in ${headDir}`,
@@ -53,6 +64,7 @@ export async function diff(argv: string[]): Promise<number> {
     const text = diffMarkdown(report);
     if (options.out === undefined) say(text.trimEnd());
     else writeFileSync(options.out, text);
+    refuseChanges(refusedOf(data, options["allow-empty-volumes"] ?? false));
     const same = changes.length === 0 && images.length === 0 && before.controlPlane.summary === undefined;
     return options.exitCode === true && !same ? differs : 0;
   });

@@ -1,4 +1,8 @@
+import { existsSync } from "node:fs";
 import { basename, join } from "node:path";
+import type { KubectlTarget } from "../cluster/kubectl.ts";
+import { renderObjects } from "../program/render-program.ts";
+import type { Guarded } from "../pulumi/pulumi-guards.ts";
 import { chooseEngine, describeEngine, type EngineChoice } from "../options/choose-engine.ts";
 import type { PushedImage } from "../images/image.ts";
 import type { Session } from "../program/session.ts";
@@ -73,6 +77,7 @@ export async function openSession(
     timeoutSeconds: options.timeoutSeconds,
     existing: options.existing,
     targets: options.targets ?? [],
+    allowsEmpty: options["allow-empty-volumes"],
     loadsInto: options.loadsInto,
     ownHosts: checked.controlPlane.mode === "kubeadm" && checked.controlPlane.local,
     pushed: (image) => attachDocuments(image, log),
@@ -131,8 +136,29 @@ export async function openCli(
     session: async () => ({ ...(await openSession(options, log, "available")), leaveOut: () => undefined }),
     pushed: (image) => attachDocuments(image, log),
     sshKey: () => personalKey(options),
+    guard: (access) => guardWithCli(options, access, log),
     log,
   });
+}
+
+async function guardWithCli(
+  options: Options,
+  inState: KubectlTarget | undefined,
+  log: Log,
+): Promise<Guarded | undefined> {
+  const [{ guardStack }, { accessOf }] = await Promise.all([
+    import("../pulumi/pulumi-guards.ts"),
+    import("../cluster/stack-cluster.ts"),
+  ]);
+  const config = loadStack(options.stack, stackOptions(options));
+  const access = inState ?? accessOf(config, options.stack);
+  const isOwn = config.controlPlane.mode === "kubeadm";
+  // Hosts that are not a cluster yet have no data.
+  if (isOwn && !existsSync(access.kubeconfig ?? "")) return undefined;
+  const session = await openSession(options, log, "available");
+  const values = readStack(workspace, { ...stackOptions(options), secrets: "placeholder" });
+  const desired = await renderObjects({ ...session, config: values, log: () => undefined });
+  return guardStack(session, { access, isOwn }, desired);
 }
 
 async function personalKey({ stack, configFile, context }: Options): Promise<string | undefined> {

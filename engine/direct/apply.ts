@@ -2,6 +2,7 @@ import { pause } from "../../machine/process.ts";
 import { handOver, isPulumiManaged, replaceAll } from "../inventory/adopt.ts";
 import { count } from "../../plan/texts/index.ts";
 import type { ChangePlan, ObjectChange } from "./changes.ts";
+import { stopReplaced } from "../inventory/data-guards.ts";
 import type { StackHome } from "../inventory/stack-home.ts";
 import { type InventoryEntry, inventoryObject, sameInventory, unionOf } from "../inventory/inventory.ts";
 import { keepClaims } from "../inventory/keep-claims.ts";
@@ -87,6 +88,7 @@ export async function carryOut(
   const removals = deletions(plan.removals);
   const [scalers, others] = [removals.filter(isAutoscaler), removals.filter((entry) => !isAutoscaler(entry))];
   await removeAll(scalers, settings);
+  await stopReplaced(plan.replaced ?? [], settings);
   for (const [index, wave] of waves.entries()) {
     mayGoOn();
     const work = wave.objects

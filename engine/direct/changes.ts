@@ -1,9 +1,11 @@
 import { findByLabel, isApplied, isPulumiManaged, withoutPulumiFields } from "../inventory/adopt.ts";
 import { deliveredBy, DeliveredError, deliveryFix } from "../inventory/delivered.ts";
+import { guardData } from "../inventory/data-guards.ts";
 import { refuseForeign } from "../inventory/foreign.ts";
 import { isOurs, type StackHome } from "../inventory/stack-home.ts";
 import { planRemovals, type Removal } from "../inventory/removals.ts";
 import { mapValues, valueAt } from "../../plan/texts/index.ts";
+import { isServing } from "../../plan/workloads/index.ts";
 import { chooseTargets } from "./choose-targets.ts";
 import { diffObjects, type FieldChange } from "../program/object-diff.ts";
 import { keepLive, parsePath, showPath } from "../program/field-path.ts";
@@ -59,6 +61,8 @@ export interface ChangePlan {
   readonly inventory: Inventory | undefined;
   /** Selected objects, or the inventory, that are terminating. They count as deleted, and are re-created once they are gone. */
   readonly leaving: readonly ObjectIdentity[];
+  /** Removed workloads that must stop before others get their claims. @default none */
+  readonly replaced?: readonly KubeObject[];
 }
 
 /**
@@ -66,7 +70,8 @@ export interface ChangePlan {
  *
  * @param targets objects to change. @default the whole stack
  * @param same objects that are known to be unchanged. @default every object is compared with the cluster
- * @throws with the objects that the API server rejects
+ * @param allowsEmpty whether a workload may start without the data that it has now
+ * @throws with the objects that the API server rejects, or the changes of volumes that are refused
  */
 export async function planChanges(
   kubectl: Kubectl,
@@ -74,6 +79,7 @@ export async function planChanges(
   program: readonly Wave[],
   targets: readonly Target[] = [],
   same?: KnownSame,
+  allowsEmpty = false,
 ): Promise<ChangePlan> {
   const inProgram = program.flatMap((wave) => wave.objects);
   const inventoryAt = inventoryIdentity(home.name);
@@ -100,7 +106,17 @@ export async function planChanges(
     .map((desired) => candidateOf(desired, live.find(identityOf(desired.object))));
   const isGone = (candidate: Candidate) => candidate.live === undefined && ended.has(candidate.desired.key);
   const candidates = all.filter((candidate) => !isGone(candidate));
-  refuseForeign(candidates, home, inventory);
+  const left = withoutThose(known.filter(isServing), entriesOf(program));
+  const existing = [...found, ...(left.length === 0 ? [] : await kubectl.get(left))];
+  const before = existing.filter((one) => !leaving.includes(one) && isOurs(one.metadata.labels, home));
+  // Before the dry run, whose errors for the same changes name no way out.
+  const guarded = { before, desired: inProgram, allowsEmpty, hasTargets: chosen !== undefined };
+  const { replaced, adopted } = await guardData(kubectl, guarded);
+  refuseForeign(
+    candidates.filter(({ desired }) => !adopted.includes(desired)),
+    home,
+    inventory,
+  );
   const namespaces = namespacesAmong(inProgram.filter(isThere));
   const asked = candidates.filter(({ live, trial }) => live === undefined || same?.has({ live, trial }) !== true);
   const outcomes = await tryHandOver(kubectl, asked, await tryOut(kubectl, asked, namespaces));
@@ -121,7 +137,7 @@ export async function planChanges(
   const remembered = chosen === undefined ? [] : withoutThose(known, deleted);
   const wanted = new Set([...all.map(({ desired }) => desired.key), keyOf(inventoryAt)]);
   const awaited = leaving.map(identityOf).filter((identity) => wanted.has(keyOf(identity)));
-  return { waves, changes, removals, remembered, inventory, leaving: awaited };
+  return { waves, changes, removals, remembered, inventory, leaving: awaited, replaced };
 }
 
 /** Not even a hash of a secret is stored: a human-chosen value could be guessed from it. */

@@ -38,7 +38,7 @@ async function planOf(
   if (cluster !== undefined) {
     const kubectl = await openCluster(session, cluster);
     const home = await findHome(kubectl, claimOf(session), objects);
-    const plan = await planChanges(kubectl, home, program, targets, knownSame(session, home));
+    const plan = await planChanges(kubectl, home, program, targets, knownSame(session, home), session.allowsEmpty);
     return { plan, losses: await findLosses(kubectl, plan) };
   }
   if (objects.length > 0) session.log("the cluster does not exist yet, so all of its objects are new");

@@ -58,7 +58,14 @@ async function applyObjects(
 ): Promise<void> {
   const { log, timeoutSeconds, targets = [], agree, recent, applied } = session;
   const counts = recent !== undefined && (await recent.stillCounts(kubectl, inventoryIdentity(home.name)));
-  const plan = await planChanges(counts ? recent : kubectl, home, evaluation.waves, targets, knownSame(session, home));
+  const plan = await planChanges(
+    counts ? recent : kubectl,
+    home,
+    evaluation.waves,
+    targets,
+    knownSame(session, home),
+    session.allowsEmpty,
+  );
   // The outputs describe the whole stack, and only the selected part matches the program.
   const outputs = targets.length > 0 && plan.inventory !== undefined ? plan.inventory.outputs : made;
   for (const line of objectLines(plan)) log(line);

@@ -58,7 +58,7 @@ async function see(session: Session): Promise<Sight> {
   if (cluster === undefined) return { losses: [] };
   const recent = ahead ?? new RecentAnswers(await kubectlSettings(session, cluster));
   const home = await findHome(recent, claimOf(session), objects);
-  const plan = await planChanges(recent, home, waves, targets, knownSame(session, home));
+  const plan = await planChanges(recent, home, waves, targets, knownSame(session, home), session.allowsEmpty);
   const outputs = showOutput(evaluation.outputs) as UpResult["outputs"];
   const settled =
     targets.length === 0 && isSettled(evaluation, plan, unchangedInventory(home, plan, outputs))

@@ -10,7 +10,7 @@ import {
   untouchedExitCode,
   volumeFillScript,
 } from "../../plan/platform/index.ts";
-import { workloadNames } from "../../plan/workload/index.ts";
+import { sharedClaimOf } from "../../plan/workload/index.ts";
 import { pause } from "../../machine/process.ts";
 import type { Kubectl } from "../cluster/kubectl.ts";
 import { getMany, getOne } from "../cluster/read-objects.ts";
@@ -115,7 +115,8 @@ function claimOf(
     const known = names.length === 0 ? "it has none" : `it has ${names.join(", ")}`;
     throw new Error(`${name} has no volume ${volume} with a claim; ${known}`);
   }
-  if (service.kind !== "StatefulSet") return { claim: workloadNames(name).claim(volume), mountPath: own.mountPath };
+  const claim = sharedClaimOf(name, service.kind, volume, own);
+  if (claim !== undefined) return { claim, mountPath: own.mountPath };
   if ((service.replicas ?? 1) > 1 || service.autoscale !== undefined)
     throw new Error(
       `${name}/${volume} has one claim for each pod of a StatefulSet; set replicas: 1, then copy the files`,

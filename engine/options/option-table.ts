@@ -147,6 +147,10 @@ export const optionTable = {
       "control-plane": "confirm a lost failure tolerance, deleted claims and permanent data loss without a prompt",
     },
   },
+  "allow-empty-volumes": {
+    type: "boolean",
+    help: "allow a change after which a service starts with an empty volume instead of its data",
+  },
   target: {
     type: "string",
     short: "t",

@@ -52,6 +52,8 @@ export interface Session {
   readonly targets?: readonly Target[];
   /** Prompts before an `up` that permanently deletes data; throws if the user declines. @default no prompt */
   readonly agree?: ((losses: readonly DataLoss[]) => Promise<void>) | undefined;
+  /** `--allow-empty-volumes`. @default false */
+  readonly allowsEmpty?: boolean | undefined;
   /** Cluster reads cached by `lookAhead`. @default an `up` reads everything */
   readonly recent?: RecentAnswers | undefined;
   /** Receives resources that only the Pulumi CLI can create, during a preview. @default such a program is rejected */

@@ -63,6 +63,7 @@ export async function openPulumi(asked: PulumiSettings): Promise<Pulumi> {
     up: async (targets = []) => upWith(onStack, settings, await targetFlags(targets, session)),
     preview: async (json, targets = []) => {
       try {
+        await settings.guard?.(keepKubeconfig(readPulumiState(await exportState(onStack, "--show-secrets")), settings));
         await show(["preview", ...(json ? ["--json"] : []), ...(await targetFlags(targets, session))]);
       } finally {
         close();
@@ -95,6 +96,7 @@ async function upWith(
 ): Promise<Readonly<Record<string, unknown>>> {
   const exported = await exportState(onStack, "--show-secrets");
   const state = readPulumiState(exported);
+  const guarded = await settings.guard?.(keepKubeconfig(state, settings));
   const key = await settings.sshKey?.();
   const rekeyed = key === undefined ? undefined : withSshKey(exported, key);
   if (rekeyed !== undefined) await importState(onStack, rekeyed, settings);
@@ -110,9 +112,10 @@ async function upWith(
   // An expired kubeconfig cannot refresh anything: a host step first reads the new one.
   const refreshesLater = isStale && inventory === undefined;
   const flags = [...targets, ...(isStale && !refreshesLater ? ["--refresh"] : [])];
-  const env = takesOver ? adopt : {};
+  const env = takesOver || guarded?.adopts === true ? adopt : {};
   await askOfLosses((args) => onStack(args, { env }), flags, state, settings);
   if (takesOver) await takeFields(takenFrom, settings);
+  await guarded?.stopReplaced();
   const goBack = await rememberGood(state, settings);
   const change = ["up", "--yes", "--skip-preview"];
   const up = await onStack([...change, ...flags], { inherit: true, env });

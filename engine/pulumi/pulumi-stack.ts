@@ -2,6 +2,8 @@ import { rmSync } from "node:fs";
 import { parseJson } from "../../plan/texts/index.ts";
 import type { PushedImage } from "../images/image.ts";
 import type { DataLoss } from "../inventory/data-loss.ts";
+import type { KubectlTarget } from "../cluster/kubectl.ts";
+import type { Guarded } from "./pulumi-guards.ts";
 import type { Session } from "../program/session.ts";
 import type { Workspace } from "../../machine/files.ts";
 import { lastLines, type ProcessOptions, type ProcessResult, runProcess } from "../../machine/process.ts";
@@ -25,6 +27,12 @@ export interface PulumiSettings {
   readonly pushed?: (image: PushedImage) => Promise<void>;
   /** Prompts before an `up` that permanently deletes data; throws if the user declines. @default no prompt */
   readonly agree?: ((losses: readonly DataLoss[]) => Promise<void>) | undefined;
+  /**
+   * Checks before a preview or an `up` that every workload keeps its data; throws if not. @default no check
+   *
+   * @param access the cluster in the state; undefined if the state has none
+   */
+  readonly guard?: (access: KubectlTarget | undefined) => Promise<Guarded | undefined>;
   readonly log: (line: string) => void;
   /** Set for the CLI and its providers. @default nothing */
   readonly env?: Readonly<Record<string, string>>;

@@ -1,5 +1,5 @@
 import { showChange } from "../program/object-diff.ts";
-import { count } from "../../plan/texts/index.ts";
+import { count, formatProblem, type Problem } from "../../plan/texts/index.ts";
 import { type RenderedChange, type Risk, risks } from "./compare.ts";
 import type { Fact } from "./topics.ts";
 
@@ -10,6 +10,8 @@ export interface DiffReport {
   readonly base: string;
   readonly head: string;
   readonly changes: readonly RenderedChange[];
+  /** Changes after which a workload does not have its data. @default none */
+  readonly data?: readonly Problem[];
   readonly images: readonly Fact[];
   readonly routes: readonly Fact[];
   readonly policies: readonly Fact[];
@@ -113,7 +115,9 @@ function topicsOf(report: DiffReport): string[] {
     ...problems.map((problem) => `- refused by \`up\`: ${plain(problem)}`),
     ...(details === undefined ? [] : ["", fold("the control plane, step by step", details)]),
   ].join("\n");
+  const data = (report.data ?? []).map((problem) => `- ${plain(formatProblem(problem))}`);
   return [
+    ...(data.length === 0 ? [] : [["**Volumes: refused by `up`**", ...data].join("\n")]),
     ...(controlPlane === "" ? [] : [controlPlane]),
     ...facts("Images", report.images),
     ...facts("Routes and their weights", report.routes),

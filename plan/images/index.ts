@@ -1,3 +1,4 @@
+export { databaseServer, type DatabaseServer, isInDirectory, mountHolding } from "./database-server.ts";
 export { type Database, type DatabaseEngine, databaseOf } from "./databases.ts";
 export * from "./image-names.ts";
 export {

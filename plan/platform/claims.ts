@@ -9,14 +9,14 @@ import {
   settingsOf,
   titleOf,
 } from "../parts/index.ts";
-import { scaleOf, type ScaleSettings, workloadNames } from "../workload/index.ts";
+import { scaleOf, type ScaleSettings, sharedClaimOf } from "../workload/index.ts";
 import type { ServiceKeys, Slice } from "../../config/schema/slice.ts";
 
 /** Settings of a stack that decide which PersistentVolumeClaims it has. */
 interface ClaimSources {
   readonly namespaces: Readonly<Record<Place, string>>;
   readonly services: Readonly<
-    Record<string, SecuredPods & ScaleSettings & Slice<ServiceKeys, "volumes?.*.className?">>
+    Record<string, SecuredPods & ScaleSettings & Slice<ServiceKeys, "volumes?.*.className?" | "volumes?.*.claimName?">>
   >;
   readonly monitoring: PartSettings<Replicated>;
 }
@@ -25,10 +25,9 @@ interface ClaimSources {
 export function classlessClaims({ namespaces, services, monitoring }: ClaimSources): ClasslessClaims[] {
   const ofServices = Object.entries(services).map(([name, service]) => {
     const volumes = Object.entries(service.volumes ?? {}).filter(([, { className }]) => className === undefined);
-    const names = volumes.flatMap(([volume]) =>
-      service.kind === "StatefulSet"
-        ? ofPods(volume, name, scaleOf(service)?.minReplicas)
-        : [workloadNames(name).claim(volume)],
+    const names = volumes.flatMap(
+      ([volume, one]) =>
+        sharedClaimOf(name, service.kind, volume, one) ?? ofPods(volume, name, scaleOf(service)?.minReplicas),
     );
     return { owner: name, claims: names.map((claim) => `${namespaces[placeOf(service)]}/${claim}`) };
   });

@@ -4,7 +4,7 @@ import type { ChartObject } from "../objects/index.ts";
 import { scaleOf, type TolerationSettings } from "../workload/index.ts";
 import type { ServiceKeys, Slice } from "../../config/schema/slice.ts";
 
-type BackedUpVolume = Slice<ServiceKeys["volumes"][string], "backup?" | "storageGiB?" | "className?">;
+type BackedUpVolume = Slice<ServiceKeys["volumes"][string], "backup?" | "storageGiB?" | "className?" | "claimName?">;
 
 /** Settings of a service that determine which of its volumes are backed up. */
 export interface BackedUpService
@@ -78,15 +78,21 @@ export function volumeBackups(services: Readonly<Record<string, BackedUpService>
   return Object.entries(services).flatMap(([service, settings]) => {
     const { nodeSelector = {}, tolerations = [] } = settings.placement ?? {};
     const { user, podSecurity } = settings;
+    const mountedBy = [{ kind: "statefulset", name: service }] as const;
     const shared = { place: placeOf(settings), nodeSelector, tolerations, user, podSecurity };
     return Object.entries(settings.volumes ?? {})
       .filter(([, { backup }]) => backup)
-      .flatMap(([volume, { storageGiB = 1, className }]) =>
-        (settings.kind === "StatefulSet"
+      .flatMap(([volume, { storageGiB = 1, className, claimName }]) =>
+        (settings.kind === "StatefulSet" && claimName === undefined
           ? Array.from({ length: scaleOf(settings)?.maxReplicas ?? 0 }, (_, ordinal) =>
               backupOf(service, volume, ordinal),
             )
-          : [backupOf(service, volume, undefined)]
+          : [
+              {
+                ...backupOf(service, volume, undefined, claimName),
+                ...(settings.kind === "StatefulSet" && { mountedBy }),
+              },
+            ]
         ).map((backup) => ({ ...backup, ...shared, storageGiB, className })),
       );
   });
@@ -107,10 +113,10 @@ export function claimBackup(claim: NamedClaim): NamedClaim & Pick<ClaimBackup, "
   return { ...claim, job, app };
 }
 
-function backupOf(service: string, volume: string, ordinal: number | undefined) {
+function backupOf(service: string, volume: string, ordinal: number | undefined, claim = `${service}-${volume}`) {
   if (ordinal === undefined)
     return {
-      ...claimBackup({ service, volume, ordinal, claim: `${service}-${volume}` }),
+      ...claimBackup({ service, volume, ordinal, claim }),
       beside: { app: service },
     };
   const pod = `${service}-${ordinal}`;

@@ -1,4 +1,5 @@
 export { type ApiRights, rightsRules } from "./api-rights.ts";
+export { databaseProblems, databaseWarnings } from "./database-checks.ts";
 export { environmentProblems, type GeneratedSecrets } from "./environment-checks.ts";
 export { serviceHints } from "./hints.ts";
 export { homeOf } from "./home.ts";
@@ -29,6 +30,7 @@ export { podSelector, slugOf, versionedName, type VersionSettings, workloadsOf }
 export { workloadProblems } from "./workload-checks.ts";
 export {
   planWorkload,
+  sharedClaimOf,
   podVolumeName,
   type VolumeSettings,
   workloadNames,

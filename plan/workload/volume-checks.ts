@@ -21,6 +21,7 @@ export function volumeProblems(name: string, service: CheckedVolumes, surroundin
   const key = `quorum:services.${name}`;
   return [
     ...kindProblems(key, service),
+    ...claimNameProblems(key, service),
     ...nameProblems(key, service),
     ...retainProblems(key, service, surroundings.retain),
     ...pathProblems(
@@ -47,6 +48,19 @@ function kindProblems(key: string, service: WorkloadSettings): Problem[] {
   if (autoscale !== undefined) return [{ key: `${key}.autoscale`, text: `is set, but ${shared}; ${fix}` }];
   const pods = scaleOf(service)?.minReplicas ?? 1;
   return pods === 1 ? [] : [{ key: `${key}.replicas`, text: `is ${pods}, but ${shared}; ${fix}` }];
+}
+
+function claimNameProblems(key: string, service: WorkloadSettings): Problem[] {
+  const pods = scaleOf(service)?.maxReplicas ?? 1;
+  if (service.kind !== "StatefulSet" || pods === 1) return [];
+  return Object.entries(service.volumes ?? {}).flatMap(([volume, { claimName }]) =>
+    claimName === undefined
+      ? []
+      : oneProblem(
+          `${key}.volumes.${volume}.claimName`,
+          `is "${claimName}", but each of the ${pods} pods of a StatefulSet needs its own claim; remove it, or use replicas: 1`,
+        ),
+  );
 }
 
 /**

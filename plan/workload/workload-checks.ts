@@ -13,7 +13,7 @@ import { callsWithoutPort, type ListeningService, portProblems } from "./port-ch
 import { hasOutsideService } from "./ports.ts";
 import { protocolProblems, type SpokenSettings } from "./protocol-checks.ts";
 import { volumeProblems } from "./volume-checks.ts";
-import { hasOneUser, workloadNames, type WorkloadSettings } from "./workload.ts";
+import { hasOneUser, sharedClaimOf, workloadNames, type WorkloadSettings } from "./workload.ts";
 
 /** Settings of a service that its own checks need. */
 export interface CheckedWorkload extends WorkloadSettings, EnvironmentSettings, SpokenSettings, ListeningService {
@@ -215,8 +215,8 @@ function derivedObjects(name: string, service: CheckedWorkload): string[] {
     ...(hasOutsideService(service) ? [`Service ${names.outside}`] : []),
     ...(has(secrets?.env) ? [`Secret ${names.secretEnv}`] : []),
     ...(has(secrets?.files) ? [`Secret ${names.secretFiles}`] : []),
-    ...(kind === "StatefulSet"
-      ? []
-      : Object.keys(volumes).map((volume) => `PersistentVolumeClaim ${names.claim(volume)}`)),
+    ...Object.entries(volumes).map(
+      ([volume, one]) => `PersistentVolumeClaim ${sharedClaimOf(name, kind, volume, one) ?? `${volume}-${name}-0`}`,
+    ),
   ];
 }

@@ -17,6 +17,8 @@ export interface VolumeSettings {
   readonly accessMode?: "ReadWriteOnce" | "ReadWriteMany" | "ReadWriteOncePod" | undefined;
   /** Whether it is mounted read-only. @default false */
   readonly readOnly?: boolean | undefined;
+  /** Name of the claim, which then keeps its data if other names change. @default derived from the workload and the volume */
+  readonly claimName?: string | undefined;
   /** StorageClass of the claim. @default the workload's, or else the cluster's */
   readonly className?: string | undefined;
   /** Whether it is retained when the service is deleted. @default true */
@@ -116,6 +118,16 @@ export function workloadNames(name: string) {
     configPath: `/etc/${name}`,
     secretsPath: `/etc/${name}-secrets`,
   };
+}
+
+/** The claim that all pods of a service use for a volume; undefined if each pod of a StatefulSet has its own. */
+export function sharedClaimOf(
+  service: string,
+  kind: WorkloadKind | undefined,
+  volume: string,
+  { claimName }: Pick<VolumeSettings, "claimName"> = {},
+): string | undefined {
+  return claimName ?? (kind === "StatefulSet" ? undefined : workloadNames(service).claim(volume));
 }
 
 /** Name of a volume within its pod; distinct from the volumes of config, secrets and /tmp. */

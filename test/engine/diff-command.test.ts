@@ -180,3 +180,26 @@ describe("npm run diff", () => {
     expect(readRendered(folder, "--head-dir").objects.size).toBe(0);
   });
 });
+
+test("a change that strands a volume is reported, and fails unless it is allowed", async () => {
+  const folder = temporaryFolder();
+  const db = { image: "postgres:18", volumes: { data: { mountPath: "/var/lib/postgresql", storageGiB: 1 } } };
+  const stackWith = (name: string) => {
+    const config = {
+      "quorum:platform": "shared",
+      "quorum:controlPlane": { mode: "existing", context: "none" },
+      "quorum:images": { registry: "registry.example.com", digests: "allowed" },
+      "quorum:services": { [name]: db },
+    };
+    writeFileSync(join(folder, `${name}.yaml`), JSON.stringify({ config }));
+    return ["--stack", "shop", "--config-file", join(folder, `${name}.yaml`)];
+  };
+  await quorum("render", ...stackWith("db"), "--out", join(folder, "base"));
+  const compare = ["diff", ...stackWith("postgres"), "--base-dir", join(folder, "base")];
+  const refused = await quorum(...compare);
+  expect(refused.code).toBe(3);
+  expect(refused.stderr).toContain("quorum:services.postgres.volumes.data would start with the new, empty claim");
+  const allowed = await quorum(...compare, "--allow-empty-volumes");
+  expect(allowed.code).toBe(0);
+  expect(allowed.stdout).toContain("set claimName: db-data");
+}, 240_000);

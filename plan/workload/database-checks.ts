@@ -1,0 +1,124 @@
+import {
+  databaseServer,
+  type DatabaseServer,
+  isInDirectory,
+  mountHolding,
+  parseImage,
+  postgresData,
+  postgresHome,
+} from "../images/index.ts";
+import { formatProblem, type Problem, textsIn } from "../texts/index.ts";
+import type { ServiceKeys, Slice } from "../../config/schema/slice.ts";
+import { scaleOf, type ScaleSettings } from "./scaling.ts";
+
+type Mapping = Readonly<Record<string, unknown>>;
+
+/** Settings of a service that determine where a database has its data. */
+interface CheckedDatabase extends ScaleSettings, Slice<ServiceKeys, "image" | "command?" | "args?" | "headless?"> {
+  readonly env: Mapping;
+  readonly envValueFrom: Mapping;
+  readonly envFrom: readonly unknown[];
+  readonly secrets: { readonly env: Mapping; readonly files: Mapping };
+  readonly config: Mapping;
+  readonly pod?: Mapping | undefined;
+  readonly container?: Mapping | undefined;
+  readonly volumes: Readonly<Record<string, { readonly mountPath: string }>>;
+  readonly mounts: Readonly<Record<string, { readonly mountPath: string; readonly source: Mapping }>>;
+}
+
+interface DatabaseSources {
+  readonly services: Readonly<Record<string, CheckedDatabase>>;
+  readonly images: { readonly builds: Mapping };
+  readonly patches: Mapping;
+}
+
+/** A mistake is only refused if no setting that the check cannot follow may be its remedy. */
+interface Mistake extends Problem {
+  readonly isCertain: boolean;
+}
+
+/** Services of known databases that would lose data. */
+export function databaseProblems(sources: DatabaseSources): Problem[] {
+  return mistakesOf(sources).flatMap(({ isCertain, ...problem }) => (isCertain ? [problem] : []));
+}
+
+/** Services of known databases that may lose data. */
+export function databaseWarnings(sources: DatabaseSources): string[] {
+  return mistakesOf(sources).flatMap((mistake) => (mistake.isCertain ? [] : [formatProblem(mistake)]));
+}
+
+function mistakesOf({ services, images, patches }: DatabaseSources): Mistake[] {
+  return Object.entries(services).flatMap(([name, service]) => {
+    const server = Object.hasOwn(images.builds, service.image) ? undefined : databaseServer(service);
+    if (server?.isCertain !== true) return [];
+    const key = `quorum:services.${name}`;
+    const { env, envValueFrom, envFrom, secrets, config, command, args, pod, container } = service;
+    const own = Object.entries(patches).filter(([target]) => target.includes(name) || target.includes("*"));
+    const elsewhere = [Object.keys({ ...envValueFrom, ...secrets.env }), config, pod, container, own];
+    const isOpaque = Object.keys(secrets.files).some((file) => /\.(conf|cnf|ya?ml)$/.test(file));
+    const mayMove =
+      isOpaque ||
+      (server.engine === "postgres" && envFrom.length > 0) ||
+      server.dataDirectory.includes("$(") ||
+      mentions(elsewhere, /pgdata|data_?dir|dbpath|volumeMounts|\b(args|command|envFrom|image)\b/i) ||
+      mentions([command, args], /^(-f$|--config|--defaults-)|config_file/);
+    const mayReplicate = isOpaque || mentions([env, command, args, elsewhere], replication);
+    return [
+      ...directoryMistakes(key, service, server, !mayMove),
+      ...(mayReplicate || service.headless === true ? [] : replicaMistakes(key, service)),
+      ...versionMistakes(key, service, server),
+    ];
+  });
+}
+
+const replication = /repl(?!icas\b)|wsrep|galera|primary|standby|server[-_]id|initContainers/i;
+
+function mentions(settings: unknown, pattern: RegExp): boolean {
+  return textsIn(settings).some(({ path, text }) => [...path, text].some((one) => pattern.test(one)));
+}
+
+function directoryMistakes(
+  key: string,
+  { image, volumes, mounts }: CheckedDatabase,
+  server: DatabaseServer,
+  isCertain: boolean,
+): Mistake[] {
+  const { dataDirectory, imageVolume = dataDirectory } = server;
+  const all = Object.values({ ...volumes, ...mounts });
+  // Without a version, either of PostgreSQL's two mount paths may be right.
+  const mayFit = dataDirectory === postgresHome && all.some(({ mountPath }) => mountPath === postgresData);
+  if (mountHolding(server, all) !== undefined || (server.major === undefined && mayFit)) return [];
+  const existing = Object.entries(mounts).filter(([, { source }]) => "persistentVolumeClaim" in source);
+  const claims = [...Object.entries(volumes), ...existing];
+  const [name, claim] = claims.find(([, { mountPath }]) => isInDirectory(dataDirectory, mountPath)) ?? claims[0] ?? [];
+  const path = isInDirectory(dataDirectory, imageVolume) ? imageVolume : dataDirectory;
+  if (claim === undefined) {
+    const text = `has no volume for ${dataDirectory}, so ${image} loses its data at each restart; add data: { mountPath: ${path}, storageGiB: 10 }, or emptyDir: {} instead of storageGiB if the data are disposable`;
+    return [{ key: `${key}.volumes`, text, isCertain: false }];
+  }
+  const { mountPath } = claim;
+  // A directory below the mount: PostgreSQL rejects one that contains lost+found.
+  const fix =
+    server.engine === "postgres" && (path === postgresData || isInDirectory(mountPath, postgresData))
+      ? `set env: { PGDATA: ${mountPath}/pgdata }`
+      : `set it to ${path}`;
+  const text = `is "${mountPath}", but ${image} keeps its data in ${dataDirectory}, which is on no volume, so each restart deletes them; ${fix}. If it is running, dump first: up then needs --allow-empty-volumes`;
+  return [{ key: `${key}.volumes.${name ?? ""}.mountPath`, text, isCertain }];
+}
+
+function replicaMistakes(key: string, service: CheckedDatabase): Mistake[] {
+  const pods = scaleOf(service)?.maxReplicas ?? 1;
+  if (pods === 1) return [];
+  const [field, value] = service.autoscale === undefined ? ["replicas", pods] : ["autoscale", "set"];
+  const text = `is ${value}, but the pods of ${service.image} do not replicate: they are independent databases, and each connection reaches any of them; use replicas: 1, which deletes no volume, or headless: true if clients choose a pod by its name`;
+  // The checks of volumes reject a Deployment whose pods would share a claim.
+  const isCertain = service.kind === "StatefulSet" && Object.keys(service.volumes).length > 0;
+  return [{ key: `${key}.${field}`, text, isCertain }];
+}
+
+function versionMistakes(key: string, { image, volumes }: CheckedDatabase, { major }: DatabaseServer): Mistake[] {
+  if (major !== undefined || Object.keys(volumes).length === 0) return [];
+  const has = parseImage(image)?.tag === undefined ? "it has no tag" : "its tag has no major version";
+  const text = `is "${image}", but ${has}, so an update can bring a server that does not open the data; set the tag of the version that runs now`;
+  return [{ key: `${key}.image`, text, isCertain: false }];
+}

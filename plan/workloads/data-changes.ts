@@ -1,0 +1,202 @@
+import { databaseOf, type KnownImages, parseImage, postgresHome } from "../images/index.ts";
+import type { ChartObject } from "../objects/index.ts";
+import { list, type Problem, valueAt } from "../texts/index.ts";
+import { podVolumeName } from "../workload/index.ts";
+import { type ClaimMount, type ClaimUser, claimUsers } from "./claim-users.ts";
+
+/** A change after which a workload would not have its data. */
+export interface DataChange extends Problem {
+  /** Whether the workload starts without data, which a user may want; otherwise its server cannot open them. */
+  readonly startsEmpty: boolean;
+}
+
+export interface DataComparison {
+  /** The stack's objects as they are, and as they would be; only workloads count. */
+  readonly before: readonly ChartObject[];
+  readonly after: readonly ChartObject[];
+  /** Names of the services in the stack file, for the keys in messages. */
+  readonly services: readonly string[];
+  readonly known: KnownImages;
+  /** The claims that have a volume, as `namespace/name`. @default those that `before` uses */
+  readonly bound?: ReadonlySet<string> | undefined;
+}
+
+/** Annotation of a workload: the major version that may open its data, after or for an upgrade in place. */
+const dataVersion = "quorum.dev/data-version";
+const upgradePage = "docs/databases.md#upgrade-to-a-new-major-version";
+const flag = "--allow-empty-volumes";
+
+const idsOf = ({ workload }: ClaimUser, mounts: readonly ClaimMount[]): string[] =>
+  mounts.flatMap(({ claims }) => claims.map((name) => `${workload.metadata.namespace ?? ""}/${name}`));
+const allIds = (user: ClaimUser): string[] => idsOf(user, user.mounts);
+const titleOf = ({ kind, metadata }: ChartObject): string => `${kind} ${metadata.namespace ?? ""}/${metadata.name}`;
+
+/** The claims of these workloads, as `namespace/name`. */
+export const usedClaims = (objects: readonly ChartObject[]): string[] => [
+  ...new Set(claimUsers(objects, {}).flatMap(allIds)),
+];
+
+/**
+ * Workloads that are removed while a new one gets their claim. They must stop first: ReadWriteOnce does not keep two pods of one node
+ * apart, and two servers corrupt a data directory.
+ */
+export function replacedWorkloads<One extends ChartObject>(
+  before: readonly One[],
+  after: readonly ChartObject[],
+): One[] {
+  const [old, kept] = [new Set(before.map(titleOf)), new Set(after.map(titleOf))];
+  const taken = new Set(usedClaims(after.filter((one) => !old.has(titleOf(one)))));
+  return before.filter((one) => !kept.has(titleOf(one)) && usedClaims([one]).some((id) => taken.has(id)));
+}
+
+/** The changes that would leave a workload without its data, each with the way out. */
+export function dataChanges({ before, after, services, known, bound }: DataComparison): DataChange[] {
+  const [old, next] = [claimUsers(before, known), claimUsers(after, known)];
+  const full = bound ?? new Set(old.flatMap(allIds));
+  const changes = old.flatMap((from) => {
+    if (!allIds(from).some((id) => full.has(id))) return [];
+    return successorsOf(from, old, next).flatMap((to) => {
+      const pair = { from, to, full, isService: services.includes(to.workload.metadata.name) };
+      const stranded = strandedClaims(pair);
+      return stranded.length > 0 ? stranded : [majorChange(pair) ?? movedDirectory(pair) ?? []].flat();
+    });
+  });
+  return [...new Map(changes.map((change) => [`${change.key} ${change.text}`, change])).values()];
+}
+
+/** The containers that do the work of this one afterwards. Objects do not say that one is a renamed other, so similarity decides. */
+function successorsOf(from: ClaimUser, old: readonly ClaimUser[], next: readonly ClaimUser[]): ClaimUser[] {
+  const same = next.filter(({ workload }) => titleOf(workload) === titleOf(from.workload));
+  const titles = new Set(old.map(({ workload }) => titleOf(workload)));
+  const added = next.filter(({ workload }) => !titles.has(titleOf(workload)));
+  const repositoryOf = ({ image }: ClaimUser) => parseImage(image)?.repository.split("/").at(-1);
+  const hasName = (to: ClaimUser) => to.workload.metadata.name === from.workload.metadata.name;
+  const signs: readonly ((to: ClaimUser) => boolean)[] = [
+    (to) => hasName(to) && to.container === from.container,
+    (to) => allIds(to).some((id) => allIds(from).includes(id)),
+    (to) => to.mounts.length > 0 && hasName(to),
+    (to) => to.database?.isCertain === true && to.database.engine === from.database?.engine,
+    (to) => to.mounts.some(({ mountPath }) => from.mounts.some((one) => one.mountPath === mountPath)),
+    (to) => to.mounts.length > 0 && repositoryOf(to) !== undefined && repositoryOf(to) === repositoryOf(from),
+  ];
+  const candidates = same.length > 0 ? same : added;
+  return signs.map((sign) => candidates.filter(sign)).find((found) => found.length > 0) ?? [];
+}
+
+interface Pair {
+  readonly from: ClaimUser;
+  readonly to: ClaimUser;
+  readonly full: ReadonlySet<string>;
+  readonly isService: boolean;
+}
+
+function keyOf({ to, isService }: Pair, field = ""): string {
+  return isService ? `quorum:services.${to.workload.metadata.name}${field}` : titleOf(to.workload);
+}
+
+/** A volume's name in the stack file. */
+export const volumeNameOf = ({ volume, isTemplate }: ClaimMount): string =>
+  isTemplate ? volume : volume.slice(podVolumeName("").length);
+
+function strandedClaims(pair: Pair): DataChange[] {
+  const { from, to, full } = pair;
+  const unused = from.mounts.filter((mount) => {
+    const ids = idsOf(from, [mount]);
+    return ids.some((id) => full.has(id)) && !ids.some((id) => allIds(to).includes(id));
+  });
+  const empty = to.mounts.filter((mount) => !idsOf(to, [mount]).some((id) => full.has(id)));
+  return unused.flatMap((old, index) => {
+    const mount = empty.find(({ mountPath }) => mountPath === old.mountPath) ?? empty[index];
+    if (mount === undefined) return [];
+    const [left, made] = [list(idsOf(from, [old])), list(idsOf(to, [mount]))];
+    const text = `would start with the new, empty claim ${made}, but the data are in ${left}; ${keepingFix(pair, old, mount)}`;
+    return [{ key: keyOf(pair, `.volumes.${volumeNameOf(mount)}`), text, startsEmpty: true }];
+  });
+}
+
+function keepingFix(pair: Pair, old: ClaimMount, mount: ClaimMount): string {
+  const { from, to, isService } = pair;
+  if (isNewMajor(pair)) return `that is right for a new major version: back up, and add ${flag} (${upgradePage})`;
+  const restore = `back up, add ${flag}, and restore (docs/databases.md#changes-that-are-refused)`;
+  if (from.workload.metadata.namespace !== to.workload.metadata.namespace)
+    return `a claim cannot change its namespace: undo the change, or ${restore}`;
+  if (!isService) return `keep the claim's name, or add ${flag} if you want an empty volume`;
+  if (old.claims.length > 1 || mount.claims.length > 1)
+    return `the claims of several pods cannot be renamed: undo the change, or ${restore}`;
+  if (old.isTemplate && titleOf(from.workload) === titleOf(to.workload))
+    return `the volumes of a StatefulSet cannot be renamed: undo the change, or ${restore}`;
+  return `set claimName: ${old.claims.join()} to keep them, or add ${flag} if you want an empty volume`;
+}
+
+/** The tags `latest` and `alpine` have at least these versions. */
+const newestMajors = { postgres: 18, mysql: 9, mariadb: 12, mongodb: 8 } as const;
+
+function isNewMajor({ from: { database: old }, to: { database, image } }: Pair): boolean {
+  if (old === undefined || database === undefined) return false;
+  if (old.engine !== database.engine) return true;
+  if (old.major === undefined) return false;
+  if (database.major !== undefined) return database.major !== old.major;
+  return ["latest", "alpine"].includes(parseImage(image)?.tag ?? "") && old.major < newestMajors[old.engine];
+}
+
+/** A directory's path on its claim. */
+function pathOnClaim({ data }: ClaimUser): string | undefined {
+  const { directory = "", mount } = data ?? {};
+  return (
+    mount && `/${mount.subPath}/${directory.slice(mount.mountPath.length)}`.replace(/\/+/g, "/").replace(/(.)\/$/, "$1")
+  );
+}
+
+function isConfirmed({ to: { workload, database } }: Pair): boolean {
+  const confirmed = workload.metadata.annotations?.[dataVersion];
+  return database?.major !== undefined && confirmed === String(database.major);
+}
+
+function majorChange(pair: Pair): DataChange | undefined {
+  const { from, to } = pair;
+  const mount = from.data?.mount;
+  if (mount === undefined || !isNewMajor(pair) || isConfirmed(pair)) return undefined;
+  // The old claim may stay mounted beside a new one that has the data directory.
+  if (!idsOf(to, to.data?.mount ? [to.data.mount] : to.mounts).some((id) => idsOf(from, [mount]).includes(id)))
+    return undefined;
+  const major = to.database?.major;
+  // The way back from a version that has never started.
+  const isDown =
+    valueAt(from.workload, ["status"]) !== undefined && !valueAt(from.workload, ["status", "readyReplicas"]);
+  if (isDown && (major ?? Infinity) < (from.database?.major ?? 0) && pathOnClaim(from) === pathOnClaim(to))
+    return undefined;
+  const [old, image] = [from, to].map((user) => user.image.replace(/@.*/, ""));
+  const inPlace =
+    major === undefined
+      ? ""
+      : `. If this server can open them, as after pg_upgrade, set annotations: { ${dataVersion}: "${major}" }`;
+  const text = `would run ${image}, but the data in ${list(idsOf(from, [mount]))} are those of ${old}; keep that major version, or load a dump into a new volume (${upgradePage})${inPlace}`;
+  return { key: keyOf(pair, ".image"), text, startsEmpty: false };
+}
+
+const hasUnknownDirectory = ({ data }: ClaimUser): boolean => data?.directory === postgresHome;
+const hasOwnDirectory = ({ image, data }: ClaimUser): boolean => data?.directory !== databaseOf(image)?.dataDirectory;
+
+function movedDirectory(pair: Pair): DataChange | undefined {
+  const { from, to, full } = pair;
+  if (from.data === undefined || to.data === undefined || (isNewMajor(pair) && isConfirmed(pair))) return undefined;
+  const [old, mount] = [from.data.mount, to.data.mount];
+  const place = `would start with an empty ${to.data.directory}`;
+  const key = keyOf(pair, ".volumes");
+  if (old === undefined) {
+    const isCertain = from.database?.isCertain === true && from.database.major !== undefined;
+    if (!isCertain || mount === undefined) return undefined;
+    const text = `${place}: its data are in the running container, on no claim, and are deleted with it; dump first, add ${flag}, and load the dump`;
+    return { key, text, startsEmpty: true };
+  }
+  const isSameClaim = mount !== undefined && idsOf(to, [mount]).some((id) => idsOf(from, [old]).includes(id));
+  // Another claim with data is the way back from an upgrade.
+  if (!isSameClaim && mount !== undefined && idsOf(to, [mount]).some((id) => full.has(id))) return undefined;
+  if (isSameClaim && pathOnClaim(from) === pathOnClaim(to)) return undefined;
+  const isSameMount = to.mounts.some((one) => one.mountPath === old.mountPath && one.claims[0] === old.claims[0]);
+  // Without a version in one of the tags, the directory below PostgreSQL's mount is unknown.
+  if (isSameMount && [from, to].some(hasUnknownDirectory) && ![from, to].some(hasOwnDirectory)) return undefined;
+  const variable = from.database?.engine === "postgres" ? " and PGDATA" : "";
+  const text = `${place}, but the data are in ${pathOnClaim(from) ?? ""} of the claim ${list(idsOf(from, [old]))}; keep the mount at ${old.mountPath}${variable} unchanged, or add ${flag} if you have moved the files or want an empty directory`;
+  return { key, text, startsEmpty: true };
+}
