@@ -2,7 +2,7 @@
 # Three hosts behind one endpoint, with everything redundant. The names and addresses are reserved for documentation:
 # replace them with your own.
 config:
-  quorum:edition: 2
+  quorum:edition: 3
   quorum:images:
     registry: registry.example.com
     # Pods in the apps namespace must pin the tested image by digest, as a tag can move.

@@ -5,8 +5,10 @@ import { hostKeyWarnings } from "./plan/control-plane/layout/index.ts";
 import { policyEnforcerWarnings, safeguardWarnings } from "./plan/platform/index.ts";
 import { formatProblem } from "./plan/texts/index.ts";
 import { trafficWarnings } from "./plan/mesh/routes/index.ts";
+import { alertSilence, backupSilence } from "./plan/monitoring/rules/index.ts";
 import { admissionWarnings } from "./plan/security/index.ts";
 import { serviceHints, workloadWarnings } from "./plan/workload/index.ts";
+import { ignoredReplicaWarnings } from "./plan/workloads/index.ts";
 import { ignoredAnnotationWarnings, ingressHints } from "./plan/ingress/index.ts";
 import { assignUsers } from "./components/platform/assigned-users.ts";
 import { labelObjects } from "./components/platform/managed-labels.ts";
@@ -38,7 +40,9 @@ const config = await withAdditions(await loadWithRecord(stack));
 const warnings = [
   ...config.warnings,
   ...config.plainSecrets.map(formatProblem),
+  ...[alertSilence(config), backupSilence(config)].filter((one) => one !== undefined).map(formatProblem),
   ...workloadWarnings(config),
+  ...ignoredReplicaWarnings(config),
   ...trafficWarnings(config),
   ...ignoredAnnotationWarnings(config),
   ...admissionWarnings(config),

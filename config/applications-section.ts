@@ -1,9 +1,10 @@
 import { z } from "zod";
-import { isMapping, mapValues, type Problem } from "../plan/texts/index.ts";
+import { isMapping, mapOf, mapValues, type Problem } from "../plan/texts/index.ts";
 import type { Mapping } from "../plan/objects/index.ts";
 import { completeJob, completeService, type Job, type Service } from "./complete.ts";
 import { knownImages } from "./read-known-images.ts";
-import { inheritFrom } from "./inherit.ts";
+import { accountOwner, inheritFrom } from "./inherit.ts";
+import type { EditionDefaults } from "./schema/editions.ts";
 import { sections } from "./schema/sections.ts";
 import { jobName, jobSchema } from "./schema/jobs.ts";
 import { serviceName, serviceSchema } from "./schema/services.ts";
@@ -22,6 +23,9 @@ export interface ReadingSettings {
   readonly read: ParseSection;
   /** Records other problems. */
   readonly note: (problems: readonly Problem[]) => void;
+  /** Records warnings. */
+  readonly warn: (warnings: readonly string[]) => void;
+  readonly defaults: EditionDefaults;
   /** Receives the keys of the schema, each with the key as written. */
   readonly written: Map<string, string>;
   /** Whether a section's values may be secret, and must not be shown. */
@@ -33,7 +37,7 @@ export interface ReadingSettings {
 /** The normalized services and jobs of a raw configuration. */
 export function readApplications(
   raw: Mapping,
-  { read, note, written, isSecret, builds }: ReadingSettings,
+  { read, note, warn, defaults, written, isSecret, builds }: ReadingSettings,
 ): { readonly services: Record<string, Service>; readonly jobs: Record<string, Job> } {
   const spelled = (section: "services" | "jobs", known: readonly string[]) =>
     mapEach(raw[section], (name, value) => {
@@ -47,17 +51,30 @@ export function readApplications(
   const given = spelled("services", Object.keys(serviceSchema.shape));
   const whole = (section: "services" | "jobs", all: unknown) =>
     mapEach(all, (name, value) => {
-      const one = inheritFrom(`quorum:${section}.${name}`, value, isMapping(given) ? given : {});
+      const one = inheritFrom(`quorum:${section}.${name}`, value, mapOf(given), defaults.inheritsAccess);
       note(one.problems);
+      warn(one.warnings);
       return one.value;
     });
   const services = readEach(whole("services", given), "services", read, serviceName, serviceSchema);
   const jobs = readEach(whole("jobs", spelled("jobs", Object.keys(jobSchema.shape))), "jobs", read, jobName, jobSchema);
   const known = knownImages();
-  return {
-    services: mapValues(services, (service) => completeService(service, known, (name) => builds.includes(name))),
-    jobs: mapValues(jobs, completeJob),
+  const withAccount = <One extends Service | Job>(section: "services" | "jobs", name: string, one: One): One => {
+    const owner = defaults.inheritsAccess ? accountOwner(mapOf(raw[section])[name], mapOf(given)) : undefined;
+    return owner === undefined ? one : { ...one, serviceAccount: { name: owner, hasToken: false } };
   };
+  const isBuilt = (name: string) => builds.includes(name);
+  return {
+    services: mapValues(services, (one, name) =>
+      withAccount("services", name, withClientsInMesh(completeService(one, known, isBuilt), defaults)),
+    ),
+    jobs: mapValues(jobs, (one, name) => withAccount("jobs", name, completeJob(one))),
+  };
+}
+
+function withClientsInMesh(service: Service, { clientsInMesh }: EditionDefaults): Service {
+  if (!clientsInMesh) return service;
+  return { ...service, calledFrom: service.calledFrom?.map((client) => ({ ...client, mesh: client.mesh ?? true })) };
 }
 
 /** Reads services or jobs individually, so that the others are still cross-checked if one is invalid. */

@@ -29,7 +29,7 @@ export interface PolicyReport {
   readonly rules: readonly string[];
   readonly objects: number;
   readonly violations: readonly Violation[];
-  /** Warnings about what the stack file itself discloses; no rule blocks a stack for it. @default nothing */
+  /** Warnings about secrets in the stack file and alerts that reach no one; no rule blocks a stack for it. @default nothing */
   readonly warnings?: readonly string[];
   /**
    * Each exception with the findings that it allows. Exceptions of the stack file are listed even if they allow
@@ -65,7 +65,8 @@ export function checkPolicy(
     matches: matcher(exception),
   }));
   const violations: Violation[] = [];
-  const { plainSecrets = [] } = input.facts;
+  const { plainSecrets = [], alertSilence } = input.facts;
+  const warnings = [...plainSecrets, ...(alertSilence === undefined ? [] : [alertSilence])].map(formatProblem);
   for (const { name, check } of rules) {
     const level = levelOf(name, settings, input.facts);
     const asked = exceptions.filter(({ exception, ended }) => exception.rule === name && !ended);
@@ -78,7 +79,11 @@ export function checkPolicy(
           ? undefined
           : asked.find((each) => each.matches(one) && (!each.exception.own || one.key === undefined));
       if (exception === undefined)
-        violations.push({ ...one, rule: name, level: found.refused === true ? "mandatory" : level });
+        violations.push({
+          ...one,
+          rule: name,
+          level: found.refused === true ? "mandatory" : found.isAdvisory === true ? "advisory" : level,
+        });
       else exception.passed.push(one);
     }
   }
@@ -87,7 +92,7 @@ export function checkPolicy(
     rules: rules.map(({ name }) => name),
     objects: input.resources.length,
     violations,
-    ...(plainSecrets.length > 0 && { warnings: plainSecrets.map(formatProblem) }),
+    ...(warnings.length > 0 && { warnings }),
     exceptions: exceptions
       .filter(({ exception, passed }) => !exception.own || passed.length > 0)
       .map(({ exception, passed, ended }) => ({ ...exception, passed, ended })),

@@ -29,7 +29,10 @@ function facts(): PolicyFacts {
 function judge(rule: StackRule, resources: readonly PolicyResource[], report: (text: string) => void): void {
   const today = new Date().toISOString().slice(0, 10);
   const { violations } = checkPolicy({ facts: facts(), resources }, settings, today, [rule]);
-  for (const violation of violations) report(violationLine(violation));
+  // A policy of the CLI has one level for all that it reports.
+  const isMandatory = levelOf(rule.name, settings, { stack }) === "mandatory";
+  for (const violation of violations)
+    if (!isMandatory || violation.isAdvisory !== true) report(violationLine(violation));
 }
 
 const policies: Policies = rules.map((rule) => {

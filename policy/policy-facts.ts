@@ -2,6 +2,9 @@ import { etcdMembers } from "../plan/control-plane/layout/index.ts";
 import { imageReference } from "../plan/images/index.ts";
 import { placeOf } from "../plan/calls/index.ts";
 import { ownExceptions } from "../plan/security/index.ts";
+import { alertSilence, backupSilence } from "../plan/monitoring/rules/index.ts";
+import type { Service } from "../config/complete.ts";
+import { defaultsOf } from "../config/schema/editions.ts";
 import type { Config } from "../config/parse.ts";
 import type { PolicyFacts } from "./rule-types.ts";
 import type { GivenFields } from "./user-keys.ts";
@@ -22,15 +25,34 @@ export function policyFacts(config: Config, stack: string): PolicyFacts {
     etcdBackup: care?.backup && { ...care.backup, encrypted: care.backup.recipients.length > 0 },
     restoreDrill: care?.drill.enabled ?? false,
     volumeBackup: backup,
-    servicesWithVolumes: Object.entries(services)
-      .filter(([, { volumes }]) => Object.keys(volumes).length > 0)
-      .map(([name]) => name),
+    unsavedVolumes: unsavedVolumes(config),
+    addedEntries: Object.entries({ manifests, charts }).flatMap(([section, all]) =>
+      Object.entries<{ readonly backup: boolean }>(all).map(([name, entry]) => {
+        const key = `quorum:${section}.${name}`;
+        return { key, name, backup: entry.backup || (config.withoutBackup.includes(key) ? false : undefined) };
+      }),
+    ),
+    backupSilence: backupSilence(config),
+    alertSilence: alertSilence(config),
+    enforcesBackups: defaultsOf(config.edition).enforcesBackups,
     given: Object.entries({ services, jobs, manifests, charts }).flatMap(([section, all]) =>
       givenFields(section, all, config.namespaces),
     ),
     patches,
     plainSecrets: config.plainSecrets,
   };
+}
+
+function unsavedVolumes({ services, jobs, withoutBackup }: Config): PolicyFacts["unsavedVolumes"] {
+  return Object.entries({ services, jobs }).flatMap(([section, all]) =>
+    Object.entries<Pick<Service, "volumes">>(all).flatMap(([name, one]) => {
+      const key = `quorum:${section}.${name}.volumes`;
+      const volumes = Object.entries(one.volumes).flatMap(([volume, { backup }]) =>
+        backup === false && !withoutBackup.includes(`${key}.${volume}`) ? [volume] : [],
+      );
+      return volumes.length === 0 ? [] : [{ key, volumes, isJob: section === "jobs" }];
+    }),
+  );
 }
 
 function givenFields(

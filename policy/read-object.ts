@@ -24,7 +24,7 @@ export function readObject({ type, name, urn, props, opts }: ToldResource): Poli
   const named = { ...given, ...place, name: typeof given["name"] === "string" ? given["name"] : name };
   const object = { ...fields, apiVersion, kind, metadata: named } as PolicyObject;
   // The CLI reports whether a resource is protected, not whether it is retained: a stack's data is both.
-  return { object, kept: opts.protect, isAdded: isAdded(urn) };
+  return { object, kept: opts.protect, isAdded: isAdded(urn), name };
 }
 
 /** Whether a resource is an object of `quorum:manifests` or `quorum:charts`: their component is in its URN. */

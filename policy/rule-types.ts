@@ -21,6 +21,8 @@ export interface PolicyResource {
   readonly kept?: boolean | undefined;
   /** Whether it is an object of `quorum:manifests` or `quorum:charts`. @default false */
   readonly isAdded?: boolean | undefined;
+  /** Name of its resource. */
+  readonly name?: string | undefined;
 }
 
 /** Stack settings that the rules depend on. */
@@ -42,8 +44,24 @@ export interface PolicyFacts {
   readonly restoreDrill: boolean;
   /** Backup of the volumes of services; undefined without one. */
   readonly volumeBackup?: Omit<BackupFacts, "encrypted"> | undefined;
-  /** Services with volumes, by their names in `quorum:services`. */
-  readonly servicesWithVolumes: readonly string[];
+  /** The `volumes` of services and jobs, each with those that have neither a backup nor `backup: false`. */
+  readonly unsavedVolumes: readonly {
+    readonly key: string;
+    readonly volumes: readonly string[];
+    readonly isJob: boolean;
+  }[];
+  /** Entries of `quorum:manifests` and `quorum:charts`; `backup` is undefined unless the stack file sets it. */
+  readonly addedEntries: readonly {
+    readonly key: string;
+    readonly name: string;
+    readonly backup: boolean | undefined;
+  }[];
+  /** Set if a failed backup of volumes notifies no one. */
+  readonly backupSilence?: Problem | undefined;
+  /** Set if critical alerts notify no one. */
+  readonly alertSilence?: Problem | undefined;
+  /** Whether the stack's edition enforces all findings about the backups of claims. */
+  readonly enforcesBackups: boolean;
   /** The Kubernetes pod fields that services, jobs, manifests and charts set, and their Pod Security level. */
   readonly given: readonly GivenFields[];
   /** Secrets that the stack file has in plain text, without their values. @default none */
@@ -89,6 +107,8 @@ export interface Finding {
   readonly text: string;
   /** Whether the cluster rejects it, regardless of the stack's exceptions. */
   readonly refused?: boolean | undefined;
+  /** Whether it is advisory even if its rule is mandatory, as the stack's edition did not have it. @default false */
+  readonly isAdvisory?: boolean | undefined;
 }
 
 export interface StackRule {

@@ -15,12 +15,12 @@ import { scrapeAnnotations } from "../plan/monitoring/existing/index.ts";
 import { podHosts, portsOf } from "../plan/workload/index.ts";
 import { calleesOf, jobsBefore, startOrder } from "../plan/jobs/index.ts";
 import type { VolumeBackupPlan } from "../plan/platform/index.ts";
-import { stackBackups } from "../plan/workloads/index.ts";
+import { autoscalersOfService, stackBackups } from "../plan/workloads/index.ts";
 import { askedName } from "../plan/ingress/index.ts";
 import type { IngressController } from "../components/platform/ingress-controller.ts";
 import { VolumeBackup } from "../components/platform/volume-backup.ts";
 import { Ingresses } from "../components/workload/ingresses.ts";
-import { type VersionArgs, Workload } from "../components/workload/workload.ts";
+import { type VersionArgs, Workload, type WorkloadArgs } from "../components/workload/workload.ts";
 import { isCi } from "../machine/machine-facts.ts";
 import { mapValues } from "../plan/texts/index.ts";
 import type { StackContext } from "./context.ts";
@@ -141,8 +141,13 @@ function makeServices(context: StackContext, platform: Platform): Map<string, Wo
     });
   for (const name of startOrder(Object.keys(services), jobs)) {
     const service = services[name];
-    if (service !== undefined)
-      workloads.set(name, makeService(name, service, context, waitingFor(madeBefore(name), platform)));
+    if (service === undefined) continue;
+    const isShared = Object.values(jobs).some(({ serviceAccount }) => serviceAccount?.name === name);
+    const accountNamespace = isShared ? platform.nameOf(placeOf(service)) : undefined;
+    workloads.set(
+      name,
+      makeService(name, { ...service, accountNamespace }, context, waitingFor(madeBefore(name), platform)),
+    );
   }
   return workloads;
 }
@@ -161,7 +166,7 @@ function waitingFor(resources: readonly pulumi.Resource[], platform: Platform): 
 
 function makeService(
   name: string,
-  service: Service,
+  service: Service & Pick<WorkloadArgs, "accountNamespace">,
   { config, provider, images, connections }: StackContext,
   platform: Platform,
 ): Workload {
@@ -196,6 +201,7 @@ function makeService(
       storageClassName: platform.storageClassName,
       retainVolumes: config.storage.retain,
       hosts: podHosts(config.controlPlane),
+      scaledBy: autoscalersOfService(name, config),
     },
     { provider },
   );

@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { placeOf } from "../plan/calls/index.ts";
 import { type LiveStatefulSet, podsWithDataProblems, uncountedStatefulSets } from "../plan/workload/index.ts";
+import { autoscalersOfService } from "../plan/workloads/index.ts";
 import { refuse } from "../plan/texts/index.ts";
 import { readObject, withCluster } from "./cluster-reads.ts";
 import type { StackContext } from "./context.ts";
@@ -13,7 +14,7 @@ import { knownCluster } from "./known-value.ts";
  * @throws InputError with each such service
  */
 export async function keepPodsWithData({ config, access }: StackContext): Promise<void> {
-  const names = uncountedStatefulSets(config.services);
+  const names = uncountedStatefulSets(config.services).filter((name) => !(name in autoscalersOfService(name, config)));
   if (config.offline || names.length === 0) return;
   const cluster = await knownCluster(access);
   // In a preview of a new cluster there is no kubeconfig yet.

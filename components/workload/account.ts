@@ -11,6 +11,8 @@ export interface AccountArgs {
     | {
         /** Name of an existing account, whose token the process gets. @default a new account */
         readonly name?: pulumi.Input<string> | undefined;
+        /** Whether the process gets the token of an existing account even without `access`. @default true */
+        readonly hasToken?: boolean | undefined;
         /** Annotations of a new account, which cloud providers use to grant permissions. @default none */
         readonly annotations?: Readonly<Record<string, pulumi.Input<string>>> | undefined;
       }
@@ -19,7 +21,7 @@ export interface AccountArgs {
 
 /** Whether the process of a pod needs a token for the API server. */
 export const needsToken = ({ access = {}, serviceAccount }: AccountArgs) =>
-  Object.keys(access).length > 0 || serviceAccount?.name !== undefined;
+  Object.keys(access).length > 0 || (serviceAccount?.name !== undefined && serviceAccount.hasToken !== false);
 
 /**
  * Creates the ServiceAccount of pods, unless they use an existing one, and its permissions in their namespace.

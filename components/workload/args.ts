@@ -5,6 +5,7 @@ import type {
   ApiRights,
   AutoscaleSettings,
   ExposedPort,
+  OtherAutoscaler,
   PodHost,
   PortSettings,
   ProbeArgs,
@@ -245,6 +246,10 @@ export interface WorkloadArgs {
   readonly access?: ApiRights | undefined;
   /** ServiceAccount of its pods: an existing one, or annotations for its own. @default one of its own, without a token */
   readonly serviceAccount?: AccountArgs["serviceAccount"];
+  /** `namespace` without its dependencies, if jobs that run before the pods use their ServiceAccount. @default namespace */
+  readonly accountNamespace?: pulumi.Input<string> | undefined;
+  /** Autoscalers outside the component, by the name of the workload that each scales. @default none */
+  readonly scaledBy?: Readonly<Record<string, OtherAutoscaler>> | undefined;
   /** Labels of the workload and its pods in addition to the selector's. @default none */
   readonly labels?: Texts;
   /** Annotations of the workload and its pods. @default none */

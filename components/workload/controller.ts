@@ -26,11 +26,13 @@ export function makeController(
   opts: pulumi.CustomResourceOptions,
 ): Controller {
   const selector = podSelector(serviceName, version);
+  const { replicas } = plan;
+  const isAutoscaled = replicas === undefined && plan.kind !== "DaemonSet";
   const annotations = {
     ...args.annotations,
     ...((args.rollback ?? false) && { "quorum.dev/rollback": "true" }),
     // Makes the end of autoscaling a change of this object, even if the number of replicas stays the same.
-    ...(args.autoscale !== undefined && { "quorum.dev/replicas": "autoscaled" }),
+    ...(isAutoscaled && { "quorum.dev/replicas": "autoscaled" }),
   };
   const metadata = {
     name: versionedName(serviceName, version),
@@ -39,8 +41,7 @@ export function makeController(
     ...(Object.keys(annotations).length > 0 && { annotations }),
   };
   // The CLI then keeps the cluster's number of replicas; without it, an omitted number would reset it to 1.
-  const shared = args.autoscale === undefined ? opts : { ...opts, ignoreChanges: ["spec.replicas"] };
-  const { replicas } = plan;
+  const shared = isAutoscaled ? { ...opts, ignoreChanges: ["spec.replicas"] } : opts;
   const common = {
     ...(replicas !== undefined && { replicas }),
     revisionHistoryLimit: 5,

@@ -6,6 +6,7 @@ import {
   planWorkload,
   portsOf,
   slugOf,
+  versionedName,
   workloadNames,
   workloadsOf,
 } from "../../plan/workload/index.ts";
@@ -40,7 +41,11 @@ export class Workload extends pulumi.ComponentResource {
     const serviceName = args.serviceName ?? name;
     const names = workloadNames(serviceName);
     this.pods = { app: serviceName, ports: portsOf(args), peers: hasPeers(args), apiServer: needsToken(args) };
-    const identity = { name: serviceName, namespace: args.namespace, labels: { app: serviceName } };
+    const identity = {
+      name: serviceName,
+      namespace: args.accountNamespace ?? args.namespace,
+      labels: { app: serviceName },
+    };
     const account = makeAccount(name, identity, args, this);
     const files = workloadFiles(name, serviceName, args, this);
     const { kind = "Deployment" } = args;
@@ -51,7 +56,7 @@ export class Workload extends pulumi.ComponentResource {
     const common = { serviceName, account, files, claimed, governingService };
     const workloads = workloadsOf(args).map(({ version, settings }) => {
       const own = withVersion({ ...settings, pod: args.pod, container: args.container }, version);
-      const plan = planWorkload(own, args.hosts);
+      const plan = planWorkload(own, args.hosts, args.scaledBy?.[versionedName(serviceName, version)]);
       const made = version === undefined ? name : `${name}-${slugOf(version)}`;
       const changes = version === undefined ? undefined : args.versions?.[version];
       const hasFiles = Object.keys(changes?.config ?? {}).length > 0;

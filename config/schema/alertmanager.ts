@@ -66,7 +66,7 @@ export const alertmanagerSchema = mapping({
   unattended: flag()
     .default(false)
     .describe(
-      "Whether alerts need no receiver, as in a test cluster. Otherwise an owned cluster that is not local must have a receiver.",
+      "Whether alerts need no receiver, as in a test cluster. Otherwise an owned cluster that is not local must have a receiver, and other stacks get a warning without one.",
     ),
   deadMansSwitch: mapping({
     url: httpUrl.optional().describe("URL that is requested while the alert fires, instead of `call`."),

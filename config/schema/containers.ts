@@ -230,7 +230,7 @@ export const processKeys = {
   like: label("the name of another service", "web", 50)
     .optional()
     .describe(
-      "Another service with the same image. Its image, environment, files, user, resources, calls and placement are inherited unless they are set here.",
+      "Another service with the same image. Its image, environment, files, user, resources, calls and placement are inherited unless they are set here; from edition 3 on also its identity and each of its secrets: see [docs/your-app.md](docs/your-app.md#what-like-inherits).",
     ),
   serviceAccount: mapping({
     name: text("the name of a ServiceAccount", "reports", dnsName, 253)

@@ -8,12 +8,37 @@ export interface EditionDefaults {
   readonly containerLimits: { readonly memoryMiB: number; readonly ephemeralMiB: number };
   /** Whether `up` writes the digest of an image that has only a tag into the stack file. */
   readonly pinsTags: boolean;
+  /** Whether `like` also inherits the identity of the service, and each of its secrets and files. */
+  readonly inheritsAccess: boolean;
+  /** Whether a limit in `resources.limits` is also the request, if there is none. */
+  readonly requestsLimits: boolean;
+  /** Whether the clients in `calledFrom` must use mutual TLS, unless they have `mesh: false`. */
+  readonly clientsInMesh: boolean;
+  /** Whether a mandatory rule `backups` stops `up` for a claim without a backup, or a backup without an alert. */
+  readonly enforcesBackups: boolean;
 }
+
+const first: EditionDefaults = {
+  enforcePolicies: "local",
+  containerLimits: { memoryMiB: 256, ephemeralMiB: 256 },
+  pinsTags: false,
+  inheritsAccess: false,
+  requestsLimits: false,
+  clientsInMesh: false,
+  enforcesBackups: false,
+};
+const second: EditionDefaults = {
+  ...first,
+  enforcePolicies: "always",
+  containerLimits: { memoryMiB: 1024, ephemeralMiB: 2048 },
+  pinsTags: true,
+};
 
 /** An edition never changes once it is released: a new default needs a new edition. docs/upgrading.md lists them. */
 const editions = {
-  1: { enforcePolicies: "local", containerLimits: { memoryMiB: 256, ephemeralMiB: 256 }, pinsTags: false },
-  2: { enforcePolicies: "always", containerLimits: { memoryMiB: 1024, ephemeralMiB: 2048 }, pinsTags: true },
+  1: first,
+  2: second,
+  3: { ...second, inheritsAccess: true, requestsLimits: true, clientsInMesh: true, enforcesBackups: true },
 } as const satisfies Readonly<Record<number, EditionDefaults>>;
 
 const numbers = Object.keys(editions).map(Number);

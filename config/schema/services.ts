@@ -89,11 +89,16 @@ const client = mapping({
   port: integer(1, 65535, 8080)
     .optional()
     .describe("Port that they can connect to. Default: all ports of the Service."),
+  mesh: flag()
+    .optional()
+    .describe(
+      "Whether they are in the mesh, if the service is. With false, the port also accepts connections without mutual TLS. Default: true; false before edition 3.",
+    ),
 });
 
 export const calledFrom = list(
   textOr(label("the name of a namespace", "keda"), client).transform((one) =>
-    typeof one === "string" ? { namespace: one, labels: undefined, port: undefined } : one,
+    typeof one === "string" ? { namespace: one, labels: undefined, port: undefined, mesh: undefined } : one,
   ),
   "namespaces",
 )

@@ -123,7 +123,7 @@ export async function recordInventory(
 }
 
 function isAutoscaler({ kind }: InventoryEntry): boolean {
-  return kind === "HorizontalPodAutoscaler";
+  return kind === "HorizontalPodAutoscaler" || kind === "ScaledObject";
 }
 
 /** Present state of the workloads with automatic rollback. */

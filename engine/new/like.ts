@@ -1,3 +1,4 @@
+import { inheritFrom } from "../../config/inherit.ts";
 import { parseImage } from "../../plan/images/index.ts";
 import { isMapping } from "../../plan/texts/index.ts";
 
@@ -11,7 +12,7 @@ interface Stack {
   readonly secrets: Texts;
 }
 
-/** Keys that a service or a job inherits by `like`; only `env` is merged. */
+/** Keys that a service or a job inherits by `like`, and that it can omit if it has the same value. */
 const inherited = [
   ...["image", "envFrom", "secrets", "config", "user", "writable", "tmp", "resources"],
   ...["calls", "outbound", "placement"],
@@ -72,6 +73,11 @@ function canInherit({ key, one }: Named, base: Named, secrets: Texts): boolean {
     ...Object.keys(others).filter((name) => !(name in own)),
   ];
   if (missing.length > 0 || !isSameApp(one["image"], base.one["image"])) return false;
+  // It must not get a secret, a file or a permission that only the base has.
+  if (
+    inheritFrom(`quorum:${key}`, { ...different(one, base.one), like: "base" }, { base: base.one }).warnings.length > 0
+  )
+    return false;
   const valuesOf = (start: string) =>
     Object.entries(secrets).flatMap(([name, value]) =>
       name.startsWith(`${start}.secrets.`) ? [[name.slice(start.length), value]] : [],

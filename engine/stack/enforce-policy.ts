@@ -22,6 +22,7 @@ export function judge(config: Config, stack: string, objects: readonly DesiredOb
     object,
     kept: protect || retain,
     isAdded: isAdded(urn),
+    name: urn.split("::").slice(3).join("::"),
   }));
   const today = new Date().toISOString().slice(0, 10);
   return checkPolicy({ facts: policyFacts(config, stack), resources }, config.policy, today);

@@ -74,6 +74,8 @@ export interface Connection {
   readonly why: string;
   /** Allowed requests, which only a mesh enforces. @default all */
   readonly asked?: Asked;
+  /** Whether a client outside the stack must have a certificate of the mesh. @default false */
+  readonly isMutual?: boolean;
   /** Name of the external host in quorum:mesh.external. */
   readonly external?: string;
 }

@@ -2,7 +2,10 @@ import { type Connection, type Elsewhere, type Party, type Place, placeNamed } f
 import { oneProblem, type Problem } from "../texts/index.ts";
 
 /** Pods in a namespace outside the stack that connect to pods of the stack. */
-export type Client = Omit<Elsewhere, "service">;
+export interface Client extends Omit<Elsewhere, "service"> {
+  /** Whether they have a certificate of the mesh. @default they may have none */
+  readonly mesh?: boolean | undefined;
+}
 
 /**
  * Connections from clients in other namespaces.
@@ -15,13 +18,14 @@ export function clientConnections(
   ports: readonly Pick<Connection, "port" | "protocol">[],
   why: string,
 ): Connection[] {
-  return clients.flatMap(({ namespace, labels, port: only }) =>
+  return clients.flatMap(({ namespace, labels, port: only, mesh }) =>
     (only === undefined ? ports : [{ port: only, protocol: "TCP" as const }]).map(({ port, protocol }): Connection => ({
       from: { kind: "elsewhere", namespace, labels },
       to,
       port,
       protocol,
       why,
+      ...(mesh === true && { isMutual: true }),
     })),
   );
 }

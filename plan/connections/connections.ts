@@ -50,7 +50,8 @@ export interface ServiceConnections
 }
 
 /** Job settings that determine its connections. */
-export interface JobConnections extends SecuredPods, Slice<JobKeys, "call?" | "access?.{}" | "serviceAccount?.name?"> {
+export interface JobConnections extends SecuredPods, Slice<JobKeys, "call?" | "access?.{}"> {
+  readonly serviceAccount?: { readonly name?: string | undefined; readonly hasToken?: boolean | undefined } | undefined;
   readonly calls: readonly Call[];
   readonly outbound: readonly OutboundSettings[];
 }
@@ -171,7 +172,7 @@ function apiServerCalls(
   { controlPlane }: ConnectionSettings,
 ): Connection[] {
   const hasRights = Object.keys(access).length > 0;
-  if (!hasRights && serviceAccount?.name === undefined) return [];
+  if (!hasRights && (serviceAccount?.name === undefined || serviceAccount.hasToken === false)) return [];
   return callsApiServer(own, clusterNetwork(controlPlane), `${key}.${hasRights ? "access" : "serviceAccount"}`);
 }
 

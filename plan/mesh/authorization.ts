@@ -42,9 +42,14 @@ export function planAuthorization(plan: ConnectionPlan, needs: AuthorizationNeed
   ];
 }
 
+/** Whether a caller may have no certificate. */
+function isPlain({ from, isMutual = false }: Connection, needs: AuthorizationNeeds): boolean {
+  return !isMutual && !hasIdentity(from, needs);
+}
+
 function policiesOf(party: Party, taken: readonly Connection[], needs: AuthorizationNeeds): MeshObject[] {
   const selector = { matchLabels: { app: party.app } };
-  const plain = taken.filter(({ from }) => !hasIdentity(from, needs)).flatMap(({ port }) => port ?? []);
+  const plain = taken.filter((one) => isPlain(one, needs)).flatMap(({ port }) => port ?? []);
   const plainPorts = [...new Set(plain)].sort((a, b) => a - b);
   const common = { name: party.app, app: party.app };
   return [
@@ -74,7 +79,7 @@ function policiesOf(party: Party, taken: readonly Connection[], needs: Authoriza
 /** One rule for all callers that are allowed the same requests. */
 function rulesOf(taken: readonly Connection[], needs: AuthorizationNeeds): Mapping[] {
   const rules = taken.map((connection) => ({
-    // Undefined for a caller without a certificate.
+    isPlain: isPlain(connection, needs),
     source: hasIdentity(connection.from, needs) ? principalOf(connection.from, needs) : undefined,
     namespaces: namespacesOf(connection, needs),
     operation: operationOf(connection),
@@ -88,7 +93,7 @@ function rulesOf(taken: readonly Connection[], needs: AuthorizationNeeds): Mappi
       ...(principals.length > 0 ? [{ source: { principals } }] : []),
       ...(namespaces.length > 0 ? [{ source: { namespaces } }] : []),
       // Callers without any certificate. Clients in the mesh that are not listed above are still denied.
-      ...(group.some(({ source }) => source === undefined) ? [{ source: { notPrincipals: ["*"] } }] : []),
+      ...(group.some((one) => one.isPlain) ? [{ source: { notPrincipals: ["*"] } }] : []),
     ];
     const operation = first?.operation ?? {};
     // Callers that may send any request are allowed by a rule without an operation.

@@ -15,7 +15,7 @@ export {
   type TraceSink,
 } from "./istio-values.ts";
 export * from "./kiali.ts";
-export { hasProxy } from "./members.ts";
+export { hasProxy, plainClientWarnings } from "./members.ts";
 export { fieldsOfIstiod, rootPolicies, type RootTelemetry } from "./root-policies.ts";
 export { tracePorts } from "./trace-ports.ts";
 export { planTraffic, type TrafficPlan } from "./traffic.ts";

@@ -22,3 +22,21 @@ export function hasIdentity(endpoint: Endpoint, needs: MembershipNeeds): endpoin
   if (!isParty(endpoint) || !isMeshed(needs.mesh)) return false;
   return sameParty(endpoint, ingressGateway) || sameParty(endpoint, parts.prometheus.pods) || hasProxy(endpoint, needs);
 }
+
+interface CalledServices extends Slice<StackKeys, "services.*.mesh?" | "services.*.calledFrom?"> {
+  readonly mesh: MeshMode;
+}
+
+/** Warnings for clients that turn mutual TLS off by default. */
+export function plainClientWarnings({ mesh, services }: CalledServices): string[] {
+  if (!isMeshed(mesh)) return [];
+  return Object.entries(services).flatMap(([name, service]) =>
+    (isMember(service) ? (service.calledFrom ?? []) : []).flatMap(({ namespace, mesh: isInMesh }, index) =>
+      isInMesh === undefined
+        ? [
+            `quorum:services.${name}.calledFrom.${index} is "${namespace}", so its port also accepts connections without mutual TLS; write { namespace: ${namespace}, mesh: true } to require it, or mesh: false if those pods are outside the mesh`,
+          ]
+        : [],
+    ),
+  );
+}

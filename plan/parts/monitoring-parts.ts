@@ -45,6 +45,8 @@ interface Around {
    * gateway.
    */
   readonly taken: boolean;
+  /** Whether the stack file has a receiver of alerts, or a dead man's switch. */
+  readonly notifies: boolean;
   /** Whether there is a Grafana, and an image for it. */
   readonly grafana: boolean;
   /** Whether the stack builds images of its own. */
@@ -52,6 +54,9 @@ interface Around {
   /** Whether a workload scales by resource usage, which nothing in the cluster measures yet. */
   readonly lacksMetrics: boolean;
 }
+
+/** The default of a component without which alerts reach no one. */
+const forAlerts = ({ owned, watched, notifies }: Around): boolean => watched && (owned || notifies);
 
 interface Row<Name extends string = string> {
   /** Its name in messages. @default the name of its Service */
@@ -163,6 +168,7 @@ export const parts = {
       cpuMillis: 20,
       memoryMiB: 64,
     },
+    there: forAlerts,
     tls: true,
     people: "proxy",
     exceptions: [callsByName("quorum:monitoring.alertmanager.outbound")],
@@ -243,6 +249,7 @@ export const parts = {
     port: 8080,
     scraped: [{ port: 8080 }, { port: ports.kubeStateMetricsOwn, job: stateSelfJob }],
     usual: { cpuMillis: 20, memoryMiB: 128 },
+    there: forAlerts,
     tls: true,
     asksApiServer: true,
   },

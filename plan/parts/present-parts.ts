@@ -20,7 +20,10 @@ interface Wanted {
 }
 
 /** Settings that determine which monitoring components a stack has, as the user writes them. */
-export type WantedParts = PartSettings<Wanted> & { readonly prometheus: Present };
+export type WantedParts = PartSettings<Wanted> & {
+  readonly prometheus: Present;
+  readonly alertmanager: { readonly receivers?: object | undefined; readonly deadMansSwitch?: object | undefined };
+};
 
 /** The same with all defaults applied. */
 export type PresentParts<Parts extends WantedParts> = Omit<Parts, PartName | "collector"> & {
@@ -52,6 +55,8 @@ export function presentParts<Parts extends WantedParts>(parts: Parts, stack: Par
   const usual = {
     owned,
     watched,
+    notifies:
+      Object.keys(parts.alertmanager.receivers ?? {}).length > 0 || parts.alertmanager.deadMansSwitch !== undefined,
     ownControlPlane: stack.controlPlane.mode === "kubeadm",
     grafana: (parts.grafana.enabled ?? (owned && watched)) && !unavailable.includes("grafana"),
     lacksMetrics:

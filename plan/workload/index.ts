@@ -29,6 +29,7 @@ export { userOf } from "./user.ts";
 export { podSelector, slugOf, versionedName, type VersionSettings, workloadsOf } from "./versions.ts";
 export { workloadProblems } from "./workload-checks.ts";
 export {
+  type OtherAutoscaler,
   planWorkload,
   sharedClaimOf,
   podVolumeName,

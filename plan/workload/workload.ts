@@ -55,16 +55,26 @@ export interface WorkloadPlan {
   readonly rollOut: "one-by-one" | "replace";
 }
 
+/** An autoscaler that a manifest or a chart has for the workload of a service. */
+export interface OtherAutoscaler extends Scale {
+  /** Whether they also have its PodDisruptionBudget: with two, no pod can be evicted. */
+  readonly hasBudget: boolean;
+}
+
 /** @param hosts hosts that run pods; undefined: unknown */
-export function planWorkload(settings: WorkloadSettings, hosts?: readonly PodHost[]): WorkloadPlan {
+export function planWorkload(
+  settings: WorkloadSettings,
+  hosts?: readonly PodHost[],
+  other?: OtherAutoscaler,
+): WorkloadPlan {
   const kind = settings.kind ?? "Deployment";
   const scale = scaleOf(settings);
   const shared = kind === "Deployment" && hasOneUser(settings.volumes);
   return {
     kind,
     scale,
-    replicas: settings.autoscale === undefined ? scale?.minReplicas : undefined,
-    budget: budgetOf(kind, scale),
+    replicas: settings.autoscale === undefined && other === undefined ? scale?.minReplicas : undefined,
+    budget: other?.hasBudget === true ? undefined : (budgetOf(kind, scale) ?? budgetOf(kind, other)),
     spread: scale && planSpread(scale.maxReplicas, settings.placement ?? {}, hosts),
     rollOut: shared || settings.strategy === "Recreate" ? "replace" : "one-by-one",
   };

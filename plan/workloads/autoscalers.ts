@@ -1,6 +1,6 @@
-import { type Additions, objectsOf } from "../calls/index.ts";
-import { groupOf } from "../objects/index.ts";
-import type { Scale } from "../workload/index.ts";
+import { type Additions, objectsOf, type Place, placeOf, type SecuredPods } from "../calls/index.ts";
+import { groupOf, type Selector, selects } from "../objects/index.ts";
+import { type OtherAutoscaler, podSelector, type Scale, type ScaleSettings, versionedName } from "../workload/index.ts";
 
 /** An autoscaler of a manifest or a chart, with the workload that it scales. */
 interface Autoscaler {
@@ -51,4 +51,48 @@ export function scaledBy(
     minReplicas: first.scale.minReplicas,
     maxReplicas: Math.max(scale.maxReplicas, ...[first, ...others].map((one) => one.scale.maxReplicas)),
   };
+}
+
+interface ScaledService extends SecuredPods, Pick<ScaleSettings, "kind" | "replicas"> {
+  readonly labels?: Readonly<Record<string, unknown>> | undefined;
+  readonly versions?: Readonly<Record<string, unknown>> | undefined;
+}
+
+interface ScaleSources {
+  readonly namespaces: Readonly<Record<Place, string>>;
+  readonly services: Readonly<Record<string, ScaledService>>;
+  readonly additions?: Additions | undefined;
+}
+
+/** The autoscalers that manifests and charts have for a service, by the name of its workload: each version has one. */
+export function autoscalersOfService(
+  name: string,
+  { namespaces, services, additions = {} }: ScaleSources,
+): Record<string, OtherAutoscaler> {
+  const { kind = "Deployment", labels, versions, ...service } = services[name] ?? {};
+  const namespace = namespaces[placeOf(service)];
+  const autoscalers = autoscalersOf(additions).filter((one) => one.kind === kind && one.namespace === namespace);
+  const budgets = Object.values(additions)
+    .flatMap(objectsOf)
+    .filter((one) => one.kind === "PodDisruptionBudget" && one.metadata.namespace === namespace)
+    .map(({ spec }) => (spec as { readonly selector?: Selector } | undefined)?.selector);
+  return Object.fromEntries(
+    (versions === undefined ? [undefined] : Object.keys(versions)).flatMap((version) => {
+      const workload = versionedName(name, version);
+      const pods = { ...labels, ...podSelector(name, version) } as Record<string, string>;
+      const hasBudget = budgets.some((selector) => selector !== undefined && selects(selector, pods));
+      return autoscalers.filter((one) => one.name === workload).map(({ scale }) => [workload, { ...scale, hasBudget }]);
+    }),
+  );
+}
+
+/** Warnings for a number of replicas that an autoscaler overrides. */
+export function ignoredReplicaWarnings(sources: ScaleSources): string[] {
+  return Object.entries(sources.services).flatMap(([name, { replicas }]) =>
+    replicas !== undefined && name in autoscalersOfService(name, sources)
+      ? [
+          `quorum:services.${name}.replicas is ${replicas}, but an autoscaler of a manifest or a chart sets the number of pods; remove it`,
+        ]
+      : [],
+  );
 }

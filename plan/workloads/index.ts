@@ -1,6 +1,8 @@
 export { workloadsOfAddition } from "./addition-workloads.ts";
+export { autoscalersOfService, ignoredReplicaWarnings } from "./autoscalers.ts";
 export { stackBackups } from "./claim-backups.ts";
 export { claimUsers, isServing } from "./claim-users.ts";
+export { customWorkloads } from "./custom-workloads.ts";
 export { type DataChange, dataChanges, replacedWorkloads, usedClaims, volumeNameOf } from "./data-changes.ts";
 export { workloadEntries } from "./workload-entries.ts";
 export { type ImageSections, imagesByKey, type ServiceImages, workloadImages } from "./workload-images.ts";

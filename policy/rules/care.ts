@@ -1,6 +1,7 @@
 import { nextRuns } from "../../plan/jobs/index.ts";
 import { at, finding, objectsOf, show } from "../object-fields.ts";
 import type { Finding, PolicyFacts, PolicyInput, PolicyObject, PolicyResource, StackRule } from "../rule-types.ts";
+import { claimFindings } from "./claim-backups.ts";
 import { listOf } from "../../plan/texts/index.ts";
 
 const etcdKey = "quorum:controlPlane.etcd";
@@ -29,8 +30,13 @@ export const oddEtcd: StackRule = {
 export const backups: StackRule = {
   name: "backups",
   scope: "stack",
-  description: `etcd and volumes of services have encrypted backups at least every ${maxGapHours} h, and etcd has a restore drill. The alerts EtcdBackupTooOld and VolumeBackupTooOld monitor the actual age.`,
-  check: (input) => [...etcdFindings(input.facts), ...volumeFindings(input.facts), ...suspended(input)],
+  description: `etcd and all claims without backup: false have encrypted backups at least every ${maxGapHours} h, and etcd has a restore drill. The alerts EtcdBackupTooOld and VolumeBackupTooOld monitor the actual age.`,
+  check: (input) => [
+    ...etcdFindings(input.facts),
+    ...volumeFindings(input.facts),
+    ...claimFindings(input),
+    ...suspended(input),
+  ],
 };
 
 function etcdFindings({ etcd, etcdBackup, restoreDrill }: PolicyFacts): Finding[] {
@@ -50,14 +56,8 @@ function etcdFindings({ etcd, etcdBackup, restoreDrill }: PolicyFacts): Finding[
   return found;
 }
 
-function volumeFindings({ volumeBackup, servicesWithVolumes }: PolicyFacts): Finding[] {
-  if (volumeBackup !== undefined) return staleFindings("quorum:backup", volumeBackup);
-  return servicesWithVolumes.map((name) =>
-    key(
-      `quorum:services.${name}.volumes`,
-      "contain data, but quorum:backup is missing; set a repository outside the cluster",
-    ),
-  );
+function volumeFindings({ volumeBackup }: PolicyFacts): Finding[] {
+  return volumeBackup === undefined ? [] : staleFindings("quorum:backup", volumeBackup);
 }
 
 function staleFindings(place: string, { schedule }: { schedule: string }): Finding[] {

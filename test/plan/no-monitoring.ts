@@ -13,7 +13,7 @@ export function everyPart<One>(one: One): PartSettings<One> {
 /** Each component's defaults in a stack with its own cluster, as far as the table has them. */
 export function usualSettings(): Record<string, object> {
   const present = { owned: true, ownControlPlane: true, watched: true, taken: true, grafana: true, builds: true };
-  const around = { ...present, lacksMetrics: false };
+  const around = { ...present, lacksMetrics: false, notifies: false };
   return Object.fromEntries(
     direct.map((name) => [name, { enabled: rows[name].there?.(around) ?? true, ...rows[name].usual }]),
   );

@@ -522,7 +522,14 @@ describe("backups", () => {
       { etcdBackup: { ...etcdBackup, schedule: "17 2 * * 0" } },
       /backup\.schedule is "17 2 \* \* 0", which leaves 168 h/,
     ],
-    ["no volume backup", { volumeBackup: undefined }, /quorum:services\.shop\.volumes contain data/],
+    [
+      "no volume backup",
+      {
+        volumeBackup: undefined,
+        unsavedVolumes: [{ key: "quorum:services.shop.volumes", volumes: ["data"], isJob: false }],
+      },
+      /quorum:services\.shop\.volumes contain data/,
+    ],
     [
       "a monthly volume backup",
       { volumeBackup: { schedule: "@monthly", timeZone: "Etc/UTC" } },
@@ -538,7 +545,6 @@ describe("backups", () => {
       etcdBackup: undefined,
       restoreDrill: false,
       volumeBackup: undefined,
-      servicesWithVolumes: [],
     };
     expect(findings("backups", [], of)).toEqual([]);
   });

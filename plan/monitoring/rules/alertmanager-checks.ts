@@ -204,10 +204,10 @@ function silence({ enabled, receivers }: AlertmanagerWanted["alertmanager"]): Pr
   );
 }
 
-type Heard = Pick<ReceiverWanted, "severities" | "match">;
+export type Heard = Pick<ReceiverWanted, "severities" | "match">;
 
 /** Whether a receiver gets every alert of a severity. */
-function isHeard(severity: string, receivers: Readonly<Record<string, Heard>>): boolean {
+export function isHeard(severity: string, receivers: Readonly<Record<string, Heard>>): boolean {
   return Object.values(receivers).some(
     ({ severities: wanted, match = {} }) => Object.keys(match).length === 0 && (wanted?.includes(severity) ?? true),
   );

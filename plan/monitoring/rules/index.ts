@@ -18,3 +18,4 @@ export { ruleFileProblems, ruleGroups, type RuleText } from "./rule-files.ts";
 export { type ParsedRule, rulesIn, seriesPresence } from "./series-presence.ts";
 export { serviceRules } from "./service-rules.ts";
 export { workloadRules } from "./workload-rules.ts";
+export { alertSilence, backupSilence } from "./silent-alerts.ts";

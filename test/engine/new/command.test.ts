@@ -31,7 +31,7 @@ const written = () => (parse(readFileSync(file, "utf8")) as { config: Record<str
 it("writes the sample app's stack, and never overwrites one", async () => {
   expect(await newStack([stack, "--from", "app", ...cluster])).toBe(0);
   expect(written()).toEqual({
-    "quorum:edition": 2,
+    "quorum:edition": 3,
     "quorum:controlPlane": { mode: "existing", context: "kind-x" },
     "quorum:platform": "shared",
     "quorum:images": { registry: "localhost:5001", builds: { app: { context: "app" } } },

@@ -1,0 +1,45 @@
+import { type Mapping, parseQuantity } from "../plan/objects/index.ts";
+import { isMapping, mapOf, mapValues } from "../plan/texts/index.ts";
+
+const ownKeys = { cpu: "cpuMillis", memory: "memoryMiB" } as const;
+
+/**
+ * Services or jobs in which each of Kubernetes' `limits` without a request is the request too, as in Kubernetes.
+ *
+ * @param section as in the stack file
+ */
+export function withRequestsOfLimits(section: unknown): unknown {
+  return isMapping(section) ? mapValues(section, (one) => inWorkload(one, [])) : section;
+}
+
+/** @param inherited the resources whose requests it would get: those of its service */
+function inWorkload(given: unknown, inherited: readonly unknown[]): unknown {
+  if (!isMapping(given)) return given;
+  const { resources, container, pod, versions } = given;
+  const above = [resources, ...inherited];
+  // A container without an image runs the service's process, with its resources.
+  const inContainer = (one: unknown) => withRequests(one, mapOf(one)["image"] === undefined ? above : []);
+  const inList = (value: unknown, field: string) =>
+    Array.isArray(value) && ["containers", "initContainers"].includes(field) ? value.map(inContainer) : value;
+  return {
+    ...mapOf(withRequests(given, inherited)),
+    ...(container !== undefined && { container: inContainer(container) }),
+    ...(isMapping(pod) && { pod: mapValues(pod, inList) }),
+    ...(isMapping(versions) && { versions: mapValues(versions, (one) => inWorkload(one, above)) }),
+  };
+}
+
+function withRequests(owner: unknown, inherited: readonly unknown[]): unknown {
+  const { resources } = mapOf(owner);
+  if (!isMapping(resources) || !isMapping(resources["requests"] ?? {})) return owner;
+  const limits = mapOf(resources["limits"]);
+  const alone = Object.entries(ownKeys).flatMap(([name, ours]): [string, unknown][] => {
+    const isRequested = (one: Mapping) => (one[ours] ?? mapOf(one["requests"])[name]) !== undefined;
+    const isAlone =
+      parseQuantity(limits[name]) !== undefined && ![resources, ...inherited].map(mapOf).some(isRequested);
+    return isAlone ? [[name, limits[name]]] : [];
+  });
+  if (alone.length === 0) return owner;
+  const requests = { ...mapOf(resources["requests"]), ...Object.fromEntries(alone) };
+  return { ...mapOf(owner), resources: { ...resources, requests } };
+}
