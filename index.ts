@@ -32,6 +32,7 @@ import { ObjectPatches } from "./stack/patches.ts";
 import { makeIngressController, makePlatform, makeRegistry, makeUi } from "./stack/platform.ts";
 import { checkRootUsers } from "./stack/root-users.ts";
 import { warnOfRefusedCalls } from "./stack/refused-calls.ts";
+import { guardVolumesByHand } from "./stack/volumes-by-hand.ts";
 import { keepOutOfMesh, makeTraffic } from "./stack/traffic.ts";
 
 const stack = pulumi.getStack();
@@ -71,6 +72,7 @@ hideTexts(secrets, (type) => !type.startsWith("kubernetes:"));
 
 const context = await withFoundCluster(openStack(config, stack, nodes));
 await keepPodsWithData(context);
+await guardVolumesByHand(context);
 await checkRootUsers(context);
 await warnOfRefusedCalls(context);
 keepOutOfMesh(context);
