@@ -26,7 +26,8 @@ export async function guardVolumesByHand({ config, access, stack }: StackContext
   const cluster = await knownCluster(access);
   if (cluster === undefined) return;
   // Variables and arguments are outputs if their section has a secret.
-  const services = Object.entries((await knownValue(pulumi.output<unknown>(config.services))) ?? {});
+  const plain = await knownValue(pulumi.output<unknown>(config.services));
+  const services = Object.entries(plain as Readonly<Record<string, Service>>);
   const namespaceOf = (service: Service) => config.namespaces[placeOf(service)];
   const namespaces = new Set(services.map(([, service]) => namespaceOf(service)));
   const kinds = "deployments,statefulsets,daemonsets,persistentvolumeclaims";

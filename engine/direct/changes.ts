@@ -109,7 +109,7 @@ export async function planChanges(
   const left = withoutThose(known.filter(isServing), entriesOf(program));
   const existing = [...found, ...(left.length === 0 ? [] : await kubectl.get(left))];
   const before = existing.filter((one) => !leaving.includes(one) && isOurs(one.metadata.labels, home));
-  // Before the dry run, whose errors for the same changes name no way out.
+  // Before the dry run, whose errors for the same changes name no fix.
   const guarded = { before, desired: inProgram, allowsEmpty, hasTargets: chosen !== undefined };
   const { replaced, adopted } = await guardData(kubectl, guarded);
   refuseForeign(

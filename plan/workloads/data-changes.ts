@@ -167,7 +167,7 @@ function majorChange(pair: Pair): DataChange | undefined {
     return undefined;
   const [old, image] = [from, to].map((user) => user.image.replace(/@.*/, ""));
   const inPlace =
-    major === undefined
+    major === undefined || (major < (from.database?.major ?? 0) && from.database?.engine === to.database?.engine)
       ? ""
       : `. If this server can open them, as after pg_upgrade, set annotations: { ${dataVersion}: "${major}" }`;
   const text = `would run ${image}, but the data in ${list(idsOf(from, [mount]))} are those of ${old}; keep that major version, or load a dump into a new volume (${upgradePage})${inPlace}`;
