@@ -16,7 +16,7 @@ const db = {
   gracePeriodSeconds: 10,
   volumes: { data },
 };
-const sectionsOf = (services: object) => ({ images: { ...stack.images, digests: "allowed" }, services });
+const sectionsOf = (services: object) => ({ images: { ...stack.images, builds: {}, digests: "allowed" }, services });
 const query = (service: string, text: string) => inPod(stack, service, `psql -U postgres -tAc "${text}"`);
 const orders = (service: string) => query(service, "SELECT count(*) FROM orders");
 const claims = async () => (await kubectl(["get", "pvc", "-n", stack.apps, "-o", "name"])).trim().split("\n");
