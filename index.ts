@@ -94,7 +94,9 @@ const entrances = stackEntrances(context, services);
 export const urls = entrances.urls;
 /** Commands to access components without a URL. */
 export const portForward = entrances.portForward;
-/** Null if the stack builds no image: the SDK warns about an undefined output. */
-export const image = context.images.first ?? null;
+/** The user's builds, by name. */
+export const images = context.images.builds;
+/** The first of them by name. Null if there is none: the SDK warns about an undefined output. */
+export const image = images[Object.keys(images).sort()[0] ?? ""] ?? null;
 export const controlPlane = context.controlPlane;
 export const skipped = config.skipped;

@@ -10,8 +10,9 @@ import { AppImages } from "../components/image/app-images.ts";
 import { type ConnectionPlan, planConnections } from "../plan/connections/index.ts";
 import { withLayout } from "../plan/control-plane/balancer/index.ts";
 import { imageReference, thirdPartyImage } from "../plan/images/index.ts";
+import { pageImage } from "../plan/parts/index.ts";
 import type { StackConfig } from "../config.ts";
-import { mapValues } from "../plan/texts/index.ts";
+import { mapValues, withoutKeys } from "../plan/texts/index.ts";
 import { buildLabels } from "./build-labels.ts";
 
 /** Shared inputs of all parts of the stack. */
@@ -31,8 +32,8 @@ export interface StackContext {
 export interface StackImages {
   /** Repository of the first-party images, without their names. */
   readonly repository: string;
-  /** Reference of the first image that the stack builds; undefined if it builds none. */
-  readonly first: AppImages["first"];
+  /** References of the user's builds by name, without quorum's own images. */
+  readonly builds: Readonly<Record<string, pulumi.Output<string>>>;
   /** Resolves an image of data/images.yaml. */
   readonly thirdParty: (name: string) => string;
   /** Resolves the image of a service or a job: a built image, one of data/images.yaml, or a full reference. */
@@ -90,7 +91,7 @@ function stackImages({ images }: StackConfig, stack: string, nodes: LocalNodes |
   });
   return {
     repository,
-    first: built.first,
+    builds: mapValues(withoutKeys(images.builds, pageImage), (_, name) => built.reference(name)),
     thirdParty,
     of: (name) => thirdPartyImage(name, { ...images, builds }) ?? built.reference(name),
   };

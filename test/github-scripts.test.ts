@@ -34,43 +34,72 @@ async function run(
 }
 const note = (name: string) => `echo "${name} $*" >> "$CALLED"`;
 
-/** A fake Pulumi with one stack that runs an image, or no image if it was never deployed. */
-const pulumi = (image: string | undefined) =>
+/** A fake Pulumi with one stack that has these builds and outputs, or no outputs if it was never deployed. */
+const pulumi = (outputs: object | undefined, builds = ["app"]) =>
   fakeProgram(
     "pulumi",
-    `${note("pulumi")}\n[ "$1 $2" != "stack output" ] || ${image === undefined ? "exit 255" : `echo "${image}"`}`,
+    `case "$1 $2" in
+      "stack output") ${outputs === undefined ? "exit 255" : `echo '${JSON.stringify(outputs)}'`};;
+      "config get") [[ $6 =~ builds\\.(${builds.join("|")})\\. ]];;
+      *) ${note("pulumi")};;
+    esac`,
   );
 
-describe("the digest of a stack's image", () => {
-  it("is read from its outputs", async () => {
-    pulumi(`r.example.com/quorum/app@${digest}`);
-    expect((await run("running-digest.sh", ["org/quorum/dev"])).stdout).toBe(`digest=${digest}\n`);
+describe("the digests of a stack's images", () => {
+  const other = `sha256:${"b".repeat(64)}`;
+  const reference = (name: string, of = digest) => `r.example.com:5000/quorum/${name}:dev@${of}`;
+  const outputs = { image: reference("shop"), images: { shop: reference("shop"), web: reference("web", other) } };
+  const both = `shop=${digest} web=${other}`;
+  const set = (name: string, to: string) =>
+    `pulumi config set --stack org/quorum/prod --path quorum:images.builds.${name}.digest ${to}`;
+
+  it.each([
+    [outputs, both],
+    [{ image: null, images: {} }, ""],
+    // The outputs of an earlier release.
+    [{ image: reference("shop") }, `shop=${digest}`],
+    [{ image: reference("quorum-dashboards") }, ""],
+  ])("are read from its outputs %#", async (given, digests) => {
+    pulumi(given);
+    expect(await run("running-digests.sh", ["org/quorum/dev"])).toMatchObject({ stdout: `digests=${digests}\n` });
   });
 
-  it("is reported if missing", async () => {
-    pulumi("r.example.com/quorum/app:dev");
-    const { code, stderr } = await run("running-digest.sh", ["org/quorum/dev"]);
+  it("are reported if missing", async () => {
+    pulumi({ images: { app: "r.example.com/quorum/app:dev" } });
+    const { code, stderr } = await run("running-digests.sh", ["org/quorum/dev"]);
     expect(code).toBe(1);
     expect(stderr).toBe('stack org/quorum/dev runs "r.example.com/quorum/app:dev", which names no digest\n');
   });
 
-  it("is set on another stack, and must be a valid digest", async () => {
-    pulumi(undefined);
-    const { called } = await run("use-digest.sh", ["org/quorum/prod", digest]);
-    expect(called).toEqual([
-      "pulumi stack select --create org/quorum/prod",
-      `pulumi config set --stack org/quorum/prod --path quorum:images.builds.app.digest ${digest}`,
-    ]);
-    const refused = await run("use-digest.sh", ["org/quorum/prod", "latest"]);
-    expect(refused).toMatchObject({ code: 1, stderr: '"latest" is no digest\n', called: [] });
+  it("are set on the builds of the same names in another stack", async () => {
+    pulumi(undefined, ["shop", "web"]);
+    expect(await run("use-digests.sh", ["org/quorum/prod", `${both} tools=${digest}`])).toEqual({
+      code: 0,
+      stdout: `digests=${both}\n`,
+      stderr: "stack org/quorum/prod has no quorum:images.builds.tools, so it does not get that image\n",
+      called: ["pulumi stack select --create org/quorum/prod", set("shop", digest), set("web", other)],
+    });
   });
 
-  it("is kept in a preview, if the stack was ever deployed", async () => {
-    pulumi(`r.example.com/quorum/app@${digest}`);
-    expect((await run("use-running-digest.sh", ["org/quorum/prod"])).called).toHaveLength(3);
+  it("are rejected if they are invalid, or the other stack has none of their builds", async () => {
     pulumi(undefined);
-    const never = await run("use-running-digest.sh", ["org/quorum/prod"]);
-    expect(never).toMatchObject({ code: 0, called: ["pulumi stack output image --stack org/quorum/prod"] });
+    const refused = await run("use-digests.sh", ["org/quorum/prod", `app=${digest} web=latest`]);
+    expect(refused).toMatchObject({ code: 1, stderr: '"web=latest" is not NAME=DIGEST\n', called: [] });
+    expect((await run("use-digests.sh", ["org/quorum/prod", both])).code).toBe(1);
+  });
+
+  it("are compared after the deployment, each with its own build", async () => {
+    pulumi(outputs);
+    expect((await run("check-digests.sh", ["org/quorum/prod", both])).code).toBe(0);
+    expect((await run("check-digests.sh", ["org/quorum/prod", `shop=${digest} web=${digest}`])).code).toBe(1);
+  });
+
+  it("are kept in a preview, if the stack was ever deployed", async () => {
+    pulumi(outputs, ["shop", "web"]);
+    const { called } = await run("use-running-digests.sh", ["org/quorum/prod"]);
+    expect(called.slice(1)).toEqual([set("shop", digest), set("web", other)]);
+    pulumi(undefined);
+    expect(await run("use-running-digests.sh", ["org/quorum/prod"])).toMatchObject({ code: 0, called: [] });
   });
 });
 
@@ -81,7 +110,7 @@ describe("an image's SBOM", () => {
       "npm",
       `${note("npm")}\n[ -z "\${QUORUM_SIGNING_KEY_FILE:-}" ] || stat -c %a "$QUORUM_SIGNING_KEY_FILE" | cat - "$QUORUM_SIGNING_KEY_FILE" >> "$CALLED"\necho "$QUORUM_SIGNING_KEY_FILE"`,
     );
-    return run("attach-documents.sh", ["org/quorum/dev", digest], { env: { SIGNING_KEY: key } });
+    return run("attach-documents.sh", ["org/quorum/dev", `app=${digest}`], { env: { SIGNING_KEY: key } });
   };
 
   it("is attached, and signed with a private key file that is removed afterwards", async () => {

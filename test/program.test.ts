@@ -98,6 +98,7 @@ describe("the outputs", () => {
       },
       portForward: {},
       image: `localhost:5000/quorum/app:dev@sha256:${"a".repeat(64)}`,
+      images: { app: `localhost:5000/quorum/app:dev@sha256:${"a".repeat(64)}` },
       controlPlane: {
         mode: "kubeadm",
         endpoint: "10.210.0.11:6443",
@@ -108,6 +109,20 @@ describe("the outputs", () => {
       },
       skipped: [],
     });
+  });
+
+  it.each([[["web", "shop"]], [[]]])("name the user's builds %j, and never quorum's own image", async (names) => {
+    const sections = runnableSections("dev");
+    const builds = {
+      ...Object.fromEntries(names.map((name) => [name, { context: "app" }])),
+      "quorum-dashboards": { context: "pages/dashboards" },
+    };
+    const images = { ...sections["images"], builds, unavailable: ["grafana"] };
+    const { outputs, resources } = await runProgram({ ...sections, images, services: {}, jobs: {} });
+    const reference = (name: string) => `localhost:5000/quorum/${name}:dev@sha256:${"a".repeat(64)}`;
+    expect(resources.map(({ name }) => name)).toContain("quorum-dashboards-image");
+    expect(outputs["images"]).toEqual(Object.fromEntries(names.map((name) => [name, reference(name)])));
+    expect(outputs["image"]).toBe(names.length === 0 ? null : reference("shop"));
   });
 
   it("list skipped components, which are then not created", async () => {

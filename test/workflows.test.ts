@@ -247,20 +247,20 @@ describe("permissions", () => {
     const { dev, prod } = workflow("deliver.yml").jobs;
     expect(prod).toMatchObject({ needs: "dev", environment: "prod" });
     expect(dev?.environment).toBe("dev");
-    const digest = prod?.steps.filter(({ env }) => env?.["DIGEST"] === "${{ needs.dev.outputs.digest }}") ?? [];
-    expect(digest.map(({ run }) => run)).toEqual([
-      '.github/scripts/use-digest.sh "$STACK" "$DIGEST"',
-      'test "$(.github/scripts/running-digest.sh "$STACK")" = "digest=$DIGEST"',
+    const steps = prod?.steps.filter(({ env }) => env?.["DIGESTS"] !== undefined) ?? [];
+    expect(steps.map(({ run, env }) => [run, env?.["DIGESTS"]])).toEqual([
+      ['.github/scripts/use-digests.sh "$STACK" "$DIGESTS" >> "$GITHUB_OUTPUT"', "${{ needs.dev.outputs.digests }}"],
+      ['.github/scripts/check-digests.sh "$STACK" "$DIGESTS"', "${{ steps.images.outputs.digests }}"],
     ]);
   });
 
   test("an image is delivered with its SBOM, which prod verifies before its up", () => {
     const { dev, prod } = workflow("deliver.yml").jobs;
     const place = (job: Job | undefined, wanted: (step: Step) => boolean) => job?.steps.findIndex(wanted) ?? -1;
-    const attaches = place(dev, ({ run }) => run === '.github/scripts/attach-documents.sh "$STACK" "$DIGEST"');
+    const attaches = place(dev, ({ run }) => run === '.github/scripts/attach-documents.sh "$STACK" "$DIGESTS"');
     expect(attaches).toBeGreaterThan(place(dev, isPulumi("up")));
     const verifies = place(prod, ({ run }) => run === "npm run supply-chain -- verify --stack prod");
-    expect(verifies).toBeGreaterThan(place(prod, ({ run }) => run?.includes("use-digest.sh") ?? false));
+    expect(verifies).toBeGreaterThan(place(prod, ({ run }) => run?.includes("use-digests.sh") ?? false));
     expect(verifies).toBeLessThan(place(prod, isPulumi("up")));
   });
 

@@ -1,4 +1,4 @@
-# Deploys each merge to dev, and the same image to prod after an approval.
+# Deploys each merge to dev, and the same images to prod after an approval.
 name: Deliver
 
 on:
@@ -56,7 +56,7 @@ jobs:
       cancel-in-progress: false
       queue: max
     outputs:
-      digest: ${{ steps.image.outputs.digest }}
+      digests: ${{ steps.images.outputs.digests }}
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -97,16 +97,16 @@ jobs:
           pulumi-version: 3.270.0
           comment-on-summary: true
           policyPacks: policy
-      - name: Take the digest of its image
-        id: image
-        run: .github/scripts/running-digest.sh "$STACK" >> "$GITHUB_OUTPUT"
+      - name: Take the digests of its images
+        id: images
+        run: .github/scripts/running-digests.sh "$STACK" >> "$GITHUB_OUTPUT"
         env:
           STACK: ${{ vars.PULUMI_ORGANIZATION }}/dev
-      - name: Attach to it what it is made of, and a signature where there is a key
-        run: .github/scripts/attach-documents.sh "$STACK" "$DIGEST"
+      - name: Attach to each what it is made of, and a signature where there is a key
+        run: .github/scripts/attach-documents.sh "$STACK" "$DIGESTS"
         env:
           STACK: ${{ vars.PULUMI_ORGANIZATION }}/dev
-          DIGEST: ${{ steps.image.outputs.digest }}
+          DIGESTS: ${{ steps.images.outputs.digests }}
           SIGNING_KEY: ${{ secrets.SIGNING_KEY }}
 
   prod:
@@ -155,12 +155,13 @@ jobs:
           REGISTRY: ${{ vars.REGISTRY }}
           REGISTRY_USER: ${{ vars.REGISTRY_USER }}
           REGISTRY_TOKEN: ${{ secrets.REGISTRY_TOKEN }}
-      - name: Take the image that dev runs
-        run: .github/scripts/use-digest.sh "$STACK" "$DIGEST"
+      - name: Take the images that dev runs
+        id: images
+        run: .github/scripts/use-digests.sh "$STACK" "$DIGESTS" >> "$GITHUB_OUTPUT"
         env:
           STACK: ${{ vars.PULUMI_ORGANIZATION }}/prod
-          DIGEST: ${{ needs.dev.outputs.digest }}
-      - name: See what it is made of, and who signed it
+          DIGESTS: ${{ needs.dev.outputs.digests }}
+      - name: See what they are made of, and who signed them
         run: npm run supply-chain -- verify --stack prod
       - name: Up
         uses: pulumi/actions@8e5e406f4007fca908480587cb9893c07090f58d # v7.0.0
@@ -171,8 +172,8 @@ jobs:
           pulumi-version: 3.270.0
           comment-on-summary: true
           policyPacks: policy
-      - name: See that it runs the same image
-        run: test "$(.github/scripts/running-digest.sh "$STACK")" = "digest=$DIGEST"
+      - name: See that it runs the same images
+        run: .github/scripts/check-digests.sh "$STACK" "$DIGESTS"
         env:
           STACK: ${{ vars.PULUMI_ORGANIZATION }}/prod
-          DIGEST: ${{ needs.dev.outputs.digest }}
+          DIGESTS: ${{ steps.images.outputs.digests }}

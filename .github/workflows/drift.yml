@@ -52,9 +52,9 @@ jobs:
       - name: Install the dependencies
         run: npm ci --no-audit --no-fund
       # Prod names the image that it was given by its last delivery, not the one in the file. Dev builds its own, as its `up` did.
-      - name: Take the image that runs
+      - name: Take the images that run
         if: matrix.stack == 'prod'
-        run: .github/scripts/use-running-digest.sh "$STACK"
+        run: .github/scripts/use-running-digests.sh "$STACK"
         env:
           STACK: ${{ vars.PULUMI_ORGANIZATION }}/${{ matrix.stack }}
       - name: Preview

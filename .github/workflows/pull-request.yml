@@ -209,9 +209,9 @@ jobs:
         uses: pulumi/actions@8e5e406f4007fca908480587cb9893c07090f58d # v7.0.0
         with:
           pulumi-version: 3.270.0
-      - name: Take the image that runs
+      - name: Take the images that run
         if: matrix.stack == 'prod'
-        run: .github/scripts/use-running-digest.sh "$STACK"
+        run: .github/scripts/use-running-digests.sh "$STACK"
         env:
           STACK: ${{ vars.PULUMI_ORGANIZATION }}/${{ matrix.stack }}
       - name: Preview
