@@ -1,5 +1,5 @@
 import { type Document, isAlias, isCollection, isMap, isPair, isScalar, type Node, visit } from "yaml";
-import type { Problem } from "../plan/texts/index.ts";
+import { aliasTargets, type Problem } from "../plan/texts/index.ts";
 
 /**
  * Values that a YAML parser reads as another type than the user intended:
@@ -10,6 +10,7 @@ import type { Problem } from "../plan/texts/index.ts";
  */
 export function retypedValues(document: Document.Parsed): Problem[] {
   const problems: Problem[] = [];
+  const targets = aliasTargets(document);
   visit(document, {
     Pair(_, { key, value }, above) {
       if (!isScalar(key) || (key.value !== "env" && key.value !== "values")) return;
@@ -18,7 +19,7 @@ export function retypedValues(document: Document.Parsed): Problem[] {
       // `config:` also contains keys of other programs.
       if (outer === "config" && /^(?!quorum:)[^:]+:/.test(section)) return;
       const at = [...(outer === "config" ? place.slice(1) : place), key.value].join(".");
-      if (key.value === "env") problems.push(...retypedVariables(at, value as Node | null, document));
+      if (key.value === "env") problems.push(...retypedVariables(at, isAlias(value) ? targets.get(value) : value));
       else if (/^(quorum:)?charts$/.test(section)) problems.push(...truthWords(at, value as Node | null));
     },
   });
@@ -28,9 +29,9 @@ export function retypedValues(document: Document.Parsed): Problem[] {
 const placeOf = (above: readonly unknown[]): string[] =>
   above.flatMap((node) => (isPair(node) && isScalar(node.key) ? [String(node.key.value)] : []));
 
-function retypedVariables(at: string, variables: Node | null, document: Document.Parsed): Problem[] {
+function retypedVariables(at: string, variables: unknown): Problem[] {
   const text = "is a number in YAML, which changes its spelling; put it in quotes";
-  return variablesOf(variables, document).flatMap(([name, node]) =>
+  return variablesOf(variables).flatMap(([name, node]) =>
     isScalar(node) && node.type === "PLAIN" && typeof node.value === "number" && String(node.value) !== node.source
       ? [{ key: `${at}.${name}`, text }]
       : [],
@@ -38,8 +39,7 @@ function retypedVariables(at: string, variables: Node | null, document: Document
 }
 
 /** The variables of a mapping, or of a list of `{ name, value }`. */
-function variablesOf(given: Node | null, document: Document.Parsed): [name: string, value: unknown][] {
-  const node = isAlias(given) ? given.resolve(document) : given;
+function variablesOf(node: unknown): [name: string, value: unknown][] {
   if (!isCollection(node)) return [];
   if (isMap(node)) return node.items.map(({ key, value }) => [String(key), value]);
   return node.items.flatMap((one) => (isMap(one) ? [[String(one.get("name")), one.get("value", true)]] : []));

@@ -2,7 +2,15 @@
 import { LineCounter, parseAllDocuments } from "yaml";
 import { withoutServerFields } from "./exported.ts";
 import { movedFromDefault } from "./addition-namespaces.ts";
-import { causeAround, kubernetesYaml, list, type Problem, withUnixLines } from "../texts/index.ts";
+import {
+  causeAround,
+  duplicateKeyAt,
+  kubernetesYaml,
+  list,
+  maxAliasCount,
+  type Problem,
+  withUnixLines,
+} from "../texts/index.ts";
 import { arranged, type ChartObject, type ChartPlan, twinsOf } from "../objects/index.ts";
 
 /** One file of manifests, as it was read. */
@@ -39,7 +47,7 @@ export function readManifests(
 function objectsOf({ path, text: written }: ManifestFile, refuse: (text: string) => void): ChartObject[] {
   const text = withUnixLines(written);
   const lines = new LineCounter();
-  const documents = parseAllDocuments(text, { ...kubernetesYaml, lineCounter: lines });
+  const documents = parseAllDocuments(text, { ...kubernetesYaml, uniqueKeys: false, lineCounter: lines });
   // A template's braces may be YAML by chance.
   const fix = (otherwise: string) => (text.includes("{{") ? "add charts to quorum:charts" : otherwise);
   const noYaml = (offset: number) => {
@@ -48,14 +56,14 @@ function objectsOf({ path, text: written }: ManifestFile, refuse: (text: string)
   };
   return [...documents].flatMap((document): ChartObject[] => {
     const start = document.contents?.range?.[0] ?? 0;
-    const [error] = document.errors;
-    if (error !== undefined) {
-      noYaml(error.pos[0]);
+    const fault = document.errors[0]?.pos[0] ?? duplicateKeyAt(document);
+    if (fault !== undefined) {
+      noYaml(fault);
       return [];
     }
     let object: unknown;
     try {
-      object = document.toJS();
+      object = document.toJS({ maxAliasCount });
     } catch {
       // An undefined alias. The error would show its name, which may be an unquoted password.
       noYaml(start);

@@ -1,5 +1,9 @@
 import {
+  type Alias,
   type Document,
+  isAlias,
+  isScalar,
+  type Node,
   parseAllDocuments,
   parseDocument,
   type ScalarTag,
@@ -61,7 +65,7 @@ export function parseYaml(text: string, what: string, reviver?: Reviver): unknow
  */
 export function parseYamlDocument(written: string, what: string): Document.Parsed {
   const text = withUnixLines(written);
-  const document = parseDocument(text, options);
+  const document = parseDocument(text, { ...options, uniqueKeys: false });
   refuseFaults(document, text, what);
   return document;
 }
@@ -73,12 +77,44 @@ export function parseYamlDocument(written: string, what: string): Document.Parse
  */
 export function parseYamlStream(written: string, what: string): unknown[] {
   const text = withUnixLines(written);
-  const documents = parseAllDocuments(text, kubernetesYaml);
+  const documents = parseAllDocuments(text, { ...kubernetesYaml, uniqueKeys: false });
   if ("empty" in documents) return [];
   return documents.map((document) => {
     refuseFaults(document, text, what);
     return yamlValue(document, { text, what });
   });
+}
+
+/** Large files use an anchor thousands of times; nested aliases could exhaust the memory. */
+export const maxAliasCount = 100_000;
+
+/** The node that each alias refers to, in one pass: the library's `resolve` visits the whole document for each. */
+export function aliasTargets(document: Document.Parsed): ReadonlyMap<Alias, Node | undefined> {
+  const anchors = new Map<string, Node>();
+  const targets = new Map<Alias, Node | undefined>();
+  visit(document, {
+    Node(_, node) {
+      if (isAlias(node)) targets.set(node, anchors.get(node.source));
+      else if (node.anchor !== undefined) anchors.set(node.anchor, node);
+    },
+  });
+  return targets;
+}
+
+/** Offset of the first key that its mapping already has. Replaces the library's `uniqueKeys`, which takes quadratic time. */
+export function duplicateKeyAt(document: Document.Parsed): number | undefined {
+  let first: number | undefined;
+  visit(document, {
+    Map(_, { items }) {
+      const seen = new Set<unknown>();
+      for (const { key } of items) {
+        if (!isScalar(key)) continue;
+        if (seen.has(key.value)) first = Math.min(first ?? Infinity, key.range?.[0] ?? 0);
+        seen.add(key.value);
+      }
+    },
+  });
+  return first;
 }
 
 /** A reviver, as for JSON.parse. */
@@ -94,7 +130,7 @@ export function yamlValue(
   { text, what, reviver }: { readonly text: string; readonly what: string; readonly reviver?: Reviver | undefined },
 ): unknown {
   try {
-    return document.toJS(reviver && { reviver }) as unknown;
+    return document.toJS({ maxAliasCount, ...(reviver && { reviver }) }) as unknown;
   } catch {
     const reason =
       "there are too many aliases (& and *), or << refers to a value that is not a mapping; write the values out";
@@ -108,14 +144,14 @@ function refuseFaults(document: Document.Parsed, text: string, what: string): vo
     throw new UnreadableText(what, "YAML", text, meant?.at ?? at, meant?.reason ?? reason);
   };
   const [error] = document.errors;
+  const duplicate = duplicateKeyAt(document);
+  if (duplicate !== undefined && duplicate < (error?.pos[0] ?? Infinity))
+    refuse(duplicate, "this key is a duplicate; remove one");
   if (error !== undefined) refuse(placeOf(error, text), reasonOf(error));
   const tag = document.warnings.find(({ code }) => code === "TAG_RESOLVE_FAILED");
   if (tag !== undefined) refuse(tag.pos[0], "this tag (!) is unknown; remove it");
-  visit(document, {
-    Alias(_, node) {
-      if (node.resolve(document) === undefined) refuse(node.range?.[0] ?? 0, "this alias (*) has no anchor (&)");
-    },
-  });
+  for (const [alias, target] of aliasTargets(document))
+    if (target === undefined) refuse(alias.range?.[0] ?? 0, "this alias (*) has no anchor (&)");
 }
 
 /**
@@ -151,8 +187,6 @@ function reasonOf({ code, message }: YAMLError): string {
     case "BAD_INDENT":
       if (message.startsWith("Flow ")) return "a closing bracket is missing before this";
       return "this has a different indentation than its siblings; align it";
-    case "DUPLICATE_KEY":
-      return "this key is a duplicate; remove one";
     case "MULTIPLE_DOCS":
       return "another document starts here, but only one is read; remove the line ---";
     case "BAD_DQ_ESCAPE":

@@ -1,5 +1,5 @@
 import { type Document, isAlias, isMap, isScalar, isSeq, visit } from "yaml";
-import { parseYamlDocument, withUnixLines } from "../../../plan/texts/index.ts";
+import { maxAliasCount, parseYamlDocument, withUnixLines } from "../../../plan/texts/index.ts";
 
 /** Strings as written, null for empty values, and lists and mappings of them. */
 export type Typed = string | null | readonly Typed[] | { readonly [key: string]: Typed };
@@ -62,12 +62,9 @@ function partsOf(document: Document.Parsed): Set<string> {
   );
 }
 
-/** Large files use aliases hundreds of times; nested aliases could exhaust the memory. */
-const mostRepetitions = 100_000;
-
 function contentOf(document: Document.Parsed, file: string): Typed {
   try {
-    return document.toJS({ maxAliasCount: mostRepetitions }) as Typed;
+    return document.toJS({ maxAliasCount }) as Typed;
   } catch (cause) {
     throw new Error(
       `${file} has too many aliases (& and *), or << refers to a value that is not a mapping; write the values out`,
