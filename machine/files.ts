@@ -17,7 +17,7 @@ export function writePrivate(path: string, content: string): void {
 }
 
 /** Writes a file atomically. */
-export function writeWhole(path: string, content: string, mode = 0o666): void {
+export function writeWhole(path: string, content: string | Uint8Array, mode = 0o666): void {
   const temporary = `${path}.${process.pid}.new`;
   writeFileSync(temporary, content, { mode });
   renameSync(temporary, path);

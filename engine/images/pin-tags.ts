@@ -15,6 +15,7 @@ import {
   type Resolved,
   resolveTag,
   shortDigest,
+  unplacedLines,
   unresolvedLines,
   writeDigests,
 } from "./stack-digests.ts";
@@ -61,25 +62,27 @@ async function resolveTags(options: Options): Promise<Pins> {
   // With targets, all other workloads stay as they are.
   const isWanted = defaultsOf(Number(edition)).pinsTags && options.targets === undefined;
   const named = namedImages(config, { ...config.images, builds: Object.keys(config.images.builds) });
-  const open = new Map(named.flatMap((one) => (hasDigest(one.written) ? [] : [[one.written, one]])));
-  if (!isWanted || open.size === 0) return { file, pinned: [], unresolved: [] };
+  const open = named.filter(({ written }) => !hasDigest(written));
+  const unique = new Map(open.map((one) => [one.written, one]));
+  if (!isWanted || open.length === 0) return { file, pinned: [], unresolved: [] };
   const signedIn = loadStack(options.stack, { ...read, secrets: "available" });
-  const answers = await Promise.all([...open.values()].map((image) => digestToRun(image, signedIn)));
+  const answers = await Promise.all([...unique.values()].map((image) => digestToRun(image, signedIn)));
   const resolved = new Map(
-    [...open.keys()].flatMap((written, index) => (answers[index] === undefined ? [] : [[written, answers[index]]])),
+    [...unique.keys()].flatMap((written, index) => (answers[index] === undefined ? [] : [[written, answers[index]]])),
   );
-  const pinned = imagesIn(file).flatMap((image) => {
+  const placed = imagesIn(file);
+  const pinned = placed.flatMap((image) => {
     const answer = image.digest === undefined ? resolved.get(image.tagged) : undefined;
     return answer !== undefined && "digest" in answer ? [{ ...image, digest: answer.digest }] : [];
   });
-  return { file, pinned, unresolved: unresolvedLines(resolved) };
+  return { file, pinned, unresolved: [...unresolvedLines(resolved), ...unplacedLines(open, placed)] };
 }
 
 /** The digest of what the nodes would pull; undefined for a copy whose digest may exist on this machine only. */
 async function digestToRun({ reference, upstream }: NamedImage, config: Config): Promise<Resolved | undefined> {
   const pulled = await resolveTag(reference, config);
   if (reference === upstream) return pulled;
-  if ("reason" in pulled && pulled.isAbsent === true)
+  if ("reason" in pulled && pulled.mayBeAbsent === true)
     return config.images.archives.length > 0 ? undefined : resolveTag(upstream, config);
   return usesLocalRegistry(config) ? undefined : pulled;
 }

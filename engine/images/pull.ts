@@ -2,8 +2,9 @@ import { readOptions } from "../options/options.ts";
 import { loadStack, workspace } from "../stack/load-stack.ts";
 import { stackFile } from "../stack/stack.ts";
 import { say } from "../output.ts";
+import { namedImages } from "../../plan/features/index.ts";
 import { count } from "../../plan/texts/index.ts";
-import { imagesIn, resolveTag, shortDigest, unresolvedLines, writeDigests } from "./stack-digests.ts";
+import { imagesIn, resolveTag, shortDigest, unplacedLines, unresolvedLines, writeDigests } from "./stack-digests.ts";
 
 /** `npm run pull`: pins the third-party images of a stack to the digests that their tags have now. */
 export async function pull(argv: string[]): Promise<number> {
@@ -18,13 +19,17 @@ export async function pull(argv: string[]): Promise<number> {
     const isNew = latest !== undefined && "digest" in latest && latest.digest !== image.digest;
     return isNew ? [{ ...image, before: image.digest, digest: latest.digest }] : [];
   });
-  const unresolved = unresolvedLines(resolved);
+  const named = namedImages(config, { ...config.images, builds: Object.keys(config.images.builds) });
+  const unresolved = [...unresolvedLines(resolved), ...unplacedLines(named, images)];
   const changes = changed.map(
     ({ tagged, before, digest }) => `${tagged}: ${shortDigest(before)} → ${shortDigest(digest)}`,
   );
   for (const line of [...unresolved, ...new Set(changes)]) say(line);
+  if (Object.keys({ ...config.manifests, ...config.charts }).length > 0)
+    say("the images in the files of quorum:manifests and quorum:charts are not checked");
   if (changed.length === 0) {
-    say(unresolved.length === 0 ? `${file} has the latest digests` : `${file} is unchanged`);
+    const checked = images.length === 0 ? "has no image with a tag" : "has the latest digests";
+    say(`${file} ${unresolved.length === 0 ? checked : "is unchanged"}`);
     return 0;
   }
   writeDigests(file, changed);

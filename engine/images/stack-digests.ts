@@ -1,7 +1,9 @@
-import { readFileSync, writeFileSync } from "node:fs";
-import { isScalar, type Scalar, visit } from "yaml";
-import { parseImage } from "../../plan/images/index.ts";
-import { parseYamlDocument } from "../../plan/texts/index.ts";
+import { readFileSync, realpathSync, statSync } from "node:fs";
+import { isAlias, isMap, isScalar, isSeq, type Scalar } from "yaml";
+import { type NamedImage, parseImage } from "../../plan/images/index.ts";
+import { aliasTargets, list, parseYamlDocument } from "../../plan/texts/index.ts";
+import { readTextFile } from "../../config/text-file.ts";
+import { writeWhole } from "../../machine/files.ts";
 import type { Config } from "../../config/parse.ts";
 import { whyUnreachable } from "../../oci/reach.ts";
 import { Repository } from "../../oci/repository.ts";
@@ -16,42 +18,88 @@ export interface PlacedImage {
   readonly to: number;
 }
 
-/** Keys below which `image` is the name of a variable or of a label. */
-const freeNames = new Set(["env", "args", "labels", "annotations"]);
+/** Keys whose entries the user names, so that `image` below them is the name of a variable, a label or a file. */
+const freeNames = /^(env|args|files|nodeSelector|\w*([lL]abels|[aA]nnotations))$/;
 
-/** Images with a tag, in the order of the file. The stack's own have none. */
+/** Images with a tag, in the order of the file; for an alias, its anchor. The stack's own have none. */
 export function imagesIn(file: string): PlacedImage[] {
-  const text = readFileSync(file, "utf8");
-  const found: PlacedImage[] = [];
-  const note = ({ value, range }: Scalar) => {
-    const name = typeof value === "string" ? parseImage(value) : undefined;
-    if (name?.tag === undefined || typeof value !== "string" || !range) return;
-    const from = text.indexOf(value, range[0]);
-    // Escapes spell it differently.
-    if (from === -1 || from >= range[1]) return;
-    found.push({ tagged: value.split("@")[0] ?? value, digest: name.digest, from, to: from + value.length });
+  const text = readTextFile(file);
+  const document = parseYamlDocument(text, file);
+  const targets = aliasTargets(document);
+  const found = new Set<Scalar>();
+  const walk = (given: unknown, path: readonly string[]): void => {
+    const node = isAlias(given) ? targets.get(given) : given;
+    if (isScalar(node) && path.at(-1) === "image") found.add(node);
+    if (isSeq(node)) for (const item of node.items) walk(item, path);
+    if (!isMap(node)) return;
+    for (const { key, value } of node.items) {
+      const name = isAlias(key) ? targets.get(key) : key;
+      if (!isScalar(name)) continue;
+      // The library has a symbol for <<.
+      if (typeof name.value === "symbol") walk(value, path);
+      else if (mayHaveImages(path, String(name.value))) walk(value, [...path, String(name.value)]);
+    }
   };
-  visit(parseYamlDocument(text, file), {
-    Pair(_, { key, value }) {
-      if (isScalar(key) && key.value === "image" && isScalar(value)) note(value);
-      return isScalar(key) && freeNames.has(String(key.value)) ? visit.SKIP : undefined;
-    },
-  });
-  return found.sort((a, b) => a.from - b.from);
+  walk(document.contents, []);
+  return [...found].flatMap((node) => placeOf(node, text) ?? []).sort((a, b) => a.from - b.from);
 }
 
-/** Writes digests at the places of images, and leaves every other character of the file as it is. */
+function mayHaveImages(path: readonly string[], key: string): boolean {
+  if (path.length === 0) return key === "config";
+  // `config:` also contains keys of other programs.
+  if (path.length === 1) return /^(quorum:)?[^:]+$/.test(key);
+  const isEntryName = path.length === 2 || (path.length === 4 && path[3] === "versions");
+  const hasFiles = key === "config" && !path[1]?.endsWith("charts");
+  return isEntryName || !(freeNames.test(key) || hasFiles);
+}
+
+function placeOf({ value, range, type }: Scalar, text: string): PlacedImage | undefined {
+  if (typeof value !== "string" || !range) return undefined;
+  const { tag, digest } = parseImage(value) ?? {};
+  if (tag === undefined) return undefined;
+  const [start, end] = [writtenOffset(text, range[0]), writtenOffset(text, range[1])];
+  // Escapes can spell it differently; a block has a header before it.
+  const from = type === "QUOTE_DOUBLE" ? start + 1 : text.lastIndexOf(value, end - value.length);
+  const to = type === "QUOTE_DOUBLE" ? end - 1 : from + value.length;
+  return { tagged: value.split("@")[0] ?? value, digest, from, to };
+}
+
+/** The parser's offsets count a Windows line ending as one character. */
+function writtenOffset(text: string, parsed: number): number {
+  let offset = parsed;
+  for (let at = text.indexOf("\r\n"); at !== -1 && at < offset; at = text.indexOf("\r\n", at + 2)) offset++;
+  return offset;
+}
+
+/** A line about the images with a tag that workloads run, but that are not written as a value of the file. */
+export function unplacedLines(named: readonly NamedImage[], placed: readonly PlacedImage[]): string[] {
+  const written = new Set(placed.map(({ tagged, digest }) => (digest === undefined ? tagged : `${tagged}@${digest}`)));
+  const keys = named.flatMap((one) => (parseImage(one.written)?.tag && !written.has(one.written) ? one.key : []));
+  return keys.length === 0
+    ? []
+    : [`no digest can be written for ${list(keys)}: not a plain value of the stack file; set it where it is defined`];
+}
+
+/** Writes digests at the places of images, and leaves every other character of the file, and its encoding, as it is. */
 export function writeDigests(file: string, images: readonly PlacedImage[]): void {
   // From the end, so that the places before stay valid.
   const updated = images.reduceRight(
     (text, { tagged, digest = "", from, to }) => `${text.slice(0, from)}${tagged}@${digest}${text.slice(to)}`,
-    readFileSync(file, "utf8"),
+    readTextFile(file),
   );
-  writeFileSync(file, updated);
+  writeWhole(realpathSync(file), encodedLike(readFileSync(file), updated), statSync(file).mode);
+}
+
+/** Encodes text as the byte-order mark of a file's bytes specifies. */
+function encodedLike(bytes: Buffer, text: string): Buffer {
+  const mark = bytes.toString("hex", 0, 3);
+  if (mark.startsWith("fffe")) return Buffer.from(`\uFEFF${text}`, "utf16le");
+  if (mark.startsWith("feff")) return Buffer.from(`\uFEFF${text}`, "utf16le").swap16();
+  return Buffer.from(mark === "efbbbf" ? `\uFEFF${text}` : text);
 }
 
 /** The digest of a tag, or why its registry did not return one. */
-export type Resolved = { readonly digest: string } | { readonly reason: string; readonly isAbsent?: true };
+export type Resolved = { readonly digest: string } | { readonly reason: string; readonly mayBeAbsent?: true };
 
 /** Asks the registry of an image for the digest of its tag, with the stack's credentials or those of `docker login`. */
 export async function resolveTag(image: string, config: Config): Promise<Resolved> {
@@ -63,8 +111,11 @@ export async function resolveTag(image: string, config: Config): Promise<Resolve
   try {
     const answer = await new Repository(registry, repository, credentialsFor(registry, config), { tries: 1 }).find(tag);
     if (answer.state === "found") return { digest: answer.digest };
-    if (answer.state === "absent") return { reason: `${registry} does not have the tag`, isAbsent: true };
-    return { reason: `${registry} answered ${answer.status}; sign in with docker login ${registry}` };
+    if (answer.state === "absent") return { reason: `${registry} does not have the tag`, mayBeAbsent: true };
+    return {
+      reason: `${registry} answered ${answer.status}; sign in with docker login ${registry}`,
+      mayBeAbsent: true,
+    };
   } catch (error) {
     return { reason: (error as Error).message.split("; ")[0] ?? "" };
   }

@@ -1,4 +1,4 @@
-import { readFileSync, writeFileSync } from "node:fs";
+import { chmodSync, lstatSync, readFileSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { pinTags, previewPins } from "../../engine/images/pin-tags.ts";
@@ -59,6 +59,70 @@ describe("pull", () => {
       "",
     ]);
     expect(readFileSync(file, "utf8")).toBe(text(`@${web}`, `@${cache}`));
+  });
+
+  /** Every way to write an image, and every place where `image` is not one. */
+  const spellings = (pin: string, escaped = `"${hub.host}/\\x77eb:1"`) => {
+    const [image, other] = [`${hub.host}/web:1${pin}`, `"${hub.host}/web:1"`];
+    const named = ["env", "args", "labels", "annotations", "services", "image"].map(
+      (name) => `\n    ${name}: { image: ${image}, env: { image: ${other} } } # é😀`,
+    );
+    return `${stackText(`${named.join("")}
+    first: { env: { WORKER_IMAGE: &worker '${image}' }, image: *worker }
+    merged: { <<: { image: ${image} }, config: { image: ${other} } }
+    escaped: { image: ${pin === "" ? escaped : `"${image}"`} }
+    folded:
+      image: >-
+        ${image}
+      pod: { initContainers: [{ name: setup, image: ${image} }], nodeSelector: { image: "a" } }`)}  other:settings: { image: ${other} }\n`;
+  };
+  const utf16 = (text: string) => Buffer.from(`\uFEFF${text}`, "utf16le");
+
+  it.each<[string, (text: string) => Buffer]>([
+    ["LF", (text) => Buffer.from(text)],
+    ["CRLF", (text) => Buffer.from(text.replaceAll("\n", "\r\n"))],
+    ["mixed line endings", (text) => Buffer.from(text.replaceAll("}\n", "}\r\n"))],
+    ["a byte-order mark", (text) => Buffer.from(`\uFEFF${text}`)],
+    ["UTF-16", (text) => utf16(text.replaceAll("\n", "\r\n"))],
+    ["big-endian UTF-16", (text) => utf16(text).swap16()],
+  ])("pins every image of a file with %s, as up does, and keeps all other bytes", async (_, encode) => {
+    const digest = hub.image("web", "1", ["a"]);
+    for (const pin of [run, () => pinTags(readOptions("up", ["--config-file", file]), () => undefined)]) {
+      writeFileSync(file, encode(spellings("")));
+      await pin();
+      expect(readFileSync(file).toString("latin1")).toBe(encode(spellings(`@${digest}`)).toString("latin1"));
+    }
+  });
+
+  it("keeps the file's mode, and a link to it", async () => {
+    const digest = hub.image("web", "1", ["a"]);
+    writeFileSync(`${file}.real`, stackText(` { web: { image: "${hub.host}/web:1" } }`));
+    chmodSync(`${file}.real`, 0o600);
+    symlinkSync(`${file}.real`, file);
+    await run();
+    expect(readFileSync(`${file}.real`, "utf8")).toContain(digest);
+    expect([lstatSync(file).isSymbolicLink(), statSync(file).mode & 0o777]).toEqual([true, 0o600]);
+  });
+
+  it("names an image that it cannot write, as up does", async () => {
+    hub.image("web", "1", ["a"]);
+    writeFileSync(file, stackText(` '{ "web": { "image": "${hub.host}/web:1" } }'`));
+    const line =
+      "no digest can be written for quorum:services.web.image: not a plain value of the stack file; set it where it is defined";
+    expect(await run()).toBe(`${line}\n${file} is unchanged\n`);
+    const log = vi.fn();
+    await pinTags(readOptions("up", ["--config-file", file]), log);
+    expect(log.mock.calls).toEqual([[line]]);
+  });
+
+  it("says which images it has not checked", async () => {
+    writeFileSync(
+      file,
+      `${stackText(` { web: { image: "${hub.host}/web${old}" } }`)}  quorum:charts: { a: { chart: a } }\n`,
+    );
+    expect(await run()).toBe(
+      `the images in the files of quorum:manifests and quorum:charts are not checked\n${file} has no image with a tag\n`,
+    );
   });
 
   it("reports digests as the latest only if it has read them", async () => {
