@@ -1,5 +1,5 @@
 import { createHash, type Hash } from "node:crypto";
-import { existsSync, lstatSync, readdirSync, readFileSync, readlinkSync } from "node:fs";
+import { closeSync, existsSync, lstatSync, openSync, readdirSync, readFileSync, readlinkSync, readSync } from "node:fs";
 import { join } from "node:path";
 import { type IgnoreRules, secretHash } from "../../plan/texts/index.ts";
 import { ignoreRules } from "./ignore-rules.ts";
@@ -67,8 +67,21 @@ function addFolder(hash: Hash, root: string, folder: string, rules: IgnoreRules)
     else if (stat.isSymbolicLink()) part(hash, "link", `${path}\0${readlinkSync(full)}`);
     else if (stat.isFile()) {
       part(hash, (stat.mode & 0o111) === 0 ? "file" : "program", path);
-      part(hash, "content", readFileSync(full));
+      addContent(hash, full, stat.size);
     }
+  }
+}
+
+const chunk = Buffer.alloc(2 ** 20);
+
+/** Like `part`, in chunks: Node cannot read a file of over 2 GiB at once. */
+function addContent(hash: Hash, file: string, size: number): void {
+  hash.update(`content ${size}\n`);
+  const descriptor = openSync(file, "r");
+  try {
+    for (let read; (read = readSync(descriptor, chunk)) > 0;) hash.update(chunk.subarray(0, read));
+  } finally {
+    closeSync(descriptor);
   }
 }
 

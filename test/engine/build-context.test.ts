@@ -1,4 +1,4 @@
-import { chmodSync, mkdirSync, symlinkSync, utimesSync, writeFileSync } from "node:fs";
+import { chmodSync, mkdirSync, symlinkSync, truncateSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { contextHash } from "../../components/image/context-hash.ts";
@@ -54,6 +54,18 @@ describe("the hash of a build", () => {
     utimesSync(join(other, "b"), 1, 1);
     expect(hash(other)).toBe(hash(one));
     expect(hash(one)).toMatch(/^[0-9a-f]{40}$/);
+  });
+
+  test("is that of earlier releases, so that no image is built again", () => {
+    expect(hash(context({ empty: "", large: "0123456789".repeat(300_000) }))).toBe(
+      "c6c2b5066fa2e8798ae40b6ea60da42a14c5277e",
+    );
+  });
+
+  test("includes a file of over 2 GiB", () => {
+    const folder = context({ model: "" });
+    truncateSync(join(folder, "model"), 2 ** 31 + 1);
+    expect(hash(folder)).toMatch(/^[0-9a-f]{40}$/);
   });
 
   test.each<[string, (folder: string) => void]>([
