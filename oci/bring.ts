@@ -4,7 +4,7 @@ import { twoAtATime } from "../machine/side-by-side.ts";
 import { copyImage, type ImageOrigin } from "./copy.ts";
 import type { RegistryCredentials } from "./credentials.ts";
 import { whyUnreachable } from "./reach.ts";
-import { Repository } from "./repository.ts";
+import { DeniedError, Repository } from "./repository.ts";
 
 /** An image that pods will pull. */
 export type ImageToPull = Omit<NamedImage, "key">;
@@ -66,15 +66,22 @@ const otherwise = "load it into Docker on this machine, or add an archive of it 
 async function bringImage(image: ImageToPull, around: RegistryContext): Promise<string | undefined> {
   const target = placeOf(image.reference, around);
   // Nodes may have network access and credentials that this machine does not.
-  if ((await whyUnreachable(target.registry)) !== undefined) return undefined;
-  if ((await target.repository.find(target.asked)).state !== "absent") return undefined;
+  const unreachable = await whyUnreachable(target.registry);
+  const answer = unreachable === undefined ? await target.repository.find(target.asked) : undefined;
+  if (answer?.state === "found") return undefined;
   if (!around.ours.some((own) => image.reference.startsWith(`${own}/`)))
-    return `registry ${target.registry} does not have it; correct its name`;
+    return answer?.state === "absent" ? `registry ${target.registry} does not have it; correct its name` : undefined;
+  const unchecked = (reason: string) =>
+    void around.log(`  image ${image.written} was neither checked nor copied: registry ${target.registry} ${reason}`);
+  if (answer === undefined) return unchecked(`cannot be reached (${unreachable ?? ""})`);
 
+  // Some registries refuse requests for a repository that does not exist yet: the push shows whether access is denied.
   const started = performance.now();
   const copied = { reference: target.asked, tags: target.tags, platforms: around.platforms };
   const copy = (origin: ImageOrigin) => copyImage(origin, target.repository, copied);
   const here = (await around.here.with(image.upstream, copy)) === true;
+  if (!here && answer.state === "refused" && image.upstream === image.reference)
+    return unchecked(`answered ${answer.status}`);
   const problem = here ? undefined : await fromItsRegistry(image, around, copy);
   if (problem !== undefined) return problem;
   const seconds = Math.round((performance.now() - started) / 1000);
@@ -99,10 +106,9 @@ async function fromItsRegistry(
       : `registry ${registry} does not have it; correct its name, or ${otherwise}`;
   } catch (error) {
     const [reason = ""] = (error as Error).message.split("; ");
-    const signIn = /answered 40[13]/.test(reason)
-      ? `sign in with docker login ${registry} or quorum:images.pull, or `
-      : "";
-    return `${reason}; ${signIn}${otherwise}`;
+    if (!(error instanceof DeniedError)) return `${reason}; ${otherwise}`;
+    const signIn = `sign in with docker login ${error.registry} or quorum:images.pull`;
+    return `${reason}; ${signIn}, ${error.registry === registry ? `or ${otherwise}` : "as a user who can push there"}`;
   }
 }
 

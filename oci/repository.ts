@@ -38,8 +38,18 @@ export interface FoundManifest {
 export type TagAnswer =
   | { readonly state: "found"; readonly digest: string }
   | { readonly state: "absent" }
-  /** The registry requires credentials that are not available. */
+  /** Credentials are missing; Quay and Artifactory also answer this for a repository that does not exist yet. */
   | { readonly state: "refused"; readonly status: number };
+
+/** A registry's answer 401 or 403. */
+export class DeniedError extends Error {
+  readonly registry: string;
+
+  constructor(registry: string, message: string) {
+    super(message);
+    this.registry = registry;
+  }
+}
 
 const indexType = "application/vnd.oci.image.index.v1+json";
 export const manifestType = "application/vnd.oci.image.manifest.v1+json";
@@ -133,7 +143,7 @@ export class Repository {
 
   /** Uploads a streamed blob unless it exists; the registry rejects content that does not match the digest. */
   async putStream({ digest, size }: Descriptor, open: () => Promise<Chunks>): Promise<void> {
-    const there = await this.#ask("HEAD", `/blobs/${digest}`, {}, [404]);
+    const there = await this.#ask("HEAD", `/blobs/${digest}`, {}, [401, 403, 404]);
     if (there.ok) return;
     const begun = await this.#ask("POST", "/blobs/uploads/", {});
     const place = new URL(begun.headers.get("location") ?? "", registryUrl(this.#registry));
@@ -216,12 +226,10 @@ export class Repository {
       typeof place === "string" ? /^\/(?:manifests|blobs|referrers)\/(.+)$/.exec(place)?.[1] : undefined;
     const what = reference === undefined || reference === "uploads/" ? this.#path : this.#name(reference);
     const signIn = `sign in with docker login ${this.#registry}, or set quorum:images.builds.<name>.credentials, as a user who can`;
-    const fix = [401, 403].includes(response.status)
-      ? signIn
-      : response.status === 429
-        ? `rate limit exceeded; wait, or ${signIn} send more requests`
-        : "check the registry's log";
-    throw new Error(`registry ${this.#registry} answered ${response.status} for ${what}; ${fix}`);
+    const answered = `registry ${this.#registry} answered ${response.status} for ${what}`;
+    if ([401, 403].includes(response.status)) throw new DeniedError(this.#registry, `${answered}; ${signIn}`);
+    const limited = `rate limit exceeded; wait, or ${signIn} send more requests`;
+    throw new Error(`${answered}; ${response.status === 429 ? limited : "check the registry's log"}`);
   }
 }
 

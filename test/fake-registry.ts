@@ -23,6 +23,8 @@ interface Settings {
   readonly signIn?: "basic" | "token";
   /** Whether it accepts a manifest list without having all of its manifests. @default false */
   readonly partialLists?: boolean;
+  /** Its answer to reads of a repository before the first upload: 401 as Quay, 403 as Artifactory. @default 404 */
+  readonly newRepository?: 401 | 403;
   /** @default any free port */
   readonly port?: number;
 }
@@ -135,6 +137,9 @@ export class FakeRegistry {
     }
     const refused = this.#refusal(method, repository, headers.authorization);
     if (refused !== undefined) return refused;
+    const { newRepository } = this.#settings;
+    const exists = () => [...this.blobs.keys()].some((key) => key.startsWith(`${repository} `));
+    if (newRepository !== undefined && kind !== "blobs/uploads" && !exists()) return { status: newRepository };
     if (kind === "blobs/uploads") return this.#upload(method, repository, url, content);
     if (kind === "referrers") return this.#referrers(repository, name, Number(url.searchParams.get("from")));
     if (kind === "manifests" && method === "PUT") {

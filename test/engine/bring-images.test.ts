@@ -122,6 +122,30 @@ describe("images that the cluster will pull", () => {
     ]);
   });
 
+  it.each([401, 403] as const)("are copied to a mirror that answers %i for a new repository", async (newRepository) => {
+    noDocker();
+    const [hub, mirror] = [await registry(), await registry({ newRepository, signIn: "token" })];
+    const digest = hub.image("q/web", "1", ["a"]);
+    const images = [wanted(mirror, hub.host, "q/web:1")];
+    expect((await bring(mirror, images)).problems).toEqual([
+      `image q/web:1 cannot be pulled: registry ${mirror.host} answered 401 for q/web; sign in with docker login ${mirror.host} or quorum:images.pull, as a user who can push there`,
+    ]);
+    expect((await bring(mirror, images, { credentials: () => user })).problems).toEqual([]);
+    expect(mirror.manifests.has(`q/web ${digest}`)).toBe(true);
+  });
+
+  it("are named if the stack's own registry cannot be asked for them", async () => {
+    noDocker();
+    const [closed, away] = [await registry({ signIn: "basic" }), { host: await gone() }];
+    const images = [wanted(closed, closed.host, "q/own:1"), wanted(away, closed.host, "q/web:1")];
+    const { problems, lines } = await bring(closed, images, { ours: [closed.host, away.host] });
+    expect([problems, ...lines.sort()]).toEqual([
+      [],
+      `  image q/own:1 was neither checked nor copied: registry ${closed.host} answered 401`,
+      `  image q/web:1 was neither checked nor copied: registry ${away.host} cannot be reached (ECONNREFUSED)`,
+    ]);
+  });
+
   it("are only checked in a read-only registry, and left to the nodes if this machine cannot check", async () => {
     noDocker();
     const [hub, closed] = [await registry(), await registry({ signIn: "basic" })];
