@@ -1,5 +1,6 @@
+import { resolve } from "node:path";
 import * as k8s from "@pulumi/kubernetes";
-import type * as pulumi from "@pulumi/pulumi";
+import * as pulumi from "@pulumi/pulumi";
 import {
   type ClusterAccess,
   ControlPlane,
@@ -12,8 +13,11 @@ import { withLayout } from "../plan/control-plane/balancer/index.ts";
 import { imageReference, thirdPartyImage } from "../plan/images/index.ts";
 import { pageImage } from "../plan/parts/index.ts";
 import type { StackConfig } from "../config.ts";
-import { mapValues, withoutKeys } from "../plan/texts/index.ts";
-import { buildLabels } from "./build-labels.ts";
+import { formatProblem, mapValues, refuse, withoutKeys } from "../plan/texts/index.ts";
+import { isOffline } from "../config/offline.ts";
+import { root, stateDir } from "../machine/paths.ts";
+import { buildArgs } from "./build-args.ts";
+import { stateInContext } from "./state-in-context.ts";
 
 /** Shared inputs of all parts of the stack. */
 export interface StackContext {
@@ -46,6 +50,7 @@ export interface StackImages {
  * @param nodes nodes that load the stack's images from the local Docker; without them the images are pushed
  */
 export function openStack(config: StackConfig, stack: string, nodes?: LocalNodes): StackContext {
+  checkBuildContexts(config);
   const cluster = new ControlPlane("control-plane", config.controlPlane);
   const provider = new k8s.Provider(
     "cluster",
@@ -70,23 +75,29 @@ export function openStack(config: StackConfig, stack: string, nodes?: LocalNodes
   };
 }
 
+/** A render only warns: it builds nothing by itself, and `diff` also renders the commit before the fix. */
+function checkBuildContexts({ images }: StackConfig): void {
+  const problems = Object.entries(images.builds).flatMap(([name, { context, dockerfile, digest }]) => {
+    const paths = { context: resolve(root, context), dockerfile: resolve(root, dockerfile ?? `${context}/Dockerfile`) };
+    const problem = digest === undefined ? stateInContext(paths, stateDir) : undefined;
+    const key = `quorum:images.builds.${name}.context`;
+    return problem === undefined ? [] : { key, text: `is "${context}", but ${problem}` };
+  });
+  if (!isOffline(pulumi.runtime.allConfig())) refuse("the configuration", problems);
+  for (const problem of problems) void pulumi.log.warn(formatProblem(problem));
+}
+
 function stackImages({ images }: StackConfig, stack: string, nodes: LocalNodes | undefined): StackImages {
   const thirdParty = (name: string) => imageReference(images.catalog, name, images.mirror);
   // The same in a renamed project: trust, signatures and SBOMs use this path.
   const repository = `${images.registry}/quorum`;
   const builds = Object.keys(images.builds);
-  const labelled = mapValues(images.builds, (build) => ({
-    ...build,
-    args: {
-      ...(build.digest === undefined ? buildLabels(build.context, undefined, build.dockerfile) : {}),
-      ...build.args,
-    },
-  }));
   const built = new AppImages("images", {
-    builds: labelled,
+    builds: mapValues(images.builds, (build) =>
+      build.digest === undefined ? { ...build, args: buildArgs(build, images) } : build,
+    ),
     repository,
     tag: stack,
-    base: thirdParty("node"),
     nodes,
   });
   return {

@@ -9,8 +9,8 @@ export interface AppImagesArgs {
   readonly repository: string;
   /** Tag of all of them. */
   readonly tag: string;
-  /** Base image of all builds, passed as build argument BASE; its name and digest are passed as BASE_NAME and BASE_DIGEST, for labels. */
-  readonly base: string;
+  /** Base image of all builds, passed as build argument BASE; its name and digest are passed as BASE_NAME and BASE_DIGEST, for labels. @default each Dockerfile's own */
+  readonly base?: string | undefined;
   /** Nodes that get all images from the local Docker. Plain. @default images are pushed to their registry */
   readonly nodes?: LocalNodes | undefined;
 }
@@ -32,7 +32,7 @@ export class AppImages extends pulumi.ComponentResource {
             repository: `${repository}/${image}`,
             tag,
             nodes,
-            args: { ...baseArgs(build.args?.["BASE"] ?? base), ...build.args },
+            args: { ...(base !== undefined && baseArgs(build.args?.["BASE"] ?? base)), ...build.args },
           },
           { parent: this },
         ),
@@ -62,7 +62,7 @@ export class AppImages extends pulumi.ComponentResource {
  * Name and digest become labels, which any client that pulls the image can read: they are not secret, even if other
  * arguments are encrypted.
  */
-function baseArgs(base: pulumi.Input<string>): Record<string, pulumi.Input<string>> {
+export function baseArgs(base: pulumi.Input<string>): Record<string, pulumi.Input<string>> {
   const part = (index: number) =>
     pulumi.unsecret(pulumi.output(base)).apply((reference) => reference.split("@")[index] ?? "");
   return { BASE: base, BASE_NAME: part(0), BASE_DIGEST: part(1) };

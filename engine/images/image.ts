@@ -9,6 +9,7 @@ import { type ImageReference, parseReference, registryUrl } from "../../oci/refe
 import { Repository } from "../../oci/repository.ts";
 import { loadImage, type ToolCluster } from "../../local/tool-clusters.ts";
 import { type BuildInputs, contentTag } from "../../components/image/context-hash.ts";
+import { stateInContext } from "../../stack/state-in-context.ts";
 import { signInApart } from "./docker-settings.ts";
 import type { Outcome } from "../program/monitor.ts";
 import { hasUnknown, isSecret, type Registration, unknown } from "../program/registration.ts";
@@ -79,14 +80,17 @@ export class ImageMaker {
 
   async make(resource: Registration): Promise<Outcome> {
     if (hasUnknown(resource.inputs)) return this.#outcome(resource, undefined, false);
-    const job = readJob(resource, this.#settings.workspace.root);
+    const job = readJob(resource, this.#settings.workspace);
     const { loadsInto } = this.#settings;
     if (loadsInto !== undefined) return this.#load(resource, job, loadsInto);
     if (this.#settings.preview) {
       const known = await job.repository.find(job.contextTag).catch((error: unknown) => error as Error);
       if (known instanceof Error) return this.#outcome(resource, undefined, true, known.message);
       if (known.state === "found") return this.#outcome(resource, byDigest(job, known.digest), false);
-      const fault = known.state === "refused" ? refusedMessage(job, `status ${known.status}`) : undefined;
+      const fault =
+        known.state === "refused"
+          ? `${refusedMessage(job, `status ${known.status}`)}, unless the repository does not exist yet: the first push creates it`
+          : undefined;
       return this.#outcome(resource, undefined, true, fault);
     }
     const before = await job.repository.find(job.contextTag);
@@ -95,8 +99,7 @@ export class ImageMaker {
       await this.#tell(job, before.digest);
       return this.#outcome(resource, byDigest(job, before.digest), false);
     }
-    if (before.state === "refused" && job.credentials !== undefined)
-      throw new Error(refusedMessage(job, `status ${before.status}`));
+    // A refusal may only mean that the repository does not exist yet: the push shows whether access is denied.
     return this.#outcome(resource, await this.#buildAndPush(resource.name, job), true);
   }
 
@@ -195,7 +198,7 @@ export class ImageMaker {
   }
 }
 
-function readJob(resource: Registration, root: string): ImageJob {
+function readJob(resource: Registration, { root, stateDir }: Workspace): ImageJob {
   const { imageName, skipPush } = resource.inputs;
   const build = (resource.inputs["build"] ?? {}) as Record<string, unknown>;
   const registry = (resource.inputs["registry"] ?? {}) as Record<string, unknown>;
@@ -213,6 +216,8 @@ function readJob(resource: Registration, root: string): ImageJob {
     platform: text(build["platform"]),
     target: text(build["target"]),
   };
+  const problem = stateInContext(inputs, stateDir);
+  if (problem !== undefined) throw new Error(problem);
   const username = text(registry["username"]);
   const credentials = username === undefined ? undefined : { username, password: text(registry["password"]) ?? "" };
   const reference = parseReference(imageName);

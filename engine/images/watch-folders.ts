@@ -2,8 +2,8 @@ import { once } from "node:events";
 import { basename } from "node:path";
 import { watch } from "chokidar";
 
-/** Directories with thousands of files that are never edited. */
-const unwatched = new Set(["node_modules", ".git"]);
+/** Directories that are never edited: those with thousands of files, and the one in which each build writes its log. */
+const unwatched = new Set(["node_modules", ".git", ".quorum"]);
 
 /**
  * Reports each change in directories, regardless of how an editor saves: Node's own watcher loses a file that is replaced.

@@ -293,17 +293,36 @@ describe("an image", () => {
     expect(await failureOf(() => maker(workspace).maker.make(image(host)))).toMatch(message);
   });
 
-  test("an unreachable registry or rejected credentials fail before the build", async () => {
+  test("an unreachable registry fails before the build", async () => {
     const workspace = checkout();
     fakeProgram("docker", docker(workspace));
     expect(await failureOf(() => maker(workspace).maker.make(image(nowhere)))).toMatch(
       /^registry localhost:2 is unreachable \(ECONNREFUSED\)/,
     );
-    const closed = await registry((_request, response) => Boolean(response.writeHead(401).end()));
-    const inputs = { registry: { username: "me", password: "hush" } };
-    const message = await failureOf(() => maker(workspace).maker.make(image(closed, inputs)));
-    expect(message).toMatch(/denied access to quorum\/app \(user me; status 401\)/);
+  });
+
+  test.each([401, 403])("the answer %i may be that for a new repository, so the push decides", async (status) => {
+    const workspace = checkout();
+    const pushed = pushedTags(workspace);
+    const host = await registry(
+      (request, response) => pushed(request, response) || Boolean(response.writeHead(status).end()),
+    );
+    const make = () => maker(workspace).maker.make(image(host, { registry: { username: "me", password: "hush" } }));
+    fakeProgram("docker", docker(workspace, '[ "$1" = push ] && { echo unauthorized >&2; exit 1; }'));
+    const message = await failureOf(make);
+    expect(message).toMatch(/denied access to quorum\/app \(user me; unauthorized\)/);
     expect(message).not.toContain("hush");
+    fakeProgram("docker", docker(workspace));
+    expect((await make()).outputs["repoDigest"]).toBe(`${host}/quorum/app@${digest}`);
+  });
+
+  test("a context with the state directory is not built", async () => {
+    const workspace = checkout();
+    fakeProgram("docker", "exit 1");
+    const inputs = { build: { context: ".", dockerfile: "app/Dockerfile" } };
+    expect(await failureOf(() => maker(workspace).maker.make(image(nowhere, inputs)))).toContain(
+      `includes .quorum/, whose kubeconfigs, keys and secrets could end up in the image; add the line **/.quorum at the end of ${workspace.root}/.dockerignore`,
+    );
   });
 
   test.each<[Record<string, unknown>, RegExp]>([

@@ -2,7 +2,7 @@ import { appendFileSync, mkdirSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { watchFolders } from "../../engine/images/watch-folders.ts";
-import { temporaryFolder } from "./programs.ts";
+import { temporaryFolder, temporaryWorkspace } from "./programs.ts";
 
 test("each change in a watched directory is reported, however often an editor replaces the file", async () => {
   const folder = temporaryFolder();
@@ -26,4 +26,17 @@ test("each change in a watched directory is reported, however often an editor re
   await isTold(() => appendFileSync(file, "5"));
   await isTold(() => mkdirSync(join(folder, "new")));
   await isTold(() => writeFileSync(join(folder, "new", "more.ts"), ""));
+});
+
+test("the logs of a build in the state directory are no change", async () => {
+  const { root } = temporaryWorkspace({ "deploy/.quorum/logs/image.log": "", "main.ts": "" });
+  const paths: unknown[] = [];
+  onTestFinished(await watchFolders([root], (...event: unknown[]) => void paths.push(event[1])));
+  appendFileSync(join(root, "deploy/.quorum/logs/image.log"), "built");
+  // Events arrive in order: once the second of these is reported, the log would have been too.
+  for (const name of ["a.ts", "b.ts"]) {
+    writeFileSync(join(root, name), "");
+    await vi.waitFor(() => expect(paths).toContain(join(root, name)), { timeout: 600_000 });
+  }
+  expect(paths.filter((path) => String(path).includes(".quorum"))).toEqual([]);
 });
