@@ -3,6 +3,8 @@ const leading = ["apiVersion", "kind", "metadata"];
 const plain = /^[A-Za-z/][A-Za-z0-9_./-]*$/;
 /** Words that some YAML parser reads as a boolean, a number or null. */
 const reserved = /^(?:y|n|yes|no|on|off|true|false|null|nan|inf|e[\d_.]*)$/i;
+/** Characters that JSON allows in a string, but that kubectl's YAML parser rejects or reads as a line break. */
+const unprintable = /[\x7f-\x9f\u2028\u2029\ufeff\ufffe\uffff]/g;
 
 /**
  * Serializes an object as YAML that all YAML versions parse the same way. A custom serializer, because this dominates a render of thousands
@@ -40,12 +42,15 @@ function element(item: unknown, indent: string): string {
 
 function scalar(value: unknown): string {
   if (typeof value !== "string") return JSON.stringify(value);
-  return plain.test(value) && !reserved.test(value) ? value : JSON.stringify(value);
+  if (plain.test(value) && !reserved.test(value)) return value;
+  // Half of a surrogate pair becomes U+FFFD, as in the JSON that `up` sends.
+  const quoted = JSON.stringify(value.toWellFormed());
+  return quoted.replace(unprintable, (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, "0")}`);
 }
 
 /** Whether a multi-line string can be a YAML block: no line may change its indentation or lose trailing spaces. */
 function fitsBlock(text: string): boolean {
-  return text.includes("\n") && !/^[ \n]|[^\S\n](?:\n|$)|[^\n\x20-\x7e\u00a0-\ud7ff]|\n\n$/.test(text);
+  return text.includes("\n") && !/^[ \n]|[^\S\n](?:\n|$)|[^\n\x20-\x7e\u00a0-\u2027\u202a-\ud7ff]|\n\n$/.test(text);
 }
 
 function block(text: string, indent: string): string {

@@ -95,6 +95,15 @@ spec:
     ),
   })).value;
 
+  test("has only characters that YAML 1.1 allows and does not read as a line break, whatever the text", () => {
+    const all = Array.from({ length: 0x10000 }, (_, code) => String.fromCharCode(code));
+    const data = all.map((char) => ({ [`a${char}`]: `a${char}b`, lines: `a\nb${char}c\n` }));
+    const text = toManifest({ data });
+    expect(/[^\n\x20-\x7e\xa0-\ud7ff\ue000-\ufffd]|[\u2028\u2029\ufeff]|\\ud[89a-f]/.exec(text)?.[0]).toBeUndefined();
+    const special = { data: "\x7f\x85\x9f\u2028\u2029\ufeff\uffff😀\n" };
+    expect(parse(toManifest(special))).toEqual(special);
+  });
+
   test.each(["1.1", "1.2"] as const)("round-trips any content through a YAML %s parser", (version) => {
     fc.assert(
       fc.property(values, (value) => {
