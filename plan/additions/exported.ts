@@ -7,6 +7,7 @@ const serverFields = ["creationTimestamp", "generation", "managedFields", "resou
 /** Annotations in which controllers record their state in the source cluster. */
 const controllerAnnotations =
   /^(kubectl\.kubernetes\.io\/last-applied-configuration|deployment\.kubernetes\.io\/revision|batch\.kubernetes\.io\/job-tracking|pv\.kubernetes\.io\/.*|volume(\.beta)?\.kubernetes\.io\/(storage-provisioner|selected-node))$/;
+const bindCompleted = "pv.kubernetes.io/bind-completed";
 const jobLabels = ["controller-uid", "job-name", "batch.kubernetes.io/controller-uid", "batch.kubernetes.io/job-name"];
 
 /**
@@ -23,6 +24,8 @@ export function withoutServerFields(given: ChartObject): ChartObject | undefined
 }
 
 function isExported({ metadata, status }: ChartObject): boolean {
+  // Tools that clean an export remove its status and its IDs, but may leave this.
+  if (metadata.annotations?.[bindCompleted] !== undefined) return true;
   const hasStatus = typeof status === "object" && status !== null && Object.keys(status).length > 0;
   return metadata["uid"] !== undefined || typeof metadata["resourceVersion"] === "string" || hasStatus;
 }
@@ -52,11 +55,12 @@ function withMetadata(object: ChartObject, dropped: readonly string[]): ChartObj
 }
 
 /** Removes the addresses, volumes and nodes that the source cluster assigned. */
-function withoutAssignments({ kind, metadata }: ChartObject, spec: Mapping): Mapping {
+function withoutAssignments({ kind, status }: ChartObject, spec: Mapping): Mapping {
   const drop = (...fields: readonly string[]) => withoutKeys(spec, ...fields);
   if (kind === "Service" && spec["clusterIP"] !== "None")
     return drop("clusterIP", "clusterIPs", "ipFamilies", "ipFamilyPolicy", "healthCheckNodePort");
-  if (kind === "PersistentVolumeClaim" && metadata.annotations?.["pv.kubernetes.io/bind-completed"] !== undefined)
+  // The cluster has assigned nothing to a pending claim: its author has named the volume.
+  if (kind === "PersistentVolumeClaim" && (status as Mapping | null | undefined)?.["phase"] !== "Pending")
     return drop("volumeName");
   if (kind === "PersistentVolume" && spec["claimRef"] !== undefined) {
     return { ...spec, claimRef: withoutKeys(spec["claimRef"] as Mapping, ...serverFields) };

@@ -56,6 +56,17 @@ describe("an exported object", () => {
     ]);
   });
 
+  it.each([
+    [{ metadata: { name: "a", ...server } }, undefined],
+    [{ metadata: { name: "a" }, status: { phase: "Bound" } }, undefined],
+    [{ metadata: { name: "a", annotations: { "pv.kubernetes.io/bind-completed": "yes" } } }, undefined],
+    [{ metadata: { name: "a" } }, "pvc-1"],
+    [{ metadata: { name: "a" }, status: { phase: "Pending" } }, "pvc-1"],
+  ])("names a volume only if its author did, whichever signs of the export are left: %j", (fields, volumeName) => {
+    const [claim] = read({ apiVersion: "v1", kind: "PersistentVolumeClaim", spec: { volumeName: "pvc-1" }, ...fields });
+    expect(claim?.["spec"]).toEqual({ volumeName });
+  });
+
   it("keeps user-written fields: a headless Service, and the address of an object that is not exported", () => {
     const headless = { clusterIP: "None", clusterIPs: ["None"] };
     expect(read(exported("Service", { spec: headless }))[0]?.["spec"]).toEqual(headless);
