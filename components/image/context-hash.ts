@@ -19,9 +19,10 @@ export interface BuildInputs {
  * A hash of a build's inputs: 40 hex digits, the same for the same files on any machine. File times and owners are
  * ignored; names, contents, links and the executable bit count.
  *
+ * @param only absolute paths of the files and directories that count. @default all
  * @throws if the context or the Dockerfile does not exist
  */
-export function contextHash(inputs: BuildInputs): string {
+export function contextHash(inputs: BuildInputs, only?: ReadonlySet<string>): string {
   if (!existsSync(inputs.context))
     throw new Error(`build context ${inputs.context} does not exist; set images.builds.<name>.context`);
   if (!existsSync(inputs.dockerfile)) {
@@ -34,7 +35,7 @@ export function contextHash(inputs: BuildInputs): string {
   part(hash, "platform", inputs.platform ?? "");
   part(hash, "target", inputs.target ?? "");
   part(hash, "dockerfile", readFileSync(inputs.dockerfile));
-  addFolder(hash, inputs.context, "", ignoreRules(inputs.context, inputs.dockerfile));
+  addFolder(hash, inputs.context, "", ignoreRules(inputs.context, inputs.dockerfile), only);
   return hash.digest("hex").slice(0, 40);
 }
 
@@ -54,15 +55,16 @@ export function contentTag(inputs: BuildInputs, secretArgs: readonly string[], r
   return `ctx-${contextHash({ ...inputs, args })}`;
 }
 
-function addFolder(hash: Hash, root: string, folder: string, rules: IgnoreRules): void {
+function addFolder(hash: Hash, root: string, folder: string, rules: IgnoreRules, only?: ReadonlySet<string>): void {
   for (const name of readdirSync(join(root, folder)).sort()) {
     const path = folder === "" ? name : `${folder}/${name}`;
     const full = join(root, path);
+    if (only?.has(full) === false) continue;
     const stat = lstatSync(full);
     const ignored = rules.ignores(path);
     if (stat.isDirectory()) {
       if (!ignored) part(hash, "folder", path);
-      if (!rules.prunes(path)) addFolder(hash, root, path, rules);
+      if (!rules.prunes(path)) addFolder(hash, root, path, rules, only);
     } else if (ignored) continue;
     else if (stat.isSymbolicLink()) part(hash, "link", `${path}\0${readlinkSync(full)}`);
     else if (stat.isFile()) {

@@ -5,11 +5,13 @@ import type { Config } from "../../config/parse.ts";
 import { knownImages } from "../../config/read-known-images.ts";
 import { dataChanges } from "../../plan/workloads/index.ts";
 import { refuseChanges, refusedOf } from "../inventory/data-guards.ts";
+import { readTextFile } from "../../config/text-file.ts";
+import { attempt, list, parseYaml, textsIn } from "../../plan/texts/index.ts";
 import { loadStack, workspace } from "../stack/load-stack.ts";
 import { type Options, readOptions } from "../options/options.ts";
 import { runProcess } from "../../machine/process.ts";
-import { type Checkout, renderCheckout, withRevision } from "../rendered-diff/base.ts";
-import { buildFacts } from "../rendered-diff/build-facts.ts";
+import { type Checkout, linkOutside, renderCheckout, withRevision } from "../rendered-diff/base.ts";
+import { buildFacts, compareBuilds } from "../rendered-diff/build-facts.ts";
 import { compareRenders } from "../rendered-diff/compare.ts";
 import { controlPlaneReport } from "../rendered-diff/control-plane-report.ts";
 import { type ControlPlaneReport, diffMarkdown } from "../rendered-diff/markdown.ts";
@@ -36,6 +38,8 @@ export async function diff(argv: string[]): Promise<number> {
   if (headDir !== undefined && options.configFile === undefined)
     throw new Error("--head-dir has only manifests; set the stack file of that render with --config-file");
   const config = loadStack(options.stack, { configFile: options.configFile });
+  const { stack, configFile } = options;
+  const hasSecrets = readStack(workspace, { stack, configFile, secrets: "placeholder" }).secretKeys.length > 0;
   return inTemporaryFolder(join(tmpdir(), "quorum-diff-"), async (folder) => {
     const before = await readBase(options, config, folder);
     const head =
@@ -59,7 +63,7 @@ export async function diff(argv: string[]): Promise<number> {
       policies: policyFacts(changes),
       alerts: alertFacts(before.render, head),
       controlPlane: before.controlPlane,
-      notes: before.notes,
+      notes: [...before.notes, ...(hasSecrets ? ["The values of secrets are not compared."] : [])],
     };
     const text = diffMarkdown(report);
     if (options.out === undefined) say(text.trimEnd());
@@ -98,21 +102,26 @@ async function readBase(options: Options, head: Config, folder: string): Promise
       const notes = [`The stack is new: ${base} has no Pulumi.${stack}.yaml.`];
       return { name, render: emptyRender, controlPlane: controlPlaneReport(undefined, head), builds: [], notes };
     }
+    // Before the render, which adds files to the checkout.
+    const { notes, ...settings } = await settingsOf(checkout, file, head, options);
+    if (prepared !== undefined) return { name, render: prepared, ...settings, notes };
+    // The render reports a file that cannot be read.
+    const texts = textsIn(attempt(() => parseYaml(readTextFile(file), file))).map(({ text }) => text);
+    const outside = await linkOutside(workspace.root, checkout, texts);
+    if (outside.length > 0) notes.push(`Outside this Git repository, so not compared: ${list(outside)}.`);
     const out = join(folder, "base");
-    if (prepared === undefined) await renderCheckout(checkout, { root: workspace.root, stack, out, log: sayAside });
-    const render = prepared ?? readRendered(out, "--base");
-    return { name, render, ...settingsOf(checkout, file, head, options) };
+    await renderCheckout(checkout, { root: workspace.root, stack, out, log: sayAside });
+    return { name, render: readRendered(out, "--base"), ...settings, notes };
   });
 }
 
 /** Settings of the two stack files that do not appear in any manifest. */
-function settingsOf(
+async function settingsOf(
   checkout: Checkout,
   file: string,
   head: Config,
   options: Options,
-): Pick<Base, "controlPlane" | "builds" | "notes"> {
-  const roots = { base: checkout.folder, head: options.headDir === undefined ? workspace.root : undefined };
+): Promise<Pick<Base, "controlPlane" | "builds"> & { readonly notes: string[] }> {
   let before: Config;
   try {
     before = loadStack(options.stack, { configFile: file });
@@ -120,12 +129,16 @@ function settingsOf(
     // The base was rendered by its own code; this checkout may validate stack files more strictly.
     const why = (error as Error).message.split("\n")[0] ?? "";
     const notes = [
-      `The control plane is not compared, as the base's stack file does not match the current schema (${why}).`,
+      `The control plane and build contexts are not compared, as the base's stack file does not match the current schema (${why}).`,
     ];
     return { controlPlane: { summary: undefined, problems: [] }, builds: [], notes };
   }
-  const builds = buildFacts(before.images.builds, head.images.builds, roots);
-  return { controlPlane: controlPlaneReport(before, head), builds, notes: [] };
+  const [old, now, base] = [before.images.builds, head.images.builds, checkout.folder];
+  const compared =
+    options.headDir === undefined
+      ? await compareBuilds(old, now, { base, head: workspace.root })
+      : { builds: buildFacts(old, now, { base, head: undefined }), notes: [] };
+  return { controlPlane: controlPlaneReport(before, head), ...compared };
 }
 
 async function renderHead({ stack, configFile }: Options, out: string): Promise<Rendered> {

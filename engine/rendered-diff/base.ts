@@ -1,13 +1,14 @@
-import { existsSync, readFileSync, rmSync, symlinkSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, realpathSync, statSync, symlinkSync } from "node:fs";
 import { createHash } from "node:crypto";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, isAbsolute, join, parse, relative, resolve, sep } from "node:path";
 import { lastLines, runProcess } from "../../machine/process.ts";
 import { inTemporaryFolder } from "../../machine/files.ts";
-import { runGit } from "../../machine/run.ts";
+import { run, runGit } from "../../machine/run.ts";
 
 /** A revision's files in a separate directory. */
 export interface Checkout {
+  /** The project's directory in them. */
   readonly folder: string;
   /** The full hash: 40 or 64 hex digits. */
   readonly commit: string;
@@ -24,15 +25,48 @@ export async function withRevision<T>(
   work: (checkout: Checkout) => Promise<T>,
 ): Promise<T> {
   const commit = await commitOf(root, revision);
+  const top = await topOf(root);
   return inTemporaryFolder(join(tmpdir(), "quorum-diff-"), async (folder) => {
-    const archive = join(folder, "base.tar");
-    const checkout = join(folder, "base");
-    await runGit(root, ["archive", "--format=tar", "--prefix=base/", `--output=${archive}`, commit]);
-    const { code, stderr } = await runProcess("tar", ["-xf", archive, "-C", folder]);
-    if (code !== 0) throw new Error(`the files of ${revision} could not be unpacked: ${stderr.trim()}`);
-    rmSync(archive);
-    return await work({ folder: checkout, commit });
+    // At its whole path, so that no `..` of a stack file leaves the temporary directory.
+    const copyOf = (path: string) => join(folder, "base", relative(parse(path).root, path));
+    // Not `git archive`, which leaves out files with the attribute export-ignore.
+    const options = { cwd: top, env: { GIT_INDEX_FILE: join(folder, "index") } };
+    await run("git", ["-c", "core.splitIndex=false", "read-tree", commit], options);
+    await run("git", ["checkout-index", "--all", `--prefix=${copyOf(top)}/`], options);
+    return await work({ folder: copyOf(realpathSync(root)), commit });
   });
+}
+
+/** The top directory of the repository that a directory is in. */
+export async function topOf(folder: string): Promise<string> {
+  return resolve((await runGit(folder, ["rev-parse", "--show-toplevel"])).trim());
+}
+
+export function isInside(folder: string, path: string): boolean {
+  const below = relative(folder, path);
+  return !isAbsolute(below) && below.split(sep)[0] !== "..";
+}
+
+/**
+ * Links the paths outside the repository into a checkout, as Git has no earlier version of them.
+ *
+ * @param texts the strings of the checkout's stack file
+ * @returns those that are such paths
+ */
+export async function linkOutside(root: string, { folder }: Checkout, texts: readonly string[]): Promise<string[]> {
+  const [project, top] = [realpathSync(root), await topOf(root)];
+  const outside = [...new Set(texts)].filter((text) => {
+    const path = resolve(project, text);
+    return /^(\.\/)?\.\.([\\/]|$)/.test(text) && !isInside(top, path) && existsSync(path);
+  });
+  // A directory before the paths in it.
+  for (const path of outside.map((text) => resolve(project, text)).sort()) {
+    const link = join(folder, relative(project, path));
+    if (existsSync(link)) continue;
+    mkdirSync(dirname(link), { recursive: true });
+    symlinkSync(path, link, statSync(path).isDirectory() ? "junction" : "file");
+  }
+  return outside;
 }
 
 /** @throws with the revision, and the fix if the clone is too shallow to contain it */

@@ -1,12 +1,15 @@
 import { execFileSync } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { join, relative } from "node:path";
 import { describe, expect, test } from "vitest";
 import { parseDocument } from "yaml";
 import { diff } from "../../engine/commands/diff.ts";
 import { runProcess } from "../../machine/process.ts";
-import { renderCheckout, withRevision } from "../../engine/rendered-diff/base.ts";
+import { parseConfig } from "../../config/parse.ts";
+import { compareBuilds } from "../../engine/rendered-diff/build-facts.ts";
+import { stackSections } from "../stacks.ts";
+import { linkOutside, renderCheckout, withRevision } from "../../engine/rendered-diff/base.ts";
 import { readRendered } from "../../engine/rendered-diff/rendered.ts";
 import { failureOf, temporaryFolder } from "./programs.ts";
 
@@ -107,6 +110,57 @@ describe("the base", () => {
   });
 });
 
+describe("a project in a directory of the repository", () => {
+  const files = {
+    Dockerfile: "FROM scratch\n",
+    ".gitattributes": "k8s export-ignore\n",
+    ".gitignore": "node_modules\n",
+    "shop/Dockerfile": "FROM scratch\n",
+    "shop/main.py": "1",
+    "k8s/queue.yaml": "kind: Queue\n",
+    "deploy/Pulumi.yaml": "",
+  };
+  const { app } = parseConfig(stackSections("dev")).images.builds;
+  const compare = (project: string, context: string, more = {}) =>
+    withRevision(project, "HEAD", ({ folder }) => {
+      const builds = (changes: object) => (app === undefined ? {} : { shop: { ...app, context, ...changes } });
+      return compareBuilds(builds({}), builds(more), { base: folder, head: project });
+    });
+
+  test.each(["..", "../shop"])("reports the changes of the build context %s, and only those", async (context) => {
+    const top = repository(files);
+    const project = join(top, "deploy");
+    mkdirSync(join(project, "node_modules"));
+    writeFileSync(join(project, "node_modules/index.js"), "");
+    expect(await compare(project, context)).toEqual({ builds: [], notes: [] });
+    expect((await compare(project, context, { target: "test" })).builds).toMatchObject([{ what: "shop" }]);
+    writeFileSync(join(top, "shop/new.py"), "");
+    expect(await compare(project, context)).toEqual({
+      builds: [],
+      notes: [`The build context ${context} of image shop has untracked files or a submodule, which are not compared.`],
+    });
+    writeFileSync(join(top, "shop/main.py"), "2");
+    expect((await compare(project, context)).builds).toMatchObject([{ what: "shop" }]);
+  });
+
+  test("has the base's version of every file of the repository, and today's of those outside it", async () => {
+    const top = repository(files);
+    const [project, beside] = [join(top, "deploy"), repository({ Dockerfile: "FROM beside\n" })];
+    const outside = relative(project, beside);
+    writeFileSync(join(top, "k8s/queue.yaml"), "changed");
+    await withRevision(project, "HEAD", async (checkout) => {
+      expect(await linkOutside(project, checkout, ["../k8s", outside, "../../missing", "text"])).toEqual([outside]);
+      const read = (path: string) => readFileSync(join(checkout.folder, path), "utf8");
+      expect([read("../k8s/queue.yaml"), read(`${outside}/Dockerfile`)]).toEqual(["kind: Queue\n", "FROM beside\n"]);
+    });
+    expect(existsSync(join(beside, "Dockerfile"))).toBe(true);
+    expect(await compare(project, outside)).toEqual({
+      builds: [],
+      notes: [expect.stringContaining("is not compared, as it or its Dockerfile is not in this Git repository")],
+    });
+  });
+});
+
 describe("npm run diff", () => {
   test("shows an edit of prod's file against an earlier render; --exit-code reports whether they differ", async () => {
     const folder = temporaryFolder();
@@ -128,6 +182,7 @@ describe("npm run diff", () => {
       `- ~ \`Deployment apps/metricsdemo\`\n  - \`spec.replicas: ${before} → ${before + 1}\``,
     );
     expect(shown.stdout).toContain("The control plane and build contexts are not compared");
+    expect(shown.stdout).toContain("The values of secrets are not compared");
     const out = join(folder, "same.md");
     const same = await quorum("diff", "--stack", "prod", "--base-dir", base, "--exit-code", "--out", out);
     expect([same.code, same.stdout]).toEqual([0, ""]);
