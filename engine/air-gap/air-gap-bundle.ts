@@ -45,7 +45,8 @@ export async function makeBundle(input: BundleInput): Promise<Bundle> {
   const digests = new Map(
     images.map(({ named, digest, manifest }) => [digest === undefined ? named : `${named}@${digest}`, manifest.digest]),
   );
-  const manifests = bundledManifests(rendered, digests).map(({ name, text }) => textEntry(name, text));
+  const placeholders = stack.secretKeys.map((key) => `unset:${key.replace(`${sectionPrefix}:`, "")}`);
+  const manifests = bundledManifests(rendered, digests, placeholders).map(({ name, text }) => textEntry(name, text));
   const secrets = manifests.map(({ name }) => name).filter((name) => name.startsWith("secrets/"));
   const script = readFileSync(join(import.meta.dirname, "install.sh"), "utf8");
   const fixed = [
@@ -105,7 +106,7 @@ ${secrets.length === 0 ? "" : fill}Then, with curl, sha256sum and kubectl, where
 
 REGISTRY is the host, with a port and a path where needed, that the cluster's nodes pull from; \`--http\` if it does not use TLS,
 \`--user NAME\` if it requires a sign-in: the password is prompted for, or read from stdin. Further arguments are passed to kubectl, such as \`--context NAME\`. It checks every file,
-pushes what the registry lacks, applies the manifests in order and waits until all pods are ready. Run it again when it was
+pushes what the registry lacks, applies the manifests in order and waits until the Deployments, StatefulSets and DaemonSets are ready. Run it again when it was
 interrupted: it goes on where it stopped.
 
 images/ is an OCI image layout: crane, skopeo and oras read it too.

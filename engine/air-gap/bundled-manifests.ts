@@ -19,16 +19,22 @@ const isPolicy = (text: string) => /^kind: ValidatingAdmissionPolicy/m.test(text
 export const imagesOf = (rendered: ReadonlyMap<string, string>) =>
   referencesIn([...rendered.values()].filter((text) => !isPolicy(text)));
 
-/** The manifests of a bundle: images by digest, and secrets without a value, in plain text in a separate directory. */
+/**
+ * The manifests of a bundle: images by digest, and secrets without a value, in plain text in a separate directory.
+ *
+ * @param placeholders beginnings of the placeholders of the stack's secrets, which objects of any kind can have
+ */
 export function bundledManifests(
   rendered: ReadonlyMap<string, string>,
   digests: ReadonlyMap<string, string>,
+  placeholders: readonly string[] = [],
 ): BundledManifest[] {
   return [...rendered].map(([file, text]) => {
     const object = parseYaml(text, file) as Rendered;
     const unset = object.kind === "Secret" ? withPlainText(object) : undefined;
     if (unset !== undefined) return { name: shortened(`secrets/${file}`), text: toManifest(unset) };
-    return { name: shortened(`manifests/${file}`), text: isPolicy(text) ? text : byDigest(text, digests) };
+    const folder = placeholders.some((one) => text.includes(one)) ? "secrets" : "manifests";
+    return { name: shortened(`${folder}/${file}`), text: isPolicy(text) ? text : byDigest(text, digests) };
   });
 }
 

@@ -83,4 +83,5 @@ done
 while read -r namespace workload; do
   kubectl "$@" --namespace "$namespace" rollout status "$workload" --timeout=10m || fail "$workload in $namespace does not get ready; check its pods"
 done < workloads.txt
+echo "the Deployments, StatefulSets and DaemonSets are ready; Jobs were not checked"
 echo "installed"

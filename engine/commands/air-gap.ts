@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { loadStack, workspace } from "../stack/load-stack.ts";
 import { readOptions } from "../options/options.ts";
 import { readStack } from "../stack/stack.ts";
-import { count } from "../../plan/texts/index.ts";
+import { count, list } from "../../plan/texts/index.ts";
 import { stackOptions } from "./open-engine.ts";
 import { say } from "../output.ts";
 
@@ -14,14 +14,22 @@ export async function bundle(argv: string[]): Promise<number> {
   const { makeBundle } = await import("../air-gap/air-gap-bundle.ts");
   const { writeTar } = await import("../air-gap/write-tar.ts");
   const asked = { ...stackOptions(options), secrets: "placeholder" as const };
+  const config = loadStack(options.stack, asked);
   const { entries, images, secrets } = await makeBundle({
     stack: readStack(workspace, asked),
-    config: loadStack(options.stack, asked),
+    config,
     program: join(workspace.root, "index.ts"),
     log: () => undefined,
   });
   say(`${count(images.length, "image")}:`);
   for (const { named, manifest } of images) say(`  ${named.slice(named.indexOf("/") + 1)}@${manifest.digest}`);
+  const byTag = Object.entries(config.images.builds).flatMap(([name, { digest }]) =>
+    digest === undefined ? name : [],
+  );
+  if (byTag.length > 0)
+    say(
+      `bundled as last pushed with the tag ${options.stack}, which may differ from this checkout and from what runs: ${list(byTag)}; choose another with quorum:images.builds.NAME.digest`,
+    );
   const size = await writeTar(entries, out);
   say(`${out}: ${count(entries.length, "file")}, ${Math.ceil(size / 2 ** 20)} MiB`);
   if (secrets.length > 0) say(`to be set before the installation: ${secrets.join(", ")}`);

@@ -1,5 +1,6 @@
 import { generateKeyPairSync } from "node:crypto";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import type { Config } from "../../config/parse.ts";
 import { loadStack } from "../stack/load-stack.ts";
 import type { OptionName } from "../options/option-table.ts";
 import { type Options, readWords } from "../options/options.ts";
@@ -60,4 +61,9 @@ export function signingKey(given: string | undefined): string | undefined {
 }
 
 /** The only secrets needed here are registry credentials, and `docker login` can provide those instead. */
-const readConfig = ({ stack, configFile }: Options) => loadStack(stack, { configFile, secrets: "available" });
+function readConfig({ stack, configFile }: Options): Config {
+  const config = loadStack(stack, { configFile, secrets: "available" });
+  if (Object.keys(config.images.builds).length === 0)
+    say(`stack ${stack} has no quorum:images.builds; third-party images are neither signed nor checked`);
+  return config;
+}

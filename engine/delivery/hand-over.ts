@@ -69,7 +69,7 @@ export async function handOverTo(options: Options, tool: DeliveryTool, settings:
     await release?.();
     await allowSealing(kubectl, deployable, present.objects);
   }
-  if (isDone) return log(`${title} already delivers stack ${options.stack}`);
+  if (isDone) return log(`stack ${options.stack} is already handed over to ${title}`);
   log(`${count(present.objects.length, "object")} handed over to ${title}; nothing was restarted`);
 }
 

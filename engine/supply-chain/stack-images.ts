@@ -96,7 +96,11 @@ export async function imageProblems(config: Config, stack: string, log: Log): Pr
     if (sbom === undefined && hasSbom(image))
       problems.push(`${key} is ${digest}, which has no SBOM; attach one with: npm run supply-chain -- attach`);
     else if (sbom !== undefined) log(`${image.name}@${digest}: SBOM of ${count(sbom.components.length, "component")}`);
-    if (publicKey === undefined) continue;
+    else log(`${image.name}@${digest}: SBOM not checked, as its build context has no package-lock.json`);
+    if (publicKey === undefined) {
+      log(`${image.name}@${digest}: signature not checked, as quorum:security.signatures is not set`);
+      continue;
+    }
     const wrong = await signatureProblem(image.repository, image.name, digest, publicKey);
     if (wrong !== undefined)
       problems.push(`${key} is ${digest}, which ${wrong}; sign it with: npm run supply-chain -- attach --key FILE`);

@@ -52,6 +52,17 @@ describe("image references", () => {
     });
   });
 
+  it("are also resolved in a workload with a secret, which must be filled in like a Secret", () => {
+    const workload = (value: string) => `kind: Deployment\nimage: ${site}/a:1\nvalue: "${value}"\n`;
+    const rendered = new Map([
+      ["1.yaml", workload("unset:services.web.env.TOKEN")],
+      ["2.yaml", workload("unset:by the user")],
+    ]);
+    const bundled = bundledManifests(rendered, new Map([[`${site}/a:1`, "sha256:1"]]), ["unset:services"]);
+    expect(bundled.map(({ name }) => name)).toEqual(["secrets/1.yaml", "manifests/2.yaml"]);
+    expect(bundled[0]?.text).toContain("a:1@sha256:1");
+  });
+
   it("in policies are not bundled", () => {
     const policy = `kind: ValidatingAdmissionPolicy\nspec: ${site}/harbor:v1\n`;
     expect(

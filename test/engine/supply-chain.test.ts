@@ -3,9 +3,9 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gzipSync, zstdCompressSync } from "node:zlib";
-import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { attachDocuments } from "../../engine/commands/open-engine.ts";
-import { signingKeyVariable } from "../../engine/commands/supply-chain.ts";
+import { signingKeyVariable, supplyChain } from "../../engine/commands/supply-chain.ts";
 import { type Descriptor, manifestType, Repository } from "../../oci/repository.ts";
 import { attach } from "../../engine/supply-chain/attach.ts";
 import { makeSbom, readDpkgStatus, sbomType, systemParts } from "../../engine/supply-chain/sbom.ts";
@@ -254,4 +254,30 @@ it("long paths in an archive are read completely", async () => {
   const names: string[] = [];
   for await (const { name } of tarEntries((at, size) => Promise.resolve(tar.subarray(at, at + size)))) names.push(name);
   expect(names).toEqual([long]);
+});
+
+it("verify says what it has not checked, instead of ending silently", async () => {
+  const bare = await FakeRegistry.start();
+  onTestFinished(() => bare.stop());
+  const image = `${bare.host}/quorum/shop@${bare.image("quorum/shop", "dev", ["a"])}`;
+  const said = async (builds: object) => {
+    const file = join(temporaryFolder(), "stack.yaml");
+    const config = {
+      "quorum:platform": "shared",
+      "quorum:controlPlane": { mode: "existing", context: "none" },
+      "quorum:images": { registry: bare.host, builds },
+    };
+    writeFileSync(file, JSON.stringify({ config }));
+    const write = vi.spyOn(process.stdout, "write").mockReturnValue(true);
+    const code = await supplyChain(["verify", "--config-file", file]);
+    const lines = write.mock.calls.map(([line]) => String(line).trimEnd());
+    write.mockRestore();
+    return [code, ...lines];
+  };
+  expect(await said({ shop: { context: "bench/apps/go" } })).toEqual([
+    0,
+    `${image}: SBOM not checked, as its build context has no package-lock.json`,
+    `${image}: signature not checked, as quorum:security.signatures is not set`,
+  ]);
+  expect(await said({})).toEqual([0, expect.stringContaining("stack dev has no quorum:images.builds")]);
 });
