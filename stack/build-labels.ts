@@ -36,7 +36,7 @@ function readLabels(folder: string, rules: IgnoreRules): Readonly<Record<string,
     git(folder, "ls-files", "--others", "--exclude-standard"),
   ].join("\n");
   const clean = !sendsAny(changed.split("\n"), rules);
-  const source = originUrl(folder);
+  const source = sourceUrl(cloneUrl(folder) ?? "");
   return {
     REVISION: clean ? revision : `${revision}-dirty`,
     CREATED: new Date(Number(seconds) * 1000).toISOString(),
@@ -70,9 +70,12 @@ export function sourceUrl(remote: string): string | undefined {
   return host === undefined || path === undefined ? undefined : `https://${host}/${path.replace(/(\.git)?\/?$/, "")}`;
 }
 
-/** URL of the repository that a directory was cloned from. */
-export function originUrl(folder: string): string | undefined {
-  return sourceUrl(git(folder, "config", "--get", "remote.origin.url") ?? "");
+/** URL of the remote repository that a directory was cloned from, as it is written but without credentials. */
+export function cloneUrl(folder: string): string | undefined {
+  const remote = git(folder, "config", "--get", "remote.origin.url") ?? "";
+  if (sourceUrl(remote) === undefined) return undefined;
+  // The user of an HTTP URL may be a token.
+  return remote.replace(/^(https?:\/\/)[^/]*@/, "$1").replace(/^(\w+:\/\/[^/:@]*):[^/]*@/, "$1@");
 }
 
 function git(cwd: string, ...args: string[]): string | undefined {

@@ -61,7 +61,11 @@ export const deliverySchema = mapping({
       .describe(
         "Git repository with the manifests, or an OCI artifact as `oci://…`. Default: the `origin` of the checkout; with Flux, the source that `flux bootstrap` created.",
       ),
-    revision: text("a branch or tag", "main", localName).default("main").describe("Branch, or tag of the artifact."),
+    revision: text("a branch or tag", "main", localName)
+      .default("main")
+      .describe(
+        "Branch, tag or commit; for an artifact, its tag or digest. With Flux, only a version such as `v1.4.0` is a tag: write others as `refs/tags/NAME`, and a branch with such a name as `refs/heads/NAME`.",
+      ),
     path: text("a directory of the repository", "prod", /^(?!unset:|\/|.*\.\.)[^\n]*[^/\n]$/)
       .optional()
       .describe("Directory of the manifests there; `.` is the top. Default: the name of the stack."),

@@ -15,9 +15,11 @@ import {
   placeholderKeys,
   Placeholders,
   settled,
+  syncWaves,
   toolNamespace,
+  withoutHook,
 } from "../../plan/delivery/index.ts";
-import { originUrl } from "../../stack/build-labels.ts";
+import { cloneUrl } from "../../stack/build-labels.ts";
 import { openSession, stackOptions } from "../commands/open-engine.ts";
 import type { Log } from "../output.ts";
 import type { Options } from "../options/options.ts";
@@ -82,9 +84,15 @@ export async function renderDeployable(options: Options, settings: Settings, log
   const delivered = objects
     .filter((desired) => !isEncrypted(desired))
     .map((desired) => ({ desired, ...deliverSecret(desired.object, placeholders, secrets, stack) }));
-  const files = delivered.flatMap((one) =>
-    one.objects.map((object): DeliveredFile => fileOf(one.desired, object, tool, config)),
-  );
+  const place = (desired: DesiredObject, object: DeliveredObject) => ({
+    desired,
+    object,
+    layer: layerOf(object, appNamespaces(config)),
+  });
+  const plain = delivered.flatMap((one) => one.objects.map((object) => place(one.desired, object)));
+  const encrypted = objects.filter(isEncrypted).map((desired) => place(desired, desired.object));
+  const waves = syncWaves([...plain, ...encrypted]);
+  const files = plain.map((one) => fileOf(one, tool, waves));
   const source = sourceOf(config, stack, tool, out);
   const problems = [
     ...program.problems,
@@ -97,8 +105,7 @@ export async function renderDeployable(options: Options, settings: Settings, log
   if (problems.length > 0)
     throw new Error(`stack ${stack} is not deployable:\n${problems.map((one) => `  ${one}`).join("\n")}`);
   if (isEncrypting(secrets))
-    for (const desired of objects.filter(isEncrypted))
-      files.push(await encryptedFile(fileOf(desired, desired.object, tool, config), secrets, out, config));
+    for (const one of encrypted) files.push(await encryptedFile(fileOf(one, tool, waves), secrets, out, config));
   const entries = entryObjects(tool, {
     stack,
     namespace: toolNamespace(config.delivery) ?? "",
@@ -164,10 +171,14 @@ const appNamespaces = ({ namespaces: { apps, appsBaseline, appsPrivileged } }: C
 const isSecretWithValues = ({ object: { kind, apiVersion }, secretPaths }: DesiredObject): boolean =>
   kind === "Secret" && apiVersion === "v1" && secretPaths.length > 0;
 
-function fileOf(desired: DesiredObject, given: DeliveredObject, tool: DeliveryTool, config: Config): DeliveredFile {
-  const layer = layerOf(given, appNamespaces(config));
-  const object = settled(given);
-  const care = { layer, kept: desired.protect || desired.retain, ignoreChanges: desired.ignoreChanges };
+function fileOf(
+  { desired, object: given, layer }: Omit<DeliveredFile, "path">,
+  tool: DeliveryTool,
+  waves: ReadonlyMap<DeliveredObject, number>,
+): DeliveredFile {
+  const object = settled(tool === "argocd" ? withoutHook(given) : given);
+  const { protect, retain, ignoreChanges } = desired;
+  const care = { layer, kept: protect || retain, ignoreChanges, wave: waves.get(given) };
   const annotations = { ...object.metadata.annotations, ...deliveryAnnotations(tool, object, care) };
   const metadata = { ...object.metadata, ...(Object.keys(annotations).length > 0 && { annotations }) };
   return { path: pathOf(object, layer), layer, desired, object: { ...object, metadata } };
@@ -178,5 +189,5 @@ function sourceOf({ delivery }: Config, stack: string, tool: DeliveryTool, out: 
   const { repository, path = stack, ...source } = delivery.source;
   let folder = resolve(out);
   while (!existsSync(folder)) folder = dirname(folder);
-  return { ...source, path, repository: repository ?? (tool === "argocd" ? originUrl(folder) : undefined) };
+  return { ...source, path, repository: repository ?? (tool === "argocd" ? cloneUrl(folder) : undefined) };
 }

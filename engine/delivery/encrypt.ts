@@ -1,4 +1,5 @@
 import { existsSync, readFileSync } from "node:fs";
+import { devNull } from "node:os";
 import { join, resolve } from "node:path";
 import type { Config } from "../../config/parse.ts";
 import { type DeliveredObject, layerOf, pathOf } from "../../plan/delivery/index.ts";
@@ -77,7 +78,8 @@ function sorted(value: unknown): unknown {
 
 async function sops(secret: DeliveredObject, age: readonly string[]): Promise<string> {
   const args = ["encrypt", "--filename-override", "secret.yaml", "--age", age.join(), "--encrypted-regex", "^data$"];
-  return encryptWith("sops", "getsops.io", args, toManifest(secret));
+  // The rules of a .sops.yaml above the project are for other files.
+  return encryptWith("sops", "getsops.io", ["--config", devNull, ...args], toManifest(secret));
 }
 
 async function seal(secret: DeliveredObject, encryption: Extract<Secrets, { kind: "sealed" }>): Promise<string> {

@@ -1,6 +1,8 @@
 import type { DeliveryTool } from "../choices/index.ts";
+import { hookOf } from "../objects/index.ts";
 import { withoutKeys } from "../texts/index.ts";
 import type { DeliveredObject, DeliveryLayer } from "./layout.ts";
+import { isNeededFirst } from "./sync-waves.ts";
 
 /** Information about an object that the tools need in addition to its manifest. */
 export interface Care {
@@ -9,17 +11,14 @@ export interface Care {
   readonly kept: boolean;
   /** Fields that other controllers change, such as `webhooks[0].clientConfig.caBundle`. */
   readonly ignoreChanges: readonly string[];
+  /** Argo CD's sync wave. @default that of a stack without hooks */
+  readonly wave?: number | undefined;
 }
 
 /** Deleting one of these also deletes the content that others have put into it. */
 const containers = new Set(["Namespace", "CustomResourceDefinition", "PersistentVolumeClaim", "PersistentVolume"]);
 
-/**
- * Without these, other objects are rejected or start without their dependencies. None of them has pods, so none can
- * block a sync.
- */
-export const isNeededFirst = ({ kind }: Pick<DeliveredObject, "kind">): boolean =>
-  /^(Namespace|CustomResourceDefinition|.*Class|.*AdmissionPolicy(Binding)?|.*WebhookConfiguration)$/.test(kind);
+export { isNeededFirst };
 
 /** An autoscaler's field is not in the manifest, so no tool applies it. */
 export const ignoredFields = (ignoreChanges: readonly string[]): string[] =>
@@ -28,7 +27,7 @@ export const ignoredFields = (ignoreChanges: readonly string[]): string[] =>
 const argocd = "argocd.argoproj.io";
 const flux = "kustomize.toolkit.fluxcd.io";
 const stays = { argocd: [`${argocd}/sync-options`, "Prune=false,Delete=false"], flux: [`${flux}/prune`, "disabled"] };
-const waves = { first: [`${argocd}/sync-wave`, "-1"], last: [`${argocd}/sync-wave`, "1"] };
+const syncWave = `${argocd}/sync-wave`;
 /** Created once: a Job's template is immutable, and istiod changes its webhooks. */
 const createdOnce = [`${flux}/ssa`, "IfNotPresent"];
 /** Scripts and settings have variables of their own. */
@@ -38,9 +37,11 @@ const verbatim = [`${flux}/substitute`, "disabled"];
 export function deliveryAnnotations(tool: DeliveryTool, object: DeliveredObject, care: Care): Record<string, string> {
   if (tool === "kubectl") return {};
   const isKept = care.kept || containers.has(object.kind);
+  const { wave = isNeededFirst(object) ? -1 : care.layer === "routes" ? 1 : 0 } = care;
+  const hasOwnWave = object.metadata.annotations?.[syncWave] !== undefined;
   const forArgocd = [
     ...(isKept ? [stays.argocd] : []),
-    ...(isNeededFirst(object) ? [waves.first] : care.layer === "routes" ? [waves.last] : []),
+    ...(wave === 0 || hasOwnWave ? [] : [[syncWave, String(wave)]]),
   ];
   const forFlux = [
     ...(isKept ? [stays.flux] : []),
@@ -50,14 +51,27 @@ export function deliveryAnnotations(tool: DeliveryTool, object: DeliveredObject,
   return Object.fromEntries(tool === "argocd" ? forArgocd : forFlux) as Record<string, string>;
 }
 
-const added = [stays.argocd, stays.flux, waves.first, waves.last, createdOnce, verbatim].map(
-  ([key, value]) => `${key}: ${value}`,
-);
+const added = [stays.argocd, stays.flux, createdOnce, verbatim].map(([key, value]) => `${key}: ${value}`);
 
-/** An object without these annotations, as in a render for review. */
+/** An object without the annotations in which renders for review and for the tools differ. */
 export function withoutDeliveryAnnotations<Given extends DeliveredObject>(object: Given): Given {
+  return withoutAnnotations(
+    withoutHook(object),
+    (key, value) => key === syncWave || added.includes(`${key}: ${value}`),
+  );
+}
+
+/** Argo CD deletes a hook of Helm and creates it again at every sync; `up` applies it like any other object. */
+export function withoutHook<Given extends DeliveredObject>(object: Given): Given {
+  return hookOf(object) === undefined ? object : withoutAnnotations(object, (key) => key.startsWith("helm.sh/hook"));
+}
+
+function withoutAnnotations<Given extends DeliveredObject>(
+  object: Given,
+  isDropped: (key: string, value: string) => boolean,
+): Given {
   const { annotations, ...metadata } = object.metadata;
-  const own = Object.entries(annotations ?? {}).filter(([key, value]) => !added.includes(`${key}: ${value}`));
+  const own = Object.entries(annotations ?? {}).filter(([key, value]) => !isDropped(key, value));
   if (own.length === Object.keys(annotations ?? {}).length) return object;
   return { ...object, metadata: { ...metadata, ...(own.length > 0 && { annotations: Object.fromEntries(own) }) } };
 }

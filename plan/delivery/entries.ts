@@ -46,7 +46,12 @@ function applications({ stack, namespace, source, layers, ignoring }: EntrySetti
     .map(([name, of]) => ({
       apiVersion: "argoproj.io/v1alpha1",
       kind: "Application",
-      metadata: { name: entryName(stack, name), namespace },
+      metadata: {
+        name: entryName(stack, name),
+        namespace,
+        // Otherwise the defaults of `volumeClaimTemplates` and of custom resources count as changes.
+        annotations: { "argocd.argoproj.io/compare-options": "ServerSideDiff=true" },
+      },
       spec: {
         project: "default",
         destination: { server: "https://kubernetes.default.svc", namespace: "default" },
@@ -108,12 +113,22 @@ function fluxSource({ stack, namespace, source }: EntrySettings): DeliveredObjec
       metadata: { name: entryName(stack, "manifests"), namespace },
       spec: {
         interval: "1m",
-        url: repository,
-        ref: isArtifact ? { tag: revision } : { branch: revision },
+        // Flux does not accept the short form of SSH, git@host:path.
+        url: repository.replace(/^([\w.-]+@[\w.-]+):\/?/, "ssh://$1/"),
+        ref: { [isArtifact ? artifactField(revision) : gitField(revision)]: revision },
         ...(secretName !== undefined && { secretRef: { name: secretName } }),
       },
     },
   ];
+}
+
+const artifactField = (revision: string): string => (revision.startsWith("sha256:") ? "digest" : "tag");
+
+/** Flux has a field for each kind of revision, and the repository is not asked. */
+function gitField(revision: string): string {
+  if (revision.startsWith("refs/")) return "name";
+  if (/^([0-9a-f]{40}|[0-9a-f]{64})$/.test(revision)) return "commit";
+  return /^v?\d+\.\d+\.\d+([-+].+)?$/.test(revision) ? "tag" : "branch";
 }
 
 function kustomizations(settings: EntrySettings): DeliveredObject[] {

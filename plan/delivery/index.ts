@@ -1,4 +1,4 @@
-export { deliveryAnnotations, settled, withoutDeliveryAnnotations } from "./annotations.ts";
+export { deliveryAnnotations, settled, withoutDeliveryAnnotations, withoutHook } from "./annotations.ts";
 export { type DeliverySource, entryObjects } from "./entries.ts";
 export { type DeliveredObject, type DeliveryLayer, layerOf, layers, layoutVersion, pathOf } from "./layout.ts";
 export {
@@ -11,3 +11,4 @@ export {
 export { type ExpectedSecret, expectedSecret } from "./existing-secrets.ts";
 export { placeholderKeys, Placeholders, secretEntries } from "./placeholders.ts";
 export { externalSecret } from "./external-secret.ts";
+export { syncWaves } from "./sync-waves.ts";

@@ -10,14 +10,18 @@ interface Hook {
   readonly isRepeated: boolean;
 }
 
+interface Annotated {
+  readonly annotations?: Readonly<Record<string, string>> | undefined;
+}
+
 const annotation = "helm.sh/hook";
-const runKinds = ["Job", "Pod"];
+export const runKinds = ["Job", "Pod"];
 const hashDigits = 10;
 /** Maximum length of a name before the hash is appended, as the pods of a Job have its name as a label. */
 const runNameLength = 52;
 
 /** @returns undefined for an object without hooks, and for one whose hooks never run here, such as `test` and `pre-delete` */
-function hookOf({ metadata }: ChartObject): Hook | undefined {
+export function hookOf({ metadata }: { readonly metadata: Annotated }): Hook | undefined {
   const hooks = (metadata.annotations?.[annotation] ?? "").split(",").map((hook) => hook.trim());
   const runs = (...names: readonly string[]) => names.some((name) => hooks.includes(name));
   if (!runs("pre-install", "post-install", "pre-upgrade", "post-upgrade")) return undefined;

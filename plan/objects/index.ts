@@ -1,5 +1,5 @@
 export * from "./chart.ts";
-export { hookPhases, runsOnlyOnce } from "./hooks.ts";
+export { hookOf, hookPhases, runKinds, runsOnlyOnce } from "./hooks.ts";
 export { clusterScopedGroups, groupOf, isBuiltIn, isClusterScoped, type ObjectIdentity } from "./kinds.ts";
 export { type ChangeLater, directive, isPlainMapping, type Mapping, merge } from "./merge.ts";
 export { placeOfField } from "./misplaced-field.ts";

@@ -41,7 +41,7 @@ test("SOPS gets values only on standard input, and an unchanged Secret keeps its
   const first = readFileSync(file, "utf8");
   expect(first).toContain("sops: call 1");
   expect(readFileSync(calls, "utf8")).toBe(
-    `encrypt --filename-override secret.yaml --age ${age} --encrypted-regex ^data$\n`,
+    `--config /dev/null encrypt --filename-override secret.yaml --age ${age} --encrypted-regex ^data$\n`,
   );
   expect(await run(folder, "flux", "hunter2", "--check")).toBe(0);
   await run(folder, "flux", "hunter2");

@@ -1,13 +1,15 @@
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { parse, parseAllDocuments } from "yaml";
 import { render } from "../../../engine/commands/render.ts";
 import { readRendered } from "../../../engine/rendered-diff/rendered.ts";
+import { runGit } from "../../../machine/run.ts";
 import { FakeRegistry } from "../../fake-registry.ts";
 import { failureOf, temporaryFolder } from "../programs.ts";
 
 const digest = `sha256:${"a".repeat(64)}`;
+const serverSideDiff = { "argocd.argoproj.io/compare-options": "ServerSideDiff=true" };
 const web = { image: "shop", port: 8080 };
 const delivery = { source: { repository: "https://git.example.com/shop/deploy.git" } };
 const shop = {
@@ -116,8 +118,8 @@ test("Argo CD and Flux apply the directories in order, and never prune objects t
       (document) => document.toJS() as { kind: string; metadata: object; spec: Record<string, unknown> },
     );
   expect(entries("argocd.yaml").map(({ metadata }) => metadata)).toEqual([
-    { name: "shop-platform", namespace: "argocd" },
-    { name: "shop-apps", namespace: "argocd" },
+    { name: "shop-platform", namespace: "argocd", annotations: serverSideDiff },
+    { name: "shop-apps", namespace: "argocd", annotations: serverSideDiff },
   ]);
   await renderFor("flux", stack);
   expect(existsSync(join(stack.out, "argocd.yaml"))).toBe(false);
@@ -216,4 +218,153 @@ test.each([
 ])("%s is rejected", async (args, message) => {
   const { file, out } = stackOf(shop);
   expect(await failureOf(() => run("--config-file", file, "--out", out, ...args))).toBe(message);
+});
+
+const small = { ...shop, "quorum:monitoring": { prometheus: { enabled: false } } };
+
+interface Written {
+  readonly kind: string;
+  readonly metadata: { readonly name: string; readonly annotations?: Readonly<Record<string, string>> };
+  readonly spec: Readonly<Record<string, unknown>>;
+}
+
+const objectsIn = (out: string, paths = pathsIn(out)) =>
+  paths.flatMap((path) => parseAllDocuments(readFileSync(join(out, path), "utf8")).map((one) => one.toJS() as Written));
+
+/** The sync wave of each object, by kind and name. */
+const wavesIn = (out: string): Record<string, number> =>
+  Object.fromEntries(
+    objectsIn(out).map(({ kind, metadata: { name, annotations } }) => [
+      `${kind} ${name}`,
+      Number(annotations?.["argocd.argoproj.io/sync-wave"] ?? 0),
+    ]),
+  );
+
+test("no object is a hook for Argo CD, which would delete it at every sync; waves keep the order of up", async () => {
+  const hook = (name: string, when: string, weight = 0) => ({
+    name,
+    annotations: {
+      "helm.sh/hook": when,
+      "helm.sh/hook-weight": String(weight),
+      "helm.sh/hook-delete-policy": "hook-succeeded",
+    },
+  });
+  const job = (metadata: object, claimName?: string) => ({
+    apiVersion: "batch/v1",
+    kind: "Job",
+    metadata,
+    spec: {
+      template: {
+        spec: {
+          restartPolicy: "Never",
+          containers: [{ name: "run", image: "shop" }],
+          ...(claimName && { volumes: [{ name: "data", persistentVolumeClaim: { claimName } }] }),
+        },
+      },
+    },
+  });
+  const claim = (metadata: object) => ({
+    apiVersion: "v1",
+    kind: "PersistentVolumeClaim",
+    metadata,
+    spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } },
+  });
+  const entries = {
+    one: [
+      claim(hook("data", "pre-install", -9)),
+      claim(hook("later", "pre-install", -9)),
+      job(hook("create", "pre-install", -5)),
+      job(hook("migrate", "pre-install,pre-upgrade", 5), "data"),
+      job({ name: "main" }, "later"),
+      { apiVersion: "v1", kind: "ConfigMap", metadata: hook("rows", "post-install", 1) },
+      job(hook("seed", "post-install", 2)),
+      job(hook("index", "post-upgrade", 3)),
+    ],
+    two: [job(hook("other", "post-install", 7))],
+  };
+  const folder = temporaryFolder();
+  for (const [name, items] of Object.entries(entries))
+    writeFileSync(join(folder, `${name}.yaml`), JSON.stringify({ apiVersion: "v1", kind: "List", items }));
+  const manifests = { one: { files: [join(folder, "one.yaml")] }, two: { files: [join(folder, "two.yaml")] } };
+  const stack = stackOf({ ...small, "quorum:manifests": manifests });
+  await renderFor("argocd", stack);
+  expect(JSON.stringify(objectsIn(stack.out))).not.toContain("helm.sh/hook");
+  expect(wavesIn(stack.out)).toMatchObject({
+    "Namespace apps": -5,
+    "ServiceAccount web": -4,
+    "Job create": -3,
+    // A claim that waits for its first pod would block an earlier wave.
+    "PersistentVolumeClaim data": -2,
+    "Job migrate": -2,
+    "PersistentVolumeClaim later": 0,
+    "Job main": 0,
+    "Deployment web": 0,
+    "Job seed": 0,
+    "Job other": 0,
+    "Job index": 1,
+  });
+  await run("--config-file", stack.file, "--out", `${stack.out}-review`);
+  const [deployable, review] = [stack.out, `${stack.out}-review`].map((out) => readRendered(out, "--base-dir").objects);
+  expect(deployable?.get("batch/Job|apps|seed")?.metadata).toEqual(review?.get("batch/Job|apps|seed")?.metadata);
+});
+
+test("a class that a controller must accept is not in a wave before that controller", async () => {
+  const file = join(temporaryFolder(), "class.yaml");
+  writeFileSync(file, "{ apiVersion: karpenter.k8s.aws/v1, kind: EC2NodeClass, metadata: { name: nodes } }");
+  const stack = stackOf({
+    ...small,
+    "quorum:platform": "owned",
+    "quorum:ingress": { controller: "traefik" },
+    "quorum:manifests": { own: { files: [file] } },
+    "quorum:services": { web: { ...web, ingress: { hostname: "web.example.com", api: "HTTPRoute" } } },
+  });
+  await renderFor("argocd", stack);
+  const waves = Object.entries(wavesIn(stack.out));
+  const of = (kind: string) => [...new Set(waves.flatMap(([key, wave]) => (key.startsWith(`${kind} `) ? wave : [])))];
+  expect(["GatewayClass", "EC2NodeClass", "Deployment", "PriorityClass"].map(of)).toEqual([[0], [0], [0], [-1]]);
+});
+
+test.each([
+  ["git@git.example.com:shop/deploy.git", undefined],
+  ["ssh://git@git.example.com:2222/shop/deploy.git", undefined],
+  ["http://git.example.com:3000/shop/deploy", undefined],
+  ["https://me:p@ss@git.example.com:8443/shop/deploy.git", "https://git.example.com:8443/shop/deploy.git"],
+  ["https://t0ken@git.example.com/shop/deploy.git", "https://git.example.com/shop/deploy.git"],
+  ["ssh://git:pass@git.example.com/shop/deploy.git", "ssh://git@git.example.com/shop/deploy.git"],
+])("Argo CD reads from the origin %s, without its credentials", async (origin, repoURL = origin) => {
+  const stack = stackOf({ ...small, "quorum:delivery": {} });
+  await runGit(dirname(stack.out), ["init"]);
+  await runGit(dirname(stack.out), ["remote", "add", "origin", origin]);
+  await renderFor("argocd", stack);
+  expect(objectsIn(stack.out, ["argocd.yaml"]).at(-1)?.spec["sources"]).toMatchObject([{ repoURL }]);
+});
+
+test.each([
+  ["git@git.example.com:shop/deploy.git", "v1.4.0", "ssh://git@git.example.com/shop/deploy.git", "tag"],
+  ["git@git.example.com:/srv/deploy.git", "release/1.4.0", "ssh://git@git.example.com/srv/deploy.git", "branch"],
+  ["ssh://git@git.example.com:22/deploy", "refs/tags/stable", "ssh://git@git.example.com:22/deploy", "name"],
+  ["https://git.example.com/deploy", "a".repeat(40), "https://git.example.com/deploy", "commit"],
+  ["oci://registry.example.com/deploy", "main", "oci://registry.example.com/deploy", "tag"],
+  ["oci://registry.example.com/deploy", digest, "oci://registry.example.com/deploy", "digest"],
+])("Flux reads %s at %s", async (repository, revision, url, field) => {
+  const stack = stackOf({ ...small, "quorum:delivery": { source: { repository, revision } } });
+  await renderFor("flux", stack);
+  expect(objectsIn(stack.out, ["flux.yaml"])[0]?.spec).toEqual({ interval: "1m", url, ref: { [field]: revision } });
+});
+
+test("a directory that an earlier release has written is read, and updated", async () => {
+  const stack = stackOf(small);
+  const earlier = JSON.parse(
+    readFileSync(join(import.meta.dirname, "../fixtures/gitops-layout-2.json"), "utf8"),
+  ) as object;
+  for (const [path, text] of Object.entries(earlier)) {
+    mkdirSync(dirname(join(stack.out, path)), { recursive: true });
+    writeFileSync(join(stack.out, path), String(text));
+  }
+  expect([...readRendered(stack.out, "--base-dir").objects.keys()]).toContain("apps/Deployment|apps|old");
+  const { stdout } = await renderFor("argocd", stack, "--check");
+  for (const line of ["~ argocd.yaml", "- apps/apps/deployment-old.yaml"]) expect(stdout).toContain(line);
+  await renderFor("argocd", stack);
+  expect(await renderFor("argocd", stack, "--check")).toMatchObject({ code: 0 });
+  expect(pathsIn(stack.out).filter((path) => path.includes("-old"))).toEqual([]);
 });
