@@ -70,17 +70,13 @@ test.each([
   ["high", 1],
   ["critical", 1],
   ["moderate", 0],
-])(
-  "an advisory of severity %s exits the step with %d",
-  async (given, code) => {
-    severity = given;
-    const result = await audit();
-    expect(result.stdout).toContain("A hole");
-    expect(result.code).toBe(code);
-    expect(asked).toContain(`${bulk} {"left-behind":["1.0.0"]}`);
-  },
-  60_000,
-);
+])("an advisory of severity %s exits the step with %d", async (given, code) => {
+  severity = given;
+  const result = await audit();
+  expect(result.stdout).toContain("A hole");
+  expect(result.code).toBe(code);
+  expect(asked).toContain(`${bulk} {"left-behind":["1.0.0"]}`);
+});
 
 test("a registry without an advisory endpoint fails the step instead of passing silently", async () => {
   severity = undefined;

@@ -8,6 +8,7 @@ import { appProtocolOf } from "../plan/workload/protocol.ts";
 import type { IngressesArgs } from "../components/workload/ingresses.ts";
 import { serviceArgs } from "../components/workload/service.ts";
 import { ask, listen, namespace, startTraefik, told, traefik } from "./real-traefik.ts";
+import { hangMillis } from "./hang.ts";
 
 type Services = IngressesArgs["services"];
 type Ingress = NonNullable<Services[string]["ingress"]>;
@@ -46,7 +47,7 @@ function pod(name: string, address?: string): Promise<number> {
   const server = createServer((asked, answer) => {
     const { url = "", method } = asked;
     const millis = Number(new URL(url, "http://pod").searchParams.get("seconds") ?? 0) * 1000;
-    asked.resume().on("end", () => setTimeout(() => answer.end(`${name} ${method ?? ""} ${url}`), millis));
+    asked.resume().on("end", () => setTimeout(() => answer.end(`${name} ${method ?? ""} ${url}`), millis).unref());
   });
   server.on("upgrade", (_, socket) => {
     socket.write("HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n");
@@ -105,10 +106,10 @@ describe.skipIf(!existsSync(traefik))("common ingress features, through Traefik"
       others: { ingresses: [challenge] },
     }));
     await vi.waitFor(async () => expect(await told(port, "example.com", "/")).toContain("shop"), {
-      timeout: 60_000,
+      timeout: hangMillis,
       interval: 200,
     });
-  }, 70_000);
+  });
 
   it.each([
     ["example.com", "shop"],
@@ -164,7 +165,7 @@ describe.skipIf(!existsSync(traefik))("common ingress features, through Traefik"
   });
 
   it("times out a silent service after the annotated duration", async () => {
-    expect((await ask(port, "hurried.example.com", "/?seconds=3")).status).toBe(504);
+    expect((await ask(port, "hurried.example.com", "/?seconds=50")).status).toBe(504);
   });
 
   it("uses HTTP/2 for a gRPC mesh service behind an HTTPRoute", async () => {
@@ -183,41 +184,29 @@ describe.skipIf(!existsSync(traefik))("common ingress features, through Traefik"
     session.close();
   });
 
-  it.concurrent(
-    "waits more than a minute for a response",
-    async () => {
-      expect(await told(port, "slow.example.com", `/?seconds=${longSeconds}`)).toContain("slow GET");
-    },
-    90_000,
-  );
+  it.concurrent("waits more than a minute for a response", async () => {
+    expect(await told(port, "slow.example.com", `/?seconds=${longSeconds}`)).toContain("slow GET");
+  });
 
-  it.concurrent(
-    "accepts an upload that takes more than a minute",
-    async () => {
-      const sent = request({ host: "127.0.0.1", port, method: "POST", headers: { host: "slow.example.com" } });
-      const answered = once(sent, "response");
-      sent.write("a".repeat(1000));
-      await wait(longSeconds * 1000);
-      sent.end("b".repeat(1000));
-      const [{ statusCode }] = (await answered) as [{ readonly statusCode: number }];
-      expect(statusCode).toBe(200);
-    },
-    90_000,
-  );
+  it.concurrent("accepts an upload that takes more than a minute", async () => {
+    const sent = request({ host: "127.0.0.1", port, method: "POST", headers: { host: "slow.example.com" } });
+    const answered = once(sent, "response");
+    sent.write("a".repeat(1000));
+    await wait(longSeconds * 1000);
+    sent.end("b".repeat(1000));
+    const [{ statusCode }] = (await answered) as [{ readonly statusCode: number }];
+    expect(statusCode).toBe(200);
+  });
 
-  it.concurrent(
-    "keeps a WebSocket open that is idle for more than a minute",
-    async () => {
-      const headers = { host: "slow.example.com", connection: "Upgrade", upgrade: "websocket" };
-      const sent = request({ host: "127.0.0.1", port, headers, agent: false });
-      sent.end();
-      const [, socket] = (await once(sent, "upgrade")) as [unknown, NodeJS.ReadWriteStream];
-      await wait(longSeconds * 1000);
-      socket.write("still there?");
-      const [text] = (await once(socket, "data")) as [Buffer];
-      expect(text.toString()).toBe("still there?");
-      socket.end();
-    },
-    90_000,
-  );
+  it.concurrent("keeps a WebSocket open that is idle for more than a minute", async () => {
+    const headers = { host: "slow.example.com", connection: "Upgrade", upgrade: "websocket" };
+    const sent = request({ host: "127.0.0.1", port, headers, agent: false });
+    sent.end();
+    const [, socket] = (await once(sent, "upgrade")) as [unknown, NodeJS.ReadWriteStream];
+    await wait(longSeconds * 1000);
+    socket.write("still there?");
+    const [text] = (await once(socket, "data")) as [Buffer];
+    expect(text.toString()).toBe("still there?");
+    socket.end();
+  });
 });

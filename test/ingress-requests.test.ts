@@ -2,6 +2,7 @@ import { existsSync } from "node:fs";
 import { createServer } from "node:http";
 import { beforeAll, describe, expect, it, vi } from "vitest";
 import { listen, startTraefik, told, traefik } from "./real-traefik.ts";
+import { hangMillis } from "./hang.ts";
 
 const host = "a.example.com";
 
@@ -31,8 +32,11 @@ describe.skipIf(!existsSync(traefik))("requests through Traefik, to services who
     );
     const pods = await Promise.all(Object.keys(paths).map(async (name) => [name, [await serviceCalled(name)]]));
     ({ httpPort: port } = await startTraefik({ services, pods: Object.fromEntries(pods) }));
-    await vi.waitFor(async () => expect(await told(port, host, "/")).toBe("all /"), { timeout: 60_000, interval: 200 });
-  }, 70_000);
+    await vi.waitFor(async () => expect(await told(port, host, "/")).toBe("all /"), {
+      timeout: hangMillis,
+      interval: 200,
+    });
+  });
 
   it.each([
     ["/shop", "all /shop"],

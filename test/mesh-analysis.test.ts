@@ -36,7 +36,7 @@ describe.skipIf(!existsSync(istioctl)).each(["dev", "prod"] as const)("istioctl,
   let objects: KubeObject[];
   beforeAll(async () => {
     objects = await meshedObjects(stack);
-  }, 180_000);
+  });
 
   it("finds nothing", () => {
     const kinds = new Set(objects.map(({ kind }) => kind));

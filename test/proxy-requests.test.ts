@@ -9,6 +9,7 @@ import { rootPolicies } from "../plan/mesh/root-policies.ts";
 import { freePort } from "./free-port.ts";
 import { envoy } from "./real-envoy.ts";
 import { ask, listen } from "./real-traefik.ts";
+import { hangMillis } from "./hang.ts";
 
 const callee = "outbound|80||pricing.apps.svc.cluster.local";
 const extension = (name: string, type: string, more: object = {}) => ({
@@ -99,6 +100,7 @@ function configOf(ports: Ports): object {
 // `npm test` downloads the proxy; unit tests on their own skip this if it is missing.
 describe.skipIf(!existsSync(envoy))("a mesh proxy", () => {
   let [port, admin, written] = [0, 0, ""];
+  let hasArrived = false;
   let proxy: ChildProcess | undefined;
   afterAll(() => void proxy?.kill());
 
@@ -108,7 +110,7 @@ describe.skipIf(!existsSync(envoy))("a mesh proxy", () => {
       stream.respond({ ":status": 200, "content-type": "application/grpc", "grpc-status": "14" }, { endStream: true }),
     );
     const web = createServer(({ url }, answer) => {
-      if (url === "/left") return;
+      if (url === "/left") return void (hasArrived = true);
       answer.statusCode = url === "/fails" ? 500 : 200;
       answer.end();
     });
@@ -118,7 +120,7 @@ describe.skipIf(!existsSync(envoy))("a mesh proxy", () => {
     const child = spawn(envoy, args, { stdio: ["ignore", "pipe", "ignore"] });
     child.stdout.on("data", (part: Buffer) => (written += part.toString()));
     proxy = child;
-    await vi.waitFor(async () => expect((await ask(port, "web", "/fine")).status).toBe(200), { timeout: 60_000 });
+    await vi.waitFor(async () => expect((await ask(port, "web", "/fine")).status).toBe(200), { timeout: hangMillis });
   });
 
   it("counts failed gRPC calls under the names that the alert uses", async () => {
@@ -139,11 +141,14 @@ describe.skipIf(!existsSync(envoy))("a mesh proxy", () => {
     await ask(port, "web", "/fails");
     const leaves = new AbortController();
     const left = ask(port, "web", "/left", { signal: leaves.signal });
-    await new Promise((resolve) => setTimeout(resolve, 500));
+    await vi.waitUntil(() => hasArrived, hangMillis);
     leaves.abort();
     await expect(left).rejects.toThrow();
     // Envoy flushes its access log every ten seconds.
     const expected = ["line /shop.Pricing/Buy", "line /fails", "line /left"];
-    await vi.waitFor(() => expect(written.trim().split("\n")).toEqual(expected), { timeout: 30_000, interval: 500 });
+    await vi.waitFor(() => expect(written.trim().split("\n")).toEqual(expected), {
+      timeout: hangMillis,
+      interval: 500,
+    });
   });
 });

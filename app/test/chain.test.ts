@@ -2,7 +2,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { Collector } from "./collector.ts";
-import { Service } from "./service.ts";
+import { Service, hangMillis, heldTimers } from "./service.ts";
 
 const TRACE_ID = "0af7651916cd43dd8448eb211c80319c";
 const TRACEPARENT = `00-${TRACE_ID}-b7ad6b7169203331-01`;
@@ -16,7 +16,7 @@ afterEach(async () => {
 });
 
 function start(role: string, env: NodeJS.ProcessEnv = {}): Service {
-  const service = new Service({ SHUTDOWN_DELAY_SECONDS: "0", ...env }, [role]);
+  const service = new Service({ ...heldTimers, SHUTDOWN_DELAY_SECONDS: "0", ...env }, [role]);
   services.push(service);
   return service;
 }
@@ -71,7 +71,7 @@ describe("the chain svca → svcb → msgd", () => {
     await fetch(`${url}/pay`, { headers: { traceparent: TRACEPARENT, "x-request-id": "order-7" } });
     for (const service of [svca, svcb, msgd])
       expect(await service.logged("request completed")).toMatchObject({ requestId: "order-7", traceId: TRACE_ID });
-    await vi.waitUntil(() => collector.spans.length >= 5, 5000);
+    await vi.waitUntil(() => collector.spans.length >= 5, hangMillis);
     const servers = collector.spans.filter(({ kind }) => kind === 2);
     expect(servers.map(({ name }) => name).sort()).toEqual(["GET /notify", "GET /pay", "GET /send"]);
     expect(new Set(collector.spans.map(({ traceId }) => traceId))).toEqual(new Set([TRACE_ID]));

@@ -1,8 +1,8 @@
 import type { FastifyInstance } from "fastify";
-import { afterEach, describe, expect, it, vi } from "vitest";
+import { afterEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { createServer } from "../src/server.ts";
 import { readSettings } from "../src/settings.ts";
-import { Service, call } from "./service.ts";
+import { Service, call, heldTimers } from "./service.ts";
 
 let app: FastifyInstance;
 
@@ -73,17 +73,17 @@ describe("FAIL_PERCENT", () => {
 
 describe("DELAY_MILLIS", () => {
   it("answers calls so much later, and what looks at the process at once", async () => {
-    serve({ DELAY_MILLIS: "2000" });
-    const took = async (url: string) => {
-      const began = performance.now();
-      expect(await status(url)).toBe(200);
-      return performance.now() - began;
-    };
-    // A timer may come up to a millisecond early.
-    expect(await took("/api/job/run/wakeUp")).toBeGreaterThanOrEqual(1999);
-    const began = performance.now();
-    for (const url of CONTROLS.slice(0, 4)) expect(await status(url)).toBe(200);
-    expect(performance.now() - began).toBeLessThan(2000);
+    serve({});
+    const service = new Service({ ...heldTimers, DELAY_MILLIS: "2000", LOG_LEVEL: "debug" });
+    onTestFinished(() => service.stop());
+    const url = await service.url();
+    let isAnswered = false;
+    const delayed = call(`${url}/api/job/run/wakeUp`).finally(() => (isAnswered = true));
+    await service.logged("request received", "/api/job/run/wakeUp");
+    for (const path of CONTROLS.slice(0, 4)) expect((await call(`${url}${path}`)).status).toBe(200);
+    expect(isAnswered).toBe(false);
+    expect(await service.endTimer()).toBe(2000);
+    expect((await delayed).status).toBe(200);
   });
 
   it("delays failures too", async () => {

@@ -1,6 +1,6 @@
 import { get } from "node:http";
-import { afterEach, describe, expect, it } from "vitest";
-import { Service, call } from "./service.ts";
+import { afterEach, describe, expect, it, vi } from "vitest";
+import { type LogLine, Service, call, hangMillis, heldTimers } from "./service.ts";
 
 const services: Service[] = [];
 
@@ -79,19 +79,20 @@ describe("kill", () => {
 });
 
 describe("deadlock", () => {
+  const isCheck = ({ msg, path }: LogLine) => msg === "request received" && path === "/api/job/alive/check";
+
   it("delays the liveness check and nothing else", async () => {
-    const service = start({ DEADLOCK_SECONDS: "0.5" });
+    const service = start({ ...heldTimers, DEADLOCK_SECONDS: "1.5", LOG_LEVEL: "debug" });
     const url = await service.url();
     expect((await call(`${url}/api/job/alive/check`)).body).toBe("Alive");
     expect((await call(`${url}/api/job/alive/deadlock`)).body).toBe("Deadlocked");
-    const since = performance.now();
     let checked = false;
     const check = call(`${url}/api/job/alive/check`).finally(() => (checked = true));
+    await vi.waitUntil(() => service.log.filter(isCheck).length === 2, hangMillis);
     expect((await call(`${url}/health`)).status).toBe(200);
     expect(checked).toBe(false);
+    expect(await service.endTimer()).toBe(1500);
     expect((await check).body).toBe("Deadlocked!!!");
-    // A timer may fire up to a millisecond early.
-    expect(performance.now() - since).toBeGreaterThanOrEqual(499);
   });
 
   it("counts a check that its caller gave up, as a probe's timeout does", async () => {

@@ -149,6 +149,7 @@ describe("endpoints", () => {
 
   it("burns a core for as long as it is told, and answers other calls meanwhile", async () => {
     const began = performance.now();
+    const clock = vi.spyOn(performance, "now").mockReturnValue(began);
     const burnt = vi.fn();
     const burning = app.inject("/api/job/run/burn?milliseconds=1000").then(({ body }) => {
       burnt();
@@ -156,6 +157,7 @@ describe("endpoints", () => {
     });
     expect((await app.inject("/health")).statusCode).toBe(200);
     expect(burnt).not.toHaveBeenCalled();
+    clock.mockRestore();
     expect(await burning).toMatch(/^Burnt [1-9]\d* rounds$/);
     expect(performance.now() - began).toBeGreaterThanOrEqual(1000);
   });

@@ -8,6 +8,12 @@ import { fileURLToPath } from "node:url";
 
 const MAIN = fileURLToPath(new URL("../src/main.ts", import.meta.url));
 
+/** Limit of each wait for a condition. It only ends a test that hangs: no machine is too slow for it. */
+export const hangMillis = 600_000;
+
+/** Environment of a service whose timers of over a second only end by `endTimer`, so that no test races them. */
+export const heldTimers = { NODE_OPTIONS: `--import=${new URL("held-timers.ts", import.meta.url).href}` };
+
 export interface LogLine {
   readonly level: string;
   readonly msg: string;
@@ -43,9 +49,9 @@ export class Service {
   }
 
   /** The first log line whose message begins so, as soon as it is there; fails if the process ends without it. */
-  async logged(message: string, path?: string): Promise<LogLine> {
+  async logged(message: string, path?: string, from = 0): Promise<LogLine> {
     for (;;) {
-      const line = this.log.find(({ msg, path: its }) => msg.startsWith(message) && (path ?? its) === its);
+      const line = this.log.slice(from).find(({ msg, path: its }) => msg.startsWith(message) && (path ?? its) === its);
       if (line) return line;
       if (this.#ended) throw new Error(`ended without "${message}": ${JSON.stringify(this.log)} ${this.stderr}`);
       await new Promise<void>((resolve) => this.#waiting.add(resolve));
@@ -60,6 +66,13 @@ export class Service {
 
   signal(name: NodeJS.Signals): void {
     this.#process.kill(name);
+  }
+
+  /** Ends the shortest of the `heldTimers`. @returns its milliseconds */
+  async endTimer(): Promise<unknown> {
+    const before = this.log.length;
+    this.signal("SIGUSR2");
+    return (await this.logged("timer ended", undefined, before))["millis"];
   }
 
   /** Ends the process if it still runs. */

@@ -4,15 +4,15 @@ import { connect, createServer } from "node:net";
 import type { AddressInfo, Server, Socket } from "node:net";
 import { text } from "node:stream/consumers";
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { Service, call } from "./service.ts";
+import { Service, call, hangMillis, heldTimers } from "./service.ts";
 
-vi.setConfig({ testTimeout: 30_000 });
+vi.setConfig({ testTimeout: 2 * hangMillis });
 
 const services: Service[] = [];
 const balancers: Balancer[] = [];
 
 function start(env: NodeJS.ProcessEnv = {}): Service {
-  const service = new Service(env);
+  const service = new Service({ ...heldTimers, ...env });
   services.push(service);
   return service;
 }
@@ -30,7 +30,7 @@ async function refused(url: string): Promise<boolean> {
 }
 
 async function until(condition: () => boolean | Promise<boolean>): Promise<void> {
-  await vi.waitUntil(condition, { timeout: 60_000, interval: 10 });
+  await vi.waitUntil(condition, { timeout: hangMillis, interval: 10 });
 }
 
 /** Sends each new connection to `target` and leaves those that exist where they are, as a Kubernetes Service does. */
@@ -68,7 +68,7 @@ class Balancer {
 
 describe("SIGTERM", () => {
   it("goes not ready, serves on, closes the listener, lets requests in flight end, exits with 0", async () => {
-    const service = start({ SHUTDOWN_DELAY_SECONDS: "0.5", DEADLOCK_SECONDS: "2.5", LOG_LEVEL: "debug" });
+    const service = start({ SHUTDOWN_DELAY_SECONDS: "1.5", DEADLOCK_SECONDS: "2.5", LOG_LEVEL: "debug" });
     const url = await service.url();
     await call(`${url}/api/job/alive/deadlock`);
     let slowHasEnded = false;
@@ -83,11 +83,13 @@ describe("SIGTERM", () => {
     expect(await call(`${url}/api/job/run/wakeUp`)).toEqual({ status: 200, connection: "close", body: "Woken up" });
     expect(service.log.map(({ msg }) => msg)).not.toContain("closing: no new connections");
 
+    expect(await service.endTimer()).toBe(1500);
     expect(await service.logged("closing")).toMatchObject({ requestsInFlight: 1 });
     await until(() => refused(url));
     late.write("GET /api/job/run/wakeUp HTTP/1.1\r\nHost: demo\r\n\r\n");
     expect(await text(late)).toMatch(/^HTTP\/1\.1 200 OK\r\n.*connection: close\r\n.*Woken up$/is);
     expect(slowHasEnded).toBe(false);
+    expect(await service.endTimer()).toBe(2500);
     expect(await slow).toEqual({ status: 200, connection: "close", body: "Deadlocked!!!" });
     expect(await service.exited).toEqual({ code: 0, signal: null });
     expect(service.log.at(-1)?.msg).toBe("closed: all requests ended");

@@ -5,7 +5,7 @@ import { createServer } from "../src/server.ts";
 import { readSettings } from "../src/settings.ts";
 import { Tracing } from "../src/tracing.ts";
 import { Collector, type SentSpan } from "./collector.ts";
-import { Service, call } from "./service.ts";
+import { Service, call, hangMillis, heldTimers } from "./service.ts";
 
 const TRACE_ID = "0af7651916cd43dd8448eb211c80319c";
 const CALLER = "b7ad6b7169203331";
@@ -26,7 +26,12 @@ afterEach(async () => {
 });
 
 function start(endpoint: string, env: NodeJS.ProcessEnv = {}): Service {
-  const service = new Service({ OTEL_EXPORTER_OTLP_ENDPOINT: endpoint, SHUTDOWN_DELAY_SECONDS: "0", ...env });
+  const service = new Service({
+    ...heldTimers,
+    OTEL_EXPORTER_OTLP_ENDPOINT: endpoint,
+    SHUTDOWN_DELAY_SECONDS: "0",
+    ...env,
+  });
   services.push(service);
   return service;
 }
@@ -55,7 +60,7 @@ describe("a process with a collector", () => {
     for (const message of ["request received", "woken up", "request completed"])
       expect(await service.logged(message)).toMatchObject(ids);
 
-    await vi.waitUntil(() => collector.spans.length > 0, 5000);
+    await vi.waitUntil(() => collector.spans.length > 0, hangMillis);
     expect(collector.spans).toHaveLength(1);
     expect(collector.spans[0]).toMatchObject({
       traceId: TRACE_ID,
@@ -131,14 +136,13 @@ describe("a process whose collector is away", () => {
   it("serves on, says so once, and once more when spans are taken again", async () => {
     const endpoint = await collector.listen();
     await collector.stop();
-    const service = start(endpoint);
+    // The exporter gives up by its own timers.
+    const service = start(endpoint, { NODE_OPTIONS: "" });
     const url = await service.url();
     const failures = () => service.log.filter(({ msg }) => msg.startsWith("traces are not taken"));
     for (let round = 0; round < 3; round += 1) {
-      const began = performance.now();
       expect((await get(`${url}/api/job/run/wakeUp`)).status).toBe(200);
-      expect(performance.now() - began).toBeLessThan(1000);
-      await vi.waitUntil(() => failures().length > 0, 15_000);
+      await vi.waitUntil(() => failures().length > 0, hangMillis);
     }
     collector = new Collector();
     await collector.listen(Number(new URL(endpoint).port));
@@ -147,30 +151,22 @@ describe("a process whose collector is away", () => {
         await get(url);
         return service.log.some(({ msg }) => msg === "traces are taken again");
       },
-      { timeout: 40_000, interval: 500 },
+      { timeout: hangMillis, interval: 500 },
     );
     expect(failures()).toHaveLength(1);
-  }, 45_000);
-
-  it("ends in its time although the collector never answers", async () => {
-    collector.answer = "never";
-    const service = start(await collector.listen());
-    await get(await service.url());
-    const began = performance.now();
-    service.signal("SIGTERM");
-    expect(await service.exited).toEqual({ code: 0, signal: null });
-    expect(performance.now() - began).toBeLessThan(4000);
-    expect(service.log.at(-1)?.msg).toBe("closed: all requests ended");
   });
 
-  it("waits for it no longer than requests might have taken", async () => {
+  it.each([
+    ["20", 2000],
+    ["1.5", 1500],
+  ])("serves, and ends in its time, although the collector never answers (timeout: %s s)", async (seconds, waited) => {
     collector.answer = "never";
-    const service = start(await collector.listen(), { SHUTDOWN_TIMEOUT_SECONDS: "0.1" });
-    await get(await service.url());
-    const began = performance.now();
+    const service = start(await collector.listen(), { SHUTDOWN_TIMEOUT_SECONDS: seconds });
+    expect((await get(await service.url())).status).toBe(200);
     service.signal("SIGTERM");
+    await service.logged("closed: all requests ended");
+    expect(await service.endTimer()).toBe(waited);
     expect(await service.exited).toEqual({ code: 0, signal: null });
-    expect(performance.now() - began).toBeLessThan(1900);
   });
 });
 
@@ -216,7 +212,7 @@ describe("what a request does", () => {
 
   it("passes its trace on with fetch, as a span of its own", async () => {
     await app.inject({ url: "/caller/7", headers: { traceparent: TRACEPARENT } });
-    await vi.waitUntil(() => taken.spans.length >= 2, 5000);
+    await vi.waitUntil(() => taken.spans.length >= 2, hangMillis);
     const [server, client] = [2, 3].map((kind) => taken.spans.find((span) => span.kind === kind));
     expect(server).toMatchObject({ traceId: TRACE_ID, parentSpanId: CALLER, name: "GET /caller/:id" });
     expect(client).toMatchObject({ traceId: TRACE_ID, parentSpanId: server?.spanId });
@@ -225,7 +221,7 @@ describe("what a request does", () => {
 
   it("is an error in its trace when it fails", async () => {
     await app.inject("/broken");
-    await vi.waitUntil(() => taken.spans.some(({ name }) => name === "GET /broken"), 5000);
+    await vi.waitUntil(() => taken.spans.some(({ name }) => name === "GET /broken"), hangMillis);
     expect(taken.spans.find(({ name }) => name === "GET /broken")).toMatchObject({
       status: { code: 2 },
       attributes: { "http.response.status_code": 500, "error.type": "500" },

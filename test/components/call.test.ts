@@ -3,6 +3,7 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { afterEach, describe, expect, it } from "vitest";
 import { runProcess } from "../../machine/process.ts";
+import { hangMillis } from "../hang.ts";
 
 const script = join(import.meta.dirname, "../../components/programs/call.mjs");
 const servers: Server[] = [];
@@ -23,7 +24,7 @@ async function serve(listener: RequestListener): Promise<string> {
 
 async function call(
   url: string,
-  { retries = 2, timeoutSeconds = 60 } = {},
+  { retries = 2, timeoutSeconds = hangMillis / 1000 } = {},
 ): Promise<{ code: number; lines: string[] }> {
   const env = {
     CALL_URL: url,
@@ -86,7 +87,8 @@ describe("a job's HTTP call", () => {
   it("times out without a response", async () => {
     const { code, lines } = await call(await serve(() => undefined), { retries: 0, timeoutSeconds: 0.5 });
     expect(code).toBe(1);
-    expect(lines[0]).toMatch(/no response within 0.5 s after [5-9]\d\d ms$/);
+    // A timer may fire up to a millisecond early, and any time later.
+    expect(Number(/no response within 0.5 s after (\d+) ms$/.exec(lines[0] ?? "")?.[1])).toBeGreaterThanOrEqual(499);
   });
 
   it("times out if the response body does not end", async () => {

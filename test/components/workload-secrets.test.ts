@@ -86,9 +86,9 @@ describe("the secrets of a service", () => {
 
 describe("the visible hash", () => {
   it("is slow to compute, and differs between services", () => {
-    const began = performance.now();
     const hash = secretHash({ a: "1", b: "2" }, "apps/shop");
-    expect(performance.now() - began).toBeGreaterThan(10);
+    // The value pins the algorithm and its cost.
+    expect(hash).toBe("76e0c9b6c2e8ebfd");
     expect(secretHash({ b: "2", a: "1" }, "apps/shop")).toBe(hash);
     expect(secretHash({ a: "1", b: "2" }, "apps/other")).not.toBe(hash);
   });

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { watchFolders } from "../../engine/images/watch-folders.ts";
 import { temporaryFolder, temporaryWorkspace } from "./programs.ts";
+import { hangMillis } from "../hang.ts";
 
 test("each change in a watched directory is reported, however often an editor replaces the file", async () => {
   const folder = temporaryFolder();
@@ -14,7 +15,7 @@ test("each change in a watched directory is reported, however often an editor re
   const isTold = async (change: () => void) => {
     changed.mockClear();
     change();
-    await vi.waitFor(() => expect(changed).toHaveBeenCalled(), { timeout: 10_000 });
+    await vi.waitFor(() => expect(changed).toHaveBeenCalled(), { timeout: hangMillis });
     // Wait for any additional events of the same change.
     await new Promise((resolve) => setTimeout(resolve, 200));
   };
@@ -36,7 +37,7 @@ test("the logs of a build in the state directory are no change", async () => {
   // Events arrive in order: once the second of these is reported, the log would have been too.
   for (const name of ["a.ts", "b.ts"]) {
     writeFileSync(join(root, name), "");
-    await vi.waitFor(() => expect(paths).toContain(join(root, name)), { timeout: 600_000 });
+    await vi.waitFor(() => expect(paths).toContain(join(root, name)), { timeout: hangMillis });
   }
   expect(paths.filter((path) => String(path).includes(".quorum"))).toEqual([]);
 });

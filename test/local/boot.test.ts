@@ -27,7 +27,7 @@ function onHost(command: string, { checkout = "/media", password = "*", env = {}
     mount --bind ${checkout}/etc /etc
     mkdir -p $state/bin $state/sysctl $quorum
     echo 4321 >$state/sysctl/kernel.panic
-    printf '#!/bin/sh\\nexec sleep 60\\n' >$state/bin/containerd
+    printf '#!/bin/sh\\nexec sleep 1200\\n' >$state/bin/containerd
     chmod +x $state/bin/containerd
     ssh-keygen -q -t ed25519 -N '' -f $quorum/key
     cp $quorum/key.pub $quorum/authorized_keys
@@ -39,7 +39,7 @@ UsePAM no
 StrictModes no
 END
     unshare --mount --uts --propagation private bash /dev/fd/9 a $state &
-    for attempt in $(seq 50); do
+    for attempt in $(seq 6000); do
       [ -d /proc/$! ] || exit 1
       ! (exec 3<>/dev/tcp/127.0.0.1/22) 2>/dev/null || break
       sleep 0.1

@@ -38,7 +38,7 @@ const withBoth = (rest: string) => `
     await second.startService({
       name: "host-${host}",
       command: "/bin/bash",
-      args: ["-c", enter.join(" ") + " exec sleep 60"],
+      args: ["-c", enter.join(" ") + " exec sleep 1200"],
       ready: async () => true,
     });
     const seen = (command) => execSync(command + " || true", { encoding: "utf8" }).trim().split("\\n").join(" ");

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { stateDir } from "../../machine/paths.ts";
 import { processLives } from "../../machine/lock.ts";
-import { afterEach, describe, expect, test } from "vitest";
+import { afterEach, describe, expect, test, vi } from "vitest";
 import {
   anyServiceRuns,
   logFile,
@@ -16,6 +16,7 @@ import {
   stopService,
   type BackgroundService,
 } from "../../local/background-service.ts";
+import { hangMillis } from "../hang.ts";
 
 const name = `test-${process.pid}`;
 const shell = (script: string, ready: () => Promise<boolean> = () => Promise.resolve(true)): BackgroundService => ({
@@ -23,7 +24,7 @@ const shell = (script: string, ready: () => Promise<boolean> = () => Promise.res
   command: "/bin/sh",
   args: ["-c", script],
   ready,
-  readySeconds: 2,
+  readySeconds: hangMillis / 1000,
 });
 
 afterEach(async () => {
@@ -33,9 +34,9 @@ afterEach(async () => {
 
 describe("a service of the local run", () => {
   test("starts once, keeps running, and is stopped by its PID", async () => {
-    expect(await startService(shell("exec sleep 60"))).toBe(true);
+    expect(await startService(shell("exec sleep 1200"))).toBe(true);
     const pid = servicePid(name);
-    expect(await startService(shell("exec sleep 60"))).toBe(false);
+    expect(await startService(shell("exec sleep 1200"))).toBe(false);
     expect(servicePid(name)).toBe(pid);
     await stopService(name);
     expect(serviceState(name)).toBe("stopped");
@@ -45,7 +46,7 @@ describe("a service of the local run", () => {
   test("counts as running for another checkout until its process exits, regardless of its record", async () => {
     const folder = mkdtempSync(join(tmpdir(), "quorum-services-"));
     expect(anyServiceRuns(folder)).toBe(false);
-    await startService(shell("exec sleep 60"));
+    await startService(shell("exec sleep 1200"));
     cpSync(join(stateDir, "services", `${name}.json`), join(folder, "services", "host-a.json"));
     expect(anyServiceRuns(folder)).toBe(true);
     await stopService(name);
@@ -54,9 +55,9 @@ describe("a service of the local run", () => {
   });
 
   test("is restarted when its command changes", async () => {
-    await startService(shell("exec sleep 60"));
+    await startService(shell("exec sleep 1200"));
     const pid = servicePid(name);
-    expect(await startService(shell("exec sleep 61"))).toBe(true);
+    expect(await startService(shell("exec sleep 1201"))).toBe(true);
     expect(servicePid(name)).not.toBe(pid);
   });
 
@@ -72,6 +73,7 @@ describe("a service of the local run", () => {
       command: process.execPath,
       args: ["-e", script],
       ready: () => Promise.resolve(answer() !== undefined),
+      readySeconds: hangMillis / 1000,
     });
     expect(serviceListens(name, Number(answer()))).toBe(true);
     expect(serviceListens(name, port)).toBe(false);
@@ -87,7 +89,8 @@ describe("a service of the local run", () => {
   });
 
   test("that never responds is reported with its log", async () => {
-    const silent = startService(shell("echo waiting-for-godot; exec sleep 60", () => Promise.resolve(false)));
+    const never = () => vi.waitUntil(() => logTail(name).includes("godot"), hangMillis).then(() => false);
+    const silent = startService({ ...shell("echo waiting-for-godot; exec sleep 1200", never), readySeconds: 2 });
     await expect(silent).rejects.toThrow(/did not respond within 2 s.*waiting-for-godot/s);
   });
 });

@@ -7,6 +7,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { binaryPath } from "../../local/toolchain/programs.ts";
 import { freePort } from "../free-port.ts";
 import { PrometheusApi } from "./prometheus-api.ts";
+import { hangMillis } from "../hang.ts";
 
 export const prometheusBinary = binaryPath("prometheus", "prometheus");
 
@@ -54,9 +55,9 @@ export class PrometheusProcess {
     this.#process = spawn(prometheusBinary, this.#flags, { stdio: "ignore", env });
   }
 
-  /** Waits until it responds. @throws after a minute */
+  /** Waits until it responds. @throws if it ends or hangs */
   async ready(): Promise<void> {
-    for (let attempt = 0; attempt < 240 && !this.hasEnded; attempt++) {
+    for (let attempt = 0; attempt < hangMillis / 250 && !this.hasEnded; attempt++) {
       if ((await fetch(`${this.api.url}/-/ready`).catch(() => undefined))?.ok === true) return;
       await sleep(250);
     }

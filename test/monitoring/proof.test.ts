@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import type { Dashboard, Panel } from "./panels.ts";
 import { filledIn } from "./panels.ts";
 import { Proof, rulesOn } from "./proof.ts";
@@ -7,6 +7,7 @@ import { prometheusBinary } from "./prometheus-process.ts";
 import { ScratchPrometheus } from "./scratch-prometheus.ts";
 import { pageAfter, withPodsOfToday } from "./series-files.ts";
 import { selectors } from "./selectors.ts";
+import { hangMillis } from "../hang.ts";
 
 function panel(title: string, ...expressions: string[]): Panel {
   return {
@@ -57,7 +58,10 @@ describe.skipIf(!existsSync(prometheusBinary))("the query check, on real Prometh
       ScratchPrometheus.start({ pages: { events: eventPage } }),
     ]);
     all = [live, written, events];
-    proof = new Proof({ live: live.api, written: written.api, events: events.api }, { scrapeIntervalSeconds: 1 });
+    const now = { instant: true, stepSeconds: 1 };
+    await vi.waitUntil(async () => (await written.api.numbers("mesh:per_call", now)).length > 0, hangMillis);
+    // A long interval, so that a rate's range has the scrapes above however late a test runs.
+    proof = new Proof({ live: live.api, written: written.api, events: events.api }, { scrapeIntervalSeconds: 300 });
   });
 
   afterAll(async () => {

@@ -7,6 +7,7 @@ import { expect, it, onTestFinished, vi } from "vitest";
 import { stringify } from "yaml";
 import { temporaryFolder } from "../engine/programs.ts";
 import { prometheusBinary, PrometheusProcess } from "./prometheus-process.ts";
+import { hangMillis } from "../hang.ts";
 
 // A cluster rotates pod tokens every hour, and rejects the old one.
 it.skipIf(!existsSync(prometheusBinary))("a running Prometheus sends each rotated token to its targets", async () => {
@@ -31,7 +32,7 @@ it.skipIf(!existsSync(prometheusBinary))("a running Prometheus sends each rotate
     server.closeAllConnections();
     server.close();
   });
-  await vi.waitFor(() => expect(shown.filter((one) => one === "Bearer first").length).toBeGreaterThan(1), 60_000);
+  await vi.waitFor(() => expect(shown.filter((one) => one === "Bearer first").length).toBeGreaterThan(1), hangMillis);
   writeFileSync(token, "second");
-  await vi.waitFor(() => expect(shown.at(-1)).toBe("Bearer second"), 30_000);
+  await vi.waitFor(() => expect(shown.at(-1)).toBe("Bearer second"), hangMillis);
 });

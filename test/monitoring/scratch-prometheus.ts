@@ -6,6 +6,7 @@ import { stringify } from "yaml";
 import type { PrometheusApi } from "./prometheus-api.ts";
 import { PrometheusProcess } from "./prometheus-process.ts";
 import { pageAfter } from "./series-files.ts";
+import { hangMillis } from "../hang.ts";
 
 export interface RecordingRule {
   readonly record: string;
@@ -43,7 +44,9 @@ export class ScratchPrometheus {
     const pageServer = createServer(({ url = "" }, answer) => {
       const page = pages[url.slice(1)] ?? "";
       answer.writeHead(200, { "content-type": "text/plain; version=0.0.4" });
-      answer.end(pageAfter(page, (Date.now() - began) / 1000));
+      // With their own timestamps, series do not become stale when a scrape times out on a busy machine.
+      const now = Date.now();
+      answer.end(pageAfter(page, (now - began) / 1000).replaceAll(/^[^#\s].*/gm, `$& ${now}`));
     }).listen(0, "127.0.0.1");
     await once(pageServer, "listening");
     const target = `127.0.0.1:${(pageServer.address() as AddressInfo).port}`;
@@ -68,15 +71,15 @@ export class ScratchPrometheus {
   }
 
   async #scraped(target: string, pages: number, times: number): Promise<void> {
-    for (let attempt = 0; attempt < 240; attempt++) {
+    for (let attempt = 0; attempt < hangMillis / 250; attempt++) {
       await sleep(250);
-      const often = `count(count_over_time(up{job=~"page-.*", instance="${target}"}[1m]) >= ${times})`;
+      const often = `count(sum_over_time(up{job=~"page-.*", instance="${target}"}[1h]) >= ${times})`;
       const [found] = await this.api.numbers(often, { instant: true, stepSeconds: 1 }).catch(() => []);
       if (found === pages) return;
       if (this.#process.hasEnded) break;
     }
     await this.stop();
-    throw new Error("the scratch Prometheus did not scrape its pages within a minute");
+    throw new Error("the scratch Prometheus did not scrape its pages");
   }
 
   async stop(): Promise<void> {

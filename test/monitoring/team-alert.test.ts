@@ -15,6 +15,7 @@ import type { Message } from "../cluster/hook.ts";
 import { temporaryFolder } from "../engine/programs.ts";
 import { freePort } from "../free-port.ts";
 import { prometheusBinary, PrometheusProcess } from "./prometheus-process.ts";
+import { hangMillis } from "../hang.ts";
 
 const alertmanagerBinary = binaryPath("alertmanager", "alertmanager");
 const areBuilt = [prometheusBinary, alertmanagerBinary].every((binary) => existsSync(binary));
@@ -70,7 +71,7 @@ it.skipIf(!areBuilt)("a user-defined alert reaches only its team", async () => {
     hook.close();
   });
   // A failed notification is retried after a minute.
-  await vi.waitFor(ready, 60_000);
+  await vi.waitFor(ready, hangMillis);
   const usual = { jobs: [], scrapeIntervalSeconds: 1, samplesPerTarget: 1000, externalLabels: { stack: "dev" } };
   const prometheus = await PrometheusProcess.start({
     "prometheus.yml": prometheusConfig({ ...usual, alertmanagers: [address] }),
@@ -78,7 +79,7 @@ it.skipIf(!areBuilt)("a user-defined alert reaches only its team", async () => {
   });
   onTestFinished(() => prometheus.remove());
 
-  await vi.waitFor(() => expect([...told.keys()].sort()).toEqual(["/everybody", "/payments"]), 60_000);
+  await vi.waitFor(() => expect([...told.keys()].sort()).toEqual(["/everybody", "/payments"]), hangMillis);
   expect(told.get("/payments")).toMatchObject({
     status: "firing",
     receiver: "payments",

@@ -8,6 +8,7 @@ import { healthPath, pagesServerConfig } from "../../plan/parts/pages-server.ts"
 import { binaryPath } from "../../local/toolchain/programs.ts";
 import { temporaryFolder } from "../engine/programs.ts";
 import { freePort } from "../free-port.ts";
+import { hangMillis } from "../hang.ts";
 
 interface Route {
   readonly match?: readonly { readonly path?: readonly string[]; readonly method?: readonly string[] }[];
@@ -46,11 +47,13 @@ test.skipIf(!existsSync(caddy))("a query waits while Prometheus is replaced", as
   const [port, metricsPort, prometheusPort] = [await freePort(), await freePort(), await freePort()];
   const file = join(temporaryFolder(), "caddy.json");
   const prometheus = `http://127.0.0.1:${prometheusPort}`;
-  writeFileSync(file, JSON.stringify(pagesServerConfig({ port, metricsPort, prometheus })));
+  const config = JSON.stringify(pagesServerConfig({ port, metricsPort, prometheus }));
+  expect(config).toContain('"try_duration":"10s"');
+  writeFileSync(file, config.replaceAll('"try_duration":"10s"', `"try_duration":"${hangMillis}ms"`));
   const server = spawn(caddy, ["run", "--config", file], { stdio: "ignore" });
   onTestFinished(() => void server.kill());
   const address = `http://127.0.0.1:${port}`;
-  await vi.waitFor(async () => expect((await fetch(`${address}${healthPath}`)).ok).toBe(true), { timeout: 60_000 });
+  await vi.waitFor(async () => expect((await fetch(`${address}${healthPath}`)).ok).toBe(true), { timeout: hangMillis });
 
   const asked = fetch(`${address}/dashboards/prometheus/api/v1/query`, { method: "POST", body: "query=up" });
   const first = await Promise.race([asked, new Promise((resolve) => setTimeout(resolve, 1000, "waits"))]);

@@ -19,31 +19,23 @@ async function objectsOn(platform: string, more: Sections = {}): Promise<KubeObj
 const namespacesOf = (objects: readonly KubeObject[]) =>
   [...new Set(objects.map(({ metadata }) => metadata.namespace))].sort();
 
-withHelm(
-  "on GKE, each namespace with critical pods has a quota for them",
-  async () => {
-    const objects = await objectsOn("gke-standard-calico", {
-      mesh: { mode: "install" },
-      storage: { provisioner: "local-path" },
-    });
-    const critical = objects.filter((object) => JSON.stringify(object).includes("system-node-critical"));
-    const quotas = critical.filter(({ kind }) => kind === "ResourceQuota");
-    expect(namespacesOf(quotas)).toEqual(["istio-cni", "local-path-storage", "monitoring-agents"]);
-    expect(namespacesOf(critical)).toEqual(namespacesOf(quotas));
-  },
-  120_000,
-);
+withHelm("on GKE, each namespace with critical pods has a quota for them", async () => {
+  const objects = await objectsOn("gke-standard-calico", {
+    mesh: { mode: "install" },
+    storage: { provisioner: "local-path" },
+  });
+  const critical = objects.filter((object) => JSON.stringify(object).includes("system-node-critical"));
+  const quotas = critical.filter(({ kind }) => kind === "ResourceQuota");
+  expect(namespacesOf(quotas)).toEqual(["istio-cni", "local-path-storage", "monitoring-agents"]);
+  expect(namespacesOf(critical)).toEqual(namespacesOf(quotas));
+});
 
-withHelm(
-  "on OpenShift, Istio's network plugin is one of Multus",
-  async () => {
-    const objects = await objectsOn("openshift", { mesh: { mode: "install" } });
-    const config = objects.find(({ kind, metadata }) => kind === "ConfigMap" && metadata.name === "istio-cni-config");
-    expect(config?.["data"]).toMatchObject({ CHAINED_CNI_PLUGIN: "false" });
-    expect(objects.map(({ kind }) => kind)).toContain("NetworkAttachmentDefinition");
-  },
-  120_000,
-);
+withHelm("on OpenShift, Istio's network plugin is one of Multus", async () => {
+  const objects = await objectsOn("openshift", { mesh: { mode: "install" } });
+  const config = objects.find(({ kind, metadata }) => kind === "ConfigMap" && metadata.name === "istio-cni-config");
+  expect(config?.["data"]).toMatchObject({ CHAINED_CNI_PLUGIN: "false" });
+  expect(objects.map(({ kind }) => kind)).toContain("NetworkAttachmentDefinition");
+});
 
 it("on AKS Automatic, every container has both probes, or a warning names its key", async () => {
   const containers = (await objectsOn("aks-automatic"))
@@ -62,7 +54,7 @@ it("on AKS Automatic, every container has both probes, or a warning names its ke
     expect.stringMatching(/: quorum:services\.silent \(.*\) and quorum:services\.web\.pod\.containers$/),
   ]);
   expect(await warned("aks-cilium", services)).toEqual([]);
-}, 120_000);
+});
 
 it("the claims that are looked up in a record are those of the stack's objects", async () => {
   const ledger = { ...stack.services.db, kind: "StatefulSet" };
@@ -84,4 +76,4 @@ it("the claims that are looked up in a record are those of the stack's objects",
       .flatMap(({ claims }) => claims)
       .sort(),
   ).toEqual(made.sort());
-}, 120_000);
+});

@@ -7,6 +7,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { EtcdPrograms } from "../../../components/programs/etcd-care/etcd.mjs";
 import { binaryPath } from "../../../local/toolchain/programs.ts";
 import { freePort } from "../../free-port.ts";
+import { hangMillis } from "../../hang.ts";
 
 export const programs: EtcdPrograms = {
   etcd: binaryPath("etcd", "etcd"),
@@ -55,7 +56,7 @@ export class RealEtcd {
         own.ctl(["endpoint", "health"]);
         return own;
       } catch (error) {
-        if (tries === 60) throw error;
+        if (tries === hangMillis / 500 || own.#members.some(({ exitCode }) => exitCode !== null)) throw error;
         await sleep(500);
       }
     }

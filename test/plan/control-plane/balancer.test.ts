@@ -287,7 +287,7 @@ describe("the real binaries accept the generated configuration", () => {
       ...["-keyout", join(folder, "ca.key"), "-out", join(folder, "ca.crt")],
     ]);
     writeFileSync(join(folder, "check.sh"), "#!/bin/bash\ntrue\n", { mode: 0o755 });
-  }, 180_000);
+  });
   afterAll(() => rmSync(folder, { recursive: true }));
 
   // keepalived requires an existing interface that is not loopback.

@@ -170,12 +170,27 @@ describe("many hosts", () => {
     return members(3, { hosts: { ...members(3).hosts, ...Object.fromEntries(others) }, network });
   };
 
-  it("are planned without noticeable delay", () => {
-    const input = workers(400);
-    const before = process.cpuUsage();
-    const { losses } = planControlPlane(input);
-    const { user, system } = process.cpuUsage(before);
-    expect((user + system) / 1e6).toBeLessThan(3);
+  /** The elements of all lists that planning goes through: a measure of its work that is the same on every machine. */
+  function workOf(input: KubeadmSettings): number {
+    const methods = ["filter", "map", "flatMap", "find", "some", "every", "includes"] as const;
+    const real = Object.fromEntries(methods.map((name) => [name, Reflect.get(Array.prototype, name) as () => unknown]));
+    let work = 0;
+    for (const [name, method] of Object.entries(real))
+      Reflect.set(Array.prototype, name, function (this: unknown[], ...args: unknown[]): unknown {
+        work += this.length;
+        return Reflect.apply(method, this, args);
+      });
+    try {
+      planControlPlane(input);
+      return work;
+    } finally {
+      Object.assign(Array.prototype, real);
+    }
+  }
+
+  it("are planned with work that grows with their pairs, not faster", () => {
+    expect(workOf(workers(200)) / workOf(workers(100))).toBeLessThan(5);
+    const { losses } = planControlPlane(workers(400));
     expect(losses).toHaveLength(400 + (400 * 399) / 2);
     expect(losses.find(({ what }) => what === "h0 and h1")).toMatchObject({ writes: false, data: "partial" });
     expect(losses.find(({ what }) => what === "h0 and w7")).toMatchObject({ writes: true, data: "safe" });

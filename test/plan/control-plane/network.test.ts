@@ -15,14 +15,16 @@ ${script}SCRIPT
 ip link add eth0 type veth peer name switch
 ip link set switch up; ip link set eth0 up; ip address add 192.0.2.1/24 dev eth0
 back() {
-  for try in $(seq 100); do
+  for try in $(seq 6000); do
     [ "$(ip route show root 10.244.0.0/16 | grep -c ' via ')" != 2 ] || { echo "$1"; return; }
     sleep 0.1
   done
   echo "$1: never"; ip route
 }
 sh network.sh watch &
-back "at boot"; sleep 0.5`;
+back "at boot"
+# Until the monitor has subscribed to the kernel's events.
+until awk 'NR > 1 && $2 == 0 && $4 != "00000000" { found = 1 } END { exit !found }' /proc/net/netlink; do sleep 0.1; done`;
 
 it.skipIf(!hasNamespaces)("deleted routes to other hosts' pods are restored", () => {
   const events = `

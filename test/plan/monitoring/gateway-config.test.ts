@@ -6,6 +6,7 @@ import { parse } from "yaml";
 import { gatewayConfig, type GatewaySettings } from "../../../plan/monitoring/logs/gateway-config.ts";
 import { temporaryFolder } from "../../engine/programs.ts";
 import { collector, RunningGateway } from "./running-gateway.ts";
+import { hangMillis } from "../../hang.ts";
 
 const all: GatewaySettings = { zipkin: true, loki: true, samplePercent: 100, redact: [], memoryMiB: 200 };
 interface Config {
@@ -142,7 +143,7 @@ describe.skipIf(!existsSync(collector))("the running gateway", () => {
   test("delivers a span to Zipkin with its origin, and without its secrets", async () => {
     await gateway.start({ redact: ["cust-[0-9]{8}"] });
     expect(await gateway.send("traces", traces())).toBe(200);
-    await vi.waitUntil(() => gateway.spans.length > 0, 10_000);
+    await vi.waitUntil(() => gateway.spans.length > 0, hangMillis);
     const [span] = gateway.spans;
     expect(span).toMatchObject({
       traceId,
@@ -181,7 +182,7 @@ describe.skipIf(!existsSync(collector))("the running gateway", () => {
     expect(await gateway.send("metrics", { resourceMetrics: [{ resource, scopeMetrics: [{ metrics }] }] })).toBe(200);
     expect(await gateway.send("traces", traces())).toBe(200);
 
-    await vi.waitUntil(async () => (await gateway.served()).includes("calls_total"), 60_000);
+    await vi.waitUntil(async () => (await gateway.served()).includes("calls_total"), hangMillis);
     const served = await gateway.served();
     expect(served).toMatch(
       /^http_server_request_duration_seconds_bucket\{http_response_status_code="500".*namespace="apps".*pod="shop-1",service="shop",le="0.25"\} 4$/m,
@@ -204,7 +205,7 @@ describe.skipIf(!existsSync(collector))("the running gateway", () => {
       ],
     };
     expect(await gateway.send("logs", body)).toBe(200);
-    await vi.waitUntil(() => gateway.logs.length > 0, 10_000);
+    await vi.waitUntil(() => gateway.logs.length > 0, hangMillis);
     const [sent = ""] = gateway.logs;
     expect(sent).toContain("signed in with password: [redacted]");
     expect(sent).toContain(traceId);
@@ -223,7 +224,7 @@ describe.skipIf(!existsSync(collector))("the running gateway", () => {
       );
       for (const each of [gateway, other]) {
         await each.send("traces", traces(ids));
-        await vi.waitUntil(() => each.spans.length > 0, 10_000);
+        await vi.waitUntil(() => each.spans.length > 0, hangMillis);
       }
       const kept = gateway.spans.map((span) => span.traceId);
       expect(kept).toEqual(other.spans.map((span) => span.traceId));
@@ -238,8 +239,11 @@ describe.skipIf(!existsSync(collector))("the running gateway", () => {
     gateway.answer = 503;
     await gateway.start({}, false);
     await gateway.send("traces", traces());
-    await vi.waitUntil(() => gateway.refused > 0, 10_000);
-    await vi.waitUntil(async () => (await gateway.series()).has("otelcol_exporter_send_failed_spans_total"), 10_000);
+    await vi.waitUntil(() => gateway.refused > 0, hangMillis);
+    await vi.waitUntil(
+      async () => (await gateway.series()).has("otelcol_exporter_send_failed_spans_total"),
+      hangMillis,
+    );
     const series = await gateway.series();
     const rules = readFileSync(join(import.meta.dirname, "../../../data/rules/traces.yaml"), "utf8");
     const asked = new Set(rules.match(/otelcol_\w+/g));
@@ -255,9 +259,9 @@ describe.skipIf(!existsSync(collector))("the running gateway", () => {
     gateway.answer = 503;
     await gateway.start();
     expect(await gateway.send("traces", traces())).toBe(200);
-    await vi.waitUntil(() => gateway.refused > 0, 10_000);
+    await vi.waitUntil(() => gateway.refused > 0, hangMillis);
     gateway.answer = 202;
-    await vi.waitUntil(() => gateway.spans.length > 0, 20_000);
+    await vi.waitUntil(() => gateway.spans.length > 0, hangMillis);
     expect(gateway.spans.map((span) => span.traceId)).toEqual([traceId]);
   });
 });

@@ -8,6 +8,7 @@ import { redactionProblems } from "../../../plan/monitoring/logs/redaction-check
 import { temporaryFolder } from "../../engine/programs.ts";
 import { redactedLines } from "./redacted-lines.ts";
 import { collector, criLine, RunningAgent } from "./running-agent.ts";
+import { hangMillis } from "../../hang.ts";
 
 const settings = { namespace: "watch", memoryMiB: 200, redact: ["cust-[0-9]{8}"] };
 interface Config {
@@ -76,7 +77,7 @@ describe.skipIf(!existsSync(collector))("the real collector", () => {
     agent = new RunningAgent();
     for (const [, line] of redactedLines) agent.write(shop, criLine(line));
     await agent.start(settings.redact);
-    await vi.waitFor(() => expect(agent.arrived).toHaveLength(redactedLines.length), 60_000);
+    await vi.waitFor(() => expect(agent.arrived).toHaveLength(redactedLines.length), hangMillis);
   });
   afterAll(() => agent.end());
 
@@ -102,7 +103,7 @@ describe.skipIf(!existsSync(collector))("the real collector", () => {
     ["{not JSON", {}],
   ])("reads the fields of %s", async (text, fields) => {
     agent.write(shop, criLine(text));
-    const line = await vi.waitFor(() => expect(lineOf(text)).toBeDefined(), 60_000).then(() => lineOf(text));
+    const line = await vi.waitFor(() => expect(lineOf(text)).toBeDefined(), hangMillis).then(() => lineOf(text));
     expect(line?.fields).toEqual(fields);
     expect(line?.labels).toEqual(where);
   });
@@ -112,17 +113,17 @@ describe.skipIf(!existsSync(collector))("the real collector", () => {
     ["a SHA-256 digest", "9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08"],
   ])("keeps %s, which only looks like a secret", async (_what, text) => {
     agent.write(shop, criLine(text));
-    await vi.waitFor(() => expect(lineOf(text)).toBeDefined(), 60_000);
+    await vi.waitFor(() => expect(lineOf(text)).toBeDefined(), hangMillis);
   });
 
   test("redacts several card numbers", async () => {
     agent.write(shop, criLine("order 4012888812345678 paid by 4111111111111111"));
-    await vi.waitFor(() => expect(lineOf("order [redacted] paid by [redacted]")).toBeDefined(), 60_000);
+    await vi.waitFor(() => expect(lineOf("order [redacted] paid by [redacted]")).toBeDefined(), hangMillis);
   });
 
   test("joins the parts into which containerd splits a long line", async () => {
     agent.write(shop, criLine("a".repeat(16_384), true) + criLine("the end"));
-    await vi.waitFor(() => expect(lineOf(`${"a".repeat(16_384)}the end`)).toBeDefined(), 60_000);
+    await vi.waitFor(() => expect(lineOf(`${"a".repeat(16_384)}the end`)).toBeDefined(), hangMillis);
   });
 
   test("joins the lines of an entry, also with another stream's between them", async () => {
@@ -134,14 +135,12 @@ describe.skipIf(!existsSync(collector))("the real collector", () => {
     ];
     const [error = "", exception = "", ...frames] = trace;
     const cause = "Caused by: java.io.EOFException";
-    agent.write(shop, criLine(error, false, "stderr") + criLine("") + criLine(exception, false, "stderr"));
-    agent.write(shop, criLine("served 17"));
-    agent.write(
-      shop,
-      [...frames, cause].map((line) => criLine(line, false, "stderr")).join("") + criLine("  served 18"),
-    );
-    await vi.waitFor(() => expect(lineOf([exception, ...frames, cause].join("\n"))).toBeDefined(), 60_000);
-    await vi.waitFor(() => expect(lineOf("served 17\n  served 18")).toBeDefined(), 60_000);
+    const stderr = (...lines: string[]) => lines.map((line) => criLine(line, false, "stderr")).join("");
+    // At once: the agent ends an entry after a second without a further line.
+    const written = [stderr(error), criLine(""), stderr(exception), criLine("served 17"), stderr(...frames, cause)];
+    agent.write(shop, written.join("") + criLine("  served 18"));
+    await vi.waitFor(() => expect(lineOf([exception, ...frames, cause].join("\n"))).toBeDefined(), hangMillis);
+    await vi.waitFor(() => expect(lineOf("served 17\n  served 18")).toBeDefined(), hangMillis);
     expect(lineOf(error)?.fields).toEqual({ level: "error" });
     expect(agent.arrived.filter(({ text }) => text.trim() === "")).toEqual([]);
   });
@@ -156,7 +155,7 @@ describe.skipIf(!existsSync(collector))("the real collector", () => {
       "next",
     ];
     agent.write(shop, lines.map((line) => criLine(line)).join(""));
-    await vi.waitFor(() => expect(lineOf("next")).toBeDefined(), 60_000);
+    await vi.waitFor(() => expect(lineOf("next")).toBeDefined(), hangMillis);
     expect(lineOf("ERROR no cart\n    at Cart.pay")?.fields).toEqual({ level: "error" });
     expect(agent.arrived.filter(({ text }) => text.trim() === "")).toEqual([]);
   });
@@ -169,7 +168,7 @@ describe.skipIf(!existsSync(collector))("the real collector", () => {
       '  {"level":"info"}',
     ];
     agent.write(shop, texts.map((text) => criLine(text)).join(""));
-    for (const text of texts) await vi.waitFor(() => expect(lineOf(text)).toBeDefined(), 60_000);
+    for (const text of texts) await vi.waitFor(() => expect(lineOf(text)).toBeDefined(), hangMillis);
   });
 
   test.each([
@@ -181,7 +180,7 @@ describe.skipIf(!existsSync(collector))("the real collector", () => {
   ])("reads %s format", async (name, lineIn) => {
     const text = `ERROR in ${name} format`;
     agent.write(shop, ["", text, "  more", ""].map(lineIn).join(""));
-    await vi.waitFor(() => expect(lineOf(`${text}\n  more`)).toBeDefined(), 60_000);
+    await vi.waitFor(() => expect(lineOf(`${text}\n  more`)).toBeDefined(), hangMillis);
     const line = lineOf(`${text}\n  more`);
     expect(line).toMatchObject({ labels: where, fields: { level: "error" } });
     expect(new Date(line?.time ?? 0).toISOString()).toMatch(/^2026-11-23T03:00:00\.99/);
@@ -190,7 +189,7 @@ describe.skipIf(!existsSync(collector))("the real collector", () => {
   test("reads the logs of the node's processes, labeled by file name", async () => {
     const text = "E1123 03:05:14.169032    1234 pod_workers.go:1301] Error syncing pod";
     agent.write("kubelet.log", `${text}\n`);
-    await vi.waitFor(() => expect(lineOf(text)).toBeDefined(), 60_000);
+    await vi.waitFor(() => expect(lineOf(text)).toBeDefined(), hangMillis);
     expect(lineOf(text)?.labels).toEqual({ source: "node", app: "kubelet", node: "node-1" });
     expect(lineOf(text)?.fields).toEqual({ level: "error", file: "kubelet.log" });
   });
@@ -207,12 +206,13 @@ describe.skipIf(!existsSync(collector))("the real collector", () => {
       ["no time", undefined],
     ];
     agent.write("syslog", "first\n");
-    await vi.waitFor(() => expect(lineOf("first")).toBeDefined(), 60_000);
+    await vi.waitFor(() => expect(lineOf("first")).toBeDefined(), hangMillis);
+    const written = Date.now();
     agent.write("syslog", states.map(([text]) => `${text}\n`).join(""));
     for (const [text, stated] of states) {
-      await vi.waitFor(() => expect(lineOf(text)).toBeDefined(), 60_000);
+      await vi.waitFor(() => expect(lineOf(text)).toBeDefined(), hangMillis);
       const { time: found = 0 } = lineOf(text) ?? {};
-      if (stated === undefined) expect(Date.now() - found, text).toBeLessThan(60_000);
+      if (stated === undefined) expect(found, text).toBeGreaterThanOrEqual(written);
       else expect(found, text).toBe(stated);
     }
   });
@@ -222,9 +222,9 @@ describe.skipIf(!existsSync(collector))("the real collector", () => {
     const before = agent.arrived.length;
     agent.write(shop, criLine("written meanwhile"));
     await agent.start();
-    await vi.waitFor(() => expect(lineOf("written meanwhile")).toBeDefined(), 60_000);
+    await vi.waitFor(() => expect(lineOf("written meanwhile")).toBeDefined(), hangMillis);
     agent.write(shop, criLine("written after"));
-    await vi.waitFor(() => expect(lineOf("written after")).toBeDefined(), 60_000);
+    await vi.waitFor(() => expect(lineOf("written after")).toBeDefined(), hangMillis);
     expect(agent.arrived.slice(before).map(({ text }) => text)).toEqual(["written meanwhile", "written after"]);
   });
 
@@ -236,8 +236,8 @@ describe.skipIf(!existsSync(collector))("the real collector", () => {
     for (const ending of ["020000.gz", "030010.tmp"]) agent.write(`${shop}.20261123-${ending}`, criLine(ending));
     agent.write(shop, criLine("after the rotation"));
     await agent.start();
-    await vi.waitFor(() => expect(lineOf("after the rotation")).toBeDefined(), 60_000);
-    await vi.waitFor(() => expect(lineOf("before the rotation")).toBeDefined(), 60_000);
+    await vi.waitFor(() => expect(lineOf("after the rotation")).toBeDefined(), hangMillis);
+    await vi.waitFor(() => expect(lineOf("before the rotation")).toBeDefined(), hangMillis);
     expect(agent.arrived).toHaveLength(before + 2);
     // Late lines have a separate stream, because Loki rejects them in the stream of the latest lines.
     expect(lineOf("before the rotation")?.labels).toEqual({ ...where, node: undefined });
@@ -250,11 +250,11 @@ describe.skipIf(!existsSync(collector))("the real collector", () => {
     agent.write(rotated("cart-0"), criLine("long before"));
     await agent.start([], { POD_SEEN: "2026-11-23T04:00:00.123456789Z" });
     agent.write(shop, criLine("since then"));
-    await vi.waitFor(() => expect(lineOf("since then")).toBeDefined(), 60_000);
+    await vi.waitFor(() => expect(lineOf("since then")).toBeDefined(), hangMillis);
     await agent.stop();
     agent.write(rotated("cart-1"), criLine("shortly before"));
     await agent.start([], { POD_SEEN: "2026-11-23T04:20:00+01:00" });
-    await vi.waitFor(() => expect(lineOf("shortly before")).toBeDefined(), 60_000);
+    await vi.waitFor(() => expect(lineOf("shortly before")).toBeDefined(), hangMillis);
     expect(lineOf("long before")).toBeUndefined();
   });
 

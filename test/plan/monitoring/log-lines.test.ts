@@ -2,6 +2,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { collector, criLine, RunningAgent } from "./running-agent.ts";
+import { hangMillis } from "../../hang.ts";
 
 const escapes: Readonly<Record<string, string>> = { n: "\n", t: "\t", e: "\u001b", "\\": "\\" };
 
@@ -35,8 +36,8 @@ describe.skipIf(!existsSync(collector))("log entries of common programs", () => 
             ?.replaceAll(/\u001b\[[\d;]*m/g, "") ?? "";
         expect(recordsOf(`p${index}`).at(-1)?.text.endsWith(last), text).toBe(true);
       }
-    }, 60_000);
-  }, 90_000);
+    }, hangMillis);
+  });
   afterAll(() => agent.end());
 
   test.each(entries.map((entry, index) => ({ ...entry, index })))("$program: $level", ({ index, level, text }) => {

@@ -113,7 +113,6 @@ describe("Prometheus' configuration", () => {
       expect(Object.keys(rules)).toContain("configured-scrapes.rules.yml");
       check(data("prometheus-config")["prometheus.yml"] ?? "", rules);
     },
-    60_000,
   );
 });
 

@@ -14,6 +14,7 @@ import {
 import { binaryPath } from "../../../local/toolchain/programs.ts";
 import { freePort } from "../../free-port.ts";
 import { collector, RunningGateway } from "./running-gateway.ts";
+import { hangMillis } from "../../hang.ts";
 
 const settings = { retentionDays: 14, storageGiB: 10 };
 
@@ -92,7 +93,7 @@ describe.skipIf(![program, collector].every(existsSync))("the real VictoriaLogs"
     const logRecords = [{ timeUnixNano: `${Date.now()}000000`, body: { stringValue: line } }];
     const resourceLogs = [{ resource: { attributes }, scopeLogs: [{ scope: { name: "shop" }, logRecords }] }];
     expect(await gateway.send("logs", { resourceLogs })).toBe(200);
-    const found = await vi.waitUntil(async () => (await search(`trace_id:${traceId}`))[0], 4000);
+    const found = await vi.waitUntil(async () => (await search(`trace_id:${traceId}`))[0], hangMillis);
     expect(found).toEqual({
       _msg: line,
       _stream: '{app="shop",namespace="apps",pod="shop-1",source="apps"}',
