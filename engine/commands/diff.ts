@@ -106,8 +106,8 @@ async function readBase(options: Options, head: Config, folder: string): Promise
     const { notes, ...settings } = await settingsOf(checkout, file, head, options);
     if (prepared !== undefined) return { name, render: prepared, ...settings, notes };
     // The render reports a file that cannot be read.
-    const texts = textsIn(attempt(() => parseYaml(readTextFile(file), file))).map(({ text }) => text);
-    const outside = await linkOutside(workspace.root, checkout, texts);
+    const values = textsIn(attempt(() => parseYaml(readTextFile(file), file))).map(({ text }) => text);
+    const outside = await linkOutside(workspace.root, checkout, values);
     if (outside.length > 0) notes.push(`Outside this Git repository, so not compared: ${list(outside)}.`);
     const out = join(folder, "base");
     await renderCheckout(checkout, { root: workspace.root, stack, out, log: sayAside });

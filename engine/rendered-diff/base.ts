@@ -50,12 +50,12 @@ export function isInside(folder: string, path: string): boolean {
 /**
  * Links the paths outside the repository into a checkout, as Git has no earlier version of them.
  *
- * @param texts the strings of the checkout's stack file
+ * @param values the strings of the checkout's stack file
  * @returns those that are such paths
  */
-export async function linkOutside(root: string, { folder }: Checkout, texts: readonly string[]): Promise<string[]> {
+export async function linkOutside(root: string, { folder }: Checkout, values: readonly string[]): Promise<string[]> {
   const [project, top] = [realpathSync(root), await topOf(root)];
-  const outside = [...new Set(texts)].filter((text) => {
+  const outside = [...new Set(values)].filter((text) => {
     const path = resolve(project, text);
     return /^(\.\/)?\.\.([\\/]|$)/.test(text) && !isInside(top, path) && existsSync(path);
   });
