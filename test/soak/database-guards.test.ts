@@ -41,7 +41,7 @@ it("refuses each edit that would lose the data, and the pod keeps running", { ti
   const moved = { ...db, env: { ...db.env, PGDATA: `${data.mountPath}/other` } };
   expect(await refusal("up", { db: moved })).toContain("the data are in /main");
   const newer = { ...db, image: "postgres:16" };
-  expect(await refusal("up", { db: newer }, "--allow-empty-volumes")).toContain("keep that major version");
+  expect(await refusal("preview", { db: newer }, "--allow-empty-volumes")).toContain("keep that major version");
   const larger = { ...db, volumes: { data: { ...data, storageGiB: 2 } } };
   expect(await refusal("preview", { db: larger })).toMatch(/db.volumes.data.storageGiB is 2Gi.*does not enforce sizes/);
   expect((await pods("db", stack.apps)).map(({ uid }) => uid)).toEqual(before.map(({ uid }) => uid));
@@ -73,10 +73,17 @@ it("keeps the rows under a new name and kind with claimName", { timeout: 10 * mi
 });
 
 it("gives an empty volume on request, and keeps a StatefulSet's claim", { timeout: 10 * minutes }, async () => {
-  await stack.up(sectionsOf({ db: { ...db, kind: "StatefulSet" } }), "--allow-empty-volumes");
+  await stack.up(sectionsOf({ db: { ...db, kind: "StatefulSet", volumes: { first: data } } }), "--allow-empty-volumes");
+  const renamed = { db: { ...db, kind: "StatefulSet" } };
+  expect(await refusal("up", renamed)).toContain("the volumes of a StatefulSet cannot be renamed");
+  const immutable = await quorum(["up", ...stack.flags(sectionsOf(renamed)), "--allow-empty-volumes"]);
+  expect(immutable.stderr).toContain("--cascade=orphan");
+  await kubectl(["delete", "statefulset", "db", "-n", stack.apps, "--cascade=orphan"]);
+  await kubectl(["delete", "pod", "db-0", "-n", stack.apps]);
+  await stack.up(sectionsOf(renamed), "--allow-empty-volumes");
   await query("db", "CREATE TABLE orders AS SELECT generate_series(1, 7)");
   expect(await refusal("up", { db })).toContain("set claimName: data-db-0");
   await stack.up(sectionsOf({ db: { ...db, volumes: { data: { ...data, claimName: "data-db-0" } } } }));
   expect(await orders("db")).toBe("7");
-  expect(await claims()).toEqual(["persistentvolumeclaim/data-db-0"]);
+  expect(await claims()).toEqual(["persistentvolumeclaim/data-db-0", "persistentvolumeclaim/first-db-0"]);
 });
