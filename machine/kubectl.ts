@@ -2,6 +2,7 @@ import { type ChildProcessByStdio, spawn } from "node:child_process";
 import { createWriteStream } from "node:fs";
 import type { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
+import { setTimeout as sleep } from "node:timers/promises";
 import { withoutKubeconfig } from "../plan/texts/index.ts";
 import { fromHome } from "../config/home-path.ts";
 import { endOf, type ProcessResult, runProcess } from "./process.ts";
@@ -19,7 +20,7 @@ export interface KubectlSettings {
   readonly cacheDir?: string;
   /** The cluster's name in messages. @default by its context or kubeconfig */
   readonly cluster?: string;
-  /** Timeout of each request. @default 30 */
+  /** Timeout of each request, and of its retries. @default 30, and 60 for the retries */
   readonly timeoutSeconds?: number;
 }
 
@@ -29,6 +30,8 @@ export interface KubectlCall {
   readonly evenIfInterrupted?: boolean;
   /** @default the client's */
   readonly timeoutSeconds?: number;
+  /** Whether the command can be repeated after a transient error. @default by its verb */
+  readonly idempotent?: boolean;
 }
 
 /** kubectl failed; `message` is its output without prefixes. */
@@ -47,9 +50,17 @@ export class UnansweredError extends Error {
   override readonly name = "UnansweredError";
 }
 
+/** Maximum outage of the API: within this time another host takes over from a failed one, even on a busy machine. */
+const outageSeconds = 60;
+/** Attempts until a cluster has responded once: behind its load balancer, it may not be running at all. */
+const firstAttempts = 3;
+/** A repeated `replace` is a conflict, which its callers expect anyway. */
+const idempotentVerbs = new Set(["get", "apply", "delete", "patch", "replace"]);
+
 /** kubectl for one cluster. All cluster requests in this repository, and their error handling, go through it. */
 export class KubectlClient {
   readonly #settings: KubectlSettings;
+  #hasResponded = false;
 
   constructor(settings: KubectlSettings) {
     this.#settings = settings;
@@ -92,18 +103,28 @@ export class KubectlClient {
     return { code: code ?? 128, stderr };
   }
 
-  /** Runs any command to its end; resolves regardless of its exit code. */
-  protected run(args: readonly string[], call: KubectlCall = {}): Promise<ProcessResult> {
-    const seconds = call.timeoutSeconds ?? this.#settings.timeoutSeconds ?? 30;
-    return runProcess(this.#settings.path, this.#withCluster([...args, `--request-timeout=${seconds}s`]), call);
+  /** Runs any command to its end, and retries an idempotent one after transient errors; resolves regardless of its exit code. */
+  protected async run(args: readonly string[], call: KubectlCall = {}): Promise<ProcessResult> {
+    const { timeoutSeconds = this.#settings.timeoutSeconds, idempotent = idempotentVerbs.has(args[0] ?? "") } = call;
+    const words = this.#withCluster([...args, `--request-timeout=${timeoutSeconds ?? 30}s`]);
+    const ends = performance.now() + (timeoutSeconds ?? outageSeconds) * 1000;
+    for (let attempt = 1; ; attempt++) {
+      const result = await runProcess(this.#settings.path, words, call);
+      const said = result.code === 0 ? "" : aboutApiServer(errorLines(result.stderr));
+      if (!noConnection.test(said) && !transient.test(said)) {
+        this.#hasResponded = true;
+        return result;
+      }
+      const mayRecover = this.#hasResponded || (transient.test(said) && attempt < firstAttempts);
+      if (!idempotent || !mayRecover || performance.now() > ends) return result;
+      await sleep(1000);
+    }
   }
 
   /** The error that a failed command reports. */
   protected failure(stderr: string): Error {
     const lines = errorLines(stderr);
-    // An API server that reports an unreachable webhook is itself reachable.
-    const ours = lines.filter((line) => !/failed calling webhook|conversion webhook/.test(line));
-    return unreachable(ours.join("\n"), this.#settings) ?? new KubectlError(lines);
+    return unreachable(aboutApiServer(lines), this.#settings) ?? new KubectlError(lines);
   }
 
   #withCluster(args: readonly string[]): string[] {
@@ -136,6 +157,30 @@ function errorLines(stderr: string): string[] {
   return lines.length === 0 ? ["kubectl failed without output"] : lines;
 }
 
+/** Omits what proves a working API server: its reports of other servers, and rejected values, which can be any text. */
+function aboutApiServer(lines: readonly string[]): string {
+  const ofOthers =
+    /failed calling webhook|conversion webhook|admission webhook|error trying to reach service|" is invalid: /;
+  return lines.filter((line) => !ofOthers.test(line)).join("\n");
+}
+
+/** Nothing responds at the cluster's address. */
+const noConnection =
+  /connection refused|(?<=The connection to the server \S+ )was refused|actively refused|i\/o timeout|no route to host|no such host|network is unreachable|Client\.Timeout|net\/http: TLS handshake timeout|context deadline exceeded/;
+
+/** A request failed in the API server, its etcd, a load balancer or the connection, whatever its content. */
+const transient = new RegExp(
+  [
+    /etcdserver: (?:leader changed|no leader|request timed out|too many requests|server stopped)|rpc error: code = Unavailable/,
+    /the server is currently unable to handle the request|the server was unable to return a response|apiserver not ready|apiserver is shutting down/,
+    /an error on the server(?= \(.*\) has prevented the request)|TooManyRequests|has received too many requests|(?<=from server \()(?:Server)?Timeout/,
+    /unexpected EOF|(?<=(?:"|the server): )EOF|connection reset by peer|forcibly closed|broken pipe|use of closed network connection/,
+    /http2: (?:client connection lost|server sent GOAWAY)|stream error: stream ID|server closed idle connection/,
+  ]
+    .map(({ source }) => source)
+    .join("|"),
+);
+
 /** One message for a cluster that is unreachable or denies access, regardless of the request. */
 function unreachable(said: string, { access, ...settings }: KubectlSettings): Error | undefined {
   const cluster =
@@ -155,13 +200,16 @@ function unreachable(said: string, { access, ...settings }: KubectlSettings): Er
       `${cluster} does not accept the credentials of the kubeconfig; renew them (kubectl get ns must work)`,
     );
   }
-  const network =
-    /dial tcp:? (?:lookup )?([^:\s]+:\d+|\[[^\]]+\]:\d+)?.*?(connection refused|i\/o timeout|no route to host|no such host|network is unreachable)|(Client\.Timeout|net\/http: TLS handshake timeout|context deadline exceeded|unexpected EOF|connection reset by peer|the server was unable to return a response|apiserver not ready|the server is currently unable to handle the request)/.exec(
-      said,
+  const [reason] = noConnection.exec(said) ?? [];
+  if (reason !== undefined) {
+    const address = /(?:dial tcp:? (?:lookup )?|connection to the server )([^:\s]+:\d+|\[[^\]]+\]:\d+)/.exec(said)?.[1];
+    return new UnansweredError(
+      `${cluster} is unreachable${address === undefined ? "" : ` at ${address}`} (${reason.replace(/^\w+ refused/, "connection refused")}); start it (npm run local -- status, for the local one) or fix the network connection`,
     );
-  if (network === null) return undefined;
-  const at = network[1] === undefined ? "" : ` at ${network[1]}`;
+  }
+  const [fault] = transient.exec(said) ?? [];
+  if (fault === undefined) return undefined;
   return new UnansweredError(
-    `${cluster} is unreachable${at} (${network[2] ?? network[3]}); start it (npm run local -- status, for the local one) or fix the network connection`,
+    `${cluster} does not serve requests (${fault}); check its API servers and their load balancer (npm run local -- status, for the local one), and run the command again`,
   );
 }

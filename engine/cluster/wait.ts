@@ -1,7 +1,7 @@
 import { pause } from "../../machine/process.ts";
 import { DeniedPods } from "./denied-pods.ts";
 import { SlowEnds } from "./end-pods.ts";
-import { type Kubectl, UnansweredError } from "./kubectl.ts";
+import type { Kubectl } from "./kubectl.ts";
 import {
   describe,
   identityOf,
@@ -12,7 +12,7 @@ import {
 } from "../program/objects.ts";
 import type { OneOffJobs } from "../direct/index.ts";
 import { hasReadiness, type ReadinessContext, readinessOf } from "./readiness.ts";
-import { getItems } from "./read-objects.ts";
+import { getItems, getPermitted } from "./read-objects.ts";
 import { deadlineExceeded, podsOf, TroubleClock, troubleMessage } from "./stuck-pods.ts";
 import { type LiveEvent, servingKinds } from "./live-fields.ts";
 
@@ -41,8 +41,6 @@ export class NotReadyError extends Error {
 /** How long a pod can be stuck before the wait fails. */
 const stuckSeconds = 30;
 const podLookSeconds = 4;
-/** Maximum outage of the API: within this time another host takes over from a failed one, even on a busy machine. */
-const unansweredSeconds = 60;
 
 /** State from earlier observations of the pods. */
 interface Seen {
@@ -72,9 +70,8 @@ export async function waitUntilReady(objects: readonly KubeObject[], settings: W
   let unscheduled: ReadonlyMap<string, string> = new Map();
   while (asked.length > 0) {
     settings.mayGoOn?.();
-    const live = await answered(() => look(asked, settings));
-    if (live.some(({ kind }) => kind === "PersistentVolumeClaim"))
-      context ??= await answered(() => readContext(kubectl));
+    const live = await look(asked, settings);
+    if (live.some(({ kind }) => kind === "PersistentVolumeClaim")) context ??= await readContext(kubectl);
     const pending = pendingOf(live, context).map(({ object, reason }) => {
       const why = unscheduled.get(keyOf(identityOf(object)));
       return { object, reason: why === undefined ? reason : `${reason} (${why})` };
@@ -89,7 +86,7 @@ export async function waitUntilReady(objects: readonly KubeObject[], settings: W
     const now = performance.now();
     if (now - podsSeen > podLookSeconds * 1000) {
       podsSeen = now;
-      unscheduled = await answered(() => refuseStuck(settings, pending, seen, now));
+      unscheduled = await refuseStuck(settings, pending, seen, now);
     }
     if (now - started > timeoutSeconds * 1000) {
       const message = await timeoutMessage(kubectl, pending, timeoutSeconds);
@@ -110,19 +107,6 @@ function waitingFor(pending: readonly Pending[]): string {
   const parts = pending.slice(0, named).map(({ object, reason }) => `${describe(identityOf(object))}: ${reason}`);
   const more = pending.length - parts.length;
   return `waiting for ${parts.join("; ")}${more > 0 ? `; and ${more} more` : ""}`;
-}
-
-/** Retries reads while the API server does not respond, which changes nothing. */
-async function answered<Answer>(ask: () => Promise<Answer>): Promise<Answer> {
-  const began = performance.now();
-  for (;;) {
-    try {
-      return await ask();
-    } catch (error) {
-      if (!(error instanceof UnansweredError) || performance.now() - began > unansweredSeconds * 1000) throw error;
-    }
-    await pause(1000);
-  }
 }
 
 /** Reads the current state of the awaited objects. */
@@ -211,7 +195,9 @@ async function refuseStuck(
 }
 
 async function timeoutMessage(kubectl: Kubectl, pending: readonly Pending[], seconds: number): Promise<string> {
-  const items = await getItems<LiveEvent>(kubectl, ["events", "-A", "--field-selector", "type=Warning"]);
+  const where = namespaceFlags(pending.map(({ object }) => object));
+  const items =
+    (await getPermitted<LiveEvent>(kubectl, ["events", ...where, "--field-selector", "type=Warning"])) ?? [];
   const lines = pending.map(({ object, reason }) => {
     const { namespace, name } = object.metadata;
     const last = items

@@ -137,9 +137,9 @@ async function takeOver(kubectl: Kubectl, changes: readonly ObjectChange[]): Pro
   await replaceAll(kubectl, live, { transfer: handOver, isLeft: isPulumiManaged });
 }
 
-/** Transient errors: a webhook that is starting, a terminating namespace, a kind that is not served yet. */
-const passing =
-  /failed calling webhook|conversion webhook|no endpoints available|being terminated|no matches for kind|leader changed|has been modified|try again/i;
+/** Rejections that depend on other objects: a webhook that is starting, a terminating namespace, a new kind, a quota that is being updated. */
+const notYet =
+  /failed calling webhook|conversion webhook|no endpoints available|being terminated|no matches for kind|has been modified/i;
 
 async function applyWave(work: readonly ObjectChange[], settings: ApplySettings): Promise<void> {
   const objects = work.map(({ object }) => object);
@@ -153,7 +153,7 @@ async function applyWave(work: readonly ObjectChange[], settings: ApplySettings)
       if (!(error instanceof KubectlError)) throw error;
       const refusals = readRefusals(error, objects);
       if (refusals.length > 0) throw refusalError(refusals);
-      if (!error.lines.every((line) => passing.test(line)) || performance.now() > ends) throw error;
+      if (!error.lines.every((line) => notYet.test(line)) || performance.now() > ends) throw error;
       const [first = ""] = error.lines;
       if (first !== said) settings.log(`trying again: ${first}`);
       said = first;

@@ -57,8 +57,9 @@ export class Lease {
 
   /** @throws with the holder and the time of acquisition if another run holds the Lease */
   static async acquire(kubectl: Kubectl, stack: string): Promise<Lease> {
+    const wanted = leaseObject(stack, {}, 0);
     for (let attempt = 0; attempt < 5; attempt++) {
-      const answer = await write(kubectl, "create", leaseObject(stack, {}, 0));
+      const answer = await write(kubectl, "create", wanted, { idempotent: true });
       if (typeof answer !== "string") return new Lease(kubectl, stack, answer);
       if (/namespaces .* not found/.test(answer)) {
         await kubectl.apply([systemNamespaceObject], { dryRun: false });
@@ -67,6 +68,8 @@ export class Lease {
       if (!/AlreadyExists|already exists/.test(answer)) throw new KubectlError([answer]);
       const present = await read(kubectl, stack);
       if (present === undefined) continue;
+      // A write whose response was lost.
+      if (isSameHold(present, wanted)) return new Lease(kubectl, stack, present);
       if (!isFree(present, Date.now())) {
         const { holderIdentity, acquireTime } = present.spec;
         throw new Error(
@@ -76,7 +79,7 @@ export class Lease {
       const taken = await write(
         kubectl,
         "replace",
-        leaseObject(stack, present.metadata, (present.spec.leaseTransitions ?? 0) + 1),
+        leaseObject(stack, present.metadata, (present.spec.leaseTransitions ?? 0) + 1, wanted.spec.acquireTime),
       );
       if (typeof taken !== "string") return new Lease(kubectl, stack, taken);
     }
@@ -98,9 +101,7 @@ export class Lease {
     const input = JSON.stringify({ apiVersion: "v1", kind: "DeleteOptions", preconditions: { uid, resourceVersion } });
     const path = `/apis/coordination.k8s.io/v1/namespaces/${namespace}/leases/${name}`;
     // The Lease expires automatically, so an unreachable cluster is no reason to fail.
-    await this.#kubectl
-      .call(["delete", "--raw", path, "-f", "-"], { input, evenIfInterrupted: true })
-      .catch(() => undefined);
+    await this.#kubectl.call(["delete", "--raw", path, "-f", "-"], { ...renewal, input }).catch(() => undefined);
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -159,7 +160,7 @@ function leaseObject(
   metadata: LeaseObject["metadata"],
   leaseTransitions: number,
   acquireTime?: string,
-): object {
+): LeaseObject & { readonly apiVersion: string; readonly kind: string } {
   const machine = machineToken();
   // The API requires microseconds; a Date has milliseconds.
   const now = new Date().toISOString().replace("Z", "000Z");

@@ -1,5 +1,5 @@
 import type { ObjectChange } from "../direct/index.ts";
-import { type Kubectl, KubectlError, LiveObjects } from "../cluster/kubectl.ts";
+import { type Kubectl, KubectlError, LiveObjects, UnansweredError } from "../cluster/kubectl.ts";
 import { type GoodState, goesBack, servingTemplate } from "../cluster/last-good.ts";
 import { describe, identityOf, keyOf, type KubeObject } from "../program/objects.ts";
 import { NotReadyError, type WaitSettings, waitUntilReady } from "../cluster/wait.ts";
@@ -23,6 +23,10 @@ export async function waitOrGoBack(objects: readonly KubeObject[], settings: Rol
   try {
     await waitUntilReady(objects, settings);
   } catch (error) {
+    if (error instanceof UnansweredError && objects.some(goesBack))
+      throw new UnansweredError(
+        `${error.message}\nthe rollout continues, and nothing was rolled back; the next up waits for it, and rolls back what has failed`,
+      );
     if (!(error instanceof NotReadyError)) throw error;
     const said = await goBack(error.objects.filter(goesBack), settings);
     throw said.length === 0 ? error : new NotReadyError([error.message, ...said].join("\n"), error.objects);

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
-import { type Kubectl, KubectlError, UnansweredError } from "../../engine/cluster/kubectl.ts";
+import { type Kubectl, KubectlError } from "../../engine/cluster/kubectl.ts";
 import { Lease } from "../../engine/inventory/lease.ts";
 import type { KubeObject, ObjectIdentity } from "../../engine/program/objects.ts";
 import { waitUntilReady } from "../../engine/cluster/wait.ts";
@@ -88,17 +88,6 @@ describe("waiting for objects", () => {
     const one = (name: string) => `apps/v1 Deployment apps/${name}: 0 of 2 replicas available`;
     expect(run.said).toEqual([`waiting for ${one("a")}; ${one("b")}; ${one("c")}; and 2 more`]);
     await after(10_000, run);
-  });
-
-  test("tolerates a temporarily unreachable API server, as when a control-plane host fails, but not a permanent outage", async () => {
-    const lost = (until: number) => (seconds: number) => {
-      if (seconds >= 5 && seconds < until) throw new UnansweredError("the cluster cannot be reached");
-      return { objects: [web(seconds < 5 ? 0 : 2)] };
-    };
-    const brief = wait(lost(45), [web(0)]);
-    expect(await after(44_000, brief)).toBe("still waiting");
-    expect(await after(3000, brief)).toBe("ready");
-    expect(await after(70_000, wait(lost(Infinity), [web(0)]))).toBe("the cluster cannot be reached");
   });
 
   test("returns immediately if there is nothing to wait for", async () => {
