@@ -1,6 +1,6 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
-import { podSelector, versionedName, type WorkloadPlan } from "../../plan/workload/index.ts";
+import { minReadySeconds, podSelector, versionedName, type WorkloadPlan } from "../../plan/workload/index.ts";
 import type { WorkloadArgs } from "./args.ts";
 import { roleLabel } from "./pod-template.ts";
 import { claimTemplates } from "./volumes.ts";
@@ -16,11 +16,13 @@ export interface ControllerParts {
   /** The governing Service of a StatefulSet, which gives its pods DNS names. */
   readonly governingService: string;
   readonly template: k8s.types.input.core.v1.PodTemplateSpec;
+  /** Whether a probe decides when the service's container is ready. */
+  readonly isProbed: boolean;
 }
 
 /** Creates the workload. A rollout stops at the first pod that does not become ready. */
 export function makeController(
-  { name, serviceName, version, governingService, template }: ControllerParts,
+  { name, serviceName, version, governingService, template, isProbed }: ControllerParts,
   plan: WorkloadPlan,
   args: WorkloadArgs,
   opts: pulumi.CustomResourceOptions,
@@ -44,6 +46,7 @@ export function makeController(
   const shared = isAutoscaled ? { ...opts, ignoreChanges: ["spec.replicas"] } : opts;
   const common = {
     ...(replicas !== undefined && { replicas }),
+    ...(!isProbed && { minReadySeconds }),
     revisionHistoryLimit: 5,
     selector: { matchLabels: selector },
     template,

@@ -1,6 +1,7 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import {
+  hasReadinessProbe,
   hasOutsideService,
   hasPeers,
   planWorkload,
@@ -62,7 +63,8 @@ export class Workload extends pulumi.ComponentResource {
       const hasFiles = Object.keys(changes?.config ?? {}).length > 0;
       const ownFiles = hasFiles ? workloadFiles(made, serviceName, { ...own, version }, this) : files;
       const template = podTemplate({ ...common, files: ownFiles, version, changes }, plan, own);
-      const controller = makeController({ ...common, name: made, version, template }, plan, own, parent);
+      const isProbed = hasReadinessProbe(own, [args, changes ?? {}], serviceName);
+      const controller = makeController({ ...common, name: made, version, template, isProbed }, plan, own, parent);
       return { controller, scale: () => makeScaling(made, controller, plan, { ...own, serviceName, version }, parent) };
     });
     this.controllers = workloads.map(({ controller }) => controller);

@@ -42,7 +42,7 @@ export class SlowEnds {
 /**
  * Adapts the objects for a developer who changes these images: old pods get one second to terminate. A process that ignores SIGTERM would
  * otherwise use its full grace period on each change; new pods with its volume wait for that, and browsers keep their connection and see
- * the old page in the meantime.
+ * the old page in the meantime. New pods count as available as soon as they are ready.
  */
 export function endingAtOnce(
   objects: readonly DesiredObject[],
@@ -60,6 +60,7 @@ export function endingAtOnce(
       terminationGracePeriodSeconds: 1,
       containers: containers.map((container) => withoutKeys<unknown>(container, "lifecycle") as typeof container),
     };
-    return { ...desired, object: withTemplate(object, { ...template, spec: pod }) };
+    const atOnce = { ...object, spec: withoutKeys(specOf(object), "minReadySeconds") };
+    return { ...desired, object: withTemplate(atOnce, { ...template, spec: pod }) };
   });
 }

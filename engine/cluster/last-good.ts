@@ -73,7 +73,7 @@ export async function servingTemplate(kubectl: Kubectl, workload: KubeObject): P
 function servingReplicaSet(replicaSets: readonly KubeObject[]): LivePodTemplate | undefined {
   const revision = (set: KubeObject) => Number(annotationsOf(set)["deployment.kubernetes.io/revision"] ?? 0);
   const [, ...earlier] = [...replicaSets].sort((a, b) => revision(b) - revision(a));
-  const serving = earlier.find((set) => (statusOf(set).readyReplicas ?? 0) > 0);
+  const serving = earlier.find((set) => (statusOf(set).availableReplicas ?? 0) > 0);
   return serving === undefined ? undefined : withoutHash(templateOf(serving));
 }
 

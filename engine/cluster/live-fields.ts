@@ -26,6 +26,7 @@ export interface LiveSpec {
   readonly selector?: { readonly matchLabels?: Labels };
   readonly strategy?: { readonly type?: string };
   readonly progressDeadlineSeconds?: number;
+  readonly minReadySeconds?: number;
   readonly updateStrategy?: { readonly type?: string; readonly rollingUpdate?: { readonly partition?: number } };
   readonly suspend?: boolean;
   readonly completions?: number;

@@ -66,10 +66,12 @@ function deployment(object: KubeObject): Readiness {
 }
 
 function statefulSet(object: KubeObject): Readiness {
-  const { replicas: wanted = 1, updateStrategy } = specOf(object);
+  const { replicas: wanted = 1, updateStrategy, minReadySeconds = 0 } = specOf(object);
   const { readyReplicas: ready = 0, updatedReplicas: updated = 0, currentRevision, updateRevision } = statusOf(object);
   if (!observed(object)) return unobserved;
   if (ready < wanted) return no(`${ready} of ${wanted} replicas ready`);
+  const { availableReplicas: available = 0 } = statusOf(object);
+  if (minReadySeconds > 0 && available < wanted) return no(`${available} of ${wanted} replicas available`);
   if (updateStrategy?.type === "OnDelete") return yes;
   const toUpdate = Math.max(0, wanted - (updateStrategy?.rollingUpdate?.partition ?? 0));
   const rolling = updateRevision !== undefined && currentRevision !== updateRevision;

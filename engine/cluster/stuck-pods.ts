@@ -1,4 +1,5 @@
 import { additionLabel } from "../../plan/calls/index.ts";
+import { minReadySeconds } from "../../plan/workload/index.ts";
 import { describe, identityOf, type KubeObject } from "../program/objects.ts";
 import { type ContainerEnd, type ContainerStatus, specOf, statusOf } from "./live-fields.ts";
 
@@ -139,16 +140,34 @@ export function readyContainers(pod: KubeObject): string[] {
   return (statusOf(pod).containerStatuses ?? []).filter(({ ready }) => ready === true).map(({ name }) => name);
 }
 
+/**
+ * Describes a container of these pods that has exited after a time, and has not run for long since then; undefined if there is none.
+ *
+ * @param since milliseconds since the epoch
+ */
+export function recentExit(pods: readonly KubeObject[], since: number): string | undefined {
+  for (const pod of pods.filter(({ metadata }) => metadata.deletionTimestamp === undefined))
+    for (const { name, state, lastState } of statusOf(pod).containerStatuses ?? []) {
+      const { exitCode, finishedAt = "" } = state?.terminated ?? lastState?.terminated ?? {};
+      // The node's clock may be ahead.
+      const ranFor = state?.running ? Math.abs(Date.now() - Date.parse(state.running.startedAt ?? "")) : 0;
+      if (Date.parse(finishedAt) >= since - 1000 && ranFor < minReadySeconds * 1000)
+        return `container ${name} of pod ${pod.metadata.name} has exited with code ${exitCode ?? "unknown"}`;
+    }
+  return undefined;
+}
+
 function keyOfTrouble({ pod, container, family }: Trouble): string {
   return `${pod}/${container ?? ""}/${family}`;
 }
 
 /**
- * Tracks how long pods have had problems. A crashing container runs briefly between crashes, so a problem only ends when its container is
- * ready or its pod is deleted.
+ * Tracks how long pods have had problems. A crashing container runs briefly between crashes, and can be ready then, so a problem only ends
+ * when its container stays ready or its pod is deleted.
  */
 export class TroubleClock {
   readonly #since = new Map<string, number>();
+  #readySince = new Map<string, number>();
   readonly #asked = new Map<string, number>();
   readonly #excused = new Map<string, number>();
 
@@ -171,12 +190,12 @@ export class TroubleClock {
   /** Records the pods' current state; returns their problems, each with its duration. */
   observe(pods: readonly KubeObject[], now: number): { trouble: Trouble; milliseconds: number }[] {
     const names = new Set(pods.map(({ metadata }) => metadata.name));
-    const ready = new Set(
-      pods.flatMap((pod) => readyContainers(pod).map((container) => `${pod.metadata.name}/${container}`)),
-    );
+    const ready = pods.flatMap((pod) => readyContainers(pod).map((container) => `${pod.metadata.name}/${container}`));
+    this.#readySince = new Map(ready.map((key) => [key, this.#readySince.get(key) ?? now]));
     for (const key of this.#since.keys()) {
       const [pod = "", container = ""] = key.split("/");
-      if (!names.has(pod) || ready.has(`${pod}/${container}`)) this.#since.delete(key);
+      const readyFor = now - (this.#readySince.get(`${pod}/${container}`) ?? now);
+      if (!names.has(pod) || readyFor >= minReadySeconds * 1000) this.#since.delete(key);
     }
     return pods.flatMap(troublesOf).map((trouble) => {
       const key = keyOfTrouble(trouble);

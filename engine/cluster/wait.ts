@@ -13,7 +13,7 @@ import {
 import type { OneOffJobs } from "../direct/index.ts";
 import { hasReadiness, type ReadinessContext, readinessOf } from "./readiness.ts";
 import { getItems, getPermitted } from "./read-objects.ts";
-import { deadlineExceeded, podsOf, TroubleClock, troubleMessage } from "./stuck-pods.ts";
+import { deadlineExceeded, podsOf, recentExit, TroubleClock, troubleMessage } from "./stuck-pods.ts";
 import { type LiveEvent, servingKinds } from "./live-fields.ts";
 
 export interface WaitSettings {
@@ -55,7 +55,8 @@ interface Pending {
 }
 
 /**
- * Waits until all of these objects are ready, and reports what it waits for whenever that changes.
+ * Waits until all of these objects are ready, and reports what it waits for whenever that changes. Workloads that were ready before the
+ * others are checked again at the end.
  *
  * @throws NotReadyError with the objects that have failed, are stuck, or are not ready before the timeout
  */
@@ -64,6 +65,9 @@ export async function waitUntilReady(objects: readonly KubeObject[], settings: W
   const started = performance.now();
   const seen = { clock: new TroubleClock(), denied: new DeniedPods(), slow: new SlowEnds() };
   let asked = objects.filter(({ kind }) => hasReadiness(kind)).map(identityOf);
+  const workloads = asked.filter(({ kind }) => servingKinds.has(kind));
+  /** When each workload was first ready, by key. */
+  const readyAt = new Map<string, number>();
   let context: ReadinessContext | undefined;
   let said = "";
   let podsSeen = started;
@@ -72,14 +76,21 @@ export async function waitUntilReady(objects: readonly KubeObject[], settings: W
     settings.mayGoOn?.();
     const live = await look(asked, settings);
     if (live.some(({ kind }) => kind === "PersistentVolumeClaim")) context ??= await readContext(kubectl);
-    const pending = pendingOf(live, context).map(({ object, reason }) => {
+    const unready = pendingOf(live, context).map(({ object, reason }) => {
       const why = unscheduled.get(keyOf(identityOf(object)));
       return { object, reason: why === undefined ? reason : `${reason} (${why})` };
     });
+    const isUnready = new Set(unready.map(({ object }) => object));
+    const ready = live.filter((object) => servingKinds.has(object.kind) && !isUnready.has(object));
+    const pending = [...unready, ...(await restartedAmong(ready, readyAt, kubectl))];
     const absent = asked.filter((identity) => !live.some((object) => keyOf(identityOf(object)) === keyOf(identity)));
     if (absent.length > 0)
       throw new Error(`${absent.map(describe).join(", ")} was deleted in the meantime; run up again`);
-    if (pending.length === 0) return;
+    if (pending.length === 0) {
+      if (ready.length === workloads.length) return;
+      asked = workloads;
+      continue;
+    }
     const text = waitingFor(pending);
     if (text !== said) log(text);
     said = text;
@@ -98,6 +109,23 @@ export async function waitUntilReady(objects: readonly KubeObject[], settings: W
     asked = pending.map(({ object }) => identityOf(object));
     await pause(now - started < 10_000 ? 1000 : 2000);
   }
+}
+
+/** A container that crashes is ready again after each restart. Records the time for workloads that are ready for the first time. */
+async function restartedAmong(
+  ready: readonly KubeObject[],
+  readyAt: Map<string, number>,
+  kubectl: Kubectl,
+): Promise<Pending[]> {
+  const again = ready.filter((object) => readyAt.has(keyOf(identityOf(object))));
+  const pods = again.length === 0 ? [] : ((await getPermitted(kubectl, ["pods", ...namespaceFlags(again)])) ?? []);
+  return ready.flatMap((object) => {
+    const key = keyOf(identityOf(object));
+    const since = readyAt.get(key);
+    readyAt.set(key, since ?? Date.now());
+    const reason = since === undefined ? undefined : recentExit(podsOf(object, pods), since);
+    return reason === undefined ? [] : [{ object, reason }];
+  });
 }
 
 /** Few enough to read at a glance. */

@@ -7,6 +7,8 @@ import { pause } from "../../machine/process.ts";
 import { list } from "../../plan/texts/index.ts";
 import { refuseDelivered } from "../delivery/refuse-delivered.ts";
 import { openStackCluster } from "../cluster/stack-cluster.ts";
+import type { LiveImages } from "../images/live-images.ts";
+import { minReadySeconds } from "../../plan/workload/index.ts";
 import { watchFolders } from "../images/watch-folders.ts";
 import { withBalancedUrls } from "../cluster/access-hints.ts";
 import { openSession } from "./open-engine.ts";
@@ -39,7 +41,7 @@ export async function dev(argv: string[]): Promise<number> {
     );
   const live = new LiveImages(session, evaluation, await openCluster(session, evaluation.cluster));
   for (const line of outputLines({ urls: await urlsOf(outputs, options) })) say(line);
-  await follow(folders, () => live.refresh());
+  await follow(folders, live);
   return 0;
 }
 
@@ -51,22 +53,31 @@ async function urlsOf(outputs: Readonly<Record<string, unknown>>, options: Optio
 }
 
 /** Runs until Ctrl-C. */
-async function follow(folders: readonly string[], refresh: () => Promise<readonly string[]>): Promise<void> {
+async function follow(folders: readonly string[], live: LiveImages): Promise<void> {
   // A file may have been saved while the stack was being deployed.
   let changed = true;
+  const soon = () => performance.now() + minReadySeconds * 1000;
+  let checksAt = soon();
   const places = folders.map((folder) => resolve(workspace.root, folder));
   const endWatching = await watchFolders(places, () => (changed = true));
   say(`watching ${list(folders)}; stop with Ctrl-C, then run npm run up to check and deploy the whole stack`);
   try {
     for (;;) {
       await pause(settleMilliseconds);
+      if (!changed && performance.now() > checksAt) {
+        checksAt = Infinity;
+        for (const line of await live.findCrashes().catch((error: unknown) => [describeFailure(error, false)]))
+          say(line);
+      }
       if (!changed) continue;
       await pause(settleMilliseconds);
       changed = false;
       const began = performance.now();
       try {
-        const running = await refresh();
-        if (running.length > 0) say(`${list(running)}: the change is running after ${seconds(began)}`);
+        const running = await live.refresh();
+        if (running.length === 0) continue;
+        say(`${list(running)}: the change is running after ${seconds(began)}`);
+        checksAt = soon();
       } catch (error) {
         if (error instanceof Interrupted) throw error;
         say(`${describeFailure(error, false)}\nwaiting for the next change`);

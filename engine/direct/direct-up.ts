@@ -14,6 +14,7 @@ import { noteRead } from "./read-ahead.ts";
 import { countChanges, nothingToChange, objectLines, summarize } from "./report.ts";
 import { claimOf, type Evaluation, evaluate, knownSame, openCluster, type Session } from "../program/session.ts";
 import { restoreByApply, waitOrGoBack } from "../inventory/rollback.ts";
+import { servingKinds } from "../cluster/live-fields.ts";
 import { pendingOf } from "../cluster/wait.ts";
 
 /** The result of deploying a stack. */
@@ -90,7 +91,8 @@ async function applyObjects(
     const restore = restoreByApply(kubectl, plan.changes);
     const mayGoOn = () => lease.assertHeld();
     const jobs = new OneOffJobs(kubectl, home, plan.changes, inventory);
-    await waitOrGoBack(pending, { kubectl, log, timeoutSeconds, mayGoOn, jobs, before: new Map(), restore });
+    const awaited = live.filter((object) => servingKinds.has(object.kind) || pending.includes(object));
+    await waitOrGoBack(awaited, { kubectl, log, timeoutSeconds, mayGoOn, jobs, before: new Map(), restore });
   }
   const hasMade =
     evaluation.images.some(({ built }) => built) || evaluation.steps.some(({ action }) => action !== "same");

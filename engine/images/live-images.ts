@@ -1,7 +1,9 @@
 import { contentName } from "../../plan/images/index.ts";
 import { count } from "../../plan/texts/index.ts";
 import type { Kubectl } from "../cluster/kubectl.ts";
-import type { KubeObject } from "../program/objects.ts";
+import { getItems } from "../cluster/read-objects.ts";
+import { podsOf, recentExit } from "../cluster/stuck-pods.ts";
+import { type KubeObject, namespaceFlags } from "../program/objects.ts";
 import { imageType, type Registration } from "../program/registration.ts";
 import { type Evaluation, imageMaker, type Session } from "../program/session.ts";
 import { NotReadyError, waitUntilReady } from "../cluster/wait.ts";
@@ -20,6 +22,7 @@ export class LiveImages {
   #workloads: readonly KubeObject[];
   /** Each image's last digest or content tag, by URN. */
   readonly #digests = new Map<string, string>();
+  #lastRollout: { readonly workloads: readonly KubeObject[]; readonly time: number };
 
   constructor(session: Session, { resources, objects, images }: Evaluation, kubectl: Kubectl) {
     this.#session = session;
@@ -30,6 +33,7 @@ export class LiveImages {
       if (reference !== undefined) this.#digests.set(urn, contentName(reference));
     }
     this.#workloads = objects.map(({ object }) => object).filter(({ kind }) => following.has(kind));
+    this.#lastRollout = { workloads: this.#workloads, time: Date.now() };
   }
 
   /**
@@ -57,15 +61,29 @@ export class LiveImages {
         changed.map(({ before }) => before),
         { dryRun: false },
       );
-      throw new Error(`${error.message}\n${count(changed.length, "workload")} rolled back to the previous image`);
+      throw new Error(`${error.message}\n${count(changed.length, "workload")} set back to the previous image`);
     });
     return changed.map(({ now }) => now.metadata.name);
+  }
+
+  /** A line for each workload of the last rollout with a container that has just exited: no rollout waits for that. */
+  async findCrashes(): Promise<string[]> {
+    const { workloads, time } = this.#lastRollout;
+    const pods = await getItems(this.#kubectl, ["pods", ...namespaceFlags(workloads)]);
+    return workloads.flatMap((workload) => {
+      const exit = recentExit(podsOf(workload, pods), time);
+      const { name, namespace = "default" } = workload.metadata;
+      return exit === undefined
+        ? []
+        : `${name}: ${exit}; see kubectl logs --previous -n ${namespace} ${workload.kind.toLowerCase()}/${name}`;
+    });
   }
 
   async #rollOut(objects: readonly KubeObject[]): Promise<void> {
     const { timeoutSeconds } = this.#session;
     await this.#kubectl.apply(objects.map(allAtOnce), { dryRun: false });
     await waitUntilReady(objects, { kubectl: this.#kubectl, timeoutSeconds, log: () => undefined });
+    this.#lastRollout = { workloads: objects, time: Date.now() };
   }
 }
 

@@ -11,7 +11,8 @@ import { isOurs, plainHome, type StackHome } from "../inventory/stack-home.ts";
 import { withoutTag } from "../images/image.ts";
 import { inventoryIdentity, readInventory } from "../inventory/inventory.ts";
 import { type KubectlTarget, type Kubectl, LiveObjects } from "../cluster/kubectl.ts";
-import { goesBack, readGoodStates } from "../cluster/last-good.ts";
+import { servingKinds } from "../cluster/live-fields.ts";
+import { goesBack, type GoodState, readGoodStates } from "../cluster/last-good.ts";
 import { type DesiredObject, identityOf, type KubeObject, pulumiId } from "../program/objects.ts";
 import type { Registration } from "../program/registration.ts";
 import { restoreByReplace, waitOrGoBack } from "../inventory/rollback.ts";
@@ -116,13 +117,18 @@ async function upWith(
   await askOfLosses((args) => onStack(args, { env }), flags, state, settings);
   if (takesOver) await takeFields(takenFrom, settings);
   await guarded?.stopReplaced();
-  const goBack = await rememberGood(state, settings);
+  const known = state.isEmpty ? undefined : keepKubeconfig(state, settings);
+  const { generations, good } = await rememberWorkloads(known, settings);
   const change = ["up", "--yes", "--skip-preview"];
   const up = await onStack([...change, ...flags], { inherit: true, env });
   const after = up.code === 0 ? readPulumiState(await exportState(onStack, "--show-secrets")) : undefined;
   const access = after && keepKubeconfig(after, settings);
-  // Also check after a success: the provider considers a Deployment ready if its replicas changed together with its template.
-  const spoilt = await goBack();
+  // The provider ignores minReadySeconds, and considers a Deployment ready if its replicas changed together with its template.
+  const hasChanged = ({ metadata }: KubeObject) => generations.get(metadata["uid"]) !== metadata["generation"];
+  const isChecked = (workload: KubeObject) =>
+    goesBack(workload) || (up.code === 0 && (targets.length === 0 || hasChanged(workload)));
+  const cluster = access ?? known;
+  const spoilt = cluster === undefined ? "" : await checkWorkloads(cluster, isChecked, good, settings);
   expectSuccess("up", up, spoilt);
   if (spoilt !== "") throw new Error(spoilt);
   if (takesOver && access !== undefined) await forgetInventory(access, settings);
@@ -219,34 +225,59 @@ async function homeWhereReached(
   });
 }
 
-/**
- * Records the state of workloads with automatic rollback before a run. The returned function rolls back those that the
- * run has broken, and reports it.
- */
-async function rememberGood(state: PulumiState, settings: PulumiSettings): Promise<() => Promise<string>> {
-  const access = state.isEmpty ? undefined : keepKubeconfig(state, settings);
-  if (access === undefined) return () => Promise.resolve("");
+/** The stack's workloads in its cluster. */
+async function readWorkloads(kubectl: Kubectl, session: Session): Promise<KubeObject[]> {
+  const kinds = [...servingKinds].map((kind) => ({ apiVersion: "apps/v1", kind }));
+  const { stack, owner } = claimOf(session);
+  const labelled = await kubectl.listByLabel(kinds, `${stackLabel}=${stack}`);
+  return labelled.filter(({ metadata }) => isOurs(metadata.labels, plainHome(stack, owner)));
+}
+
+/** The stack's workloads before a run. */
+interface WorkloadsBefore {
+  /** By UID. */
+  readonly generations: ReadonlyMap<unknown, unknown>;
+  /** Of those with automatic rollback. */
+  readonly good: ReadonlyMap<string, GoodState>;
+}
+
+async function rememberWorkloads(
+  access: KubectlTarget | undefined,
+  settings: PulumiSettings,
+): Promise<WorkloadsBefore> {
+  if (access === undefined) return { generations: new Map(), good: new Map() };
   const session = await settings.session();
   const kubectl = await openCluster(session, access);
-  const kinds = ["Deployment", "StatefulSet", "DaemonSet"].map((kind) => ({ apiVersion: "apps/v1", kind }));
-  const home = plainHome(settings.stack.stack, claimOf(session).owner);
-  const ours = async () =>
-    (await kubectl.listByLabel(kinds, `${stackLabel}=${home.stack}`)).filter(
-      (object) => isOurs(object.metadata.labels, home) && goesBack(object),
-    );
   // A cluster that cannot be reached now may be one that `up` itself fixes.
-  const before = await readGoodStates(kubectl, await ours().catch(() => []));
-  return async () => {
-    const { timeoutSeconds, log } = session;
-    const restore = restoreByReplace(kubectl);
-    try {
-      await waitOrGoBack(await ours(), { kubectl, log, timeoutSeconds, before, restore });
-      return "";
-    } catch (error) {
-      if (!(error instanceof Error) || error.name === "Interrupted") throw error;
-      return error.message;
-    }
+  const workloads = await readWorkloads(kubectl, session).catch(() => []);
+  return {
+    generations: new Map(workloads.map(({ metadata }) => [metadata["uid"], metadata["generation"]])),
+    good: await readGoodStates(kubectl, workloads.filter(goesBack)),
   };
+}
+
+/**
+ * Waits for the selected workloads after a run, and rolls back those that it has broken.
+ *
+ * @returns what has failed; empty if all are ready
+ */
+async function checkWorkloads(
+  access: KubectlTarget,
+  isChecked: (workload: KubeObject) => boolean,
+  before: ReadonlyMap<string, GoodState>,
+  settings: PulumiSettings,
+): Promise<string> {
+  const session = await settings.session();
+  const kubectl = await openCluster(session, access);
+  const { timeoutSeconds, log } = session;
+  try {
+    const workloads = (await readWorkloads(kubectl, session)).filter(isChecked);
+    await waitOrGoBack(workloads, { kubectl, log, timeoutSeconds, before, restore: restoreByReplace(kubectl) });
+    return "";
+  } catch (error) {
+    if (!(error instanceof Error) || error.name === "Interrupted") throw error;
+    return error.message;
+  }
 }
 
 /** Before the first change by the CLI: a field that the direct engine still owned would stay when it is removed from the program. */

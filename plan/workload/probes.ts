@@ -1,3 +1,4 @@
+import { mergePod, type PodChanges } from "../objects/index.ts";
 import { type PortedService, portsOf, type Protocol } from "./ports.ts";
 
 /** Health checks (probes) of a service. */
@@ -85,6 +86,20 @@ export function planProbes<Text = string>(service: ProbedService<Text>): Planned
     }),
     ...(alive && { livenessProbe: { ...alive, timeoutSeconds, periodSeconds, failureThreshold: 3 } }),
   };
+}
+
+/** How long a process must run to count as working, if no probe tells. */
+export const minReadySeconds = 10;
+
+/** @param changes the user's Kubernetes fields, which can add or remove probes of the container `main` */
+export function hasReadinessProbe<Text>(
+  service: ProbedService<Text>,
+  changes: readonly PodChanges[],
+  main: string,
+): boolean {
+  const planned = { containers: [{ name: main, ...planProbes(service) }] };
+  const { containers } = changes.reduce((spec, change) => mergePod(spec, change, { main, resources: {} }), planned);
+  return containers.some(({ name, readinessProbe }) => name === main && readinessProbe !== undefined);
 }
 
 type Questions<Text> = Readonly<Record<"ready" | "alive", Question<Text> | undefined>>;

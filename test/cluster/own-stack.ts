@@ -37,8 +37,8 @@ export class OwnStack {
   }
 
   /** Like `up`, for a test in which it fails. */
-  async tryUp(sections: Sections): Promise<Ended> {
-    return quorum(["up", ...this.flags(sections)]);
+  async tryUp(sections: Sections, ...options: string[]): Promise<Ended> {
+    return quorum(["up", ...this.flags(sections), ...options]);
   }
 
   async preview(sections: Sections): Promise<Ended> {

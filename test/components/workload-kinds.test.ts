@@ -235,3 +235,25 @@ describe("for any service", () => {
     );
   });
 });
+
+describe("a new pod", () => {
+  const worker = { role: undefined, port: undefined };
+  const readinessProbe = { exec: { command: ["true"] } };
+
+  it.each([
+    ["without a port", worker, 10],
+    ["of a StatefulSet without a port", { ...worker, kind: "StatefulSet" }, 10],
+    ["of a DaemonSet without a port", { ...worker, kind: "DaemonSet" }, 10],
+    ["with probes: false", { probes: false }, 10],
+    ["whose probe is removed by a Kubernetes field", { container: { readinessProbe: null } }, 10],
+    ["with a port", {}, undefined],
+    ["with a command as its probe", { ...worker, probes: { command: ["true"] } }, undefined],
+    ["with a probe as a Kubernetes field", { ...worker, container: { readinessProbe } }, undefined],
+  ] as [string, Partial<WorkloadArgs>, number | undefined][])(
+    "%s has its minReadySeconds",
+    async (_title, more, seconds) => {
+      const controller = (await make(more)).resources.find(({ type }) => type.startsWith("kubernetes:apps/"));
+      expect((controller?.inputs["spec"] as { minReadySeconds?: number }).minReadySeconds).toBe(seconds);
+    },
+  );
+});

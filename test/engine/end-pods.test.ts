@@ -22,3 +22,8 @@ test.each([
   const [after] = endingAtOnce([{ object: before } as DesiredObject], [{ reference: image }]);
   expect((after?.object["spec"] as { template: object }).template).toEqual({ spec: pod });
 });
+
+test("during development, a new pod without probes counts at once", () => {
+  const worker = { object: workload("Deployment", { minReadySeconds: 10 }) } as DesiredObject;
+  expect(endingAtOnce([worker], [{ reference: image }])[0]?.object["spec"]).not.toHaveProperty("minReadySeconds");
+});

@@ -421,7 +421,7 @@ esac`,
       `cd ${workspace.stateDir}
 echo "$*" >>kubectl
 ${options.kubeconfigWorks === false ? 'grep -q "^up " calls || { echo "error: You must be logged in to the server (Unauthorized)" >&2; exit 1; }' : ""}
-case "$*" in *" replace "*) cat >replaced; rm failed;; *) cat >/dev/null;; esac
+case "$*" in *" replace "*) cat >replaced; rm failed;; *" events "*) echo '{"items": []}'; exit;; *) cat >/dev/null;; esac
 if [ -e failed ]; then echo '${listOf(options.liveAfterFailure ?? [])}'; else echo '${listOf(options.live)}'; fi`,
     );
     const lines: string[] = [];
@@ -479,6 +479,20 @@ if [ -e failed ]; then echo '${listOf(options.liveAfterFailure ?? [])}'; else ec
     expect(read("secret")).toBe("hush");
     expect(read("dev.kubeconfig")).toBe("apiVersion: v1\nkind: Config\n");
     expect(statSync(join(workspace.stateDir, "dev.kubeconfig")).mode & 0o777).toBe(0o600);
+  });
+
+  test.each([
+    ["an earlier", full],
+    ["no", JSON.stringify({ deployment: {} })],
+  ])("fails after the CLI's success if a workload is not available, with %s state", async (_title, first) => {
+    const worker = object("Deployment", "worker", {
+      apiVersion: "apps/v1",
+      namespace: "apps",
+      metadata: { labels: { "quorum.dev/stack": "dev" } },
+      status: { replicas: 1, updatedReplicas: 1, readyReplicas: 1 },
+    });
+    const { cli } = await openOn({ exports: [first, full], live: [worker] });
+    expect(await failureOf(() => cli.up())).toContain("apps/worker: 0 of 1 replicas available");
   });
 
   test("changes only what --target selects, by URN", async () => {

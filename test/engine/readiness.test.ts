@@ -236,7 +236,7 @@ describe("pods that are stuck", () => {
     else expect(advice).toContain(`add writable: [${folders}] to the service`);
   });
 
-  test("are timed from their first failure, across repeated crashes, until they are ready", () => {
+  test("are timed from their first failure, across repeated crashes, until they stay ready", () => {
     const clock = new TroubleClock();
     const look = (status: Fields, now: number) =>
       clock.observe([pod("p", status)], now).map(({ milliseconds }) => milliseconds);
@@ -245,9 +245,12 @@ describe("pods that are stuck", () => {
     expect(look(waiting("CrashLoopBackOff"), 20)).toEqual([0]);
     expect(look({ containerStatuses: [{ name: "c", ready: false, state: {} }] }, 30)).toEqual([]);
     expect(look(waiting("CrashLoopBackOff"), 40)).toEqual([20]);
-    expect(look({ containerStatuses: [{ name: "c", ready: true, state: {} }] }, 50)).toEqual([]);
-    expect(look(waiting("CrashLoopBackOff"), 60)).toEqual([0]);
-    expect(clock.observe([], 70)).toEqual([]);
-    expect(look(waiting("CrashLoopBackOff"), 80)).toEqual([0]);
+    const ready = { containerStatuses: [{ name: "c", ready: true, state: {} }] };
+    expect(look(ready, 50)).toEqual([]);
+    expect(look(waiting("CrashLoopBackOff"), 60)).toEqual([40]);
+    for (const now of [70, 10_070]) look(ready, now);
+    expect(look(waiting("CrashLoopBackOff"), 10_080)).toEqual([0]);
+    expect(clock.observe([], 10_090)).toEqual([]);
+    expect(look(waiting("CrashLoopBackOff"), 10_100)).toEqual([0]);
   });
 });

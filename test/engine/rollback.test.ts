@@ -170,13 +170,13 @@ test("a workload without rollback stays where it stopped", async () => {
 describe("a rollout that an earlier run started is rolled back to the revision that still serves", () => {
   const owner = { ownerReferences: [{ uid: "web-uid" }] };
 
-  test("of a Deployment: the latest earlier ReplicaSet with a ready pod", async () => {
-    const set = (revision: number, image: string, readyReplicas: number) =>
+  test("of a Deployment: the latest earlier ReplicaSet with an available pod", async () => {
+    const set = (revision: number, image: string, availableReplicas: number) =>
       object("ReplicaSet", `web-${revision}`, {
         namespace: "apps",
         metadata: { ...owner, annotations: { "deployment.kubernetes.io/revision": String(revision) } },
         spec: { template: { ...template(image), metadata: { labels: { app: "web", "pod-template-hash": "x" } } } },
-        status: { readyReplicas },
+        status: { readyReplicas: 1, availableReplicas },
       });
     const other = object("ReplicaSet", "other", { namespace: "apps", spec: { template: template("i:other") } });
     const cluster = stuckCluster([set(9, "i:nine", 2), set(10, "i:ten", 0), set(11, "i:bad", 0), other]);

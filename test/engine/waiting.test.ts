@@ -219,6 +219,64 @@ describe("waiting for objects", () => {
     });
   });
 
+  describe("a process that crashes a few seconds after each start", () => {
+    const other = (available: number) => ({ ...web(available), metadata: { name: "other", namespace: "other" } });
+    const time = (secondsAgo: number) => new Date(Date.now() - secondsAgo * 1000).toISOString();
+    const restarted = (secondsAgo: number) => {
+      const lastState = { terminated: { exitCode: 1, finishedAt: time(secondsAgo) } };
+      const state = { running: { startedAt: time(secondsAgo) } };
+      return pod({ containerStatuses: [{ name: "c", ready: true, restartCount: 1, state, lastState }] });
+    };
+    const backingOff = pod({
+      containerStatuses: [{ name: "c", ready: false, state: { waiting: { reason: "CrashLoopBackOff" } } }],
+    });
+
+    test("is stuck, although it is ready while it runs", async () => {
+      const run = wait(
+        (seconds) => ({ objects: [web(0)], pods: [seconds % 20 < 6 ? restarted(seconds % 20) : backingOff] }),
+        [web(0)],
+      );
+      expect(await after(55_000, run)).toMatch(/apps\/web does not become ready; for \d+ s, .*CrashLoopBackOff/);
+    });
+
+    test("fails the wait if it was ready before the others", async () => {
+      const run = wait(
+        (seconds) => ({ objects: [web(seconds < 4 ? 2 : 0), other(seconds < 8 ? 0 : 2)], pods: [backingOff] }),
+        [web(0), other(0)],
+      );
+      expect(await after(60_000, run)).toContain("apps/web does not become ready");
+    });
+
+    test("must stay up for a while if it is ready again at the end", async () => {
+      const run = wait(
+        (seconds) => ({ objects: [web(2), other(seconds < 8 ? 0 : 2)], pods: [restarted(seconds - 6)] }),
+        [web(0), other(0)],
+      );
+      expect(await after(14_000, run)).toBe("still waiting");
+      expect(run.said.at(-1)).toContain("apps/web: container c of pod web-1 has exited with code 1");
+      expect(await after(5000, run)).toBe("ready");
+    });
+
+    test("costs no time if that was before it became ready", async () => {
+      const run = wait(
+        (seconds) => ({ objects: [web(2), other(seconds < 3 ? 0 : 2)], pods: [restarted(seconds + 3)] }),
+        [web(0), other(0)],
+      );
+      expect(await after(3000, run)).toBe("ready");
+    });
+
+    test("does not make a StatefulSet ready", async () => {
+      const status = { replicas: 2, updatedReplicas: 2, readyReplicas: 2, availableReplicas: 0 };
+      const set = { ...web(0), kind: "StatefulSet", spec: { replicas: 2, minReadySeconds: 10 }, status };
+      expect(
+        await after(
+          20_000,
+          wait(() => ({ objects: [set] }), [set]),
+        ),
+      ).toBe("still waiting");
+    });
+  });
+
   describe("an unschedulable pod", () => {
     const message = "0/3 nodes are available: 3 Insufficient cpu";
     const scheduled = { type: "PodScheduled", status: "False", reason: "Unschedulable", message };
