@@ -6,6 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { withoutKubeconfig } from "../plan/texts/index.ts";
 import { fromHome } from "../config/home-path.ts";
 import { endOf, type ProcessResult, runProcess } from "./process.ts";
+import { maskSecrets } from "./secret-values.ts";
 
 /** Selects the cluster. One of the two is always set, so the current context is never used by accident. */
 export interface KubectlTarget {
@@ -34,12 +35,13 @@ export interface KubectlCall {
   readonly idempotent?: boolean;
 }
 
-/** kubectl failed; `message` is its output without prefixes. */
+/** kubectl failed; `message` is its output without prefixes and secrets. */
 export class KubectlError extends Error {
+  /** Not for printing: the API server repeats the values that it rejects. */
   readonly lines: readonly string[];
 
   constructor(lines: readonly string[]) {
-    super(lines.join("\n"));
+    super(maskSecrets(lines.join("\n")));
     this.name = "KubectlError";
     this.lines = lines;
   }

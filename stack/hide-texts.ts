@@ -1,12 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
 import { isPlainMapping, type Mapping } from "../plan/objects/index.ts";
-import { mapValues } from "../plan/texts/index.ts";
+import { mapValues, secretForms } from "../plan/texts/index.ts";
 
 /** Fields that identify an object: everyone who can list objects can read them. */
 const names = ["apiVersion", "kind", "metadata.name", "metadata.namespace"];
-
-/** Shorter lines of a string, such as a bracket, are in most files. */
-const leastLine = 6;
 
 /**
  * Marks every string that contains one of these secrets as secret, in all resources that are created later, from any component or chart.
@@ -16,7 +13,7 @@ const leastLine = 6;
  */
 export function hideTexts(secrets: readonly string[], isMeant: (type: string) => boolean): void {
   if (secrets.length === 0) return;
-  const forms = secrets.flatMap(formsOf);
+  const forms = secrets.flatMap(secretForms);
   const hide = (value: unknown, path: string): unknown => {
     if (names.includes(path)) return value;
     if (typeof value === "string") return forms.some((text) => value.includes(text)) ? pulumi.secret(value) : value;
@@ -29,13 +26,4 @@ export function hideTexts(secrets: readonly string[], isMeant: (type: string) =>
   pulumi.runtime.registerStackTransformation(({ type, props, opts }) =>
     isMeant(type) ? { props: hide(props, "") as Mapping, opts } : undefined,
   );
-}
-
-/** Encodings of a string inside other strings: a file's lines, JSON, a URL, and common encodings of processes. */
-function formsOf(text: string): string[] {
-  const lines = text.split("\n").filter((line, _, all) => all.length > 1 && line.trim().length >= leastLine);
-  return [
-    ...[text, ...lines.map((line) => line.trim())],
-    ...[JSON.stringify(text).slice(1, -1), encodeURIComponent(text), Buffer.from(text).toString("base64")],
-  ];
 }

@@ -1,6 +1,7 @@
 import { parseJson } from "../../plan/texts/index.ts";
 import { KubectlClient, KubectlError, resourceName } from "../../machine/kubectl.ts";
 import { pause, type ProcessResult } from "../../machine/process.ts";
+import { maskSecrets } from "../../machine/secret-values.ts";
 import { describe, identityOf, keyOf, type KubeObject, mayOwn, type ObjectIdentity } from "../program/objects.ts";
 
 export {
@@ -120,7 +121,7 @@ export class Kubectl extends KubectlClient {
       "-",
     ];
     const result = await this.run(args, { input: list(objects) });
-    for (const line of warnings(result)) options.onWarning?.(line);
+    for (const line of warnings(result)) options.onWarning?.(maskSecrets(line));
     if (result.code !== 0) throw this.failure(result.stderr);
     return options.dryRun ? parseObjects(result.stdout) : [];
   }

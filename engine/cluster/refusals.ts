@@ -1,4 +1,5 @@
 import { count } from "../../plan/texts/index.ts";
+import { maskSecrets } from "../../machine/secret-values.ts";
 import type { KubectlError } from "./kubectl.ts";
 import { describe, groupOf, identityOf, type KubeObject } from "../program/objects.ts";
 
@@ -44,7 +45,7 @@ function explain(line: string, object: KubeObject): string {
   const said = line
     .replace(/^.*?(?:is invalid: |failed to create typed patch object \([^)]*\): )/, "")
     .replace(/^errors:\s*/, "");
-  if (!fixedFields.test(said)) return shorten(said);
+  if (!fixedFields.test(said)) return shorten(maskSecrets(said));
   const field = /^\[?([\w.[\]"/-]+):/.exec(said)?.[1] ?? "a field";
   const { namespace } = object.metadata;
   const remove = `kubectl delete ${object.kind.toLowerCase()} ${object.metadata.name}${namespace === undefined ? "" : ` -n ${namespace}`}`;

@@ -1,4 +1,5 @@
 import { pause } from "../../machine/process.ts";
+import { maskSecrets } from "../../machine/secret-values.ts";
 import { DeniedPods } from "./denied-pods.ts";
 import { SlowEnds } from "./end-pods.ts";
 import type { Kubectl } from "./kubectl.ts";
@@ -32,7 +33,8 @@ export class NotReadyError extends Error {
   readonly objects: readonly KubeObject[];
 
   constructor(message: string, objects: readonly KubeObject[]) {
-    super(message);
+    // Admission control also repeats values when it rejects a workload's pods.
+    super(maskSecrets(message));
     this.name = "NotReadyError";
     this.objects = objects;
   }
@@ -92,7 +94,7 @@ export async function waitUntilReady(objects: readonly KubeObject[], settings: W
       continue;
     }
     const text = waitingFor(pending);
-    if (text !== said) log(text);
+    if (text !== said) log(maskSecrets(text));
     said = text;
     const now = performance.now();
     if (now - podsSeen > podLookSeconds * 1000) {

@@ -154,7 +154,7 @@ async function applyWave(work: readonly ObjectChange[], settings: ApplySettings)
       const refusals = readRefusals(error, objects);
       if (refusals.length > 0) throw refusalError(refusals);
       if (!error.lines.every((line) => notYet.test(line)) || performance.now() > ends) throw error;
-      const [first = ""] = error.lines;
+      const [first = ""] = error.message.split("\n");
       if (first !== said) settings.log(`trying again: ${first}`);
       said = first;
       await pause(2000);

@@ -1,7 +1,7 @@
 import { clusterScopedGroups, groupOf, isClusterScoped, type ObjectIdentity } from "../../plan/objects/index.ts";
 import { stackLabel } from "../../components/platform/managed-labels.ts";
 import { jobLabel } from "../../plan/jobs/index.ts";
-import { count, mapValues, withoutKeys } from "../../plan/texts/index.ts";
+import { count, mapValues, textsIn, valueAt, withoutKeys } from "../../plan/texts/index.ts";
 import { isKubernetesObject, type LeaveOut } from "./monitor.ts";
 import { type Registration, unknown } from "./registration.ts";
 
@@ -46,6 +46,16 @@ export interface DesiredObject {
   readonly retain: boolean;
   readonly ignoreChanges: readonly string[];
   readonly secretPaths: readonly (readonly string[])[];
+}
+
+/** The strings that the program has marked as secret in an object, except for its name, which everyone can read. */
+export function secretsOf({ object, secretPaths }: DesiredObject): string[] {
+  const { name, namespace } = object.metadata;
+  const texts = secretPaths.flatMap((path) => textsIn(valueAt(object, path), path));
+  const decoded = texts.flatMap(({ path, text }) =>
+    object.kind === "Secret" && path[0] === "data" ? [text, Buffer.from(text, "base64").toString()] : text,
+  );
+  return decoded.filter((text) => text !== name && text !== namespace);
 }
 
 /** Built-in API groups: their kinds are namespaced unless they are known to be cluster-scoped. */

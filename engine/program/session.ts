@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { offline } from "../../config/offline.ts";
 import type { Workspace } from "../../machine/files.ts";
+import { rememberSecrets } from "../../machine/secret-values.ts";
 import type { PulumiConfig } from "../stack/stack.ts";
 import type { ToolCluster } from "../../local/tool-clusters.ts";
 import type { Target } from "../options/target-option.ts";
@@ -14,7 +15,7 @@ import type { StackHome } from "../inventory/stack-home.ts";
 import { KnownSame } from "../cluster/known-same.ts";
 import type { DataLoss } from "../inventory/data-loss.ts";
 import { DirectMonitor, type LeaveOut, type ResourceMakers } from "./monitor.ts";
-import { collectObjects, type DesiredObject } from "./objects.ts";
+import { collectObjects, type DesiredObject, secretsOf } from "./objects.ts";
 import type { RecentAnswers } from "../cluster/recent-answers.ts";
 import type { Registration } from "./registration.ts";
 import { runProgram } from "./run-program.ts";
@@ -101,6 +102,7 @@ export async function evaluate(session: Session, purpose: "up" | "preview" | "do
   );
   const own = session.leaveOut === undefined ? resources : withoutOtherClusters(resources, session.leaveOut);
   const all = collectObjects(own, config.stack, session.leaveOut);
+  rememberSecrets(all.flatMap(secretsOf));
   const objects = session.develops === true ? endingAtOnce(all, images.results) : all;
   return {
     resources,

@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { mapSecrets } from "../../config/encrypted.ts";
 import type { Workspace } from "../../machine/files.ts";
+import { rememberSecrets } from "../../machine/secret-values.ts";
 import { SecretsFile } from "./secrets-file.ts";
 import type { StackOptions } from "./stack.ts";
 
@@ -60,6 +61,7 @@ export function secretReader(workspace: Workspace, project: string, options: Sta
       if (stays(encrypted)) return { secure: encrypted };
       const secret = valueOf(at);
       found.push({ path: at, value: secret });
+      if (!placeholders) rememberSecrets([secret]);
       return put(secret);
     });
   return {
