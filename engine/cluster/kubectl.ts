@@ -2,6 +2,7 @@ import { parseJson } from "../../plan/texts/index.ts";
 import { KubectlClient, KubectlError, resourceName } from "../../machine/kubectl.ts";
 import { pause, type ProcessResult } from "../../machine/process.ts";
 import { maskSecrets } from "../../machine/secret-values.ts";
+import { systemNamespace } from "../inventory/inventory.ts";
 import { describe, identityOf, keyOf, type KubeObject, mayOwn, type ObjectIdentity } from "../program/objects.ts";
 
 export {
@@ -166,6 +167,16 @@ export class Kubectl extends KubectlClient {
       if (performance.now() > ends) throw new Error(stillThere(left, timeoutSeconds));
       asked = left.map(identityOf);
     }
+  }
+
+  protected override failure(stderr: string): Error {
+    const error = super.failure(stderr);
+    if (!(error instanceof KubectlError) || !new RegExp(`is forbidden: User .*"${systemNamespace}"`).test(stderr))
+      return error;
+    return new KubectlError([
+      ...error.lines.slice(0, 1),
+      `quorum keeps the inventory and the lock of each stack in the namespace ${systemNamespace}; ask the cluster's administrator to create it, and for permission to read and write its ConfigMaps and Leases`,
+    ]);
   }
 
   /** Requests all kinds together, and again without those that the cluster does not have. Undefined if none is left. */

@@ -1,5 +1,5 @@
 import { gunzipSync, gzipSync } from "node:zlib";
-import { parseJson } from "../../plan/texts/index.ts";
+import { isMapping, parseJson } from "../../plan/texts/index.ts";
 import { ownerLabel } from "../../components/platform/managed-labels.ts";
 import type { StackHome } from "./stack-home.ts";
 import { describe, identityOf, keyOf, type KubeObject, type ObjectIdentity } from "../program/objects.ts";
@@ -104,8 +104,10 @@ export function readInventory(object: KubeObject): Inventory {
   try {
     const packed = binaryData[packedKey];
     const objects = packed === undefined ? data["objects.json"] : gunzipSync(Buffer.from(packed, "base64")).toString();
+    const entries = parseJson(objects ?? "", "the stack's inventory");
+    if (!Array.isArray(entries) || !entries.every(isEntry)) throw new Error("it is not a list of objects");
     return {
-      entries: parseJson(objects ?? "[]", "the stack's inventory") as InventoryEntry[],
+      entries,
       outputs: parseJson(data["outputs.json"] ?? "{}", "the stack's inventory"),
       owner: data["owner"],
     };
@@ -115,6 +117,15 @@ export function readInventory(object: KubeObject): Inventory {
       { cause: error },
     );
   }
+}
+
+function isEntry(value: unknown): value is InventoryEntry {
+  if (!isMapping(value)) return false;
+  const { apiVersion, kind, name, namespace = "default", wave } = value;
+  return (
+    [apiVersion, kind, name, namespace].every((text) => typeof text === "string" && text !== "") &&
+    Number.isInteger(wave)
+  );
 }
 
 export function sameInventory(a: Inventory, b: Inventory): boolean {

@@ -265,3 +265,16 @@ describe("a Lease", () => {
     expect(isFree({ metadata, spec }, now)).toBe(free);
   });
 });
+
+test.each([
+  undefined,
+  "{}",
+  "null",
+  '"a"',
+  "[null]",
+  "[{}]",
+  '[{"apiVersion": "v1", "kind": "Secret", "name": 1, "wave": 0}]',
+])("an inventory whose list was edited to %s is rejected with the fix", async (objects) => {
+  const edited = object("ConfigMap", "i", { data: { "objects.json": objects } });
+  expect(await failureOf(() => readInventory(edited))).toMatch(/cannot be read; restore it, or delete it/);
+});

@@ -149,6 +149,13 @@ echo '{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"c"}}'`;
     expect(await failureOf(() => both.kubectl.get([config]))).toMatch(/is unreachable at 10\.0\.0\.1:6443/);
   });
 
+  test("a missing permission for the inventory has the fix", async () => {
+    const said = `Error from server (Forbidden): configmaps "i" is forbidden: User "ci" cannot get resource "configmaps" in API group "" in the namespace "quorum-system"`;
+    expect(await failureOf(() => kubectl(`echo '${said}' >&2; exit 1`).kubectl.get([config]))).toMatch(
+      /User "ci" cannot get .*\nquorum keeps the inventory .*; ask the cluster's administrator/,
+    );
+  });
+
   test("lists by label, without the kinds that the cluster does not have", async () => {
     const script = `case "$*" in *Thing*) echo "error: the server doesn't have a resource type \\"Thing\\"" >&2; exit 1;; esac; echo '{"kind":"List","items":[]}'`;
     const { kubectl: client, calls } = kubectl(script);

@@ -462,7 +462,10 @@ if [ -e failed ]; then echo '${listOf(options.liveAfterFailure ?? [])}'; else ec
     { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "here", namespace: "apps" } },
     { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "new", namespace: "apps" } },
   ];
-  const inventory = object("ConfigMap", "quorum-inventory-dev", { namespace: "quorum-system" });
+  const inventory = object("ConfigMap", "quorum-inventory-dev", {
+    namespace: "quorum-system",
+    data: { "objects.json": "[]" },
+  });
   const here = object("ConfigMap", "here", { namespace: "apps", metadata: { labels: { "quorum.dev/stack": "dev" } } });
 
   test("creates the stack, sets its secrets without showing them, and stores the kubeconfig", async () => {
