@@ -1,10 +1,10 @@
-import { join } from "node:path";
 import { loadStack, workspace } from "../stack/load-stack.ts";
 import { readOptions } from "../options/options.ts";
 import { readStack } from "../stack/stack.ts";
 import { count, list } from "../../plan/texts/index.ts";
 import { stackOptions } from "./open-engine.ts";
 import { say } from "../output.ts";
+import { programFile } from "../program/entry-point.ts";
 
 /** `npm run bundle`: a stack, its images included, as one file for an air-gapped cluster. */
 export async function bundle(argv: string[]): Promise<number> {
@@ -18,7 +18,7 @@ export async function bundle(argv: string[]): Promise<number> {
   const { entries, images, secrets } = await makeBundle({
     stack: readStack(workspace, asked),
     config,
-    program: join(workspace.root, "index.ts"),
+    program: programFile(workspace),
     log: () => undefined,
   });
   say(`${count(images.length, "image")}:`);

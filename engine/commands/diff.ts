@@ -20,6 +20,7 @@ import { alertFacts, imageFacts, policyFacts, routeFacts } from "../rendered-dif
 import { readStack } from "../stack/stack.ts";
 import { inTemporaryFolder } from "../../machine/files.ts";
 import { say, sayAside } from "../output.ts";
+import { programFile } from "../program/entry-point.ts";
 
 /** Exit code of --exit-code if there is a difference; 1 means failure for every command. */
 const differs = 2;
@@ -144,7 +145,7 @@ async function settingsOf(
 async function renderHead({ stack, configFile }: Options, out: string): Promise<Rendered> {
   const { render } = await import("../program/render-program.ts");
   const config = readStack(workspace, { stack, configFile, secrets: "placeholder" });
-  await render({ config, program: join(workspace.root, "index.ts"), log: sayAside }, out);
+  await render({ config, program: programFile(workspace), log: sayAside }, out);
   return readRendered(out, "head");
 }
 

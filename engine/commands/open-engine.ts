@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { basename, join } from "node:path";
+import { basename } from "node:path";
 import type { KubectlTarget } from "../cluster/kubectl.ts";
 import { renderObjects } from "../program/render-program.ts";
 import type { Guarded } from "../pulumi/pulumi-guards.ts";
@@ -18,6 +18,7 @@ import { registryPort } from "../../local/local-registry.ts";
 import { serviceState } from "../../local/background-service.ts";
 import { readUnavailable } from "../stack/unavailable.ts";
 import type { Log } from "../output.ts";
+import { programFile } from "../program/entry-point.ts";
 
 export function announceEngine(options: Options, log: Log): EngineChoice {
   const choice = chooseEngine(options.engine);
@@ -65,7 +66,7 @@ export async function openSession(
   return {
     workspace,
     config,
-    program: join(workspace.root, "index.ts"),
+    program: programFile(workspace),
     tools: {
       kubectl: () => toolPath("kubectl"),
       docker: async () => {

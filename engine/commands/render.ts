@@ -1,10 +1,10 @@
-import { join } from "node:path";
 import type { ExpectedSecret } from "../../plan/delivery/index.ts";
 import { loadStack, workspace } from "../stack/load-stack.ts";
 import { type Options, readOptions } from "../options/options.ts";
 import { readStack } from "../stack/stack.ts";
 import { count } from "../../plan/texts/index.ts";
 import { type Log, say, sayAside } from "../output.ts";
+import { programFile } from "../program/entry-point.ts";
 
 /** `npm run render`: the stack as manifests, to review or to apply. */
 export async function render(argv: string[]): Promise<number> {
@@ -20,7 +20,7 @@ export async function render(argv: string[]): Promise<number> {
 async function review({ stack, configFile, context }: Options, out: string): Promise<void> {
   const config = readStack(workspace, { stack, configFile, context, secrets: "placeholder" });
   const { render: direct } = await import("../program/render-program.ts");
-  const unfit = await direct({ config, program: join(workspace.root, "index.ts"), log: say }, out);
+  const unfit = await direct({ config, program: programFile(workspace), log: say }, out);
   if (unfit > 0)
     sayAside(
       `warning: do not apply these manifests: ${count(unfit, "object")} with placeholders (unset:… or sha256:000…) for secrets or image digests; deploy with npm run up, or render with --for`,

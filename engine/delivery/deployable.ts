@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { dirname, join, resolve } from "node:path";
+import { dirname, resolve } from "node:path";
 import { recordOf } from "../../config/record-file.ts";
 import { offline } from "../../config/offline.ts";
 import { type Config, parseValue } from "../../config/parse.ts";
@@ -35,6 +35,7 @@ import { deliverSecret } from "./deliver-secret.ts";
 import { DeliveryImages } from "./delivery-images.ts";
 import { encryptSecret, type Encryption, isEncrypting } from "./encrypt.ts";
 import { placeholderMakers } from "../program/render-program.ts";
+import { programFile } from "../program/entry-point.ts";
 
 /** An object with its file. */
 export interface DeliveredFile {
@@ -135,7 +136,7 @@ async function runStack(options: Options, config: Config, { tool, push }: Settin
   const omitted: string[] = [];
   const leaveOut = (what: string) => void omitted.push(what);
   const { resources } = await evaluateWith(
-    { config: offline({ values, ...others }), program: join(workspace.root, "index.ts"), log, leaveOut },
+    { config: offline({ values, ...others }), program: programFile(workspace), log, leaveOut },
     { ...placeholderMakers, image: (resource) => images.make(resource) },
     true,
   );

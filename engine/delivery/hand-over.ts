@@ -1,4 +1,3 @@
-import { join } from "node:path";
 import { fieldManagers, toolTitles } from "../../plan/delivery/index.ts";
 import { takeLock } from "../../machine/lock.ts";
 import type { Kubectl } from "../cluster/kubectl.ts";
@@ -23,6 +22,7 @@ import { count } from "../../plan/texts/index.ts";
 import { type Deployable, renderDeployable } from "./deployable.ts";
 import { refuseEntries } from "./entries.ts";
 import { firstSyncLines } from "./first-sync.ts";
+import { programFile } from "../program/entry-point.ts";
 
 /** Options and callbacks of a handover. */
 export interface HandOverSettings {
@@ -92,7 +92,7 @@ export async function handBack(
     context: options.context,
     secrets: "placeholder",
   });
-  const wanted = await renderObjects({ config, program: join(workspace.root, "index.ts"), log: () => undefined });
+  const wanted = await renderObjects({ config, program: programFile(workspace), log: () => undefined });
   const { kubectl } = await openStackCluster(options);
   const present = await findPresent(options, kubectl, wanted);
   if (present.tool === undefined) return log(`stack ${stack} is not handed over: npm run up deploys it`);

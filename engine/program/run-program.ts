@@ -1,13 +1,12 @@
-import { randomUUID } from "node:crypto";
 import { runtime } from "@pulumi/pulumi";
-import { pathToFileURL } from "node:url";
 import { ranBy } from "../../config/runner.ts";
 import type { PulumiConfig } from "../stack/stack.ts";
+import { loadProgram } from "./load-program.ts";
 import type { DirectMonitor } from "./monitor.ts";
 import { hearProgram } from "./program-log.ts";
 
 export interface ProgramRun {
-  /** Path of index.ts. */
+  /** Path of the program's entry point. */
   readonly program: string;
   readonly config: PulumiConfig;
   readonly monitor: DirectMonitor;
@@ -27,10 +26,8 @@ export async function runProgram(run: ProgramRun): Promise<void> {
   runtime.setAllConfig(ranBy("direct", { ...values }), [...secretKeys]);
   const stray = strayRejections();
   const endHearing = hearProgram(run.log ?? (() => undefined));
-  // A module is evaluated once per process; the query string makes each run a separate module.
-  const module = `${pathToFileURL(run.program).href}?run=${randomUUID()}`;
   const program = async () => {
-    await runtime.runInPulumiStack(() => import(module) as Promise<Record<string, unknown>>);
+    await runtime.runInPulumiStack(() => loadProgram(run.program) as Promise<Record<string, unknown>>);
     await runtime.disconnect();
     // Node reports unhandled rejections only once nothing else is left to do in this turn.
     await new Promise((resolve) => setImmediate(resolve));

@@ -31,7 +31,7 @@ export interface Tools {
 export interface Session {
   readonly workspace: Workspace;
   readonly config: PulumiConfig;
-  /** Path of index.ts. */
+  /** Path of the program's entry point. */
   readonly program: string;
   readonly tools: Tools;
   readonly timeoutSeconds: number;

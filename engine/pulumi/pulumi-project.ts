@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { stringify } from "yaml";
 import { withRecord } from "../../config/record-file.ts";
@@ -55,7 +55,7 @@ export function preparePulumiProject(
   const state = backend === "scratch" ? join(folder, "state") : join(workspace.stateDir, "state");
   const variables = backend === "user" ? {} : ownBackendVariables(workspace, state, env);
   const project = readProjectFile(workspace);
-  const main = join(workspace.root, typeof project.main === "string" ? project.main : "index.ts");
+  const main = resolve(workspace.root, typeof project.main === "string" ? project.main : ".");
   writePrivate(join(folder, "Pulumi.yaml"), forCli({ ...project, main }));
   // A preview of a stack that does not exist yet shows no secrets, so it needs none.
   const read = backend === "scratch" ? ({ ...options, secrets: "available" } as const) : options;

@@ -1,4 +1,4 @@
-import { join } from "node:path";
+import { relative } from "node:path";
 import type { Config } from "../../config/parse.ts";
 import { checkPolicy, type PolicyReport, refusals } from "../../policy/check-policy.ts";
 import { policyFacts } from "../../policy/policy-facts.ts";
@@ -10,14 +10,19 @@ import { renderObjects } from "../program/render-program.ts";
 import { ExitError } from "../../machine/errors.ts";
 import { workspace } from "./load-stack.ts";
 import { readStack, type StackOptions } from "./stack.ts";
+import { programFile } from "../program/entry-point.ts";
 
 /** Exit code if a stack violates a mandatory rule: distinct from that of a failed command. */
 export const policyExitCode = 3;
 /** More lines of advice would drown out the command's own output. */
 const shownAdvice = 5;
 
-/** Evaluates the policies for a program's objects. */
+/** Evaluates the policies for a program's objects. @throws if there are none, which is no reason to pass */
 export function judge(config: Config, stack: string, objects: readonly DesiredObject[]): PolicyReport {
+  if (objects.length === 0)
+    throw new Error(
+      `${relative(workspace.root, programFile(workspace))} creates no Kubernetes object, so the policy of stack ${stack} has checked nothing; set main in Pulumi.yaml to the stack's program, which must create its resources when it is imported, or in its default export`,
+    );
   const resources = objects.map(({ object, protect, retain, urn }): PolicyResource => ({
     object,
     kept: protect || retain,
@@ -41,7 +46,7 @@ export async function judgeRender(
   tell = log,
 ): Promise<PolicyReport> {
   const values = readStack(workspace, { ...options, secrets: "placeholder" });
-  const objects = await renderObjects({ config: values, program: join(workspace.root, "index.ts"), log }, tell);
+  const objects = await renderObjects({ config: values, program: programFile(workspace), log }, tell);
   return judge(config, options.stack, objects);
 }
 
