@@ -60,7 +60,12 @@ function findPulumi(surroundings: EngineSurroundings): string | undefined {
 }
 
 function versionsFolder({ env }: EngineSurroundings): string {
-  return join(env["PULUMI_HOME"] ?? join(env["HOME"] ?? homedir(), ".pulumi"), "versions");
+  return join(pulumiHome(env), "versions");
+}
+
+export function pulumiHome(env: EngineSurroundings["env"]): string {
+  const { PULUMI_HOME: own = "", HOME: home = homedir() } = env;
+  return own === "" ? join(home, ".pulumi") : own;
 }
 
 function newestFirst(a: string, b: string): number {

@@ -6,14 +6,22 @@ import { isMapping, list, mapOf, parseYaml } from "../../plan/texts/index.ts";
 
 const indexFiles = ["index.js", "index.mjs", "index.ts", "index.mts"];
 
+/** The content of Pulumi.yaml. */
+export function readProjectFile({ root }: Workspace): {
+  readonly main?: unknown;
+  readonly backend?: { readonly url?: string };
+} {
+  return mapOf(parseYaml(readTextFile(join(root, "Pulumi.yaml")), "Pulumi.yaml"));
+}
+
 /**
  * The file that Pulumi's Node.js runtime runs: `main` of Pulumi.yaml; for a directory, the entry point of its package, or its index file.
  *
  * @throws if there is none
  */
-export function programFile({ root }: Workspace): string {
-  const { main = "." } = mapOf(parseYaml(readTextFile(join(root, "Pulumi.yaml")), "Pulumi.yaml"));
-  const path = typeof main === "string" ? resolve(root, main) : undefined;
+export function programFile(workspace: Workspace): string {
+  const { main = "." } = readProjectFile(workspace);
+  const path = typeof main === "string" ? resolve(workspace.root, main) : undefined;
   const file = path === undefined ? undefined : isDirectory(path) ? fileIn(packageEntry(path) ?? path) : fileIn(path);
   if (file !== undefined) return realpathSync(file);
   throw new Error(

@@ -11,7 +11,7 @@ import { isOurs, plainHome, type StackHome } from "../inventory/stack-home.ts";
 import { withoutTag } from "../images/image.ts";
 import { inventoryIdentity, readInventory } from "../inventory/inventory.ts";
 import { type KubectlTarget, type Kubectl, LiveObjects } from "../cluster/kubectl.ts";
-import { servingKinds } from "../cluster/live-fields.ts";
+import { annotationsOf, servingKinds } from "../cluster/live-fields.ts";
 import { goesBack, type GoodState, readGoodStates } from "../cluster/last-good.ts";
 import { type DesiredObject, identityOf, type KubeObject, pulumiId } from "../program/objects.ts";
 import type { Registration } from "../program/registration.ts";
@@ -126,7 +126,10 @@ async function upWith(
   // The provider ignores minReadySeconds, and considers a Deployment ready if its replicas changed together with its template.
   const hasChanged = ({ metadata }: KubeObject) => generations.get(metadata["uid"]) !== metadata["generation"];
   const isChecked = (workload: KubeObject) =>
-    goesBack(workload) || (up.code === 0 && (targets.length === 0 || hasChanged(workload)));
+    goesBack(workload) ||
+    (up.code === 0 &&
+      annotationsOf(workload)["pulumi.com/skipAwait"] !== "true" &&
+      (targets.length === 0 || hasChanged(workload)));
   const cluster = access ?? known;
   const spoilt = cluster === undefined ? "" : await checkWorkloads(cluster, isChecked, good, settings);
   expectSuccess("up", up, spoilt);

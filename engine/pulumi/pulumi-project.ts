@@ -1,7 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { pathToFileURL } from "node:url";
 import { stringify } from "yaml";
 import { withRecord } from "../../config/record-file.ts";
 import { withEncrypted } from "../../config/encrypted.ts";
@@ -9,7 +8,8 @@ import { ranBy } from "../../config/runner.ts";
 import { parseJson, parseYaml } from "../../plan/texts/index.ts";
 import { type Workspace, writePrivate } from "../../machine/files.ts";
 import { processLives } from "../../machine/lock.ts";
-import { lastLines, runProcess } from "../../machine/process.ts";
+import { readProjectFile } from "../program/entry-point.ts";
+import { type Environment, fileBackendUrl } from "./backend.ts";
 import {
   clusterRecord,
   readCliStack,
@@ -17,8 +17,6 @@ import {
   type StackOptions,
   type StackSecret,
 } from "../stack/stack.ts";
-
-type Environment = Readonly<Record<string, string | undefined>>;
 
 /** Where a stack's state is stored: in the user's own backend, in quorum's files, or in files that are deleted after a preview. */
 export type Backend = "user" | "own" | "scratch";
@@ -70,46 +68,13 @@ export function preparePulumiProject(
   return { folder, env: variables, secrets };
 }
 
-const readProjectFile = ({ root }: Workspace) =>
-  parseYaml(readFileSync(join(root, "Pulumi.yaml"), "utf8"), "Pulumi.yaml") as {
-    main?: unknown;
-    backend?: { url?: string };
-  };
-
 /** The CLI parses some unquoted strings as dates or numbers, unlike newer YAML parsers. */
 const forCli = (document: object) => stringify(document, { compat: "yaml-1.1" });
-
-/** The CLI's message without a login. */
-const loggedOut = /requires logging in|PULUMI_ACCESS_TOKEN must be set/;
-
-/**
- * Whether the user has selected a backend: by the environment, in Pulumi.yaml, or by `pulumi login`, which only the CLI knows.
- *
- * @param program path of the CLI
- * @throws if the CLI does not tell: state in quorum's own files would be lost to all other users
- */
-export async function findBackend(
-  program: string,
-  workspace: Workspace,
-  env: Environment = process.env,
-): Promise<"user" | "own"> {
-  if (env["PULUMI_BACKEND_URL"] !== undefined || env["PULUMI_ACCESS_TOKEN"] !== undefined) return "user";
-  if (readProjectFile(workspace).backend?.url !== undefined) return "user";
-  const { code, stdout, stderr } = await runProcess(program, ["whoami", "--non-interactive"], {
-    cwd: workspace.root,
-    env,
-  });
-  if (code === 0) return "user";
-  if (loggedOut.test(stderr + stdout)) return "own";
-  throw new Error(
-    `pulumi whoami fails (${lastLines(stderr, 1).join("")}), so the location of the stack's state is unknown; fix that, or run pulumi logout to store it in local files`,
-  );
-}
 
 function ownBackendVariables(workspace: Workspace, state: string, env: Environment): Record<string, string> {
   mkdirSync(state, { recursive: true, mode: 0o700 });
   removeDeadLocks(join(state, ".pulumi", "locks"));
-  const variables = { PULUMI_BACKEND_URL: pathToFileURL(state).href };
+  const variables = { PULUMI_BACKEND_URL: fileBackendUrl(state) };
   if (env["PULUMI_CONFIG_PASSPHRASE"] !== undefined || env["PULUMI_CONFIG_PASSPHRASE_FILE"] !== undefined)
     return variables;
   const file = join(workspace.stateDir, "passphrase");

@@ -7,7 +7,8 @@ import type { Guarded } from "./pulumi-guards.ts";
 import type { Session } from "../program/session.ts";
 import type { Workspace } from "../../machine/files.ts";
 import { lastLines, type ProcessOptions, type ProcessResult, runProcess } from "../../machine/process.ts";
-import { type Backend, findBackend, preparePulumiProject, type PulumiProject } from "./pulumi-project.ts";
+import { findBackend } from "./backend.ts";
+import { type Backend, preparePulumiProject, type PulumiProject } from "./pulumi-project.ts";
 import type { PulumiConfig, StackOptions } from "../stack/stack.ts";
 
 export interface PulumiSettings {
@@ -91,7 +92,7 @@ function openProject(
 /** The backend with the stack's state. A preview does not create a missing stack in its backend. */
 async function backendFor(settings: PulumiSettings): Promise<Backend> {
   const { program, workspace, stack, fullName: name = stack.stack, looksOnly, log } = settings;
-  const backend = await findBackend(program, workspace);
+  const backend = findBackend(workspace);
   if (backend === "own" || looksOnly !== true) return backend;
   const asked = ["stack", "--show-name", "--stack", name, "--non-interactive"];
   const found = await runProcess(program, asked, { cwd: workspace.root });

@@ -2,6 +2,7 @@ import { spawnSync } from "node:child_process";
 import { basename } from "node:path";
 import { mapTexts, parseJson, parseYaml } from "../../plan/texts/index.ts";
 import { chooseEngine } from "../options/choose-engine.ts";
+import { findBackend } from "../pulumi/backend.ts";
 import type { Workspace } from "../../machine/files.ts";
 import { lastLines } from "../../machine/process.ts";
 import type { StackOptions } from "./stack.ts";
@@ -38,6 +39,10 @@ export function openEnvironments(workspace: Workspace, file: string, options: St
   if (pulumi === undefined)
     throw new Error(
       `${basename(file)}: environment (Pulumi ESC) needs the Pulumi CLI; install it (pulumi.com/docs/install), or put the values under config`,
+    );
+  if (findBackend(workspace) === "own")
+    throw new Error(
+      `${basename(file)}: environment (Pulumi ESC) needs a login; run pulumi login, or put the values under config`,
     );
   const plain = (options.secrets ?? "required") === "required";
   const key = JSON.stringify([pulumi, file, text, plain]);

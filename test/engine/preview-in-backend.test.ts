@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { expect, test } from "vitest";
 import { openPulumi } from "../../engine/pulumi/pulumi-cli.ts";
-import { fakeProgram, temporaryWorkspace } from "./programs.ts";
+import { fakeProgram, loginTo, temporaryWorkspace } from "./programs.ts";
 
 /** A user is logged in; `stacks` are the stacks in that backend. */
 async function openOn(stacks: string, looksOnly: boolean, { fullName = "dev", token = "none" } = {}) {
@@ -11,6 +11,7 @@ async function openOn(stacks: string, looksOnly: boolean, { fullName = "dev", to
     "Pulumi.yaml": "name: quorum\nruntime: nodejs\n",
     "Pulumi.dev.yaml": `config: { quorum:images: { registry: r }, quorum:token: ${token} }\n`,
   });
+  loginTo("https://api.pulumi.com");
   const calls = join(workspace.stateDir, "calls");
   const program = fakeProgram(
     "pulumi",
@@ -35,7 +36,6 @@ test("a preview creates no stack in the user's backend: it uses a temporary loca
   expect(existsSync(folder)).toBe(true);
   await cli.preview(false);
   expect(calls()).toEqual([
-    "|whoami --non-interactive",
     "|stack --show-name --stack dev --non-interactive",
     `${here}|stack init dev --no-select --non-interactive`,
     // A preview does not show it, so it is not required yet.
@@ -49,10 +49,10 @@ test("a preview creates no stack in the user's backend: it uses a temporary loca
 test("a stack that exists in the backend is previewed there, by its full name", async () => {
   const { cli, calls } = await openOn("acme/shop/dev", true, { fullName: "acme/shop/dev" });
   await cli.preview(true);
-  expect(calls().slice(2)).toEqual(["|preview --json --stack acme/shop/dev --non-interactive"]);
+  expect(calls().slice(1)).toEqual(["|preview --json --stack acme/shop/dev --non-interactive"]);
 });
 
 test("up creates the stack in the backend", async () => {
   const { calls } = await openOn("other", false, { fullName: "acme/shop/dev" });
-  expect(calls().slice(1)).toEqual(["|stack init acme/shop/dev --no-select --non-interactive"]);
+  expect(calls()).toEqual(["|stack init acme/shop/dev --no-select --non-interactive"]);
 });

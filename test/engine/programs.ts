@@ -1,7 +1,7 @@
 import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
-import { onTestFinished } from "vitest";
+import { onTestFinished, vi } from "vitest";
 import type { Workspace } from "../../machine/files.ts";
 
 /** A directory that is removed after the test. */
@@ -34,6 +34,14 @@ export function fakeProgram(name: string, script: string): string {
     process.env["PATH"] = before;
   });
   return path;
+}
+
+/** Replaces this machine's login of the Pulumi CLI until the test ends. */
+export function loginTo(backend: string | undefined): void {
+  const folder = temporaryFolder();
+  writeFileSync(join(folder, "credentials.json"), JSON.stringify({ current: backend }));
+  vi.stubEnv("PULUMI_CREDENTIALS_PATH", folder);
+  onTestFinished(() => void vi.unstubAllEnvs());
 }
 
 /** The error that something throws, as the command line would print it. */

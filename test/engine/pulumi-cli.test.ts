@@ -11,12 +11,13 @@ import type { PushedImage } from "../../engine/images/image.ts";
 import { type DataLoss, lossLines } from "../../engine/inventory/data-loss.ts";
 import { makeImportFile, withProgramInputs } from "../../engine/pulumi/import-file.ts";
 import { openPulumi } from "../../engine/pulumi/pulumi-cli.ts";
-import { findBackend, preparePulumiProject } from "../../engine/pulumi/pulumi-project.ts";
+import { fileBackendUrl, findBackend } from "../../engine/pulumi/backend.ts";
+import { preparePulumiProject } from "../../engine/pulumi/pulumi-project.ts";
 import { readPulumiState, withSshKey, withUndoneSteps } from "../../engine/pulumi/pulumi-state.ts";
 import { type Registration, unknown } from "../../engine/program/registration.ts";
 import { readTarget } from "../../engine/options/target-option.ts";
 import { kubernetes, object, registration } from "./objects.ts";
-import { failureOf, fakeProgram, temporaryWorkspace } from "./programs.ts";
+import { failureOf, fakeProgram, loginTo, temporaryWorkspace } from "./programs.ts";
 
 const files = {
   "Pulumi.yaml": "name: quorum\nruntime:\n  name: nodejs\n  options: {typescript: false}\nmain: index.ts\n",
@@ -154,25 +155,34 @@ describe("where the Pulumi CLI runs", () => {
 });
 
 describe("where the state is stored", () => {
-  const ask = (whoami: string, env: Record<string, string> = {}, projectFile = files["Pulumi.yaml"]) => {
-    const program = fakeProgram("pulumi", `[ "$*" = "whoami --non-interactive" ] || exit 9\n${whoami}`);
-    return findBackend(program, temporaryWorkspace({ ...files, "Pulumi.yaml": projectFile }), env);
+  const ask = (more: Record<string, string>, env: Record<string, string> = {}) => {
+    const workspace = temporaryWorkspace({ ...files, ...more });
+    const paths = Object.entries(env).map(([name, value]) => [name, value.replace("~", workspace.root)] as const);
+    return findBackend(workspace, { HOME: workspace.root, ...Object.fromEntries(paths) });
   };
-  const nobody = "echo 'error: this command requires logging in' >&2; exit 3";
+  const login = '{"current": "https://api.pulumi.com"}';
 
   test.each<[string, "user" | "own", Parameters<typeof ask>]>([
-    ["the environment names a backend", "user", [nobody, { PULUMI_BACKEND_URL: "s3://b" }]],
-    ["there is an access token", "user", [nobody, { PULUMI_ACCESS_TOKEN: "t" }]],
-    ["the project names a backend", "user", [nobody, {}, `${files["Pulumi.yaml"]}backend: {url: "s3://b"}\n`]],
-    ["a user is logged in, however the CLI stores that", "user", ["echo me"]],
-    ["no one is logged in", "own", [nobody]],
-  ])("when %s", async (_title, backend, asked) => expect(await ask(...asked)).toBe(backend));
+    ["the environment names a backend", "user", [{}, { PULUMI_BACKEND_URL: "s3://b" }]],
+    ["there is an access token", "user", [{}, { PULUMI_ACCESS_TOKEN: "t" }]],
+    ["the project names a backend", "user", [{ "Pulumi.yaml": 'name: quorum\nbackend: {url: "s3://b"}\n' }]],
+    ["a user is logged in", "user", [{ ".pulumi/credentials.json": login }]],
+    ["that login is in PULUMI_HOME", "user", [{ "p/credentials.json": login }, { PULUMI_HOME: "~/p" }]],
+    ["it is in its own directory", "user", [{ "c/credentials.json": login }, { PULUMI_CREDENTIALS_PATH: "~/c" }]],
+    ["no one is logged in", "own", [{}, { AI_AGENT: "1" }]],
+    ["the user has logged out", "own", [{ ".pulumi/credentials.json": '{"accounts": {}}' }]],
+    ["CI passes empty variables", "own", [{}, { PULUMI_ACCESS_TOKEN: "", PULUMI_BACKEND_URL: "" }]],
+  ])("when %s", (_title, backend, asked) => expect(ask(...asked)).toBe(backend));
 
-  test("is undecided if the CLI fails, since a local state would be invisible to others", async () => {
-    const message = await failureOf(() => ask("echo 'error: dial tcp: i/o timeout' >&2; exit 1"));
-    expect(message).toMatch(
-      /^pulumi whoami fails \(error: dial tcp: i\/o timeout\), so the location of the stack's state is unknown/,
+  test("is undecided if the login is unreadable, since a local state would be invisible to others", () => {
+    expect(() => ask({ ".pulumi/credentials.json": "{" })).toThrow(
+      /credentials\.json cannot be read, so the location of the stack's state is unknown; run pulumi login/,
     );
+  });
+
+  test("is a URL that the CLI understands on Windows too", () => {
+    expect(fileBackendUrl("C:\\shop\\.quorum\\state", true)).toBe("file://C:/shop/.quorum/state");
+    expect(fileBackendUrl("/shop/state", false)).toBe("file:///shop/state");
   });
 });
 
@@ -395,13 +405,13 @@ describe("up with the Pulumi CLI", () => {
     pushFails?: boolean;
   }) {
     const workspace = temporaryWorkspace({ ...files, "Pulumi.dev.yaml": "config:\n  quorum:token: {secure: x}\n" });
+    loginTo(undefined);
     options.exports.forEach((text, index) => writeFileSync(join(workspace.stateDir, `export-${index}`), text));
     const pulumi = fakeProgram(
       "pulumi",
       `cd ${workspace.stateDir}
 # Questions that change nothing are not noted.
 case "$1 $2" in
-  "whoami --non-interactive") echo "error: this command requires logging in" >&2; exit 3;;
   "config --json") echo '{}'; exit;;
 esac
 echo "$*|$PULUMI_K8S_UPSERT_EXISTING_OBJECTS" >>calls
@@ -421,7 +431,8 @@ esac`,
       `cd ${workspace.stateDir}
 echo "$*" >>kubectl
 ${options.kubeconfigWorks === false ? 'grep -q "^up " calls || { echo "error: You must be logged in to the server (Unauthorized)" >&2; exit 1; }' : ""}
-case "$*" in *" replace "*) cat >replaced; rm failed;; *" events "*) echo '{"items": []}'; exit;; *) cat >/dev/null;; esac
+case "$*" in *" replace "*) cat >replaced; rm failed;; *" events "*) echo '{"items": []}'; exit;; *) input=$(cat);; esac
+if [[ "$input" == *quorum-inventory* && "$input" != *apps* ]]; then echo '${listOf(options.live.filter((one) => one === inventory))}'; exit; fi
 if [ -e failed ]; then echo '${listOf(options.liveAfterFailure ?? [])}'; else echo '${listOf(options.live)}'; fi`,
     );
     const lines: string[] = [];

@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { readStack } from "../../engine/stack/stack.ts";
-import { failureOf, fakeProgram, temporaryWorkspace } from "./programs.ts";
+import { failureOf, fakeProgram, loginTo, temporaryWorkspace } from "./programs.ts";
 
 const file =
   "environment: [acme/base]\nconfig:\n  quorum:services: { web: { port: 1, secrets: { env: { T: { secure: v1:x } } } } }\n";
@@ -19,6 +19,7 @@ const plain = {
  */
 function withPulumi(name = "quorum") {
   const workspace = temporaryWorkspace({ "Pulumi.yaml": `name: ${name}\nruntime: nodejs\n`, "Pulumi.dev.yaml": file });
+  loginTo("https://api.pulumi.com");
   const calls = join(workspace.stateDir, "calls");
   const elided = { ...plain, "quorum:services": { secret: true } };
   const key = name === "quorum" ? "services" : "quorum:services";
@@ -69,8 +70,18 @@ test.each(["quorum", "shop"])("a render of project %s reads none of their secret
 
 test("the CLI's error about an environment that cannot be opened is reported", async () => {
   const workspace = temporaryWorkspace({ "Pulumi.yaml": "name: quorum\nruntime: nodejs\n", "Pulumi.dev.yaml": file });
+  loginTo("https://api.pulumi.com");
   fakeProgram("pulumi", "echo \"error: [404] environment 'acme/base' not found\" >&2; exit 1");
   expect(await failureOf(() => readStack(workspace, { stack: "dev", env: {} }))).toBe(
     "Pulumi.dev.yaml: the values of its environment are unavailable (error: [404] environment 'acme/base' not found); pulumi config --stack dev must work",
   );
+});
+
+test("the CLI is not run without a login, as it could create a temporary account", async () => {
+  const { workspace, calls } = withPulumi();
+  loginTo(undefined);
+  expect(await failureOf(() => readStack(workspace, { stack: "dev", env: {} }))).toMatch(
+    /needs a login; run pulumi login/,
+  );
+  expect(calls()).toEqual([]);
 });
