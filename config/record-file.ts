@@ -11,14 +11,16 @@ import { readTextFile } from "./text-file.ts";
 
 /** The recorded properties of a cluster, and the programs in it that expose metrics. */
 export interface RecordedCluster extends ClusterRecord {
-  readonly format: typeof recordFormat;
+  readonly format: 1 | typeof recordFormat;
+  /** UID of the namespace kube-system. */
+  readonly id?: string | undefined;
   readonly scrape: readonly OwnTarget[];
   /** Prometheus and Grafana that the cluster already has. */
   readonly monitoring?: ExistingMonitoring | undefined;
 }
 
-/** Format of the files that are written. */
-export const recordFormat = 1;
+/** Format of the files that are written. Format 1 has no `id`. */
+export const recordFormat = 2;
 
 /** The record of a stack's cluster, which is next to the stack file. */
 export function recordFile(stackFile: string, stack: string): string {

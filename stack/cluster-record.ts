@@ -4,17 +4,11 @@ import * as pulumi from "@pulumi/pulumi";
 import { change } from "../components/platform/managed-labels.ts";
 import { differencesOf, type Metadata } from "../plan/cluster/index.ts";
 import { loadConfig, overwriteConfig, type StackConfig } from "../config.ts";
-import {
-  fileOfRecord,
-  type RecordedCluster,
-  recordFile,
-  recordFormat,
-  recordText,
-  withRecord,
-} from "../config/record-file.ts";
+import { fileOfRecord, type RecordedCluster, recordFile, recordText, withRecord } from "../config/record-file.ts";
 import { runnerOf } from "../config/runner.ts";
 import { isCi } from "../machine/machine-facts.ts";
 import { root } from "../machine/paths.ts";
+import { refuseOtherCluster } from "./cluster-identity.ts";
 import { readPath, withCluster } from "./cluster-reads.ts";
 import type { StackContext } from "./context.ts";
 import { readCluster } from "./read-cluster.ts";
@@ -30,14 +24,21 @@ const inspect = (stack: string) => `npm run inspect -- --stack ${stack}`;
  * Loads the configuration with the record of the cluster. A stack that has no objects yet gets one from the cluster; `up` writes it next
  * to the stack file, unless in CI, where it would not be committed.
  *
- * @throws if a running stack was planned by a record that is missing
+ * @throws if a running stack was planned by a record that is missing, or if the record is of another cluster
  */
 export async function loadWithRecord(stack: string): Promise<StackConfig> {
   const given = pulumi.runtime.allConfig();
   if (runnerOf(given) === undefined)
     overwriteConfig(withRecord(given, recordFile(join(root, `Pulumi.${stack}.yaml`), stack)));
   const config = loadConfig();
-  if (config.offline || config.cluster !== undefined || config.controlPlane.mode !== "existing") return config;
+  if (config.offline || config.controlPlane.mode !== "existing") return config;
+  if (config.cluster !== undefined) {
+    const { context, kubeconfig } = config.controlPlane;
+    const read: ReadApiPath = (at) => withCluster({ context, kubeconfig }, (kubectl) => readPath(kubectl, at));
+    // quorum's commands have already warned.
+    await refuseOtherCluster(read, config, stack, runnerOf(given) === undefined ? logWarning : () => undefined);
+    return config;
+  }
   const file = fileOfRecord(pulumi.runtime.allConfig());
   const record = await recordOfNewStack(stack, config);
   if (record === undefined || file === undefined) return config;
@@ -82,7 +83,7 @@ const logWarning = (text: string) => void pulumi.log.warn(text);
 export function markRecorded(): pulumi.ResourceTransformation {
   const annotate = (metadata: Metadata) => ({
     ...metadata,
-    annotations: { ...metadata.annotations, [recordedBy]: String(recordFormat) },
+    annotations: { ...metadata.annotations, [recordedBy]: "1" },
   });
   return ({ type, props, opts }) => {
     if (type !== "kubernetes:networking.k8s.io/v1:NetworkPolicy") return undefined;

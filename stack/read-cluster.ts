@@ -26,6 +26,7 @@ import type { InjectionWebhook } from "../plan/mesh/index.ts";
 import { countOf, signsItself } from "../plan/monitoring/scrape/index.ts";
 import { type RecordedCluster, recordFormat } from "../config/record-file.ts";
 import { knownApis } from "../plan/choices/index.ts";
+import { readClusterId } from "./cluster-identity.ts";
 import { findMonitoring } from "./existing-monitoring.ts";
 import { findIstio } from "./read-istio.ts";
 import {
@@ -55,6 +56,8 @@ interface ReadOptions {
 }
 
 const admission = "/apis/admissionregistration.k8s.io/v1";
+/** Each developer has their own such cluster for the same stack, and often creates it again. */
+const personalPlatforms = ["docker-desktop", "k3d", "kind", "minikube"];
 const listedNodes = 50;
 /** Maximum number of node pools whose kubelet is queried: one per pool, as they share their configuration. */
 const mostPools = 10;
@@ -104,6 +107,10 @@ export async function readCluster(
     classesOf(await items<LiveClass>("/apis/storage.k8s.io/v1/storageclasses"), "storageclass"),
   );
   const finders: { readonly [Key in Fact]: () => Promise<RecordedCluster[Key]> } = {
+    id: async () =>
+      personalPlatforms.includes((await platform().catch(() => last?.platform)) ?? "")
+        ? undefined
+        : readClusterId(read),
     kubernetes: async () => minorVersion(await lists.version()),
     platform,
     nodes: async () => sizeOf(await lists.nodes()),

@@ -108,6 +108,18 @@ it("is required once the stack was planned with it", async () => {
   await expect(run(true)).rejects.toThrow(/cluster\.dev\.yaml is missing, but the stack was planned by it; restore it/);
 });
 
+it("has the cluster's identity, and Pulumi's own commands stop in another cluster", async () => {
+  vi.spyOn(console, "log").mockReturnValue();
+  const withId = (uid: string) => ({ "/api/v1/namespaces/kube-system": { metadata: { uid } }, ...answers });
+  cluster.answers = withId("first");
+  await run(false);
+  const recorded = readRecord(file);
+  expect(recorded).toMatchObject({ format: 2, id: "first" });
+  await run(true, recorded);
+  cluster.answers = withId("second");
+  await expect(run(true, recorded)).rejects.toThrow(/has id first, but the cluster of context "none" has second/);
+});
+
 it("reports each invalid key of an edited file", () => {
   writeFileSync(file, "format: 1\npolicyEnforcer: flannel\nnode: 3\n");
   expect(() => readRecord(file)).toThrow(

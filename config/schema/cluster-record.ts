@@ -25,7 +25,12 @@ const istiod = mapping({
 
 /** The content of `cluster.<stack>.yaml`: the properties of an existing cluster that a stack's plan depends on. */
 export const clusterRecordSchema = mapping({
-  format: z.literal(1, { error: "1; use a newer release of quorum, or write the file again with npm run inspect" }),
+  format: z.literal([1, 2], {
+    error: "1 or 2; use a newer release of quorum, or write the file again with npm run inspect",
+  }),
+  id: text("the UID of the namespace kube-system", "5f0c7a52-3c1e-4b9d-9a41-6d2e8f1b7c30", /^\S+$/)
+    .optional()
+    .describe("Identity of the cluster; commands stop if their context is of another one. Since format 2."),
   kubernetes: text("a Kubernetes version without the patch release", "1.36", /^\d+\.\d+$/)
     .optional()
     .describe("Kubernetes version of the API server."),

@@ -1,6 +1,9 @@
 import { fromHome } from "../../config/home-path.ts";
 import type { Config } from "../../config/parse.ts";
 import { toolPath } from "../../local/tools.ts";
+import { expectedClusterId, refuseOtherCluster } from "../../stack/cluster-identity.ts";
+import { readPath } from "../../stack/cluster-reads.ts";
+import { sayAside } from "../output.ts";
 import { stackOptions } from "../commands/open-engine.ts";
 import { kubeCache, kubeconfigFile } from "./cluster-access.ts";
 import { type KubectlTarget, Kubectl } from "./kubectl.ts";
@@ -13,12 +16,23 @@ export async function openStackCluster(options: Options): Promise<{ config: Conf
   return { config, kubectl: await kubectlFor(config, options.stack) };
 }
 
+/** Clusters whose identity this command has checked. */
+const checked = new Set<string>();
+
+/** @throws if the context is of another cluster than the stack's record */
 export async function kubectlFor(config: Config, stack: string): Promise<Kubectl> {
-  return new Kubectl({
-    path: await toolPath("kubectl"),
-    access: accessOf(config, stack),
-    cacheDir: kubeCache(workspace),
-  });
+  const access = accessOf(config, stack);
+  const kubectl = new Kubectl({ path: await toolPath("kubectl"), access, cacheDir: kubeCache(workspace) });
+  const key = JSON.stringify([access, expectedClusterId(config)]);
+  if (!checked.has(key))
+    await refuseOtherCluster(
+      (at) => readPath(kubectl, at),
+      config,
+      stack,
+      (line) => sayAside(`warning: ${line}`),
+    );
+  checked.add(key);
+  return kubectl;
 }
 
 /** kubectl's connection settings for a stack's cluster. */

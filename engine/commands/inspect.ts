@@ -1,9 +1,9 @@
-import { existsSync } from "node:fs";
 import { basename } from "node:path";
 import { list } from "../../plan/texts/index.ts";
 import { differencesOf } from "../../plan/cluster/index.ts";
 import { readRecord, recordText } from "../../config/record-file.ts";
 import { writeWhole } from "../../machine/files.ts";
+import { readClusterId } from "../../stack/cluster-identity.ts";
 import { readPath, withCluster } from "../../stack/cluster-reads.ts";
 import { readCluster, type UnreadFact } from "../../stack/read-cluster.ts";
 import { monitoredNamespaces, type ReadApiPath } from "../../stack/scrape-targets.ts";
@@ -40,25 +40,31 @@ export async function inspectStack(options: Options, log: Log): Promise<void> {
   const asked = { stack, configFile, context };
   const config = loadStack(stack, { ...asked, withoutRecord: true });
   const file = clusterRecord(workspace, asked);
-  const last = readRecord(file);
-  const { record, unread } = await withCluster(accessOf(config, stack), async (kubectl) => {
+  const before = readRecord(file);
+  const { record, unread, last } = await withCluster(accessOf(config, stack), async (kubectl) => {
     const read: ReadApiPath = (at) => readPath(kubectl, at);
     await read("/version");
-    return readCluster(read, stack, monitoredNamespaces(config), { owner: config.owner, last, warn: log });
+    const id = await readClusterId(read).catch(() => before?.id);
+    const last = (before?.id ?? id) === id ? before : undefined;
+    return {
+      last,
+      ...(await readCluster(read, stack, monitoredNamespaces(config), { owner: config.owner, last, warn: log })),
+    };
   });
   const name = basename(file);
+  if (last !== before)
+    log(
+      `warning: this is another cluster than the recorded one, and up now deploys to it; if that is a mistake, restore ${name} from Git`,
+    );
   for (const line of unreadLines(unread, last !== undefined)) log(line);
-  const changes = last === undefined ? [] : differencesOf(last, record);
+  const changes = before === undefined ? [] : differencesOf(before, record);
   for (const { key, recorded, live } of changes) log(`${key}: ${recorded} → ${live}`);
-  const isNew = !existsSync(file);
-  writeWhole(file, recordText(record, stack));
-  log(
-    isNew
-      ? `${name} is written: what the plan depends on in this cluster; commit it`
-      : changes.length === 0
-        ? `${name} is up to date`
-        : `${name} is updated; npm run preview -- --stack ${stack} shows what changes`,
-  );
+  const text = recordText(record, stack);
+  writeWhole(file, text);
+  if (before === undefined) log(`${name} is written: what the plan depends on in this cluster; commit it`);
+  else if (text !== recordText(before, stack))
+    log(`${name} is updated; npm run preview -- --stack ${stack} shows what changes`);
+  else log(unread.length === 0 ? `${name} is up to date` : `${name} is unchanged, as far as the cluster could be read`);
 }
 
 function unreadLines(unread: readonly UnreadFact[], hasLast: boolean): string[] {

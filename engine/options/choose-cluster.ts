@@ -9,6 +9,8 @@ import {
   surelyMeant,
   toolCluster,
 } from "../../local/tool-clusters.ts";
+import { expectedClusterId } from "../../stack/cluster-identity.ts";
+import { kubectlFor } from "../cluster/stack-cluster.ts";
 import type { Log } from "../output.ts";
 import { ask, canAsk } from "./ask.ts";
 import { loadStack } from "../stack/load-stack.ts";
@@ -17,6 +19,8 @@ import type { Options } from "./options.ts";
 /**
  * Adds the target cluster to a command's options: if this machine cannot run local hosts, a stack for local hosts is deployed to the
  * cluster of a local tool such as kind, which loads images without a registry.
+ *
+ * @throws if it is another cluster than the stack's record has
  */
 export async function withCluster(options: Options, log: Log): Promise<Options> {
   const { controlPlane } = loadStack(options.stack, options);
@@ -28,6 +32,8 @@ export async function withCluster(options: Options, log: Log): Promise<Options> 
   // The command itself reports missing options.
   if (context === undefined) return options;
   const placed = own === undefined ? { ...options, context } : options;
+  const config = loadStack(options.stack, placed);
+  if (expectedClusterId(config) !== undefined) await kubectlFor(config, options.stack);
   const cluster = toolCluster(context, view);
   if (cluster === undefined) return placed;
   const { images } = loadStack(options.stack, { ...placed, loadsInto: cluster });

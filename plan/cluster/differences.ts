@@ -18,6 +18,7 @@ export function differencesOf(recorded: ClusterRecord, live: ClusterRecord): Rec
   const keys = [...new Set([...Object.keys(before ?? {}), ...Object.keys(now ?? {})])];
   return keys.flatMap((key) => {
     const [old, current] = [before?.[key], now?.[key]];
+    if (key === "format" || key === "id") return [];
     if (key === "boundClaims") return lostClaims(recorded, live);
     const isSame = sizes.includes(key) ? Number(current ?? 0) <= Number(old ?? 0) : same(old, current);
     return isSame ? [] : [{ key, recorded: shown(old), live: shown(current) }];

@@ -2,7 +2,7 @@ import type { clusterRecordSchema } from "../../config/schema/cluster-record.ts"
 import type { ValueOf } from "../../config/schema/slice.ts";
 
 /** Facts about an existing cluster that a stack's plan depends on: the content of `cluster.<stack>.yaml`. */
-export type ClusterRecord = Omit<ValueOf<typeof clusterRecordSchema>, "format" | "monitoring" | "scrape">;
+export type ClusterRecord = Omit<ValueOf<typeof clusterRecordSchema>, "format" | "id" | "monitoring" | "scrape">;
 
 /** StorageClasses or IngressClasses. */
 export type Classes = NonNullable<ClusterRecord["storageClasses"]>;

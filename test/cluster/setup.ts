@@ -1,4 +1,4 @@
-import { existsSync, writeFileSync } from "node:fs";
+import { existsSync, globSync, readFileSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { loadStack } from "../../engine/stack/load-stack.ts";
 import { chooseRelease, compileVariable } from "../../local/choose-release.ts";
@@ -9,7 +9,7 @@ import { findBrowser } from "../../engine/documents/browser.ts";
 import { ensureCheckers, ensurePackages, findProgram, install } from "../../local/packages.ts";
 import { fetchFromCondaForge } from "../../local/toolchain/conda-forge.ts";
 import { ensureParts, fetchPart, hostParts } from "../../local/toolchain/programs.ts";
-import { cacheDir, ensureDir } from "../../machine/paths.ts";
+import { cacheDir, ensureDir, stateDir } from "../../machine/paths.ts";
 import { ensureEnvoy } from "../real-envoy.ts";
 import { kubernetesVersions, schemaLocation } from "../conformance/schemas.ts";
 import { quorum, startRecord, type StartRecord } from "./quorum.ts";
@@ -79,6 +79,11 @@ async function fetchForChecks(): Promise<void> {
 
 /** Deploys stack dev with the README's command, once for the whole run, and builds additional images for the tests. */
 export async function bringUp(): Promise<void> {
+  // The tests' own stacks keep their records, but the cluster may have been created again.
+  for (const name of globSync("cluster.*.yaml", { cwd: stateDir })) {
+    const file = join(stateDir, name);
+    writeFileSync(file, readFileSync(file, "utf8").replace(/^id: .*\n/m, ""));
+  }
   const wasRunning = madeHosts().some((name) => hostState(name) === "running");
   const started = await quorum(["start"], {}, say);
   writeFileSync(startRecord, JSON.stringify({ started, wasRunning } satisfies StartRecord));
