@@ -37,11 +37,14 @@ export async function* tarEntries(
   for (let at = 0; ;) {
     const header = await read(at, block);
     if (header.length < block || header.every((byte) => byte === 0)) return;
+    const type = textIn(header, 156, 1);
+    // The map of a sparse file of GNU tar can continue in further blocks, which its size does not include.
+    for (let hasMore = type === "S" && header[482] === 1; hasMore;)
+      hasMore = (await read((at += block), block))[504] === 1;
     const [offset, size] = [at + block, next.size ?? sizeIn(header)];
     check?.(header, offset + size);
     if (Number.isNaN(size)) return;
     at = offset + paddedTo(size);
-    const type = textIn(header, 156, 1);
     if (type === "x" || type === "L") {
       const content = size > mostBytes ? "" : (await read(offset, size)).toString();
       next = type === "x" ? extended(content) : { path: content.replace(/\0.*$/s, "") };
@@ -111,7 +114,7 @@ export async function filesInTar(
 }
 
 /** Reads a stream, and drops the bytes before each position. */
-function readerOf(source: AsyncIterator<Uint8Array>): ReadAt {
+export function readerOf(source: AsyncIterator<Uint8Array>): ReadAt {
   let chunk: Uint8Array = new Uint8Array();
   let start = 0;
   return async (offset, length) => {

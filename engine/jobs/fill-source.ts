@@ -1,16 +1,16 @@
 import { spawn } from "node:child_process";
 import { accessSync, constants, existsSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
-import type { Readable } from "node:stream";
 import { endOf, runProcess } from "../../machine/process.ts";
 import { typedPath } from "../options/typed-path.ts";
+import { completeArchive, type OpenArchive } from "./complete-archive.ts";
 
 /** Existing files, as a tar archive. */
 export interface FillSource {
   /** For messages. */
   readonly name: string;
-  /** Starts to read. `ended` rejects if the archive is incomplete. */
-  readonly open: () => { readonly archive: Readable; readonly ended: Promise<void> };
+  /** Starts to read. */
+  readonly open: () => OpenArchive;
 }
 
 const dockerImage = "busybox:1.37";
@@ -25,7 +25,7 @@ export async function openFillSource(source: string): Promise<FillSource> {
   if (source === "-") {
     if (process.stdin.isTTY)
       throw new Error("- is a tar archive from stdin; write: tar -C DIRECTORY -cf - . | npm run -s fill -- …");
-    return { name: "the archive", open: () => ({ archive: process.stdin, ended: Promise.resolve() }) };
+    return { name: "the archive", open: () => completeArchive(process.stdin) };
   }
   if (source.startsWith("docker:")) return fromDocker(source.slice("docker:".length));
   const folder = typedPath(source);
@@ -57,7 +57,7 @@ async function fromDocker(volume: string): Promise<FillSource> {
   return { name: `the volume ${volume}`, open: () => archiveOf(volume, "docker", tar) };
 }
 
-function archiveOf(source: string, program: string, args: readonly string[]): ReturnType<FillSource["open"]> {
+function archiveOf(source: string, program: string, args: readonly string[]): OpenArchive {
   const child = spawn(program, args, { stdio: ["ignore", "pipe", "pipe"] });
   const ended = endOf(child).then(({ code, stderr }) => {
     if (code !== 0)

@@ -1,3 +1,4 @@
+import type { Readable } from "node:stream";
 import type { Config } from "../../config/parse.ts";
 import { placeOf } from "../../plan/calls/index.ts";
 import { imageReference } from "../../plan/images/index.ts";
@@ -11,7 +12,8 @@ import {
   volumeFillScript,
 } from "../../plan/platform/index.ts";
 import { sharedClaimOf } from "../../plan/workload/index.ts";
-import { pause } from "../../machine/process.ts";
+import { count } from "../../plan/texts/index.ts";
+import { pause, refuseIfInterrupted } from "../../machine/process.ts";
 import type { Kubectl } from "../cluster/kubectl.ts";
 import { getMany, getOne } from "../cluster/read-objects.ts";
 import { openStackCluster } from "../cluster/stack-cluster.ts";
@@ -73,8 +75,10 @@ export async function fillVolume(target: FillTarget, source: string, options: Op
     return 0;
   }
   await using _lease = await leaseOfStack(kubectl, options.stack, config.owner);
-  for (const workload of workloads) await stopWorkload(run, workload);
   try {
+    for (const workload of workloads) await stopWorkload(run, workload);
+    // The pod of a run that was killed.
+    await removePod(run, claim);
     await waitUntilUnused(run, claim);
     const template = podSettingsOf(workloads, target.service, namespace);
     const environment = {
@@ -90,7 +94,7 @@ export async function fillVolume(target: FillTarget, source: string, options: Op
   } catch (error) {
     for (const workload of workloads) {
       await scaleBack(run, workload);
-      say(`started ${workload.kind} ${workload.name} again`);
+      say(`scaled ${workload.kind} ${workload.name} back to ${count(workload.replicas, "pod")}`);
     }
     throw error;
   }
@@ -180,46 +184,79 @@ interface Copy {
   readonly images: readonly string[];
 }
 
+const podName = (claim: string): string => boundedName(`fill-${claim}`, 63);
+
+async function removePod({ kubectl, namespace }: WorkloadRun, claim: string): Promise<void> {
+  const args = ["delete", "pod", podName(claim), "-n", namespace, "--ignore-not-found", "--grace-period=1"];
+  await kubectl.call(args, { evenIfInterrupted: true });
+}
+
+/** Runs a step of the script in the pod. */
+type Step = (name: "check" | "copy" | "place" | "clean", input?: Readable) => ReturnType<Kubectl["exec"]>;
+
 async function copyFiles(
   run: WorkloadRun & { readonly kubectl: Kubectl },
   copy: Copy,
   files: FillSource,
 ): Promise<void> {
   const { kubectl, namespace } = run;
-  const pod = boundedName(`fill-${copy.claim}`, 63);
-  const remove = ["delete", "pod", pod, "-n", namespace, "--ignore-not-found", "--grace-period=1"];
-  const step = (name: string) => [pod, "-n", namespace, "--", "sh", "-c", volumeFillScript, "fill", name];
-  try {
-    for (const [index, image] of copy.images.entries()) {
-      await kubectl.call(remove);
+  const pod = podName(copy.claim);
+  const step: Step = (name, input) =>
+    kubectl.exec([pod, "-n", namespace, "--", "sh", "-c", volumeFillScript, "fill", name], input);
+  for (const [index, image] of copy.images.entries()) {
+    const isLast = index === copy.images.length - 1;
+    try {
       await kubectl.call(["create", "-f", "-"], { input: JSON.stringify(podOf(pod, namespace, image, copy)) });
-      const isLast = index === copy.images.length - 1;
       if (!(await hasStarted(run, pod, isLast))) continue;
-      const { code, stderr } = await kubectl.exec(step("check"));
+      const checked = await step("check");
       // The image has no tar.
-      if (!isLast && (code === 126 || code === 127)) continue;
-      failIfRefused({ code, stderr });
-      break;
+      if (!isLast && (checked.code === 126 || checked.code === 127)) continue;
+      failIfRefused(checked);
+      return await sendFiles(step, files);
+    } finally {
+      await removePod(run, copy.claim);
     }
+  }
+}
+
+/** After a failure, the volume has no part of the copy. */
+async function sendFiles(step: Step, files: FillSource): Promise<void> {
+  try {
     const { archive, ended } = files.open();
     // Handled below, after the reason why the pod stopped reading.
     ended.catch(() => undefined);
-    const sent = await kubectl.exec(step("copy"), archive);
+    const sent = await step("copy", archive);
+    refuseIfInterrupted();
     // An archive that ends too early is only a consequence.
     if (!/unexpected e|short read/i.test(sent.stderr)) failIfRefused(sent);
     await ended;
     failIfRefused(sent);
-    failIfRefused(await kubectl.exec(step("place")));
-  } finally {
-    await kubectl.call(remove, { evenIfInterrupted: true });
+    const placed = await step("place");
+    // If only the connection has failed, the step may have finished.
+    if (placed.code !== 0 && placed.code !== untouchedExitCode)
+      throw new Error(
+        `replacing the files failed (${reasonOf(placed)}); the volume has either its earlier files or the new ones, so run the command again`,
+      );
+    failIfRefused(placed);
+  } catch (error) {
+    const cleaned = await step("clean");
+    if (cleaned.code !== 0)
+      say(
+        `warning: the unfinished copy is still in the volume, in directories .quorum-fill* (${reasonOf(cleaned)}); the next fill removes it`,
+      );
+    throw error;
   }
 }
 
-function failIfRefused({ code, stderr }: { readonly code: number; readonly stderr: string }): void {
-  if (code === 0) return;
+type StepResult = Awaited<ReturnType<Step>>;
+
+function failIfRefused(result: StepResult): void {
+  if (result.code !== 0) throw new Error(`nothing was copied: ${reasonOf(result)}`);
+}
+
+function reasonOf({ code, stderr }: StepResult): string {
   const lines = stderr.split("\n").filter((line) => line !== "" && !line.startsWith("command terminated"));
-  const reason = (code === untouchedExitCode ? lines.at(-1) : lines.slice(-3).join("; ")) ?? `exit code ${code}`;
-  throw new Error(`nothing was copied: ${reason}`);
+  return lines.length === 0 ? `exit code ${code}` : lines.slice(code === untouchedExitCode ? -1 : -3).join("; ");
 }
 
 function podOf(name: string, namespace: string, image: string, { claim, template, environment }: Copy): object {

@@ -63,6 +63,28 @@ describe("the script that fills a volume", () => {
     expect(files(join(data, "pgdata"))).toEqual(["PG_VERSION", "base", "base/1"]);
   });
 
+  it("copies files with any name", async () => {
+    write(source, { "a\nb": "1", "..c": "2", "-d": "3" });
+    write(data, { "old\nfile": "0" });
+    expect(await fill({ OVERWRITE: "yes" })).toBe("done");
+    expect(files()).toEqual(["-d", "..c", "a\nb"]);
+  });
+
+  it.each(["old-2", "new-2"])("reverts a run that ended while it renamed %s", async (name) => {
+    write(source, { "new-1": "", "new-2": "" });
+    write(data, { "old-1": "", "old-2": "" });
+    const marker = join(temporaryFolder(), "failed");
+    fakeProgram(
+      "mv",
+      `if [[ "$1" == */${name} && ! -e ${marker} ]]; then touch ${marker}; exit 1; fi; command -p mv "$@"`,
+    );
+    expect(await fill({ OVERWRITE: "yes" })).toMatch(/^1/);
+    expect(await fill()).toMatch(/^10 an earlier run ended while it replaced the files/);
+    source = temporaryFolder();
+    expect(await fill({ OVERWRITE: "yes" })).toBe("10 there are no files to copy");
+    expect(files()).toEqual([".quorum-fill", "old-1", "old-2"]);
+  });
+
   it("copies into a directory of the volume, and rejects an empty archive", async () => {
     expect(await fill()).toBe("10 there are no files to copy");
     write(source, { a: "1" });
