@@ -137,7 +137,7 @@ export async function startLoadBalancer(
     args: [join(root, "local", "load-balancer.ts"), target.kubeconfig, ...target.addresses],
     ready: () => Promise.resolve(true),
   });
-  if (started) log("the load balancer forwards loopback ports to the cluster");
+  if (started) log("started the load balancer for the cluster's loopback ports");
 }
 
 export interface PartStatus {

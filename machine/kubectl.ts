@@ -59,6 +59,10 @@ const firstAttempts = 3;
 /** A repeated `replace` is a conflict, which its callers expect anyway. */
 const idempotentVerbs = new Set(["get", "apply", "delete", "patch", "replace"]);
 
+/** Errors of a proxied request are those of a node or a pod. */
+const isRetried = ([verb = "", ...words]: readonly string[]): boolean =>
+  idempotentVerbs.has(verb) && !(words[0] === "--raw" && words[1]?.includes("/proxy/") === true);
+
 /** kubectl for one cluster. All cluster requests in this repository, and their error handling, go through it. */
 export class KubectlClient {
   readonly #settings: KubectlSettings;
@@ -107,7 +111,7 @@ export class KubectlClient {
 
   /** Runs any command to its end, and retries an idempotent one after transient errors; resolves regardless of its exit code. */
   protected async run(args: readonly string[], call: KubectlCall = {}): Promise<ProcessResult> {
-    const { timeoutSeconds = this.#settings.timeoutSeconds, idempotent = idempotentVerbs.has(args[0] ?? "") } = call;
+    const { timeoutSeconds = this.#settings.timeoutSeconds, idempotent = isRetried(args) } = call;
     const words = this.#withCluster([...args, `--request-timeout=${timeoutSeconds ?? 30}s`]);
     const ends = performance.now() + (timeoutSeconds ?? outageSeconds) * 1000;
     for (let attempt = 1; ; attempt++) {
@@ -159,10 +163,10 @@ function errorLines(stderr: string): string[] {
   return lines.length === 0 ? ["kubectl failed without output"] : lines;
 }
 
-/** Omits what proves a working API server: its reports of other servers, and rejected values, which can be any text. */
+/** Omits what proves a working API server: its reports of other servers and of its own health, and rejected values, which can be any string. */
 function aboutApiServer(lines: readonly string[]): string {
   const ofOthers =
-    /failed calling webhook|conversion webhook|admission webhook|error trying to reach service|" is invalid: /;
+    /failed calling webhook|conversion webhook|admission webhook|error trying to reach service|readyz check failed|" is invalid: /;
   return lines.filter((line) => !ofOthers.test(line)).join("\n");
 }
 

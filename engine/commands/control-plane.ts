@@ -105,7 +105,9 @@ async function changeEndpoint(context: OperationContext): Promise<void> {
 
 async function renew(context: OperationContext): Promise<void> {
   if (await carryOut(renewOperation(context.plan, context.steps.settings), context))
-    say("all certificates are renewed; run up, so that the stack uses the administrator's new kubeconfig");
+    say(
+      "the control plane's certificates are renewed, except for its CAs; run up, so that the stack uses the administrator's new kubeconfig",
+    );
 }
 
 async function replace(context: OperationContext, [name = ""]: readonly string[]): Promise<void> {

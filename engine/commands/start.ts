@@ -122,7 +122,8 @@ function tellOfApps(config: Config, options: Options): (outputs: unknown) => Pro
     await openPorts(config, { urls }, options);
     recordAnswer();
     said = true;
-    say(`the apps are available: ${Object.values(urls).join(", ")}; deploying the monitoring`);
+    const responding = Object.values(urls).join(", ");
+    if (responding !== "") say(`the apps respond: ${responding}; deploying the monitoring`);
   };
 }
 

@@ -13,7 +13,7 @@ export async function ui(argv: string[]): Promise<number> {
   const url = stackUrls(config)["headlamp"];
   const forward = `kubectl port-forward -n ${config.namespaces.ui} service/headlamp 8080:80, then http://localhost:8080`;
   sayAside(
-    `valid for ${minutes} minutes, with read access except for Secrets; sign in to Headlamp at ${url ?? forward}`,
+    `valid for at most ${minutes} minutes, with read access except for Secrets; sign in to Headlamp at ${url ?? forward}`,
   );
   return 0;
 }

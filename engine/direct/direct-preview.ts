@@ -41,7 +41,8 @@ async function planOf(
     const plan = await planChanges(kubectl, home, program, targets, knownSame(session, home), session.allowsEmpty);
     return { plan, losses: await findLosses(kubectl, plan) };
   }
-  if (objects.length > 0) session.log("the cluster does not exist yet, so all of its objects are new");
+  if (objects.length > 0)
+    session.log("the cluster's kubeconfig is only known after up, so all objects are shown as new");
   const chosen = targets.length === 0 ? undefined : chooseTargets(program, targets, [], () => false);
   const waves = chosen?.waves ?? program;
   const changes = waves

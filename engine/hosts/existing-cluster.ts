@@ -119,11 +119,11 @@ function figure(metrics: string, name: string): number {
 }
 
 async function failingChecks(ask: Ask): Promise<string[]> {
-  // A failed check returns an error with the same lines.
+  // A failed check returns an error that quotes the same lines.
   const text = await ask(["get", "--raw", "/readyz?verbose"]).catch((error: unknown) =>
-    error instanceof Error && /^\[[-+]\]/m.test(error.message) ? error.message : Promise.reject(error as Error),
+    error instanceof Error && /\[[-+]\]/.test(error.message) ? error.message : Promise.reject(error as Error),
   );
-  return [...text.matchAll(/^\[-\](\S+)/gm)].map(([, name = ""]) => name);
+  return [...text.matchAll(/\[-\](\S+)/g)].map(([, name = ""]) => name);
 }
 
 /** quorum's own backup job, or another with such a name. */

@@ -119,11 +119,11 @@ async function letOthersIn(context: OperationContext): Promise<void> {
   for (const { host, unreachable } of missing) say(`${host}: ${unreachable}`);
   if (missing.length > 0) {
     say(
-      `the cluster works again with 1 of 1 member, which must not fail; start machines for ${list(missing.map(({ host }) => host))} and run \`npm run up\` to let them join, or remove them from quorum:controlPlane.hosts`,
+      `etcd is restored${plan.etcdMode === "stacked" ? " with 1 of 1 member, which must not fail" : ""}; start machines for ${list(missing.map(({ host }) => host))} and run \`npm run up\` to let them join, or remove them from quorum:controlPlane.hosts`,
     );
     return;
   }
-  say("the cluster works again; up restores the stack and lets the other hosts join");
+  say("etcd is restored; up restores the stack and lets the other hosts join");
   await bringUp(options, say);
   await runOperation(joinedOperation(plan), settings);
 }

@@ -10,6 +10,7 @@ import { refuse } from "../../plan/texts/index.ts";
 import { say } from "../output.ts";
 import { readTextFile } from "../../config/text-file.ts";
 import { ExitError } from "../../machine/errors.ts";
+import { lastLines } from "../../machine/process.ts";
 import { presentCluster } from "./ask-cluster.ts";
 import { carryOut, type OperationContext } from "./operation-context.ts";
 import { addressOf, runOn } from "./run-operation.ts";
@@ -25,7 +26,7 @@ export async function restart(context: OperationContext, words: readonly string[
   refuse("the restart", restartProblems(all));
   const hosts = options.needed === true ? await needing(context, named) : named;
   if (hosts.length === 0) {
-    say("no host needs a restart");
+    say("no host reports that it needs a restart");
     return;
   }
   if (await carryOut(restartOperation({ ...all, hosts }), context))
@@ -43,7 +44,11 @@ async function needing({ settings }: OperationContext, names: readonly string[])
   using ssh = new Ssh(settings.workspace);
   const answers = await Promise.all(
     names.map(async (name) => {
-      const { stdout } = await runOn(ssh, addressOf(settings.controlPlane, name), needsRestartScript);
+      const { code, stdout, stderr } = await runOn(ssh, addressOf(settings.controlPlane, name), needsRestartScript);
+      if (code !== 0)
+        throw new Error(
+          `whether ${name} needs a restart is unknown (${lastLines(stderr, 1)[0] ?? `exit code ${code}`}); fix that, or name the hosts to restart without --needed`,
+        );
       return stdout.trim() === "yes" ? [name] : [];
     }),
   );

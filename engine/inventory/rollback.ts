@@ -45,7 +45,7 @@ async function goBack(failed: readonly KubeObject[], settings: RollbackSettings)
       lines.push(`${name} is not rolled back: ${good}`);
       continue;
     }
-    log(`${name} is rolled back to its last working revision (image ${imagesOf(good.template)})`);
+    log(`rolling ${name} back to its last working revision (image ${imagesOf(good.template)})`);
     try {
       await restore(workload, good);
       await removeBadPods(kubectl, workload);

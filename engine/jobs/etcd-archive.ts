@@ -1,4 +1,5 @@
-import { createReadStream, existsSync, mkdirSync, readFileSync, statSync } from "node:fs";
+import { createHash } from "node:crypto";
+import { createReadStream, existsSync, mkdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { basename } from "node:path";
 import { type Identities, readIdentities } from "../../components/programs/etcd-care/age.mjs";
 import { type ArchiveMetadata, type StoredFile, unpackArchive } from "../../components/programs/etcd-care/archive.mjs";
@@ -19,6 +20,17 @@ export function identitiesIn(file: string): Identities {
 /** The file's properties from the description next to an archive, if there is one. */
 export function describedFile(archive: string): StoredFile | undefined {
   return readJsonFile<{ readonly archive: StoredFile }>(`${archive}.json`)?.archive;
+}
+
+/** @throws if a downloaded archive is not the one that was stored; it is then deleted */
+export async function refuseDamaged(file: string, expected: StoredFile | undefined): Promise<void> {
+  const hash = createHash("sha256");
+  for await (const chunk of createReadStream(file)) hash.update(chunk as Buffer);
+  if (expected === undefined || hash.digest("hex") === expected.sha256) return;
+  rmSync(file);
+  throw new Error(
+    `${basename(file, ".part")} does not have the checksum with which it was stored; run the command again, or fetch an earlier archive`,
+  );
 }
 
 /**

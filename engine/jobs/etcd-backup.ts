@@ -14,7 +14,7 @@ import { getMany, getOne } from "../cluster/read-objects.ts";
 import { ExitError } from "../../machine/errors.ts";
 import { inTemporaryFolder } from "../../machine/files.ts";
 import { statusOf } from "../cluster/live-fields.ts";
-import { archiveSource, openArchive } from "./etcd-archive.ts";
+import { archiveSource, describedFile, openArchive, refuseDamaged } from "./etcd-archive.ts";
 import { waitForJob } from "./job-end.ts";
 import type { Options } from "../options/options.ts";
 import { pause } from "../../machine/process.ts";
@@ -117,6 +117,7 @@ export async function fetchArchive(
       const target = join(to, file);
       const cat = ["node", "/opt/etcd-care/backup.mjs", "cat", file];
       await kubectl.save(["exec", "-n", namespace, pod, "-c", careNames.backup, "--", ...cat], `${target}.part`);
+      if (file === archive) await refuseDamaged(`${target}.part`, describedFile(target));
       renameSync(`${target}.part`, target);
     }
     say(resolve(to, archive));

@@ -336,8 +336,8 @@ async function importFromCluster(onStack: OnStack, settings: PulumiSettings): Pr
   );
   settings.log(
     madeDirectly
-      ? `the direct engine created this stack: ${count(file.resources.length, "resource")} imported into the Pulumi CLI's state`
-      : `${count(present.length, "object")} of the stack remained in the cluster when it was deleted: imported into the Pulumi CLI's state`,
+      ? `the direct engine created this stack: importing ${count(file.resources.length, "resource")} into the Pulumi CLI's state`
+      : `${count(present.length, "object")} of the stack remained in the cluster when it was deleted: importing into the Pulumi CLI's state`,
   );
   await importObjects(onStack, file, resources, settings);
   return madeDirectly ? cluster : undefined;

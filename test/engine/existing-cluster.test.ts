@@ -31,7 +31,10 @@ const answers: [string, string | Error][] = [
   ],
   ["get pods", JSON.stringify({ items: [{ metadata: { name: "etcd-a" }, status: { conditions: ready } }] })],
   ["get --raw /api/v1/namespaces/kube-system/pods/etcd-a:2381/proxy/metrics", metrics],
-  ["get --raw /readyz?verbose", new Error("[+]ping ok\n[-]etcd failed: reason withheld\nreadyz check failed")],
+  [
+    "get --raw /readyz?verbose",
+    new Error('an error on the server ("[+]ping ok\\n[-]etcd failed: reason withheld\\nreadyz check failed")'),
+  ],
   [
     "get cronjobs",
     JSON.stringify({

@@ -568,7 +568,7 @@ if [ -e failed ]; then echo '${listOf(options.liveAfterFailure ?? [])}'; else ec
     });
     await cli.up();
     expect(calls().some((line) => line.startsWith("stack import --file"))).toBe(true);
-    expect(lines[0]).toMatch(/the direct engine created this stack: 1 resource imported/);
+    expect(lines[0]).toMatch(/the direct engine created this stack: importing 1 resource/);
     const imported = JSON.parse(read("imported")) as { resources: { logicalName: string; id?: string }[] };
     expect(imported.resources.map(({ logicalName, id }) => [logicalName, id])).toEqual([
       ["configmap-here", "apps/here"],
@@ -611,7 +611,7 @@ if [ -e failed ]; then echo '${listOf(options.liveAfterFailure ?? [])}'; else ec
       await cli.up();
       const imported = JSON.parse(read("imported")) as { resources: { logicalName: string }[] };
       expect(imported.resources.map(({ logicalName }) => logicalName)).toEqual(["configmap-left"]);
-      expect(lines[0]).toMatch(/1 object of the stack remained in the cluster when it was deleted: imported/);
+      expect(lines[0]).toMatch(/1 object of the stack remained in the cluster when it was deleted: importing/);
       // Objects that someone else created are not adopted.
       expect(calls().find((line) => line.startsWith("up"))).toBe(
         "up --yes --skip-preview --stack dev --non-interactive|",
@@ -652,7 +652,7 @@ if [ -e failed ]; then echo '${listOf(options.liveAfterFailure ?? [])}'; else ec
     await expect(cli.up()).rejects.toThrow(
       /^pulumi up exited with code 255[^]*0 of 1 replicas available[^]*apps\/web was rolled back to its last working revision \(image i:good\)/,
     );
-    expect(lines.at(-1)).toMatch(/apps\/web is rolled back to its last working revision/);
+    expect(lines.at(-1)).toMatch(/apps\/web back to its last working revision/);
     expect(read("kubectl")).toMatch(/replace --validate=ignore --field-manager=pulumi-kubernetes -o json -f -/);
     const { items } = JSON.parse(read("replaced")) as { items: { spec: object }[] };
     expect(items.map(({ spec }) => spec)).toEqual([

@@ -105,7 +105,7 @@ describe("a workload with rollback enabled", () => {
     expect(message).toMatch(
       /\napps\/v1 Deployment apps\/web was rolled back to its last working revision \(image i:good\) and is ready;/,
     );
-    expect(said.at(-1)).toBe("apps/v1 Deployment apps/web is rolled back to its last working revision (image i:good)");
+    expect(said.at(-1)).toBe("rolling apps/v1 Deployment apps/web back to its last working revision (image i:good)");
   });
 
   test("has its files restored too", async () => {

@@ -63,7 +63,7 @@ describe.each([
 
     const { seconds, stdout } = await own.operate("renew");
     console.log(`certificates of ${names.length} hosts that had run out: new in ${Math.round(seconds)} s`);
-    expect(stdout).toContain("all certificates are renewed");
+    expect(stdout).toContain("the control plane's certificates are renewed");
     await own.operate("renew");
     for (const name of names) expect(await shownDays(own, name)).toBeGreaterThan(300);
 

@@ -163,7 +163,7 @@ describe("a cluster that starts on two hosts without a load balancer", () => {
       expect(await own.ssh(name, "cat /var/lib/patched; ls /run/before 2>/dev/null || true")).toBe("patched\n");
     expect(await field(["nodes"], "{.items[?(@.spec.unschedulable)].metadata.name}")).toBe(one);
     await own.kubectl(["uncordon", one]);
-    expect((await own.operate("restart", "--needed")).stdout).toContain("no host needs a restart");
+    expect((await own.operate("restart", "--needed")).stdout).toContain("no host reports that it needs a restart");
   });
 
   test("a host that starts with another address joins again there, with its volumes", async () => {

@@ -1,0 +1,36 @@
+import { createHash } from "node:crypto";
+import { readdirSync, writeFileSync } from "node:fs";
+import { expect, test, vi } from "vitest";
+import type { Config } from "../../config/parse.ts";
+import type { Kubectl } from "../../engine/cluster/kubectl.ts";
+import { fetchArchive } from "../../engine/jobs/etcd-backup.ts";
+import { loadStack } from "../../engine/stack/load-stack.ts";
+import { imageProblems } from "../../engine/supply-chain/stack-images.ts";
+import { temporaryFolder } from "./programs.ts";
+
+test("backup fetch keeps no archive that differs from the stored one", async () => {
+  const sha256 = createHash("sha256").update("whole").digest("hex");
+  const pod = { metadata: { name: "p" }, status: { containerStatuses: [{ state: { running: {} } }] } };
+  const cronJob = { metadata: {}, spec: { jobTemplate: { spec: { template: { spec: { containers: [] } } } } } };
+  const fetch = (content: string, to: string) => {
+    const kubectl = {
+      call: ([, kind]: string[]) => Promise.resolve(JSON.stringify(kind === "pods" ? { items: [pod] } : cronJob)),
+      save: (args: string[], file: string) =>
+        Promise.resolve(
+          writeFileSync(file, args.includes("a.tar") ? content : JSON.stringify({ archive: { sha256 } })),
+        ),
+    } as unknown as Kubectl;
+    return fetchArchive({ config: loadStack("prod"), kubectl, options: { timeoutSeconds: 1 } }, "a.tar", to);
+  };
+  const folder = temporaryFolder();
+  await expect(fetch("who", folder)).rejects.toThrow("a.tar does not have the checksum with which it was stored");
+  expect(readdirSync(folder)).toEqual(["a.tar.json"]);
+  const output = vi.spyOn(process.stdout, "write").mockReturnValue(true);
+  expect(await fetch("whole", folder).finally(() => output.mockRestore())).toBe(0);
+});
+
+test("supply-chain verify says so if it has nothing to verify", async () => {
+  const log = vi.fn();
+  await imageProblems({ security: {}, images: { builds: {} } } as unknown as Config, "shop", log);
+  expect(log).toHaveBeenCalledWith("nothing is verified: stack shop has no quorum:images.builds");
+});
