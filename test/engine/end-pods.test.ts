@@ -1,6 +1,9 @@
 import { expect, test } from "vitest";
 import { endingAtOnce } from "../../engine/cluster/end-pods.ts";
 import type { DesiredObject } from "../../engine/program/objects.ts";
+import { LiveImages } from "../../engine/images/live-images.ts";
+import type { Evaluation, Session } from "../../engine/program/session.ts";
+import { FakeCluster } from "./fake-kubectl.ts";
 import { object } from "./objects.ts";
 
 const image = `localhost:5000/q/app:dev@sha256:${"a".repeat(64)}`;
@@ -26,4 +29,19 @@ test.each([
 test("during development, a new pod without probes counts at once", () => {
   const worker = { object: workload("Deployment", { minReadySeconds: 10 }) } as DesiredObject;
   expect(endingAtOnce([worker], [{ reference: image }])[0]?.object["spec"]).not.toHaveProperty("minReadySeconds");
+});
+
+test("during development, a container that exits after its rollout is reported", async () => {
+  const spec = { selector: { matchLabels: { app: "worker" } } };
+  const worker = object("Deployment", "worker", { apiVersion: "apps/v1", namespace: "apps", spec });
+  const cluster = new FakeCluster([]);
+  const evaluation = { resources: [], images: [], objects: [{ object: worker }] } as unknown as Evaluation;
+  const live = new LiveImages({} as Session, evaluation, cluster.kubectl);
+  expect(await live.findCrashes()).toEqual([]);
+  const state = { terminated: { exitCode: 3, finishedAt: new Date().toISOString() } };
+  const status = { containerStatuses: [{ name: "c", state }] };
+  cluster.put(object("Pod", "worker-1", { namespace: "apps", metadata: { labels: { app: "worker" } }, status }));
+  expect(await live.findCrashes()).toEqual([
+    "worker: container c of pod worker-1 has exited with code 3; see kubectl logs --previous -n apps deployment/worker",
+  ]);
 });
