@@ -14,7 +14,10 @@ const withWorker = (script: string) => ({
   },
 });
 
-beforeAll(() => stack.up(withWorker("setInterval(() => {}, 1000)")), 600_000);
+beforeAll(
+  () => stack.up(withWorker("process.on('SIGTERM', () => process.exit()); setInterval(() => {}, 1000)")),
+  600_000,
+);
 afterAll(() => stack.down(), 300_000);
 
 it("the hooks of a chart run in their order, and its tests do not", async () => {
