@@ -16,8 +16,8 @@ local-path-provisioner:
   { image: docker.io/rancher/local-path-provisioner, tag: v0.0.37, recipe: local-path-provisioner }
 busybox: { image: docker.io/library/busybox, tag: 1.35.0, recipe: busybox }
 node: { image: docker.io/library/node, tag: 24.21.0-bookworm-slim, recipe: node }
-# 0.14.0 is the version of Debian 12, whose package the recipe uses.
-restic: { image: docker.io/restic/restic, tag: 0.14.0, recipe: restic }
+# Dumps need 0.17 or newer. The recipe takes this version from conda-forge.
+restic: { image: docker.io/restic/restic, tag: 0.18.1, recipe: restic }
 # The control plane's load balancers. 2.6.12 is the version of Debian 12, whose package the recipe uses.
 haproxy: { image: docker.io/library/haproxy, tag: 2.6.12, recipe: haproxy }
 # The project publishes no image. OpenStack's Kolla builds this one every week; the recipe uses the package of Debian 12.

@@ -15,3 +15,4 @@ export {
 } from "./programs.ts";
 export { notePackaged, runsPackaged } from "./packaged-kubernetes.ts";
 export { istioRelease, publishedFiles } from "./releases.ts";
+export { fetchFromCondaForge } from "./conda-forge.ts";
