@@ -29,6 +29,12 @@ export const officialImages = {
     command: ["postgres"],
     stopSignal: "SIGINT",
   },
+  mariadb: {
+    program: "mariadb-server",
+    tag: "10.11",
+    user: { name: "mysql", id: 999, home: "/var/lib/mysql" },
+    command: ["mariadbd"],
+  },
   redis: {
     program: "redis-server",
     tag: "7",
