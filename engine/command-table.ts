@@ -121,15 +121,26 @@ export const commands: Readonly<Record<string, Command>> = {
     summary: "list, run, check and restore backups of volumes and etcd",
     words: [
       "list [SERVICE/VOLUME]",
-      "run SERVICE/VOLUME",
       "check [SERVICE/VOLUME]",
-      "restore SERVICE/VOLUME",
+      "run|drill|restore SERVICE/VOLUME|all",
       "list|run|drill etcd",
       "fetch etcd [ARCHIVE]",
       "open ARCHIVE",
       "keygen FILE",
     ],
-    options: [...cluster, "timeout", "snapshot", "into", "overwrite", "yes", "from", "key", "to"],
+    options: [
+      ...cluster,
+      "timeout",
+      "snapshot",
+      "into",
+      "overwrite",
+      "with-secrets",
+      "replace",
+      "yes",
+      "from",
+      "key",
+      "to",
+    ],
     load: async () => (await import("./commands/backup.ts")).backup,
   },
   pull: {
@@ -146,7 +157,7 @@ export const commands: Readonly<Record<string, Command>> = {
   secret: {
     summary: "list and rotate generated Secrets",
     words: ["list", "rotate NAME"],
-    options: [...cluster, "timeout"],
+    options: [...cluster, "timeout", "secret-only"],
     load: async () => (await import("./commands/secret.ts")).secret,
   },
   ui: {
@@ -169,7 +180,9 @@ export const commands: Readonly<Record<string, Command>> = {
   },
   bench: {
     summary: "run the benchmarks",
-    words: ["[render|delivery|cluster|control-plane|host-loss|etcd|mesh|monitoring|idle|nodes|start|dev|library]"],
+    words: [
+      "[render|delivery|cluster|control-plane|host-loss|etcd|database|mesh|monitoring|idle|nodes|start|dev|library]",
+    ],
     options: ["rounds", "most", "cold", "published"],
     load: async () => (await import("../bench/run-benchmarks.ts")).main,
   },

@@ -1,7 +1,7 @@
 import { formatProblem, glob } from "../plan/texts/index.ts";
 import type { ValueOf } from "../config/schema/slice.ts";
 import type { policySchema } from "../config/schema/policy.ts";
-import { unknownNamespace } from "./object-fields.ts";
+import { at, nameOf, unknownNamespace } from "./object-fields.ts";
 import { rules as allRules } from "./rules.ts";
 import type { Finding, PolicyFacts, PolicyInput, StackRule } from "./rule-types.ts";
 import { userKey } from "./user-keys.ts";
@@ -70,7 +70,7 @@ export function checkPolicy(
   for (const { name, check } of rules) {
     const level = levelOf(name, settings, input.facts);
     const asked = exceptions.filter(({ exception, ended }) => exception.rule === name && !ended);
-    for (const found of check(input)) {
+    for (const found of withoutInherited(check(input), input)) {
       const key = found.key ?? userKey(found, input.facts);
       const one = { ...found, ...(key !== undefined && { key }) };
       // A component's exception does not cover fields that the user adds to it, which have a key.
@@ -97,6 +97,18 @@ export function checkPolicy(
       .filter(({ exception, passed }) => !exception.own || passed.length > 0)
       .map(({ exception, passed, ended }) => ({ ...exception, passed, ended })),
   };
+}
+
+/** Backups and drills run with the image and the privileges of their service: what a rule finds there is reported, or excepted, once. */
+function withoutInherited(findings: readonly Finding[], { resources, facts }: PolicyInput): readonly Finding[] {
+  const found = new Set(findings.map(({ object }) => object));
+  const inheriting = resources.flatMap(({ object }) => {
+    const service = at(object, "metadata", "labels", "quorum.dev/backup-of");
+    if (object.kind !== "CronJob" || typeof service !== "string") return [];
+    const workload = (kind: string) => nameOf({ ...object, kind, metadata: { ...object.metadata, name: service } });
+    return found.has(workload("Deployment")) || found.has(workload("StatefulSet")) ? [nameOf(object)] : [];
+  });
+  return findings.filter((one) => !inheriting.includes(one.object) || userKey(one, facts) !== undefined);
 }
 
 /** The enforcement level of a rule in a stack. */

@@ -14,15 +14,14 @@ import { withImages } from "../plan/objects/index.ts";
 import { scrapeAnnotations } from "../plan/monitoring/existing/index.ts";
 import { podHosts, portsOf } from "../plan/workload/index.ts";
 import { calleesOf, jobsBefore, startOrder } from "../plan/jobs/index.ts";
-import type { VolumeBackupPlan } from "../plan/platform/index.ts";
-import { autoscalersOfService, stackBackups } from "../plan/workloads/index.ts";
+import { autoscalersOfService } from "../plan/workloads/index.ts";
 import { askedName } from "../plan/ingress/index.ts";
 import type { IngressController } from "../components/platform/ingress-controller.ts";
-import { VolumeBackup } from "../components/platform/volume-backup.ts";
 import { Ingresses } from "../components/workload/ingresses.ts";
 import { type VersionArgs, Workload, type WorkloadArgs } from "../components/workload/workload.ts";
 import { isCi } from "../machine/machine-facts.ts";
 import { mapValues } from "../plan/texts/index.ts";
+import { createBackups } from "./backups.ts";
 import type { StackContext } from "./context.ts";
 import { takesMetrics } from "./monitoring/traces.ts";
 import type { Platform } from "./platform.ts";
@@ -43,7 +42,7 @@ export function makeApplications(
   makeIngress(context, platform, controller);
   const others = Object.entries(context.config.jobs).filter(([, { before }]) => before.length === 0);
   makeJobs("jobs", Object.fromEntries(others), { context, platform, workloads });
-  makeBackups(context, platform);
+  createBackups(context, platform, workloads);
   return workloads;
 }
 
@@ -79,32 +78,6 @@ function makeJobs(name: string, given: StackContext["config"]["jobs"], { context
     },
     { provider },
   );
-}
-
-/** A claim can only be mounted in its own namespace. */
-function makeBackups({ config, provider, images, stack }: StackContext, platform: Platform): void {
-  if (config.backup === undefined) return;
-  const byNamespace = Map.groupBy(
-    stackBackups(config),
-    ({ namespace, place }) => namespace ?? config.namespaces[place],
-  );
-  for (const backups of byNamespace.values()) {
-    const [{ place, namespace }] = backups as [VolumeBackupPlan];
-    const suffix = namespace === undefined ? (place === "apps" ? "" : `-${place}`) : `-in-${namespace}`;
-    new VolumeBackup(
-      `volume-backup${suffix}`,
-      {
-        ...config.backup,
-        namespace: namespace === undefined ? platform.nameOf(place) : (platform.added?.[namespace] ?? namespace),
-        image: images.thirdParty("restic"),
-        // Claims of different namespaces can have the same name, but must not share a repository.
-        stack: namespace === undefined ? stack : `${stack}.${namespace}`,
-        backups,
-        storageClassName: platform.storageClassName,
-      },
-      { provider },
-    );
-  }
 }
 
 /** Namespaces of the services and jobs that run outside the default one, because their pods need more privileges. */

@@ -1,12 +1,14 @@
 import * as pulumi from "@pulumi/pulumi";
 import {
+  backedUpSecrets,
   bringsPolicyEnforcer,
   generatorOf,
   planGeneratedSecrets,
   policyEnforcer,
+  scratchClassOf,
   secretCopies,
 } from "../plan/platform/index.ts";
-import { workloadEntries } from "../plan/workloads/index.ts";
+import { stackBackups, workloadEntries } from "../plan/workloads/index.ts";
 import { limitsCriticalPods } from "../plan/cluster/index.ts";
 import { challengedPlaces, planNetworkPolicies } from "../plan/connections/index.ts";
 import { type AppPlace, type Call, type Place, placeOf } from "../plan/calls/index.ts";
@@ -85,7 +87,7 @@ export function makePlatform(context: StackContext): Platform {
     };
     generated.set(place, new GeneratedSecrets(`generated-secrets-${place}`, args, { provider }).namespace);
   }
-  const copies = secretCopies(workloadEntries(config));
+  const copies = { ...secretCopies(workloadEntries(config)), ...copiesForBackups(config) };
   const made = generated.get("apps");
   if (made !== undefined && Object.keys(copies).length > 0) {
     const wanted = Object.entries(copies) as [AppPlace, string[]][];
@@ -120,12 +122,20 @@ export function makePlatform(context: StackContext): Platform {
   };
 }
 
+/** A backup saves all Secrets of the services, and its pod can only read those of its own namespace. */
+function copiesForBackups(config: StackContext["config"]): Partial<Record<AppPlace, string[]>> {
+  const names = backedUpSecrets(config.security.generatedSecrets).map(({ name }) => name);
+  const elsewhere = stackBackups(config).filter(({ place, namespace }) => place !== "apps" && namespace === undefined);
+  return Object.fromEntries(elsewhere.map(({ place }) => [place, names]));
+}
+
 function makeStorage({ config, provider, images }: StackContext): LocalPath | undefined {
   if (config.storage.provisioner !== "local-path") return undefined;
   const localPath = new LocalPath(
     "local-path",
     {
       ...config.storage,
+      scratchClassName: scratchClassOf(config),
       image: images.thirdParty("local-path-provisioner"),
       helperImage: images.thirdParty("busybox"),
     },

@@ -314,7 +314,7 @@ describe("backups of an entry", () => {
       backup: { repository: "s3:https://s3.example.com/bucket", password: "correct horse battery staple" },
       manifests: { own: { files: [written("backed-up", claim, user)], backup: true, ...entry } },
     });
-    const found = recording.ofType(":CronJob").find(({ name }) => name.startsWith("volume-backup"));
+    const found = recording.ofType(":CronJob").find(({ name }) => /^volume-backup.*-backup-/.test(name));
     const { metadata, spec } = found?.inputs as { metadata: object; spec: { jobTemplate: { spec: object } } };
     return { metadata, pod: (spec.jobTemplate.spec as ReturnType<typeof pods>).template.spec, recording };
   }

@@ -15,6 +15,8 @@ export interface LocalPathArgs {
   readonly retain?: boolean;
   /** Name of the StorageClass, which becomes the cluster's default. @default local-path */
   readonly className?: string | undefined;
+  /** Name of a second StorageClass, which always deletes released volumes. @default none */
+  readonly scratchClassName?: string | undefined;
 }
 
 const namespaceName = "local-path-storage";
@@ -63,23 +65,26 @@ export class LocalPath extends pulumi.ComponentResource {
       },
       { parent: this, dependsOn: grants },
     );
-    this.className = new k8s.storage.v1.StorageClass(
-      `${name}-class`,
-      {
-        metadata: {
-          name: args.className ?? "local-path",
-          annotations: {
-            "storageclass.kubernetes.io/is-default-class": "true",
-            // The kubelet does not report the usage of hostPath volumes, the other type.
-            defaultVolumeType: "local",
+    const storageClass = (resource: string, className: string, isDefault: boolean, retain: boolean) =>
+      new k8s.storage.v1.StorageClass(
+        resource,
+        {
+          metadata: {
+            name: className,
+            annotations: {
+              ...(isDefault && { "storageclass.kubernetes.io/is-default-class": "true" }),
+              // The kubelet does not report the usage of hostPath volumes, the other type.
+              defaultVolumeType: "local",
+            },
           },
+          provisioner: "rancher.io/local-path",
+          volumeBindingMode: "WaitForFirstConsumer",
+          reclaimPolicy: retain ? "Retain" : "Delete",
         },
-        provisioner: "rancher.io/local-path",
-        volumeBindingMode: "WaitForFirstConsumer",
-        reclaimPolicy: args.retain === true ? "Retain" : "Delete",
-      },
-      { parent: this, dependsOn: [deployment] },
-    ).metadata.name;
+        { parent: this, dependsOn: [deployment] },
+      ).metadata.name;
+    this.className = storageClass(`${name}-class`, args.className ?? "local-path", true, args.retain === true);
+    if (args.scratchClassName !== undefined) storageClass(`${name}-scratch-class`, args.scratchClassName, false, false);
     this.registerOutputs({});
   }
 

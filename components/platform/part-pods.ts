@@ -32,6 +32,8 @@ export function mountsOf(volumes: readonly Mounted[]): k8s.types.input.core.v1.V
 export interface PartPod {
   readonly container: Omit<Container, "name" | "volumeMounts"> & { readonly name: string };
   readonly volumes?: readonly Mounted[];
+  /** Volumes whose sources are not in `volumes`. @default none */
+  readonly otherVolumes?: readonly Volume[];
   /** User ID in the image. @default one that no host uses */
   readonly userId?: number | undefined;
   /** Whether its process connects to the API server. @default false */
@@ -47,8 +49,8 @@ export interface PartPod {
  * environment variables for other Services.
  */
 export function partPod(account: pulumi.Input<string>, args: PartPod): PodSpec {
-  const { container, volumes = [], userId, token = false, priorityClassName, pod } = args;
-  const sources = volumes.flatMap(({ name, source }) => (source ? [{ name, ...source }] : []));
+  const { container, volumes = [], otherVolumes = [], userId, token = false, priorityClassName, pod } = args;
+  const sources = [...volumes.flatMap(({ name, source }) => (source ? [{ name, ...source }] : [])), ...otherVolumes];
   return {
     serviceAccountName: account,
     automountServiceAccountToken: token,

@@ -1,19 +1,22 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import {
-  backupMountPath,
   type ClaimBackup,
   claimRepository,
+  databaseScript,
+  dataVolumesAnnotation,
+  type Drill,
+  drillOf,
+  type DrillSettings,
+  newVolumeExitCode,
   volumeBackupName,
   volumeBackupScript,
   volumeBackupTimes,
 } from "../../plan/platform/index.ts";
-import { podTolerations } from "../../plan/workload/index.ts";
-import { claimSpec } from "./data-volume.ts";
-import { configMapVolume, secretVolume } from "./part-files.ts";
-import { partCronJob, partPod, tmpVolume } from "./part-pods.ts";
-import { podOfUser, restrictedContainer } from "./restricted.ts";
-import { fromSecret } from "./secret-environment.ts";
+import { withoutKeys } from "../../plan/texts/index.ts";
+import { backupPod, type BackupPodArgs, drillPod } from "./backup-pods.ts";
+import { dumpPod, restorePod, scriptKey, type ServerPod } from "./database-pods.ts";
+import { partCronJob, partPod } from "./part-pods.ts";
 
 export interface VolumeBackupArgs {
   /** Namespace of the claims, in which the backup jobs run. */
@@ -44,16 +47,25 @@ export interface VolumeBackupArgs {
   readonly clone?: boolean;
   /** StorageClass of volumes without one. @default the cluster's default class */
   readonly storageClassName?: pulumi.Input<string> | undefined;
+  /** The `podSpec` of each `Workload` whose database is dumped, by its name. @default none: all volumes are copied as files */
+  readonly servers?: Readonly<Record<string, k8s.types.input.core.v1.PodSpec>> | undefined;
+  /** Secrets of the namespace that are saved with each backup, with their keys. @default none */
+  readonly generatedSecrets?: readonly { readonly name: string; readonly keys: readonly string[] }[] | undefined;
+  /** Restores into a scratch volume. @default weekly, for dumps */
+  readonly drill?: DrillSettings | undefined;
 }
 
-const settingsPath = "/etc/volume-backup";
-const scriptPath = "/opt/volume-backup";
-const defaultKeep = { last: 3, daily: 7, weekly: 4, monthly: 6 };
+const noRetryOfNewVolume = {
+  rules: [{ action: "FailJob", onExitCodes: { operator: "In", values: [newVolumeExitCode] } }],
+};
+
+/** How long the pod of a failed drill is kept with its log, and so its volume. */
+const failedDrillSeconds = 3 * 86_400;
 
 /**
- * Backups of volumes with restic: encrypted, stored outside the cluster, and verified before an older one is deleted.
+ * Backups of volumes with restic: encrypted, stored outside the cluster, and checked before an older one is deleted. Databases are dumped.
  *
- * A run mounts the claim read-only, on the node of the pod that uses it: a ReadWriteOnce volume can only be attached to one node.
+ * A run mounts the claim on the node of the pod that uses it: a ReadWriteOnce volume can only be attached to one node.
  */
 export class VolumeBackup extends pulumi.ComponentResource {
   /** One for each of `backups`, in the same order. */
@@ -62,41 +74,64 @@ export class VolumeBackup extends pulumi.ComponentResource {
   constructor(name: string, args: VolumeBackupArgs, opts?: pulumi.ComponentResourceOptions) {
     super("quorum:platform:VolumeBackup", name, {}, opts);
     const parent = { parent: this };
-    const metadata = { name: volumeBackupName, namespace: args.namespace };
+    const { namespace, servers = {}, timeZone = "Etc/UTC" } = args;
+    const backups = args.backups.map((one) =>
+      one.service in servers ? one : (withoutKeys({ ...one }, "dump") as unknown as ClaimBackup),
+    );
+    const metadata = { name: volumeBackupName, namespace };
     const account = new k8s.core.v1.ServiceAccount(
       `${name}-account`,
       { metadata, automountServiceAccountToken: false },
       parent,
-    );
-    const script = new k8s.core.v1.ConfigMap(
-      `${name}-script`,
-      { metadata, data: { "volume-backup.sh": volumeBackupScript } },
-      parent,
-    );
+    ).metadata.name;
+    const commands = backups.flatMap((one) => (one.dump ? [[scriptKey(one), databaseScript(one.dump.database)]] : []));
+    const data = {
+      "volume-backup.sh": volumeBackupScript,
+      ...(Object.fromEntries(commands) as Record<string, string>),
+    };
+    const script = new k8s.core.v1.ConfigMap(`${name}-script`, { metadata, data }, parent).metadata.name;
     const secret = new k8s.core.v1.Secret(`${name}-secret`, { metadata, stringData: secretTexts(args) }, parent);
-    const shared = { account: account.metadata.name, script: script.metadata.name, secret: secret.metadata.name };
-    this.cronJobs = args.backups.map((backup) =>
-      partCronJob(
+    const { startingDeadlineSeconds, activeDeadlineSeconds } = volumeBackupTimes;
+    const common = { timeZone, startingDeadlineSeconds };
+    this.cronJobs = backups.map((backup) => {
+      const given: BackupPodArgs = { args, backup, script, secret: secret.metadata.name };
+      const server = servers[backup.service] as ServerPod;
+      const drill = drillOf(backup, args.drill);
+      if (drill !== undefined) {
+        const { pod, dataVolumes = [] } = backup.dump
+          ? restorePod(given, backup.dump, server)
+          : { pod: drillPod(given) };
+        const annotations = { [dataVolumesAnnotation]: pulumi.jsonStringify(dataVolumes) };
+        partCronJob(
+          `${name}-${drill.job}`,
+          {
+            ...common,
+            metadata: { ...jobMetadata(backup, drill, namespace), ...(dataVolumes.length > 0 && { annotations }) },
+            schedule: drill.schedule,
+            ...(drill.suspended && { suspend: true }),
+            // A scratch volume exists as long as its pod does.
+            successfulJobsHistoryLimit: 0,
+            failedJobsHistoryLimit: 1,
+            job: { backoffLimit: 0, activeDeadlineSeconds, ttlSecondsAfterFinished: failedDrillSeconds },
+            pod: partPod(account, pod),
+          },
+          parent,
+        );
+      }
+      return partCronJob(
         `${name}-${backup.job}`,
         {
-          metadata: { name: backup.job, namespace: args.namespace, labels: jobLabels(backup) },
+          ...common,
+          metadata: jobMetadata(backup, backup, namespace),
           schedule: args.schedule ?? "17 2 * * *",
-          timeZone: args.timeZone ?? "Etc/UTC",
-          startingDeadlineSeconds: volumeBackupTimes.startingDeadlineSeconds,
-          job: { backoffLimit: 2, activeDeadlineSeconds: volumeBackupTimes.activeDeadlineSeconds },
-          pod: podSpec(args, backup, shared),
+          job: { backoffLimit: 2, activeDeadlineSeconds, podFailurePolicy: noRetryOfNewVolume },
+          pod: partPod(account, backup.dump ? dumpPod(given, backup.dump, server) : backupPod(given)),
         },
         parent,
-      ),
-    );
+      );
+    });
     this.registerOutputs({});
   }
-}
-
-interface Shared {
-  readonly account: pulumi.Output<string>;
-  readonly script: pulumi.Output<string>;
-  readonly secret: pulumi.Output<string>;
 }
 
 function secretTexts(args: VolumeBackupArgs): Record<string, pulumi.Input<string>> {
@@ -116,120 +151,11 @@ function secretTexts(args: VolumeBackupArgs): Record<string, pulumi.Input<string
   };
 }
 
-function jobLabels({ app, job, service, volume }: ClaimBackup): Record<string, string> {
-  return {
-    app,
-    "quorum.dev/job": job,
-    "quorum.dev/backup-of": service,
-    "quorum.dev/volume": volume,
-  };
-}
-
-function podSpec(
-  args: VolumeBackupArgs,
-  backup: ClaimBackup,
-  { account, script, secret }: Shared,
-): k8s.types.input.core.v1.PodSpec {
-  const settings = ["password", ...(args.caCertificate === undefined ? [] : ["ca.crt"])];
-  const items = settings.map((key) => ({ key, path: key }));
-  const claim = { persistentVolumeClaim: { claimName: backup.claim } };
-  const { pod: user, container: privileges } = asOwnerOfFiles(backup);
-  const isAnywhere = args.clone === true || Object.keys(backup.beside).length === 0;
-  return partPod(account, {
-    pod: {
-      restartPolicy: "Never",
-      ...user,
-      ...(!isAnywhere && { affinity: besideItsPod(backup) }),
-      ...podTolerations(backup.tolerations),
-    },
-    volumes: [
-      {
-        name: "data",
-        mountPath: backupMountPath,
-        readOnly: true,
-        source: args.clone === true ? cloneOf(args, backup) : claim,
-      },
-      configMapVolume("script", scriptPath, script),
-      ...secretVolume("settings", settingsPath, secret, items),
-      // restic's cache of the repository's index, and data that are read for verification.
-      tmpVolume(2048),
-    ],
-    container: {
-      name: "restic",
-      image: args.image,
-      command: ["sh", `${scriptPath}/volume-backup.sh`],
-      env: environment(args, backup, secret),
-      securityContext: privileges,
-      resources: {
-        requests: { cpu: "100m", memory: "256Mi", "ephemeral-storage": "256Mi" },
-        limits: { cpu: "1", memory: "1Gi", "ephemeral-storage": "2Gi" },
-      },
-    },
-  });
-}
-
-/**
- * Databases restrict their files to their own user. An image that starts as root switches to such a user, whose files root must read and
- * create.
- */
-function asOwnerOfFiles({ user, podSecurity }: ClaimBackup) {
-  const { securityContext, ...users } = podOfUser(user, podSecurity);
-  if (securityContext.runAsUser !== 0 || users.hostUsers === false) {
-    const pod = { ...users, securityContext: { ...securityContext, fsGroupChangePolicy: "OnRootMismatch" } };
-    return { pod, container: restrictedContainer };
-  }
-  // With an fsGroup, the kubelet would change the group and the mode of all files.
-  const root = Object.fromEntries(Object.entries(securityContext).filter(([field]) => field !== "fsGroup"));
-  const capabilities = { drop: ["ALL"], add: ["CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID"] };
-  return { pod: { securityContext: root }, container: { ...restrictedContainer, capabilities } };
-}
-
-function besideItsPod({ beside }: ClaimBackup): k8s.types.input.core.v1.Affinity {
-  return {
-    podAffinity: {
-      requiredDuringSchedulingIgnoredDuringExecution: [
-        { topologyKey: "kubernetes.io/hostname", labelSelector: { matchLabels: { ...beside } } },
-      ],
-    },
-  };
-}
-
-/** A claim that is a clone of the service's, and is deleted with the pod. */
-function cloneOf(args: VolumeBackupArgs, backup: ClaimBackup): Omit<k8s.types.input.core.v1.Volume, "name"> {
-  const spec = {
-    ...claimSpec(backup.storageGiB, backup.className ?? args.storageClassName),
-    dataSource: { kind: "PersistentVolumeClaim", name: backup.claim },
-  };
-  return { ephemeral: { volumeClaimTemplate: { spec } } };
-}
-
-function environment(
-  args: VolumeBackupArgs,
-  { claim, service, volume }: ClaimBackup,
-  secret: pulumi.Output<string>,
-): k8s.types.input.core.v1.EnvVar[] {
-  const keep = args.keep ?? defaultKeep;
-  const plain = {
-    MODE: "backup",
-    SNAPSHOT: "latest",
-    OVERWRITE: "no",
-    HOST_TAG: claim,
-    VOLUME_TAG: `${service}/${volume}`,
-    CHECK_PERCENT: String(args.checkPercent ?? 5),
-    KEEP_LAST: String(keep.last),
-    KEEP_DAILY: String(keep.daily),
-    KEEP_WEEKLY: String(keep.weekly),
-    KEEP_MONTHLY: String(keep.monthly),
-    RESTIC_PASSWORD_FILE: `${settingsPath}/password`,
-    TMPDIR: "/tmp",
-    ...(args.caCertificate === undefined ? {} : { CA_CERTIFICATE: `${settingsPath}/ca.crt` }),
-  };
-  const secrets = {
-    RESTIC_REPOSITORY: `repository.${claim}`,
-    ...Object.fromEntries(Object.keys(args.environment ?? {}).map((variable) => [variable, `env.${variable}`])),
-  };
-  return [
-    ...Object.entries(plain).map(([name, value]) => ({ name, value })),
-    ...Object.entries(secrets).map(([name, key]) => fromSecret(name, secret, key)),
-  ];
+function jobMetadata(
+  { service, volume }: ClaimBackup,
+  { job, app }: Pick<Drill, "job" | "app">,
+  namespace: pulumi.Input<string>,
+) {
+  const labels = { app, "quorum.dev/job": job, "quorum.dev/backup-of": service, "quorum.dev/volume": volume };
+  return { name: job, namespace, labels };
 }

@@ -1,96 +1,302 @@
 #!/bin/sh
-## What the pods of a backup run, by MODE: `backup`, `restore`, `check` or `list`. POSIX shell, as restic's image has no other.
+## What the pods of backups, restores and drills run, by MODE. POSIX shell, as restic's image has no other; for a database it also runs in
+## the database's image. An argument names a step that another container or process runs.
 ##
 ## Older backups are removed last, once the new one is written and the repository is checked: a run that fails anywhere leaves all of them.
-## A snapshot that lacks files is marked, so that it replaces no complete one.
+## A snapshot that lacks files is marked, so that it replaces no complete one. docs/runbooks/volume-backup.md lists the tags.
 set -eu
-data=@data@
+data=${VOLUME_PATH:-@data@}
 marker=$data/@marker@
+work=${TMPDIR:-/tmp}
+PATH=$work/bin:$PATH
 say() { echo "volume-backup: $*"; }
-fail() { code=$1; shift; echo "volume-backup: $*" >&2; exit "$code"; }
-run() { restic --cache-dir /tmp/cache ${CA_CERTIFICATE:+--cacert "$CA_CERTIFICATE"} "$@"; }
+## A volume that an earlier restore has left incomplete does not count as untouched.
+fail() {
+  code=$1
+  shift
+  echo "volume-backup: $*" >&2
+  [ "$code" != @untouched@ ] || [ ! -e "$marker" ] || code=1
+  exit "$code"
+}
+RESTIC_CACHE_DIR=$work/cache
+export RESTIC_CACHE_DIR
+[ -z "${CA_CERTIFICATE:-}" ] || export RESTIC_CACERT="$CA_CERTIFICATE"
+## Images of databases trust no CA.
+[ ! -e "$work/ca.crt" ] || export SSL_CERT_FILE="$work/ca.crt"
 # shellcheck disable=SC2010
-content() { ls -A "$data" | grep -vxE 'lost\+found|\@marker@' || true; }
-has_snapshot() {
-  found=$(run snapshots --json --no-lock "$@") || fail @untouched@ "the snapshots of the repository cannot be listed"
-  case "$found" in "[]" | null | "") return 1 ;; esac
+content() { ls -A "$data" | grep -vxF -e lost+found -e @marker@ -e @id@ || true; }
+
+## Exit code 11: the repository is locked, perhaps by a run that was killed.
+locking() { restic "$@" || { code=$?; [ "$code" -eq 11 ] || return "$code"; restic unlock && restic "$@"; }; }
+
+## A snapshot is one line of JSON.
+field() { printf '%s\n' "$1" | sed -n "s/.*\"$2\":\"\([^\"]*\)\".*/\1/p"; }
+tag() { printf '%s\n' "$1" | sed -n "s/.*\"$2=\([^\"]*\)\".*/\1/p"; }
+time_of() { field "$1" time | sed 's/T/ /' | cut -c 1-19; }
+tagged() { grep "\"tags\":\[[^]]*$1" "$work/snapshots" || true; }
+## Only complete backups have the tag SERVICE/VOLUME.
+latest() { tagged / | tail -n 1; }
+
+## Lists the snapshots, oldest first. Without a timeout, restic tries an unreachable store for 15 minutes.
+list_snapshots() {
+  status=0
+  timeout "${OPEN_SECONDS:-90}" restic snapshots --json --no-lock >"$work/json" 2>"$work/error" || status=$?
+  sed 's/{"time"/\n&/g' "$work/json" >"$work/snapshots"
+  said=$(tail -n 2 "$work/error")
+  case $status in
+    12) fail @untouched@ "the password of quorum:backup is wrong for this repository: set the one that it was created with" ;;
+    124 | 143) fail @untouched@ "the repository does not answer: check quorum:backup.repository and outbound: $said" ;;
+  esac
+  return "$status"
 }
 
 open_repository() {
-  said=$(run cat config --no-lock 2>&1) && return 0
-  case "$said" in
-    *"wrong password"*)
-      fail @untouched@ "the password of quorum:backup is wrong for this repository: set the one that it was created with" ;;
-  esac
+  list_snapshots && return 0
   [ "$MODE" = backup ] || fail @untouched@ "the repository cannot be opened: $said"
-  # Fails if there is a repository, or if the store is unreachable.
-  made=$(run init 2>&1) || fail 1 "there is no repository, and none can be created: $said; $made"
+  # Fails if there is a repository, or if the store rejects the request.
+  made=$(restic init 2>&1) || fail 1 "there is no repository, and none can be created: $said; $made"
   say "created the repository"
+}
+
+## Of the repositories in SOURCES, opens the one with the latest backup; without SOURCES, the volume's own.
+open_source() {
+  [ -n "${SOURCES:-}" ] || { open_repository; return; }
+  own=$RESTIC_REPOSITORY
+  for name in $SOURCES; do
+    RESTIC_REPOSITORY=${own%/*}/$name
+    if list_snapshots && [ -n "$(latest)" ]; then echo "$(time_of "$(latest)") $name"; fi
+  done >"$work/sources"
+  name=$(sort "$work/sources" | tail -n 1 | cut -d ' ' -f 3)
+  [ -n "$name" ] || fail @untouched@ "quorum:backup.repository has no backups in: $SOURCES; check the names after --from"
+  RESTIC_REPOSITORY=${own%/*}/$name
+  open_repository
+}
+
+## Whether the volume has nothing from before a snapshot, as a new one.
+is_newer_than() {
+  TZ=UTC touch -d "$(time_of "$1")" "$work/then"
+  [ -z "$(find "$data" ! -newer "$work/then" ! -name lost+found 2>/dev/null | head -n 1)" ]
+}
+
+## Sets `id` to the volume's ID. Fails unless the latest backup is of this volume: a database fills a new volume at its first start.
+identify_volume() {
+  last=$(latest)
+  id=$(cat "$data/@id@" 2>/dev/null || true)
+  other=no
+  if [ -n "$last" ]; then
+    theirs=$(tag "$last" volume)
+    if [ -z "$(content)" ]; then
+      other=empty
+    elif [ -n "$theirs" ]; then
+      [ "$theirs" = "$id" ] || other=new
+    elif [ -z "$id" ] && is_newer_than "$last"; then
+      # Some programs replace all of their files; databases do not.
+      if [ -n "${DATABASE:-}" ]; then other=new; else other=perhaps; fi
+    fi
+  fi
+  if [ "$other" != no ] && [ "$other" != perhaps ] && [ "${REPLACE:-no}" != yes ]; then
+    fail @newVolume@ "this volume is $other, but $VOLUME_TAG has backups, the latest of $(time_of "$last") UTC: restore them (npm run backup -- restore $VOLUME_TAG --overwrite), or continue with this volume (npm run backup -- run $VOLUME_TAG --replace)"
+  fi
+  # A file in an empty volume would keep some programs from initializing it.
+  if [ -z "$id" ] && [ -n "$(content)" ] && [ -n "${WRITABLE_PATH:-}" ]; then
+    id=$(cat /proc/sys/kernel/random/uuid)
+    { echo "$id" >"$WRITABLE_PATH/@id@"; } 2>/dev/null || id=
+  fi
+  if [ "$other" != no ] && [ -n "$id" ]; then
+    locking tag --quiet --add previous-volume "$(field "$last" id)"
+    say "the latest backup of the previous volume is kept, with the tag previous-volume"
+  fi
+}
+
+## Saves the generated Secrets unless a snapshot has these values, and sets `secrets` to that snapshot's tag. These snapshots are never removed.
+save_secrets() {
+  secrets=
+  [ -n "${SECRETS_PATH:-}" ] || return 0
+  for file in "$SECRETS_PATH"/*/*; do
+    echo "${file#"$SECRETS_PATH"/} $(base64 <"$file" | tr -d '\n')"
+  done >"$work/secrets"
+  secrets=$(cat "$RESTIC_PASSWORD_FILE" "$work/secrets" | sha256sum | cut -c 1-16)
+  [ -n "$(tagged "\"secrets\",\"secrets=$secrets\"")" ] ||
+    locking backup --quiet --host "$HOST_TAG" --tag "secrets,secrets=$secrets,format=@format@" --stdin-filename secrets --stdin-from-command -- cat "$work/secrets"
+}
+
+## $1: its first tags
+snapshot() {
+  tags=$1,format=@format@${id:+,volume=$id}${secrets:+,secrets=$secrets}
+  shift
+  locking backup --host "$HOST_TAG" --tag "$tags" "$@"
 }
 
 back_up_files() {
   cd "$data"
-  run backup --host "$HOST_TAG" --tag "$1" --exclude "$data/lost+found" --exclude "$marker" .
+  snapshot "$1" --exclude "$data/lost+found" --exclude "$marker" --exclude "$data/@id@" .
+}
+
+## restic saves no snapshot if the command fails.
+back_up_dump() {
+  trap 'sh "$0" release' EXIT
+  trap 'exit 143' TERM INT
+  snapshot "$VOLUME_TAG,dump,database=$DATABASE" --stdin-filename dump --stdin-from-command -- sh "$0" dump &
+  wait $! || return $?
+  trap - EXIT TERM INT
 }
 
 check_repository() {
   set -- check --no-lock
   [ "$CHECK_PERCENT" -eq 0 ] || set -- "$@" "--read-data-subset=$CHECK_PERCENT%"
-  run "$@" || fail 1 "the repository is damaged, so no backup is deleted: restore what is readable, and create a new repository"
+  restic "$@" || fail 1 "the repository is damaged, so no backup is deleted: restore what is readable, and create a new repository"
+}
+
+## Each call of restic derives the key anew, which takes half a second.
+remove_old() {
+  for kind in incomplete before-restore; do
+    [ "$(tagged "\"$kind\"" | wc -l)" -le 3 ] || locking forget --host "$HOST_TAG" --tag "$kind" --group-by host --keep-last 3
+  done
+  [ "$(tagged / | wc -l)" -ge "$KEEP_LAST" ] || return 0
+  locking forget --host "$HOST_TAG" --tag "$VOLUME_TAG" --group-by host --prune --keep-within 48h --keep-tag previous-volume \
+    --keep-last "$KEEP_LAST" --keep-daily "$KEEP_DAILY" --keep-weekly "$KEEP_WEEKLY" --keep-monthly "$KEEP_MONTHLY"
 }
 
 backup() {
+  open_repository
   [ ! -e "$marker" ] || fail 1 "a restore of this volume is incomplete: run it again (npm run backup -- restore $VOLUME_TAG --yes)"
-  if [ -z "$(content)" ]; then
-    if has_snapshot --host "$HOST_TAG" --tag "$VOLUME_TAG"; then
-      fail 1 "the volume is empty, but its last backup is not: restore it, or create a file in it if that is intended"
-    fi
-    say "the volume is empty and has no backup yet: nothing to do"
-    return 0
-  fi
-  run unlock
+  identify_volume
+  [ -n "$(content)" ] || { say "the volume is empty: nothing is saved"; return 0; }
+  save_secrets || fail 1 "the generated Secrets could not be saved; older backups are kept"
   status=0
-  back_up_files "$VOLUME_TAG" || status=$?
+  if [ -n "${DATABASE:-}" ]; then back_up_dump || status=$?; else back_up_files "$VOLUME_TAG" || status=$?; fi
   if [ "$status" -eq 3 ]; then
-    run tag --host "$HOST_TAG" --tag "$VOLUME_TAG" --set incomplete latest
+    locking tag --host "$HOST_TAG" --tag "$VOLUME_TAG" --set incomplete latest
     # The unreadable files may be in the repository already, where they could be damaged.
     check_repository
-    fail 1 "some files could not be read, so the snapshot is marked as incomplete; older ones are kept"
+    fail 1 "some data could not be read, so the snapshot is marked as incomplete; older ones are kept"
   fi
-  [ "$status" -eq 0 ] || fail 1 "restic backup failed with exit code $status; older backups are kept"
+  [ "$status" -eq 0 ] || fail 1 "the backup failed with exit code $status, so there is no new snapshot; older ones are kept"
   check_repository
-  run forget --host "$HOST_TAG" --tag incomplete --group-by host --keep-last 3
-  run forget --host "$HOST_TAG" --tag before-restore --group-by host --keep-last 3
-  run forget --host "$HOST_TAG" --tag "$VOLUME_TAG" --group-by host --prune \
-    --keep-last "$KEEP_LAST" --keep-daily "$KEEP_DAILY" --keep-weekly "$KEEP_WEEKLY" --keep-monthly "$KEEP_MONTHLY"
-  say "done"
+  remove_old
+  if [ -n "${DATABASE:-}" ]; then say "saved a dump of the database"; else say "saved the files"; fi
 }
 
+## Sets `chosen` to the snapshot that SNAPSHOT names.
+choose_snapshot() {
+  if [ "$SNAPSHOT" = latest ]; then chosen=$(latest); else chosen=$(grep -F "\"id\":\"$SNAPSHOT" "$work/snapshots" | grep -vF '"secrets",' || true); fi
+  [ -n "$chosen" ] || fail @untouched@ "there is no snapshot $SNAPSHOT of $VOLUME_TAG (npm run backup -- list $VOLUME_TAG)"
+  [ "$(printf '%s\n' "$chosen" | wc -l)" -eq 1 ] || fail @untouched@ "several snapshots start with $SNAPSHOT: give more of the ID"
+  format=$(tag "$chosen" format)
+  readable=@format@
+  [ "${format:-1}" -le "$readable" ] || fail @untouched@ "the snapshot has format $format, but this release reads up to $readable: use a newer quorum"
+}
+
+## For the command that started the pod. $1: whether the database accepted this cluster's passwords
+report() {
+  printf '{"snapshot":"%s","time":"%s","repository":"%s","secrets":"%s","login":%s}' "$(field "$chosen" id)" "$(field "$chosen" time)" \
+    "${RESTIC_REPOSITORY##*/}" "$(tag "$chosen" secrets)" "$1" >"${REPORT_PATH:-/dev/termination-log}"
+}
+
+## A restored volume continues the backups of its own repository.
+finish_restore() {
+  [ -z "$id" ] || { echo "$id" >"$data/@id@"; } 2>/dev/null || true
+  sync
+  rm "$marker"
+}
+
+## Replaces the volume's content with the snapshot's files; for a dump, it only empties the volume.
 restore() {
-  if [ "$SNAPSHOT" = latest ]; then set -- --host "$HOST_TAG" --tag "$VOLUME_TAG"; else set -- "$SNAPSHOT"; fi
-  has_snapshot "$@" || fail @untouched@ "there is no snapshot $SNAPSHOT of $VOLUME_TAG (npm run backup -- list $VOLUME_TAG)"
+  target=$RESTIC_REPOSITORY
+  open_source
+  if [ "$MODE" = drill ] && [ -z "${DATABASE:-}" ] && ! grep -q '"id"' "$work/snapshots"; then
+    say "the repository has no snapshot, as the volume has been empty: nothing is restored"
+    exit 0
+  fi
+  choose_snapshot
+  engine=$(tag "$chosen" database)
+  [ -z "$engine" ] || [ "$engine" = "${DATABASE:-}" ] ||
+    fail @untouched@ "the snapshot is a dump of $engine, but the backup of $VOLUME_TAG is ${DATABASE:-files}: set its key backup to that of the source, and run npm run up"
+  [ -e "$marker" ] || [ -z "$(content)" ] || [ "$OVERWRITE" = yes ] ||
+    fail @untouched@ "the volume is not empty ($(content | head -n 5 | tr '\n' ' ')…): --overwrite backs it up as before-restore, then replaces it"
+  source=$RESTIC_REPOSITORY
+  RESTIC_REPOSITORY=$target
+  [ "$source" = "$target" ] || list_snapshots || restic init >/dev/null || fail @untouched@ "the volume's own repository cannot be opened: $said"
   if [ -e "$marker" ]; then
     say "resuming an incomplete restore"
   elif [ -n "$(content)" ]; then
-    [ "$OVERWRITE" = yes ] || fail @untouched@ "the volume is not empty ($(content | head -n 5 | tr '\n' ' ')…): --overwrite backs it up as before-restore, then replaces it"
-    run unlock
     say "backing up the current content as before-restore"
-    back_up_files before-restore || fail @untouched@ "the current content could not be backed up, so nothing is replaced"
+    id=
+    { save_secrets && back_up_files before-restore; } || fail @untouched@ "the current content could not be backed up, so nothing is replaced"
   fi
-  echo "$SNAPSHOT" > "$marker"
+  id=$(tag "$(latest)" volume)
+  [ -n "$id" ] || id=$(cat /proc/sys/kernel/random/uuid)
+  RESTIC_REPOSITORY=$source
+  echo "$SNAPSHOT" >"$marker"
   find "$data" -mindepth 1 -maxdepth 1 ! -name lost+found ! -name @marker@ -exec rm -rf {} +
-  if [ "$SNAPSHOT" = latest ]; then set -- latest --host "$HOST_TAG" --tag "$VOLUME_TAG"; else set -- "$SNAPSHOT"; fi
-  run restore "$@" --target "$data" --verify --no-lock || fail 1 "the restore failed, so the volume is incomplete; fix the cause and run it again"
-  sync
-  rm "$marker"
-  say "restored and verified"
+  say "restoring snapshot $(field "$chosen" short_id) of $(time_of "$chosen") UTC"
+  if [ -z "$engine" ]; then
+    restic restore "$(field "$chosen" id)" --target "$data" --verify --no-lock ||
+      fail 1 "the restore failed, so the volume is incomplete; fix the cause and run it again"
+    say "the restored files match the snapshot"
+  fi
+  if [ -z "${DATABASE:-}" ]; then
+    finish_restore
+    report null
+  else
+    printf '%s\n' "$chosen" "$id" "${source##*/}" >"$work/chosen"
+    # A server initializes only an empty directory; the next container marks the volume again.
+    [ -z "$engine" ] || rm "$marker"
+  fi
 }
 
-open_repository
-case "$MODE" in
+## For a container of the database's image.
+copy_restic() {
+  mkdir -p "$work/bin"
+  [ -x "$work/bin/restic" ] || cp "$(command -v restic)" "$work/bin/"
+  [ ! -e /etc/ssl/certs/ca-certificates.crt ] || cp /etc/ssl/certs/ca-certificates.crt "$work/ca.crt"
+}
+
+## Runs once the database's server accepts connections.
+load_database() {
+  { read -r chosen; read -r id; read -r name; } <"$work/chosen"
+  RESTIC_REPOSITORY=${RESTIC_REPOSITORY%/*}/$name
+  echo "$SNAPSHOT" >"$marker"
+  sh "$0" await_server || fail 1 "the server does not accept connections"
+  engine=$(tag "$chosen" database)
+  if [ -n "$engine" ]; then
+    # The shell has no pipefail, and a client takes a cut dump for a whole one.
+    { restic dump --no-lock "$(field "$chosen" id)" dump && touch "$work/whole"; } | sh "$0" load && [ -e "$work/whole" ] ||
+      fail 1 "the dump was not loaded, so the volume is incomplete; fix the cause and run it again"
+    say "the dump is loaded"
+  fi
+  login=true
+  if sh "$0" set_passwords && sh "$0" count_rows >"$work/counts"; then
+    tables=0 rows=0
+    while read -r count; do tables=$((tables + 1)) rows=$((rows + count)); done <"$work/counts"
+    [ "$DATABASE" = custom ] || say "the server accepts this cluster's password, and has $rows rows in $tables tables"
+  elif [ -z "$engine" ] && [ "$MODE" = restore ]; then
+    login=false
+  else
+    fail 1 "the server has started, but its data cannot be read with this cluster's password"
+  fi
+  finish_restore
+  report "$login"
+}
+
+case ${1:-$MODE} in
   backup) backup ;;
-  restore) restore ;;
-  check) run check --no-lock --read-data || fail 1 "the repository is damaged: the packs are listed above; snapshots without damaged packs can still be restored" ;;
-  list) run snapshots --no-lock --compact ;;
-  *) fail 1 "MODE is $MODE, but it must be backup, restore, check or list" ;;
+  restore | drill) restore ;;
+  copy_restic) copy_restic ;;
+  prepare_database) copy_restic; restore ;;
+  load_database) load_database ;;
+  dump | load | release | await_server | set_passwords | count_rows)
+    # shellcheck source=/dev/null
+    . "$DATABASE_SCRIPT"
+    "$1" ;;
+  ## The command reads the values through `kubectl exec`, so that they are in no log.
+  hold) trap 'exit 0' TERM; sleep 600 & wait ;;
+  secrets) RESTIC_REPOSITORY=${RESTIC_REPOSITORY%/*}/$2 restic dump --no-lock --tag "secrets,secrets=$3" latest secrets ;;
+  check)
+    open_repository
+    restic check --no-lock --read-data || fail 1 "the repository is damaged: the packs are listed above; snapshots without damaged packs can still be restored" ;;
+  list)
+    open_source
+    restic snapshots --no-lock --compact ;;
+  *) fail 1 "MODE is $MODE, but it must be backup, restore, drill, check or list" ;;
 esac

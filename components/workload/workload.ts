@@ -34,6 +34,8 @@ export class Workload extends pulumi.ComponentResource {
   readonly controllers: readonly Controller[];
   /** Its pods, for `Connections`. */
   readonly pods: ConnectablePods;
+  /** Spec of its pods, for `VolumeBackup`; with versions, of the first. */
+  readonly podSpec: k8s.types.input.core.v1.PodSpec;
   readonly #service: k8s.core.v1.Service | undefined;
 
   constructor(name: string, args: WorkloadArgs, opts?: pulumi.ComponentResourceOptions) {
@@ -65,8 +67,10 @@ export class Workload extends pulumi.ComponentResource {
       const template = podTemplate({ ...common, files: ownFiles, version, changes }, plan, own);
       const isProbed = hasReadinessProbe(own, [args, changes ?? {}], serviceName);
       const controller = makeController({ ...common, name: made, version, template, isProbed }, plan, own, parent);
-      return { controller, scale: () => makeScaling(made, controller, plan, { ...own, serviceName, version }, parent) };
+      const scale = () => makeScaling(made, controller, plan, { ...own, serviceName, version }, parent);
+      return { controller, template, scale };
     });
+    this.podSpec = workloads[0]?.template.spec as k8s.types.input.core.v1.PodSpec;
     this.controllers = workloads.map(({ controller }) => controller);
     if (portsOf(args).length > 0)
       this.#service = new k8s.core.v1.Service(`${name}-service`, serviceArgs(serviceName, args), parent);

@@ -159,6 +159,24 @@ const accessModes = z
   .tuple([accessMode], { error: "one access mode, as the claim is mounted one way; write accessMode: ReadWriteOnce" })
   .transform(([mode]) => mode);
 
+const dumpCommand = (what: string) =>
+  words(`the command that ${what}`).min(1, { error: `the command that ${what}, as a list of arguments; add them` });
+const backupMethods = ["files", "postgres", "mysql", "mariadb", "mongodb"] as const;
+const volumeBackup = forms(
+  [
+    flag(),
+    z.enum(backupMethods, {
+      error: `true, false, one of ${backupMethods.join(", ")}, or { dump, load }; set it to one of them`,
+    }),
+    mapping({
+      dump: dumpCommand("writes a dump").describe("Command that writes a consistent dump to standard output."),
+      load: dumpCommand("loads a dump").describe("Command that loads a dump from standard input into a new server."),
+    }),
+  ],
+  (value, [whether, method, commands]) =>
+    typeof value === "string" ? method : typeof value === "object" && value !== null ? commands : whether,
+);
+
 const volume = mapping({
   mountPath: folder("an absolute directory", "/var/lib/shop", absolute).describe("Mount path in the container."),
   storageGiB: volumeSize(1, 65_536, 10)
@@ -187,7 +205,11 @@ const volume = mapping({
     .describe(
       "Whether it is kept when the service is deleted; the same for all volumes of a StatefulSet. Default: quorum:storage.retain.",
     ),
-  backup: flag().default(false).describe("Whether it is backed up to quorum:backup."),
+  backup: volumeBackup
+    .default(false)
+    .describe(
+      "Whether it is backed up to quorum:backup. With `true`, PostgreSQL, MySQL, MariaDB and MongoDB are dumped, and other volumes are copied as files. `files`, the name of a database, or `{ dump, load }` choose the method: see [docs/databases.md](databases.md).",
+    ),
   ...volumeSources,
 }).check(({ value, issues }) => {
   const given = sourceNames.filter((name) => value[name as keyof typeof value] !== undefined);

@@ -16,6 +16,8 @@ export interface EditionDefaults {
   readonly clientsInMesh: boolean;
   /** Whether a mandatory rule `backups` stops `up` for a claim without a backup, or a backup without an alert. */
   readonly enforcesBackups: boolean;
+  /** Whether volumes that are backed up as files have restore drills, as databases do. */
+  readonly drillsFiles: boolean;
 }
 
 const first: EditionDefaults = {
@@ -26,6 +28,7 @@ const first: EditionDefaults = {
   requestsLimits: false,
   clientsInMesh: false,
   enforcesBackups: false,
+  drillsFiles: false,
 };
 const second: EditionDefaults = {
   ...first,
@@ -38,7 +41,14 @@ const second: EditionDefaults = {
 const editions = {
   1: first,
   2: second,
-  3: { ...second, inheritsAccess: true, requestsLimits: true, clientsInMesh: true, enforcesBackups: true },
+  3: {
+    ...second,
+    inheritsAccess: true,
+    requestsLimits: true,
+    clientsInMesh: true,
+    enforcesBackups: true,
+    drillsFiles: true,
+  },
 } as const satisfies Readonly<Record<number, EditionDefaults>>;
 
 const numbers = Object.keys(editions).map(Number);

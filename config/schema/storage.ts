@@ -1,3 +1,4 @@
+import { drillSchedule } from "../../plan/choices/index.ts";
 import { outbound } from "./services.ts";
 import { aliases, integer, text, choice, flag, mapping, texts, dnsName } from "./shapes.ts";
 import { pemCertificate, secretText } from "./remote-stores.ts";
@@ -54,11 +55,24 @@ export const backupSchema = mapping({
     monthly: keep(6).describe("Number of monthly backups to keep."),
   })
     .prefault({})
-    .describe("Retention of the backups of each volume."),
+    .describe("Retention of the backups of each volume. Those of the last 48 hours are always kept."),
+  drill: mapping({
+    enabled: flag()
+      .optional()
+      .describe("Whether drills run. Default: for databases that are dumped; from edition 3 on, for all volumes."),
+    schedule: text("five cron fields or @daily, @weekly, @monthly", drillSchedule)
+      .default(drillSchedule)
+      .describe("Schedule of the drills, in cron format."),
+    className: text("the name of a StorageClass", "standard", dnsName, 253)
+      .optional()
+      .describe("StorageClass of the scratch volumes; it should delete released volumes. Default: that of the volume."),
+  })
+    .prefault({})
+    .describe("Restore drills: the latest backup is restored into a scratch volume, and a database is started on it."),
   clone: flag()
     .default(false)
     .describe(
-      "Whether backups read a clone of the volume, which is consistent. Requires a CSI driver that supports cloning. Default: files are read from the volume in use.",
+      "Whether backups read a clone of the volume, which is consistent. Requires a CSI driver that supports cloning. Databases with `backup: true` are then copied as files too. Default: files are read from the volume in use.",
     ),
   checkPercent: integer(0, 100, 5).default(5).describe("Percentage of the repository's data that each check reads."),
 });

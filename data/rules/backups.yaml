@@ -40,3 +40,26 @@ groups:
             The last successful backup of {{ $labels.namespace }}/{{ $labels.cronjob }} was
             {{ $value | humanizeDuration }} ago. Later changes would be lost with the volume.
           runbook_url: docs/runbooks/volume-backup.md
+      - alert: VolumeBackupDrillFailed
+        expr: quorum:cronjob_failed_time_seconds{kind="drill"}
+        keep_firing_for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Restore drill {{ $labels.cronjob }} failed
+          description: >-
+            The drill {{ $labels.namespace }}/{{ $labels.cronjob }} could not restore the latest backup, so a real
+            restore may fail too.
+          runbook_url: docs/runbooks/volume-backup.md
+      - alert: VolumeBackupDrillTooOld
+        expr: quorum:cronjob_success_age_seconds{kind="drill"} > quorum:cronjob_max_age_seconds{kind="drill"}
+        for: 1m
+        keep_firing_for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: Restore drill {{ $labels.cronjob }} is overdue
+          description: >-
+            The last successful drill {{ $labels.namespace }}/{{ $labels.cronjob }} was
+            {{ $value | humanizeDuration }} ago. Nothing shows that later backups can be restored.
+          runbook_url: docs/runbooks/volume-backup.md

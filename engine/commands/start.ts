@@ -13,7 +13,7 @@ import { writeUnavailable } from "../stack/unavailable.ts";
 import { openStackCluster } from "../cluster/stack-cluster.ts";
 import { accessHints, withBalancedUrls } from "../cluster/access-hints.ts";
 import { outputLines, say } from "../output.ts";
-import { bringObjectsUp, bringUp, type Outputs } from "./up.ts";
+import { bringObjectsUp, bringUp, proveBackups, type Outputs } from "./up.ts";
 
 /**
  * `npm start`: starts the local cluster with stack dev, or with --context deploys the stack to your own cluster. Waits until it is ready.
@@ -31,6 +31,7 @@ export async function start(argv: string[]): Promise<number> {
   if (dashboards !== undefined) say(`\ncluster overview: ${dashboards}\n`);
   for (const line of outputLines(outputs)) say(line);
   if (kubectl !== undefined) for (const line of await accessHints(config, kubectl)) say(line);
+  await proveBackups(config, options);
   return 0;
 }
 

@@ -1,3 +1,4 @@
+import type { Config } from "../../config/parse.ts";
 import { agreement } from "../options/agreement.ts";
 import { requiredImages } from "../../plan/features/index.ts";
 import { serviceState } from "../../local/background-service.ts";
@@ -37,7 +38,14 @@ export async function up(argv: string[]): Promise<number> {
     for (const line of await accessHints(config, kubectl)) say(line);
   }
   for (const line of last) say(line);
+  await proveBackups(config, options);
   return 0;
+}
+
+/** Runs the first backup of volumes with new settings, after a deployment of the whole stack. */
+export async function proveBackups({ backup }: Config, options: Options): Promise<void> {
+  if (backup === undefined || options.targets !== undefined) return;
+  await (await import("../jobs/first-backups.ts")).runFirstBackups(options, say);
 }
 
 export type Outputs = Readonly<Record<string, unknown>>;

@@ -10,14 +10,12 @@ import { findProgram } from "../../local/packages.ts";
 import { binaryPath } from "../../local/toolchain/index.ts";
 import type { Kubectl } from "../cluster/kubectl.ts";
 import type { KubeObject } from "../program/objects.ts";
-import { getMany, getOne } from "../cluster/read-objects.ts";
+import { getOne } from "../cluster/read-objects.ts";
 import { ExitError } from "../../machine/errors.ts";
 import { inTemporaryFolder } from "../../machine/files.ts";
-import { statusOf } from "../cluster/live-fields.ts";
 import { archiveSource, describedFile, openArchive, refuseDamaged } from "./etcd-archive.ts";
-import { waitForJob } from "./job-end.ts";
+import { runningPod, waitForJob } from "./job-end.ts";
 import type { Options } from "../options/options.ts";
-import { pause } from "../../machine/process.ts";
 import { say } from "../output.ts";
 import { jobFromCronJob } from "./job-runs.ts";
 
@@ -133,19 +131,6 @@ async function newest(run: EtcdBackupRun): Promise<string> {
   const name = /^\S+\.tar(\.age)?(?= )/.exec(first)?.[0];
   if (name === undefined) throw new Error(first === "" ? "the archives in the store could not be listed" : first);
   return name;
-}
-
-async function runningPod(kubectl: Kubectl, namespace: string, job: string, timeoutSeconds: number): Promise<string> {
-  const ends = performance.now() + timeoutSeconds * 1000;
-  for (;;) {
-    const [pod] = await getMany(kubectl, "pods", namespace, `batch.kubernetes.io/job-name=${job}`);
-    const { phase, containerStatuses } = statusOf(pod);
-    if (pod !== undefined && containerStatuses?.some(({ state }) => state?.running !== undefined))
-      return pod.metadata.name;
-    if (performance.now() > ends || phase === "Failed")
-      throw new Error(`the pod of Job ${namespace}/${job} is not running; see kubectl describe pod -n ${namespace}`);
-    await pause(500);
-  }
 }
 
 /** Starts a Job from a task's CronJob, optionally with other arguments. */

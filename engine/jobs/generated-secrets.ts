@@ -1,12 +1,19 @@
 import { randomInt } from "node:crypto";
-import { generatedLabel, type GeneratedSecretSettings } from "../../plan/platform/index.ts";
-import { didYouMean, list, parseJson } from "../../plan/texts/index.ts";
+import type { Config } from "../../config/parse.ts";
+import type { DatabaseEngine } from "../../plan/images/index.ts";
+import { boundedName, generatedLabel, type GeneratedSecretSettings, volumeBackups } from "../../plan/platform/index.ts";
+import { didYouMean, list, mapValues, parseJson } from "../../plan/texts/index.ts";
 import { entryOf } from "../delivery/entries.ts";
 import type { KubeObject } from "../program/objects.ts";
-import { getMany, type KubectlCaller } from "../cluster/read-objects.ts";
+import { getMany, getOne, type KubectlCaller } from "../cluster/read-objects.ts";
 import { readinessOf } from "../cluster/readiness.ts";
 import { pause } from "../../machine/process.ts";
 import { templateOf } from "../cluster/live-fields.ts";
+import type { Options } from "../options/options.ts";
+import { say } from "../output.ts";
+import { changePasswords, isChangeable, type SecretInNamespace, storedPasswords } from "./stored-passwords.ts";
+
+type Texts = Readonly<Record<string, string>>;
 
 /** A stack's generated secrets, and a client for their cluster. */
 export interface SecretRun {
@@ -14,6 +21,8 @@ export interface SecretRun {
   readonly stack: string;
   readonly secrets: Readonly<Record<string, GeneratedSecretSettings>>;
   readonly namespaces: Readonly<Record<string, string>>;
+  /** Databases with an image of their own, by the name of their service. @default none */
+  readonly engines?: Readonly<Record<string, DatabaseEngine>>;
   readonly timeoutSeconds: number;
   readonly log: (line: string) => void;
 }
@@ -26,14 +35,24 @@ function randomText(length: number): string {
   return Array.from({ length }, () => alphabet[randomInt(alphabet.length)]).join("");
 }
 
+export function secretRunOf(config: Config, kubectl: KubectlCaller, { stack, timeoutSeconds }: Options): SecretRun {
+  const engines = volumeBackups(config.services).flatMap(({ service, dump }) =>
+    typeof dump?.database === "string" ? [[service, dump.database] as const] : [],
+  );
+  const { security, namespaces } = config;
+  const secrets = security.generatedSecrets;
+  return { kubectl, stack, secrets, namespaces, engines: Object.fromEntries(engines), timeoutSeconds, log: say };
+}
+
 /**
- * Rotates a generated secret and restarts the pods that use it. Values are never printed or passed as arguments. After
- * an interruption, run it again: it generates new values and restarts the pods again.
+ * Rotates a generated secret, in the databases that have stored it too, and restarts the pods that use it. Values are never printed or
+ * passed as arguments. After an interruption, run it again.
  *
- * @throws with the existing secrets, if the name is not one of them or the secret does not exist yet; if pods do not
- * start with the new values
+ * @param secretOnly whether servers may keep the old value
+ * @throws with the existing secrets, if the name is not one of them or the secret does not exist yet; if a server has stored a value that
+ * cannot be changed there; if pods do not start with the new values
  */
-export async function rotateSecret(run: SecretRun, name: string): Promise<void> {
+export async function rotateSecret(run: SecretRun, name: string, secretOnly = false): Promise<void> {
   const { kubectl, log } = run;
   const { namespace, settings } = find(run, name);
   const made = await kubectl.call(["get", "secret", name, "-n", namespace, "--ignore-not-found", "-o", "name"]);
@@ -42,46 +61,85 @@ export async function rotateSecret(run: SecretRun, name: string): Promise<void> 
       `Secret ${namespace}/${name} does not exist yet; create it with npm run up -- --stack ${run.stack}`,
     );
   const keys = [...new Set(settings.keys)].sort();
-  const data = keys.map((key) => [key, Buffer.from(randomText(settings.length)).toString("base64")]);
-  const secret = {
-    apiVersion: "v1",
-    kind: "Secret",
-    metadata: { name, namespace },
-    data: Object.fromEntries(data) as Record<string, string>,
-  };
+  const namespaces = await namespacesOfSecret(run, name);
+  const inNamespaces = namespaces.map((one) => ({ name, keys, namespace: one }));
+  const stored = await storedPasswords(kubectl, inNamespaces, run.engines);
+  const fixed = stored.find((one) => !isChangeable(one));
+  if (fixed !== undefined && !secretOnly)
+    throw new Error(
+      `${referenceOf(fixed.workload)} reads ${name}/${fixed.key} ${fixed.variable === undefined ? "from a file" : `as ${fixed.variable}`} and may have stored it in its volume, where quorum cannot change it, so a new value would lock its clients out; run the command with --secret-only, then give the server the new value: kubectl get secret ${name} -n ${namespace} -o jsonpath='{.data.${fixed.key}}' | base64 -d`,
+    );
+  let data = Object.fromEntries(keys.map((key) => [key, Buffer.from(randomText(settings.length)).toString("base64")]));
+  const passwords = stored.filter(isChangeable);
+  // The only copy of a database's password must not be in this process.
+  const pending = boundedName(`quorum-rotate-${name}`, 253);
+  if (passwords.length > 0) {
+    data = { ...data, ...((await getOne(kubectl, "secret", namespace, pending))?.["data"] as typeof data | undefined) };
+    await writeSecret(kubectl, pending, namespace, data);
+    await changePasswords(
+      kubectl,
+      passwords,
+      mapValues(data, (value) => Buffer.from(value, "base64").toString()),
+      log,
+    );
+  }
+  for (const one of namespaces) {
+    await writeSecret(kubectl, name, one, data);
+    log(`${one}/${name}: ${one === namespace ? `new values for ${list(keys)}` : "the same"}`);
+  }
+  const restarted = await restartUsers(run, inNamespaces);
+  if (passwords.length > 0) await kubectl.call(["delete", "secret", pending, "-n", namespace, "--ignore-not-found"]);
+  await waitForRestarts(run, restarted);
+}
+
+/** @param data in Base64 */
+export async function writeSecret(kubectl: KubectlCaller, name: string, namespace: string, data: Texts): Promise<void> {
   const apply = ["apply", "--server-side", "--force-conflicts", "--field-manager=quorum-rotate", "-f", "-"];
+  const secret = { apiVersion: "v1", kind: "Secret", metadata: { name, namespace }, data };
   await kubectl.call(apply, { input: JSON.stringify(secret) });
-  log(`${namespace}/${name}: new values for ${list(keys)}`);
-  for (const other of await copiesOf(run, name)) {
-    await kubectl.call(apply, { input: JSON.stringify({ ...secret, metadata: { name, namespace: other } }) });
-    log(`${other}/${name}: the same`);
-    await replaceUsers(run, other, name);
-  }
-  await replaceUsers(run, namespace, name);
 }
 
-/** Namespaces that have a copy of a Secret, because their pods run with more privileges. */
-async function copiesOf({ kubectl, stack, secrets, namespaces }: SecretRun, name: string): Promise<string[]> {
+/** The namespace of a Secret, and those that have a copy, because their pods run with more privileges. */
+export async function namespacesOfSecret(run: SecretRun, name: string): Promise<string[]> {
+  const { kubectl, stack, secrets, namespaces } = run;
+  const own = find(run, name).namespace;
   const others = [namespaces["appsBaseline"], namespaces["appsPrivileged"]].filter((one) => one !== undefined);
-  if (secrets[name]?.namespace !== "apps" || others.length === 0) return [];
+  if (secrets[name]?.namespace !== "apps" || others.length === 0) return [own];
   const found = await labelledSecrets(kubectl, stack);
-  return others.filter((namespace) => found.includes(`${namespace}/${name}`));
+  return [own, ...others.filter((namespace) => found.includes(`${namespace}/${name}`))];
 }
 
-async function replaceUsers(run: SecretRun, namespace: string, name: string): Promise<void> {
-  const { kubectl, log } = run;
-  const users = await usersOf(kubectl, namespace, name);
-  if (users.length === 0) {
-    log("no Deployment, StatefulSet or DaemonSet uses it, so no pod is replaced; jobs read it in their next run");
-    return;
+/** Workloads of a namespace whose pods are being replaced. */
+export interface Restarted {
+  readonly namespace: string;
+  readonly users: readonly KubeObject[];
+}
+
+/** Starts to replace the pods that use these Secrets. */
+export async function restartUsers(
+  { kubectl, log }: SecretRun,
+  secrets: readonly SecretInNamespace[],
+): Promise<Restarted[]> {
+  const restarted: Restarted[] = [];
+  for (const [namespace, all] of Map.groupBy(secrets, (one) => one.namespace)) {
+    const users = await usersOf(kubectl, namespace, ...all.map(({ name }) => name));
+    if (users.length === 0) {
+      log("no Deployment, StatefulSet or DaemonSet uses it, so no pod is replaced; jobs read it in their next run");
+      continue;
+    }
+    // Flux reverts annotations of other managers, which would replace the pods twice.
+    const byFlux = users.some((user) => entryOf(user)?.tool === "flux");
+    const manager = byFlux ? ["--field-manager=flux-client-side-apply"] : [];
+    await kubectl.call(["rollout", "restart", ...users.map(referenceOf), "-n", namespace, ...manager]);
+    log(`${list(users.map(referenceOf))}: ${users.length === 1 ? "its" : "their"} pods are being replaced`);
+    restarted.push({ namespace, users });
   }
-  // Flux reverts annotations of other managers, which would replace the pods twice.
-  const byFlux = users.some((user) => entryOf(user)?.tool === "flux");
-  const manager = byFlux ? ["--field-manager=flux-client-side-apply"] : [];
-  await kubectl.call(["rollout", "restart", ...users.map(referenceOf), "-n", namespace, ...manager]);
-  log(`${list(users.map(referenceOf))}: ${users.length === 1 ? "its" : "their"} pods are being replaced`);
-  await waitFor(run, namespace, users);
-  log("all pods run with the new values");
+  return restarted;
+}
+
+export async function waitForRestarts(run: SecretRun, restarted: readonly Restarted[]): Promise<void> {
+  for (const { namespace, users } of restarted) await waitFor(run, namespace, users);
+  if (restarted.length > 0) run.log("all pods run with the new values");
 }
 
 /** Prints one line per generated secret: whether it exists, and which workloads use it. */
@@ -133,9 +191,9 @@ async function orphans({ kubectl, stack, secrets, namespaces }: SecretRun): Prom
   return (await labelledSecrets(kubectl, stack)).filter((each) => !wanted.includes(each));
 }
 
-async function usersOf(kubectl: KubectlCaller, namespace: string, secret: string): Promise<KubeObject[]> {
+async function usersOf(kubectl: KubectlCaller, namespace: string, ...secrets: string[]): Promise<KubeObject[]> {
   const workloads = await getMany(kubectl, "deployments,statefulsets,daemonsets", namespace);
-  return workloads.filter((each) => usesSecret(templateOf(each).spec, secret));
+  return workloads.filter((each) => secrets.some((secret) => usesSecret(templateOf(each).spec, secret)));
 }
 
 /** Whether a pod's spec reads a Secret: as a variable, as all its variables, or as files, projected ones included. */

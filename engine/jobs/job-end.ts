@@ -14,10 +14,19 @@ export interface JobEnd {
 
 export interface WaitOptions {
   readonly timeoutSeconds: number;
+  /** Whether a Job that is still running counts as failed. @default never */
+  readonly givesUp?: () => Promise<boolean>;
 }
 
+/** A Job has not finished in time, and keeps running. */
+export class JobTimeoutError extends Error {}
+
 /** The result and the log of a Job. @throws if it does not finish before the timeout: it keeps running */
-export async function waitForJob(kubectl: Kubectl, job: KubeObject, { timeoutSeconds }: WaitOptions): Promise<JobEnd> {
+export async function waitForJob(
+  kubectl: Kubectl,
+  job: KubeObject,
+  { timeoutSeconds, givesUp }: WaitOptions,
+): Promise<JobEnd> {
   const { name, namespace = "default" } = job.metadata;
   const ends = performance.now() + timeoutSeconds * 1000;
   for (;;) {
@@ -30,8 +39,9 @@ export async function waitForJob(kubectl: Kubectl, job: KubeObject, { timeoutSec
       const wordless = !succeeded && lines.length === 0;
       return { succeeded, exitCode, lines: wordless ? await whyFailed(kubectl, namespace, present) : lines };
     }
+    if (await givesUp?.()) return { succeeded: false, exitCode: undefined, lines: [] };
     if (performance.now() > ends) {
-      throw new Error(
+      throw new JobTimeoutError(
         `Job ${namespace}/${name} has not finished after ${timeoutSeconds} s${await whyPending(kubectl, namespace, name)}; it keeps running: run the command again to wait for it, with --timeout SECONDS for longer`,
       );
     }
@@ -52,8 +62,12 @@ export function newestOf(objects: readonly KubeObject[]): KubeObject | undefined
 
 const podsOf = (job: string) => `batch.kubernetes.io/job-name=${job}`;
 
+export async function lastPodOf(kubectl: Kubectl, namespace: string, job: string): Promise<KubeObject | undefined> {
+  return newestOf(await getMany(kubectl, "pods", namespace, podsOf(job)));
+}
+
 async function lastPod(kubectl: Kubectl, namespace: string, job: string): Promise<Omit<JobEnd, "succeeded">> {
-  const last = newestOf(await getMany(kubectl, "pods", namespace, podsOf(job)));
+  const last = await lastPodOf(kubectl, namespace, job);
   if (last === undefined) return { exitCode: undefined, lines: [] };
   const { containerStatuses = [] } = statusOf(last);
   const log = (await kubectl.call(["logs", last.metadata.name, "-n", namespace]).catch(() => "")).trimEnd();
@@ -95,4 +109,23 @@ async function whyPending(kubectl: Kubectl, namespace: string, job: string): Pro
   const waiting = containerStatuses[0]?.state?.waiting;
   const reason = waiting?.message ?? waiting?.reason ?? conditions.find(({ message }) => message)?.message;
   return ` (its pod is ${phase}${reason === undefined ? "" : `: ${reason}`})`;
+}
+
+/** Name of a Job's pod, once it runs. */
+export async function runningPod(
+  kubectl: Kubectl,
+  namespace: string,
+  job: string,
+  timeoutSeconds: number,
+): Promise<string> {
+  const ends = performance.now() + timeoutSeconds * 1000;
+  for (;;) {
+    const [pod] = await getMany(kubectl, "pods", namespace, `batch.kubernetes.io/job-name=${job}`);
+    const { phase, containerStatuses } = statusOf(pod);
+    if (pod !== undefined && containerStatuses?.some(({ state }) => state?.running !== undefined))
+      return pod.metadata.name;
+    if (performance.now() > ends || phase === "Failed")
+      throw new Error(`the pod of Job ${namespace}/${job} is not running; see kubectl describe pod -n ${namespace}`);
+    await pause(500);
+  }
 }

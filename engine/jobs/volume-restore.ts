@@ -1,11 +1,13 @@
-import { boundedName, untouchedExitCode, type VolumeBackupPlan } from "../../plan/platform/index.ts";
+import { boundedName, drillOf, untouchedExitCode, type VolumeBackupPlan } from "../../plan/platform/index.ts";
 import { managedLabels } from "../../components/platform/managed-labels.ts";
 import { specOf } from "../cluster/live-fields.ts";
-import { type BackupRun, cronJobOf, nameOf } from "./volume-backups.ts";
+import { type BackupRun, cronJobOf, nameOf, sourcesOf } from "./volume-backups.ts";
 import { say } from "../output.ts";
 import { pause } from "../../machine/process.ts";
 import { getMany, getOne } from "../cluster/read-objects.ts";
-import { conditionsOf, waitForJob } from "./job-end.ts";
+import { secretRunOf, waitForRestarts } from "./generated-secrets.ts";
+import { conditionsOf } from "./job-end.ts";
+import { restoreSecrets } from "./restore-secrets.ts";
 import {
   findWorkload,
   isFinished,
@@ -17,12 +19,16 @@ import {
   waitUntilUnused,
   type WorkloadRun,
 } from "./stopped-workload.ts";
-import { requestOf, requestText, volumeJob } from "./volume-jobs.ts";
+import { requestOf, requestText, type RestoreReport, volumeJob, waitForVolumeJob } from "./volume-jobs.ts";
 
 export interface RestoreRequest {
   readonly snapshot: string;
+  /** STACK or STACK/SERVICE/VOLUME. @default the volume's own backups */
+  readonly from: string | undefined;
   readonly into: string | undefined;
   readonly overwrite: boolean;
+  /** Whether generated Secrets are restored even if they were rotated since, or are another stack's. */
+  readonly secrets: boolean;
   readonly yes: boolean;
 }
 
@@ -47,14 +53,28 @@ export async function restoreVolumes(run: BackupRun, request: RestoreRequest): P
     say("nothing was changed; run it with --yes");
     return 0;
   }
+  // Before anything is stopped, as these can fail.
+  const jobs = await Promise.all(backups.map(async (each) => ({ each, ...(await restoreJob(run, request, each)) })));
   await using _lease = await leaseOfStack(kubectl, options.stack, run.config.owner);
   for (const workload of workloads) await stopWorkload(around(run), workload);
-  const outcome = await restoreAll(run, request, workloads);
-  if (outcome === "half") return 1;
-  await Promise.all(workloads.map((workload) => startWorkload(around(run), workload, "the data is restored")));
+  const outcomes: Outcome[] = [];
+  for (const job of jobs) outcomes.push(await restoreOne(run, job, workloads));
+  if (outcomes.some(({ state }) => state === "half")) return 1;
+  const isRestored = outcomes.every(({ state }) => state === "restored");
+  const report = isRestored && request.into === undefined ? outcomes[0]?.report : undefined;
+  const isOwn = (request.from?.split("/")[0] ?? options.stack) === options.stack;
+  const secrets =
+    report && (await restoreSecrets(run, first, report, request.secrets ? "all" : isOwn ? "lost" : "none"));
+  const done = isRestored ? "the data is restored" : "the volume is unchanged";
+  await Promise.all(workloads.map((workload) => startWorkload(around(run), workload, done)));
   // Only now: until the pods have started, an existing Job shows a later run what is already done.
   for (const each of backups) await removeJob(run, each);
-  return outcome === "restored" ? 0 : 1;
+  await waitForRestarts(secretRunOf(run.config, kubectl, options), secrets?.restarted ?? []);
+  if (report?.login === false && secrets?.hasPassword !== true)
+    throw new Error(
+      `the files of ${nameOf(first)} are restored, but the database rejects this cluster's password, so its clients are locked out; set the password that it had at the backup, or reset it as the database's manual says`,
+    );
+  return isRestored ? 0 : 1;
 }
 
 /** Context for stopping and starting a workload. */
@@ -72,7 +92,7 @@ async function describe(
   const { backups, kubectl, namespace, options } = run;
   const [first] = backups;
   const lines = [
-    `restore of ${backups.length === 1 && first !== undefined ? nameOf(first) : `${first?.service}/${first?.volume}`}, stack ${options.stack}, snapshot ${request.snapshot}:`,
+    `restore of ${backups.length === 1 && first !== undefined ? nameOf(first) : `${first?.service}/${first?.volume}`}, stack ${options.stack}, snapshot ${request.snapshot}${request.from === undefined ? "" : ` of ${request.from}`}:`,
   ];
   for (const workload of workloads)
     lines.push(
@@ -91,67 +111,75 @@ async function describe(
           : `  restore the data of claim ${claim}, only if it is empty (--overwrite replaces existing data)`,
     );
   }
+  if (request.into === undefined && Object.keys(run.config.security.generatedSecrets).length > 0)
+    lines.push(
+      request.secrets
+        ? "  restore the generated Secrets, and restart the pods that use them"
+        : "  restore generated Secrets that were lost since this stack's backup, and restart the pods that use them",
+    );
   const pods = workloads.reduce((sum, { replicas }) => sum + replicas, 0);
   if (workloads.length > 0) lines.push(`  start ${pods} pods again and wait for them`);
   return lines;
 }
 
-/** `half` if a volume is incomplete, so that its service must stay stopped; `refused` if a volume was not changed. */
-async function restoreAll(
-  run: BackupRun,
-  request: RestoreRequest,
-  workloads: readonly StoppedWorkload[],
-): Promise<"restored" | "refused" | "half"> {
-  const outcomes = [];
-  for (const each of run.backups) outcomes.push(await restoreOne(run, request, each, workloads));
-  if (outcomes.includes("half")) return "half";
-  return outcomes.includes("refused") ? "refused" : "restored";
+interface Outcome {
+  /** `half` if a volume is incomplete, so that its service must stay stopped; `refused` if it was not changed. */
+  readonly state: "restored" | "refused" | "half";
+  readonly report?: RestoreReport | undefined;
+}
+
+/** A database is restored by the pod of its drill, which starts its server; an earlier release has created none. */
+async function restoreJob(run: BackupRun, request: RestoreRequest, each: VolumeBackupPlan) {
+  const { snapshot, overwrite, from, into } = request;
+  const asked = {
+    mode: "restore" as const,
+    name: jobName(each),
+    snapshot,
+    sources: from === undefined ? undefined : sourcesOf(from, each, run.options.stack),
+    overwrite,
+    into: into ?? each.claim,
+    inPlace: into === undefined,
+    // A claim that the service did not create may be on any node.
+    nodeSelector: into === undefined ? each.nodeSelector : undefined,
+  };
+  const drill = each.dump && drillOf(each);
+  const template = drill && (await getOne(run.kubectl, "cronjob", run.namespace, drill.job));
+  return { asked, job: volumeJob(template ?? (await cronJobOf(run, each)), asked) };
 }
 
 async function restoreOne(
   run: BackupRun,
-  request: RestoreRequest,
-  each: VolumeBackupPlan,
+  { each, asked, job }: { readonly each: VolumeBackupPlan } & Awaited<ReturnType<typeof restoreJob>>,
   workloads: readonly StoppedWorkload[],
-) {
+): Promise<Outcome> {
   const { kubectl, namespace, options } = run;
-  const claim = request.into ?? each.claim;
-  const asked = {
-    mode: "restore" as const,
-    name: jobName(each),
-    snapshot: request.snapshot,
-    overwrite: request.overwrite,
-    into: claim,
-    // A claim that the service did not create may be on any node.
-    nodeSelector: request.into === undefined ? each.nodeSelector : undefined,
-  };
+  const claim = asked.into;
   const earlier = await getOne(kubectl, "job", namespace, asked.name);
   const running = earlier !== undefined && !conditionsOf(earlier).some((one) => one === "Complete" || one === "Failed");
-  if (running && requestOf(earlier) !== requestText(asked))
+  const isSame = earlier !== undefined && requestOf(earlier) === requestText(asked);
+  if (running && !isSame)
     throw new Error(
       `another restore of ${nameOf(each)} is running (Job ${namespace}/${asked.name}); wait until it ends`,
     );
-  const isResumed = workloads.some(({ interrupted }) => interrupted);
-  const done = isResumed && earlier !== undefined && conditionsOf(earlier).includes("Complete");
-  if (done && requestOf(earlier) === requestText(asked)) {
-    say(`${nameOf(each)}: was restored by the previous run`);
-    return "restored";
-  }
-  const job = volumeJob(await cronJobOf(run, each), asked);
-  if (!running) {
+  const done = isSame && workloads.some(({ interrupted }) => interrupted) && conditionsOf(earlier).includes("Complete");
+  if (!running && !done) {
     if (earlier !== undefined) await removeJob(run, each);
     await waitUntilUnused(around(run), claim);
-    await ensureClaim(run, claim, request.into === undefined ? claimObject(run, each, workloads) : undefined);
+    await ensureClaim(run, claim, asked.inPlace ? claimObject(run, each, workloads) : undefined);
     await kubectl.call(["create", "-f", "-"], { input: JSON.stringify(job) });
   }
-  const { succeeded, exitCode, lines } = await waitForJob(kubectl, job, options);
-  say(`${nameOf(each)}: ${succeeded ? "restored and verified" : "not restored"}`);
+  const { succeeded, exitCode, lines, report } = await waitForVolumeJob(kubectl, job, options);
+  say(`${nameOf(each)}: ${done ? "was restored by the previous run" : succeeded ? "restored" : "not restored"}`);
   for (const line of lines) say(`  ${line}`);
-  if (succeeded) return "restored";
-  if (exitCode === untouchedExitCode) return "refused";
+  if (succeeded) return { state: "restored", report };
+  if (exitCode === untouchedExitCode) return { state: "refused" };
   const stopped = workloads.map(({ kind, name }) => `, so ${kind} ${name} stays stopped`).join("");
   say(`claim ${claim} may be incomplete${stopped}; fix the error above and run the same command again`);
-  return "half";
+  if (asked.overwrite)
+    say(
+      `to go back, restore the snapshot with the tag before-restore: npm run backup -- list ${nameOf(each)} shows its ID`,
+    );
+  return { state: "half" };
 }
 
 const jobName = ({ claim }: VolumeBackupPlan) => boundedName(`restore-${claim}`, 63);

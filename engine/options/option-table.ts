@@ -109,7 +109,8 @@ export const optionTable = {
     isPath: true,
     help: {
       new: "a Compose file, manifests, a kustomization, a chart, or a directory with them or with a Dockerfile",
-      backup: "with drill: the archive to test on this machine",
+      backup:
+        "with restore and list: STACK or STACK/SERVICE/VOLUME, whose backups are read; with drill etcd: the archive to test on this machine",
       "control-plane": "with recover: survivor, or an etcd snapshot or archive to restore",
     },
   },
@@ -132,6 +133,18 @@ export const optionTable = {
   profile: { type: "string", value: "NAME,…", help: "profiles of the Compose file to include" },
   snapshot: { type: "string", value: "ID", help: "with restore: the snapshot (default: the latest)" },
   into: { type: "string", value: "CLAIM", help: "with restore: a different PersistentVolumeClaim as the target" },
+  "with-secrets": {
+    type: "boolean",
+    help: "with restore: also restore generated Secrets that were rotated since, or that are another stack's",
+  },
+  replace: {
+    type: "boolean",
+    help: "with run: back up a new volume, although its repository has backups of an earlier one",
+  },
+  "secret-only": {
+    type: "boolean",
+    help: "with rotate: change the Secret, although a server keeps the old value in its data",
+  },
   overwrite: {
     type: "boolean",
     help: { backup: "with restore: overwrite the data of the volume", fill: "replace the files that the volume has" },

@@ -137,7 +137,7 @@ function parse(command: string, argv: readonly string[], allowed: readonly Optio
     });
     const other = (Object.keys(values) as OptionName[]).find((name) => !allowed.includes(name));
     if (other !== undefined) throw new Error(`--${other} is not an option of ${command}`);
-    Object.assign(values, openable(values));
+    Object.assign(values, openable(command, values));
     return { values, words };
   } catch (error) {
     const [reason = ""] = (error as Error).message.split(/\. To specify|\.?\n/);
@@ -150,10 +150,13 @@ function parse(command: string, argv: readonly string[], allowed: readonly Optio
 
 /** Resolves the paths among the values. */
 function openable(
+  command: string,
   values: Readonly<Record<string, string | boolean | readonly string[] | undefined>>,
 ): Readonly<Record<string, string>> {
   const paths = Object.entries(optionTable).flatMap(([name, form]) => {
     const value = values[name];
+    // For volumes, it names a stack.
+    if (command === "backup" && name === "from") return [];
     // A recovery accepts this keyword instead of a file.
     return "isPath" in form && typeof value === "string" && !["", "survivor"].includes(value)
       ? [[name, typedPath(value)]]

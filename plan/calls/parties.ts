@@ -29,6 +29,8 @@ export interface Party {
   readonly only?: Labels;
   /** Services of a manifest or chart that select these pods. */
   readonly services?: readonly string[];
+  /** A service that these pods of the platform call: they are in the mesh if it is, so that its port needs mutual TLS. */
+  readonly meshedWith?: string;
 }
 
 /** DNS servers at one port. */

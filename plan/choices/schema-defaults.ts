@@ -7,3 +7,6 @@ export const metallbChart = {
   repository: "https://metallb.github.io/metallb",
   namespace: "metallb-system",
 } as const;
+
+/** Schedule of the restore drills of volumes: on Sundays, after the night's backup. */
+export const drillSchedule = "47 5 * * 0";

@@ -9,10 +9,13 @@ import {
   outboundOf,
   type OutboundSettings,
   part,
+  service,
   tcp,
 } from "../calls/index.ts";
 import {
   type BackedUpService,
+  drillOf,
+  type DrillSettings,
   type GeneratedSecretSettings,
   generators,
   harborMetricsPort,
@@ -35,7 +38,13 @@ export interface PlatformSettings extends MonitoringNeeds, Pick<MeshConnectionNe
   readonly additions?: Additions | undefined;
   readonly services: Readonly<Record<string, BackedUpService & Certified & { readonly mesh?: boolean | undefined }>>;
   readonly security?: { readonly generatedSecrets: Readonly<Record<string, GeneratedSecretSettings>> } | undefined;
-  readonly backup?: { readonly outbound: OutboundSettings } | undefined;
+  readonly backup?:
+    | {
+        readonly outbound: OutboundSettings;
+        readonly clone?: boolean | undefined;
+        readonly drill?: DrillSettings | undefined;
+      }
+    | undefined;
   readonly controlPlane?: CareControlPlane | undefined;
   readonly registry?: PlatformNeeds["registry"];
   readonly ingress: PlatformNeeds["ingress"] &
@@ -96,17 +105,27 @@ export function tablePart(
   };
 }
 
-/** Volume backups can connect to their repository, and to nothing in the cluster. */
+/** Volume backups and their drills can connect to their repository; in the cluster, a dump only to its database. */
 function backupPart({ backup, services, additions }: PlatformSettings): Graph {
   if (backup === undefined) return nobody;
   // Other namespaces have no NetworkPolicies of the stack.
-  const backups = stackBackups({ services, additions }).filter(({ namespace }) => namespace === undefined);
-  const byApp = new Map(backups.map(({ app, place }) => [app, place]));
-  const parties = [...byApp].map(([app, place]) => part(place, app, volumeBackupName));
-  return {
-    parties,
-    connections: parties.flatMap((from) => outboundOf(from, [backup.outbound], "quorum:backup.outbound")),
-  };
+  const backups = stackBackups({ services, additions, backup }).filter(({ namespace }) => namespace === undefined);
+  const graphs = [...new Map(backups.map((one) => [one.app, one])).values()].map((one): Graph => {
+    const { place, dump } = one;
+    const own = { ...part(place, one.app, volumeBackupName), ...(dump && { meshedWith: one.service }) };
+    const drill = drillOf(one, backup.drill);
+    const parties = [own, ...(drill === undefined ? [] : [part(place, drill.app, volumeBackupName)])];
+    const database = service(one.service, services[one.service] ?? {});
+    const key = `quorum:services.${one.service}.volumes.${one.volume}.backup`;
+    return {
+      parties,
+      connections: [
+        ...parties.flatMap((from) => outboundOf(from, [backup.outbound], "quorum:backup.outbound")),
+        ...(dump === undefined ? [] : [tcp(own, database, dump.port, key)]),
+      ],
+    };
+  });
+  return joinGraphs(graphs);
 }
 
 /** The pods that restart the registry only connect to the API server. */

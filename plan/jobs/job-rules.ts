@@ -20,7 +20,7 @@ export function maxAgeSeconds(times: RunTimes): number {
 
 /** The fields of a workload that the alerts of jobs and backups need. */
 export interface WatchedWorkload {
-  /** `backup` and `addition` have their own alerts. */
+  /** `backup`, `drill` and `addition` have their own alerts. */
   readonly source: string;
   /** Only a CronJob and a Job have such alerts. */
   readonly kind: string;
@@ -37,8 +37,8 @@ const runSuffix = /-[0-9a-f]{10}$/;
 export interface WatchedCronJob {
   readonly namespace: string;
   readonly cronJob: string;
-  /** Which alerts apply: those of `quorum:jobs`, of backups, or of manifests and charts. */
-  readonly kind: "job" | "backup" | "addition";
+  /** Which alerts apply: those of `quorum:jobs`, of backups, of their drills, or of manifests and charts. */
+  readonly kind: "job" | "backup" | "drill" | "addition";
   readonly maxAgeSeconds: number;
 }
 
@@ -52,7 +52,7 @@ export interface WatchedOneOffJob {
 export function jobRules(workloads: readonly WatchedWorkload[]): string {
   const cronJobs = workloads.flatMap(({ source, namespace, name: cronJob, times }): WatchedCronJob[] => {
     if (times === undefined) return [];
-    const kind = source === "backup" || source === "addition" ? source : "job";
+    const kind = source === "backup" || source === "drill" || source === "addition" ? source : "job";
     return [{ namespace, cronJob, kind, maxAgeSeconds: maxAgeSeconds(times) }];
   });
   const oneOffJobs = workloads

@@ -7,10 +7,11 @@ export interface MembershipNeeds extends Slice<StackKeys, "services.*.mesh?" | "
   readonly mesh: MeshMode;
 }
 
-/** Whether the pods of a peer have a proxy: services and jobs, unless they opt out. Platform components have none. */
+/** Whether the pods of a peer have a proxy: services and jobs, unless they opt out. Of the platform, only dumps have one. */
 export function hasProxy(party: Party, { mesh, services, jobs }: MembershipNeeds): boolean {
   if (!isMeshed(mesh)) return false;
-  const own = party.kind === "service" ? services[party.app] : party.kind === "job" ? jobs[party.app] : undefined;
+  const service = party.kind === "service" ? party.app : party.meshedWith;
+  const own = party.kind === "job" ? jobs[party.app] : service === undefined ? undefined : services[service];
   return own !== undefined && isMember(own);
 }
 

@@ -32,6 +32,13 @@ export function planGeneratedSecrets(
   }));
 }
 
+/** The Secrets that volume backups save: those of the services, on which their data can depend. */
+export function backedUpSecrets(
+  settings: Readonly<Record<string, GeneratedSecretSettings>>,
+): readonly GeneratedSecret[] {
+  return planGeneratedSecrets(settings).find(({ place }) => place === "apps")?.secrets ?? [];
+}
+
 /** A Job that creates Secrets. */
 export interface Generator {
   readonly place: Place;

@@ -1,5 +1,6 @@
 export { classlessClaims } from "./claims.ts";
 export { viewerAccount } from "./cluster-ui.ts";
+export { type DatabaseDump, databaseVolume } from "./database-dumps.ts";
 export * from "./generated-secrets.ts";
 export * from "./harbor.ts";
 export * from "./load-balancer.ts";
@@ -10,15 +11,29 @@ export { registryProblems } from "./registry-checks.ts";
 export { registryConfig, registryPaths, registryRestartName } from "./registry.ts";
 export { safeguardWarnings } from "./safeguards.ts";
 export { storageProblems } from "./storage-checks.ts";
-export { backupMountPath, untouchedExitCode, volumeBackupScript } from "./volume-backup-script.ts";
-export { fillMountPath, newPasswords, postgresFolder, postgresRelease, volumeFillScript } from "./volume-fill.ts";
+export * from "./volume-backup-script.ts";
+export {
+  fillMountPath,
+  isInitialPassword,
+  newPasswords,
+  postgresFolder,
+  postgresRelease,
+  volumeFillScript,
+} from "./volume-fill.ts";
 export {
   type BackedUpService,
   boundedName,
   type ClaimBackup,
   claimBackup,
   claimRepository,
+  dataVolumesAnnotation,
+  type Drill,
+  drillOf,
+  type DrillSettings,
   repositoryPort,
+  scratchClassName,
+  scratchClassOf,
+  serverContainer,
   volumeBackupName,
   type VolumeBackupPlan,
   volumeBackups,

@@ -2,6 +2,7 @@ import type { Problem } from "../texts/index.ts";
 import type { backupSchema } from "../../config/schema/storage.ts";
 import { scheduleTextProblems } from "../jobs/index.ts";
 import type { Slice, ValueOf } from "../../config/schema/slice.ts";
+import { dumpedDatabase } from "./database-dumps.ts";
 import type { BackedUpService } from "./volume-backup.ts";
 
 /** Settings that determine whether the stack's backups can run. */
@@ -12,7 +13,10 @@ export interface StorageSettings {
   readonly backup?: CheckedBackup | undefined;
 }
 
-interface CheckedBackup extends Slice<ValueOf<typeof backupSchema>, "clone?" | "schedule" | "timeZone" | "keep"> {
+interface CheckedBackup extends Slice<
+  ValueOf<typeof backupSchema>,
+  "clone?" | "drill?.schedule" | "schedule" | "timeZone" | "keep"
+> {
   readonly environment: Readonly<Record<string, unknown>>;
 }
 
@@ -38,6 +42,11 @@ export function storageProblems(
       if (!declared) {
         problems.push({ key, text: nowhere });
       }
+      if (service.port === undefined && dumpedDatabase(service, volume, backup?.clone ?? false) !== undefined)
+        problems.push({
+          key,
+          text: `needs a dump over the network, but the service has no port; set quorum:services.${name}.port, or backup: files`,
+        });
       if (service.kind === "StatefulSet" && service.autoscale !== undefined) {
         problems.push({
           key,
@@ -60,6 +69,9 @@ function backupProblems(backup: CheckedBackup, wanted: boolean, localPath: boole
   problems.push(
     ...scheduleTextProblems("quorum:backup.schedule", backup.schedule, "quorum:backup.timeZone", backup.timeZone),
   );
+  // An invalid time zone is reported once.
+  if (backup.drill !== undefined)
+    problems.push(...scheduleTextProblems("quorum:backup.drill.schedule", backup.drill.schedule, "", "Etc/UTC"));
   if (backup.clone === true && localPath) {
     problems.push({
       key: "quorum:backup.clone",

@@ -1,17 +1,47 @@
-import { shellText } from "../texts/index.ts";
+import type { DatabaseEngine } from "../images/index.ts";
+import { lines, shellQuote, shellText } from "../texts/index.ts";
 
 /** Exit code of a run that failed before it changed anything in the volume. */
 export const untouchedExitCode = 10;
 
+/** Exit code of a backup whose repository has the backups of another volume. */
+export const newVolumeExitCode = 11;
+
 /** File in the root of a volume while it is being restored: the other content is incomplete. */
 export const restoreMarker = ".quorum-restore";
 
+/** File in the root of a volume with its random ID, which its snapshots have as a tag. */
+export const volumeIdFile = ".quorum-volume-id";
+
 /** Where a claim is mounted in the pods that back it up and restore it. */
 export const backupMountPath = "/data";
+
+/** Format of new snapshots, in their tag `format`. Those of format 1 have no such tag, and are files without a volume ID. */
+const snapshotFormat = 2;
 
 /** The script that backup pods run. */
 export const volumeBackupScript = `${shellText("volume-backup.sh", {
   data: backupMountPath,
   marker: restoreMarker,
+  id: volumeIdFile,
+  format: snapshotFormat,
   untouched: untouchedExitCode,
+  newVolume: newVolumeExitCode,
 })}\n`;
+
+/** Commands of an image that write a consistent dump to standard output, and load it from standard input. */
+export interface DumpCommands {
+  readonly dump: readonly string[];
+  readonly load: readonly string[];
+}
+
+/** Shell functions that dump, load and check a database, and change its passwords: components/programs/databases/common.sh lists them. */
+export function databaseScript(database: DatabaseEngine | DumpCommands): string {
+  const own =
+    typeof database === "string"
+      ? [shellText(`databases/${database === "mariadb" ? "mysql" : database}.sh`)]
+      : (["dump", "load"] as const).map(
+          (name) => `${name}() { command -- ${database[name].map(shellQuote).join(" ")}; }`,
+        );
+  return lines(shellText("databases/common.sh"), ...own);
+}

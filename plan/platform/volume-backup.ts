@@ -1,16 +1,27 @@
 import { createHash } from "node:crypto";
+import { drillSchedule } from "../choices/index.ts";
 import { type AppPlace, placeOf, type PodSecurityLevel, type SecuredPods } from "../calls/index.ts";
 import type { ChartObject } from "../objects/index.ts";
 import { scaleOf, type TolerationSettings } from "../workload/index.ts";
 import type { ServiceKeys, Slice } from "../../config/schema/slice.ts";
+import { type DatabaseDump, dumpedDatabase, serverHost } from "./database-dumps.ts";
 
-type BackedUpVolume = Slice<ServiceKeys["volumes"][string], "backup?" | "storageGiB?" | "className?" | "claimName?">;
+type BackedUpVolume = Slice<
+  ServiceKeys["volumes"][string],
+  "storageGiB?" | "className?" | "claimName?" | "mountPath?"
+> & { readonly backup?: boolean | "files" | DatabaseDump["database"] | undefined };
 
 /** Settings of a service that determine which of its volumes are backed up. */
 export interface BackedUpService
   extends
     SecuredPods,
-    Slice<ServiceKeys, "kind?" | "replicas?" | "placement?.nodeSelector?" | "placement?.tolerations?"> {
+    Slice<ServiceKeys, "kind?" | "replicas?" | "headless?" | "placement?.nodeSelector?" | "placement?.tolerations?"> {
+  readonly image?: string | undefined;
+  readonly env?: Readonly<Record<string, unknown>> | undefined;
+  /** Encrypted arguments are not strings. */
+  readonly command?: readonly unknown[] | undefined;
+  readonly args?: readonly unknown[] | undefined;
+  readonly port?: number | undefined;
   readonly user?: string | undefined;
   readonly volumes?: Readonly<Record<string, BackedUpVolume>> | undefined;
 }
@@ -39,6 +50,8 @@ export interface ClaimBackup {
   readonly tolerations?: readonly TolerationSettings[];
   /** Node selector of the service's pods: a volume that a restore creates must be on these nodes. */
   readonly nodeSelector?: Readonly<Record<string, string>>;
+  /** The database that is dumped. @default none: files are copied */
+  readonly dump?: DatabaseDump;
 }
 
 /** The same, with the purpose of the namespace that the claim is in. */
@@ -54,6 +67,26 @@ export interface VolumeBackupPlan extends ClaimBackup {
 
 /** Name of the objects that the CronJobs share: the Secret, the ConfigMap and the ServiceAccount. */
 export const volumeBackupName = "quorum-volume-backup";
+
+/** Name of the container that runs a database's server in a drill or a restore. */
+export const serverContainer = "server";
+
+/** Annotation of a drill's CronJob: the service's other volumes, as JSON, which a restore mounts instead of empty ones. */
+export const dataVolumesAnnotation = "quorum.dev/data-volumes";
+
+/** Name of local-path's StorageClass for the volumes of drills. */
+export const scratchClassName = "local-path-scratch";
+
+/** The StorageClass that a stack creates for drills: with one that retains volumes, each drill would leave one behind. */
+export function scratchClassOf({
+  storage,
+  backup,
+}: {
+  readonly storage: { readonly provisioner: string; readonly retain: boolean };
+  readonly backup?: object | undefined;
+}): string | undefined {
+  return backup !== undefined && storage.provisioner === "local-path" && storage.retain ? scratchClassName : undefined;
+}
 
 export const volumeBackupTimes = {
   /** How late a run can start: after an outage of the control plane a late backup is better than none. */
@@ -73,11 +106,15 @@ export function boundedName(name: string, max: number): string {
   return `${name.slice(0, max - hashLength - 1).replace(/-+$/, "")}-${hash}`;
 }
 
-/** Every claim that is backed up, in the order of the services. */
-export function volumeBackups(services: Readonly<Record<string, BackedUpService>>): VolumeBackupPlan[] {
+/**
+ * Every claim that is backed up, in the order of the services.
+ *
+ * @param clone whether files are read from clones of the volumes
+ */
+export function volumeBackups(services: Readonly<Record<string, BackedUpService>>, clone = false): VolumeBackupPlan[] {
   return Object.entries(services).flatMap(([service, settings]) => {
     const { nodeSelector = {}, tolerations = [] } = settings.placement ?? {};
-    const { user, podSecurity } = settings;
+    const { user, podSecurity, port } = settings;
     const mountedBy = [{ kind: "statefulset", name: service }] as const;
     const shared = { place: placeOf(settings), nodeSelector, tolerations, user, podSecurity };
     return Object.entries(settings.volumes ?? {})
@@ -93,7 +130,12 @@ export function volumeBackups(services: Readonly<Record<string, BackedUpService>
                 ...(settings.kind === "StatefulSet" && { mountedBy }),
               },
             ]
-        ).map((backup) => ({ ...backup, ...shared, storageGiB, className })),
+        ).map((backup) => {
+          const database = dumpedDatabase(settings, volume, clone);
+          const host = serverHost(service, settings, backup.ordinal);
+          const dump = database !== undefined && port !== undefined && { dump: { database, host, port } };
+          return { ...backup, ...shared, storageGiB, className, ...dump };
+        }),
       );
   });
 }
@@ -101,6 +143,36 @@ export function volumeBackups(services: Readonly<Record<string, BackedUpService>
 /** Label `app` of the pods that back a volume up. */
 export function backupApp(service: string, volume: string): string {
   return boundedName(`backup-${service}-${volume}`, cronJobNameLength);
+}
+
+/** Settings of restore drills. */
+export interface DrillSettings {
+  /** @default true for dumps; for files as `files` */
+  readonly enabled?: boolean | undefined;
+  /** Whether volumes that are backed up as files have drills unless `enabled` is set. @default false */
+  readonly files?: boolean | undefined;
+  /** Five cron fields. @default 47 5 * * 0 */
+  readonly schedule?: string | undefined;
+  /** StorageClass of the scratch volumes. @default that of the volume */
+  readonly className?: string | undefined;
+}
+
+/** The restore drill of a claim: its CronJob, and the label `app` of its pods. */
+export interface Drill {
+  readonly job: string;
+  readonly app: string;
+  readonly schedule: string;
+  /** A database has the CronJob even without drills, as the template of its restores. */
+  readonly suspended: boolean;
+}
+
+/** @returns undefined if the claim has no drill */
+export function drillOf({ job, app, dump }: ClaimBackup, settings: DrillSettings = {}): Drill | undefined {
+  const { enabled = dump !== undefined || settings.files === true, schedule = drillSchedule } = settings;
+  const renamed = (name: string) => name.replace(/^backup-/, "drill-");
+  return enabled || dump !== undefined
+    ? { job: renamed(job), app: renamed(app), schedule, suspended: !enabled }
+    : undefined;
 }
 
 type NamedClaim = Pick<ClaimBackup, "service" | "volume" | "ordinal" | "claim">;

@@ -18,9 +18,11 @@ export interface FilledService extends Slice<ServiceKeys, "image" | "secrets.gen
 const initialPassword =
   /^(POSTGRES_PASSWORD|(MYSQL|MARIADB)_(ROOT_)?PASSWORD|MONGO_INITDB_ROOT_PASSWORD|RABBITMQ_DEFAULT_PASS|ELASTIC_PASSWORD|DOCKER_INFLUXDB_INIT_PASSWORD)$/;
 
+export const isInitialPassword = (variable: string): boolean => initialPassword.test(variable);
+
 /** Generated passwords of a service that existing data do not have. */
 export const newPasswords = ({ secrets }: Pick<FilledService, "secrets">): string[] =>
-  Object.keys(secrets.generated).filter((name) => initialPassword.test(name));
+  Object.keys(secrets.generated).filter(isInitialPassword);
 
 /** The release of PostgreSQL that a service runs; undefined for other images. */
 export function postgresRelease(image: string): string | undefined {

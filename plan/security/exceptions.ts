@@ -56,9 +56,9 @@ const others: readonly Placed[] = [
       name: `part-${name}`,
     };
   }),
-  ...Object.values(appPlaces).map((place) => {
-    return { ...callsByName("quorum:backup.outbound"), place, name: "part-backup-*" };
-  }),
+  ...Object.values(appPlaces).flatMap((place) =>
+    ["part-backup-*", "part-drill-*"].map((name) => ({ ...callsByName("quorum:backup.outbound"), place, name })),
+  ),
   { ...callsByName("quorum:monitoring.signIn.outbound"), place: "monitoring", name: "part-*-sign-in" },
   { ...callsByName("quorum:mesh.external.<host>.subnets"), place: "mesh", name: `part-${egressGateway.app}` },
   {

@@ -24,7 +24,7 @@ export interface VolumeSettings {
   /** Whether it is retained when the service is deleted. @default true */
   readonly retain?: boolean | undefined;
   /** Whether the stack backs it up; a component on its own ignores this. */
-  readonly backup?: boolean | undefined;
+  readonly backup?: boolean | string | object | undefined;
 }
 
 /** A volume, whose size and class can be known later. */

@@ -16,12 +16,14 @@ import { type AddedSpec, storageOf } from "./addition-workloads.ts";
 export function stackBackups({
   services,
   additions = {},
+  backup,
 }: {
+  readonly backup?: { readonly clone?: boolean | undefined } | undefined;
   readonly services: Readonly<Record<string, BackedUpService>>;
   readonly additions?: Additions | undefined;
 }): VolumeBackupPlan[] {
-  const added = Object.values(additions).filter(({ backup = false }) => backup);
-  return [...volumeBackups(services), ...added.flatMap(backupsOf)];
+  const added = Object.values(additions).filter((addition) => addition.backup === true);
+  return [...volumeBackups(services, backup?.clone), ...added.flatMap(backupsOf)];
 }
 
 function backupsOf(addition: Addition): VolumeBackupPlan[] {

@@ -1,5 +1,6 @@
 export { workloadsOfAddition } from "./addition-workloads.ts";
 export { autoscalersOfService, ignoredReplicaWarnings } from "./autoscalers.ts";
+export { backupNotes } from "./backup-notes.ts";
 export { stackBackups } from "./claim-backups.ts";
 export { claimUsers, isServing } from "./claim-users.ts";
 export { customWorkloads } from "./custom-workloads.ts";

@@ -2,7 +2,7 @@ import type { ContainerLimits } from "../additions/index.ts";
 import { type Additions, type AppPlace, appPlaces, type Place, placeOf, type SecuredPods } from "../calls/index.ts";
 import { containerNeeds, type ContainerNeeds, type PodChanges } from "../objects/index.ts";
 import type { RunTimes } from "../jobs/index.ts";
-import { type BackedUpService, volumeBackupTimes } from "../platform/index.ts";
+import { type BackedUpService, drillOf, type DrillSettings, volumeBackupTimes } from "../platform/index.ts";
 import {
   type Scale,
   scaleOf,
@@ -18,7 +18,7 @@ import { stackBackups } from "./claim-backups.ts";
 /** A workload of a stack, from any section of the stack file. */
 export interface StackWorkload {
   /** `addition`: an object of `quorum:manifests` or `quorum:charts`. */
-  readonly source: "service" | "job" | "backup" | "addition";
+  readonly source: "service" | "job" | "backup" | "drill" | "addition";
   /** Kind of its object, such as Deployment, CronJob or PersistentVolumeClaim. */
   readonly kind: string;
   readonly name: string;
@@ -74,7 +74,12 @@ export interface WorkloadSources {
     >
   >;
   /** When volumes are backed up. @default never */
-  readonly backup?: Pick<RunTimes, "schedule" | "timeZone"> | undefined;
+  readonly backup?:
+    | (Pick<RunTimes, "schedule" | "timeZone"> & {
+        readonly clone?: boolean | undefined;
+        readonly drill?: DrillSettings | undefined;
+      })
+    | undefined;
   /** Manifests and charts. @default none */
   readonly additions?: Additions | undefined;
   readonly security?: { readonly containerLimits?: ContainerLimits | undefined } | undefined;
@@ -124,20 +129,28 @@ export function stackWorkloads(sources: WorkloadSources): StackWorkload[] {
 }
 
 function backupWorkloads(
-  { schedule, timeZone }: NonNullable<WorkloadSources["backup"]>,
+  backup: NonNullable<WorkloadSources["backup"]>,
   { namespaces, services, additions }: WorkloadSources,
 ): StackWorkload[] {
-  return stackBackups({ services, additions }).map(({ job, place, namespace }) => ({
-    source: "backup",
-    kind: "CronJob",
-    name: job,
-    service: job,
-    page: true,
-    namespace: namespace ?? namespaces[place],
-    place: namespace === undefined ? place : undefined,
-    scale: onePod,
-    times: { schedule, timeZone, ...volumeBackupTimes },
-    containers: [],
-    claimsGiB: [],
-  }));
+  return stackBackups({ services, additions, backup }).flatMap((claim) => {
+    const { place, namespace } = claim;
+    const cronJob = (source: "backup" | "drill", job: string, schedule: string): StackWorkload => ({
+      source,
+      kind: "CronJob",
+      name: job,
+      service: job,
+      page: true,
+      namespace: namespace ?? namespaces[place],
+      place: namespace === undefined ? place : undefined,
+      scale: onePod,
+      times: { schedule, timeZone: backup.timeZone, ...volumeBackupTimes },
+      containers: [],
+      claimsGiB: [],
+    });
+    const drill = drillOf(claim, backup.drill);
+    return [
+      cronJob("backup", claim.job, backup.schedule),
+      ...(drill === undefined || drill.suspended ? [] : [cronJob("drill", drill.job, drill.schedule)]),
+    ];
+  });
 }

@@ -1,4 +1,5 @@
 import { nextRuns } from "../../plan/jobs/index.ts";
+import { scratchClassName } from "../../plan/platform/index.ts";
 import { at, finding, objectsOf, show } from "../object-fields.ts";
 import type { Finding, PolicyFacts, PolicyInput, PolicyObject, PolicyResource, StackRule } from "../rule-types.ts";
 import { claimFindings } from "./claim-backups.ts";
@@ -93,7 +94,7 @@ export const protectedData: StackRule = {
 function dataFindings({ object, kept }: PolicyResource, all: readonly PolicyResource[]): Finding[] {
   if (object.kind === "StorageClass") {
     const policy = object["reclaimPolicy"] ?? "Delete";
-    if (policy === "Retain") return [];
+    if (policy === "Retain" || object.metadata.name === scratchClassName) return [];
     return [
       finding(
         object,

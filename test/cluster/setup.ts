@@ -11,6 +11,8 @@ import { fetchFromCondaForge } from "../../local/toolchain/conda-forge.ts";
 import { ensureParts, fetchPart, hostParts } from "../../local/toolchain/programs.ts";
 import { cacheDir, ensureDir, stateDir } from "../../machine/paths.ts";
 import { ensureEnvoy } from "../real-envoy.ts";
+import { ensureRestic } from "../real-restic.ts";
+import { ensureOfficialImages } from "../official-images/build.ts";
 import { kubernetesVersions, schemaLocation } from "../conformance/schemas.ts";
 import { quorum, startRecord, type StartRecord } from "./quorum.ts";
 
@@ -74,6 +76,7 @@ export async function prepare(): Promise<void> {
 async function fetchForChecks(): Promise<void> {
   // Without it, the tests that need it are skipped, like others whose binaries are missing.
   await ensureEnvoy().catch((error: unknown) => sayLine(`no Envoy for the unit tests: ${(error as Error).message}`));
+  await ensureRestic(sayLine);
   for (const version of kubernetesVersions) await schemaLocation(version);
 }
 
@@ -89,6 +92,7 @@ export async function bringUp(): Promise<void> {
   writeFileSync(startRecord, JSON.stringify({ started, wasRunning } satisfies StartRecord));
   if (started.code !== 0) throw new Error(`npm start ended with ${started.code}\n${started.stdout}\n${started.stderr}`);
   await ensureImages(["restic", "perl", "node", "haproxy", "keepalived"], sayLine);
+  await ensureOfficialImages(["postgres"], sayLine);
 }
 
 /** If vitest runs this project alone, the stack has not been deployed yet. */

@@ -194,9 +194,17 @@ export const proofs: readonly Proof[] = [
     by: { "test/plan/control-plane/restart.test.ts": /script: \{ name: "patch\.sh", text \}/ },
   },
   {
-    command: /^npm run backup -- (run|restore) SERVICE\/VOLUME --stack prod( --yes)?$/,
+    command: /^npm run (up --|backup -- (run|restore) (SERVICE\/VOLUME|all))( --overwrite| --yes| --stack (S|prod))+$/,
     by: {
-      "test/soak/database-backup.test.ts": /backup\("run", "db\/data"\)[^]*backup\("restore", "db\/data", "--yes"\)/,
+      "test/cluster/database-recovery.test.ts": /"run", "db\/data"[^]*shop\.up\(\)[^]*"restore", "all", "--overwrite"/,
+    },
+  },
+  {
+    command:
+      /^npm run backup -- (list|drill db\/data|restore db\/data( --from prod)? --overwrite --yes( --stack staging)?)$/,
+    by: {
+      "test/soak/postgres-operations.test.ts":
+        /"--from", "pgshop", "--overwrite"[^]*"backup", "list"\)[^]*"backup", "drill"/,
     },
   },
   {

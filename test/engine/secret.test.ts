@@ -117,3 +117,58 @@ test.each<[string, object, boolean]>([
 ])("a pod that reads a Secret as %s", (_, spec, expected) => {
   expect(usesSecret(spec, "s")).toBe(expected);
 });
+
+describe("a rotation of a password that a server has stored", () => {
+  const server = (name: string, image: string, variable: string) =>
+    deployment(name, {
+      volumes: [{ name: "data", persistentVolumeClaim: { claimName: "data" } }],
+      containers: [
+        {
+          name,
+          image,
+          env: [{ name: variable, valueFrom: { secretKeyRef: { name: "shop-database", key: "password" } } }],
+          volumeMounts: [{ name: "data" }],
+        },
+      ],
+    });
+
+  test.each([
+    ["rabbitmq:4", "RABBITMQ_DEFAULT_PASS"],
+    ["registry.example.com/own-database:1", "POSTGRES_PASSWORD"],
+    ["postgres:18", "PASSWORD_OF_A_SECOND_ROLE"],
+  ])("is refused for %s with %s, unless only the Secret is to change", async (image, variable) => {
+    const { run, inputs } = fake({ workloads: [server("store", image, variable)] });
+    expect(await failureOf(() => rotateSecret(run, "shop-database"))).toMatch(
+      new RegExp(`^deployment/store reads shop-database/password as ${variable} .* --secret-only`),
+    );
+    expect(inputs).toEqual([]);
+    await rotateSecret(run, "shop-database", true);
+    expect(inputs).toHaveLength(1);
+  });
+
+  test("stores the value before the database has it, and continues with it after a failure", async () => {
+    const workloads = [server("db", "postgres:18", "POSTGRES_PASSWORD"), server("web", "shop:1", "POSTGRES_PASSWORD")];
+    const { run } = fake({ workloads });
+    const secrets = new Map<string, string>();
+    const scripts: string[] = [];
+    const call: SecretRun["kubectl"]["call"] = (args, options = {}) => {
+      const [verb, kind, name = ""] = args;
+      const { input = "" } = options;
+      if (verb === "apply") secrets.set((JSON.parse(input) as { metadata: { name: string } }).metadata.name, input);
+      if (verb === "delete") secrets.delete(name);
+      if (verb === "get" && name.startsWith("quorum-rotate")) return Promise.resolve(secrets.get(name) ?? "");
+      if (kind === "pods")
+        return Promise.resolve('{"items":[{"metadata":{"name":"db-1"},"status":{"phase":"Running"}}]}');
+      if (verb === "exec" && scripts.push(input) === 1) return Promise.reject(new Error("the connection broke"));
+      return run.kubectl.call(args, options);
+    };
+    const rotate = () => rotateSecret({ ...run, kubectl: { call } }, "shop-database");
+    expect(await failureOf(rotate)).toBe("the connection broke");
+    expect([...secrets.keys()]).toEqual(["quorum-rotate-shop-database"]);
+    await rotate();
+    expect([...secrets.keys()]).toEqual(["shop-database"]);
+    const { data } = JSON.parse(secrets.get("shop-database") ?? "") as { data: { password: string } };
+    const assignment = `NEW_POSTGRES_PASSWORD=${Buffer.from(data.password, "base64").toString()}\n`;
+    expect(scripts).toEqual([expect.stringContaining(assignment), expect.stringContaining(assignment)]);
+  });
+});

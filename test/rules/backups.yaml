@@ -66,3 +66,46 @@ tests:
                 with the volume.
               runbook_url: docs/runbooks/volume-backup.md
       - { eval_time: 38h, alertname: ScheduledJobTooOld, exp_alerts: [] }
+  - name: a drill failed, and the next one did not
+    interval: 1m
+    input_series:
+      - series: kube_cronjob_created{namespace="apps", cronjob="drill-shop-data"}
+        values: 0x20
+      - series: kube_cronjob_status_last_successful_time{namespace="apps", cronjob="drill-shop-data"}
+        values: _x10 600x10
+      - series: kube_job_status_start_time{namespace="apps", job_name="drill-shop-data-1"}
+        values: 60x20
+      - series: kube_job_failed{namespace="apps", job_name="drill-shop-data-1", condition="true"}
+        values: 1x20
+      - series: kube_job_owner{namespace="apps", job_name="drill-shop-data-1", owner_kind="CronJob", owner_name="drill-shop-data", owner_is_controller="true"}
+        values: 1x20
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: VolumeBackupDrillFailed
+        exp_alerts:
+          - exp_labels: { severity: warning, namespace: apps, cronjob: drill-shop-data, kind: drill }
+            exp_annotations:
+              summary: Restore drill drill-shop-data failed
+              description: >-
+                The drill apps/drill-shop-data could not restore the latest backup, so a real restore may fail too.
+              runbook_url: docs/runbooks/volume-backup.md
+      - { eval_time: 16m, alertname: VolumeBackupDrillFailed, exp_alerts: [] }
+      - { eval_time: 5m, alertname: VolumeBackupFailed, exp_alerts: [] }
+      - { eval_time: 5m, alertname: ScheduledJobFailed, exp_alerts: [] }
+  - name: the last drill is too old, which it is after 651600 s
+    interval: 1m
+    input_series:
+      - series: kube_cronjob_status_last_successful_time{namespace="apps", cronjob="drill-shop-data"}
+        values: -648000x120
+    alert_rule_test:
+      - { eval_time: 55m, alertname: VolumeBackupDrillTooOld, exp_alerts: [] }
+      - eval_time: 2h
+        alertname: VolumeBackupDrillTooOld
+        exp_alerts:
+          - exp_labels: { severity: critical, namespace: apps, cronjob: drill-shop-data, kind: drill }
+            exp_annotations:
+              summary: Restore drill drill-shop-data is overdue
+              description: >-
+                The last successful drill apps/drill-shop-data was 7d 14h 0m 0s ago. Nothing shows that later backups
+                can be restored.
+              runbook_url: docs/runbooks/volume-backup.md

@@ -33,6 +33,13 @@ export const configured = jobRules([
     name: "backup-shop-data",
     times: { schedule: "17 2 * * *", timeZone: "Etc/UTC", ...volumeBackupTimes },
   },
+  {
+    source: "drill",
+    kind: "CronJob",
+    namespace: "apps",
+    name: "drill-shop-data",
+    times: { schedule: "47 5 * * 0", timeZone: "Etc/UTC", ...volumeBackupTimes },
+  },
 ]);
 
 /** The monitoring configuration that the tests assume. */

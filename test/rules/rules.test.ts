@@ -120,6 +120,16 @@ describe("the recorded job configuration", () => {
         expr: "vector(133200)",
         labels: { namespace: "apps", cronjob: "backup-shop-data", kind: "backup" },
       },
+      {
+        record: "quorum:cronjob_info",
+        expr: "vector(1)",
+        labels: { namespace: "apps", cronjob: "drill-shop-data", kind: "drill" },
+      },
+      {
+        record: "quorum:cronjob_max_age_seconds",
+        expr: "vector(651600)",
+        labels: { namespace: "apps", cronjob: "drill-shop-data", kind: "drill" },
+      },
       { record: "quorum:one_off_job_info", expr: "vector(1)", labels: { namespace: "apps", one_off_job: "pi" } },
     ]);
   });

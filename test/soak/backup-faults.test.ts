@@ -47,7 +47,7 @@ describe("a restore", () => {
     expect(stdout).toMatch(/is stopped by an incomplete restore[^]*resuming an incomplete restore/);
     await shop.ready();
     expect(await shop.read("orders")).toContain(precious);
-    expect(await shop.files()).toEqual(["orders"]);
+    expect(await shop.files()).toEqual([".quorum-volume-id", "orders"]);
   });
 });
 

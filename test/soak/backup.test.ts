@@ -40,9 +40,9 @@ describe("a volume", () => {
     const planned = await shop.backup("restore", "shop/data");
     expect(planned.stdout).toMatch(/stop statefulset backup-apps\/shop: 1 pods[^]*run it with --yes/);
     const { stdout } = await shop.backup("restore", "shop/data", "--yes");
-    expect(stdout).toMatch(/made claim data-shop-0[^]*restored and verified/);
+    expect(stdout).toMatch(/made claim data-shop-0[^]*the restored files match the snapshot/);
     await shop.ready();
     expect(await shop.read("orders")).toContain(precious);
-    expect(await shop.files()).toEqual(["orders"]);
+    expect(await shop.files()).toEqual([".quorum-volume-id", "orders"]);
   });
 });

@@ -1,0 +1,66 @@
+#!/bin/sh
+PGUSER=$(setting POSTGRES_USER)
+PGPASSWORD=$(setting POSTGRES_PASSWORD)
+export PGUSER="${PGUSER:-postgres}" PGPASSWORD PGHOST="$DATABASE_HOST" PGPORT="$DATABASE_PORT" PGDATABASE=postgres PGCONNECT_TIMEOUT=30
+sql() { psql --no-psqlrc --no-password --quiet --no-align --tuples-only --set ON_ERROR_STOP=1 --set VERBOSITY=terse "$@"; }
+
+## Without --clean, the dump lacks the settings of the database `postgres`.
+dump() { pg_dumpall --no-password --clean --if-exists; }
+
+## Exit code 1: the server is still recovering.
+await_server() {
+  until pg_isready --quiet; do
+    [ $? -eq 1 ] || return 1
+    sleep 1
+  done
+}
+
+## The first user exists, and keeps this cluster's password. Its statements precede the first database.
+without_first_user() {
+  role=$(sql --command 'SELECT quote_ident(current_user)' </dev/null)
+  while IFS= read -r line; do
+    case $line in
+      "DROP ROLE IF EXISTS $role;" | "CREATE ROLE $role;" | "ALTER ROLE $role WITH "*) continue ;;
+    esac
+    printf '%s\n' "$line"
+    [ "$line" != "-- Databases" ] || break
+  done
+  cat
+}
+
+load() {
+  # What the image's initialization has created.
+  sql <<'SQL'
+SELECT format('ALTER DATABASE %I IS_TEMPLATE false', datname), format('DROP DATABASE %I', datname)
+  FROM pg_database WHERE datname NOT IN ('postgres', 'template0', 'template1') \gexec
+SELECT format('DROP OWNED BY %I CASCADE', rolname), format('DROP ROLE %I', rolname) FROM pg_roles WHERE oid >= 16384 \gexec
+SQL
+  # The setting is what TimescaleDB needs for a restore; other servers ignore it.
+  without_first_user | PGOPTIONS='-c timescaledb.restoring=on' sql --output /dev/null
+  vacuumdb --no-password --quiet --all --analyze-only
+}
+
+## The image trusts the loopback address, unless it was told not to.
+set_passwords() {
+  NEXT_PASSWORD=$(next_setting POSTGRES_PASSWORD)
+  [ -n "$NEXT_PASSWORD" ] || return 0
+  export NEXT_PASSWORD PGHOST=127.0.0.1
+  sql --command '' 2>/dev/null || PGPASSWORD=$NEXT_PASSWORD
+  sql <<'SQL'
+SET log_statement = none;
+SET log_min_duration_statement = -1;
+SET log_min_error_statement = panic;
+\set password `printenv NEXT_PASSWORD`
+ALTER ROLE CURRENT_USER PASSWORD :'password';
+SQL
+}
+
+count_rows() {
+  names=$(sql --command 'SELECT datname FROM pg_database WHERE datallowconn AND NOT datistemplate')
+  printf '%s\n' "$names" | while IFS= read -r name; do
+    PGDATABASE=$name sql <<'SQL'
+SELECT format('SELECT count(*) FROM ONLY %s', oid::regclass) FROM pg_class
+  WHERE relkind = 'r' AND relpersistence <> 't' AND oid >= 16384 \gexec
+SQL
+  done
+}

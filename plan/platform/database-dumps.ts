@@ -1,0 +1,49 @@
+import { type DatabaseEngine, databaseServer, isInDirectory, mountHolding } from "../images/index.ts";
+import { workloadNames } from "../workload/index.ts";
+import type { DumpCommands } from "./volume-backup-script.ts";
+import type { BackedUpService } from "./volume-backup.ts";
+
+/** How the database on a claim is dumped. */
+export interface DatabaseDump {
+  readonly database: DatabaseEngine | DumpCommands;
+  /** DNS name and port of the server that has the claim. */
+  readonly host: string;
+  readonly port: number;
+}
+
+/** The volume that has the data directory of a service's known database, with that database. */
+export function databaseVolume(
+  service: BackedUpService,
+): { readonly volume: string; readonly engine: DatabaseEngine } | undefined {
+  const { image = "", env, command = [], args = [] } = service;
+  const server = databaseServer({ image, env, args: [...command, ...args].filter((word) => typeof word === "string") });
+  if (server === undefined) return undefined;
+  const mounts = Object.entries(service.volumes ?? {}).map(([volume, { mountPath = "" }]) => ({ volume, mountPath }));
+  const found =
+    mountHolding(server, mounts) ??
+    // Without a version, PostgreSQL's directory is somewhere below this one.
+    mounts.find(({ mountPath }) => server.major === undefined && isInDirectory(mountPath, server.dataDirectory));
+  return found && { volume: found.volume, engine: server.engine };
+}
+
+/**
+ * The database that a volume's backup dumps; undefined if it copies files.
+ *
+ * @param clone whether files are read from a clone of the volume, which is as consistent as a dump
+ */
+export function dumpedDatabase(
+  service: BackedUpService,
+  volume: string,
+  clone: boolean,
+): DatabaseDump["database"] | undefined {
+  const { backup = false } = service.volumes?.[volume] ?? {};
+  if (backup === false || backup === "files") return undefined;
+  if (backup !== true) return backup;
+  const known = databaseVolume(service);
+  return known?.volume === volume && !clone ? known.engine : undefined;
+}
+
+/** DNS name of a service, or of one pod of a StatefulSet. */
+export function serverHost(name: string, { headless = false }: BackedUpService, ordinal: number | undefined): string {
+  return ordinal === undefined ? name : `${name}-${ordinal}.${headless ? name : workloadNames(name).peers}`;
+}
