@@ -6,6 +6,7 @@ import type { BenchOptions } from "./measure.ts";
 import { benchControlPlane } from "./control-plane.ts";
 import { benchDelivery } from "./apply-times.ts";
 import { benchEtcd } from "./etcd.ts";
+import { benchDatabase } from "./database.ts";
 import { benchDev } from "./dev.ts";
 import { findFirstRelease } from "./first-release.ts";
 import { benchHostLoss } from "./host-loss.ts";
@@ -28,6 +29,7 @@ const withoutPeers: Readonly<Record<string, (options: Wanted & BenchOptions) => 
   "control-plane": () => benchControlPlane(log),
   "host-loss": benchHostLoss,
   etcd: benchEtcd,
+  database: benchDatabase,
   mesh: benchMesh,
   monitoring: benchMonitoring,
   idle: benchIdle,
