@@ -10,6 +10,8 @@ import {
   revisionEnding,
   usesCni,
 } from "../plan/mesh/index.ts";
+import { isMember } from "../plan/parts/index.ts";
+import { volumeBackups } from "../plan/platform/index.ts";
 import { admits } from "../plan/security/index.ts";
 import { InputError } from "../plan/texts/index.ts";
 import type { KubectlClient } from "../machine/kubectl.ts";
@@ -29,9 +31,17 @@ export async function checkExistingMesh({ config, access }: StackContext): Promi
   if (pulumi.runtime.isDryRun() || needed.length === 0) return;
   const cluster = await awaitedCluster(access);
   const found = await withCluster(cluster, (kubectl) => findMesh(kubectl, config));
-  for (const warning of existingMeshWarnings(config, found)) void pulumi.log.warn(warning);
+  for (const warning of existingMeshWarnings(config, found, dumpsInMesh(config))) void pulumi.log.warn(warning);
   const problems = existingMeshProblems(config, found);
   if (problems.length > 0) throw new InputError("the cluster's mesh", problems);
+}
+
+/** Keys of the backups whose pods have a proxy, as their database does. */
+function dumpsInMesh({ services, backup }: StackContext["config"]): string[] {
+  const keys = volumeBackups(services, backup?.clone)
+    .filter(({ service, dump }) => dump !== undefined && isMember(services[service] ?? {}))
+    .map(({ service, volume }) => `quorum:services.${service}.volumes.${volume}.backup`);
+  return [...new Set(keys)];
 }
 
 async function findMesh(kubectl: KubectlClient, config: StackContext["config"]): Promise<FoundMesh> {
@@ -50,7 +60,7 @@ async function findMesh(kubectl: KubectlClient, config: StackContext["config"]):
   const configMap = (name: string) =>
     tried(readObject<LiveConfigMap>(kubectl, { apiVersion: "v1", kind: "configmaps", name }, namespaces.mesh));
   const { meshConfig, values, images = [] } = (await tried(istiodSettings(configMap, ending))) ?? {};
-  const jobs = Object.keys(config.jobs).length > 0;
+  const jobs = Object.keys(config.jobs).length > 0 || dumpsInMesh(config).length > 0;
   return {
     kinds,
     webhooks,

@@ -51,12 +51,15 @@ const injector = (values: object) => ({
   },
 });
 
-async function check(objects: Record<string, object>): Promise<{ readonly refused: string; readonly said: string }> {
+async function check(
+  objects: Record<string, object>,
+  stack = config,
+): Promise<{ readonly refused: string; readonly said: string }> {
   cluster.objects = objects;
   const warn = vi.spyOn(console, "warn").mockImplementation(() => undefined);
   let refused = "";
   await record(() =>
-    checkExistingMesh({ config, access: {} } as unknown as StackContext).catch((error: unknown) => {
+    checkExistingMesh({ config: stack, access: {} } as unknown as StackContext).catch((error: unknown) => {
       refused = (error as Error).message;
     }),
   );
@@ -76,6 +79,21 @@ it("accepts an Istio with istio-cni, and warns about jobs that would not end", a
   const { refused, said } = await check(injector({ pilot: { cni: { enabled: true } } }));
   expect(refused).toBe("");
   expect(said).toContain("quorum:jobs.report: runs only end at their activeDeadlineSeconds");
+});
+
+it("warns about dumps that would not end, also without jobs", async () => {
+  const volumes = { data: { mountPath: "/var/lib/postgresql", storageGiB: 1, backup: true } };
+  const db = { image: "postgres:18", volumes };
+  const stack = parseConfig({
+    ...stackSections("dev"),
+    mesh: { mode: "existing", proxyImages: ["docker.io/istio/proxyv2:1.29.0"] },
+    services: { db, outside: { ...db, mesh: false } },
+    jobs: {},
+    backup: { repository: "s3:https://s3.example.com/shop", password: "correct horse battery staple" },
+  });
+  const { said } = await check(injector({ pilot: { cni: { enabled: true } } }), stack);
+  expect(said).toContain("quorum:services.db.volumes.data.backup: runs only end");
+  expect(said).not.toContain("outside");
 });
 
 it("does not fail on settings that it cannot read", async () => {

@@ -92,13 +92,21 @@ export function existingMeshProblems(needs: ExistingMeshNeeds, found: FoundMesh)
   ];
 }
 
-/** Features of the cluster's mesh that work, but not as the stack needs. */
-export function existingMeshWarnings({ jobs = {}, mesh }: ExistingMeshNeeds, found: FoundMesh): string[] {
+/**
+ * Features of the cluster's mesh that work, but not as the stack needs.
+ *
+ * @param dumps keys of the backups whose pods have a proxy
+ */
+export function existingMeshWarnings(
+  { jobs = {}, mesh }: ExistingMeshNeeds,
+  found: FoundMesh,
+  dumps: readonly string[] = [],
+): string[] {
   const names = Object.keys(jobs).filter((name) => isMember(jobs[name] ?? {}));
-  if (mesh.mode !== "existing" || found.nativeSidecars !== false || names.length === 0) return [];
-  const keys = names.map((name) => `quorum:jobs.${name}`);
+  const keys = [...names.map((name) => `quorum:jobs.${name}`), ...dumps];
+  if (mesh.mode !== "existing" || found.nativeSidecars !== false || keys.length === 0) return [];
   return [
-    `${list(keys)}: runs only end at their activeDeadlineSeconds, as the proxies of the cluster's Istio are not native sidecars; set ENABLE_NATIVE_SIDECARS to true for istiod, with Kubernetes 1.29 or newer, or set mesh of the job to false`,
+    `${list(keys)}: runs only end at their activeDeadlineSeconds, as the proxies of the cluster's Istio are not native sidecars; set ENABLE_NATIVE_SIDECARS to true for istiod, with Kubernetes 1.29 or newer, or set mesh of the ${dumps.length > 0 ? "job or database" : "job"} to false`,
   ];
 }
 
