@@ -11,14 +11,15 @@ staging=$data/.quorum-fill
 undo=$data/.quorum-fill-undo
 fail() { echo "$*" >&2; exit "$untouched"; }
 # shellcheck disable=SC2010
-content() { [ ! -d "$1" ] || ls -A "$1" | grep -vxE 'lost\+found|\.quorum-fill(-undo)?' || true; }
+content() { [ ! -d "$1" ] || ls -A "$1" | grep -vxF -e lost+found -e .quorum-fill -e .quorum-fill-undo -e @id@ || true; }
 check() {
   [ "$OVERWRITE" = yes ] || [ -z "$(content "$1")" ] ||
     fail "the volume has files already ($(content "$1" | head -n 5 | tr '\n' ' ' | sed 's/ $//')); --overwrite replaces them"
 }
+## The volume keeps its ID, and so continues its backups.
 move() {
   for path in "$1"/* "$1"/.[!.]* "$1"/..?*; do
-    case "${path##*/}" in lost+found | .quorum-fill | .quorum-fill-undo) continue ;; esac
+    case "${path##*/}" in lost+found | .quorum-fill | .quorum-fill-undo | @id@) continue ;; esac
     if [ -e "$path" ] || [ -L "$path" ]; then mv "$path" "$2/"; fi
   done
 }

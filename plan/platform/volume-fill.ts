@@ -1,13 +1,17 @@
 import { parseImage, postgresData, postgresHome, postgresNeeds } from "../images/index.ts";
 import { shellText } from "../texts/index.ts";
 import type { ServiceKeys, Slice } from "../../config/schema/slice.ts";
-import { untouchedExitCode } from "./volume-backup-script.ts";
+import { untouchedExitCode, volumeIdFile } from "./volume-backup-script.ts";
 
 /** Mount path of a volume while it is filled. */
 export const fillMountPath = "/data";
 
 /** Script that copies an archive into a volume, with the step as its argument. */
-export const volumeFillScript = shellText("volume-fill.sh", { data: fillMountPath, untouched: untouchedExitCode });
+export const volumeFillScript = shellText("volume-fill.sh", {
+  data: fillMountPath,
+  id: volumeIdFile,
+  untouched: untouchedExitCode,
+});
 
 /** Settings of a service that determine where existing files belong. */
 export interface FilledService extends Slice<ServiceKeys, "image" | "secrets.generated"> {

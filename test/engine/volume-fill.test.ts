@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeEach, describe, expect, it } from "vitest";
-import { newPasswords, postgresFolder, postgresRelease } from "../../plan/platform/index.ts";
+import { newPasswords, postgresFolder, postgresRelease, volumeIdFile } from "../../plan/platform/index.ts";
 import { shellText } from "../../plan/texts/index.ts";
 import { runProcess } from "../../machine/process.ts";
 import { openFillSource } from "../../engine/jobs/fill-source.ts";
@@ -21,7 +21,7 @@ describe("the script that fills a volume", () => {
     }
   };
   const fill = async (settings: Readonly<Record<string, string>> = {}) => {
-    const script = shellText("volume-fill.sh", { data, untouched: 10 });
+    const script = shellText("volume-fill.sh", { data, id: volumeIdFile, untouched: 10 });
     const env = { DIRECTORY: "", PGDATA_DIRECTORY: "", RELEASE: "", OVERWRITE: "no", OWNERS: "own", ...settings };
     const archive = join(temporaryFolder(), "a.tar");
     await runProcess("tar", ["-C", source, "-cf", archive, "."]);
@@ -61,6 +61,13 @@ describe("the script that fills a volume", () => {
     expect(existsSync(join(data, "pgdata/new"))).toBe(true);
     expect(await fill({ ...settings, RELEASE: "16" })).toBe("done");
     expect(files(join(data, "pgdata"))).toEqual(["PG_VERSION", "base", "base/1"]);
+  });
+
+  it("keeps the ID by which the volume continues its backups", async () => {
+    write(source, { new: "1", [volumeIdFile]: "another" });
+    write(data, { old: "0", [volumeIdFile]: "own" });
+    expect(await fill({ OVERWRITE: "yes" })).toBe("done");
+    expect(readFileSync(join(data, volumeIdFile), "utf8")).toBe("own");
   });
 
   it("copies files with any name", async () => {
