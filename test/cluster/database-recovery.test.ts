@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { clientOf, DatabaseStack, pgbenchSums } from "./database-stack.ts";
+import { clientOf, DatabaseStack, pgbenchSums, resources } from "./database-stack.ts";
 import { eventually, kubectl } from "./quorum.ts";
 import { type ResticServer, startResticServer } from "./restic-server.ts";
 
@@ -9,6 +9,7 @@ const services = {
     image,
     env: { PGDATA: "/var/lib/postgresql/data/main" },
     gracePeriodSeconds: 10,
+    resources,
     secrets: { generated: { POSTGRES_PASSWORD: "db/password" } },
     volumes: { data: { mountPath: "/var/lib/postgresql/data", storageGiB: 1, backup: true } },
   },

@@ -3,11 +3,15 @@ import { OwnStack, type Sections } from "./own-stack.ts";
 import { type Ended, kubectl, quorum, succeed } from "./quorum.ts";
 import type { ResticServer } from "./restic-server.ts";
 
+/** Stack dev has requested most of two cores. */
+export const resources = { cpuMillis: 10 };
+
 /** A service `app` in a database's image, whose pod only waits: the tests run its clients, which log in over the network. */
 export const clientOf = (image: string, generated: Readonly<Record<string, string>>, env: object = {}) => ({
   image,
   command: ["sh", "-c", "trap exit TERM INT; sleep infinity & wait"],
   ports: [],
+  resources,
   probes: { command: ["true"] },
   calls: ["db"],
   env,

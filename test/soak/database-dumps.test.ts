@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { clientOf, DatabaseStack } from "../cluster/database-stack.ts";
+import { clientOf, DatabaseStack, resources } from "../cluster/database-stack.ts";
 import { eventually } from "../cluster/quorum.ts";
 import { type ResticServer, startResticServer } from "../cluster/restic-server.ts";
 import { ensureOfficialImages } from "../official-images/build.ts";
@@ -79,7 +79,7 @@ describe.each(cases)("$image", ({ image, build, db, client, fill, write, read, a
 
   beforeAll(async () => {
     await build();
-    const services = { db: { image, gracePeriodSeconds: 20, ...db }, app: client };
+    const services = { db: { image, gracePeriodSeconds: 20, resources, ...db }, app: client };
     shop = new DatabaseStack(image.replace(/:.*/, ""), server, services, ["password", "root"]);
     await shop.up();
     await shop.inApp(fill);

@@ -1,13 +1,14 @@
 import { readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { clientOf, DatabaseStack, pgbenchSums } from "../cluster/database-stack.ts";
+import { clientOf, DatabaseStack, pgbenchSums, resources } from "../cluster/database-stack.ts";
 import { eventually, kubectl, list, refusal } from "../cluster/quorum.ts";
 import { type ResticServer, startResticServer } from "../cluster/restic-server.ts";
 import { ensureCondaImages } from "../official-images/conda-images.ts";
 
 const common = {
   gracePeriodSeconds: 10,
+  resources,
   secrets: { generated: { POSTGRES_PASSWORD: "db/password" } },
 };
 const env = { POSTGRES_USER: "Shop Owner", POSTGRES_DB: "shop" };
