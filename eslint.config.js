@@ -57,7 +57,6 @@ const pages = ["dashboards"].filter((page) => existsSync(join(import.meta.dirnam
 
 export default defineConfig(
   globalIgnores([
-    "examples/",
     "test/library/first-release/",
     "node_modules/",
     "**/node_modules/",
@@ -66,6 +65,13 @@ export default defineConfig(
     ".quorum/",
   ]),
   {
+    // Without type-aware rules: the examples import the built package.
+    files: ["**/*.{js,mjs,cjs}", "examples/**/*.ts"],
+    extends: [tseslint.configs.recommended],
+    rules: { eqeqeq: "error", "@typescript-eslint/no-require-imports": "off" },
+  },
+  {
+    ignores: ["examples/**"],
     files: ["**/*.ts", ...pages.map((page) => `pages/${page}/src/**/*.tsx`)],
     extends: [tseslint.configs.recommendedTypeChecked],
     languageOptions: { parserOptions: { projectService: true, tsconfigRootDir: import.meta.dirname } },

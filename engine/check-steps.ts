@@ -66,7 +66,11 @@ export const checkSteps: readonly CheckStep[] = [
     what: "non-standard terms, listed in test/wording/words.tsv",
     runs: () => [node(join(root, "test", "wording", "check.ts"))],
   },
-  { name: "types", what: "the types", runs: () => [module("typescript/bin/tsc", "--noEmit")] },
+  {
+    name: "types",
+    what: "the types of the program and of the sample app",
+    runs: () => [root, join(root, "app")].map((cwd) => ({ ...module("typescript/bin/tsc", "--noEmit"), cwd })),
+  },
   {
     name: "structure",
     what: "imports between directories, and circular ones, with dependency-cruiser",
