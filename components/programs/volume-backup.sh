@@ -147,13 +147,16 @@ check_repository() {
   restic "$@" || fail 1 "the repository is damaged, so no backup is deleted: restore what is readable, and create a new repository"
 }
 
-## Each call of restic derives the key anew, which takes half a second.
+## Each call of restic derives the key again, which takes half a second.
 remove_old() {
   for kind in incomplete before-restore; do
     [ "$(tagged "\"$kind\"" | wc -l)" -le 3 ] || locking forget --host "$HOST_TAG" --tag "$kind" --group-by host --keep-last 3
   done
   [ "$(tagged / | wc -l)" -ge "$KEEP_LAST" ] || return 0
-  locking forget --host "$HOST_TAG" --tag "$VOLUME_TAG" --group-by host --prune --keep-within 48h --keep-tag previous-volume \
+  # With claimName, earlier snapshots can have another SERVICE/VOLUME.
+  set -- --tag "$VOLUME_TAG"
+  for name in $(tagged / | sed 's/.*"tags":\[\([^]]*\).*/\1/' | tr -d '"' | tr , '\n' | grep / | sort -u); do set -- "$@" --tag "$name"; done
+  locking forget --host "$HOST_TAG" "$@" --group-by host --prune --keep-within 48h --keep-tag previous-volume \
     --keep-last "$KEEP_LAST" --keep-daily "$KEEP_DAILY" --keep-weekly "$KEEP_WEEKLY" --keep-monthly "$KEEP_MONTHLY"
 }
 

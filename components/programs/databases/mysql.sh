@@ -19,6 +19,12 @@ connected() {
   "$program" --protocol=tcp --host="$DATABASE_HOST" --port="$DATABASE_PORT" --user="$user" --default-character-set=utf8mb4 --max-allowed-packet=1G "$@"
 }
 sql() { connected "$client" --batch --raw --skip-column-names "$@"; }
+## MariaDB's client prints a statement that fails, with its passwords or rows.
+apply() {
+  said=$(sql "$@" 2>&1 >/dev/null) && return 0
+  printf '%s\n' "$said" | grep '^ERROR' | sed "s/ near '.*//" >&2
+  return 1
+}
 literal() { printf "'%s'" "$(printf '%s' "$1" | sed "s/['\\\\]/&&/g")"; }
 ## Runs the statements that a query returns.
 generated() {
@@ -70,26 +76,27 @@ load() {
   if [ "$user" = root ]; then
     generated "SELECT CONCAT(IF(host = '', CONCAT('DROP ROLE ', QUOTE(user)), CONCAT('DROP USER ', $account)), ';') $accounts AND user <> 'PUBLIC'" </dev/null
     # A binary log of the load would double the space that it needs.
-    sql --binary-mode --init-command='SET sql_log_bin = 0'
+    apply --binary-mode --init-command='SET sql_log_bin = 0'
   else
-    sql --binary-mode
+    apply --binary-mode
   fi
 }
 
 set_password() {
-  [ -z "$2" ] || printf '%s\n' "SELECT CONCAT('ALTER USER ', $account, ' IDENTIFIED BY ', QUOTE($(literal "$2")), ';') FROM mysql.user WHERE user = $(literal "$1");" | sql
+  [ -z "$2" ] || printf '%s\n' "SELECT CONCAT('ALTER USER IF EXISTS ', $account, ' IDENTIFIED BY ', QUOTE($(literal "$2")), ';') FROM mysql.user WHERE user = $(literal "$1");" | sql 2>/dev/null
 }
 
 set_passwords() {
   sql --execute='DO 0' 2>/dev/null || MYSQL_PWD=$next_password
   if [ "$user" = root ]; then
-    statements=$(set_password "$app_user" "$(next_setting MARIADB_PASSWORD MYSQL_PASSWORD)" && set_password root "$next_password")
+    statements=$(set_password "$app_user" "$(next_setting MARIADB_PASSWORD MYSQL_PASSWORD)" && set_password root "$next_password") ||
+      { echo "root cannot log in with the password of its variable" >&2; return 1; }
   elif [ "$DATABASE" = mariadb ]; then
     statements="SET PASSWORD = PASSWORD($(literal "$next_password"));"
   else
     statements="SET PASSWORD = $(literal "$next_password");"
   fi
-  printf '%s\n' "$statements" | sql
+  printf '%s\n' "$statements" | apply
 }
 
 count_rows() { generated "SELECT CONCAT('SELECT COUNT(*) FROM ', $(quoted table_schema), '.', $(quoted table_name), ';') $tables"; }
