@@ -42,7 +42,7 @@ export function backupPod(given: BackupPodArgs, dataPath = backupMountPath): Scr
   const source = clones
     ? scratchVolume(given, undefined, { kind: "PersistentVolumeClaim", name: backup.claim })
     : { persistentVolumeClaim: { claimName: backup.claim } };
-  const variables = { MODE: "backup", ...(!clones && { WRITABLE_PATH: writablePath }) };
+  const variables = { MODE: "backup", CLAIM_CREATED: "", WRITABLE_PATH: clones ? "" : writablePath };
   const base = scriptPod(given, { name: "data", mountPath: dataPath, readOnly: true, source }, variables);
   const isAnywhere = clones || Object.keys(backup.beside).length === 0;
   return {
@@ -122,7 +122,8 @@ function asOwnerOfFiles({ user, podSecurity }: ClaimBackup) {
   return { pod: { securityContext: root }, container: { ...restrictedContainer, capabilities } };
 }
 
-function besideItsPod({ beside }: ClaimBackup): k8s.types.input.core.v1.Affinity {
+/** A ReadWriteOnce volume can only be attached to one node. */
+export function besideItsPod({ beside }: Pick<ClaimBackup, "beside">): k8s.types.input.core.v1.Affinity {
   return {
     podAffinity: {
       requiredDuringSchedulingIgnoredDuringExecution: [

@@ -38,7 +38,7 @@ export function dumpPod(given: BackupPodArgs, dump: Dump, server: ServerPod): Pa
     ...client,
     pod: {
       ...base.pod,
-      ...present({ imagePullSecrets: server.imagePullSecrets }),
+      ...podFieldsOf(server),
       initContainers: [{ ...copy, env: [] }],
     },
   };
@@ -60,6 +60,7 @@ export function restorePod(
   const podAddress = { valueFrom: { fieldRef: { fieldPath: "status.podIP" } } };
   const client = clientOf(base, backup, dump, server, podAddress);
   const prepare = step(base, "prepare_database");
+  const needsEmptyVolume = { name: "NEEDS_EMPTY_VOLUME", value: dump.needsEmptyVolume ? "yes" : "no" };
   const main = mainOf(backup, server);
   const kept = ["image", "imagePullPolicy", "command", "args", "workingDir", "env", "envFrom", "resources"] as const;
   const sidecar: Container = {
@@ -83,8 +84,12 @@ export function restorePod(
       container: { ...client.container, command: scriptCommand("load_database") },
       pod: {
         ...base.pod,
-        ...present({ securityContext: server.securityContext, imagePullSecrets: server.imagePullSecrets }),
-        initContainers: [{ ...prepare, env: [...base.container.env, kindOf(dump)] }, ...before, sidecar],
+        ...podFieldsOf(server),
+        initContainers: [
+          { ...prepare, env: [...base.container.env, kindOf(dump), needsEmptyVolume] },
+          ...before,
+          sidecar,
+        ],
       },
       otherVolumes: all.map((volume) => (hasData(volume) ? { name: volume.name, emptyDir: {} } : volume)),
     },
@@ -102,6 +107,9 @@ function step({ container, volumes }: ScriptPod, name: string, only?: readonly s
     volumeMounts: mountsOf(volumes.filter((volume) => only?.includes(volume.name) ?? true)),
   };
 }
+
+const podFieldsOf = ({ securityContext, imagePullSecrets }: ServerPod) =>
+  present({ securityContext, imagePullSecrets });
 
 const kindOf = ({ database }: Dump): EnvVar => ({
   name: "DATABASE",
@@ -121,6 +129,7 @@ function clientOf(
     ...base.container.env,
     kindOf(dump),
     { name: "DATABASE_SCRIPT", value: `${scriptPath}/${scriptKey(backup)}` },
+    { name: "TZ", value: "UTC" },
     { name: "DATABASE_HOST", ...host },
     { name: "DATABASE_PORT", value: String(dump.port) },
   ];

@@ -37,25 +37,35 @@ tagged() { grep "\"tags\":\[[^]]*$1" "$work/snapshots" || true; }
 ## Only complete backups have the tag SERVICE/VOLUME.
 latest() { tagged / | tail -n 1; }
 
-## Lists the snapshots, oldest first. Without a timeout, restic tries an unreachable store for 15 minutes.
-list_snapshots() {
+## restic tries a store that is unreachable, or rejects its key, for 15 minutes. Sets `said` to its last error.
+with_timeout() {
   status=0
-  timeout "${OPEN_SECONDS:-90}" restic snapshots --json --no-lock >"$work/json" 2>"$work/error" || status=$?
-  sed 's/{"time"/\n&/g' "$work/json" >"$work/snapshots"
-  said=$(tail -n 2 "$work/error")
-  case $status in
-    12) fail @untouched@ "the password of quorum:backup is wrong for this repository: set the one that it was created with" ;;
-    124 | 143) fail @untouched@ "the repository does not answer: check quorum:backup.repository and outbound: $said" ;;
-  esac
+  began=$(date +%s)
+  timeout "${OPEN_SECONDS:-90}" restic "$@" >"$work/output" 2>"$work/error" || status=$?
+  said=$(grep -vE 'context canceled|signal terminated' "$work/error" | tail -n 2)
+  # The exit code of a timeout differs between BusyBox and GNU.
+  [ "$status" -eq 0 ] || [ $(($(date +%s) - began)) -lt "${OPEN_SECONDS:-90}" ] ||
+    fail @untouched@ "the repository could not be opened within ${OPEN_SECONDS:-90} s: check repository, environment and outbound of quorum:backup: $said"
+  [ "$status" -ne 12 ] || fail @untouched@ "the password of quorum:backup is wrong for this repository: set the one that it was created with"
   return "$status"
+}
+
+## Oldest first.
+list_snapshots() {
+  : >"$work/snapshots"
+  with_timeout snapshots --json --no-lock && sed 's/{"time"/\n&/g' "$work/output" >"$work/snapshots"
+}
+
+## Fails if there is a repository, or if the store rejects the request.
+create_repository() {
+  before=$said
+  with_timeout init || fail @untouched@ "there is no repository, and none can be created: $before; $said"
+  say "created the repository"
 }
 
 open_repository() {
   list_snapshots && return 0
-  [ "$MODE" = backup ] || fail @untouched@ "the repository cannot be opened: $said"
-  # Fails if there is a repository, or if the store rejects the request.
-  made=$(restic init 2>&1) || fail 1 "there is no repository, and none can be created: $said; $made"
-  say "created the repository"
+  case $MODE in backup | identify) create_repository ;; *) fail @untouched@ "the repository cannot be opened: $said" ;; esac
 }
 
 ## Of the repositories in SOURCES, opens the one with the latest backup; without SOURCES, the volume's own.
@@ -72,14 +82,22 @@ open_source() {
   open_repository
 }
 
-## Whether the volume has nothing from before a snapshot, as a new one.
+## Whether the volume is newer than a snapshot that has no ID. Only a command knows the age of the claim; a scheduled run looks for an
+## older file, unless it reads a clone and so would look each time.
 is_newer_than() {
   TZ=UTC touch -d "$(time_of "$1")" "$work/then"
-  [ -z "$(find "$data" ! -newer "$work/then" ! -name lost+found 2>/dev/null | head -n 1)" ]
+  [ -z "$(find "$data" ! -newer "$work/then" ! -name lost+found 2>/dev/null | head -n 1)" ] || return 1
+  if [ -z "${CLAIM_CREATED:-}" ]; then
+    [ -n "${WRITABLE_PATH:-}" ]
+  else
+    # Some programs replace all of their files; databases do not.
+    [ -n "${DATABASE:-}" ] || [ "$(printf '%s\n' "$(field "$1" time)" "$CLAIM_CREATED" | sort | tail -n 1)" = "$CLAIM_CREATED" ]
+  fi
 }
 
 ## Sets `id` to the volume's ID. Fails unless the latest backup is of this volume: a database fills a new volume at its first start.
 identify_volume() {
+  [ ! -e "$marker" ] || fail 1 "a restore of this volume is incomplete: run it again (npm run backup -- restore $VOLUME_TAG --yes)"
   last=$(latest)
   id=$(cat "$data/@id@" 2>/dev/null || true)
   other=no
@@ -90,11 +108,10 @@ identify_volume() {
     elif [ -n "$theirs" ]; then
       [ "$theirs" = "$id" ] || other=new
     elif [ -z "$id" ] && is_newer_than "$last"; then
-      # Some programs replace all of their files; databases do not.
-      if [ -n "${DATABASE:-}" ]; then other=new; else other=perhaps; fi
+      other=new
     fi
   fi
-  if [ "$other" != no ] && [ "$other" != perhaps ] && [ "${REPLACE:-no}" != yes ]; then
+  if [ "$other" != no ] && [ "${REPLACE:-no}" != yes ]; then
     fail @newVolume@ "this volume is $other, but $VOLUME_TAG has backups, the latest of $(time_of "$last") UTC: restore them (npm run backup -- restore $VOLUME_TAG --overwrite), or continue with this volume (npm run backup -- run $VOLUME_TAG --replace)"
   fi
   # A file in an empty volume would keep some programs from initializing it.
@@ -102,7 +119,7 @@ identify_volume() {
     id=$(cat /proc/sys/kernel/random/uuid)
     { echo "$id" >"$WRITABLE_PATH/@id@"; } 2>/dev/null || id=
   fi
-  if [ "$other" != no ] && [ -n "$id" ]; then
+  if [ "$other" != no ]; then
     locking tag --quiet --add previous-volume "$(field "$last" id)"
     say "the latest backup of the previous volume is kept, with the tag previous-volume"
   fi
@@ -162,7 +179,6 @@ remove_old() {
 
 backup() {
   open_repository
-  [ ! -e "$marker" ] || fail 1 "a restore of this volume is incomplete: run it again (npm run backup -- restore $VOLUME_TAG --yes)"
   identify_volume
   [ -n "$(content)" ] || { say "the volume is empty: nothing is saved"; return 0; }
   save_secrets || fail 1 "the generated Secrets could not be saved; older backups are kept"
@@ -219,7 +235,7 @@ restore() {
     fail @untouched@ "the volume is not empty ($(content | head -n 5 | tr '\n' ' ')…): --overwrite backs it up as before-restore, then replaces it"
   source=$RESTIC_REPOSITORY
   RESTIC_REPOSITORY=$target
-  [ "$source" = "$target" ] || list_snapshots || restic init >/dev/null || fail @untouched@ "the volume's own repository cannot be opened: $said"
+  [ "$source" = "$target" ] || list_snapshots || create_repository
   if [ -e "$marker" ]; then
     say "resuming an incomplete restore"
   elif [ -n "$(content)" ]; then
@@ -243,8 +259,8 @@ restore() {
     report null
   else
     printf '%s\n' "$chosen" "$id" "${source##*/}" >"$work/chosen"
-    # A server initializes only an empty directory; the next container marks the volume again.
-    [ -z "$engine" ] || rm "$marker"
+    # Some servers initialize only an empty directory; the next container marks the volume again.
+    [ -z "$engine" ] || [ "${NEEDS_EMPTY_VOLUME:-yes}" = no ] || rm "$marker"
   fi
 }
 
@@ -282,8 +298,10 @@ load_database() {
   report "$login"
 }
 
+[ "${1:-}" = copy_restic ] || ls -A "$data" >/dev/null || fail @untouched@ "the volume cannot be read as the user $(id -u): set the key user of the service to the owner of its files"
 case ${1:-$MODE} in
   backup) backup ;;
+  identify) open_repository; identify_volume ;;
   restore | drill) restore ;;
   copy_restic) copy_restic ;;
   prepare_database) copy_restic; restore ;;

@@ -69,7 +69,7 @@ async function runFirstBackup(run: Run, each: VolumeBackupPlan, log: Log): Promi
   log(`${name}: first backup with these settings`);
   await warnOfRetainedVolumes(run, each, specOf(claim).storageClassName, log);
   const end = await runTask(run, each, { mode: "backup" }).catch((error: unknown) => {
-    if (error instanceof JobTimeoutError) return undefined;
+    if (error instanceof JobTimeoutError && error.isRunning) return undefined;
     throw error;
   });
   if (end === undefined) {

@@ -19,7 +19,15 @@ export interface WaitOptions {
 }
 
 /** A Job has not finished in time, and keeps running. */
-export class JobTimeoutError extends Error {}
+export class JobTimeoutError extends Error {
+  /** Whether its pod has started. */
+  readonly isRunning: boolean;
+
+  constructor(message: string, isRunning: boolean) {
+    super(message);
+    this.isRunning = isRunning;
+  }
+}
 
 /** The result and the log of a Job. @throws if it does not finish before the timeout: it keeps running */
 export async function waitForJob(
@@ -43,6 +51,7 @@ export async function waitForJob(
     if (performance.now() > ends) {
       throw new JobTimeoutError(
         `Job ${namespace}/${name} has not finished after ${timeoutSeconds} s${await whyPending(kubectl, namespace, name)}; it keeps running: run the command again to wait for it, with --timeout SECONDS for longer`,
+        statusOf(await lastPodOf(kubectl, namespace, name)).phase === "Running",
       );
     }
     await pause(500);

@@ -121,9 +121,20 @@ export async function runTask(
     throw new Error(`${nameOf(each)} has no drill; set quorum:backup.drill.enabled to true, and run npm run up`);
   const cronJob = await cronJobOf(run, each, task.mode === "drill" ? drill?.job : each.job);
   const sources = options.from === undefined ? undefined : sourcesOf(options.from, each, options.stack);
-  const job = volumeJob(cronJob, { ...task, sources, name: uniqueName(cronJob.metadata.name) });
-  await kubectl.call(["create", "-f", "-"], { input: JSON.stringify(job) });
-  const end = await waitForVolumeJob(kubectl, job, options);
+  const start = async (request: Omit<VolumeJobRequest, "name">) => {
+    const job = volumeJob(cronJob, { ...request, sources, name: uniqueName(cronJob.metadata.name) });
+    await kubectl.call(["create", "-f", "-"], { input: JSON.stringify(job) });
+    return { job, end: await waitForVolumeJob(kubectl, job, options) };
+  };
+  const claim =
+    task.mode === "backup" ? await getOne(kubectl, "pvc", namespaceOf(config, each), each.claim) : undefined;
+  const claimCreated = claim?.metadata["creationTimestamp"] as string | undefined;
+  const isShared = !String(specOf(claim)["accessModes"]).includes("ReadWriteOncePod");
+  if (claim !== undefined && isShared && config.backup?.clone === true && each.dump === undefined) {
+    const { end } = await start({ ...task, mode: "identify", claimCreated, into: each.claim, beside: each.beside });
+    if (!end.succeeded) return end;
+  }
+  const { job, end } = await start({ ...task, claimCreated });
   if (task.mode === "drill") {
     // Only now, as the CronJob deletes a finished Job at once, with its log and its scratch volume.
     const patch = JSON.stringify({ metadata: ownedBy(cronJob) });

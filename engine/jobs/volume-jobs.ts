@@ -1,7 +1,8 @@
 import type { Kubectl } from "../cluster/kubectl.ts";
 import type { KubeObject } from "../program/objects.ts";
 import { annotationsOf, type LivePodSpec, statusOf } from "../cluster/live-fields.ts";
-import { boundedName, dataVolumesAnnotation, serverContainer } from "../../plan/platform/index.ts";
+import { besideItsPod } from "../../components/platform/backup-pods.ts";
+import { backupMountPath, boundedName, dataVolumesAnnotation, serverContainer } from "../../plan/platform/index.ts";
 import { parseJson, withoutKeys } from "../../plan/texts/index.ts";
 import { type JobEnd, lastPodOf, waitForJob, type WaitOptions } from "./job-end.ts";
 import { jobFromCronJob } from "./job-runs.ts";
@@ -11,7 +12,8 @@ type Volume = NonNullable<LivePodSpec["volumes"]>[number];
 
 /** The task of a Job that is created from the CronJob of a backup or a drill. */
 export interface VolumeJobRequest {
-  readonly mode: "backup" | "restore" | "drill" | "check" | "list" | "hold";
+  /** `identify` gives a claim its ID, which a backup of a clone cannot. */
+  readonly mode: "backup" | "identify" | "restore" | "drill" | "check" | "list" | "hold";
   readonly name: string;
   /** @default latest */
   readonly snapshot?: string | undefined;
@@ -20,7 +22,11 @@ export interface VolumeJobRequest {
   readonly overwrite?: boolean | undefined;
   /** Whether a backup continues the repository of another volume. @default false */
   readonly replace?: boolean | undefined;
-  /** Claim to restore into. @default the one that is backed up */
+  /** When the claim was created. @default unknown */
+  readonly claimCreated?: string | undefined;
+  /** With `identify`: labels of the pod that has the claim. @default none */
+  readonly beside?: Readonly<Record<string, string>> | undefined;
+  /** Claim to restore into, or to identify. @default the one that is backed up */
   readonly into?: string | undefined;
   /** Whether a database's server gets the service's other volumes too. @default false */
   readonly inPlace?: boolean | undefined;
@@ -53,7 +59,7 @@ export function ownedBy({ metadata }: KubeObject): { readonly ownerReferences: r
 
 /**
  * A Job from the CronJob of a backup or a drill, optionally with another task but the same image, settings and secrets.
- * A restore mounts the claim read-write; a backup and a drill have the volume of their CronJob, and the other modes none.
+ * `restore` and `identify` mount the claim read-write; a backup and a drill have the volume of their CronJob, and the other modes none.
  */
 export function volumeJob(cronJob: KubeObject, request: VolumeJobRequest): KubeObject {
   const { mode, name, overwrite, replace, snapshot, sources = [] } = request;
@@ -67,6 +73,8 @@ export function volumeJob(cronJob: KubeObject, request: VolumeJobRequest): KubeO
     SNAPSHOT: snapshot ?? "latest",
     SOURCES: sources.join(" "),
     OVERWRITE: overwrite === true ? "yes" : "no",
+    CLAIM_CREATED: request.claimCreated ?? "",
+    ...(mode === "identify" && { WRITABLE_PATH: backupMountPath }),
     REPLACE: replace === true ? "yes" : "no",
   };
   const others = request.inPlace === true ? (annotationsOf(cronJob)[dataVolumesAnnotation] ?? "[]") : "[]";
@@ -114,21 +122,27 @@ function withEnvironment(spec: LivePodSpec, values: Readonly<Record<string, stri
 
 function withVolume(
   spec: LivePodSpec,
-  { mode, into, nodeSelector = {} }: VolumeJobRequest,
+  { mode, into, nodeSelector = {}, beside = {} }: VolumeJobRequest,
   others: readonly Volume[],
 ): LivePodSpec {
   if (mode === "backup" || mode === "drill") return spec;
-  const rest = withoutKeys<unknown>(spec, "affinity", "nodeSelector");
+  const writes = mode === "restore" || mode === "identify";
+  const rest = {
+    ...withoutKeys<unknown>(spec, "affinity", "nodeSelector"),
+    ...(Object.keys(beside).length > 0 && {
+      affinity: besideItsPod({ beside }) as NonNullable<LivePodSpec["affinity"]>,
+    }),
+  };
   const volumes = (spec.volumes ?? []).map((volume) => {
     if (volume.name !== "data") return others.find(({ name }) => name === volume.name) ?? volume;
-    if (mode !== "restore") return { name: "data", emptyDir: {} };
+    if (!writes) return { name: "data", emptyDir: {} };
     const claimName = into ?? volume.persistentVolumeClaim?.claimName ?? "";
     return { name: "data", persistentVolumeClaim: { claimName } };
   });
   const containers = spec.containers.map((container) => ({
     ...container,
     volumeMounts: (container.volumeMounts ?? []).map((mount) =>
-      mount.name === "data" && mode === "restore" ? { ...mount, readOnly: false } : mount,
+      mount.name === "data" && writes ? { ...mount, readOnly: false } : mount,
     ),
   }));
   return { ...rest, ...(Object.keys(nodeSelector).length > 0 && { nodeSelector }), containers, volumes };

@@ -172,7 +172,9 @@ async function restoreOne(
   say(`${nameOf(each)}: ${done ? "was restored by the previous run" : succeeded ? "restored" : "not restored"}`);
   for (const line of lines) say(`  ${line}`);
   if (succeeded) return { state: "restored", report };
-  if (exitCode === untouchedExitCode) return { state: "refused" };
+  // An interrupted run can have left a new database without a mark.
+  const isDoubtful = each.dump?.needsEmptyVolume === true && workloads.some(({ interrupted }) => interrupted);
+  if (exitCode === untouchedExitCode && !isDoubtful) return { state: "refused" };
   const stopped = workloads.map(({ kind, name }) => `, so ${kind} ${name} stays stopped`).join("");
   say(`claim ${claim} may be incomplete${stopped}; fix the error above and run the same command again`);
   if (asked.overwrite)

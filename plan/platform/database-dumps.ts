@@ -1,7 +1,7 @@
 import { type DatabaseEngine, databaseServer, isInDirectory, mountHolding } from "../images/index.ts";
 import { workloadNames } from "../workload/index.ts";
 import type { DumpCommands } from "./volume-backup-script.ts";
-import type { BackedUpService } from "./volume-backup.ts";
+import type { BackedUpService, ClaimBackup } from "./volume-backup.ts";
 
 /** How the database on a claim is dumped. */
 export interface DatabaseDump {
@@ -9,12 +9,14 @@ export interface DatabaseDump {
   /** DNS name and port of the server that has the claim. */
   readonly host: string;
   readonly port: number;
+  /** Whether the server may refuse to initialize a volume that has a hidden file in its root. */
+  readonly needsEmptyVolume: boolean;
 }
 
 /** The volume that has the data directory of a service's known database, with that database. */
 export function databaseVolume(
   service: BackedUpService,
-): { readonly volume: string; readonly engine: DatabaseEngine } | undefined {
+): { readonly volume: string; readonly engine: DatabaseEngine; readonly isInRoot: boolean } | undefined {
   const { image = "", env, command = [], args = [] } = service;
   const server = databaseServer({ image, env, args: [...command, ...args].filter((word) => typeof word === "string") });
   if (server === undefined) return undefined;
@@ -23,7 +25,13 @@ export function databaseVolume(
     mountHolding(server, mounts) ??
     // Without a version, PostgreSQL's directory is somewhere below this one.
     mounts.find(({ mountPath }) => server.major === undefined && isInDirectory(mountPath, server.dataDirectory));
-  return found && { volume: found.volume, engine: server.engine };
+  return (
+    found && {
+      volume: found.volume,
+      engine: server.engine,
+      isInRoot: isInDirectory(found.mountPath, server.dataDirectory),
+    }
+  );
 }
 
 /**
@@ -43,7 +51,17 @@ export function dumpedDatabase(
   return known?.volume === volume && !clone ? known.engine : undefined;
 }
 
-/** DNS name of a service, or of one pod of a StatefulSet. */
-export function serverHost(name: string, { headless = false }: BackedUpService, ordinal: number | undefined): string {
-  return ordinal === undefined ? name : `${name}-${ordinal}.${headless ? name : workloadNames(name).peers}`;
+/** The dump of a claim; undefined if its files are copied. */
+export function dumpOf(
+  { service: name, volume, ordinal }: Pick<ClaimBackup, "service" | "volume" | "ordinal">,
+  service: BackedUpService,
+  clone: boolean,
+): DatabaseDump | undefined {
+  const { port, headless = false } = service;
+  const database = dumpedDatabase(service, volume, clone);
+  if (database === undefined || port === undefined) return undefined;
+  const host = ordinal === undefined ? name : `${name}-${ordinal}.${headless ? name : workloadNames(name).peers}`;
+  const needsEmptyVolume =
+    database === "postgres" ? (databaseVolume(service)?.isInRoot ?? true) : typeof database !== "string";
+  return { database, host, port, needsEmptyVolume };
 }

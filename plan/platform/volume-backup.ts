@@ -4,7 +4,7 @@ import { type AppPlace, placeOf, type PodSecurityLevel, type SecuredPods } from 
 import type { ChartObject } from "../objects/index.ts";
 import { scaleOf, type TolerationSettings } from "../workload/index.ts";
 import type { ServiceKeys, Slice } from "../../config/schema/slice.ts";
-import { type DatabaseDump, dumpedDatabase, serverHost } from "./database-dumps.ts";
+import { type DatabaseDump, dumpOf } from "./database-dumps.ts";
 
 type BackedUpVolume = Slice<
   ServiceKeys["volumes"][string],
@@ -114,7 +114,7 @@ export function boundedName(name: string, max: number): string {
 export function volumeBackups(services: Readonly<Record<string, BackedUpService>>, clone = false): VolumeBackupPlan[] {
   return Object.entries(services).flatMap(([service, settings]) => {
     const { nodeSelector = {}, tolerations = [] } = settings.placement ?? {};
-    const { user, podSecurity, port } = settings;
+    const { user, podSecurity } = settings;
     const mountedBy = [{ kind: "statefulset", name: service }] as const;
     const shared = { place: placeOf(settings), nodeSelector, tolerations, user, podSecurity };
     return Object.entries(settings.volumes ?? {})
@@ -131,10 +131,8 @@ export function volumeBackups(services: Readonly<Record<string, BackedUpService>
               },
             ]
         ).map((backup) => {
-          const database = dumpedDatabase(settings, volume, clone);
-          const host = serverHost(service, settings, backup.ordinal);
-          const dump = database !== undefined && port !== undefined && { dump: { database, host, port } };
-          return { ...backup, ...shared, storageGiB, className, ...dump };
+          const dump = dumpOf(backup, settings, clone);
+          return { ...backup, ...shared, storageGiB, className, ...(dump && { dump }) };
         }),
       );
   });

@@ -1,6 +1,9 @@
+import { once } from "node:events";
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { join } from "node:path";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished } from "vitest";
 import { runProcess } from "../../machine/process.ts";
 import {
   databaseScript,
@@ -95,7 +98,7 @@ describe.skipIf(!hasRestic())("the backup script", () => {
   it("keeps the last backup of a volume that --replace gives up, and those of the last two days", async () => {
     const { succeed, restic, write, replaceVolume, at } = openRepository();
     write("old");
-    const tags = ["--host", "db-data", "--tag", "db/data,format=2,volume=old"];
+    const tags = ["--host", "db-data", "--tag", "old-name/data,format=2,volume=old"];
     for (const day of ["01", "02"]) await restic("backup", ...tags, "--time", `2020-01-${day} 00:00:00`, ".");
     replaceVolume();
     write("new");
@@ -104,7 +107,11 @@ describe.skipIf(!hasRestic())("the backup script", () => {
     const left = JSON.parse((await restic("snapshots", "--json")).stdout) as { time: string; tags: string[] }[];
     const id = readFileSync(at("volume", ".quorum-volume-id"), "utf8").trim();
     const own = ["db/data", "format=2", `volume=${id}`];
-    expect(left.map((one) => one.tags)).toEqual([["db/data", "format=2", "volume=old", "previous-volume"], own, own]);
+    expect(left.map((one) => one.tags)).toEqual([
+      ["old-name/data", "format=2", "volume=old", "previous-volume"],
+      own,
+      own,
+    ]);
     expect(left[0]?.time).toMatch(/^2020-01-02/);
   });
 
@@ -153,7 +160,7 @@ describe.skipIf(!hasRestic())("the backup script", () => {
     const variables = { SECRETS_PATH: at("secrets") };
     const said = [await succeed("backup", variables), await succeed("backup", variables)];
     expect(snapshots()).toHaveLength(3);
-    writeFileSync(at("secrets", "app", "key"), "generated anew");
+    writeFileSync(at("secrets", "app", "key"), "regenerated");
     said.push(await succeed("restore", { ...variables, OVERWRITE: "yes" }));
     expect(said.join()).not.toMatch(/hush|aHVzaA/);
     const { repository, secrets } = JSON.parse(readFileSync(at("report"), "utf8")) as Variables;
@@ -173,6 +180,24 @@ describe.skipIf(!hasRestic())("the backup script", () => {
     await succeed("restore", { ...staging, SOURCES: "prod.data-db-0 prod.db-data" });
     expect(read()).toBe("of production");
     await succeed("backup", staging);
+  });
+
+  it("fails if it cannot read the volume, which is not the same as an empty one", async () => {
+    const { run, at } = openRepository();
+    expect(await run("backup", { VOLUME_PATH: at("missing") })).toMatchObject({
+      code: untouchedExitCode,
+      said: expect.stringContaining("the volume cannot be read"),
+    });
+  });
+
+  it("gives up on a store that keeps failing", async () => {
+    const server = createServer((_, response) => response.writeHead(500).end()).listen(0, "127.0.0.1");
+    onTestFinished(() => void server.close());
+    await once(server, "listening");
+    const RESTIC_REPOSITORY = `rest:http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
+    const { code, said } = await openRepository().run("backup", { RESTIC_REPOSITORY, OPEN_SECONDS: "2" });
+    expect(said).toContain("the repository could not be opened within 2 s");
+    expect(code).toBe(untouchedExitCode);
   });
 
   it("refuses a snapshot of a later format", async () => {
@@ -195,14 +220,17 @@ describe.skipIf(!hasRestic())("the backup script", () => {
       await succeed("backup");
     });
 
-    it("tells a database's own volume from a new one", async () => {
-      const { run, succeed, write, at, database } = openReleased();
-      const variables = database({ dump: ["echo", "rows"] });
-      write("files of the server");
-      expect((await run("backup", variables)).code).toBe(newVolumeExitCode);
+    it("tells its own volume from a new one, by the age of a file or of the claim", async () => {
+      const { run, succeed, write, at, replaceVolume } = openReleased();
+      write("what the program creates at its first start");
+      expect((await run("backup")).code).toBe(newVolumeExitCode);
+      expect((await run("backup", { CLAIM_CREATED: "2999-01-01T00:00:00Z" })).code).toBe(newVolumeExitCode);
       expect(existsSync(at("volume", ".quorum-volume-id"))).toBe(false);
+      await succeed("identify", { CLAIM_CREATED: "2020-01-01T00:00:00Z" });
+      replaceVolume();
+      write("an old file");
       utimesSync(at("volume", "orders"), 0, 0);
-      await succeed("backup", variables);
+      await succeed("backup");
     });
   });
 });

@@ -76,9 +76,9 @@ load() {
   if [ "$user" = root ]; then
     generated "SELECT CONCAT(IF(host = '', CONCAT('DROP ROLE ', QUOTE(user)), CONCAT('DROP USER ', $account)), ';') $accounts AND user <> 'PUBLIC'" </dev/null
     # A binary log of the load would double the space that it needs.
-    apply --binary-mode --init-command='SET sql_log_bin = 0'
+    apply --init-command='SET sql_log_bin = 0'
   else
-    apply --binary-mode
+    apply
   fi
 }
 

@@ -2,6 +2,7 @@
 PGUSER=$(setting POSTGRES_USER)
 PGPASSWORD=$(setting POSTGRES_PASSWORD)
 export PGUSER="${PGUSER:-postgres}" PGPASSWORD PGHOST="$DATABASE_HOST" PGPORT="$DATABASE_PORT" PGDATABASE=postgres PGCONNECT_TIMEOUT=30
+export PGOPTIONS='-c statement_timeout=0 -c lock_timeout=0'
 sql() { psql --no-psqlrc --no-password --quiet --no-align --tuples-only --set ON_ERROR_STOP=1 --set VERBOSITY=terse "$@"; }
 
 ## Without --clean, the dump lacks the settings of the database `postgres`.
@@ -36,7 +37,7 @@ SELECT format('ALTER DATABASE %I IS_TEMPLATE false', datname), format('DROP DATA
 SELECT format('DROP OWNED BY %I CASCADE', rolname), format('DROP ROLE %I', rolname) FROM pg_roles WHERE oid >= 16384 \gexec
 SQL
   # The setting is what TimescaleDB needs for a restore; other servers ignore it.
-  without_first_user | PGOPTIONS='-c timescaledb.restoring=on' sql --output /dev/null
+  without_first_user | PGOPTIONS="$PGOPTIONS -c timescaledb.restoring=on" sql --output /dev/null
   vacuumdb --no-password --quiet --all --analyze-only
 }
 
