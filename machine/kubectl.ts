@@ -112,7 +112,9 @@ export class KubectlClient {
   /** Runs any command to its end, and retries an idempotent one after transient errors; resolves regardless of its exit code. */
   protected async run(args: readonly string[], call: KubectlCall = {}): Promise<ProcessResult> {
     const { timeoutSeconds = this.#settings.timeoutSeconds, idempotent = isRetried(args) } = call;
-    const words = this.#withCluster([...args, `--request-timeout=${timeoutSeconds ?? 30}s`]);
+    // What follows `--` is the command of a container.
+    const end = args.includes("--") ? args.indexOf("--") : args.length;
+    const words = this.#withCluster(args.toSpliced(end, 0, `--request-timeout=${timeoutSeconds ?? 30}s`));
     const ends = performance.now() + (timeoutSeconds ?? outageSeconds) * 1000;
     for (let attempt = 1; ; attempt++) {
       const result = await runProcess(this.#settings.path, words, call);

@@ -92,7 +92,9 @@ async function savedSecrets(
     const pod = await runningPod(kubectl, namespace, job.metadata.name, options.timeoutSeconds);
     const container = templateOf(job).spec?.containers[0]?.name ?? "";
     const command = scriptCommand("secrets", repository, secrets);
-    const text = await kubectl.call(["exec", "-n", namespace, pod, "-c", container, "--", ...command]);
+    const text = await kubectl.call(["exec", "-n", namespace, pod, "-c", container, "--", ...command], {
+      timeoutSeconds: options.timeoutSeconds,
+    });
     return new Map(text.split("\n").map((line) => line.split(" ") as [string, string]));
   } finally {
     await kubectl.call(["delete", "job", job.metadata.name, "-n", namespace, "--wait=false"]);

@@ -117,7 +117,7 @@ export async function changePasswords(
     );
     for (const pod of pods) {
       const exec = ["exec", "-i", "-n", namespace, pod.metadata.name, "-c", container.name, "--", "sh", "-s"];
-      await kubectl.call(exec, { input: script });
+      await kubectl.call(exec, { input: script, timeoutSeconds: 300 });
     }
     log(`${namespace}/${name}: the database has the new password`);
   }
