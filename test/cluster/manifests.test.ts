@@ -36,7 +36,7 @@ it("a kustomization calls a chart, which cannot call back", async () => {
 
 it("a worker that crashes after 4 s fails up, and its working pod stays", async () => {
   const [working] = await pods("worker", stack.apps);
-  // Without the timeout, the crash loop is reported after about a minute.
+  // Without the timeout, the crash loop is reported after more than a minute.
   const { code, stderr } = await stack.tryUp(withWorker("setTimeout(() => process.exit(1), 4000)"), "--timeout", "20");
   expect(code).toBe(1);
   expect(stderr).toContain(`Deployment ${stack.apps}/worker was rolled back`);
