@@ -75,7 +75,7 @@ export async function stopWorkload(
 }
 
 /**
- * Starts the pods again and waits until they are ready.
+ * Starts the pods again and waits until they are available: without a probe, a pod is ready before it can crash.
  *
  * @param done start of the message if they are not, such as `the data is restored`
  */
@@ -85,11 +85,11 @@ export async function startWorkload(run: WorkloadRun, workload: StoppedWorkload,
   await scaleBack(run, workload);
   const ends = performance.now() + timeoutSeconds * 1000;
   for (;;) {
-    const { readyReplicas = 0 } = statusOf(await getOne(kubectl, kind, namespace, name));
-    if (readyReplicas >= replicas) break;
+    const { availableReplicas = 0 } = statusOf(await getOne(kubectl, kind, namespace, name));
+    if (availableReplicas >= replicas) break;
     if (performance.now() > ends)
       throw new Error(
-        `${done}, but ${readyReplicas} of ${replicas} pods of ${kind} ${namespace}/${name} are ready after ${timeoutSeconds} s; see kubectl describe pods -n ${namespace} -l ${selectorOf(workload)}`,
+        `${done}, but ${availableReplicas} of ${replicas} pods of ${kind} ${namespace}/${name} are available after ${timeoutSeconds} s; see kubectl describe pods -n ${namespace} -l ${selectorOf(workload)}`,
       );
     await pause(500);
   }

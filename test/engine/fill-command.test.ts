@@ -66,7 +66,7 @@ describe("fill", () => {
       kind: "Deployment",
       metadata: { name: "db" },
       spec: { template: { spec } },
-      status: { readyReplicas: 1 },
+      status: { availableReplicas: 1 },
     };
     const pod = { metadata: { name: "fill-db-data" }, spec, status: { phase: "Running" } };
     fakeProgram(
