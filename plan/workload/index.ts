@@ -1,5 +1,4 @@
 export { type ApiRights, rightsRules } from "./api-rights.ts";
-export { databaseProblems, databaseWarnings } from "./database-checks.ts";
 export { environmentProblems, type GeneratedSecrets } from "./environment-checks.ts";
 export { serviceHints } from "./hints.ts";
 export { homeOf } from "./home.ts";

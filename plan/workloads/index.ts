@@ -9,3 +9,4 @@ export { workloadEntries } from "./workload-entries.ts";
 export { type ImageSections, imagesByKey, type ServiceImages, workloadImages } from "./workload-images.ts";
 export { namespacesWithVolumes, volumeHolders } from "./volumes.ts";
 export { type StackWorkload, stackWorkloads, type WorkloadSources } from "./workloads.ts";
+export { databaseProblems, databaseWarnings } from "./database-checks.ts";

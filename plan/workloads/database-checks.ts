@@ -9,7 +9,7 @@ import {
 } from "../images/index.ts";
 import { formatProblem, type Problem, textsIn } from "../texts/index.ts";
 import type { ServiceKeys, Slice } from "../../config/schema/slice.ts";
-import { scaleOf, type ScaleSettings } from "./scaling.ts";
+import { scaleOf, type ScaleSettings } from "../workload/index.ts";
 
 type Mapping = Readonly<Record<string, unknown>>;
 
