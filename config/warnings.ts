@@ -5,6 +5,20 @@ import type { Raw } from "./values.ts";
 /** Warnings that depend on how the stack file is written, before defaults are filled in. */
 export function writtenWarnings(raw: Raw): string[] {
   return ["services", "jobs"].flatMap((section) =>
-    Object.entries(mapOf(raw[section])).flatMap(([name, one]) => resourceWarnings(`quorum:${section}.${name}`, one)),
+    Object.entries(mapOf(raw[section])).flatMap(([name, one]) => [
+      ...resourceWarnings(`quorum:${section}.${name}`, one),
+      ...ignoredBackupWarnings(`quorum:${section}.${name}`, one),
+    ]),
   );
+}
+
+/** Only the stack's own claims are backed up. */
+function ignoredBackupWarnings(key: string, workload: unknown): string[] {
+  return Object.entries(mapOf(mapOf(workload)["volumes"])).flatMap(([name, volume]) => {
+    const { backup = false, storageGiB } = mapOf(volume);
+    if (backup === false || storageGiB !== undefined) return [];
+    return [
+      `${key}.volumes.${name}.backup has no effect, as only a volume with storageGiB is backed up; for an existing claim, write storageGiB and claimName, or set backup where the claim is declared`,
+    ];
+  });
 }

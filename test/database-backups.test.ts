@@ -74,6 +74,13 @@ describe("the method of a backup", () => {
   });
 });
 
+it("a backup of a volume that is not the service's claim is not ignored silently", () => {
+  const shared = { mountPath: "/shared", persistentVolumeClaim: { claimName: "other" }, backup: true };
+  expect(parseConfig(sectionsOf({ volumes: { data, shared } })).warnings).toContainEqual(
+    expect.stringContaining("quorum:services.db.volumes.shared.backup has no effect"),
+  );
+});
+
 describe("a drill", () => {
   it("has none of the service's volumes with data, which only a restore in place gets", async () => {
     const wal = { mountPath: "/wal", storageGiB: 1, backup: false };

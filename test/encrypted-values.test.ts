@@ -270,7 +270,12 @@ function samples(): Sections {
       metricsdemo: { ...metricsdemo, volumes, placement, ingress: { hostname: "shop.example.net" }, calls, calledFrom },
       pay: { ...pay, route: { matches } },
       ...services,
-      listed: { image: "app", port: 8080, env, versions: { v1: { env } } },
+      listed: {
+        image: "app",
+        port: 8080,
+        env,
+        versions: { v1: { env, volumes: { sample: { ...volumes.sample, backup: { dump: ["x"], load: ["x"] } } } } },
+      },
     },
     jobs: {
       sample: { image: "app", schedule: "@daily", volumes, placement, calls },

@@ -45,7 +45,7 @@ export const askingCluster = /^(curl(?!.*:9377)|KUBECONFIG=\S+ kubectl|kubectl e
 
 export const proofs: readonly Proof[] = [
   {
-    command: /^npm run inspect -- --stack test$/,
+    command: /^npm run inspect -- --stack (test|S)$/,
     by: { "test/engine/inspect.test.ts": /await inspect\(\["--stack", "test"/ },
   },
   {
