@@ -16,7 +16,7 @@ const release14 = {
   ...common,
   image: "postgres:14",
   env: { ...env, PGDATA: "/var/lib/postgresql/data/pgdata" },
-  volumes: { data: { mountPath: "/var/lib/postgresql/data", storageGiB: 1, backup: true } },
+  volumes: { data: { mountPath: "/var/lib/postgresql/data", storageGiB: 1, backup: true, retain: true } },
 };
 const volume18 = { mountPath: "/var/lib/postgresql", storageGiB: 1, backup: true };
 const release18 = { ...common, image: "postgres:18", env, volumes: { data18: volume18 } };
@@ -66,6 +66,7 @@ it("goes from 14 to 18 as docs/databases.md says, with every row", async () => {
   expect(await shop.inApp('psql -tAc "SHOW server_version"')).toMatch(/^18/);
   expect(await shop.inApp("PGPASSWORD='of the reader' psql -U reader -tAc 'SELECT 1'")).toBe("1");
   await shop.run("backup", "run", "db/data18");
+  expect((await list("pvc", shop.stack.apps)).map(({ metadata }) => metadata.name)).toEqual(["db-data", "db-data18"]);
 });
 
 it("is copied to a StatefulSet of another stack, which keeps its own Secrets", async () => {
