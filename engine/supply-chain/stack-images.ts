@@ -89,9 +89,7 @@ export async function readSbom(repository: Repository, digest: string): Promise<
 export async function imageProblems(config: Config, stack: string, log: Log): Promise<string[]> {
   const publicKey = config.security.signatures?.publicKey;
   const problems: string[] = [];
-  const images = stackImages(config, stack);
-  if (images.length === 0) log(`nothing is verified: stack ${stack} has no quorum:images.builds`);
-  for (const image of images) {
+  for (const image of stackImages(config, stack)) {
     const { digest } = await find(image);
     const key = `quorum:images.builds.${image.key}`;
     const sbom = hasSbom(image) ? await readSbom(image.repository, digest) : undefined;

@@ -1,11 +1,9 @@
 import { createHash } from "node:crypto";
 import { readdirSync, writeFileSync } from "node:fs";
 import { expect, test, vi } from "vitest";
-import type { Config } from "../../config/parse.ts";
 import type { Kubectl } from "../../engine/cluster/kubectl.ts";
 import { fetchArchive } from "../../engine/jobs/etcd-backup.ts";
 import { loadStack } from "../../engine/stack/load-stack.ts";
-import { imageProblems } from "../../engine/supply-chain/stack-images.ts";
 import { temporaryFolder } from "./programs.ts";
 
 test("backup fetch keeps no archive that differs from the stored one", async () => {
@@ -27,10 +25,4 @@ test("backup fetch keeps no archive that differs from the stored one", async () 
   expect(readdirSync(folder)).toEqual(["a.tar.json"]);
   const output = vi.spyOn(process.stdout, "write").mockReturnValue(true);
   expect(await fetch("whole", folder).finally(() => output.mockRestore())).toBe(0);
-});
-
-test("supply-chain verify says so if it has nothing to verify", async () => {
-  const log = vi.fn();
-  await imageProblems({ security: {}, images: { builds: {} } } as unknown as Config, "shop", log);
-  expect(log).toHaveBeenCalledWith("nothing is verified: stack shop has no quorum:images.builds");
 });
