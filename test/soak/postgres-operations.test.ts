@@ -102,11 +102,12 @@ it("keeps its app logged in after a rotation, and a restore does not undo the ro
   expect(await rowsOf(shop)).toBe(rows);
 });
 
-it("goes back to the files from before a restore", async () => {
+it("goes back to the files from before a restore, although they have another password", async () => {
   await shop.inApp("pgbench -n -t 5");
   const later = await pgbenchSums(shop);
   await shop.run("backup", "restore", "db/data18", "--overwrite", "--yes");
   expect(await rowsOf(shop)).toBe(rows);
+  await shop.run("secret", "rotate", "db");
   const ids = (await shop.run("backup", "list", "db/data18")).matchAll(/([0-9a-f]{8}) .* before-restore/g);
   await shop.run("backup", "restore", "db/data18", "--snapshot", [...ids].at(-1)?.[1] ?? "", "--overwrite", "--yes");
   expect(await eventually("the app's login", 60, () => pgbenchSums(shop))).toEqual(later);
