@@ -10,11 +10,12 @@ import { stackBackups } from "../../plan/workloads/index.ts";
 import { annotationsOf, specOf } from "../cluster/live-fields.ts";
 import { getOne, getPermitted } from "../cluster/read-objects.ts";
 import { openStackCluster } from "../cluster/stack-cluster.ts";
+import { entryOf } from "../delivery/entries.ts";
 import type { Options } from "../options/options.ts";
 import type { Log } from "../output.ts";
 import { withObjects } from "../stack/with-objects.ts";
 import { JobTimeoutError } from "./job-end.ts";
-import { type BackupRun, cronJobOf, nameOf, namespaceOf, runTask } from "./volume-backups.ts";
+import { type BackupRun, nameOf, namespaceOf, runTask } from "./volume-backups.ts";
 
 type Run = Pick<BackupRun, "config" | "kubectl" | "options">;
 
@@ -44,10 +45,12 @@ async function runFirstBackup(run: Run, each: VolumeBackupPlan, log: Log): Promi
   const { kubectl, config, options } = run;
   const namespace = namespaceOf(config, each);
   const [cronJob, secret, claim] = await Promise.all([
-    cronJobOf(run, each),
+    getOne(kubectl, "cronjob", namespace, each.job),
     getOne(kubectl, "secret", namespace, volumeBackupName),
     getOne(kubectl, "pvc", namespace, each.claim),
   ]);
+  // After a handover, `up` deploys no objects: the cluster may still have the earlier settings.
+  if (cronJob === undefined || entryOf(cronJob) !== undefined) return [];
   // No pod has used it yet, so it has no data.
   if (specOf(claim).volumeName === undefined) return [];
   const settings = Object.entries((secret?.["data"] ?? {}) as Readonly<Record<string, string>>).filter(
