@@ -12,7 +12,7 @@ import { type Row, spread } from "./table.ts";
 const sizesMB = [100, 1000];
 /** A row of 928 hexadecimal digits takes about 1 kB, and compresses to half. */
 const fill = (megabytes: number) =>
-  `CREATE TABLE orders AS SELECT id, (SELECT string_agg(md5(random()::text || id), '') FROM generate_series(1, 29)) AS text
+  `CREATE TABLE orders AS SELECT id, (SELECT string_agg(md5(id || '-' || part), '') FROM generate_series(1, 29) part) AS text
    FROM generate_series(1, ${megabytes * 1000}) id; ALTER TABLE orders ADD PRIMARY KEY (id); VACUUM orders`;
 
 /** Shell commands: those that prepare a measurement, and those that are measured. Each of quorum's is followed by its peer. */
