@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { auditIn, checkSteps, lockedFolders } from "../engine/check-steps.ts";
+import { auditIn, checkSteps, lockedFolders } from "../tools/check-steps.ts";
 import { runProcess } from "../machine/process.ts";
 import { tryRun } from "../machine/run.ts";
 

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { failures, type Report } from "./run.ts";
+import { failures, type Report } from "../tools/run-tests.ts";
 
 const file = (name: string, status: string, message: string, failed: readonly string[] = []) => ({
   ...{ name: join(import.meta.dirname, name), status, message, startTime: 0, endTime: 1 },

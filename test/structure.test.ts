@@ -1,7 +1,7 @@
 import { globSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
-import { structureIn } from "../engine/check-steps.ts";
+import { structureIn } from "../tools/check-steps.ts";
 import { runProcess } from "../machine/process.ts";
 import { temporaryFolder } from "./engine/programs.ts";
 
@@ -65,10 +65,10 @@ test("separate directories are imported only through their entry point", async (
     "engine/direct/up.ts": "export const up = 1;\n",
     "engine/commands/up.ts": 'export { up } from "../direct/index.ts";\n',
     "engine/commands/dev.ts": 'export { up } from "../direct/up.ts";\n',
-    "bench/run-benchmarks.ts": "export const run = 1;\n",
-    "bench/table.ts": "export const table = 1;\n",
+    "tools/bench/run-benchmarks.ts": "export const run = 1;\n",
+    "tools/bench/table.ts": "export const table = 1;\n",
     "engine/table.ts":
-      'export const load = () => import("../bench/run-benchmarks.ts");\nexport { table } from "../bench/table.ts";\n',
+      'export const load = () => import("../tools/bench/run-benchmarks.ts");\nexport { table } from "../tools/bench/table.ts";\n',
   });
   expect(errors.sort()).toEqual([
     "only-by-entry-of-bench engine/table.ts",

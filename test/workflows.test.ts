@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
-import { checkSteps } from "../engine/check-steps.ts";
+import { checkSteps } from "../tools/check-steps.ts";
 import { runProcess } from "../machine/process.ts";
 import { findProgram } from "../local/packages.ts";
 import { binaryPath, ensurePart } from "../local/toolchain/programs.ts";

@@ -38,7 +38,7 @@ jobs:
         with:
           path: ~/.cache/quorum
           key: parts-${{ runner.os }}-${{ hashFiles('local/toolchain/*/**') }}
-      # The steps of `npm run check`, each by its name: engine/check-steps.ts says what they are.
+      # The steps of `npm run check`, each by its name: tools/check-steps.ts says what they are.
       - name: Format
         if: ${{ !cancelled() }}
         run: npm run check -- format

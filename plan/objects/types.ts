@@ -13,7 +13,7 @@ export type Field =
 export type ObjectType = Readonly<Record<string, Field>>;
 
 /**
- * `data/kubernetes/types.json`, which `node engine/documents/kubernetes-types.ts` generates from a Kubernetes release.
+ * `data/kubernetes/types.json`, which `node tools/docs/kubernetes-types.ts` generates from a Kubernetes release.
  */
 export interface KubernetesTypes {
   readonly source: string;

@@ -1,10 +1,10 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { summarize } from "../../bench/measure.ts";
-import { growthRows, prepare, proveSame, renderModel } from "../../bench/render.ts";
-import { measureUsual } from "../../bench/run-benchmarks.ts";
-import { generateServices } from "../../bench/generated-services.ts";
-import { formatReport } from "../../bench/table.ts";
+import { summarize } from "../../tools/bench/measure.ts";
+import { growthRows, prepare, proveSame, renderModel } from "../../tools/bench/render.ts";
+import { measureUsual } from "../../tools/bench/run-benchmarks.ts";
+import { generateServices } from "../../tools/bench/generated-services.ts";
+import { formatReport } from "../../tools/bench/table.ts";
 import { toolPath } from "../../local/tools.ts";
 import { temporaryFolder } from "../engine/programs.ts";
 

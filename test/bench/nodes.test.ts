@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { nodeAddress, nodeAt, nodeName } from "../../bench/simulated-addresses.ts";
-import { kubeletPages } from "../../bench/simulated-pages.ts";
+import { nodeAddress, nodeAt, nodeName } from "../../tools/bench/simulated-addresses.ts";
+import { kubeletPages } from "../../tools/bench/simulated-pages.ts";
 
 it("each simulated node is identified by its address", () => {
   for (const index of [1, 50, 255, 256, 1000]) expect(nodeAt(nodeAddress(index))).toBe(nodeName(index));

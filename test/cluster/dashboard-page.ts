@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect } from "vitest";
-import { Browser } from "../../engine/documents/browser.ts";
+import { Browser } from "../../tools/docs/browser.ts";
 import type { Site } from "../../plan/monitoring/dashboards-site.ts";
 import { devHere } from "./left-out.ts";
 

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { Browser } from "../../engine/documents/browser.ts";
+import { Browser } from "../../tools/docs/browser.ts";
 import { appUrl, eventually } from "./quorum.ts";
 import { searchLogs } from "./victoria-logs.ts";
 

@@ -5,7 +5,7 @@ import { chooseRelease, compileVariable } from "../../local/choose-release.ts";
 import { madeHosts, hostState } from "../../local/hosts.ts";
 import { ensureImages, ensureLayers, imagesToBuild, partsOf } from "../../local/local-images.ts";
 import { localNeeds } from "../../local/needs.ts";
-import { findBrowser } from "../../engine/documents/browser.ts";
+import { findBrowser } from "../../tools/docs/browser.ts";
 import { ensureCheckers, ensurePackages, findProgram, install } from "../../local/packages.ts";
 import { fetchFromCondaForge } from "../../local/toolchain/conda-forge.ts";
 import { ensureParts, fetchPart, hostParts } from "../../local/toolchain/programs.ts";

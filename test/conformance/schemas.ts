@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, mkdtempSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { KubeObject } from "../../engine/program/objects.ts";
-import { definitionPrefix, kindOf, releaseDefinitions, twoForms } from "../../engine/documents/kubernetes-types.ts";
+import { definitionPrefix, kindOf, releaseDefinitions, twoForms } from "../../tools/docs/kubernetes-types.ts";
 import { cacheDir } from "../../machine/paths.ts";
 import { partVersion } from "../../local/toolchain/parts.ts";
 

@@ -156,7 +156,7 @@ export const proofs: readonly Proof[] = [
   { command: /^npm (run build|pack \.\/dist)$/, by: { "test/library/installed.ts": /buildLibrary[^]*"pack"/ } },
   {
     command: /^npm install (git\+https|\.\.\/quorum\/quorum-)/,
-    by: { "bench/library.ts": /git\+http:[^]*"install", source/ },
+    by: { "tools/bench/library.ts": /git\+http:[^]*"install", source/ },
   },
   {
     // The test uses a stack with another name on dedicated hosts.

@@ -6,10 +6,10 @@ import { describe, expect, it } from "vitest";
 import { z } from "zod";
 import { sections } from "../../config/schema/sections.ts";
 import { formsOf } from "../../config/schema-walk.ts";
-import { descriptionOf, type JsonSchema, stackSchema } from "../../engine/documents/stack-schema.ts";
-import { between } from "../../engine/documents/configuration.ts";
-import { madeFiles } from "../../engine/documents/generated-files.ts";
-import { silentMembers } from "../../engine/documents/component-reference.ts";
+import { descriptionOf, type JsonSchema, stackSchema } from "../../tools/docs/stack-schema.ts";
+import { between } from "../../tools/docs/configuration.ts";
+import { madeFiles } from "../../tools/docs/generated-files.ts";
+import { silentMembers } from "../../tools/docs/component-reference.ts";
 
 const root = join(import.meta.dirname, "../..");
 const schema = stackSchema();

@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { checkSteps } from "../../engine/check-steps.ts";
+import { checkSteps } from "../../tools/check-steps.ts";
 import { commands } from "../../engine/command-table.ts";
-import type { JsonSchema } from "../../engine/documents/stack-schema.ts";
+import type { JsonSchema } from "../../tools/docs/stack-schema.ts";
 import { optionTable } from "../../engine/options/option-table.ts";
 import { componentNames, type Names, stackFileNames } from "./names.ts";
 

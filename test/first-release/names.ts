@@ -1,7 +1,7 @@
 import { dirname, join } from "node:path";
 import ts from "typescript";
-import { exportsOf, parse } from "../../engine/documents/component-reference.ts";
-import type { JsonSchema } from "../../engine/documents/stack-schema.ts";
+import { exportsOf, parse } from "../../tools/docs/component-reference.ts";
+import type { JsonSchema } from "../../tools/docs/stack-schema.ts";
 
 /** The members of each mapping, by path: name, `!` if required, then accepted values and default. */
 export type Names = Record<string, string[]>;

@@ -1,7 +1,7 @@
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { buildLibrary } from "../../engine/library/build-library.ts";
+import { buildLibrary } from "../../tools/package/build-library.ts";
 import { run } from "../../machine/run.ts";
 
 export const root = join(import.meta.dirname, "../..");

@@ -1,8 +1,8 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { makeRelease, planRelease } from "../../engine/library/release.ts";
-import { buildVersion } from "../../engine/library/version.ts";
+import { makeRelease, planRelease } from "../../tools/package/release.ts";
+import { buildVersion } from "../../tools/package/version.ts";
 import { run } from "../../machine/run.ts";
 import { temporaryFolder } from "../engine/programs.ts";
 

@@ -1,0 +1,9 @@
+import { join } from "node:path";
+import { root, stateDir } from "../../machine/paths.ts";
+
+export { root };
+
+/** Generated files and results of the benchmarks; ignored by Git and kept by `local reset`. */
+export const benchDir = join(stateDir, "bench");
+
+export const launcher = join(root, "engine", "launch.js");

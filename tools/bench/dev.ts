@@ -1,0 +1,181 @@
+import { spawn } from "node:child_process";
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { parseDocument } from "yaml";
+import { registryPort } from "../../local/local-registry.ts";
+import { dockerHost, toolPath } from "../../local/tools.ts";
+import { pause, runProcess } from "../../machine/process.ts";
+import { provideBases } from "./dev-bases.ts";
+import { refuseWithoutCluster } from "./local-cluster-times.ts";
+import { type BenchOptions, median, quorum, runCommand } from "./measure.ts";
+import { kubeconfig } from "./monitoring-cluster.ts";
+import { launcher, root } from "./bench-paths.ts";
+import { type Row, spread, time } from "./table.ts";
+
+/** Typical starter apps, each with its source file and its dependency file, if any. */
+const apps = {
+  node: { code: "server.js", dependency: { file: "package.json", from: "2.1.2", to: "2.1.3" } },
+  python: { code: "server.py", dependency: { file: "requirements.txt", from: "1.16.0", to: "1.17.0" } },
+  go: { code: "main.go", dependency: undefined },
+  java: { code: "Server.java", dependency: undefined },
+} as const;
+
+type AppName = keyof typeof apps;
+
+const answerSeconds = 300;
+
+/** Time from saving a change until the cluster serves it: with `npm run dev`, and manually with Docker and kubectl. */
+export async function benchDev({ rounds = 5, log }: BenchOptions): Promise<Row[]> {
+  refuseWithoutCluster();
+  await provideBases(log);
+  const rows: Row[] = [];
+  for (const name of Object.keys(apps) as AppName[]) {
+    log(`changes of an app in ${name}`);
+    const measured = await benchApp(name, rounds);
+    // All four take a quarter of an hour.
+    for (const { measurement, seconds } of measured) log(`  ${measurement}: ${time(seconds)} s`);
+    rows.push(...measured);
+  }
+  return rows;
+}
+
+async function benchApp(name: AppName, rounds: number): Promise<Row[]> {
+  const stack = `bench-${name}`;
+  const folder = join(mkdtempSync(join(tmpdir(), "quorum-bench-")), "page");
+  const stackFile = join(root, `Pulumi.${stack}.yaml`);
+  cpSync(join(import.meta.dirname, "apps", name), folder, { recursive: true });
+  try {
+    await runCommand(quorum("new", stack, "--from", folder));
+    const [ours, dependency] = await developed(
+      stack,
+      async (url) => [await changes(name, folder, url, rounds), await changedDependency(name, folder, url)] as const,
+    );
+    const byHand = await changesByHand(name, folder, rounds);
+    addVolume(stackFile);
+    const withVolume = await developed(stack, (url) => changes(name, folder, url, rounds));
+    const manual = spread(`${name}: the same by docker build, docker push and kubectl set image`, byHand);
+    return [
+      spread(`${name}: a changed line runs`, ours),
+      { ...manual, ratio: (manual.seconds ?? 0) / (median(ours) ?? 1) },
+      spread(`${name}: a changed line runs, with a volume`, withVolume),
+      ...(dependency.length === 0 ? [] : [spread(`${name}: a changed dependency runs`, dependency)]),
+    ];
+  } finally {
+    await runCommand(quorum("down", "--stack", stack, "--yes")).catch(() => undefined);
+    // `down` keeps the volume, and the namespace with it.
+    await runProcess(await toolPath("kubectl"), ["--kubeconfig", kubeconfig, "delete", "namespace", stack]);
+    rmSync(stackFile, { force: true });
+    rmSync(join(folder, ".."), { recursive: true, force: true });
+  }
+}
+
+/** Runs `work` while `npm run dev` watches the stack's directory. */
+async function developed<Result>(stack: string, work: (url: string) => Promise<Result>): Promise<Result> {
+  const child = spawn(process.execPath, [launcher, "dev", "--stack", stack], { cwd: root });
+  let said = "";
+  for (const stream of [child.stdout, child.stderr]) stream.on("data", (text: Buffer) => (said += text.toString()));
+  const ended = new Promise((resolve) => child.once("exit", resolve));
+  try {
+    const isFollowed = () => {
+      if (child.exitCode !== null) throw new Error(`npm run dev ended:\n${said}`);
+      return /^urls\.\S+\s+(\S+)$[^]*^watching /m.exec(said)?.[1];
+    };
+    const url = await until(isFollowed, () => said);
+    return await work(url);
+  } finally {
+    child.kill("SIGINT");
+    await ended;
+  }
+}
+
+/** @param said output to show on timeout */
+async function until<Result>(look: () => Promise<Result | undefined> | Result | undefined, said: () => string) {
+  const ends = performance.now() + answerSeconds * 1000;
+  while (performance.now() < ends) {
+    const found = await look();
+    if (found !== undefined) return found;
+    await pause(50);
+  }
+  throw new Error(`nothing came of it in ${answerSeconds} s:\n${said()}`);
+}
+
+let version = 0;
+
+/** Changes the version in the app's code. */
+function edit(name: AppName, folder: string): string {
+  const file = join(folder, apps[name].code);
+  const next = `version ${++version}`;
+  writeFileSync(file, readFileSync(file, "utf8").replace(/version \d+/, next));
+  return next;
+}
+
+const answers = async (url: string, text: string) => {
+  const answer = await fetch(url, { signal: AbortSignal.timeout(1000) }).then(
+    (response) => response.text(),
+    () => "",
+  );
+  return answer === text ? true : undefined;
+};
+
+async function changes(name: AppName, folder: string, url: string, rounds: number): Promise<number[]> {
+  const taken: number[] = [];
+  for (let round = 0; round < rounds; round++) {
+    const began = performance.now();
+    const next = edit(name, folder);
+    await until(
+      () => answers(url, next),
+      () => `${url} does not answer "${next}"`,
+    );
+    taken.push((performance.now() - began) / 1000);
+  }
+  return taken;
+}
+
+async function changedDependency(name: AppName, folder: string, url: string): Promise<number[]> {
+  const { dependency } = apps[name];
+  if (dependency === undefined) return [];
+  const file = join(folder, dependency.file);
+  writeFileSync(file, readFileSync(file, "utf8").replace(dependency.from, dependency.to));
+  return changes(name, folder, url, 1);
+}
+
+/** The manual workflow without quorum, in a separate namespace. */
+async function changesByHand(name: AppName, folder: string, rounds: number): Promise<number[]> {
+  const namespace = `bench-by-hand-${name}`;
+  const access = ["--kubeconfig", kubeconfig];
+  const host = await dockerHost();
+  const env: Record<string, string> = host === undefined ? {} : { DOCKER_HOST: host };
+  const [docker, kubectl] = [await toolPath("docker"), await toolPath("kubectl")];
+  const cluster = (...args: string[]) => runCommand({ file: kubectl, args: [...access, "-n", namespace, ...args] });
+  const build = async () => {
+    const image = `localhost:${registryPort}/by-hand/${name}:${edit(name, folder).replace(" ", "-")}`;
+    await runCommand({ file: docker, args: ["build", "--network", "host", "--tag", image, folder], env });
+    await runCommand({ file: docker, args: ["push", image], env });
+    return image;
+  };
+  await cluster("create", "namespace", namespace);
+  try {
+    await cluster("create", "deployment", "page", `--image=${await build()}`);
+    await cluster("rollout", "status", "deployment/page", "--timeout=300s");
+    const taken: number[] = [];
+    for (let round = 0; round < rounds; round++) {
+      const began = performance.now();
+      await cluster("set", "image", "deployment/page", `*=${await build()}`);
+      await cluster("rollout", "status", "deployment/page", "--timeout=300s");
+      taken.push((performance.now() - began) / 1000);
+    }
+    return taken;
+  } finally {
+    await cluster("delete", "namespace", namespace, "--wait=false");
+  }
+}
+
+/** Adds a volume to the stack's only service. */
+function addVolume(stackFile: string): void {
+  const document = parseDocument(readFileSync(stackFile, "utf8"));
+  const services = ["config", "quorum:services"];
+  const [service = ""] = Object.keys((document.getIn(services) as { toJSON: () => object }).toJSON());
+  document.setIn([...services, service, "volumes"], { data: { mountPath: "/data", storageGiB: 1 } });
+  writeFileSync(stackFile, document.toString());
+}

@@ -1,0 +1,58 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { parse } from "yaml";
+import { runProcess } from "../../machine/process.ts";
+import { root, stateDir } from "../../machine/paths.ts";
+
+export const stack = "dev";
+/** Namespace of the cluster's monitoring. */
+export const namespace = "monitoring";
+export const kubeconfig = join(stateDir, `${stack}.kubeconfig`);
+
+/** The content of the stack's file in a checkout. */
+export function readStackDocument<Config>(checkout = root): { readonly config: Config } {
+  return parse(readFileSync(join(checkout, `Pulumi.${stack}.yaml`), "utf8")) as { config: Config };
+}
+
+export interface MetricSample {
+  readonly labels: Readonly<Record<string, string>>;
+  readonly value: number;
+}
+
+/** A cluster and its Prometheus servers, which are queried through the API server. */
+export class Cluster {
+  readonly #kubectl: string;
+  readonly #kubeconfig: string;
+
+  /** @param access the cluster's kubeconfig. @default that of stack dev */
+  constructor(kubectl: string, access = kubeconfig) {
+    this.#kubectl = kubectl;
+    this.#kubeconfig = access;
+  }
+
+  async kubectl(args: readonly string[], input?: object): Promise<string> {
+    const from = input === undefined ? {} : { input: JSON.stringify(input) };
+    const ended = await runProcess(this.#kubectl, ["--kubeconfig", this.#kubeconfig, ...args], from);
+    if (ended.code !== 0)
+      throw new Error(`kubectl ${args.join(" ")} ended with exit code ${ended.code}\n${ended.stderr}`);
+    return ended.stdout;
+  }
+
+  /** The objects that `kubectl get` returns for these arguments. */
+  async get<Found>(...args: readonly string[]): Promise<Found> {
+    return JSON.parse(await this.kubectl(["get", ...args, "-o", "json"])) as Found;
+  }
+
+  async vector(query: string, pod = "prometheus-0", place = namespace): Promise<MetricSample[]> {
+    const base = `/api/v1/namespaces/${place}/pods/${pod}:9090/proxy/api/v1/query`;
+    const answer = await this.kubectl(["get", "--raw", `${base}?${new URLSearchParams({ query }).toString()}`]);
+    const { data } = JSON.parse(answer) as {
+      data: { result: { metric: Record<string, string>; value: [number, string] }[] };
+    };
+    return data.result.map(({ metric, value }) => ({ labels: metric, value: Number(value[1]) }));
+  }
+
+  async number(query: string, pod?: string, place?: string): Promise<number> {
+    return (await this.vector(query, pod, place))[0]?.value ?? NaN;
+  }
+}

@@ -1,0 +1,140 @@
+import { join } from "node:path";
+import { root } from "../machine/paths.ts";
+import { ensureParts, type ToolchainPartName } from "../local/toolchain/index.ts";
+import { runProcess } from "../machine/process.ts";
+
+/** A check of the checkout. The pull request workflow runs each by name, so the two cannot diverge. */
+export interface CheckStep {
+  readonly name: string;
+  readonly what: string;
+  /** Required components; built if missing. */
+  readonly parts?: readonly ToolchainPartName[];
+  /** The commands to run; all of them run even if some fail. */
+  readonly runs: () => readonly CheckRun[];
+}
+
+export interface CheckRun {
+  readonly program: string;
+  readonly args: readonly string[];
+  /** Working directory. @default the checkout */
+  readonly cwd?: string;
+}
+
+const node = (...args: string[]): CheckRun => ({ program: process.execPath, args });
+const module = (path: string, ...args: string[]) => node(join(root, "node_modules", path), ...args);
+const quorum = (...args: string[]) => node(join(root, "engine", "cli.ts"), ...args);
+const vitest = (...args: string[]) => module("vitest/vitest.mjs", "run", "--project", "unit", ...args);
+const stacks = ["dev", "prod"];
+const dashboards = join(root, "pages", "dashboards");
+
+/** Directories with a lock file: the program, the sample app, the benchmarks' dependencies, and the dashboards page. */
+export const lockedFolders = [".", "app", "bench", "pages/dashboards"];
+
+/**
+ * Requests the registry's security advisories for a directory's lock file. Exits with 1 if there is one, or if the
+ * registry does not respond.
+ */
+export const auditIn = (cwd: string): CheckRun => ({
+  program: "npm",
+  args: ["audit", "--package-lock-only", "--audit-level=high"],
+  cwd,
+});
+
+/** Checks a tree with the checkout's directory layout against the rules of .dependency-cruiser.js. */
+export const structureIn = (cwd: string): CheckRun => {
+  const rules = join(root, ".dependency-cruiser.js");
+  const apart = "^(\\.quorum|app|data|examples|test)/|(^|/)(node_modules|dist)/";
+  return {
+    ...module("dependency-cruiser/bin/dependency-cruiser.mjs", "--config", rules, "--exclude", apart, "."),
+    cwd,
+  };
+};
+
+export const checkSteps: readonly CheckStep[] = [
+  {
+    name: "format",
+    what: "formatting, with Prettier",
+    runs: () => [module("prettier/bin/prettier.cjs", "--check", ".")],
+  },
+  {
+    name: "lint",
+    what: "lint rules, and shell scripts with shellcheck",
+    runs: () => [module("eslint/bin/eslint.js", "."), vitest("test/shell-scripts.test.ts")],
+  },
+  {
+    name: "wording",
+    what: "non-standard terms, listed in tools/wording/words.tsv",
+    runs: () => [node(join(root, "test", "wording", "check.ts"))],
+  },
+  {
+    name: "types",
+    what: "the types of the program and of the sample app",
+    runs: () => [root, join(root, "app")].map((cwd) => ({ ...module("typescript/bin/tsc", "--noEmit"), cwd })),
+  },
+  {
+    name: "structure",
+    what: "imports between directories, and circular ones, with dependency-cruiser",
+    runs: () => [structureIn(root)],
+  },
+  {
+    name: "pages",
+    what: "types and lint rules of the pages, which have separate packages",
+    runs: () => [
+      { program: "npm", args: ["ci", "--ignore-scripts", "--no-audit", "--no-fund"], cwd: dashboards },
+      { ...module("typescript/bin/tsc", "--noEmit"), cwd: dashboards },
+      module("eslint/bin/eslint.js", "pages"),
+    ],
+  },
+  {
+    name: "workflows",
+    what: "GitHub workflows, with actionlint",
+    parts: ["actionlint"],
+    runs: () => [vitest("test/workflows.test.ts")],
+  },
+  {
+    name: "secrets",
+    what: "secrets in files and in the Git history, with gitleaks",
+    parts: ["gitleaks"],
+    runs: () => [vitest("test/secret-scan.test.ts")],
+  },
+  {
+    name: "dependencies",
+    what: "known vulnerabilities (high and critical) of packages in the lock files, with npm audit",
+    runs: () => lockedFolders.map((folder) => auditIn(join(root, folder))),
+  },
+  {
+    name: "policy",
+    what: "policy rules, on the renders of dev and prod",
+    runs: () => stacks.map((stack) => quorum("policy", "--stack", stack)),
+  },
+  {
+    name: "rules",
+    what: "tests of the alerts, with promtool",
+    parts: ["prometheus"],
+    runs: () => [vitest("test/rules/")],
+  },
+  {
+    name: "schemas",
+    what: "manifests of dev and prod against the schemas of each Kubernetes release, with kubeconform",
+    parts: ["kubeconform"],
+    runs: () => [vitest("test/conformance/")],
+  },
+  {
+    name: "mesh",
+    what: "manifests of dev and prod with a mesh, with istioctl and kube-score",
+    parts: ["helm", "istioctl", "kubeconform", "kube-score"],
+    runs: () => [vitest("test/mesh-analysis.test.ts", "test/conformance/mesh.test.ts")],
+  },
+  { name: "unit", what: "unit tests", runs: () => [quorum("test", "unit")] },
+];
+
+/** Runs one step, with its output on this terminal. @returns the worst exit code */
+export async function runStep({ parts = [], runs }: CheckStep): Promise<number> {
+  await ensureParts(parts, (line) => console.error(line));
+  let worst = 0;
+  for (const { program, args, cwd = root } of runs()) {
+    const { code } = await runProcess(program, args, { cwd, inherit: true });
+    worst = Math.max(worst, code);
+  }
+  return worst;
+}

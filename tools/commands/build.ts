@@ -1,0 +1,31 @@
+import { join } from "node:path";
+import { root } from "../../machine/paths.ts";
+import { run } from "../../machine/run.ts";
+import { readOptions } from "../../engine/options/options.ts";
+import { say } from "../../engine/output.ts";
+
+/** `npm run build`: components/ as a package in dist/. */
+export async function build(argv: string[]): Promise<number> {
+  const { name } = readOptions("build", argv);
+  const { buildLibrary } = await import("../package/build-library.ts");
+  await buildLibrary(root, join(root, "dist"), { name });
+  say("components/ is compiled to dist/; npm pack ./dist packs it into one file");
+  return 0;
+}
+
+/** `npm run release`: raises the version, commits and tags it, and packs the library; with `--show` it only prints the notes. */
+export async function release(argv: string[]): Promise<number> {
+  const { show, name } = readOptions("release", argv);
+  const { makeRelease, planRelease } = await import("../package/release.ts");
+  const planned = await planRelease(root);
+  say(`# ${planned.version}\n\n${planned.notes}`);
+  if (show) return 0;
+  await makeRelease(root, planned);
+  const { buildLibrary } = await import("../package/build-library.ts");
+  await buildLibrary(root, join(root, "dist"), { name });
+  const archive = (await run("npm", ["pack", "./dist", "--silent"], { cwd: root })).trim();
+  say(`${archive} is packed, and v${planned.version} is tagged with these notes. Publish both:
+  git push --follow-tags
+  gh release create v${planned.version} ${archive} --notes-from-tag`);
+  return 0;
+}

@@ -1,0 +1,42 @@
+import { checkSteps, runStep } from "../check-steps.ts";
+import { count } from "../../plan/texts/index.ts";
+import { say } from "../../engine/output.ts";
+
+/**
+ * `npm run check`: runs the checks of a pull request; the workflow runs the same steps by name. With names, it only
+ * runs those; with `--list`, it prints the names. `versions` only reports outdated components, which is not a failure.
+ * Exit codes: 0 if all passed, 1 otherwise.
+ */
+export async function check(argv: string[]): Promise<number> {
+  const names = checkSteps.map(({ name }) => name);
+  if (argv.length === 1 && argv[0] === "--list") {
+    for (const { name, what } of checkSteps) say(`${name.padEnd(14)}${what}`);
+    say(`${"versions".padEnd(14)}outdated components; only runs on request`);
+    return 0;
+  }
+  if (argv.length === 1 && argv[0] === "versions") return showVersions();
+  const unknown = argv.find((name) => !names.includes(name));
+  if (unknown !== undefined)
+    throw new Error(`"${unknown}" is not a step of check; the steps are ${names.join(", ")}, which --list describes`);
+  const chosen = checkSteps.filter(({ name }) => argv.length === 0 || argv.includes(name));
+  const failed: string[] = [];
+  for (const step of chosen) {
+    say(`== ${step.name}: ${step.what}`);
+    // Continue: the other steps' results are still useful.
+    if ((await runStep(step)) !== 0) failed.push(step.name);
+  }
+  say(failed.length === 0 ? `${chosen.length} of ${chosen.length} steps passed` : `failed: ${failed.join(", ")}`);
+  return failed.length === 0 ? 0 : 1;
+}
+
+async function showVersions(): Promise<number> {
+  const { partAges } = await import("../../local/part-ages.ts");
+  const behind = (await partAges()).filter(({ version, newest }) => version !== newest);
+  for (const { name, version, newest, held } of behind)
+    say(`${name.padEnd(26)}${version.padEnd(12)}${newest.padEnd(12)}${held ?? ""}`.trimEnd());
+  const free = behind.filter(({ held }) => held === undefined);
+  say(
+    `${count(free.length, "part")} of local/toolchain can be upgraded to the latest release, ${behind.length - free.length} are pinned; change their versions in data/images.yaml too`,
+  );
+  return 0;
+}

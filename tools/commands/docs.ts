@@ -1,0 +1,29 @@
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { root } from "../../machine/paths.ts";
+import { readOptions } from "../../engine/options/options.ts";
+import { say } from "../../engine/output.ts";
+
+/** `npm run docs`: generates the documentation of the schema and the docstrings; with `--check` it only reports what is out of date. */
+export async function docs(argv: string[]): Promise<number> {
+  const { check } = readOptions("docs", argv);
+  const { madeFiles } = await import("../docs/generated-files.ts");
+  const files = await madeFiles(root);
+  const stale = files.filter(({ path, text }) => current(path) !== text);
+  if (check === true) {
+    for (const { path } of stale) say(`${path} is out of date; run npm run docs`);
+    return stale.length === 0 ? 0 : 1;
+  }
+  for (const { path, text } of stale) writeFileSync(join(root, path), text);
+  say(
+    stale.length === 0
+      ? "all generated documents are up to date"
+      : `written: ${stale.map(({ path }) => path).join(", ")}`,
+  );
+  return 0;
+}
+
+function current(path: string): string | undefined {
+  const file = join(root, path);
+  return existsSync(file) ? readFileSync(file, "utf8") : undefined;
+}

@@ -1,0 +1,222 @@
+import { spawn } from "node:child_process";
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { setPriority, tmpdir } from "node:os";
+import { join, relative } from "node:path";
+import { readStart } from "../test/cluster/quorum.ts";
+import { bringUp, prepare, wholeRun } from "../test/cluster/setup.ts";
+
+interface Counts {
+  passed: number;
+  failed: number;
+  skipped: number;
+}
+
+export interface Report {
+  readonly success: boolean;
+  readonly testResults: readonly {
+    readonly name: string;
+    readonly startTime: number;
+    readonly endTime: number;
+    readonly status: string;
+    /** Why the file itself did not load. */
+    readonly message: string;
+    readonly assertionResults: readonly {
+      readonly status: string;
+      readonly fullName: string;
+      readonly failureMessages: readonly string[];
+    }[];
+  }[];
+  readonly numPassedTests: number;
+  readonly numPendingTests: number;
+  readonly numTodoTests: number;
+}
+
+const root = join(import.meta.dirname, "..");
+
+/** A test file or a setup step, and its duration in milliseconds. */
+interface Taken {
+  readonly what: string;
+  readonly millis: number;
+}
+
+/** How many of the slowest are listed at the end. */
+const listed = 10;
+
+/**
+ * A line for each failed test and each file that did not load, with the first line of the reason; one line for the
+ * whole run if it failed with an error outside its tests.
+ */
+export function failures(project: string, code: number, { success, numPassedTests, testResults }: Report): string[] {
+  const lines = testResults.flatMap(({ name, status, message, assertionResults }) => {
+    const failed = assertionResults
+      .filter((test) => test.status === "failed")
+      .map(({ fullName, failureMessages: [why = ""] }) => ({ what: ` > ${fullName}`, why }));
+    const all = failed.length === 0 && status === "failed" ? [{ what: "", why: message }] : failed;
+    return all.map(({ what, why }) => `  ${relative(root, name)}${what}: ${why.split("\n", 1)[0] ?? ""}`);
+  });
+  if (lines.length > 0 || (code === 0 && success && numPassedTests > 0)) return lines;
+  return [
+    `  ${project}: ${numPassedTests === 0 ? "ran no test" : "an error outside of its tests"}; its output above has the details`,
+  ];
+}
+
+/** Lowers the CPU priority of a process. @param pid a session leader */
+function giveWay(pid: number): void {
+  setPriority(pid, 10);
+  // With autogroups, Linux divides CPU time between sessions first, so a priority counts only within one.
+  const session = `/proc/${pid}/autogroup`;
+  if (existsSync(session)) writeFileSync(session, "10");
+}
+
+/**
+ * Runs one vitest project and counts its tests. A project that could not run at all counts as one failure.
+ *
+ * @param beside buffers its output until it ends, because another project prints in the meantime
+ */
+async function runProject(
+  project: string,
+  folder: string,
+  extra: readonly string[],
+  beside: boolean,
+): Promise<Counts & { readonly taken: readonly Taken[]; readonly failures: readonly string[] }> {
+  const reportFile = join(folder, `${project}.json`);
+  const args = [
+    join(root, "node_modules", "vitest", "vitest.mjs"),
+    ...["run", "--project", project, "--reporter", "default", "--reporter", "json", `--outputFile=${reportFile}`],
+    // Named files are in one or two projects, and the others have nothing to run; a run without any test fails as a
+    // whole.
+    ...(extra.length > 0 ? ["--passWithNoTests"] : []),
+    ...extra,
+  ];
+  const began = Date.now();
+  const code = await new Promise<number>((resolve, reject) => {
+    const said: Buffer[] = [];
+    const output = beside ? "pipe" : "inherit";
+    const covered = extra.includes("--coverage");
+    const env = {
+      ...process.env,
+      [wholeRun]: "1",
+      // V8's coverage is less precise for code from the compile cache.
+      ...(covered ? { NODE_DISABLE_COMPILE_CACHE: "1" } : {}),
+    };
+    // Requests to clusters have timeouts; unit tests use only the CPU time that the clusters leave.
+    const child = spawn(process.execPath, args, {
+      cwd: root,
+      env,
+      stdio: ["ignore", output, output],
+      detached: beside,
+    });
+    if (beside && child.pid !== undefined) giveWay(child.pid);
+    for (const stream of [child.stdout, child.stderr]) stream?.on("data", (part: Buffer) => said.push(part));
+    const pass = (signal: NodeJS.Signals) => child.kill(signal);
+    process.once("SIGINT", pass).once("SIGTERM", pass);
+    child.once("error", reject);
+    child.once("close", (exitCode) => {
+      process.stdout.write(Buffer.concat(said));
+      resolve(exitCode ?? 1);
+    });
+  });
+  let report: Report;
+  try {
+    report = JSON.parse(readFileSync(reportFile, "utf8")) as Report;
+  } catch {
+    return { passed: 0, failed: 1, skipped: 0, taken: [], failures: [`  ${project}: ended without a report`] };
+  }
+  const isEmpty = extra.length > 0 && code === 0 && report.testResults.length === 0;
+  const failed = isEmpty ? [] : failures(project, code, report);
+  // A file whose tests are all skipped has the time at which vitest itself started.
+  const lived = report.testResults.filter(({ startTime, endTime }) => endTime > startTime);
+  const firstTest = Math.min(Date.now(), ...lived.map(({ startTime }) => startTime));
+  return {
+    passed: report.numPassedTests,
+    failed: failed.length,
+    skipped: report.numPendingTests + report.numTodoTests,
+    failures: failed,
+    taken: [
+      { what: `before the first test of ${project}`, millis: firstTest - began },
+      ...report.testResults.map(({ name, startTime, endTime }) => ({
+        what: relative(root, name),
+        millis: endTime - startTime,
+      })),
+    ],
+  };
+}
+
+/** Waits for all, so that none is left running. @throws the first failure */
+async function allEnded(work: readonly Promise<void>[]): Promise<void> {
+  for (const ended of await Promise.allSettled(work)) if (ended.status === "rejected") throw ended.reason;
+}
+
+/** The slowest items, one per line. */
+function slowest(taken: readonly Taken[]): string {
+  const longest = [...taken].sort((a, b) => b.millis - a.millis).slice(0, listed);
+  return longest.map(({ what, millis }) => `${(millis / 1000).toFixed(1).padStart(7)} s  ${what}`).join("\n");
+}
+
+/**
+ * Projects that need clusters. They run one at a time: on two cores a second cluster starves the pods of the first, and a browser
+ * aborts its requests when a new host adds a network interface. Unit tests use the time in which they wait.
+ */
+const onClusters = {
+  cluster: { first: ["apps", "parts", "changes", "hosts"], last: ["end"] },
+  soak: { first: ["soak"], last: [] },
+} as const;
+
+/**
+ * `npm test`: all short tests; `npm test unit`: tests that need neither root nor a cluster; `npm test soak`: the long
+ * ones.
+ */
+export async function main(argv: string[]): Promise<number> {
+  const [which = "all", ...rest] = argv;
+  const known = ["all", "unit", ...Object.keys(onClusters)];
+  if (!known.includes(which))
+    throw new Error(`test is asked for "${which}", but it knows ${known.join(", ")}; name one of them or none`);
+  // Hundreds of Go processes live for a second here: more memory is cheaper than garbage collection, a quarter of their
+  // work.
+  process.env["GOGC"] ??= "400";
+  const folder = mkdtempSync(join(tmpdir(), "quorum-test-"));
+  const total: Counts = { passed: 0, failed: 0, skipped: 0 };
+  const taken: Taken[] = [];
+  const failed: string[] = [];
+  // Coverage is for developers; it slows the run, so the full run omits it.
+  const extra = which === "unit" && rest.length === 0 ? ["--coverage"] : rest;
+  const live = async (project: string, beside: boolean) => {
+    const counts = await runProject(project, folder, extra, beside);
+    for (const key of ["passed", "failed", "skipped"] as const) total[key] += counts[key];
+    taken.push(...counts.taken);
+    failed.push(...counts.failures);
+  };
+  const timed = async (what: string, work: () => Promise<void>) => {
+    const began = performance.now();
+    await work();
+    taken.push({ what, millis: performance.now() - began });
+  };
+  const liveOnClusters = async (projects: readonly string[]) => {
+    for (const project of projects) await live(project, false);
+  };
+  try {
+    if (which === "unit") await live("unit", false);
+    else {
+      // This comes first, since some unit tests check generated files with binaries that are built for the cluster
+      // (kubeadm, promtool).
+      await timed("building programs", prepare);
+      // Without the unit tests: a first start leaves no CPU time for them.
+      await timed("npm start", bringUp);
+      const clusters = onClusters[which === "soak" ? "soak" : "cluster"];
+      await allEnded([liveOnClusters(clusters.first), ...(which === "all" ? [live("unit", true)] : [])]);
+      // Unit tests run services in the directory that the last end-to-end tests remove.
+      // Hosts that ran before the tests are kept: that project would skip its only test, and so count as failed.
+      if (!readStart().wasRunning) for (const project of clusters.last) await live(project, false);
+    }
+  } catch (error) {
+    total.failed++;
+    failed.push(`  ${(error as Error).message}`);
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+  if (taken.length > listed) console.log(`\nWhat took longest:\n${slowest(taken)}\n`);
+  // Each project's own output is far above, and a log might be truncated.
+  if (failed.length > 0) console.log(`What failed:\n${failed.join("\n")}\n`);
+  console.log(`${total.passed} passed, ${total.failed} failed${total.skipped > 0 ? `, ${total.skipped} skipped` : ""}`);
+  return total.failed === 0 && total.passed > 0 ? 0 : 1;
+}
