@@ -1,6 +1,6 @@
-import { formatProblem, glob } from "../plan/texts/index.ts";
-import type { ValueOf } from "../config/schema/slice.ts";
-import type { policySchema } from "../config/schema/policy.ts";
+import { formatProblem, glob } from "../src/plan/texts/index.ts";
+import type { ValueOf } from "../src/config/schema/slice.ts";
+import type { policySchema } from "../src/config/schema/policy.ts";
 import { at, nameOf, unknownNamespace } from "./object-fields.ts";
 import { rules as allRules } from "./rules.ts";
 import type { Finding, PolicyFacts, PolicyInput, StackRule } from "./rule-types.ts";

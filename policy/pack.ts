@@ -1,7 +1,7 @@
 import { type Policies, PolicyPack, type ReportViolation } from "@pulumi/policy";
 import * as pulumi from "@pulumi/pulumi";
-import { parseConfig, parseValue } from "../config/parse.ts";
-import { policySchema } from "../config/schema/policy.ts";
+import { parseConfig, parseValue } from "../src/config/parse.ts";
+import { policySchema } from "../src/config/schema/policy.ts";
 import { checkPolicy, levelOf, type PolicySettings } from "./check-policy.ts";
 import { policyFacts } from "./policy-facts.ts";
 import { violationLine } from "./format.ts";

@@ -1,11 +1,11 @@
-import { etcdMembers } from "../plan/control-plane/layout/index.ts";
-import { imageReference } from "../plan/images/index.ts";
-import { placeOf } from "../plan/calls/index.ts";
-import { ownExceptions } from "../plan/security/index.ts";
-import { alertSilence, backupSilence } from "../plan/monitoring/rules/index.ts";
-import type { Service } from "../config/complete.ts";
-import { defaultsOf } from "../config/schema/editions.ts";
-import type { Config } from "../config/parse.ts";
+import { etcdMembers } from "../src/plan/control-plane/layout/index.ts";
+import { imageReference } from "../src/plan/images/index.ts";
+import { placeOf } from "../src/plan/calls/index.ts";
+import { ownExceptions } from "../src/plan/security/index.ts";
+import { alertSilence, backupSilence } from "../src/plan/monitoring/rules/index.ts";
+import type { Service } from "../src/config/complete.ts";
+import { defaultsOf } from "../src/config/schema/editions.ts";
+import type { Config } from "../src/config/parse.ts";
 import type { PolicyFacts } from "./rule-types.ts";
 import type { GivenFields } from "./user-keys.ts";
 

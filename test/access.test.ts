@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, it } from "vitest";
-import { parseConfig } from "../config/parse.ts";
+import { parseConfig } from "../src/config/parse.ts";
 import { runProgram } from "./program-objects.ts";
 import type { Recording } from "./recorder.ts";
 import { runnableSections, type Sections } from "./stacks.ts";

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { hasHelm } from "./helm.ts";
-import type { PolicySpec } from "../plan/connections/network-policies.ts";
+import type { PolicySpec } from "../src/plan/connections/network-policies.ts";
 import { passes, type Point, type Policy } from "./plan/connections/policy-evaluator.ts";
 import { nothingWatches } from "./plan/no-monitoring.ts";
 import { runProgram } from "./program-objects.ts";

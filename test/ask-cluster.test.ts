@@ -1,11 +1,11 @@
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { parse, stringify } from "yaml";
-import { unknown } from "../engine/program/registration.ts";
+import { unknown } from "../src/engine/runtime/registration.ts";
 import { record } from "./recorder.ts";
 import { runnableSections } from "./stacks.ts";
 
 const cluster = vi.hoisted(() => ({ answers: {}, failure: "", failing: "", asked: [] as string[] }));
-vi.mock("../stack/cluster-reads.ts", () => ({
+vi.mock("../src/program/cluster/cluster-reads.ts", () => ({
   withCluster: (_cluster: unknown, use: (kubectl: object) => unknown) => use({ path: "kubectl", args: [] }),
   readPath: (_kubectl: unknown, path: string) => {
     cluster.asked.push(path);

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { balancerAddress, type BalancedService } from "../stack/balancer-address.ts";
+import { balancerAddress, type BalancedService } from "../src/program/cluster/balancer-address.ts";
 
 beforeEach(() => void vi.useFakeTimers({ now: Date.parse("2026-01-01T00:00:00Z") }));
 afterEach(() => void vi.useRealTimers());

@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { imageCatalog } from "../config/catalog.ts";
-import { imageReference } from "../plan/images/index.ts";
-import { runGit } from "../machine/run.ts";
+import { imageCatalog } from "../src/config/catalog.ts";
+import { imageReference } from "../src/plan/images/index.ts";
+import { runGit } from "../src/system/run.ts";
 import { temporaryWorkspace } from "./engine/programs.ts";
 import { runProgram } from "./program-objects.ts";
 import { runnableSections } from "./stacks.ts";

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { buildLabels, sourceUrl } from "../stack/build-labels.ts";
+import { buildLabels, sourceUrl } from "../src/program/build-labels.ts";
 
 const root = join(import.meta.dirname, "..");
 const author = { GIT_AUTHOR_NAME: "t", GIT_AUTHOR_EMAIL: "t@example.org" };

@@ -1,8 +1,8 @@
 import { runtime } from "@pulumi/pulumi";
 import { beforeEach, expect, test, vi } from "vitest";
-import { encryptedOf } from "../config/encrypted.ts";
-import { serviceState } from "../local/background-service.ts";
-import { prepareByHand } from "../stack/by-hand.ts";
+import { encryptedOf } from "../src/config/encrypted.ts";
+import { serviceState } from "../src/local/background-service.ts";
+import { prepareByHand } from "../src/program/plain-pulumi.ts";
 import { failureOf, fakeProgram, temporaryWorkspace } from "./engine/programs.ts";
 import { FakeRegistry } from "./fake-registry.ts";
 

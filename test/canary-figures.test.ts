@@ -3,8 +3,8 @@ import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { stringify } from "yaml";
-import { figureQueries, figuresOf, judge, judgedCanaries } from "../plan/mesh/routes/canary.ts";
-import { binaryPath } from "../local/toolchain/programs.ts";
+import { figureQueries, figuresOf, judge, judgedCanaries } from "../src/plan/mesh/routes/canary.ts";
+import { binaryPath } from "../src/local/toolchain/programs.ts";
 import { temporaryFolder } from "./engine/programs.ts";
 import { aCanary, aService } from "./plan/mesh/settings.ts";
 

@@ -2,12 +2,12 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeEach, expect, it, vi } from "vitest";
-import { type RecordedCluster, readRecord } from "../config/record-file.ts";
+import { type RecordedCluster, readRecord } from "../src/config/record-file.ts";
 import { record } from "./recorder.ts";
 import { runnableSections } from "./stacks.ts";
 
 const cluster = vi.hoisted(() => ({ answers: {}, failing: [] as string[] }));
-vi.mock("../stack/cluster-reads.ts", () => ({
+vi.mock("../src/program/cluster/cluster-reads.ts", () => ({
   withCluster: (_cluster: unknown, use: (kubectl: object) => unknown) =>
     Promise.resolve(use({ path: "kubectl", args: [] })),
   readPath: (_kubectl: unknown, path: string) =>

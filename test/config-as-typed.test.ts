@@ -1,8 +1,8 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { InputError } from "../plan/texts/problems.ts";
-import { parseConfig } from "../config/parse.ts";
+import { InputError } from "../src/plan/texts/problems.ts";
+import { parseConfig } from "../src/config/parse.ts";
 import { temporaryFolder } from "./engine/programs.ts";
 
 type Raw = Record<string, unknown>;

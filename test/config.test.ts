@@ -1,10 +1,10 @@
 import fc from "fast-check";
 import { describe, expect, it, vi } from "vitest";
 import { makeIdentity } from "../components/programs/etcd-care/age.mjs";
-import { planControlPlane } from "../plan/control-plane/control-plane.ts";
-import { parseConfig } from "../config/parse.ts";
-import { localCatalog } from "../local/local-kubernetes.ts";
-import { InputError } from "../plan/texts/problems.ts";
+import { planControlPlane } from "../src/plan/control-plane/control-plane.ts";
+import { parseConfig } from "../src/config/parse.ts";
+import { localCatalog } from "../src/local/local-kubernetes.ts";
+import { InputError } from "../src/plan/texts/problems.ts";
 import { usualSettings } from "./plan/no-monitoring.ts";
 import { record } from "./recorder.ts";
 import { runnableSections, stackSections } from "./stacks.ts";
@@ -654,7 +654,7 @@ describe("an unavailable image", () => {
 describe("loadConfig", () => {
   const load = async (sections: Raw, secretSections: string[] = []) => {
     vi.resetModules();
-    const { loadConfig } = await import("../config.ts");
+    const { loadConfig } = await import("../src/program/load-config.ts");
     let config: ReturnType<typeof loadConfig> | undefined;
     const recording = await record(
       () => {
@@ -726,7 +726,7 @@ describe("loadConfig", () => {
   it("rejects the placeholder digest, except in a preview or a render", async () => {
     const sections = { ...runnableSections("prod"), images: stackSections("prod")["images"]! };
     await expect(load(sections)).resolves.toBeDefined();
-    const { loadConfig } = await import("../config.ts");
+    const { loadConfig } = await import("../src/program/load-config.ts");
     await expect(record(loadConfig, { config: sections })).rejects.toThrow(
       "quorum:images.builds.app.digest is all zeros, but it must be the digest of an image that was pushed; set it, or remove it to build the image",
     );
@@ -736,7 +736,7 @@ describe("loadConfig", () => {
     const sections = runnableSections("prod");
     sections["controlPlane"] = { ...sections["controlPlane"], ssh: { privateKeyFile: "no/such/key" } };
     vi.resetModules();
-    const { loadConfig } = await import("../config.ts");
+    const { loadConfig } = await import("../src/program/load-config.ts");
     await record(
       () => {
         expect(loadConfig).toThrow(

@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import { beforeAll, describe, expect, it } from "vitest";
-import { planConnections } from "../plan/connections/connections.ts";
-import { parseConfig } from "../config/parse.ts";
-import type { Registration } from "../engine/program/registration.ts";
+import { planConnections } from "../src/plan/connections/connections.ts";
+import { parseConfig } from "../src/config/parse.ts";
+import type { Registration } from "../src/engine/runtime/registration.ts";
 import { analyse, cyclonus, type Question } from "./cyclonus.ts";
 import type { Point } from "./plan/connections/policy-evaluator.ts";
 import { runProgram } from "./program-objects.ts";

@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { binaryPath } from "../local/toolchain/programs.ts";
+import { binaryPath } from "../src/local/toolchain/programs.ts";
 import type { Point } from "./plan/connections/policy-evaluator.ts";
 
 export const cyclonus = binaryPath("cyclonus", "cyclonus");

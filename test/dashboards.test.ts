@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { shippedDashboards } from "../components/monitoring/dashboards.ts";
-import { dashboardProblems, datasourceUids } from "../plan/monitoring/dashboards.ts";
+import { dashboardProblems, datasourceUids } from "../src/plan/monitoring/dashboards.ts";
 import { schemaProblems } from "./monitoring/dashboard-schema.ts";
 import { hasManyLines } from "./monitoring/many-lines.ts";
 import { type Dashboard, formProblems, readDashboards } from "./monitoring/panels.ts";

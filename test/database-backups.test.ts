@@ -1,9 +1,9 @@
 import { describe, expect, it, vi } from "vitest";
-import { parseConfig } from "../config/parse.ts";
-import { sourcesOf } from "../engine/jobs/volume-backups.ts";
-import { volumeJob } from "../engine/jobs/volume-jobs.ts";
-import { type VolumeBackupPlan, volumeBackups } from "../plan/platform/index.ts";
-import { backupNotes } from "../plan/workloads/index.ts";
+import { parseConfig } from "../src/config/parse.ts";
+import { sourcesOf } from "../src/cli/backup/volume-backups.ts";
+import { volumeJob } from "../src/cli/backup/volume-jobs.ts";
+import { type VolumeBackupPlan, volumeBackups } from "../src/plan/platform/index.ts";
+import { backupNotes } from "../src/plan/workloads/index.ts";
 import { checkPolicy } from "../policy/check-policy.ts";
 import { policyFacts } from "../policy/policy-facts.ts";
 import { objectsOf, runProgram } from "./program-objects.ts";

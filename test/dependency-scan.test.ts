@@ -6,8 +6,8 @@ import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { auditIn, checkSteps, lockedFolders } from "../tools/check-steps.ts";
-import { runProcess } from "../machine/process.ts";
-import { tryRun } from "../machine/run.ts";
+import { runProcess } from "../src/system/process.ts";
+import { tryRun } from "../src/system/run.ts";
 
 const root = join(import.meta.dirname, "..");
 const folder = mkdtempSync(join(tmpdir(), "quorum-audit-"));

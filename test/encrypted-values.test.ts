@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { InputError, type Problem } from "../plan/texts/problems.ts";
-import type { ValuePath } from "../config/encrypted.ts";
-import { parseConfig } from "../config/parse.ts";
-import type { Registration } from "../engine/program/registration.ts";
+import { InputError, type Problem } from "../src/plan/texts/problems.ts";
+import type { ValuePath } from "../src/config/encrypted.ts";
+import { parseConfig } from "../src/config/parse.ts";
+import type { Registration } from "../src/engine/runtime/registration.ts";
 import { nothingWatches } from "./plan/no-monitoring.ts";
 import { objectsOf, runProgram } from "./program-objects.ts";
 import type { RecordOptions } from "./recorder.ts";

@@ -1,9 +1,9 @@
 import { createServer, type IncomingMessage, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { gzipSync } from "node:zlib";
-import { tarOf } from "../engine/air-gap/tar.ts";
-import type { ImageConfig } from "../oci/image-config.ts";
-import { digestOfBytes } from "../oci/repository.ts";
+import { tarOf } from "../src/cli/bundle/tar.ts";
+import type { ImageConfig } from "../src/oci/image-config.ts";
+import { digestOfBytes } from "../src/oci/repository.ts";
 
 interface Answer {
   readonly status: number;

@@ -1,6 +1,6 @@
 import { afterEach, expect, it, vi } from "vitest";
-import { parseConfig } from "../config/parse.ts";
-import type { StackContext } from "../stack/context.ts";
+import { parseConfig } from "../src/config/parse.ts";
+import type { StackContext } from "../src/program/context.ts";
 import { record } from "./recorder.ts";
 import { stackSections } from "./stacks.ts";
 
@@ -8,7 +8,7 @@ const cluster = vi.hoisted((): { objects: Record<string, object>; forbidden: boo
   objects: {},
   forbidden: false,
 }));
-vi.mock("../stack/cluster-reads.ts", () => {
+vi.mock("../src/program/cluster/cluster-reads.ts", () => {
   const answer = (value: unknown) =>
     cluster.forbidden ? Promise.reject(new Error("forbidden")) : Promise.resolve(value);
   return {
@@ -36,7 +36,7 @@ vi.mock("../stack/cluster-reads.ts", () => {
 });
 // Modules cached by an earlier test file would query another cluster.
 vi.resetModules();
-const { checkExistingMesh } = await import("../stack/existing-mesh.ts");
+const { checkExistingMesh } = await import("../src/program/existing-mesh.ts");
 afterEach(() => void Object.assign(cluster, { objects: {}, forbidden: false }));
 
 const config = parseConfig({

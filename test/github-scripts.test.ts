@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from "no
 import { join } from "node:path";
 import { parseEnv } from "node:util";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { runProcess } from "../machine/process.ts";
+import { runProcess } from "../src/system/process.ts";
 import { fakeProgram, temporaryFolder } from "./engine/programs.ts";
 
 /**

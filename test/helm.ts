@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
-import { findProgram } from "../local/packages.ts";
-import { binaryPath } from "../local/toolchain/programs.ts";
+import { findProgram } from "../src/local/packages.ts";
+import { binaryPath } from "../src/local/toolchain/programs.ts";
 
 const own = binaryPath("helm", "helm");
 

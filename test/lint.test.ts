@@ -97,7 +97,7 @@ describe("code that parses external input", () => {
 });
 
 it("every source file is linted with types, to catch floating promises", async () => {
-  for (const file of ["index.ts", plan, "engine/cli.ts", "engine/commands/local.ts", "test/recorder.ts"]) {
+  for (const file of ["index.ts", plan, "src/cli/main.ts", "src/cli/commands/local.ts", "test/recorder.ts"]) {
     const { rules } = (await new ESLint({ cwd: root }).calculateConfigForFile(join(root, file))) as {
       rules: Record<string, unknown>;
     };

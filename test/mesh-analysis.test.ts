@@ -4,8 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { stringify } from "yaml";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import type { KubeObject } from "../engine/program/objects.ts";
-import { binaryPath } from "../local/toolchain/programs.ts";
+import type { KubeObject } from "../src/engine/runtime/objects.ts";
+import { binaryPath } from "../src/local/toolchain/programs.ts";
 import { meshedObjects } from "./meshed-stack.ts";
 
 const istioctl = binaryPath("istioctl", "istioctl");

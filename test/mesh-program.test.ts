@@ -1,7 +1,7 @@
 import { parse } from "yaml";
 import { beforeAll, describe, expect, test } from "vitest";
-import { planWaves } from "../engine/program/waves.ts";
-import { collectObjects, type KubeObject } from "../engine/program/objects.ts";
+import { planWaves } from "../src/engine/runtime/waves.ts";
+import { collectObjects, type KubeObject } from "../src/engine/runtime/objects.ts";
 import { runProgram } from "./program-objects.ts";
 import type { Recording } from "./recorder.ts";
 import { runnableSections } from "./stacks.ts";

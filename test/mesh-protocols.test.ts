@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, it } from "vitest";
-import { parseConfig } from "../config/parse.ts";
-import type { KubeObject } from "../engine/program/objects.ts";
+import { parseConfig } from "../src/config/parse.ts";
+import type { KubeObject } from "../src/engine/runtime/objects.ts";
 import { objectsOf, runProgram } from "./program-objects.ts";
 import { runnableSections } from "./stacks.ts";
 

@@ -1,4 +1,4 @@
-import type { KubeObject } from "../engine/program/objects.ts";
+import type { KubeObject } from "../src/engine/runtime/objects.ts";
 import { objectsOf, runProgram } from "./program-objects.ts";
 import { runnableSections, type Sections } from "./stacks.ts";
 

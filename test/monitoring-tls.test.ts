@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import type { KubeObject } from "../engine/program/objects.ts";
+import type { KubeObject } from "../src/engine/runtime/objects.ts";
 import { objectsOf, runProgram } from "./program-objects.ts";
 import { runnableSections } from "./stacks.ts";
 

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { tmpdir } from "node:os";
 import { afterAll, describe, expect, it } from "vitest";
-import { root } from "../machine/paths.ts";
+import { root } from "../src/system/paths.ts";
 import { nothingWatches } from "./plan/no-monitoring.ts";
 import { runProgram } from "./program-objects.ts";
 import type { Recording } from "./recorder.ts";

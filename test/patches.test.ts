@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { parseConfig } from "../config/parse.ts";
+import { parseConfig } from "../src/config/parse.ts";
 import { objectsOf, runProgram } from "./program-objects.ts";
 
 type Fields = Record<string, unknown>;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { plainSecrets } from "../config/plain-secrets.ts";
+import { plainSecrets } from "../src/config/plain-secrets.ts";
 import { checkPolicy, refusals } from "../policy/check-policy.ts";
 import { policyMarkdown, policyText } from "../policy/format.ts";
 import { facts } from "./policy/objects.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { collectObjects } from "../engine/program/objects.ts";
-import { parseConfig } from "../config/parse.ts";
+import { collectObjects } from "../src/engine/runtime/objects.ts";
+import { parseConfig } from "../src/config/parse.ts";
 import { objectsOf, runProgram } from "./program-objects.ts";
 import type { Sections } from "./stacks.ts";
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { parseConfig } from "../config/parse.ts";
-import type { KubeObject } from "../engine/program/objects.ts";
+import { parseConfig } from "../src/config/parse.ts";
+import type { KubeObject } from "../src/engine/runtime/objects.ts";
 import { checkPolicy, type PolicyReport, refusals } from "../policy/check-policy.ts";
 import { violationLine } from "../policy/format.ts";
 import { policyFacts } from "../policy/policy-facts.ts";

@@ -1,10 +1,10 @@
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { renderObjects } from "../engine/program/render-program.ts";
+import { renderObjects } from "../src/engine/runtime/render-program.ts";
 import { record } from "./recorder.ts";
 import { runnableSections } from "./stacks.ts";
 
 const cluster = vi.hoisted(() => ({ pods: undefined as number | undefined, failure: "", asked: [] as string[] }));
-vi.mock("../stack/cluster-reads.ts", () => ({
+vi.mock("../src/program/cluster/cluster-reads.ts", () => ({
   withCluster: (_cluster: unknown, use: (kubectl: object) => unknown) => use({ path: "kubectl", args: [] }),
   readObject: (_kubectl: unknown, { kind, name }: { kind: string; name: string }, namespace: string) => {
     cluster.asked.push(`${kind} ${namespace}/${name}`);

@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { openSshKey } from "../config/private-key.ts";
+import { openSshKey } from "../src/config/private-key.ts";
 import { temporaryFolder } from "./engine/programs.ts";
 
 function keyPair(passphrase: string, ...more: string[]): { readonly own: string; readonly shown: string } {

@@ -1,5 +1,5 @@
-import type { KubeObject } from "../engine/program/objects.ts";
-import { collectObjects } from "../engine/program/objects.ts";
+import type { KubeObject } from "../src/engine/runtime/objects.ts";
+import { collectObjects } from "../src/engine/runtime/objects.ts";
 import { vi } from "vitest";
 import { record, type Recording, type RecordOptions } from "./recorder.ts";
 import type { Sections } from "./stacks.ts";
@@ -14,7 +14,7 @@ const forNamespacesWith = (key: string) => ({ namespaceSelector: { matchExpressi
 // Modules cached by an earlier test file would query a cluster.
 vi.resetModules();
 // There is no cluster to query about a canary: as in a first `up`, there are no routes yet.
-vi.doMock("../stack/cluster-reads.ts", () => ({
+vi.doMock("../src/program/cluster/cluster-reads.ts", () => ({
   withCluster: (_cluster: unknown, use: (kubectl: object) => unknown) => use({ path: "kubectl", args: [] }),
   readObject: () => Promise.resolve(undefined),
   // Any mesh that a stack uses exists, in any revision.

@@ -2,8 +2,8 @@ import { spawn } from "node:child_process";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
-import type { KubectlClient } from "../machine/kubectl.ts";
-import { askPrometheus } from "../stack/prometheus-query.ts";
+import type { KubectlClient } from "../src/system/kubectl.ts";
+import { askPrometheus } from "../src/program/cluster/prometheus-query.ts";
 
 /** Queries a server that gives this answer, behind a fake port-forward. */
 async function answered(status: number, body: string) {

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import type { KubeObject } from "../engine/program/objects.ts";
+import type { KubeObject } from "../src/engine/runtime/objects.ts";
 import { validConfig } from "./arbitrary-config.ts";
 import { objectsOf, runProgram } from "./program-objects.ts";
 import { runnableSections } from "./stacks.ts";

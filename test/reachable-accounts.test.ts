@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import type { KubeObject } from "../engine/program/objects.ts";
+import type { KubeObject } from "../src/engine/runtime/objects.ts";
 import { meshedSections } from "./meshed-stack.ts";
 import { objectsOf, runProgram } from "./program-objects.ts";
 import { runnableSections, type Sections } from "./stacks.ts";

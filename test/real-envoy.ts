@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { cacheDir } from "../machine/paths.ts";
-import { envoyWheel, fetchProgram } from "../local/wheels.ts";
+import { cacheDir } from "../src/system/paths.ts";
+import { envoyWheel, fetchProgram } from "../src/local/wheels.ts";
 
 /** The proxy of the local images. */
 export const envoy = join(cacheDir, "bin", `envoy-${envoyWheel.version}`, "envoy");

@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { imageCatalog } from "../config/catalog.ts";
-import { fetchFromCondaForge } from "../local/toolchain/index.ts";
-import { cacheDir, ensureDir } from "../machine/paths.ts";
+import { imageCatalog } from "../src/config/catalog.ts";
+import { fetchFromCondaForge } from "../src/local/toolchain/index.ts";
+import { cacheDir, ensureDir } from "../src/system/paths.ts";
 
 const version = imageCatalog()["restic"]?.tag ?? "";
 

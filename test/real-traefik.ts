@@ -5,7 +5,7 @@ import type { AddressInfo, Server } from "node:net";
 import { afterAll } from "vitest";
 import { IngressController } from "../components/platform/ingress-controller.ts";
 import { Ingresses, type IngressesArgs } from "../components/workload/ingresses.ts";
-import { binaryPath } from "../local/toolchain/programs.ts";
+import { binaryPath } from "../src/local/toolchain/programs.ts";
 import { freePort } from "./free-port.ts";
 import { record } from "./recorder.ts";
 

@@ -1,10 +1,10 @@
 import { runtime } from "@pulumi/pulumi";
 import resourceProto from "@pulumi/pulumi/proto/resource_pb.js";
 import type { RegisterResourceOutputsRequest, RegisterResourceRequest } from "@pulumi/pulumi/proto/resource_pb.js";
-import { type RecordedCluster, withRecord } from "../config/record-file.ts";
-import { type ValuePath, withEncrypted } from "../config/encrypted.ts";
-import { ranBy } from "../config/runner.ts";
-import { decode, encode, makeUrn, readRegistration, type Registration } from "../engine/program/registration.ts";
+import { type RecordedCluster, withRecord } from "../src/config/record-file.ts";
+import { type ValuePath, withEncrypted } from "../src/config/encrypted.ts";
+import { ranBy } from "../src/config/runner.ts";
+import { decode, encode, makeUrn, readRegistration, type Registration } from "../src/engine/runtime/registration.ts";
 
 export interface RecordOptions {
   /** In a preview the monitor returns neither IDs nor computed outputs. @default false */

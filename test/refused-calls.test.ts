@@ -3,7 +3,7 @@ import { record } from "./recorder.ts";
 import { runnableSections } from "./stacks.ts";
 
 const cluster = vi.hoisted(() => ({ asked: [] as string[] }));
-vi.mock("../stack/cluster-reads.ts", () => ({
+vi.mock("../src/program/cluster/cluster-reads.ts", () => ({
   withCluster: (_cluster: unknown, use: (kubectl: object) => unknown) => use({ path: "kubectl", args: [] }),
   readAll: (_kubectl: unknown, kind: string, namespace: string) => {
     cluster.asked.push(`${kind} ${namespace}`);

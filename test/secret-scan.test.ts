@@ -2,8 +2,8 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } f
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { run } from "../machine/run.ts";
-import { binaryPath, ensurePart } from "../local/toolchain/programs.ts";
+import { run } from "../src/system/run.ts";
+import { binaryPath, ensurePart } from "../src/local/toolchain/programs.ts";
 
 const root = join(import.meta.dirname, "..");
 const configFile = join(root, ".gitleaks.toml");

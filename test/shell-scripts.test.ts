@@ -1,9 +1,9 @@
 import { globSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { shellText } from "../plan/texts/shell.ts";
-import { findProgram } from "../local/packages.ts";
-import { runProcess } from "../machine/process.ts";
+import { shellText } from "../src/plan/texts/shell.ts";
+import { findProgram } from "../src/local/packages.ts";
+import { runProcess } from "../src/system/process.ts";
 
 const root = join(import.meta.dirname, "..");
 const shellcheck = findProgram("shellcheck");

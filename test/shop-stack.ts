@@ -1,6 +1,6 @@
 import { vi } from "vitest";
-import { collectObjects, type DesiredObject } from "../engine/program/objects.ts";
-import type { Registration } from "../engine/program/registration.ts";
+import { collectObjects, type DesiredObject } from "../src/engine/runtime/objects.ts";
+import type { Registration } from "../src/engine/runtime/registration.ts";
 import { runProgram } from "./program-objects.ts";
 import type { Sections } from "./stacks.ts";
 

@@ -1,7 +1,7 @@
 import { symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { stateInContext } from "../stack/state-in-context.ts";
+import { stateInContext } from "../src/program/state-in-context.ts";
 import { temporaryFolder, temporaryWorkspace } from "./engine/programs.ts";
 import { runProgram } from "./program-objects.ts";
 import { runnableSections } from "./stacks.ts";

@@ -2,7 +2,7 @@ import { globSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
 import { structureIn } from "../tools/check-steps.ts";
-import { runProcess } from "../machine/process.ts";
+import { runProcess } from "../src/system/process.ts";
 import { temporaryFolder } from "./engine/programs.ts";
 
 const root = join(import.meta.dirname, "..");
@@ -61,10 +61,10 @@ test("directories below plan/ import each other in one direction, types included
 test("separate directories are imported only through their entry point", async () => {
   const { errors } = await checkFiles({
     "tsconfig.json": "{}",
-    "engine/direct/index.ts": 'export { up } from "./up.ts";\n',
+    "src/engine/direct/index.ts": 'export { up } from "./up.ts";\n',
     "engine/direct/up.ts": "export const up = 1;\n",
-    "engine/commands/up.ts": 'export { up } from "../direct/index.ts";\n',
-    "engine/commands/dev.ts": 'export { up } from "../direct/up.ts";\n',
+    "src/cli/commands/up.ts": 'export { up } from "../direct/index.ts";\n',
+    "src/cli/commands/dev.ts": 'export { up } from "../direct/up.ts";\n',
     "tools/bench/run-benchmarks.ts": "export const run = 1;\n",
     "tools/bench/table.ts": "export const table = 1;\n",
     "engine/table.ts":
@@ -72,7 +72,7 @@ test("separate directories are imported only through their entry point", async (
   });
   expect(errors.sort()).toEqual([
     "only-by-entry-of-bench engine/table.ts",
-    "only-by-entry-of-engine-direct engine/commands/dev.ts",
+    "only-by-entry-of-engine-direct src/cli/commands/dev.ts",
   ]);
 });
 

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it, onTestFinished } from "vitest";
 import { parse, stringify } from "yaml";
-import { runProcess } from "../machine/process.ts";
+import { runProcess } from "../src/system/process.ts";
 import { FakeRegistry } from "./fake-registry.ts";
 
 const root = join(import.meta.dirname, "..");
@@ -40,7 +40,7 @@ it("a project of another name, made from this one as a template, renders, checks
   writeFileSync(join(folder, "Pulumi.test.yaml"), stringify({ config }));
   const out = join(folder, "rendered");
   const run = async (...args: string[]) => {
-    const ended = await runProcess(process.execPath, ["engine/cli.ts", ...args, "--stack", "test"], { cwd: folder });
+    const ended = await runProcess(process.execPath, ["src/cli/main.ts", ...args, "--stack", "test"], { cwd: folder });
     return ended.stderr + ended.stdout;
   };
   expect(await run("render", "--out", out)).toContain("objects rendered to");

@@ -1,18 +1,18 @@
 import { runtime } from "@pulumi/pulumi";
 import { expect, it, vi } from "vitest";
-import { collectObjects } from "../engine/program/objects.ts";
-import { withoutKeys } from "../plan/texts/index.ts";
+import { collectObjects } from "../src/engine/runtime/objects.ts";
+import { withoutKeys } from "../src/plan/texts/index.ts";
 import { record } from "./recorder.ts";
 
 const cluster = vi.hoisted(() => ({ objects: [] as object[] }));
 // Modules cached by an earlier test file would query a cluster.
 vi.resetModules();
-vi.doMock("../stack/cluster-reads.ts", () => ({
+vi.doMock("../src/program/cluster/cluster-reads.ts", () => ({
   withCluster: (_cluster: unknown, use: (kubectl: object) => unknown) => use({}),
   readObject: () => Promise.resolve(undefined),
   readAll: () => Promise.resolve(cluster.objects),
 }));
-vi.doMock("../stack/by-hand.ts", () => ({
+vi.doMock("../src/program/plain-pulumi.ts", () => ({
   prepareByHand: () => {
     runtime.setAllConfig(withoutKeys(runtime.allConfig(), "quorum-run:by"), ["quorum:services"]);
   },

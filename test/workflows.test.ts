@@ -3,9 +3,9 @@ import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
 import { checkSteps } from "../tools/check-steps.ts";
-import { runProcess } from "../machine/process.ts";
-import { findProgram } from "../local/packages.ts";
-import { binaryPath, ensurePart } from "../local/toolchain/programs.ts";
+import { runProcess } from "../src/system/process.ts";
+import { findProgram } from "../src/local/packages.ts";
+import { binaryPath, ensurePart } from "../src/local/toolchain/programs.ts";
 
 const root = join(import.meta.dirname, "..");
 const folder = join(root, ".github/workflows");

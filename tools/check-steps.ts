@@ -1,7 +1,7 @@
 import { join } from "node:path";
-import { root } from "../machine/paths.ts";
-import { ensureParts, type ToolchainPartName } from "../local/toolchain/index.ts";
-import { runProcess } from "../machine/process.ts";
+import { root } from "../src/system/paths.ts";
+import { ensureParts, type ToolchainPartName } from "../src/local/toolchain/index.ts";
+import { runProcess } from "../src/system/process.ts";
 
 /** A check of the checkout. The pull request workflow runs each by name, so the two cannot diverge. */
 export interface CheckStep {

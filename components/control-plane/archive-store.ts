@@ -1,6 +1,6 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import type { ArchiveStore, S3Store } from "../../plan/control-plane/care/index.ts";
+import type { ArchiveStore, S3Store } from "../../src/plan/control-plane/care/index.ts";
 import { claimSpec } from "../platform/data-volume.ts";
 import { restrictedContainer } from "../platform/restricted.ts";
 import { fromSecret } from "../platform/secret-environment.ts";

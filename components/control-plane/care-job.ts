@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
-import { careNames, type CareTask, careTimes } from "../../plan/control-plane/care/index.ts";
-import { figuresFolder } from "../../plan/monitoring/index.ts";
+import { careNames, type CareTask, careTimes } from "../../src/plan/control-plane/care/index.ts";
+import { figuresFolder } from "../../src/plan/monitoring/index.ts";
 import { containerResources } from "../platform/container-resources.ts";
 import { restrictedContainer } from "../platform/restricted.ts";
 import { programText } from "../programs/program-text.ts";

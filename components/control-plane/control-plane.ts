@@ -1,15 +1,15 @@
 import * as command from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
-import { planControlPlane } from "../../plan/control-plane/index.ts";
-import { hostScripts, kubeconfigStep } from "../../plan/control-plane/steps/index.ts";
+import { planControlPlane } from "../../src/plan/control-plane/index.ts";
+import { hostScripts, kubeconfigStep } from "../../src/plan/control-plane/steps/index.ts";
 import {
   type EtcdSettings,
   kubeadmDefaults,
   type KubeadmSettings,
   type StepContext,
-} from "../../plan/control-plane/layout/index.ts";
-import { asRoot } from "../../plan/texts/index.ts";
-import type { CareSettings } from "../../plan/control-plane/care/index.ts";
+} from "../../src/plan/control-plane/layout/index.ts";
+import { asRoot } from "../../src/plan/texts/index.ts";
+import type { CareSettings } from "../../src/plan/control-plane/care/index.ts";
 
 /** SSH access to the hosts. */
 export interface SshArgs {

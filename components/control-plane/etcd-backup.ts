@@ -1,6 +1,6 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { careResources, type EtcdBackupSettings } from "../../plan/control-plane/care/index.ts";
+import { careResources, type EtcdBackupSettings } from "../../src/plan/control-plane/care/index.ts";
 import { careJob, type CareJobArgs, carePaths } from "./care-job.ts";
 import type { ArchiveStoreParts, ArchiveVolume } from "./archive-store.ts";
 

@@ -1,7 +1,7 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { careResources, type EtcdMaintenanceSettings } from "../../plan/control-plane/care/index.ts";
-import { pki } from "../../plan/control-plane/layout/index.ts";
+import { careResources, type EtcdMaintenanceSettings } from "../../src/plan/control-plane/care/index.ts";
+import { pki } from "../../src/plan/control-plane/layout/index.ts";
 import { careJob, type CareJobArgs } from "./care-job.ts";
 
 export interface EtcdMaintenanceArgs extends CareJobArgs, Omit<EtcdMaintenanceSettings, "enabled"> {

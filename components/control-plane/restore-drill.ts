@@ -1,6 +1,6 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { careResources, type RestoreDrillSettings } from "../../plan/control-plane/care/index.ts";
+import { careResources, type RestoreDrillSettings } from "../../src/plan/control-plane/care/index.ts";
 import type { ArchiveVolume } from "./archive-store.ts";
 import { careJob, type CareJobArgs, carePaths } from "./care-job.ts";
 

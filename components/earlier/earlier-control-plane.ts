@@ -1,12 +1,12 @@
-import { encryptScript, settleScript } from "../../plan/control-plane/hardening/index.ts";
+import { encryptScript, settleScript } from "../../src/plan/control-plane/hardening/index.ts";
 import type {
   ControlPlanePlan,
   KubeadmSettings,
   PlannedHost,
   StepContext,
-} from "../../plan/control-plane/layout/index.ts";
-import { kubeletScript } from "../../plan/control-plane/members/index.ts";
-import { certificatesScript } from "../../plan/control-plane/steps/index.ts";
+} from "../../src/plan/control-plane/layout/index.ts";
+import { kubeletScript } from "../../src/plan/control-plane/members/index.ts";
+import { certificatesScript } from "../../src/plan/control-plane/steps/index.ts";
 
 /** Addresses that the API server's certificate needs for its load balancer. */
 export function balancerNames({ balancer }: Pick<ControlPlanePlan, "balancer">): string[] {

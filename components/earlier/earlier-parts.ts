@@ -9,7 +9,7 @@ import {
   settingsOf,
   signInProxyImages,
   titleOf,
-} from "../../plan/parts/index.ts";
+} from "../../src/plan/parts/index.ts";
 
 export const prometheus = parts.prometheus.pods;
 export const alertmanager = parts.alertmanager.pods;

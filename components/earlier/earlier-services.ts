@@ -1,1 +1,1 @@
-export { skippedJobs as jobsLeftOut, skippedServices as servicesLeftOut } from "../../plan/features/index.ts";
+export { skippedJobs as jobsLeftOut, skippedServices as servicesLeftOut } from "../../src/plan/features/index.ts";

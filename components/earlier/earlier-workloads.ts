@@ -5,20 +5,20 @@ import {
   type Place,
   placeOf,
   type SecuredPods,
-} from "../../plan/calls/index.ts";
-import { namedImages } from "../../plan/features/index.ts";
-import type { ImagePlaces, NamedImage } from "../../plan/images/index.ts";
-import type { RunTimes } from "../../plan/jobs/index.ts";
-import type { ContainerNeeds } from "../../plan/objects/index.ts";
+} from "../../src/plan/calls/index.ts";
+import { namedImages } from "../../src/plan/features/index.ts";
+import type { ImagePlaces, NamedImage } from "../../src/plan/images/index.ts";
+import type { RunTimes } from "../../src/plan/jobs/index.ts";
+import type { ContainerNeeds } from "../../src/plan/objects/index.ts";
 import {
   type BackedUpService,
   type GeneratedSecretSettings,
   planGeneratedSecrets,
   volumeBackups,
   volumeBackupTimes,
-} from "../../plan/platform/index.ts";
-import { needOf, type Quota, type QuotaNeeds, rootWorkloads } from "../../plan/security/index.ts";
-import { workloadsOfAddition } from "../../plan/workloads/index.ts";
+} from "../../src/plan/platform/index.ts";
+import { needOf, type Quota, type QuotaNeeds, rootWorkloads } from "../../src/plan/security/index.ts";
+import { workloadsOfAddition } from "../../src/plan/workloads/index.ts";
 
 /** Settings of a job that determine its alerts. */
 export type WatchedJob = SecuredPods & Omit<RunTimes, "schedule"> & { readonly schedule?: string | undefined };

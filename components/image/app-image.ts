@@ -2,7 +2,7 @@ import { resolve } from "node:path";
 import * as command from "@pulumi/command";
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
-import { builtReference } from "../../plan/images/index.ts";
+import { builtReference } from "../../src/plan/images/index.ts";
 import { contentTag } from "./context-hash.ts";
 
 /** Nodes that load images from the local Docker, without a registry: those of kind, k3d, minikube and Docker Desktop. */

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
-import { type CalledService, callUrl } from "../../plan/jobs/index.ts";
-import { calledService } from "../../plan/calls/index.ts";
-import { withImages } from "../../plan/objects/index.ts";
+import { type CalledService, callUrl } from "../../src/plan/jobs/index.ts";
+import { calledService } from "../../src/plan/calls/index.ts";
+import { withImages } from "../../src/plan/objects/index.ts";
 import type { ResourceArgs } from "../workload/args.ts";
 import { OneOffJob } from "./one-off-job.ts";
 import { ScheduledJob, type ScheduledJobArgs } from "./scheduled-job.ts";

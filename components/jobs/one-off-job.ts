@@ -1,8 +1,8 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import type { ConnectablePods } from "../../plan/connections/index.ts";
-import { secretHash } from "../../plan/texts/index.ts";
-import { oneOffJobName } from "../../plan/jobs/index.ts";
+import type { ConnectablePods } from "../../src/plan/connections/index.ts";
+import { secretHash } from "../../src/plan/texts/index.ts";
+import { oneOffJobName } from "../../src/plan/jobs/index.ts";
 import { callScript, type JobArgs, jobSpec, makeJobParts, podsOf } from "./job-template.ts";
 
 /**

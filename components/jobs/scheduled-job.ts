@@ -1,7 +1,7 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import type { ConnectablePods } from "../../plan/connections/index.ts";
-import { nextRuns, showRun } from "../../plan/jobs/index.ts";
+import type { ConnectablePods } from "../../src/plan/connections/index.ts";
+import { nextRuns, showRun } from "../../src/plan/jobs/index.ts";
 import { derive } from "../platform/derive.ts";
 import { type JobArgs, jobSpec, makeJobParts, podsOf } from "./job-template.ts";
 

@@ -13,8 +13,8 @@ import {
   rootPolicies,
   type RootTelemetry,
   type TraceSink,
-} from "../../plan/mesh/index.ts";
-import { egressGateway, ingressGateway } from "../../plan/parts/index.ts";
+} from "../../src/plan/mesh/index.ts";
+import { egressGateway, ingressGateway } from "../../src/plan/parts/index.ts";
 import { Chart } from "../platform/chart.ts";
 import type { IstioCharts } from "./istio-charts.ts";
 

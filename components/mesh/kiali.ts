@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { platformParts } from "../../plan/parts/index.ts";
+import { platformParts } from "../../src/plan/parts/index.ts";
 import {
   istiodRules,
   kialiConfig,
@@ -8,8 +8,8 @@ import {
   kialiSecretFile,
   type KialiSettings,
   tokenReviews,
-} from "../../plan/mesh/index.ts";
-import { contentHash } from "../../plan/texts/index.ts";
+} from "../../src/plan/mesh/index.ts";
+import { contentHash } from "../../src/plan/texts/index.ts";
 import type { ExposureArgs } from "../platform/exposure.ts";
 import { configMapVolume, secretVolume } from "../platform/part-files.ts";
 import { partAccount, partConfig, partDeployment, partMetadata, type PartPod } from "../platform/part-pods.ts";

@@ -1,6 +1,6 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
-import type { MeshObject } from "../../plan/mesh/routes/index.ts";
+import type { MeshObject } from "../../src/plan/mesh/routes/index.ts";
 
 /** Creates planned objects of a mesh, each named after its kind and name. */
 export function meshObjects(

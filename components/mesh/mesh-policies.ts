@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { MeshObject } from "../../plan/mesh/routes/index.ts";
+import type { MeshObject } from "../../src/plan/mesh/routes/index.ts";
 import { meshObjects } from "./mesh-objects.ts";
 
 export interface MeshPoliciesArgs {

@@ -5,7 +5,7 @@ import {
   istioRoutes,
   type MeshObject,
   type RouteTable,
-} from "../../plan/mesh/routes/index.ts";
+} from "../../src/plan/mesh/routes/index.ts";
 import { meshObjects } from "./mesh-objects.ts";
 
 export interface MeshRoutesArgs {

@@ -7,8 +7,8 @@ import {
   ruleFileProblems,
   ruleGroups,
   type RuleText,
-} from "../../plan/monitoring/rules/index.ts";
-import { type Problem, refuse } from "../../plan/texts/index.ts";
+} from "../../src/plan/monitoring/rules/index.ts";
+import { type Problem, refuse } from "../../src/plan/texts/index.ts";
 import { noSuchFile, projectFiles, projectText } from "./project-files.ts";
 
 const folder = "data/rules";

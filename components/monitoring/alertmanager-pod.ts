@@ -1,15 +1,15 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { alertmanagerPeers, parts, ports, webConfigFile } from "../../plan/parts/index.ts";
+import { alertmanagerPeers, parts, ports, webConfigFile } from "../../src/plan/parts/index.ts";
 import {
   alertmanagerFiles,
   clusterTlsFile,
   credentialsFolder,
   retentionHours,
-} from "../../plan/monitoring/rules/index.ts";
+} from "../../src/plan/monitoring/rules/index.ts";
 import { containerResources } from "../platform/container-resources.ts";
 import { secretVolume } from "../platform/part-files.ts";
 import type { PartPod } from "../platform/part-pods.ts";
-import { softSpread } from "../../plan/objects/index.ts";
+import { softSpread } from "../../src/plan/objects/index.ts";
 import type { AlertmanagerArgs } from "./alertmanager.ts";
 import { goMemoryLimit } from "./go-memory-limit.ts";
 import { probeScheme, tlsVolume } from "./tls-files.ts";

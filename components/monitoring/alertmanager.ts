@@ -11,7 +11,7 @@ import {
   ports,
   webConfig,
   webConfigFile,
-} from "../../plan/parts/index.ts";
+} from "../../src/plan/parts/index.ts";
 import {
   alertmanagerConfig,
   alertmanagerCredentials,
@@ -21,7 +21,7 @@ import {
   linkTemplates,
   type MessageLinks,
   type Receiver,
-} from "../../plan/monitoring/rules/index.ts";
+} from "../../src/plan/monitoring/rules/index.ts";
 import type { ExposureArgs } from "../platform/exposure.ts";
 import { partFiles } from "../platform/part-files.ts";
 import { type PartMetadata, partMetadata, partStatefulSet } from "../platform/part-pods.ts";

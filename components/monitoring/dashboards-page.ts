@@ -1,13 +1,13 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { contentHash } from "../../plan/texts/index.ts";
+import { contentHash } from "../../src/plan/texts/index.ts";
 import {
   type DashboardFile,
   planDashboards,
   planSite,
   type SiteLinks,
   type SiteStack,
-} from "../../plan/monitoring/index.ts";
+} from "../../src/plan/monitoring/index.ts";
 import {
   healthPath,
   pagesPaths,
@@ -16,7 +16,7 @@ import {
   type PartTls,
   ports,
   tlsFiles,
-} from "../../plan/parts/index.ts";
+} from "../../src/plan/parts/index.ts";
 import { containerResources } from "../platform/container-resources.ts";
 import type { ExposureArgs } from "../platform/exposure.ts";
 import { configMapVolume, partFiles } from "../platform/part-files.ts";

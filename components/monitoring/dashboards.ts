@@ -5,8 +5,8 @@ import {
   type DashboardSources,
   filledDashboards,
   ownFolder,
-} from "../../plan/monitoring/index.ts";
-import type { Problem } from "../../plan/texts/index.ts";
+} from "../../src/plan/monitoring/index.ts";
+import type { Problem } from "../../src/plan/texts/index.ts";
 import { noSuchFile, projectFiles, projectText } from "./project-files.ts";
 
 const shipped = "data/dashboards";

@@ -1,7 +1,7 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { parts, type SignInSettings } from "../../plan/parts/index.ts";
-import { contentHash } from "../../plan/texts/index.ts";
+import { parts, type SignInSettings } from "../../src/plan/parts/index.ts";
+import { contentHash } from "../../src/plan/texts/index.ts";
 import {
   clientSecretFile,
   type DashboardFile,
@@ -10,7 +10,7 @@ import {
   type GrafanaSettings,
   type OwnDatasource,
   planDashboards,
-} from "../../plan/monitoring/index.ts";
+} from "../../src/plan/monitoring/index.ts";
 import type { ExposureArgs } from "../platform/exposure.ts";
 import { partFiles } from "../platform/part-files.ts";
 import { partMetadata, partStatefulSet } from "../platform/part-pods.ts";

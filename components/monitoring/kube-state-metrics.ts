@@ -1,7 +1,7 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { parts, type PartTls, ports, webConfigFile, webConfigFolder } from "../../plan/parts/index.ts";
-import { namespacedResources, serviceFlags, watchedResources, watchRules } from "../../plan/monitoring/index.ts";
+import { parts, type PartTls, ports, webConfigFile, webConfigFolder } from "../../src/plan/parts/index.ts";
+import { namespacedResources, serviceFlags, watchedResources, watchRules } from "../../src/plan/monitoring/index.ts";
 import { containerResources } from "../platform/container-resources.ts";
 import { partAccount, partDeployment, partMetadata, type PartPod } from "../platform/part-pods.ts";
 import { partService } from "../platform/part-services.ts";

@@ -7,7 +7,7 @@ import {
   type PartTls,
   webConfig,
   webConfigFile,
-} from "../../plan/parts/index.ts";
+} from "../../src/plan/parts/index.ts";
 import {
   credentialsFolder,
   meshCertificates,
@@ -19,8 +19,8 @@ import {
   retentionSize,
   ruleFileEnding,
   type ScrapeJob,
-} from "../../plan/monitoring/scrape/index.ts";
-import { planSpread, type PodHost } from "../../plan/workload/index.ts";
+} from "../../src/plan/monitoring/scrape/index.ts";
+import { planSpread, type PodHost } from "../../src/plan/workload/index.ts";
 import { containerResources } from "../platform/container-resources.ts";
 import type { ExposureArgs } from "../platform/exposure.ts";
 import { partFiles, secretVolume } from "../platform/part-files.ts";

@@ -1,6 +1,6 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
-import { type ScrapeJob, scrapeRights } from "../../plan/monitoring/scrape/index.ts";
+import { type ScrapeJob, scrapeRights } from "../../src/plan/monitoring/scrape/index.ts";
 import { accountSubjects, grantClusterRole, rbacGroup } from "../platform/rbac.ts";
 
 /** The ServiceAccount that discovers targets, the scrape jobs, and their namespaces. */

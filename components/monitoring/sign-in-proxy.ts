@@ -10,13 +10,13 @@ import {
   signInProxyConfig,
   type SignInSettings,
   tlsFolder,
-} from "../../plan/parts/index.ts";
-import { contentHash } from "../../plan/texts/index.ts";
+} from "../../src/plan/parts/index.ts";
+import { contentHash } from "../../src/plan/texts/index.ts";
 import { configMapVolume, secretVolume } from "../platform/part-files.ts";
 import { partDeployment, partMetadata, type PartPod } from "../platform/part-pods.ts";
 import { partService } from "../platform/part-services.ts";
 import { shownHash } from "../platform/shown-hash.ts";
-import { softSpread } from "../../plan/objects/index.ts";
+import { softSpread } from "../../src/plan/objects/index.ts";
 import { tlsVolume } from "./tls-files.ts";
 
 export interface SignInProxyArgs extends ProxySettings {

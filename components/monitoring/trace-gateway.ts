@@ -1,14 +1,14 @@
 import { dirname } from "node:path/posix";
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { collectorConfigFile, collectorMemory, parts, type PartTls, ports } from "../../plan/parts/index.ts";
-import { contentHash } from "../../plan/texts/index.ts";
-import { gatewayConfig, gatewayPodVariable, type MetricsStore } from "../../plan/monitoring/logs/index.ts";
+import { collectorConfigFile, collectorMemory, parts, type PartTls, ports } from "../../src/plan/parts/index.ts";
+import { contentHash } from "../../src/plan/texts/index.ts";
+import { gatewayConfig, gatewayPodVariable, type MetricsStore } from "../../src/plan/monitoring/logs/index.ts";
 import { containerResources } from "../platform/container-resources.ts";
 import { configMapVolume } from "../platform/part-files.ts";
 import { partConfig, partDeployment, partMetadata, type PartPod } from "../platform/part-pods.ts";
 import { selectingService, servicePort } from "../platform/part-services.ts";
-import { softSpread } from "../../plan/objects/index.ts";
+import { softSpread } from "../../src/plan/objects/index.ts";
 import { tlsVolume } from "./tls-files.ts";
 
 export interface TraceGatewayArgs {

@@ -8,8 +8,8 @@ import {
   groupsOf,
   namespaceRules,
   type Rule,
-} from "../../plan/security/index.ts";
-import type { Place } from "../../plan/calls/index.ts";
+} from "../../src/plan/security/index.ts";
+import type { Place } from "../../src/plan/calls/index.ts";
 import { rbacGroup } from "./rbac.ts";
 
 export interface AccessArgs {

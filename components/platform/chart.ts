@@ -3,8 +3,8 @@ import { createHash, randomUUID } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
-import { type ChartObject, type ChartPlan, planChart } from "../../plan/objects/index.ts";
-import { parseJson } from "../../plan/texts/index.ts";
+import { type ChartObject, type ChartPlan, planChart } from "../../src/plan/objects/index.ts";
+import { parseJson } from "../../src/plan/texts/index.ts";
 import { makeObjects } from "./manifests.ts";
 
 export interface ChartArgs {

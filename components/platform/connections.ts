@@ -6,7 +6,7 @@ import {
   planNetworkPolicies,
   type PodConnections,
   type PolicySpec,
-} from "../../plan/connections/index.ts";
+} from "../../src/plan/connections/index.ts";
 import { NetworkPolicies } from "./network-policies.ts";
 
 /** A component with pods: a Workload, a ScheduledJob or a OneOffJob. */

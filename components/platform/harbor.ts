@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import * as pulumi from "@pulumi/pulumi";
-import { harborChart, type HarborSettings, harborValues } from "../../plan/platform/index.ts";
+import { harborChart, type HarborSettings, harborValues } from "../../src/plan/platform/index.ts";
 import { certificate } from "./certificate.ts";
 import { Chart } from "./chart.ts";
 

@@ -1,7 +1,7 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { trustedReferences } from "../../plan/images/index.ts";
-import { clusterWideName } from "../../plan/security/index.ts";
+import { trustedReferences } from "../../src/plan/images/index.ts";
+import { clusterWideName } from "../../src/plan/security/index.ts";
 
 export interface ImageSignaturesArgs {
   /** The stack's name, which is part of the names of the cluster-wide policies. */

@@ -1,6 +1,6 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { lessRestricted, podSecurityLabels } from "../../plan/security/index.ts";
+import { lessRestricted, podSecurityLabels } from "../../src/plan/security/index.ts";
 import { restrictedContainer, restrictedPod } from "./restricted.ts";
 import { accountSubjects, grantClusterRole, grantRole } from "./rbac.ts";
 

@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { operatorOf } from "../../plan/additions/index.ts";
+import { operatorOf } from "../../src/plan/additions/index.ts";
 import {
   type ChartObject,
   type ChartPlan,
@@ -7,7 +7,7 @@ import {
   resourceName,
   resourceType,
   runsOnlyOnce,
-} from "../../plan/objects/index.ts";
+} from "../../src/plan/objects/index.ts";
 
 export interface ManifestsArgs {
   /** The objects, each with its namespace, in the order of their dependencies. */

@@ -1,6 +1,6 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import type { PlannedNamespace } from "../../plan/security/index.ts";
+import type { PlannedNamespace } from "../../src/plan/security/index.ts";
 
 export interface NamespacesArgs {
   /** Plain: they decide which namespaces exist. A change of a name replaces the namespace with everything in it. */

@@ -1,6 +1,6 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import type { PlannedPolicy } from "../../plan/connections/index.ts";
+import type { PlannedPolicy } from "../../src/plan/connections/index.ts";
 
 /** A planned policy, whose peers can be known later. */
 type PolicyArgs = Omit<PlannedPolicy, "spec"> & { readonly spec: pulumi.Input<PlannedPolicy["spec"]> };

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { goMemoryLimit } from "../monitoring/go-memory-limit.ts";
-import { policyEnforcer } from "../../plan/platform/index.ts";
+import { policyEnforcer } from "../../src/plan/platform/index.ts";
 import { containerResources } from "./container-resources.ts";
 import { partAccount, partDaemonSet, partMetadata, type PartPod } from "./part-pods.ts";
 import { restrictedContainer } from "./restricted.ts";

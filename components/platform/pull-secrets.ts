@@ -1,6 +1,6 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { dockerConfig, pullSecretName } from "../../plan/platform/index.ts";
+import { dockerConfig, pullSecretName } from "../../src/plan/platform/index.ts";
 
 /** Credentials by registry host. Plain keys: they decide whether there is a Secret. */
 export type PullCredentials = Readonly<

@@ -1,6 +1,6 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import type { ContainerRange, Quota } from "../../plan/security/index.ts";
+import type { ContainerRange, Quota } from "../../src/plan/security/index.ts";
 import { binaryQuantity, cpuQuantity, quantities } from "./container-resources.ts";
 
 export interface QuotasArgs {

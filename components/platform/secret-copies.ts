@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
-import { contentHash } from "../../plan/texts/index.ts";
-import { generatorName } from "../../plan/platform/index.ts";
+import { contentHash } from "../../src/plan/texts/index.ts";
+import { generatorName } from "../../src/plan/platform/index.ts";
 import { apiProgramJob, writingRules } from "./api-program-pod.ts";
 import type { JobPlace } from "./generated-secrets.ts";
 import { programText } from "../programs/program-text.ts";

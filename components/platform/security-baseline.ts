@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { AccessGroups, ContainerRange, PlannedNamespace, Quota } from "../../plan/security/index.ts";
-import type { Place } from "../../plan/calls/index.ts";
+import type { AccessGroups, ContainerRange, PlannedNamespace, Quota } from "../../src/plan/security/index.ts";
+import type { Place } from "../../src/plan/calls/index.ts";
 import { Access } from "./access.ts";
 import { AdmissionPolicies, type AdmissionPoliciesArgs } from "./admission-policies.ts";
 import { ImageSignatures, type ImageSignaturesArgs } from "./image-signatures.ts";

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
-import { type IngressPorts, platformParts } from "../../plan/parts/index.ts";
-import { usualGraceSeconds } from "../../plan/ingress/index.ts";
-import { softSpread } from "../../plan/objects/index.ts";
+import { type IngressPorts, platformParts } from "../../src/plan/parts/index.ts";
+import { usualGraceSeconds } from "../../src/plan/ingress/index.ts";
+import { softSpread } from "../../src/plan/objects/index.ts";
 import { type PartPod, tmpVolume } from "./part-pods.ts";
 import { firstUnprivilegedPort, restrictedPod } from "./restricted.ts";
 

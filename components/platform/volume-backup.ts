@@ -12,8 +12,8 @@ import {
   volumeBackupName,
   volumeBackupScript,
   volumeBackupTimes,
-} from "../../plan/platform/index.ts";
-import { withoutKeys } from "../../plan/texts/index.ts";
+} from "../../src/plan/platform/index.ts";
+import { withoutKeys } from "../../src/plan/texts/index.ts";
 import { backupPod, type BackupPodArgs, drillPod } from "./backup-pods.ts";
 import { dumpPod, restorePod, scriptKey, type ServerPod } from "./database-pods.ts";
 import { partCronJob, partPod } from "./part-pods.ts";

@@ -1,6 +1,6 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
-import type { PodSecurityLevel } from "../../plan/calls/index.ts";
+import type { PodSecurityLevel } from "../../src/plan/calls/index.ts";
 import type {
   ApiRights,
   AutoscaleSettings,
@@ -13,7 +13,7 @@ import type {
   Spreading,
   VolumeSettings,
   WorkloadKind,
-} from "../../plan/workload/index.ts";
+} from "../../src/plan/workload/index.ts";
 import type { AccountArgs } from "./account.ts";
 import type { ExposureArgs } from "../platform/exposure.ts";
 import type { ContainerFields, PodFields } from "../types/kubernetes-fields.ts";

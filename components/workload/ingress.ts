@@ -1,6 +1,6 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { htpasswd } from "../../plan/workload/index.ts";
+import { htpasswd } from "../../src/plan/workload/index.ts";
 import {
   affinityAnnotations,
   basicAuthAnnotations,
@@ -12,7 +12,7 @@ import {
   protocolAnnotations,
   skipAwait,
   tlsSecretName,
-} from "../../plan/ingress/index.ts";
+} from "../../src/plan/ingress/index.ts";
 import { derive } from "../platform/derive.ts";
 
 export interface ServiceIngressArgs extends Omit<IngressSettings, "basicAuth" | "hostname" | "tls" | "annotations"> {

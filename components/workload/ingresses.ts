@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { placeOf, type SecuredPods } from "../../plan/calls/index.ts";
+import { placeOf, type SecuredPods } from "../../src/plan/calls/index.ts";
 import {
   gatewayIssuer,
   gatewayListeners,
@@ -9,9 +9,9 @@ import {
   routesOf,
   sharedCertificates,
   tlsSecretName,
-} from "../../plan/ingress/index.ts";
-import type { IngressPorts } from "../../plan/parts/index.ts";
-import { type ReachedService, servicePortOf } from "../../plan/workload/index.ts";
+} from "../../src/plan/ingress/index.ts";
+import type { IngressPorts } from "../../src/plan/parts/index.ts";
+import { type ReachedService, servicePortOf } from "../../src/plan/workload/index.ts";
 import { certificate } from "../platform/certificate.ts";
 import { Gateway } from "../platform/gateway.ts";
 import type { IngressController } from "../platform/ingress-controller.ts";

@@ -1,5 +1,5 @@
 import type * as k8s from "@pulumi/kubernetes";
-import { openedBy } from "../../plan/monitoring/index.ts";
+import { openedBy } from "../../src/plan/monitoring/index.ts";
 import {
   answersHttp,
   appProtocolOf,
@@ -11,7 +11,7 @@ import {
   servicePortOf,
   versionedName,
   workloadNames,
-} from "../../plan/workload/index.ts";
+} from "../../src/plan/workload/index.ts";
 import { exposure, type ExposureArgs } from "../platform/exposure.ts";
 import type { WorkloadArgs, WorkloadExposureArgs } from "./args.ts";
 import { roleLabel } from "./pod-template.ts";

@@ -10,8 +10,8 @@ import {
   versionedName,
   workloadNames,
   workloadsOf,
-} from "../../plan/workload/index.ts";
-import type { ConnectablePods } from "../../plan/connections/index.ts";
+} from "../../src/plan/workload/index.ts";
+import type { ConnectablePods } from "../../src/plan/connections/index.ts";
 import { makeAccount, needsToken } from "./account.ts";
 import type { WorkloadArgs } from "./args.ts";
 import { type Controller, makeController } from "./controller.ts";

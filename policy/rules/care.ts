@@ -1,9 +1,9 @@
-import { nextRuns } from "../../plan/jobs/index.ts";
-import { scratchClassName } from "../../plan/platform/index.ts";
+import { nextRuns } from "../../src/plan/jobs/index.ts";
+import { scratchClassName } from "../../src/plan/platform/index.ts";
 import { at, finding, objectsOf, show } from "../object-fields.ts";
 import type { Finding, PolicyFacts, PolicyInput, PolicyObject, PolicyResource, StackRule } from "../rule-types.ts";
 import { claimFindings } from "./claim-backups.ts";
-import { listOf } from "../../plan/texts/index.ts";
+import { listOf } from "../../src/plan/texts/index.ts";
 
 const etcdKey = "quorum:controlPlane.etcd";
 /** Maximum data loss: the changes of one day. */

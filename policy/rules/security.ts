@@ -1,4 +1,4 @@
-import { additionLabel } from "../../plan/calls/index.ts";
+import { additionLabel } from "../../src/plan/calls/index.ts";
 import { finding, nameOf, objectsOf, type PodPlace, podsOf, show, unknownNamespace } from "../object-fields.ts";
 import type { Finding, PolicyInput, StackRule } from "../rule-types.ts";
 import type { GivenFields } from "../user-keys.ts";

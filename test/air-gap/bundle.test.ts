@@ -4,15 +4,15 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parse } from "yaml";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest";
-import { parseConfig } from "../../config/parse.ts";
-import { textEntry } from "../../engine/air-gap/oci-layout.ts";
-import { checkedBlob, findImages, type ImageToBundle } from "../../engine/air-gap/bundled-images.ts";
-import { bundledManifests, imagesOf } from "../../engine/air-gap/bundled-manifests.ts";
-import { atSite, byDigest, referencesIn } from "../../engine/air-gap/image-references.ts";
-import { tarOf, tarSize } from "../../engine/air-gap/tar.ts";
-import { wantedImages } from "../../engine/air-gap/image-sources.ts";
-import { writeTar } from "../../engine/air-gap/write-tar.ts";
-import { runProcess } from "../../machine/process.ts";
+import { parseConfig } from "../../src/config/parse.ts";
+import { textEntry } from "../../src/cli/bundle/oci-layout.ts";
+import { checkedBlob, findImages, type ImageToBundle } from "../../src/cli/bundle/bundled-images.ts";
+import { bundledManifests, imagesOf } from "../../src/cli/bundle/bundled-manifests.ts";
+import { atSite, byDigest, referencesIn } from "../../src/cli/bundle/image-references.ts";
+import { tarOf, tarSize } from "../../src/cli/bundle/tar.ts";
+import { wantedImages } from "../../src/cli/bundle/image-sources.ts";
+import { writeTar } from "../../src/cli/bundle/write-tar.ts";
+import { runProcess } from "../../src/system/process.ts";
 import { FakeRegistry, user } from "../fake-registry.ts";
 import { runnableSections } from "../stacks.ts";
 
@@ -234,7 +234,7 @@ describe("install.sh", () => {
     writeFileSync(join(bundle, "manifests", "001-namespace.yaml"), "kind: Namespace\n");
     writeFileSync(join(bundle, "secrets", "002-secret.yaml"), "kind: Secret\n");
     writeFileSync(join(bundle, "manifests", "003-pod.yaml"), `image: ${site}/quorum/app:v1\n`);
-    writeFileSync(join(bundle, "install.sh"), readFileSync(join(root, "engine/air-gap/install.sh")));
+    writeFileSync(join(bundle, "install.sh"), readFileSync(join(root, "src/cli/bundle/install.sh")));
     await runProcess(
       "bash",
       ["-c", "find manifests images images.txt workloads.txt -type f | sort | xargs sha256sum > checksums.txt"],

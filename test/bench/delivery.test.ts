@@ -5,7 +5,7 @@ import { growthRows, prepare, proveSame, renderModel } from "../../tools/bench/r
 import { measureUsual } from "../../tools/bench/run-benchmarks.ts";
 import { generateServices } from "../../tools/bench/generated-services.ts";
 import { formatReport } from "../../tools/bench/table.ts";
-import { toolPath } from "../../local/tools.ts";
+import { toolPath } from "../../src/local/tools.ts";
 import { temporaryFolder } from "../engine/programs.ts";
 
 describe("the render and delivery benchmarks", () => {

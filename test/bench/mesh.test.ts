@@ -6,8 +6,8 @@ import { ticksOf } from "../../tools/bench/container-cpu.ts";
 import { putLoad } from "../../tools/bench/load.ts";
 import { quantile } from "../../tools/bench/measure.ts";
 import { loadRows, sections } from "../../tools/bench/mesh.ts";
-import { parseConfig } from "../../config/parse.ts";
-import { runProcess } from "../../machine/process.ts";
+import { parseConfig } from "../../src/config/parse.ts";
+import { runProcess } from "../../src/system/process.ts";
 import { stackText } from "../cluster/own-hosts-file.ts";
 
 describe("the mesh benchmark", () => {

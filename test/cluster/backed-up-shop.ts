@@ -1,6 +1,6 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { ensureImages } from "../../local/local-images.ts";
+import { ensureImages } from "../../src/local/local-images.ts";
 import { OwnStack } from "./own-stack.ts";
 import { type Ended, eventually, kubectl, pods, quorum, succeed } from "./quorum.ts";
 import { type ResticServer, startResticServer } from "./restic-server.ts";

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import { describe, expect, onTestFailed, test } from "vitest";
 import { stringify } from "yaml";
-import { policyExitCode } from "../../engine/stack/enforce-policy.ts";
+import { policyExitCode } from "../../src/engine/stack-file/enforce-policy.ts";
 import { askingCluster, shownCommands } from "../documents/commands.ts";
 import { OwnStack } from "./own-stack.ts";
 import { changes, decidedOf, editedDev, kubectl, list, pods, quorum, root, setPath, shell, succeed } from "./quorum.ts";

@@ -1,4 +1,4 @@
-import type { PolicySpec } from "../../plan/connections/network-policies.ts";
+import type { PolicySpec } from "../../src/plan/connections/network-policies.ts";
 import { passes, type Policy } from "../plan/connections/policy-evaluator.ts";
 import { connectFrom } from "./pod-network.ts";
 import type { KubernetesObject } from "./quorum.ts";

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect } from "vitest";
 import { Browser } from "../../tools/docs/browser.ts";
-import type { Site } from "../../plan/monitoring/dashboards-site.ts";
+import type { Site } from "../../src/plan/monitoring/dashboards-site.ts";
 import { devHere } from "./left-out.ts";
 
 export const address = "http://localhost:3001/dashboards/";

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { parse, stringify } from "yaml";
-import { runProcess } from "../../machine/process.ts";
+import { runProcess } from "../../src/system/process.ts";
 import { editedDev, kubeconfig, quorum, refusal, root, setPath } from "./quorum.ts";
 
 /** A build context with only this Dockerfile. */
@@ -118,8 +118,8 @@ describe("invalid input fails with one clear message", () => {
     await runProcess("mount", ["-t", "tmpfs", "-o", "size=1m", "tmpfs", cache]);
     try {
       // The failure is printed as every command prints it.
-      const code = `const { ensurePart } = await import(${JSON.stringify(join(root, "local/toolchain/index.ts"))});
-        const { describeFailure } = await import(${JSON.stringify(join(root, "machine/errors.ts"))});
+      const code = `const { ensurePart } = await import(${JSON.stringify(join(root, "src/local/toolchain/index.ts"))});
+        const { describeFailure } = await import(${JSON.stringify(join(root, "src/system/errors.ts"))});
         await ensurePart("kubeconform", console.log).catch((error) => {
           console.error(describeFailure(error, false));
           process.exitCode = 1;

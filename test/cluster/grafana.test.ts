@@ -1,6 +1,6 @@
 import { afterAll, describe, expect, test } from "vitest";
 import { shippedDashboards } from "../../components/monitoring/dashboards.ts";
-import { filledDashboards } from "../../plan/monitoring/filled-dashboards.ts";
+import { filledDashboards } from "../../src/plan/monitoring/filled-dashboards.ts";
 import { readDashboards } from "../monitoring/panels.ts";
 import { leftOut } from "./left-out.ts";
 import { shownCommands } from "../documents/commands.ts";

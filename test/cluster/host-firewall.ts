@@ -1,9 +1,9 @@
-import { planControlPlane } from "../../plan/control-plane/control-plane.ts";
-import { planConnections } from "../../plan/connections/connections.ts";
-import { openPorts } from "../../plan/control-plane/firewall.ts";
-import { withLayout } from "../../plan/control-plane/balancer/balancer-jobs.ts";
-import { loadStack } from "../../engine/stack/load-stack.ts";
-import { gatewayOf } from "../../local/hosts.ts";
+import { planControlPlane } from "../../src/plan/control-plane/control-plane.ts";
+import { planConnections } from "../../src/plan/connections/connections.ts";
+import { openPorts } from "../../src/plan/control-plane/firewall.ts";
+import { withLayout } from "../../src/plan/control-plane/balancer/balancer-jobs.ts";
+import { loadStack } from "../../src/engine/stack-file/load-stack.ts";
+import { gatewayOf } from "../../src/local/hosts.ts";
 import type { OwnHosts } from "./own-hosts.ts";
 
 /** A script for a host that has just started: its firewall only accepts the connections of the plan's table. */

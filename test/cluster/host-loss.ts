@@ -1,8 +1,8 @@
 import { randomBytes } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
-import { planControlPlane } from "../../plan/control-plane/control-plane.ts";
-import { effectOf, type LossEffect } from "../../plan/control-plane/layout/failure-impact.ts";
-import { loadStack } from "../../engine/stack/load-stack.ts";
+import { planControlPlane } from "../../src/plan/control-plane/control-plane.ts";
+import { effectOf, type LossEffect } from "../../src/plan/control-plane/layout/failure-impact.ts";
+import { loadStack } from "../../src/engine/stack-file/load-stack.ts";
 import type { OwnHosts, OwnHostsOptions } from "./own-hosts.ts";
 import type { ConstantWriter } from "./writer.ts";
 

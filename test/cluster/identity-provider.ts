@@ -4,7 +4,7 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Provider } from "oidc-provider";
-import { run } from "../../machine/run.ts";
+import { run } from "../../src/system/run.ts";
 import type { Browser, Page } from "./browser.ts";
 
 /** A client of the provider. */

@@ -1,6 +1,6 @@
-import { type Config, parseConfig } from "../../config/parse.ts";
-import { workspace } from "../../engine/stack/load-stack.ts";
-import { readUnavailable } from "../../engine/stack/unavailable.ts";
+import { type Config, parseConfig } from "../../src/config/parse.ts";
+import { workspace } from "../../src/engine/stack-file/load-stack.ts";
+import { readUnavailable } from "../../src/engine/stack-file/unavailable.ts";
 import { stackSections } from "../stacks.ts";
 
 /** Stack dev as deployed on this machine: without components whose image is not available. */

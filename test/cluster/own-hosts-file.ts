@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse, stringify } from "yaml";
-import { type LocalHost, madeHosts } from "../../local/hosts.ts";
+import { type LocalHost, madeHosts } from "../../src/local/hosts.ts";
 import { root, stateDir } from "./quorum.ts";
 
 type Map = Readonly<Record<string, unknown>>;

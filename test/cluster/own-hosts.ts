@@ -1,11 +1,11 @@
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { controlPlaneImages } from "../../plan/images/images.ts";
-import type { EngineName } from "../../engine/options/choose-engine.ts";
-import { runProcess } from "../../machine/process.ts";
-import { ensureLocal } from "../../local/cluster.ts";
-import { gatewayOf, type LocalHost, removeHost, sshKeyFile, startHost, stopHost } from "../../local/hosts.ts";
-import { binaryPath } from "../../local/toolchain/programs.ts";
+import { controlPlaneImages } from "../../src/plan/images/images.ts";
+import type { EngineName } from "../../src/engine/choose-engine.ts";
+import { runProcess } from "../../src/system/process.ts";
+import { ensureLocal } from "../../src/local/cluster.ts";
+import { gatewayOf, type LocalHost, removeHost, sshKeyFile, startHost, stopHost } from "../../src/local/hosts.ts";
+import { binaryPath } from "../../src/local/toolchain/programs.ts";
 import { hostsOf, type OwnHostsOptions, refuseTakenAddresses, serviceSubnetOf, stackText } from "./own-hosts-file.ts";
 import { type Ended, quorum, stateDir, succeed } from "./quorum.ts";
 import { ConstantWriter, type WriterOptions } from "./writer.ts";

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse, stringify } from "yaml";
-import type { EngineName } from "../../engine/options/choose-engine.ts";
+import type { EngineName } from "../../src/engine/choose-engine.ts";
 import { type Ended, kubeconfig, root, stateDir, succeed, quorum } from "./quorum.ts";
 
 export type Sections = Readonly<Record<string, unknown>>;

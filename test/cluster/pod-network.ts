@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync } from "node:fs";
-import { runProcess } from "../../machine/process.ts";
+import { runProcess } from "../../src/system/process.ts";
 
 /** An address and a port. */
 export interface Target {

@@ -3,8 +3,8 @@ import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "vitest";
 import { parse, stringify } from "yaml";
-import { binaryPath } from "../../local/toolchain/programs.ts";
-import { runProcess } from "../../machine/process.ts";
+import { binaryPath } from "../../src/local/toolchain/programs.ts";
+import { runProcess } from "../../src/system/process.ts";
 
 export const root = join(import.meta.dirname, "../..");
 export const stateDir = join(root, ".quorum");

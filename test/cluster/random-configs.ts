@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect } from "vitest";
-import { InputError } from "../../plan/texts/problems.ts";
-import { parseConfig } from "../../config/parse.ts";
+import { InputError } from "../../src/plan/texts/problems.ts";
+import { parseConfig } from "../../src/config/parse.ts";
 import { validConfig } from "../arbitrary-config.ts";
 import { mutate, mutation } from "../mutation.ts";
 import { objectsOf, runProgram } from "../program-objects.ts";

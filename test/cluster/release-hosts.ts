@@ -1,9 +1,9 @@
 import { chmodSync, copyFileSync, mkdirSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { makeIdentity } from "../../components/programs/etcd-care/age.mjs";
-import { ensurePrevious, previousVersion, releasePrograms } from "../../local/previous.ts";
-import { registryPort } from "../../local/local-registry.ts";
-import { partVersion } from "../../local/toolchain/parts.ts";
+import { ensurePrevious, previousVersion, releasePrograms } from "../../src/local/previous.ts";
+import { registryPort } from "../../src/local/local-registry.ts";
+import { partVersion } from "../../src/local/toolchain/parts.ts";
 import { OwnHosts, type OwnHostsOptions } from "./own-hosts.ts";
 import { stateDir } from "./quorum.ts";
 

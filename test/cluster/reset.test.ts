@@ -1,8 +1,8 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { cacheDir } from "../../machine/paths.ts";
-import { runProcess } from "../../machine/process.ts";
+import { cacheDir } from "../../src/system/paths.ts";
+import { runProcess } from "../../src/system/process.ts";
 import { readStart, stateDir, succeed } from "./quorum.ts";
 
 const output = async (command: string, ...args: string[]) => (await runProcess(command, args)).stdout;

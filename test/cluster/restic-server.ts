@@ -2,8 +2,8 @@ import { spawn } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { gatewayOf } from "../../local/hosts.ts";
-import { loadStack } from "../../engine/stack/load-stack.ts";
+import { gatewayOf } from "../../src/local/hosts.ts";
+import { loadStack } from "../../src/engine/stack-file/load-stack.ts";
 import { eventually } from "./quorum.ts";
 
 export interface ResticServer {

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { localRelease } from "../../local/local-kubernetes.ts";
+import { localRelease } from "../../src/local/local-kubernetes.ts";
 import { kubectl, pods, tryKubectl } from "./quorum.ts";
 
 const own = "security-digests";

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
-import { localRelease } from "../../local/local-kubernetes.ts";
-import { parseReference } from "../../oci/reference.ts";
-import { Repository } from "../../oci/repository.ts";
-import { readSbom } from "../../engine/supply-chain/stack-images.ts";
+import { localRelease } from "../../src/local/local-kubernetes.ts";
+import { parseReference } from "../../src/oci/reference.ts";
+import { Repository } from "../../src/oci/repository.ts";
+import { readSbom } from "../../src/cli/supply-chain/stack-images.ts";
 import { freePort } from "../free-port.ts";
 import { appUrl, eventually, kubectl, list, prometheusUrl, query, readStart, succeed } from "./quorum.ts";
 

@@ -1,8 +1,8 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { beforeEach } from "vitest";
-import { binaryPath } from "../../local/toolchain/programs.ts";
-import { lastLines, runProcess } from "../../machine/process.ts";
+import { binaryPath } from "../../src/local/toolchain/programs.ts";
+import { lastLines, runProcess } from "../../src/system/process.ts";
 import { stateDir } from "./quorum.ts";
 
 const warnings = [

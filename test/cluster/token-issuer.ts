@@ -4,7 +4,7 @@ import { createServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { run } from "../../machine/run.ts";
+import { run } from "../../src/system/run.ts";
 
 /** An identity provider that signs any token of a test, and serves its public keys. */
 export interface TokenIssuer {

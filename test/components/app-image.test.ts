@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import { AppImage, type AppImageArgs } from "../../components/image/app-image.ts";
 import { AppImages } from "../../components/image/app-images.ts";
 import { contentTag } from "../../components/image/context-hash.ts";
-import { unknown } from "../../engine/program/registration.ts";
+import { unknown } from "../../src/engine/runtime/registration.ts";
 import { record } from "../recorder.ts";
 
 const args: AppImageArgs = { repository: "localhost:5000/quorum/app", tag: "dev", context: "app" };

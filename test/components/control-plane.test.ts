@@ -1,9 +1,9 @@
 import { secret } from "@pulumi/pulumi";
 import { describe, expect, it } from "vitest";
 import { ControlPlane, type ControlPlaneArgs, type SshArgs } from "../../components/control-plane/control-plane.ts";
-import type { HostSettings } from "../../plan/control-plane/layout/host-settings.ts";
-import { kubeadmDefaults } from "../../plan/control-plane/layout/defaults.ts";
-import { sections } from "../../config/schema/sections.ts";
+import type { HostSettings } from "../../src/plan/control-plane/layout/host-settings.ts";
+import { kubeadmDefaults } from "../../src/plan/control-plane/layout/defaults.ts";
+import { sections } from "../../src/config/schema/sections.ts";
 import { record, type Recording } from "../recorder.ts";
 import { members, settings } from "../plan/control-plane/settings.ts";
 

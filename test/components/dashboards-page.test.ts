@@ -3,7 +3,7 @@ import { stringify } from "yaml";
 import { shippedRules } from "../../components/monitoring/alert-rules.ts";
 import { shippedDashboards, shippedRunbooks } from "../../components/monitoring/dashboards.ts";
 import { DashboardsPage, type DashboardsPageArgs } from "../../components/monitoring/dashboards-page.ts";
-import { parseConfig } from "../../config/parse.ts";
+import { parseConfig } from "../../src/config/parse.ts";
 import { record } from "../recorder.ts";
 import { runProgram } from "../program-objects.ts";
 import { runnableSections, type Sections } from "../stacks.ts";

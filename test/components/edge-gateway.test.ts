@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { EdgeGateway } from "../../components/mesh/edge-gateway.ts";
-import { planEdge } from "../../plan/mesh/edge.ts";
+import { planEdge } from "../../src/plan/mesh/edge.ts";
 import { record } from "../recorder.ts";
 
 it.each([true, false])(

@@ -4,7 +4,7 @@ import type { CareJobArgs } from "../../components/control-plane/care-job.ts";
 import { backupFiles, EtcdBackup } from "../../components/control-plane/etcd-backup.ts";
 import { EtcdMaintenance, maintenanceFiles } from "../../components/control-plane/etcd-maintenance.ts";
 import { drillFiles, RestoreDrill } from "../../components/control-plane/restore-drill.ts";
-import type { ArchiveStore } from "../../plan/control-plane/care/care.ts";
+import type { ArchiveStore } from "../../src/plan/control-plane/care/care.ts";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { record } from "../recorder.ts";

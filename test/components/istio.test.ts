@@ -3,9 +3,9 @@ import { beforeAll, describe, expect, test } from "vitest";
 import { parse } from "yaml";
 import { Istio, type IstioArgs } from "../../components/mesh/istio.ts";
 import { istioChartsAt } from "../../components/mesh/istio-charts.ts";
-import { istioCharts } from "../../local/charts.ts";
-import { cacheDir } from "../../machine/paths.ts";
-import { istioRelease } from "../../local/toolchain/releases.ts";
+import { istioCharts } from "../../src/local/charts.ts";
+import { cacheDir } from "../../src/system/paths.ts";
+import { istioRelease } from "../../src/local/toolchain/releases.ts";
 import { hasHelm, helm } from "../helm.ts";
 import { record, type Recording } from "../recorder.ts";
 

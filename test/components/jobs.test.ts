@@ -2,10 +2,10 @@ import * as pulumi from "@pulumi/pulumi";
 import { describe, expect, it, vi } from "vitest";
 import { Jobs, type JobsArgs } from "../../components/jobs/jobs.ts";
 import { callScript } from "../../components/jobs/job-template.ts";
-import { secretHash } from "../../plan/texts/hash.ts";
-import { oneOffJobName } from "../../plan/jobs/jobs.ts";
-import { completeJob } from "../../config/complete.ts";
-import { jobSchema } from "../../config/schema/jobs.ts";
+import { secretHash } from "../../src/plan/texts/hash.ts";
+import { oneOffJobName } from "../../src/plan/jobs/jobs.ts";
+import { completeJob } from "../../src/config/complete.ts";
+import { jobSchema } from "../../src/config/schema/jobs.ts";
 import { type Recording, record } from "../recorder.ts";
 
 /* eslint-disable @typescript-eslint/no-explicit-any -- recorded inputs have no types of their own */

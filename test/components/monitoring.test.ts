@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { MetricsServer } from "../../components/monitoring/metrics-server.ts";
 import { Prometheus, type PrometheusArgs } from "../../components/monitoring/prometheus.ts";
-import { scrapeJobs } from "../../plan/monitoring/scrape/scrape-jobs.ts";
+import { scrapeJobs } from "../../src/plan/monitoring/scrape/scrape-jobs.ts";
 import { namespaces, needs } from "../plan/monitoring/scrape-needs.ts";
 import { record } from "../recorder.ts";
 

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { volumeBackups } from "../../plan/platform/volume-backup.ts";
+import { volumeBackups } from "../../src/plan/platform/volume-backup.ts";
 import { Registry, type RegistryArgs } from "../../components/platform/registry.ts";
 import { VolumeBackup, type VolumeBackupArgs } from "../../components/platform/volume-backup.ts";
-import { volumeJob } from "../../engine/jobs/volume-jobs.ts";
-import type { KubeObject } from "../../engine/program/objects.ts";
+import { volumeJob } from "../../src/cli/backup/volume-jobs.ts";
+import type { KubeObject } from "../../src/engine/runtime/objects.ts";
 import { record } from "../recorder.ts";
 
 /* eslint-disable @typescript-eslint/no-explicit-any -- recorded inputs have no types of their own */

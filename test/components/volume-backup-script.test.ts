@@ -4,14 +4,14 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { runProcess } from "../../machine/process.ts";
+import { runProcess } from "../../src/system/process.ts";
 import {
   databaseScript,
   type DumpCommands,
   newVolumeExitCode,
   untouchedExitCode,
   volumeBackupScript,
-} from "../../plan/platform/index.ts";
+} from "../../src/plan/platform/index.ts";
 import { temporaryFolder } from "../engine/programs.ts";
 import { hasRestic, resticFolder } from "../real-restic.ts";
 

@@ -2,10 +2,10 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseAllDocuments } from "yaml";
-import { runProcess } from "../../machine/process.ts";
-import type { KubeObject } from "../../engine/program/objects.ts";
-import { istioCharts } from "../../local/charts.ts";
-import { binaryPath, ensurePart } from "../../local/toolchain/programs.ts";
+import { runProcess } from "../../src/system/process.ts";
+import type { KubeObject } from "../../src/engine/runtime/objects.ts";
+import { istioCharts } from "../../src/local/charts.ts";
+import { binaryPath, ensurePart } from "../../src/local/toolchain/programs.ts";
 import { withoutSchema } from "./exemptions.ts";
 import { definedKinds, fileOfKind, schemaLocation } from "./schemas.ts";
 

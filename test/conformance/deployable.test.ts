@@ -2,11 +2,11 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
-import { runProcess } from "../../machine/process.ts";
-import { run } from "../../machine/run.ts";
-import { goProgram } from "../../local/toolchain/programs.ts";
-import { findProgram } from "../../local/packages.ts";
-import type { KubeObject } from "../../engine/program/objects.ts";
+import { runProcess } from "../../src/system/process.ts";
+import { run } from "../../src/system/run.ts";
+import { goProgram } from "../../src/local/toolchain/programs.ts";
+import { findProgram } from "../../src/local/packages.ts";
+import type { KubeObject } from "../../src/engine/runtime/objects.ts";
 import { temporaryFolder } from "../engine/programs.ts";
 import { kubeconform } from "./checkers.ts";
 import { kubernetesVersions } from "./schemas.ts";
@@ -38,7 +38,7 @@ async function renderFor(tool: string, stack: string, folder: string): Promise<M
   const out = join(folder, "out");
   const file = join(folder, `Pulumi.${stack}.yaml`);
   const args = ["render", "--stack", stack, "--config-file", file, "--for", tool, "--out", out];
-  const { code, stderr } = await runProcess(process.execPath, [join(root, "engine/cli.ts"), ...args], { cwd: root });
+  const { code, stderr } = await runProcess(process.execPath, [join(root, "src/cli/main.ts"), ...args], { cwd: root });
   expect(code, stderr).toBe(0);
   const files = readdirSync(out, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
   return new Map(

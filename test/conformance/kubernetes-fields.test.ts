@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { findProgram } from "../../local/packages.ts";
+import { findProgram } from "../../src/local/packages.ts";
 import { objectsOf, runProgram } from "../program-objects.ts";
 import { kubeconform } from "./checkers.ts";
 import { kubernetesVersions } from "./schemas.ts";

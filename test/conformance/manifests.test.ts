@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { runProcess } from "../../machine/process.ts";
-import { findProgram } from "../../local/packages.ts";
+import { runProcess } from "../../src/system/process.ts";
+import { findProgram } from "../../src/local/packages.ts";
 import { temporaryFolder } from "../engine/programs.ts";
 import { kubeconform } from "./checkers.ts";
 import { readRender } from "./rendered.ts";
@@ -15,7 +15,7 @@ describe.skipIf(findProgram("go") === undefined)("the manifests of", () => {
     "%s match the strict schemas of each Kubernetes release",
     async (stack) => {
       const folder = temporaryFolder();
-      const args = [join(root, "engine/cli.ts"), "render", "--stack", stack, "--out", folder];
+      const args = [join(root, "src/cli/main.ts"), "render", "--stack", stack, "--out", folder];
       const { code, stderr } = await runProcess(process.execPath, args, { cwd: root });
       expect(code, stderr).toBe(0);
       const objects = readRender(folder);

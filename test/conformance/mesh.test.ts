@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, it } from "vitest";
-import type { KubeObject } from "../../engine/program/objects.ts";
-import { findProgram } from "../../local/packages.ts";
+import type { KubeObject } from "../../src/engine/runtime/objects.ts";
+import { findProgram } from "../../src/local/packages.ts";
 import { meshedObjects } from "../meshed-stack.ts";
 import { kubeconform, kubeScore } from "./checkers.ts";
 import { exemptions, matches, meshExemptions, optionalChecks } from "./exemptions.ts";

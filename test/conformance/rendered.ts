@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse } from "yaml";
-import type { KubeObject } from "../../engine/program/objects.ts";
+import type { KubeObject } from "../../src/engine/runtime/objects.ts";
 
 /** The objects in a directory that `render` wrote, in order. */
 export function readRender(folder: string): KubeObject[] {

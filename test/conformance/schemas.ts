@@ -1,9 +1,9 @@
 import { existsSync, mkdirSync, mkdtempSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { KubeObject } from "../../engine/program/objects.ts";
+import type { KubeObject } from "../../src/engine/runtime/objects.ts";
 import { definitionPrefix, kindOf, releaseDefinitions, twoForms } from "../../tools/docs/kubernetes-types.ts";
-import { cacheDir } from "../../machine/paths.ts";
-import { partVersion } from "../../local/toolchain/parts.ts";
+import { cacheDir } from "../../src/system/paths.ts";
+import { partVersion } from "../../src/local/toolchain/parts.ts";
 
 /** The last three Kubernetes minor versions, each in the latest release whose source the Go module proxy serves. */
 export const kubernetesVersions = ["v1.35.4", "v1.36.3", partVersion("kubernetes", false)] as const;

@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { kubernetesTypes } from "../../plan/objects/types.ts";
+import { kubernetesTypes } from "../../src/plan/objects/types.ts";
 import { kubernetesFiles } from "../../tools/docs/kubernetes-types.ts";
-import { findProgram } from "../../local/packages.ts";
-import { partVersion } from "../../local/toolchain/parts.ts";
+import { findProgram } from "../../src/local/packages.ts";
+import { partVersion } from "../../src/local/toolchain/parts.ts";
 
 it("data/kubernetes has the types of the pinned release; otherwise run node tools/docs/kubernetes-types.ts", () => {
   expect(kubernetesTypes.source).toContain(`k8s.io/kubernetes ${partVersion("kubernetes", false)}:`);

@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { runProcess } from "../../machine/process.ts";
+import { runProcess } from "../../src/system/process.ts";
 import { commandsOf, proofs, shownCommands } from "./commands.ts";
 
 const root = join(import.meta.dirname, "../..");

@@ -95,7 +95,7 @@ export const proofs: readonly Proof[] = [
     // Through npm run, which calls these.
     command: /^pulumi (stack init test|preview|up)$/,
     by: {
-      "engine/pulumi/pulumi-stack.ts": /\["stack", "init", name, /,
+      "src/engine/pulumi-cli/pulumi-stack.ts": /\["stack", "init", name, /,
       "test/soak/real-engine.test.ts": /\["preview", "--json", \.\.\.stack[^]*\["up", \.\.\.stack/,
     },
   },

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { parseConfig } from "../../config/parse.ts";
-import { accessHints, withBalancedUrls } from "../../engine/cluster/access-hints.ts";
+import { parseConfig } from "../../src/config/parse.ts";
+import { accessHints, withBalancedUrls } from "../../src/cli/access-hints.ts";
 import { FakeCluster } from "./fake-kubectl.ts";
 import { object } from "./objects.ts";
 

@@ -1,11 +1,11 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
-import { plainHome } from "../../engine/inventory/stack-home.ts";
-import { carryOut } from "../../engine/direct/apply.ts";
-import { planChanges } from "../../engine/direct/changes.ts";
-import { KubectlError } from "../../engine/cluster/kubectl.ts";
-import type { Lease } from "../../engine/inventory/lease.ts";
-import { type DesiredObject, identityOf, keyOf, type KubeObject } from "../../engine/program/objects.ts";
-import { planWaves } from "../../engine/program/waves.ts";
+import { plainHome } from "../../src/engine/inventory/stack-home.ts";
+import { carryOut } from "../../src/engine/direct/apply.ts";
+import { planChanges } from "../../src/engine/direct/changes.ts";
+import { KubectlError } from "../../src/engine/kubernetes/kubectl.ts";
+import type { Lease } from "../../src/engine/inventory/lease.ts";
+import { type DesiredObject, identityOf, keyOf, type KubeObject } from "../../src/engine/runtime/objects.ts";
+import { planWaves } from "../../src/engine/runtime/waves.ts";
 import { FakeCluster } from "./fake-kubectl.ts";
 import { desired, object } from "./objects.ts";
 

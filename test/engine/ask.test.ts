@@ -1,7 +1,7 @@
 import { PassThrough } from "node:stream";
 import { expect, test, vi } from "vitest";
-import { agreement, askFor } from "../../engine/options/agreement.ts";
-import { ask } from "../../engine/options/ask.ts";
+import { agreement, askFor } from "../../src/cli/options/agreement.ts";
+import { ask } from "../../src/cli/options/ask.ts";
 import { failureOf } from "./programs.ts";
 
 const loss = (name: string) => ({

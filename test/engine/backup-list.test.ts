@@ -1,7 +1,7 @@
 import { expect, it, vi } from "vitest";
-import { parseConfig } from "../../config/parse.ts";
-import { type BackupRun, listBackups } from "../../engine/jobs/volume-backups.ts";
-import { stackBackups } from "../../plan/workloads/index.ts";
+import { parseConfig } from "../../src/config/parse.ts";
+import { type BackupRun, listBackups } from "../../src/cli/backup/volume-backups.ts";
+import { stackBackups } from "../../src/plan/workloads/index.ts";
 import { shopSections } from "../shop-stack.ts";
 
 const config = parseConfig(

@@ -4,7 +4,7 @@ import { expect, it } from "vitest";
 import { hasNamespaces, isolated, module } from "../local/namespaces.ts";
 
 const sshd = "/usr/sbin/sshd";
-const ssh = join(import.meta.dirname, "../../engine/hosts/ssh.ts");
+const ssh = join(import.meta.dirname, "../../src/engine/hosts/ssh.ts");
 
 /** Two sshd in an isolated namespace. A fake sudo only prints its caller, since not every machine has sudo. */
 const servers = `mount -t tmpfs tmpfs /run; mkdir /run/sshd; cd /media

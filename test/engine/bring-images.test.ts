@@ -2,9 +2,9 @@ import { createHash } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { tarOf } from "../../engine/air-gap/tar.ts";
-import { bringImages, type RegistryContext, type ImageToPull } from "../../oci/bring.ts";
-import { ImagesHere } from "../../local/image-sources.ts";
+import { tarOf } from "../../src/cli/bundle/tar.ts";
+import { bringImages, type RegistryContext, type ImageToPull } from "../../src/oci/mirror.ts";
+import { ImagesHere } from "../../src/local/image-sources.ts";
 import { FakeRegistry, user } from "../fake-registry.ts";
 import { fakeProgram, temporaryFolder } from "./programs.ts";
 

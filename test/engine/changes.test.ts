@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
-import { plainHome } from "../../engine/inventory/stack-home.ts";
-import { planChanges } from "../../engine/direct/changes.ts";
-import { showChange } from "../../engine/program/object-diff.ts";
-import type { KubeObject } from "../../engine/program/objects.ts";
-import { unknown } from "../../engine/program/registration.ts";
-import { planWaves } from "../../engine/program/waves.ts";
+import { plainHome } from "../../src/engine/inventory/stack-home.ts";
+import { planChanges } from "../../src/engine/direct/changes.ts";
+import { showChange } from "../../src/engine/runtime/object-diff.ts";
+import type { KubeObject } from "../../src/engine/runtime/objects.ts";
+import { unknown } from "../../src/engine/runtime/registration.ts";
+import { planWaves } from "../../src/engine/runtime/waves.ts";
 import { FakeCluster } from "./fake-kubectl.ts";
 import { desired, object } from "./objects.ts";
 

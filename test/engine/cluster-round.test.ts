@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { beginRound } from "../../engine/hosts/cluster-round.ts";
+import { beginRound } from "../../src/cli/control-plane/cluster-round.ts";
 import { failureOf, fakeProgram, temporaryFolder, temporaryWorkspace } from "./programs.ts";
 import { threeHosts } from "./three-hosts.ts";
 

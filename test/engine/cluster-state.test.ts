@@ -1,14 +1,14 @@
 import { describe, expect, test } from "vitest";
-import { plainHome } from "../../engine/inventory/stack-home.ts";
+import { plainHome } from "../../src/engine/inventory/stack-home.ts";
 import {
   handOver,
   handToPulumi,
   isApplied,
   isPulumiManaged,
   withoutPulumiFields,
-} from "../../engine/inventory/adopt.ts";
-import { deletions } from "../../engine/direct/apply.ts";
-import { keepNamespacesInUse, type Removal } from "../../engine/inventory/removals.ts";
+} from "../../src/engine/inventory/adopt.ts";
+import { deletions } from "../../src/engine/direct/apply.ts";
+import { keepNamespacesInUse, type Removal } from "../../src/engine/inventory/removals.ts";
 import {
   entriesOf,
   type InventoryEntry,
@@ -18,13 +18,13 @@ import {
   sameInventory,
   unionOf,
   withoutThose,
-} from "../../engine/inventory/inventory.ts";
-import { KubectlError, LiveObjects } from "../../engine/cluster/kubectl.ts";
-import { isFree, leaseName } from "../../engine/inventory/lease.ts";
-import type { KubeObject } from "../../engine/program/objects.ts";
-import { readRefusals, refusalError } from "../../engine/cluster/refusals.ts";
-import { planWaves } from "../../engine/program/waves.ts";
-import { machineToken, runIdentity } from "../../machine/lock.ts";
+} from "../../src/engine/inventory/inventory.ts";
+import { KubectlError, LiveObjects } from "../../src/engine/kubernetes/kubectl.ts";
+import { isFree, leaseName } from "../../src/engine/inventory/lease.ts";
+import type { KubeObject } from "../../src/engine/runtime/objects.ts";
+import { readRefusals, refusalError } from "../../src/engine/kubernetes/rejections.ts";
+import { planWaves } from "../../src/engine/runtime/waves.ts";
+import { machineToken, runIdentity } from "../../src/system/lock.ts";
 import { desired, object } from "./objects.ts";
 import { failureOf } from "./programs.ts";
 

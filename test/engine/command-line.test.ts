@@ -2,14 +2,14 @@ import { spawnSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { commands } from "../../engine/command-table.ts";
-import { chooseEngine, describeEngine } from "../../engine/options/choose-engine.ts";
-import { describeFailure, ExitError, exitCodeOf, Interrupted } from "../../machine/errors.ts";
-import { helpOf } from "../../engine/options/help.ts";
-import { refuseKeptByNpm } from "../../engine/options/kept-by-npm.ts";
-import type { OptionName } from "../../engine/options/option-table.ts";
-import { readOptions, readWords } from "../../engine/options/options.ts";
-import { readVerb } from "../../engine/options/verbs.ts";
+import { commands } from "../../src/cli/command-table.ts";
+import { chooseEngine, describeEngine } from "../../src/engine/choose-engine.ts";
+import { describeFailure, ExitError, exitCodeOf, Interrupted } from "../../src/system/errors.ts";
+import { helpOf } from "../../src/cli/options/help.ts";
+import { refuseKeptByNpm } from "../../src/cli/options/kept-by-npm.ts";
+import type { OptionName } from "../../src/cli/options/option-table.ts";
+import { readOptions, readWords } from "../../src/cli/options/options.ts";
+import { readVerb } from "../../src/cli/options/verbs.ts";
 import { failureOf, temporaryFolder } from "./programs.ts";
 
 const all: OptionName[] = ["stack", "config-file", "context", "engine", "out", "json", "timeout"];
@@ -193,7 +193,7 @@ describe("options that npm consumes", () => {
 });
 
 describe("the command line", () => {
-  const cli = join(import.meta.dirname, "../../engine/cli.ts");
+  const cli = join(import.meta.dirname, "../../src/cli/main.ts");
   const runWith = (env: Readonly<Record<string, string>>, ...args: string[]) =>
     spawnSync(process.execPath, [cli, ...args], {
       encoding: "utf8",

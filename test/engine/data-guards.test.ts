@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
-import { type ChangePlan, planChanges } from "../../engine/direct/changes.ts";
-import { entriesOf, inventoryObject } from "../../engine/inventory/inventory.ts";
-import { plainHome } from "../../engine/inventory/stack-home.ts";
-import { readTarget } from "../../engine/options/target-option.ts";
-import type { KubeObject } from "../../engine/program/objects.ts";
-import { planWaves } from "../../engine/program/waves.ts";
-import { usedClaims } from "../../plan/workloads/index.ts";
+import { type ChangePlan, planChanges } from "../../src/engine/direct/changes.ts";
+import { entriesOf, inventoryObject } from "../../src/engine/inventory/inventory.ts";
+import { plainHome } from "../../src/engine/inventory/stack-home.ts";
+import { readTarget } from "../../src/engine/targets.ts";
+import type { KubeObject } from "../../src/engine/runtime/objects.ts";
+import { planWaves } from "../../src/engine/runtime/waves.ts";
+import { usedClaims } from "../../src/plan/workloads/index.ts";
 import { previewShop } from "../shop-stack.ts";
 import { FakeCluster } from "./fake-kubectl.ts";
 import { object } from "./objects.ts";

@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
-import { planChanges } from "../../engine/direct/changes.ts";
-import { plainHome } from "../../engine/inventory/stack-home.ts";
-import { inventoryObject } from "../../engine/inventory/inventory.ts";
-import { findLosses, goingSets, lossLines } from "../../engine/inventory/data-loss.ts";
-import { identityOf, type KubeObject } from "../../engine/program/objects.ts";
-import { planWaves } from "../../engine/program/waves.ts";
-import { lossesOfDestroy, lossesOfPreview } from "../../engine/pulumi/pulumi-losses.ts";
+import { planChanges } from "../../src/engine/direct/changes.ts";
+import { plainHome } from "../../src/engine/inventory/stack-home.ts";
+import { inventoryObject } from "../../src/engine/inventory/inventory.ts";
+import { findLosses, goingSets, lossLines } from "../../src/engine/inventory/data-loss.ts";
+import { identityOf, type KubeObject } from "../../src/engine/runtime/objects.ts";
+import { planWaves } from "../../src/engine/runtime/waves.ts";
+import { lossesOfDestroy, lossesOfPreview } from "../../src/engine/pulumi-cli/pulumi-losses.ts";
 import { FakeCluster } from "./fake-kubectl.ts";
 import { desired, object } from "./objects.ts";
 

@@ -4,18 +4,18 @@ import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import { describe, expect, test } from "vitest";
 import { parseDocument } from "yaml";
-import { diff } from "../../engine/commands/diff.ts";
-import { runProcess } from "../../machine/process.ts";
-import { parseConfig } from "../../config/parse.ts";
-import { compareBuilds } from "../../engine/rendered-diff/build-facts.ts";
+import { diff } from "../../src/cli/commands/diff.ts";
+import { runProcess } from "../../src/system/process.ts";
+import { parseConfig } from "../../src/config/parse.ts";
+import { compareBuilds } from "../../src/cli/diff/build-facts.ts";
 import { stackSections } from "../stacks.ts";
-import { linkOutside, renderCheckout, withRevision } from "../../engine/rendered-diff/base.ts";
-import { readRendered } from "../../engine/rendered-diff/rendered.ts";
+import { linkOutside, renderCheckout, withRevision } from "../../src/cli/diff/base.ts";
+import { readRendered } from "../../src/cli/diff/rendered.ts";
 import { failureOf, temporaryFolder } from "./programs.ts";
 
 const root = join(import.meta.dirname, "../..");
 const quorum = (...args: string[]) =>
-  runProcess(process.execPath, [join(root, "engine/cli.ts"), ...args], { cwd: root });
+  runProcess(process.execPath, [join(root, "src/cli/main.ts"), ...args], { cwd: root });
 const leftOver = () => readdirSync(tmpdir()).filter((name) => name.startsWith("quorum-diff-"));
 
 /** A repository with one commit of the given files. */
@@ -43,8 +43,8 @@ writeFileSync(out + "/1.yaml", "apiVersion: v1\\nkind: ConfigMap\\nmetadata:\\n 
 
 describe("the base", () => {
   test("is rendered by its own code in a temporary directory", async () => {
-    const folder = repository({ "package.json": '{"type":"module"}', "engine/launch.js": launcher });
-    writeFileSync(join(folder, "engine/launch.js"), "process.exit(9)");
+    const folder = repository({ "package.json": '{"type":"module"}', "src/cli/launch.js": launcher });
+    writeFileSync(join(folder, "src/cli/launch.js"), "process.exit(9)");
     const out = join(temporaryFolder(), "out");
     let place = "";
     await withRevision(folder, "HEAD", async (checkout) => {
@@ -64,7 +64,7 @@ describe("the base", () => {
     const folder = repository({
       "package.json": '{"type":"module"}',
       "package-lock.json": lock,
-      "engine/launch.js": launcher,
+      "src/cli/launch.js": launcher,
       ".gitignore": "node_modules",
     });
     mkdirSync(join(folder, "node_modules"));
@@ -87,7 +87,7 @@ describe("the base", () => {
   test.each([
     [
       "does not render",
-      { "engine/launch.js": 'console.error("quorum: it is broken"); process.exit(1)' },
+      { "src/cli/launch.js": 'console.error("quorum: it is broken"); process.exit(1)' },
       /^stack dev does not render as of [0-9a-f]{10}, so there is nothing to compare with; .*Its output:\n {2}quorum: it is broken$/s,
     ],
     ["has no render", { "a.txt": "" }, /^--base is [0-9a-f]{10}, but that commit has no `npm run render`/],

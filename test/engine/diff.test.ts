@@ -1,8 +1,8 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { diffObjects, showChange } from "../../engine/program/object-diff.ts";
-import { keepLive, parsePath, showPath } from "../../engine/program/field-path.ts";
-import { unknown } from "../../engine/program/registration.ts";
+import { diffObjects, showChange } from "../../src/engine/runtime/object-diff.ts";
+import { keepLive, parsePath, showPath } from "../../src/engine/runtime/field-path.ts";
+import { unknown } from "../../src/engine/runtime/registration.ts";
 import { object } from "./objects.ts";
 
 const lines = (

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { endingAtOnce } from "../../engine/cluster/end-pods.ts";
-import type { DesiredObject } from "../../engine/program/objects.ts";
-import { LiveImages } from "../../engine/images/live-images.ts";
-import type { Evaluation, Session } from "../../engine/program/session.ts";
+import { endingAtOnce } from "../../src/engine/kubernetes/end-pods.ts";
+import type { DesiredObject } from "../../src/engine/runtime/objects.ts";
+import { LiveImages } from "../../src/engine/images/live-images.ts";
+import type { Evaluation, Session } from "../../src/engine/runtime/session.ts";
 import { FakeCluster } from "./fake-kubectl.ts";
 import { object } from "./objects.ts";
 

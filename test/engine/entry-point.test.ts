@@ -1,11 +1,11 @@
 import { symlinkSync } from "node:fs";
 import { join, relative } from "node:path";
 import { expect, test } from "vitest";
-import { programFile } from "../../engine/program/entry-point.ts";
-import { judge } from "../../engine/stack/enforce-policy.ts";
-import { loadStack } from "../../engine/stack/load-stack.ts";
-import { root } from "../../machine/paths.ts";
-import { runProcess } from "../../machine/process.ts";
+import { programFile } from "../../src/engine/runtime/entry-point.ts";
+import { judge } from "../../src/engine/stack-file/enforce-policy.ts";
+import { loadStack } from "../../src/engine/stack-file/load-stack.ts";
+import { root } from "../../src/system/paths.ts";
+import { runProcess } from "../../src/system/process.ts";
 import { temporaryWorkspace } from "./programs.ts";
 
 const project = (main?: string) => ({ "Pulumi.yaml": JSON.stringify({ name: "quorum", main }) });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { Kubectl } from "../../engine/cluster/kubectl.ts";
-import { askExistingCluster } from "../../engine/hosts/existing-cluster.ts";
+import type { Kubectl } from "../../src/engine/kubernetes/kubectl.ts";
+import { askExistingCluster } from "../../src/cli/control-plane/existing-cluster.ts";
 
 const metrics = [
   "etcd_server_has_leader 1",

@@ -1,5 +1,5 @@
-import type { ApplyOptions, Kubectl } from "../../engine/cluster/kubectl.ts";
-import { identityOf, keyOf, type KubeObject, type ObjectIdentity } from "../../engine/program/objects.ts";
+import type { ApplyOptions, Kubectl } from "../../src/engine/kubernetes/kubectl.ts";
+import { identityOf, keyOf, type KubeObject, type ObjectIdentity } from "../../src/engine/runtime/objects.ts";
 
 export interface Write {
   readonly verb: "apply" | "replace" | "call";

@@ -5,9 +5,9 @@ import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
 import { describe, expect, test } from "vitest";
 import { stringify } from "yaml";
-import { completeArchive } from "../../engine/jobs/complete-archive.ts";
-import { root } from "../../machine/paths.ts";
-import { runProcess } from "../../machine/process.ts";
+import { completeArchive } from "../../src/cli/backup/complete-archive.ts";
+import { root } from "../../src/system/paths.ts";
+import { runProcess } from "../../src/system/process.ts";
 import { fakeProgram, temporaryFolder } from "./programs.ts";
 
 /** An archive of the files that a script creates. */
@@ -87,7 +87,7 @@ esac`,
     const words = ["fill", "db/data", "-", "--yes", "--overwrite", "--timeout", "5", "--config-file", at("stack.yaml")];
     // Without quorum's own kubectl.
     const env = { XDG_CACHE_HOME: folder };
-    const { code, stderr } = await runProcess(process.execPath, [join(root, "engine/cli.ts"), ...words], {
+    const { code, stderr } = await runProcess(process.execPath, [join(root, "src/cli/main.ts"), ...words], {
       env,
       input,
     });

@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { forgetHostKey } from "../../machine/host-keys.ts";
+import { forgetHostKey } from "../../src/system/host-keys.ts";
 import { temporaryWorkspace } from "./programs.ts";
 
 test.each([

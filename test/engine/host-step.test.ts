@@ -1,10 +1,10 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import type { Workspace } from "../../machine/files.ts";
-import { HostStepMaker, type HostStepSettings } from "../../engine/hosts/host-step.ts";
-import { type Registration, unknown } from "../../engine/program/registration.ts";
-import { Ssh } from "../../engine/hosts/ssh.ts";
+import type { Workspace } from "../../src/system/files.ts";
+import { HostStepMaker, type HostStepSettings } from "../../src/engine/hosts/host-step.ts";
+import { type Registration, unknown } from "../../src/engine/runtime/registration.ts";
+import { Ssh } from "../../src/engine/hosts/ssh.ts";
 import { registration } from "./objects.ts";
 import { failureOf, fakeProgram, temporaryFolder, temporaryWorkspace } from "./programs.ts";
 

@@ -3,10 +3,10 @@ import { createServer, type IncomingMessage, type ServerResponse } from "node:ht
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
-import type { Workspace } from "../../machine/files.ts";
+import type { Workspace } from "../../src/system/files.ts";
 import { contextHash } from "../../components/image/context-hash.ts";
-import { ImageMaker } from "../../engine/images/image.ts";
-import { type Registration, unknown } from "../../engine/program/registration.ts";
+import { ImageMaker } from "../../src/engine/images/image.ts";
+import { type Registration, unknown } from "../../src/engine/runtime/registration.ts";
 import { registration } from "./objects.ts";
 import { failureOf, fakeProgram, temporaryFolder, temporaryWorkspace } from "./programs.ts";
 

@@ -2,11 +2,11 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it, vi } from "vitest";
 import { stringify } from "yaml";
-import { inspect } from "../../engine/commands/inspect.ts";
+import { inspect } from "../../src/cli/commands/inspect.ts";
 import { failureOf, temporaryFolder } from "./programs.ts";
 
 const cluster = vi.hoisted(() => ({ answers: {} }));
-vi.mock("../../stack/cluster-reads.ts", () => ({
+vi.mock("../../src/program/cluster/cluster-reads.ts", () => ({
   withCluster: (_cluster: unknown, use: (kubectl: object) => unknown) => use({}),
   readPath: (_kubectl: unknown, path: string) => {
     const [, answer] = Object.entries(cluster.answers).find(([known]) => path.startsWith(known)) ?? [];

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import type { Kubectl } from "../../engine/cluster/kubectl.ts";
-import { waitForJob } from "../../engine/jobs/job-end.ts";
+import type { Kubectl } from "../../src/engine/kubernetes/kubectl.ts";
+import { waitForJob } from "../../src/cli/jobs/job-end.ts";
 import { object } from "./objects.ts";
 
 const name = "restore-data-shop-0";

@@ -1,11 +1,11 @@
 import { describe, expect, test } from "vitest";
-import type { Config } from "../../config/parse.ts";
-import { completeJob, completeNamespaces } from "../../config/complete.ts";
-import { jobSchema } from "../../config/schema/jobs.ts";
-import { namespacesSchema } from "../../config/schema/platform.ts";
-import type { Kubectl } from "../../engine/cluster/kubectl.ts";
-import type { KubeObject } from "../../engine/program/objects.ts";
-import { type JobRun, listJobs, runJob, runName } from "../../engine/jobs/job-runs.ts";
+import type { Config } from "../../src/config/parse.ts";
+import { completeJob, completeNamespaces } from "../../src/config/complete.ts";
+import { jobSchema } from "../../src/config/schema/jobs.ts";
+import { namespacesSchema } from "../../src/config/schema/platform.ts";
+import type { Kubectl } from "../../src/engine/kubernetes/kubectl.ts";
+import type { KubeObject } from "../../src/engine/runtime/objects.ts";
+import { type JobRun, listJobs, runJob, runName } from "../../src/cli/jobs/job-runs.ts";
 import { object } from "./objects.ts";
 import { failureOf } from "./programs.ts";
 

@@ -1,11 +1,11 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { planChanges } from "../../engine/direct/changes.ts";
-import { plainHome } from "../../engine/inventory/stack-home.ts";
-import { KnownSame } from "../../engine/cluster/known-same.ts";
-import type { KubeObject } from "../../engine/program/objects.ts";
-import { planWaves } from "../../engine/program/waves.ts";
+import { planChanges } from "../../src/engine/direct/changes.ts";
+import { plainHome } from "../../src/engine/inventory/stack-home.ts";
+import { KnownSame } from "../../src/engine/kubernetes/unchanged-cache.ts";
+import type { KubeObject } from "../../src/engine/runtime/objects.ts";
+import { planWaves } from "../../src/engine/runtime/waves.ts";
 import { FakeCluster } from "./fake-kubectl.ts";
 import { desired, object } from "./objects.ts";
 import { temporaryFolder } from "./programs.ts";

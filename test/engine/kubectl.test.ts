@@ -2,10 +2,10 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { findCluster } from "../../engine/cluster/cluster-access.ts";
-import { type KubectlTarget, Kubectl, KubectlError, LiveObjects } from "../../engine/cluster/kubectl.ts";
-import { takeLock } from "../../machine/lock.ts";
-import { unknown } from "../../engine/program/registration.ts";
+import { findCluster } from "../../src/engine/kubernetes/cluster-access.ts";
+import { type KubectlTarget, Kubectl, KubectlError, LiveObjects } from "../../src/engine/kubernetes/kubectl.ts";
+import { takeLock } from "../../src/system/lock.ts";
+import { unknown } from "../../src/engine/runtime/registration.ts";
 import { kubernetes, object, registration } from "./objects.ts";
 import { failureOf, fakeProgram, temporaryFolder, temporaryWorkspace } from "./programs.ts";
 

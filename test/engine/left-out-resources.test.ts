@@ -2,8 +2,8 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
-import { render } from "../../engine/program/render-program.ts";
-import { evaluate } from "../../engine/program/session.ts";
+import { render } from "../../src/engine/runtime/render-program.ts";
+import { evaluate } from "../../src/engine/runtime/session.ts";
 import { failureOf, temporaryFolder, temporaryWorkspace } from "./programs.ts";
 
 const program = join(import.meta.dirname, "fixtures/mixed.ts");

@@ -3,8 +3,8 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
-import { toManifest } from "../../engine/program/manifest.ts";
-import { render } from "../../engine/program/render-program.ts";
+import { toManifest } from "../../src/engine/runtime/manifest.ts";
+import { render } from "../../src/engine/runtime/render-program.ts";
 import { failureOf, temporaryFolder } from "./programs.ts";
 
 describe("a manifest", () => {

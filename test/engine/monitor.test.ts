@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
-import { DirectMonitor, showOutput } from "../../engine/program/monitor.ts";
+import { DirectMonitor, showOutput } from "../../src/engine/runtime/monitor.ts";
 import {
   decode,
   encode,
@@ -9,8 +9,8 @@ import {
   SecretValue,
   unknown,
   unknownPaths,
-} from "../../engine/program/registration.ts";
-import { runProgram } from "../../engine/program/run-program.ts";
+} from "../../src/engine/runtime/registration.ts";
+import { runProgram } from "../../src/engine/runtime/run-program.ts";
 
 const program = join(import.meta.dirname, "fixtures/objects.ts");
 const config = {

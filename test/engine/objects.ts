@@ -1,6 +1,6 @@
-import type { DesiredObject, KubeObject } from "../../engine/program/objects.ts";
-import { identityOf, keyOf } from "../../engine/program/objects.ts";
-import type { Registration } from "../../engine/program/registration.ts";
+import type { DesiredObject, KubeObject } from "../../src/engine/runtime/objects.ts";
+import { identityOf, keyOf } from "../../src/engine/runtime/objects.ts";
+import type { Registration } from "../../src/engine/runtime/registration.ts";
 
 /** A minimal Kubernetes object. */
 export function object(

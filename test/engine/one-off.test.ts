@@ -1,11 +1,11 @@
 import { describe, expect, test } from "vitest";
-import { plainHome } from "../../engine/inventory/stack-home.ts";
-import { planChanges } from "../../engine/direct/changes.ts";
-import { type InventoryEntry, inventoryObject } from "../../engine/inventory/inventory.ts";
-import { collectObjects, type KubeObject } from "../../engine/program/objects.ts";
-import { rememberEnded } from "../../engine/direct/one-off.ts";
-import { unknown } from "../../engine/program/registration.ts";
-import { planWaves } from "../../engine/program/waves.ts";
+import { plainHome } from "../../src/engine/inventory/stack-home.ts";
+import { planChanges } from "../../src/engine/direct/changes.ts";
+import { type InventoryEntry, inventoryObject } from "../../src/engine/inventory/inventory.ts";
+import { collectObjects, type KubeObject } from "../../src/engine/runtime/objects.ts";
+import { rememberEnded } from "../../src/engine/direct/one-off.ts";
+import { unknown } from "../../src/engine/runtime/registration.ts";
+import { planWaves } from "../../src/engine/runtime/waves.ts";
 import { FakeCluster } from "./fake-kubectl.ts";
 import { desired, kubernetes, object } from "./objects.ts";
 

@@ -2,8 +2,8 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { stringify } from "yaml";
-import { root } from "../../machine/paths.ts";
-import { runProcess } from "../../machine/process.ts";
+import { root } from "../../src/system/paths.ts";
+import { runProcess } from "../../src/system/process.ts";
 import { fakeProgram, temporaryFolder } from "./programs.ts";
 
 const [recorded, other] = ["11111111-1111-4111-8111-111111111111", "22222222-2222-4222-8222-222222222222"];
@@ -37,7 +37,7 @@ esac`,
     const words = [...line.split(" "), "--stack", "shop", "--config-file", at("stack.yaml")];
     // Without quorum's own kubectl.
     const env = { XDG_CACHE_HOME: folder };
-    const { stdout, stderr } = await runProcess(process.execPath, [join(root, "engine/cli.ts"), ...words], { env });
+    const { stdout, stderr } = await runProcess(process.execPath, [join(root, "src/cli/main.ts"), ...words], { env });
     return `${stdout}${stderr}`;
   };
   return { run, read: (name: string) => readFileSync(at(name), "utf8") };

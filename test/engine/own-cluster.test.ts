@@ -1,9 +1,9 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { down } from "../../engine/direct/direct-down.ts";
-import { preview } from "../../engine/direct/direct-preview.ts";
-import { evaluate, type Session } from "../../engine/program/session.ts";
+import { down } from "../../src/engine/direct/direct-down.ts";
+import { preview } from "../../src/engine/direct/direct-preview.ts";
+import { evaluate, type Session } from "../../src/engine/runtime/session.ts";
 import { fakeProgram, temporaryFolder, temporaryWorkspace } from "./programs.ts";
 
 test("preview and down query the cluster even if its kubeconfig step is pending, as after control-plane renew", async () => {

@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { expect, test } from "vitest";
-import { openPulumi } from "../../engine/pulumi/pulumi-cli.ts";
+import { openPulumi } from "../../src/engine/pulumi-cli/pulumi-cli.ts";
 import { fakeProgram, loginTo, temporaryWorkspace } from "./programs.ts";
 
 /** A user is logged in; `stacks` are the stacks in that backend. */

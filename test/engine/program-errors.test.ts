@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import { afterEach, describe, expect, test } from "vitest";
-import { DirectMonitor } from "../../engine/program/monitor.ts";
-import { runProgram } from "../../engine/program/run-program.ts";
-import { runProcess } from "../../machine/process.ts";
+import { DirectMonitor } from "../../src/engine/runtime/monitor.ts";
+import { runProgram } from "../../src/engine/runtime/run-program.ts";
+import { runProcess } from "../../src/system/process.ts";
 import { failureOf } from "./programs.ts";
 
 const program = join(import.meta.dirname, "fixtures/faulty.ts");

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, test, vi } from "vitest";
-import { hearProgram } from "../../engine/program/program-log.ts";
+import { hearProgram } from "../../src/engine/runtime/program-log.ts";
 
 afterEach(() => vi.restoreAllMocks());
 

@@ -2,7 +2,7 @@ import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:f
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { onTestFinished, vi } from "vitest";
-import type { Workspace } from "../../machine/files.ts";
+import type { Workspace } from "../../src/system/files.ts";
 
 /** A directory that is removed after the test. */
 export function temporaryFolder(): string {

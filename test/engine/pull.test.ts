@@ -1,10 +1,10 @@
 import { chmodSync, lstatSync, readFileSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
-import { pinTags, previewPins } from "../../engine/images/pin-tags.ts";
-import { pull } from "../../engine/images/pull.ts";
-import { readOptions } from "../../engine/options/options.ts";
-import { loadStack } from "../../engine/stack/load-stack.ts";
+import { pinTags, previewPins } from "../../src/cli/images/pin-tags.ts";
+import { pull } from "../../src/cli/images/pull.ts";
+import { readOptions } from "../../src/cli/options/options.ts";
+import { loadStack } from "../../src/engine/stack-file/load-stack.ts";
 import { FakeRegistry, user } from "../fake-registry.ts";
 import { freePort } from "../free-port.ts";
 import { temporaryFolder } from "./programs.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { refuseUnreachableHosts } from "../../engine/hosts/reach-hosts.ts";
+import { refuseUnreachableHosts } from "../../src/cli/control-plane/reach-hosts.ts";
 import { failureOf, fakeProgram, temporaryWorkspace } from "./programs.ts";
 import { threeHosts } from "./three-hosts.ts";
 

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
-import type { KubeObject } from "../../engine/program/objects.ts";
-import { hasReadiness, readinessOf } from "../../engine/cluster/readiness.ts";
-import { closedFolder, podsOf, TroubleClock, troublesOf } from "../../engine/cluster/stuck-pods.ts";
-import { pendingOf } from "../../engine/cluster/wait.ts";
+import type { KubeObject } from "../../src/engine/runtime/objects.ts";
+import { hasReadiness, readinessOf } from "../../src/engine/kubernetes/readiness.ts";
+import { closedFolder, podsOf, TroubleClock, troublesOf } from "../../src/engine/kubernetes/stuck-pods.ts";
+import { pendingOf } from "../../src/engine/kubernetes/wait.ts";
 import { failureOf } from "./programs.ts";
 import { object } from "./objects.ts";
 

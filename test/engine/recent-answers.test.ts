@@ -1,9 +1,9 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { Kubectl } from "../../engine/cluster/kubectl.ts";
-import { identityOf } from "../../engine/program/objects.ts";
-import { RecentAnswers } from "../../engine/cluster/recent-answers.ts";
+import { Kubectl } from "../../src/engine/kubernetes/kubectl.ts";
+import { identityOf } from "../../src/engine/runtime/objects.ts";
+import { RecentAnswers } from "../../src/engine/kubernetes/caching-kubectl.ts";
 import { object } from "./objects.ts";
 import { failureOf, fakeProgram, temporaryFolder } from "./programs.ts";
 

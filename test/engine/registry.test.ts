@@ -3,10 +3,10 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished, test } from "vitest";
-import { type RegistryCredentials, dockerCredentials, identityUser } from "../../oci/credentials.ts";
-import { parseReference, registryUrl } from "../../oci/reference.ts";
-import { manifestType, Repository } from "../../oci/repository.ts";
-import { attach } from "../../engine/supply-chain/attach.ts";
+import { type RegistryCredentials, dockerCredentials, identityUser } from "../../src/oci/credentials.ts";
+import { parseReference, registryUrl } from "../../src/oci/reference.ts";
+import { manifestType, Repository } from "../../src/oci/repository.ts";
+import { attach } from "../../src/cli/supply-chain/attach.ts";
 import { FakeRegistry, identityToken, user } from "../fake-registry.ts";
 import { failureOf, fakeProgram, temporaryFolder } from "./programs.ts";
 

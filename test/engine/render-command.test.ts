@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test, vi } from "vitest";
-import { render } from "../../engine/commands/render.ts";
+import { render } from "../../src/cli/commands/render.ts";
 import { temporaryFolder } from "./programs.ts";
 
 test.each([

@@ -1,13 +1,13 @@
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { parseConfig } from "../../config/parse.ts";
-import { identityOf, keyOf, type KubeObject } from "../../engine/program/objects.ts";
-import { buildFacts } from "../../engine/rendered-diff/build-facts.ts";
-import { compareRenders } from "../../engine/rendered-diff/compare.ts";
-import { controlPlaneReport } from "../../engine/rendered-diff/control-plane-report.ts";
-import { code, commentLimit, type DiffReport, diffMarkdown, plain } from "../../engine/rendered-diff/markdown.ts";
-import { emptyRender, type Rendered } from "../../engine/rendered-diff/rendered.ts";
-import { alertFacts, imageFacts, policyFacts, routeFacts } from "../../engine/rendered-diff/topics.ts";
+import { parseConfig } from "../../src/config/parse.ts";
+import { identityOf, keyOf, type KubeObject } from "../../src/engine/runtime/objects.ts";
+import { buildFacts } from "../../src/cli/diff/build-facts.ts";
+import { compareRenders } from "../../src/cli/diff/compare.ts";
+import { controlPlaneReport } from "../../src/cli/diff/control-plane-report.ts";
+import { code, commentLimit, type DiffReport, diffMarkdown, plain } from "../../src/cli/diff/markdown.ts";
+import { emptyRender, type Rendered } from "../../src/cli/diff/rendered.ts";
+import { alertFacts, imageFacts, policyFacts, routeFacts } from "../../src/cli/diff/topics.ts";
 import { stackSections } from "../stacks.ts";
 
 type Fields = Record<string, unknown>;

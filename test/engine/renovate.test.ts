@@ -1,9 +1,9 @@
 import { globSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { imagesIn } from "../../engine/images/stack-digests.ts";
-import { stackText } from "../../engine/new/stack-file-text.ts";
-import { root } from "../../machine/paths.ts";
+import { imagesIn } from "../../src/cli/images/stack-digests.ts";
+import { stackText } from "../../src/cli/new/stack-file-text.ts";
+import { root } from "../../src/system/paths.ts";
 import { publicImages } from "./new/public-images.ts";
 import { temporaryFolder } from "./programs.ts";
 

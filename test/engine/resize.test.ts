@@ -1,8 +1,8 @@
 import { afterEach, expect, test, vi } from "vitest";
-import type { OperationContext } from "../../engine/hosts/operation-context.ts";
-import { resize } from "../../engine/hosts/resize.ts";
-import { readWords } from "../../engine/options/options.ts";
-import { planControlPlane } from "../../plan/control-plane/control-plane.ts";
+import type { OperationContext } from "../../src/cli/control-plane/operation-context.ts";
+import { resize } from "../../src/cli/control-plane/resize.ts";
+import { readWords } from "../../src/cli/options/options.ts";
+import { planControlPlane } from "../../src/plan/control-plane/control-plane.ts";
 import { failureOf, fakeProgram, temporaryWorkspace } from "./programs.ts";
 import { threeHosts } from "./three-hosts.ts";
 

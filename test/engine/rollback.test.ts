@@ -1,12 +1,12 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
-import { readGoodStates, referredFiles } from "../../engine/cluster/last-good.ts";
-import type { KubeObject } from "../../engine/program/objects.ts";
+import { readGoodStates, referredFiles } from "../../src/engine/kubernetes/last-good.ts";
+import type { KubeObject } from "../../src/engine/runtime/objects.ts";
 import {
   restoreByApply,
   restoreByReplace,
   type RollbackSettings,
   waitOrGoBack,
-} from "../../engine/inventory/rollback.ts";
+} from "../../src/engine/inventory/rollback.ts";
 import { FakeCluster } from "./fake-kubectl.ts";
 import { desired, object } from "./objects.ts";
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { standingLine } from "../../engine/hosts/run-operation.ts";
+import { standingLine } from "../../src/cli/control-plane/run-operation.ts";
 
 describe("a step's etcd status", () => {
   it.each([

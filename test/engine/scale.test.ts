@@ -1,11 +1,11 @@
 import { describe, expect, test } from "vitest";
-import { plainHome } from "../../engine/inventory/stack-home.ts";
-import { planChanges } from "../../engine/direct/changes.ts";
-import { inventoryIdentity, inventoryObject } from "../../engine/inventory/inventory.ts";
-import { KubectlError } from "../../engine/cluster/kubectl.ts";
-import type { KubeObject } from "../../engine/program/objects.ts";
-import { claimsReplicas, leavesReplicas, releaseReplicas } from "../../engine/inventory/scale.ts";
-import { planWaves } from "../../engine/program/waves.ts";
+import { plainHome } from "../../src/engine/inventory/stack-home.ts";
+import { planChanges } from "../../src/engine/direct/changes.ts";
+import { inventoryIdentity, inventoryObject } from "../../src/engine/inventory/inventory.ts";
+import { KubectlError } from "../../src/engine/kubernetes/kubectl.ts";
+import type { KubeObject } from "../../src/engine/runtime/objects.ts";
+import { claimsReplicas, leavesReplicas, releaseReplicas } from "../../src/engine/inventory/scale.ts";
+import { planWaves } from "../../src/engine/runtime/waves.ts";
 import { FakeCluster } from "./fake-kubectl.ts";
 import { desired, object } from "./objects.ts";
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { listSecrets, rotateSecret, type SecretRun, usesSecret } from "../../engine/jobs/generated-secrets.ts";
+import { listSecrets, rotateSecret, type SecretRun, usesSecret } from "../../src/cli/backup/generated-secrets.ts";
 import { failureOf } from "./programs.ts";
 
 const pods = (spec: object) => ({ template: { spec } });

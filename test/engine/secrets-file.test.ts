@@ -3,7 +3,7 @@ import { join } from "node:path";
 import fc from "fast-check";
 import { stringify } from "yaml";
 import { describe, expect, test } from "vitest";
-import { readStack } from "../../engine/stack/stack.ts";
+import { readStack } from "../../src/engine/stack-file/read-stack.ts";
 import { failureOf, temporaryWorkspace } from "./programs.ts";
 
 /** A stack with the secret `pin`, and a file for it. */

@@ -1,9 +1,9 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { preview, up } from "../../engine/direct/index.ts";
-import type { Session } from "../../engine/program/session.ts";
-import { readStack } from "../../engine/stack/stack.ts";
+import { preview, up } from "../../src/engine/direct/index.ts";
+import type { Session } from "../../src/engine/runtime/session.ts";
+import { readStack } from "../../src/engine/stack-file/read-stack.ts";
 import { failureOf, fakeProgram, temporaryWorkspace } from "./programs.ts";
 
 const stackFile = `config:

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { readSnapshotFile } from "../../engine/jobs/snapshot-file.ts";
+import { readSnapshotFile } from "../../src/cli/backup/snapshot-file.ts";
 
 const page = 4096;
 let folder: string;

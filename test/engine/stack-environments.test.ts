@@ -1,8 +1,8 @@
-import { withRecord } from "../../config/record-file.ts";
+import { withRecord } from "../../src/config/record-file.ts";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { readStack } from "../../engine/stack/stack.ts";
+import { readStack } from "../../src/engine/stack-file/read-stack.ts";
 import { failureOf, fakeProgram, loginTo, temporaryWorkspace } from "./programs.ts";
 
 const file =

@@ -1,13 +1,13 @@
-import { requiredImages } from "../../plan/features/required-images.ts";
+import { requiredImages } from "../../src/plan/features/required-images.ts";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { stringify } from "yaml";
-import { imageReference } from "../../plan/images/images.ts";
-import { parseImage } from "../../plan/images/parse-image.ts";
-import { bringStackImages } from "../../engine/images/bring-images.ts";
-import { loadStack } from "../../engine/stack/load-stack.ts";
-import { readOptions } from "../../engine/options/options.ts";
+import { imageReference } from "../../src/plan/images/images.ts";
+import { parseImage } from "../../src/plan/images/parse-image.ts";
+import { bringStackImages } from "../../src/cli/images/mirror-images.ts";
+import { loadStack } from "../../src/engine/stack-file/load-stack.ts";
+import { readOptions } from "../../src/cli/options/options.ts";
 import { FakeRegistry, user } from "../fake-registry.ts";
 import { failureOf, fakeProgram, temporaryFolder } from "./programs.ts";
 

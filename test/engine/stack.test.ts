@@ -1,8 +1,8 @@
 import { chmodSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { withRecord } from "../../config/record-file.ts";
-import { readCliStack, readStack, secretVariable } from "../../engine/stack/stack.ts";
+import { withRecord } from "../../src/config/record-file.ts";
+import { readCliStack, readStack, secretVariable } from "../../src/engine/stack-file/read-stack.ts";
 import { failureOf, temporaryWorkspace } from "./programs.ts";
 
 const project = "name: quorum\nconfig:\n  quorum:color:\n    default: red\n";

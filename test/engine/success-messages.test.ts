@@ -1,9 +1,9 @@
 import { createHash } from "node:crypto";
 import { readdirSync, writeFileSync } from "node:fs";
 import { expect, test, vi } from "vitest";
-import type { Kubectl } from "../../engine/cluster/kubectl.ts";
-import { fetchArchive } from "../../engine/jobs/etcd-backup.ts";
-import { loadStack } from "../../engine/stack/load-stack.ts";
+import type { Kubectl } from "../../src/engine/kubernetes/kubectl.ts";
+import { fetchArchive } from "../../src/cli/backup/etcd-backup.ts";
+import { loadStack } from "../../src/engine/stack-file/load-stack.ts";
 import { temporaryFolder } from "./programs.ts";
 
 test("backup fetch keeps no archive that differs from the stored one", async () => {

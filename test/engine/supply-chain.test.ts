@@ -4,18 +4,18 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gzipSync, zstdCompressSync } from "node:zlib";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
-import { attachDocuments } from "../../engine/commands/open-engine.ts";
-import { signingKeyVariable, supplyChain } from "../../engine/commands/supply-chain.ts";
-import { type Descriptor, manifestType, Repository } from "../../oci/repository.ts";
-import { attach } from "../../engine/supply-chain/attach.ts";
-import { makeSbom, readDpkgStatus, sbomType, systemParts } from "../../engine/supply-chain/sbom.ts";
-import { signatureProblem, signatureTag, signImage } from "../../engine/supply-chain/signature.ts";
-import { attachTo, isDocumented, readSbom, refuseUnsigned } from "../../engine/supply-chain/stack-images.ts";
-import { parseConfig } from "../../config/parse.ts";
+import { attachDocuments } from "../../src/cli/open-engine.ts";
+import { signingKeyVariable, supplyChain } from "../../src/cli/commands/supply-chain.ts";
+import { type Descriptor, manifestType, Repository } from "../../src/oci/repository.ts";
+import { attach } from "../../src/cli/supply-chain/attach.ts";
+import { makeSbom, readDpkgStatus, sbomType, systemParts } from "../../src/cli/supply-chain/sbom.ts";
+import { signatureProblem, signatureTag, signImage } from "../../src/cli/supply-chain/signature.ts";
+import { attachTo, isDocumented, readSbom, refuseUnsigned } from "../../src/cli/supply-chain/stack-images.ts";
+import { parseConfig } from "../../src/config/parse.ts";
 import { runnableSections } from "../stacks.ts";
 import { FakeRegistry } from "../fake-registry.ts";
 import { temporaryFolder } from "./programs.ts";
-import { tarEntries } from "../../oci/tar-entries.ts";
+import { tarEntries } from "../../src/oci/tar-entries.ts";
 
 const status = `Package: libc6\nSource: glibc (2.36-9)\nStatus: install ok installed\nArchitecture: amd64\nVersion: 2.36-9+deb12u10\nDescription: C\n more\n\nPackage: gone\nStatus: deinstall ok config-files\nVersion: 1\n`;
 

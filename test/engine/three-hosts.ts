@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { parseConfig } from "../../config/parse.ts";
+import { parseConfig } from "../../src/config/parse.ts";
 import { temporaryFolder } from "./programs.ts";
 
 /** The control plane of a stack with the hosts a, b and c behind a virtual IP address. */

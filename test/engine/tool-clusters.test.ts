@@ -1,9 +1,9 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { contentName } from "../../plan/images/images.ts";
-import { ImageMaker } from "../../engine/images/image.ts";
-import { type KubeconfigView, loadImage, pullsFrom, toolCluster } from "../../local/tool-clusters.ts";
+import { contentName } from "../../src/plan/images/images.ts";
+import { ImageMaker } from "../../src/engine/images/image.ts";
+import { type KubeconfigView, loadImage, pullsFrom, toolCluster } from "../../src/local/tool-clusters.ts";
 import { registration } from "./objects.ts";
 import { failureOf, fakeProgram, temporaryWorkspace } from "./programs.ts";
 

@@ -4,11 +4,11 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
-import { Kubectl } from "../../engine/cluster/kubectl.ts";
-import { Lease } from "../../engine/inventory/lease.ts";
-import { waitOrGoBack } from "../../engine/inventory/rollback.ts";
-import { identityOf, type KubeObject } from "../../engine/program/objects.ts";
-import { toolPath } from "../../local/tools.ts";
+import { Kubectl } from "../../src/engine/kubernetes/kubectl.ts";
+import { Lease } from "../../src/engine/inventory/lease.ts";
+import { waitOrGoBack } from "../../src/engine/inventory/rollback.ts";
+import { identityOf, type KubeObject } from "../../src/engine/runtime/objects.ts";
+import { toolPath } from "../../src/local/tools.ts";
 import { object } from "./objects.ts";
 import { failureOf, fakeProgram, temporaryFolder } from "./programs.ts";
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { tokenMinutes, uiToken } from "../../engine/cluster/ui-token.ts";
+import { tokenMinutes, uiToken } from "../../src/cli/ui-token.ts";
 
 describe("a token's lifetime", () => {
   it.each([

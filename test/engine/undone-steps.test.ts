@@ -3,7 +3,7 @@ import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { stringify } from "yaml";
-import { stateDir } from "../../machine/paths.ts";
+import { stateDir } from "../../src/system/paths.ts";
 import { fakeProgram, temporaryFolder } from "./programs.ts";
 
 test("the steps that an operation invalidates are marked in the Pulumi CLI's state before any SSH login", () => {
@@ -39,7 +39,7 @@ case "$1 $2" in "stack export") cat ${at("state")} ;; "stack import") cp "$4" ${
   );
   // The CLI gets a copy of a stack's file that is not in the checkout.
   onTestFinished(() => rmSync(join(stateDir, "pulumi/Pulumi.undone-steps.yaml"), { force: true }));
-  const cli = join(import.meta.dirname, "../../engine/cli.ts");
+  const cli = join(import.meta.dirname, "../../src/cli/main.ts");
   const renew = ["control-plane", "renew", "--stack", "undone-steps", "--config-file", at("stack.yaml")];
   const env = { ...process.env, PULUMI_BACKEND_URL: "file:///nowhere" };
   const ended = spawnSync(process.execPath, [cli, ...renew], { encoding: "utf8", env });

@@ -1,10 +1,10 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeEach, describe, expect, it } from "vitest";
-import { newPasswords, postgresFolder, postgresRelease, volumeIdFile } from "../../plan/platform/index.ts";
-import { shellText } from "../../plan/texts/index.ts";
-import { runProcess } from "../../machine/process.ts";
-import { openFillSource } from "../../engine/jobs/fill-source.ts";
+import { newPasswords, postgresFolder, postgresRelease, volumeIdFile } from "../../src/plan/platform/index.ts";
+import { shellText } from "../../src/plan/texts/index.ts";
+import { runProcess } from "../../src/system/process.ts";
+import { openFillSource } from "../../src/cli/backup/fill-source.ts";
 import { failureOf, fakeProgram, temporaryFolder } from "./programs.ts";
 
 describe("the script that fills a volume", () => {

@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
-import { type Kubectl, KubectlError } from "../../engine/cluster/kubectl.ts";
-import { Lease } from "../../engine/inventory/lease.ts";
-import type { KubeObject, ObjectIdentity } from "../../engine/program/objects.ts";
-import { waitUntilReady } from "../../engine/cluster/wait.ts";
+import { type Kubectl, KubectlError } from "../../src/engine/kubernetes/kubectl.ts";
+import { Lease } from "../../src/engine/inventory/lease.ts";
+import type { KubeObject, ObjectIdentity } from "../../src/engine/runtime/objects.ts";
+import { waitUntilReady } from "../../src/engine/kubernetes/wait.ts";
 import { object } from "./objects.ts";
 
 beforeEach(() =>

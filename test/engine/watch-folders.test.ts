@@ -1,7 +1,7 @@
 import { appendFileSync, mkdirSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { watchFolders } from "../../engine/images/watch-folders.ts";
+import { watchFolders } from "../../src/cli/images/watch-directories.ts";
 import { temporaryFolder, temporaryWorkspace } from "./programs.ts";
 import { hangMillis } from "../hang.ts";
 

@@ -1,8 +1,8 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { collectObjects, type DesiredObject } from "../../engine/program/objects.ts";
-import { unknown } from "../../engine/program/registration.ts";
-import { planWaves } from "../../engine/program/waves.ts";
+import { collectObjects, type DesiredObject } from "../../src/engine/runtime/objects.ts";
+import { unknown } from "../../src/engine/runtime/registration.ts";
+import { planWaves } from "../../src/engine/runtime/waves.ts";
 import { desired, kubernetes, object, registration } from "./objects.ts";
 import { failureOf } from "./programs.ts";
 

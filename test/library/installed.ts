@@ -2,7 +2,7 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } fro
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { buildLibrary } from "../../tools/package/build-library.ts";
-import { run } from "../../machine/run.ts";
+import { run } from "../../src/system/run.ts";
 
 export const root = join(import.meta.dirname, "../..");
 

@@ -2,8 +2,8 @@ import { cpSync, readdirSync, readFileSync, statSync, writeFileSync } from "node
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { render } from "../../engine/program/render-program.ts";
-import { runProcess } from "../../machine/process.ts";
+import { render } from "../../src/engine/runtime/render-program.ts";
+import { runProcess } from "../../src/system/process.ts";
 import { record } from "../recorder.ts";
 import { type Installed, installLibrary, readJson, root } from "./installed.ts";
 

@@ -6,8 +6,8 @@ import { createInterface } from "node:readline";
 import { pathToFileURL } from "node:url";
 import { LocalWorkspace, PulumiCommand } from "@pulumi/pulumi/automation/index.js";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { findProgram } from "../../local/packages.ts";
-import { binaryPath } from "../../local/toolchain/programs.ts";
+import { findProgram } from "../../src/local/packages.ts";
+import { binaryPath } from "../../src/local/toolchain/programs.ts";
 import { type Installed, installLibrary } from "./installed.ts";
 
 /** Installed, or built by an end-to-end test: that takes ten minutes. */

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { makeRelease, planRelease } from "../../tools/package/release.ts";
 import { buildVersion } from "../../tools/package/version.ts";
-import { run } from "../../machine/run.ts";
+import { run } from "../../src/system/run.ts";
 import { temporaryFolder } from "../engine/programs.ts";
 
 const author = ["-c", "user.name=Test", "-c", "user.email=test@example.com"];

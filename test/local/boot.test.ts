@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { findProgram } from "../../local/packages.ts";
+import { findProgram } from "../../src/local/packages.ts";
 import { hasNamespaces, isolated } from "./namespaces.ts";
 
 const canBoot = hasNamespaces && findProgram("sshd") !== undefined && existsSync("/usr/lib/cni");
@@ -19,7 +19,7 @@ function onHost(command: string, { checkout = "/media", password = "*", env = {}
   const quoted = `'${command.replaceAll("'", "'\\''")}'`;
   const script = `
     # This checkout may lie there itself.
-    exec 9<${join(import.meta.dirname, "../../local/host/boot.sh")}
+    exec 9<${join(import.meta.dirname, "../../src/local/host/boot.sh")}
     mount -t tmpfs tmpfs ${checkout}
     state=${checkout}/host quorum=${checkout}/host/etc-upper/quorum
     cp -a /etc ${checkout}/etc

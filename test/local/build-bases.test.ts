@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { shorterTags } from "../../local/build-bases.ts";
+import { shorterTags } from "../../src/local/build-bases.ts";
 
 test.each([
   ["1.35.0", ["1", "1.35"]],

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from "vitest";
-import { removeCgroups } from "../../local/cgroups.ts";
+import { removeCgroups } from "../../src/local/cgroups.ts";
 import { checkouts, hasNamespaces, isolated, module } from "./namespaces.ts";
 
 /** Both checkouts give their first host this name. Cgroups are the only machine-wide state here. */

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { unfitReasons, type MachineFacts } from "../../machine/machine-facts.ts";
+import { unfitReasons, type MachineFacts } from "../../src/system/machine-facts.ts";
 
 const fit: MachineFacts = { platform: "linux", uid: 0, hasNamespaces: true };
 

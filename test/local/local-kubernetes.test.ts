@@ -1,16 +1,16 @@
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { initDocuments } from "../../plan/control-plane/hardening/kubeadm-config.ts";
-import { planControlPlane } from "../../plan/control-plane/control-plane.ts";
-import { imageReference } from "../../plan/images/images.ts";
-import { imageCatalog, parseConfig } from "../../config/parse.ts";
-import { wantedImages } from "../../engine/air-gap/image-sources.ts";
-import { loadStack } from "../../engine/stack/load-stack.ts";
-import { fetchFromCondaForge } from "../../local/toolchain/conda-forge.ts";
-import { localCatalog, localRelease, onLocalRelease } from "../../local/local-kubernetes.ts";
-import { partVersion } from "../../local/toolchain/parts.ts";
-import { pageImage } from "../../plan/parts/index.ts";
+import { initDocuments } from "../../src/plan/control-plane/hardening/kubeadm-config.ts";
+import { planControlPlane } from "../../src/plan/control-plane/control-plane.ts";
+import { imageReference } from "../../src/plan/images/images.ts";
+import { imageCatalog, parseConfig } from "../../src/config/parse.ts";
+import { wantedImages } from "../../src/cli/bundle/image-sources.ts";
+import { loadStack } from "../../src/engine/stack-file/load-stack.ts";
+import { fetchFromCondaForge } from "../../src/local/toolchain/conda-forge.ts";
+import { localCatalog, localRelease, onLocalRelease } from "../../src/local/local-kubernetes.ts";
+import { partVersion } from "../../src/local/toolchain/parts.ts";
+import { pageImage } from "../../src/plan/parts/index.ts";
 import { stackSections } from "../stacks.ts";
 import { fakeProgram, temporaryFolder } from "../engine/programs.ts";
 

@@ -2,7 +2,7 @@ import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, wr
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, describe, expect, test } from "vitest";
-import { patchedModFile, patchFiles } from "../../local/toolchain/module-patch.ts";
+import { patchedModFile, patchFiles } from "../../src/local/toolchain/module-patch.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "quorum-patch-"));
 afterEach(() => rmSync(folder, { recursive: true, force: true }));

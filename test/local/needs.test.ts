@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { parseConfig } from "../../config/parse.ts";
-import { localNeeds } from "../../local/needs.ts";
+import { parseConfig } from "../../src/config/parse.ts";
+import { localNeeds } from "../../src/local/needs.ts";
 import { runnableSections } from "../stacks.ts";
 
 const dev = runnableSections("dev");

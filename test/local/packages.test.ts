@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { install, missingPackages } from "../../local/packages.ts";
+import { install, missingPackages } from "../../src/local/packages.ts";
 import { failureOf, fakeProgram, temporaryFolder } from "../engine/programs.ts";
 
 /** Fake apt and systemd of a machine without an OpenSSH server. They record their calls. */

@@ -5,7 +5,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { ReleaseSites } from "../../local/toolchain/releases.ts";
+import { ReleaseSites } from "../../src/local/toolchain/releases.ts";
 import { temporaryFolder } from "../engine/programs.ts";
 
 const platform = `${process.platform}/${process.arch === "x64" ? "amd64" : process.arch}`;

@@ -2,8 +2,8 @@ import { cpSync, mkdtempSync, rmSync } from "node:fs";
 import { createServer, type AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { stateDir } from "../../machine/paths.ts";
-import { processLives } from "../../machine/lock.ts";
+import { stateDir } from "../../src/system/paths.ts";
+import { processLives } from "../../src/system/lock.ts";
 import { afterEach, describe, expect, test, vi } from "vitest";
 import {
   anyServiceRuns,
@@ -15,7 +15,7 @@ import {
   startService,
   stopService,
   type BackgroundService,
-} from "../../local/background-service.ts";
+} from "../../src/local/background-service.ts";
 import { hangMillis } from "../hang.ts";
 
 const name = `test-${process.pid}`;

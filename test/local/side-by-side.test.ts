@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { runProcess } from "../../machine/process.ts";
-import { madeOnce, twoAtATime } from "../../machine/side-by-side.ts";
+import { runProcess } from "../../src/system/process.ts";
+import { madeOnce, twoAtATime } from "../../src/system/concurrency.ts";
 import { temporaryFolder } from "../engine/programs.ts";
 
 const turn = () => new Promise<void>((resolve) => setImmediate(resolve));
@@ -47,7 +47,7 @@ it("a process waits for a build that another process has started", async () => {
   const folder = temporaryFolder();
   const code = `
     import { appendFileSync } from "node:fs";
-    import { oneAtATime } from "${join(import.meta.dirname, "../../machine/lock.ts")}";
+    import { oneAtATime } from "${join(import.meta.dirname, "../../src/system/lock.ts")}";
     await oneAtATime("${folder}/lock", async () => {
       appendFileSync("${folder}/log", "begins ");
       await new Promise((resolve) => setTimeout(resolve, 300));
@@ -63,7 +63,7 @@ it("a lock has one holder, however often processes compete for it, also after it
   writeFileSync(join(folder, "dev.lock"), JSON.stringify({ pid: process.pid, began: "an earlier process" }));
   const code = `
     import { rmSync, writeFileSync } from "node:fs";
-    import { takeLock } from "${join(import.meta.dirname, "../../machine/lock.ts")}";
+    import { takeLock } from "${join(import.meta.dirname, "../../src/system/lock.ts")}";
     for (let held = 0; held < 2000; ) {
       try {
         using lock = takeLock({ stateDir: "${folder}" }, "dev");

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { TimeLeft } from "../../local/toolchain/time-left.ts";
+import { TimeLeft } from "../../src/local/toolchain/time-left.ts";
 
 test("the remaining build time is estimated from this machine's speed so far", () => {
   const left = new TimeLeft();

@@ -1,11 +1,11 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { imageCatalog } from "../../config/parse.ts";
-import { zipkinJar } from "../../local/jars.ts";
-import { partFolder, parts, partVersion, type ToolchainPartName } from "../../local/toolchain/parts.ts";
-import { istioRelease } from "../../local/toolchain/releases.ts";
-import { partKey, triedAgain } from "../../local/toolchain/programs.ts";
+import { imageCatalog } from "../../src/config/parse.ts";
+import { zipkinJar } from "../../src/local/jars.ts";
+import { partFolder, parts, partVersion, type ToolchainPartName } from "../../src/local/toolchain/parts.ts";
+import { istioRelease } from "../../src/local/toolchain/releases.ts";
+import { partKey, triedAgain } from "../../src/local/toolchain/programs.ts";
 
 const names = Object.keys(parts) as ToolchainPartName[];
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { dockerProgram } from "../../local/tools.ts";
+import { dockerProgram } from "../../src/local/tools.ts";
 
 test.each([
   { has: ["podman"], takes: "podman" },

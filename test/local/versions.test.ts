@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { newestOf } from "../../local/part-ages.ts";
+import { newestOf } from "../../src/local/part-ages.ts";
 
 test("the latest release is found numerically, without release candidates, optionally within a minor version", () => {
   const versions = ["v1.9.0", "v1.36.3", "v1.36.10", "v1.37.2", "v1.38.0-rc.1"];

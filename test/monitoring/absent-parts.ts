@@ -1,4 +1,4 @@
-import type { Config } from "../../config/parse.ts";
+import type { Config } from "../../src/config/parse.ts";
 
 /** A component whose series come from a file, because the stack or its machine does not have it. */
 export interface AbsentPart {

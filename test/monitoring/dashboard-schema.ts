@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import ts from "typescript";
-import type { DashboardFile } from "../../plan/monitoring/dashboards.ts";
+import type { DashboardFile } from "../../src/plan/monitoring/dashboards.ts";
 
 /**
  * Dashboards according to the types of Grafana's foundation SDK, adapted to JSON: an enum is its values, and an unknown

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { stringify } from "yaml";
 import { shippedDashboards } from "../../components/monitoring/dashboards.ts";
-import { binaryPath } from "../../local/toolchain/programs.ts";
+import { binaryPath } from "../../src/local/toolchain/programs.ts";
 import { temporaryFolder } from "../engine/programs.ts";
 import { readDashboards } from "./panels.ts";
 

@@ -1,7 +1,7 @@
 import type { SyntaxNode } from "@lezer/common";
 import { parser } from "@prometheus-io/lezer-promql";
-import { expressionProblems } from "../../plan/monitoring/promql/promql.ts";
-import { unquoted } from "../../plan/monitoring/promql/promql-strings.ts";
+import { expressionProblems } from "../../src/plan/monitoring/promql/promql.ts";
+import { unquoted } from "../../src/plan/monitoring/promql/promql-strings.ts";
 
 /**
  * The sorted, unique metric names that an expression reads. Names that are matched by a pattern are not included.

@@ -1,4 +1,4 @@
-import type { DashboardFile } from "../../plan/monitoring/dashboards.ts";
+import type { DashboardFile } from "../../src/plan/monitoring/dashboards.ts";
 
 export interface Target {
   readonly refId: string;

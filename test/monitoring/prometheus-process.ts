@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { binaryPath } from "../../local/toolchain/programs.ts";
+import { binaryPath } from "../../src/local/toolchain/programs.ts";
 import { freePort } from "../free-port.ts";
 import { PrometheusApi } from "./prometheus-api.ts";
 import { hangMillis } from "../hang.ts";

@@ -1,4 +1,4 @@
-import { expressionProblems } from "../../plan/monitoring/promql/promql.ts";
+import { expressionProblems } from "../../src/plan/monitoring/promql/promql.ts";
 import { metricNames } from "./metric-names.ts";
 import { type Dashboard, filledIn, stepSeconds, type Surroundings, type Variable } from "./panels.ts";
 import type { PrometheusApi } from "./prometheus-api.ts";

@@ -1,11 +1,11 @@
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { debianLayer } from "../../local/debian-layer.ts";
-import { machinePlatform } from "../../local/local-images.ts";
-import { registryPort } from "../../local/local-registry.ts";
-import { type Layer, putImage } from "../../oci/build-image.ts";
-import { Repository } from "../../oci/repository.ts";
+import { debianLayer } from "../../src/local/debian-layer.ts";
+import { machinePlatform } from "../../src/local/local-images.ts";
+import { registryPort } from "../../src/local/local-registry.ts";
+import { type Layer, putImage } from "../../src/oci/build-image.ts";
+import { Repository } from "../../src/oci/repository.ts";
 import { type OfficialImage, officialImages, type OfficialName } from "./definitions.ts";
 
 /**

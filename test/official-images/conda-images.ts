@@ -2,15 +2,15 @@ import { createHash } from "node:crypto";
 import { chmodSync, existsSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { debianLayer } from "../../local/debian-layer.ts";
-import { putFile, shared } from "../../local/image-recipes.ts";
-import { archiveOf, machinePlatform } from "../../local/local-images.ts";
-import { registryPort } from "../../local/local-registry.ts";
-import { inTemporaryFolder } from "../../machine/files.ts";
-import { ensureDir } from "../../machine/paths.ts";
-import { run } from "../../machine/run.ts";
-import { makeLayer, putImage } from "../../oci/build-image.ts";
-import { Repository } from "../../oci/repository.ts";
+import { debianLayer } from "../../src/local/debian-layer.ts";
+import { putFile, shared } from "../../src/local/image-recipes.ts";
+import { archiveOf, machinePlatform } from "../../src/local/local-images.ts";
+import { registryPort } from "../../src/local/local-registry.ts";
+import { inTemporaryFolder } from "../../src/system/files.ts";
+import { ensureDir } from "../../src/system/paths.ts";
+import { run } from "../../src/system/run.ts";
+import { makeLayer, putImage } from "../../src/oci/build-image.ts";
+import { Repository } from "../../src/oci/repository.ts";
 
 const postgres = (major: number) => ({
   packages: [`postgresql=${major}`],

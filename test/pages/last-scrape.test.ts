@@ -3,8 +3,8 @@ import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { stringify } from "yaml";
-import { binaryPath } from "../../local/toolchain/programs.ts";
-import { asOfScrape, lastScrape } from "../../pages/dashboards/src/last-scrape.ts";
+import { binaryPath } from "../../src/local/toolchain/programs.ts";
+import { asOfScrape, lastScrape } from "../../src/dashboards-ui/src/last-scrape.ts";
 import { temporaryFolder } from "../engine/programs.ts";
 
 const promtool = binaryPath("prometheus", "promtool");

@@ -2,9 +2,9 @@ import { describe, expect, it, test } from "vitest";
 import { parse } from "yaml";
 import { shippedRules } from "../../components/monitoring/alert-rules.ts";
 import { shippedDashboards } from "../../components/monitoring/dashboards.ts";
-import { dashboardOf, type LinkedAlert, podsOf } from "../../pages/dashboards/src/alert-links.ts";
-import { keptSettings } from "../../pages/dashboards/src/kept-settings.ts";
-import { zoomed } from "../../pages/dashboards/src/zoom.ts";
+import { dashboardOf, type LinkedAlert, podsOf } from "../../src/dashboards-ui/src/alert-links.ts";
+import { keptSettings } from "../../src/dashboards-ui/src/kept-settings.ts";
+import { zoomed } from "../../src/dashboards-ui/src/zoom.ts";
 
 const minute = 60_000;
 const now = Date.parse("2026-11-23T12:00:00Z");

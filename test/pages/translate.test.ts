@@ -2,10 +2,10 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it, test } from "vitest";
 import { shippedDashboards } from "../../components/monitoring/dashboards.ts";
-import { translate } from "../../pages/dashboards/src/translate/dashboard.ts";
-import type { GrafanaDashboard, GrafanaPanel } from "../../pages/dashboards/src/translate/grafana.ts";
-import { linkTo } from "../../pages/dashboards/src/translate/links.ts";
-import { cellLook, tableOf, tableRows } from "../../pages/dashboards/src/translate/table.ts";
+import { translate } from "../../src/dashboards-ui/src/translate/dashboard.ts";
+import type { GrafanaDashboard, GrafanaPanel } from "../../src/dashboards-ui/src/translate/grafana.ts";
+import { linkTo } from "../../src/dashboards-ui/src/translate/links.ts";
+import { cellLook, tableOf, tableRows } from "../../src/dashboards-ui/src/translate/table.ts";
 
 const prometheus = { type: "prometheus", uid: "prometheus" };
 const query = { refId: "A", expr: "up" };

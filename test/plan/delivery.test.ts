@@ -12,9 +12,9 @@ import {
   pathOf,
   placeholderKeys,
   Placeholders,
-} from "../../plan/delivery/index.ts";
+} from "../../src/plan/delivery/index.ts";
 import { hasHelm, helm } from "../helm.ts";
-import { runProcess } from "../../machine/process.ts";
+import { runProcess } from "../../src/system/process.ts";
 import { temporaryFolder } from "../engine/programs.ts";
 
 const object = (apiVersion: string, kind: string, name: string, namespace?: string): DeliveredObject => ({

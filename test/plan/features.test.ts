@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { stackUrls } from "../../plan/urls/urls.ts";
-import { parseConfig } from "../../config/parse.ts";
+import { stackUrls } from "../../src/plan/urls/urls.ts";
+import { parseConfig } from "../../src/config/parse.ts";
 import { runnableSections, type Sections } from "../stacks.ts";
 
 function dev(more: Sections, unavailable: readonly string[] = []) {

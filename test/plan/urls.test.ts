@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { pageUrls, stackUrls, type UrlSettings } from "../../plan/urls/urls.ts";
+import { pageUrls, stackUrls, type UrlSettings } from "../../src/plan/urls/urls.ts";
 import { noMonitoring } from "./no-monitoring.ts";
 
 const off = noMonitoring;

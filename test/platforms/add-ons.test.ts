@@ -2,9 +2,9 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { type RecordedCluster, readRecord, recordText } from "../../config/record-file.ts";
-import { parseConfig } from "../../config/parse.ts";
-import { clusterWarnings, differencesOf } from "../../plan/cluster/index.ts";
+import { type RecordedCluster, readRecord, recordText } from "../../src/config/record-file.ts";
+import { parseConfig } from "../../src/config/parse.ts";
+import { clusterWarnings, differencesOf } from "../../src/plan/cluster/index.ts";
 import { paths } from "./answers.ts";
 import { recordOf, sheetOf, stack } from "./sheets.ts";
 

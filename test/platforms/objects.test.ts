@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
-import { parseConfig } from "../../config/parse.ts";
-import type { KubeObject } from "../../engine/program/objects.ts";
+import { parseConfig } from "../../src/config/parse.ts";
+import type { KubeObject } from "../../src/engine/runtime/objects.ts";
 import { hasHelm } from "../helm.ts";
-import { podsOf } from "../../plan/calls/index.ts";
-import { classlessClaims, safeguardWarnings } from "../../plan/platform/index.ts";
+import { podsOf } from "../../src/plan/calls/index.ts";
+import { classlessClaims, safeguardWarnings } from "../../src/plan/platform/index.ts";
 import { objectsOf, runProgram } from "../program-objects.ts";
 import type { Sections } from "../stacks.ts";
 import { recordOf, sheetOf, stack } from "./sheets.ts";

@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse } from "yaml";
-import type { RecordedCluster } from "../../config/record-file.ts";
-import { readCluster } from "../../stack/read-cluster.ts";
+import type { RecordedCluster } from "../../src/config/record-file.ts";
+import { readCluster } from "../../src/program/cluster/read-cluster.ts";
 import { answerAt, answersOf, type Sheet } from "./answers.ts";
 
 /** The part of a sheet that determines what a rule needs. */

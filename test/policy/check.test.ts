@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { parseConfig } from "../../config/parse.ts";
+import { parseConfig } from "../../src/config/parse.ts";
 import {
   checkPolicy,
   levelOf,
@@ -10,8 +10,8 @@ import {
 import { policyFacts } from "../../policy/policy-facts.ts";
 import { policyMarkdown, policySummary, policyText, violationLine } from "../../policy/format.ts";
 import type { PolicyFacts, PolicyObject } from "../../policy/rule-types.ts";
-import { enforce } from "../../engine/stack/enforce-policy.ts";
-import { ExitError } from "../../machine/errors.ts";
+import { enforce } from "../../src/engine/stack-file/enforce-policy.ts";
+import { ExitError } from "../../src/system/errors.ts";
 import { objectsOf, runProgram } from "../program-objects.ts";
 import { runnableSections, stackSections } from "../stacks.ts";
 import { container, deployment, facts, object } from "./objects.ts";

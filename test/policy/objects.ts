@@ -1,5 +1,5 @@
-import { imageCatalog } from "../../config/parse.ts";
-import { imageReference } from "../../plan/images/images.ts";
+import { imageCatalog } from "../../src/config/parse.ts";
+import { imageReference } from "../../src/plan/images/images.ts";
 import type { PolicyFacts, PolicyObject } from "../../policy/rule-types.ts";
 
 export const digest = `@sha256:${"a".repeat(64)}`;

@@ -1,11 +1,11 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { imageCatalog } from "../../config/parse.ts";
-import { imageReference } from "../../plan/images/images.ts";
+import { imageCatalog } from "../../src/config/parse.ts";
+import { imageReference } from "../../src/plan/images/images.ts";
 import { rules } from "../../policy/rules.ts";
 import type { PolicyFacts, PolicyObject, PolicyResource } from "../../policy/rule-types.ts";
-import { ruleNames } from "../../plan/choices/index.ts";
+import { ruleNames } from "../../src/plan/choices/index.ts";
 import { container, deployment, digest, facts, object, workload } from "./objects.ts";
 
 interface Case {

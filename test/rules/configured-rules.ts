@@ -1,10 +1,10 @@
 import { cpSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { alertRules } from "../../components/monitoring/alert-rules.ts";
-import { careRules } from "../../plan/control-plane/care/care.ts";
-import { jobRules } from "../../plan/jobs/job-rules.ts";
-import { scrapeRules } from "../../plan/monitoring/scrape/prometheus.ts";
-import { volumeBackupTimes } from "../../plan/platform/volume-backup.ts";
+import { careRules } from "../../src/plan/control-plane/care/care.ts";
+import { jobRules } from "../../src/plan/jobs/job-rules.ts";
+import { scrapeRules } from "../../src/plan/monitoring/scrape/prometheus.ts";
+import { volumeBackupTimes } from "../../src/plan/platform/volume-backup.ts";
 import { temporaryFolder } from "../engine/programs.ts";
 
 export const times = { timeZone: "Etc/UTC", startingDeadlineSeconds: 200, activeDeadlineSeconds: 600 };

@@ -4,10 +4,10 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { alertRules, ruleProblems, shippedRules } from "../../components/monitoring/alert-rules.ts";
-import { jobRules, maxAgeSeconds } from "../../plan/jobs/job-rules.ts";
-import { ruleFileProblems, ruleGroups } from "../../plan/monitoring/rules/rule-files.ts";
-import { binaryPath } from "../../local/toolchain/programs.ts";
-import { parseConfig } from "../../config/parse.ts";
+import { jobRules, maxAgeSeconds } from "../../src/plan/jobs/job-rules.ts";
+import { ruleFileProblems, ruleGroups } from "../../src/plan/monitoring/rules/rule-files.ts";
+import { binaryPath } from "../../src/local/toolchain/programs.ts";
+import { parseConfig } from "../../src/config/parse.ts";
 import { stackSections } from "../stacks.ts";
 import { configured, folderOfRules, testFiles, times } from "./configured-rules.ts";
 

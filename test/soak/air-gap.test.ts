@@ -4,11 +4,11 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { stringify } from "yaml";
-import { runProcess } from "../../machine/process.ts";
-import { gatewayOf } from "../../local/hosts.ts";
-import { namespaceFile } from "../../local/network.ts";
-import { registryPort } from "../../local/local-registry.ts";
-import { binaryPath } from "../../local/toolchain/programs.ts";
+import { runProcess } from "../../src/system/process.ts";
+import { gatewayOf } from "../../src/local/hosts.ts";
+import { namespaceFile } from "../../src/local/network.ts";
+import { registryPort } from "../../src/local/local-registry.ts";
+import { binaryPath } from "../../src/local/toolchain/programs.ts";
 import { OwnHosts } from "../cluster/own-hosts.ts";
 import { eventually, succeed } from "../cluster/quorum.ts";
 

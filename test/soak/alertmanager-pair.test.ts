@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { ensureImages } from "../../local/local-images.ts";
+import { ensureImages } from "../../src/local/local-images.ts";
 import { eventuallyTold, got, hookService, messagesOn } from "../cluster/hook.ts";
 import { OwnStack, type Sections } from "../cluster/own-stack.ts";
 import { eventually, kubectl, pods } from "../cluster/quorum.ts";

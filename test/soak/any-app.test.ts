@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { ensureImages, placeOfImage } from "../../local/local-images.ts";
+import { ensureImages, placeOfImage } from "../../src/local/local-images.ts";
 import { eventually, kubectl } from "../cluster/quorum.ts";
 import { AnyApp } from "./any-app.ts";
 import { ClusterMonitoring, namespace, prometheusPod } from "./prometheus-operator.ts";

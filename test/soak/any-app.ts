@@ -4,8 +4,8 @@ import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "vitest";
 import { parse, stringify } from "yaml";
-import { placeOfImage } from "../../local/local-images.ts";
-import { binaryPath } from "../../local/toolchain/programs.ts";
+import { placeOfImage } from "../../src/local/local-images.ts";
+import { binaryPath } from "../../src/local/toolchain/programs.ts";
 import { eventually, kubeconfig, kubectl, root, succeed } from "../cluster/quorum.ts";
 
 type Section = Readonly<Record<string, unknown>>;

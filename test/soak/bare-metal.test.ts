@@ -3,12 +3,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { parse, stringify } from "yaml";
-import type { KubeObject } from "../../engine/program/objects.ts";
-import { merge } from "../../plan/objects/index.ts";
+import type { KubeObject } from "../../src/engine/runtime/objects.ts";
+import { merge } from "../../src/plan/objects/index.ts";
 import { root, succeed } from "../cluster/quorum.ts";
 import { noMonitoring } from "../cluster/small-sections.ts";
 import { nameOf, podOf, readRender } from "../conformance/rendered.ts";
-import { metallbChart } from "../../plan/choices/index.ts";
+import { metallbChart } from "../../src/plan/choices/index.ts";
 import { type LoneApiServer, startApiServer } from "./lone-api-server.ts";
 
 /** A directory with the charts as `helm pull` names them. They are in no package registry, so the tests are skipped without it. */

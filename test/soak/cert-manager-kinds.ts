@@ -1,8 +1,8 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { partFolder } from "../../local/toolchain/parts.ts";
-import { run } from "../../machine/run.ts";
-import { goProgram } from "../../local/toolchain/programs.ts";
+import { partFolder } from "../../src/local/toolchain/parts.ts";
+import { run } from "../../src/system/run.ts";
+import { goProgram } from "../../src/local/toolchain/programs.ts";
 
 /** The CRD files of cert-manager's release, one per kind. */
 export async function certManagerKinds(): Promise<string[]> {

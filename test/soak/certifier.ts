@@ -4,9 +4,9 @@ import { get } from "node:https";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
-import { partVersion } from "../../local/toolchain/parts.ts";
-import { run } from "../../machine/run.ts";
-import { binaryPath, ensureParts } from "../../local/toolchain/programs.ts";
+import { partVersion } from "../../src/local/toolchain/parts.ts";
+import { run } from "../../src/system/run.ts";
+import { binaryPath, ensureParts } from "../../src/local/toolchain/programs.ts";
 import { eventually } from "../cluster/quorum.ts";
 import { freePort } from "../free-port.ts";
 

@@ -2,16 +2,16 @@ import { createReadStream, mkdirSync, mkdtempSync, readFileSync, rmSync, statSyn
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
-import { tarOf } from "../../engine/air-gap/tar.ts";
-import { newStack } from "../../engine/commands/new.ts";
-import { readImages } from "../../engine/new/images/read-images.ts";
-import { debianLayer } from "../../local/debian-layer.ts";
-import { machinePlatform } from "../../local/local-images.ts";
-import { registryPort } from "../../local/local-registry.ts";
-import { fetchFromCondaForge } from "../../local/toolchain/conda-forge.ts";
-import { binaryPath } from "../../local/toolchain/programs.ts";
-import { makeLayer, putImage } from "../../oci/build-image.ts";
-import { Repository } from "../../oci/repository.ts";
+import { tarOf } from "../../src/cli/bundle/tar.ts";
+import { newStack } from "../../src/cli/commands/new.ts";
+import { readImages } from "../../src/cli/new/images/read-images.ts";
+import { debianLayer } from "../../src/local/debian-layer.ts";
+import { machinePlatform } from "../../src/local/local-images.ts";
+import { registryPort } from "../../src/local/local-registry.ts";
+import { fetchFromCondaForge } from "../../src/local/toolchain/conda-forge.ts";
+import { binaryPath } from "../../src/local/toolchain/programs.ts";
+import { makeLayer, putImage } from "../../src/oci/build-image.ts";
+import { Repository } from "../../src/oci/repository.ts";
 import { eventually, kubectl, root, shell, stateDir, succeed } from "../cluster/quorum.ts";
 import { ensureOfficialImages } from "../official-images/build.ts";
 

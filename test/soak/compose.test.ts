@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
 import { parse, stringify } from "yaml";
-import { newStack } from "../../engine/commands/new.ts";
-import { binaryPath } from "../../local/toolchain/programs.ts";
+import { newStack } from "../../src/cli/commands/new.ts";
+import { binaryPath } from "../../src/local/toolchain/programs.ts";
 import { eventually, kubeconfig, kubectl, root, succeed } from "../cluster/quorum.ts";
 import { ensureOfficialImages } from "../official-images/build.ts";
 

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { KubeObject } from "../../engine/program/objects.ts";
+import type { KubeObject } from "../../src/engine/runtime/objects.ts";
 import { kindOf, kubeconform, kubeScore } from "../conformance/checkers.ts";
 import { exemptions, matches, optionalChecks } from "../conformance/exemptions.ts";
 import { nameOf, podOf, readRender } from "../conformance/rendered.ts";

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { stringify } from "yaml";
-import { ensureImages } from "../../local/local-images.ts";
+import { ensureImages } from "../../src/local/local-images.ts";
 import { OwnStack } from "../cluster/own-stack.ts";
 import { eventually, kubectl, list, root, stateDir } from "../cluster/quorum.ts";
 

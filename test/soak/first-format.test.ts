@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { parse, stringify } from "yaml";
-import { runProcess } from "../../machine/process.ts";
+import { runProcess } from "../../src/system/process.ts";
 import { OwnStack, type Sections } from "../cluster/own-stack.ts";
 import { eventually, kubectl, list, root } from "../cluster/quorum.ts";
 import { checkOutRelease, firstRelease } from "./first-release.ts";
@@ -40,7 +40,7 @@ async function upByFirstRelease(): Promise<void> {
   const [old, current] = [read(file), read(join(root, "data/images.yaml"))];
   for (const [name, image] of Object.entries(old)) image.tag = current[name]?.tag ?? image.tag;
   writeFileSync(file, stringify(old));
-  const args = ["engine/cli.ts", "up", ...stack.flags(sections)];
+  const args = ["src/cli/main.ts", "up", ...stack.flags(sections)];
   const { code, stdout, stderr } = await runProcess(process.execPath, args, { cwd: folder });
   if (code !== 0) throw new Error(`up of ${firstRelease} ended with ${code}\n${stdout}\n${stderr}`);
 }

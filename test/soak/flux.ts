@@ -5,9 +5,9 @@ import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
-import { partFolder } from "../../local/toolchain/parts.ts";
-import { binaryPath, ensurePart, goProgram } from "../../local/toolchain/programs.ts";
-import { run } from "../../machine/run.ts";
+import { partFolder } from "../../src/local/toolchain/parts.ts";
+import { binaryPath, ensurePart, goProgram } from "../../src/local/toolchain/programs.ts";
+import { run } from "../../src/system/run.ts";
 import { eventually, kubeconfig, kubectl } from "../cluster/quorum.ts";
 import { freePort } from "../free-port.ts";
 

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { ensureImages } from "../../local/local-images.ts";
+import { ensureImages } from "../../src/local/local-images.ts";
 import { OwnStack } from "../cluster/own-stack.ts";
 import { eventually, kubectl, list, pods } from "../cluster/quorum.ts";
 

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { loadavg } from "node:os";
 import { join } from "node:path";
 import { expect } from "vitest";
-import { servicePid } from "../../local/background-service.ts";
+import { servicePid } from "../../src/local/background-service.ts";
 import { failoverMillis, faultsOf, virtualAddress } from "../cluster/host-loss.ts";
 import { killedWhen } from "../cluster/killed.ts";
 import type { OwnHosts } from "../cluster/own-hosts.ts";

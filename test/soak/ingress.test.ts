@@ -4,9 +4,9 @@ import { Agent, request as tlsRequest } from "node:https";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { ensureImages } from "../../local/local-images.ts";
-import { run } from "../../machine/run.ts";
-import { goProgram } from "../../local/toolchain/programs.ts";
+import { ensureImages } from "../../src/local/local-images.ts";
+import { run } from "../../src/system/run.ts";
+import { goProgram } from "../../src/local/toolchain/programs.ts";
 import { editedDev, eventually, kubectl, root, setPath, succeed, tryKubectl } from "../cluster/quorum.ts";
 
 const httpPort = 8081;

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { ensureImages } from "../../local/local-images.ts";
+import { ensureImages } from "../../src/local/local-images.ts";
 import { OwnStack, type Sections } from "../cluster/own-stack.ts";
 import { type Ended, kubectl, list, quorum } from "../cluster/quorum.ts";
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { planControlPlane } from "../../plan/control-plane/control-plane.ts";
-import { effectOf } from "../../plan/control-plane/layout/failure-impact.ts";
-import { loadStack } from "../../engine/stack/load-stack.ts";
+import { planControlPlane } from "../../src/plan/control-plane/control-plane.ts";
+import { effectOf } from "../../src/plan/control-plane/layout/failure-impact.ts";
+import { loadStack } from "../../src/engine/stack-file/load-stack.ts";
 import { type OwnHosts, withOwnHosts } from "../cluster/own-hosts.ts";
 import { eventually } from "../cluster/quorum.ts";
 import { lonePrometheus } from "../cluster/small-sections.ts";

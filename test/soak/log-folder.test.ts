@@ -5,8 +5,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, expect, test } from "vitest";
-import { runProcess } from "../../machine/process.ts";
-import { binaryPath } from "../../local/toolchain/programs.ts";
+import { runProcess } from "../../src/system/process.ts";
+import { binaryPath } from "../../src/local/toolchain/programs.ts";
 import { root } from "../cluster/quorum.ts";
 
 /** A directory at the path of etcd's next log file, on a standalone etcd: it shows only once 64 MB of log are full. */

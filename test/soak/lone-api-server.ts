@@ -3,8 +3,8 @@ import { generateKeyPairSync, randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { binaryPath, ensureParts } from "../../local/toolchain/programs.ts";
-import { runProcess } from "../../machine/process.ts";
+import { binaryPath, ensureParts } from "../../src/local/toolchain/programs.ts";
+import { runProcess } from "../../src/system/process.ts";
 import { eventually } from "../cluster/quorum.ts";
 import { freePort } from "../free-port.ts";
 

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { run } from "../../machine/run.ts";
+import { run } from "../../src/system/run.ts";
 import { askShortly, type Edge, holdRequests, longServices, names } from "../cluster/long-requests.ts";
 import { OwnHosts } from "../cluster/own-hosts.ts";
 import { eventually } from "../cluster/quorum.ts";

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { ensureImages } from "../../local/local-images.ts";
+import { ensureImages } from "../../src/local/local-images.ts";
 import { Members, members } from "../cluster/members.ts";
 import { OwnStack } from "../cluster/own-stack.ts";
 import { eventually, kubectl, succeed, tryKubectl } from "../cluster/quorum.ts";

@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { binaryPath } from "../../local/toolchain/programs.ts";
+import { binaryPath } from "../../src/local/toolchain/programs.ts";
 import { OwnHosts } from "../cluster/own-hosts.ts";
 import { declared, Msgd, msgdPort, notify, outside, pay, PayChain, paySections, times } from "../cluster/pay-chain.ts";
 import { eventually } from "../cluster/quorum.ts";

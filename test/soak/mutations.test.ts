@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { InputError } from "../../plan/texts/problems.ts";
-import { parseConfig } from "../../config/parse.ts";
-import type { KubeObject } from "../../engine/program/objects.ts";
+import { InputError } from "../../src/plan/texts/problems.ts";
+import { parseConfig } from "../../src/config/parse.ts";
+import type { KubeObject } from "../../src/engine/runtime/objects.ts";
 import { kubeconform } from "../conformance/checkers.ts";
 import { kubernetesVersions } from "../conformance/schemas.ts";
 import { type Json, type Mutation, mutate, mutation, neighbours, places } from "../mutation.ts";

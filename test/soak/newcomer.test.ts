@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { parse, parseDocument } from "yaml";
-import { runProcess } from "../../machine/process.ts";
-import { binaryPath } from "../../local/toolchain/programs.ts";
+import { runProcess } from "../../src/system/process.ts";
+import { binaryPath } from "../../src/local/toolchain/programs.ts";
 import { eventually, quorum, root } from "../cluster/quorum.ts";
 
 /**

@@ -4,9 +4,9 @@ import { connect, createServer, type Server } from "node:net";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { parse, parseDocument, stringify } from "yaml";
-import { binaryPath } from "../../local/toolchain/programs.ts";
-import { dockerHost, toolPath } from "../../local/tools.ts";
-import { run } from "../../machine/run.ts";
+import { binaryPath } from "../../src/local/toolchain/programs.ts";
+import { dockerHost, toolPath } from "../../src/local/tools.ts";
+import { run } from "../../src/system/run.ts";
 import { eventually, kubeconfig, kubectl, root } from "../cluster/quorum.ts";
 
 /**

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { ensureImages } from "../../local/local-images.ts";
+import { ensureImages } from "../../src/local/local-images.ts";
 import { OwnStack } from "../cluster/own-stack.ts";
 import { eventually, kubectl, list } from "../cluster/quorum.ts";
 

@@ -3,10 +3,10 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parse } from "yaml";
-import { ensureImages, placeOfImage } from "../../local/local-images.ts";
-import { partFolder, parts, partVersion } from "../../local/toolchain/parts.ts";
-import { binaryPath, ensureParts, goProgram } from "../../local/toolchain/programs.ts";
-import { run } from "../../machine/run.ts";
+import { ensureImages, placeOfImage } from "../../src/local/local-images.ts";
+import { partFolder, parts, partVersion } from "../../src/local/toolchain/parts.ts";
+import { binaryPath, ensureParts, goProgram } from "../../src/local/toolchain/programs.ts";
+import { run } from "../../src/system/run.ts";
 import { eventually, kubeconfig, kubectl } from "../cluster/quorum.ts";
 import { freePort } from "../free-port.ts";
 

@@ -1,7 +1,7 @@
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { run } from "../../machine/run.ts";
+import { run } from "../../src/system/run.ts";
 import { OwnHosts } from "../cluster/own-hosts.ts";
 import { kubectl, stateDir, succeed } from "../cluster/quorum.ts";
 import { stackSections } from "../stacks.ts";

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { partVersion } from "../../local/toolchain/parts.ts";
+import { partVersion } from "../../src/local/toolchain/parts.ts";
 import { OwnStack, type Sections } from "../cluster/own-stack.ts";
 import { kubeconfig, kubectl, objectsOf, succeed } from "../cluster/quorum.ts";
 import { RealCli } from "./real-engine/real-cli.ts";

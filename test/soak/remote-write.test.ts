@@ -4,8 +4,8 @@ import type { AddressInfo } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { prometheusConfig } from "../../plan/monitoring/scrape/prometheus.ts";
-import type { RemoteWrite } from "../../plan/monitoring/scrape/remote-write.ts";
+import { prometheusConfig } from "../../src/plan/monitoring/scrape/prometheus.ts";
+import type { RemoteWrite } from "../../src/plan/monitoring/scrape/remote-write.ts";
 import { eventually } from "../cluster/quorum.ts";
 import { PrometheusProcess } from "../monitoring/prometheus-process.ts";
 

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, expect, test } from "vitest";
-import { Repository } from "../../oci/repository.ts";
+import { Repository } from "../../src/oci/repository.ts";
 import { OwnStack, type Sections } from "../cluster/own-stack.ts";
 import { eventually, kubectl, pods } from "../cluster/quorum.ts";
 

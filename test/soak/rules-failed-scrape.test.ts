@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { it } from "vitest";
-import { binaryPath } from "../../local/toolchain/programs.ts";
+import { binaryPath } from "../../src/local/toolchain/programs.ts";
 import { failedScrapeTests } from "../rules/failed-scrape.ts";
 import { folderOfRules, testFiles } from "../rules/configured-rules.ts";
 

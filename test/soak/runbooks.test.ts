@@ -1,7 +1,7 @@
 import { dirname, delimiter } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { runProcess } from "../../machine/process.ts";
-import { binaryPath } from "../../local/toolchain/programs.ts";
+import { runProcess } from "../../src/system/process.ts";
+import { binaryPath } from "../../src/local/toolchain/programs.ts";
 import { faults, type Fault } from "../runbooks/faults.ts";
 import { bounds, namespace, namespaces } from "../runbooks/objects.ts";
 import { readPage, rowFor } from "../runbooks/pages.ts";

@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { gatewayOf } from "../../local/hosts.ts";
-import { binaryPath } from "../../local/toolchain/programs.ts";
+import { gatewayOf } from "../../src/local/hosts.ts";
+import { binaryPath } from "../../src/local/toolchain/programs.ts";
 import { Browser } from "../cluster/browser.ts";
 import { type IdentityProvider, signInAt, startProvider } from "../cluster/identity-provider.ts";
 import { OwnStack } from "../cluster/own-stack.ts";

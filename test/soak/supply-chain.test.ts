@@ -2,8 +2,8 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { Repository } from "../../oci/repository.ts";
-import { readSbom } from "../../engine/supply-chain/stack-images.ts";
+import { Repository } from "../../src/oci/repository.ts";
+import { readSbom } from "../../src/cli/supply-chain/stack-images.ts";
 import { editedDev, quorum, setPath, succeed } from "../cluster/quorum.ts";
 
 /** The app's image under a separate name, so that no other test uses what is attached and signed here. */

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { stringify } from "yaml";
-import { runProcess } from "../../machine/process.ts";
+import { runProcess } from "../../src/system/process.ts";
 import { OwnStack } from "../cluster/own-stack.ts";
 import { kubectl, pods, root, succeed } from "../cluster/quorum.ts";
 

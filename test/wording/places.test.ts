@@ -12,7 +12,7 @@ test.each([
   ["a name", "stack/a.ts", 'const anew = "anew";', undefined],
   ["the title of a test", "test/a.test.ts", 'test("starts anew", () => {', "titles"],
   ["a string of a test", "test/a.test.ts", 'expect(text).toBe("starts anew");', "tests"],
-  ["the summary of a command", "engine/command-table.ts", '  summary: "starts anew",', "titles"],
+  ["the summary of a command", "src/cli/command-table.ts", '  summary: "starts anew",', "titles"],
   ["a heading", "docs/a.md", "## Start anew", "titles"],
   ["prose", "docs/a.md", "Start it anew.", "docs"],
   ["the title of a panel", "data/dashboards/a.json", '  "title": "Pods anew"', "titles"],

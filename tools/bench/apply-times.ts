@@ -1,10 +1,10 @@
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse } from "yaml";
-import { shellQuote } from "../../plan/texts/index.ts";
-import { toManifest } from "../../engine/program/manifest.ts";
-import { tryRun } from "../../machine/run.ts";
-import { toolPath } from "../../local/tools.ts";
+import { shellQuote } from "../../src/plan/texts/index.ts";
+import { toManifest } from "../../src/engine/runtime/manifest.ts";
+import { tryRun } from "../../src/system/run.ts";
+import { toolPath } from "../../src/local/tools.ts";
 import { asAtFirst, byFirstRelease } from "./first-release.ts";
 import { measure, type MeasuredCommand, type Medians, quorum, runCommand, type Sample, summarize } from "./measure.ts";
 import { kubeconfig } from "./monitoring-cluster.ts";

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { root, stateDir } from "../../machine/paths.ts";
+import { root, stateDir } from "../../src/system/paths.ts";
 
 export { root };
 

@@ -1,7 +1,7 @@
-import { planControlPlane } from "../../plan/control-plane/index.ts";
-import type { HostSettings, KubeadmSettings } from "../../plan/control-plane/layout/index.ts";
-import type { Log } from "../../engine/output.ts";
-import { loadStack } from "../../engine/stack/load-stack.ts";
+import { planControlPlane } from "../../src/plan/control-plane/index.ts";
+import type { HostSettings, KubeadmSettings } from "../../src/plan/control-plane/layout/index.ts";
+import type { Log } from "../../src/cli/output.ts";
+import { loadStack } from "../../src/engine/stack-file/load-stack.ts";
 import { behindBalancer } from "../../test/cluster/host-loss.ts";
 import { type OwnHosts, type OwnHostsOptions, withOwnHosts } from "../../test/cluster/own-hosts.ts";
 import { beginByHand } from "./kubeadm-by-hand.ts";

@@ -1,11 +1,11 @@
 import { chmodSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { inTemporaryFolder } from "../../machine/files.ts";
-import { run } from "../../machine/run.ts";
-import { databaseScript, volumeBackupScript } from "../../plan/platform/index.ts";
+import { inTemporaryFolder } from "../../src/system/files.ts";
+import { run } from "../../src/system/run.ts";
+import { databaseScript, volumeBackupScript } from "../../src/plan/platform/index.ts";
 import { freePort } from "../../test/free-port.ts";
-import { imageCatalog } from "../../config/catalog.ts";
+import { imageCatalog } from "../../src/config/catalog.ts";
 import { type BenchOptions, median, timed } from "./measure.ts";
 import { type Row, spread } from "./table.ts";
 

@@ -1,12 +1,12 @@
-import { ensureDir, stateDir } from "../../machine/paths.ts";
+import { ensureDir, stateDir } from "../../src/system/paths.ts";
 import { mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { debianLayer } from "../../local/debian-layer.ts";
-import { machineAuthorities, putFile } from "../../local/image-recipes.ts";
-import { archiveOf, machinePlatform } from "../../local/local-images.ts";
-import { registryPort } from "../../local/local-registry.ts";
-import { makeLayer, putImage } from "../../oci/build-image.ts";
-import { Repository } from "../../oci/repository.ts";
+import { debianLayer } from "../../src/local/debian-layer.ts";
+import { machineAuthorities, putFile } from "../../src/local/image-recipes.ts";
+import { archiveOf, machinePlatform } from "../../src/local/local-images.ts";
+import { registryPort } from "../../src/local/local-registry.ts";
+import { makeLayer, putImage } from "../../src/oci/build-image.ts";
+import { Repository } from "../../src/oci/repository.ts";
 
 /**
  * Docker Hub's base images that the apps use, built from Debian packages of the same version: the local registry only

@@ -3,9 +3,9 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:f
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseDocument } from "yaml";
-import { registryPort } from "../../local/local-registry.ts";
-import { dockerHost, toolPath } from "../../local/tools.ts";
-import { pause, runProcess } from "../../machine/process.ts";
+import { registryPort } from "../../src/local/local-registry.ts";
+import { dockerHost, toolPath } from "../../src/local/tools.ts";
+import { pause, runProcess } from "../../src/system/process.ts";
 import { provideBases } from "./dev-bases.ts";
 import { refuseWithoutCluster } from "./local-cluster-times.ts";
 import { type BenchOptions, median, quorum, runCommand } from "./measure.ts";

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { toolPath } from "../../local/tools.ts";
+import { toolPath } from "../../src/local/tools.ts";
 import { refuseWithoutCluster } from "./local-cluster-times.ts";
 import { anonymousMiB, cpuSeconds } from "./container-cpu.ts";
 import { admission, compared, copiesOf, copyLabel, renderDev } from "./idle-copies.ts";

@@ -1,9 +1,9 @@
-import { planControlPlane } from "../../plan/control-plane/index.ts";
-import { networkScript } from "../../plan/control-plane/steps/index.ts";
-import type { StepContext } from "../../plan/control-plane/layout/index.ts";
-import { toYaml } from "../../plan/control-plane/hardening/index.ts";
-import { loadStack } from "../../engine/stack/load-stack.ts";
-import { registryPort } from "../../local/local-registry.ts";
+import { planControlPlane } from "../../src/plan/control-plane/index.ts";
+import { networkScript } from "../../src/plan/control-plane/steps/index.ts";
+import type { StepContext } from "../../src/plan/control-plane/layout/index.ts";
+import { toYaml } from "../../src/plan/control-plane/hardening/index.ts";
+import { loadStack } from "../../src/engine/stack-file/load-stack.ts";
+import { registryPort } from "../../src/local/local-registry.ts";
 import type { OwnHosts } from "../../test/cluster/own-hosts.ts";
 
 /**

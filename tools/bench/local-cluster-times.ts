@@ -1,11 +1,11 @@
 import { existsSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { stringify } from "yaml";
-import { toManifest } from "../../engine/program/manifest.ts";
-import { workspace } from "../../engine/stack/load-stack.ts";
-import { readUnavailable } from "../../engine/stack/unavailable.ts";
-import { hostState, madeHosts } from "../../local/hosts.ts";
-import { toolPath } from "../../local/tools.ts";
+import { toManifest } from "../../src/engine/runtime/manifest.ts";
+import { workspace } from "../../src/engine/stack-file/load-stack.ts";
+import { readUnavailable } from "../../src/engine/stack-file/unavailable.ts";
+import { hostState, madeHosts } from "../../src/local/hosts.ts";
+import { toolPath } from "../../src/local/tools.ts";
 import { type BenchOptions, type MeasuredCommand, measureInTurn, quorum, runCommand } from "./measure.ts";
 import { kubeconfig, readStackDocument, stack } from "./monitoring-cluster.ts";
 import { countByKind, type ManifestObject, readManifests } from "./manifest-objects.ts";

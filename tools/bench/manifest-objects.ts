@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseAllDocuments } from "yaml";
-import type { ChartObject } from "../../plan/objects/index.ts";
+import type { ChartObject } from "../../src/plan/objects/index.ts";
 
 export type ManifestObject = ChartObject;
 

@@ -1,7 +1,7 @@
-import { planConnections, planNetworkPolicies } from "../../plan/connections/index.ts";
-import { istioRoutes } from "../../plan/mesh/routes/index.ts";
-import { planTraffic } from "../../plan/mesh/index.ts";
-import { parseConfig } from "../../config/parse.ts";
+import { planConnections, planNetworkPolicies } from "../../src/plan/connections/index.ts";
+import { istioRoutes } from "../../src/plan/mesh/routes/index.ts";
+import { planTraffic } from "../../src/plan/mesh/index.ts";
+import { parseConfig } from "../../src/config/parse.ts";
 import { stackSections } from "../../test/stacks.ts";
 import type { Row } from "./table.ts";
 

@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { refuseForeignBridge } from "../../local/network.ts";
+import { refuseForeignBridge } from "../../src/local/network.ts";
 import { type OwnHosts, withOwnHosts } from "../../test/cluster/own-hosts.ts";
 import { declared, Msgd, pay, PayChain, paySections, times } from "../../test/cluster/pay-chain.ts";
-import { mapValues } from "../../plan/texts/index.ts";
-import type { Log } from "../../engine/output.ts";
+import { mapValues } from "../../src/plan/texts/index.ts";
+import type { Log } from "../../src/cli/output.ts";
 import { containersOf, cpuSeconds } from "./container-cpu.ts";
 import { putLoad } from "./load.ts";
 import { type BenchOptions, median, quantile } from "./measure.ts";

@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse } from "yaml";
-import { runProcess } from "../../machine/process.ts";
-import { root, stateDir } from "../../machine/paths.ts";
+import { runProcess } from "../../src/system/process.ts";
+import { root, stateDir } from "../../src/system/paths.ts";
 
 export const stack = "dev";
 /** Namespace of the cluster's monitoring. */

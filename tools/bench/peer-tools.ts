@@ -3,11 +3,11 @@ import { createHash } from "node:crypto";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { cpus } from "node:os";
 import { join } from "node:path";
-import { lastLines } from "../../machine/process.ts";
-import { findProgram } from "../../local/packages.ts";
-import { tryRun } from "../../machine/run.ts";
-import { binaryPath } from "../../local/toolchain/index.ts";
-import { toolPath } from "../../local/tools.ts";
+import { lastLines } from "../../src/system/process.ts";
+import { findProgram } from "../../src/local/packages.ts";
+import { tryRun } from "../../src/system/run.ts";
+import { binaryPath } from "../../src/local/toolchain/index.ts";
+import { toolPath } from "../../src/local/tools.ts";
 import { root } from "./bench-paths.ts";
 
 /** A compared tool that is available here, or the reason why it is not. */

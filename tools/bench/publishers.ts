@@ -3,12 +3,12 @@ import { createReadStream, existsSync, readFileSync, rmSync, statSync } from "no
 import { createServer, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
-import { imageCatalog } from "../../config/parse.ts";
-import { partDir, type ToolchainPartName, parts, partVersion, publishedFiles } from "../../local/toolchain/index.ts";
-import { registryFolder, taggedDigest } from "../../local/local-registry.ts";
-import { ensureDir } from "../../machine/paths.ts";
-import { run } from "../../machine/run.ts";
-import { parseReference, registryUrl } from "../../oci/reference.ts";
+import { imageCatalog } from "../../src/config/parse.ts";
+import { partDir, type ToolchainPartName, parts, partVersion, publishedFiles } from "../../src/local/toolchain/index.ts";
+import { registryFolder, taggedDigest } from "../../src/local/local-registry.ts";
+import { ensureDir } from "../../src/system/paths.ts";
+import { run } from "../../src/system/run.ts";
+import { parseReference, registryUrl } from "../../src/oci/reference.ts";
 import { benchDir } from "./bench-paths.ts";
 
 const folder = join(benchDir, "published");

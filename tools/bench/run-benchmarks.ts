@@ -1,6 +1,6 @@
 import { mkdirSync } from "node:fs";
-import { list } from "../../plan/texts/index.ts";
-import { readWords } from "../../engine/options/options.ts";
+import { list } from "../../src/plan/texts/index.ts";
+import { readWords } from "../../src/cli/options/options.ts";
 import { benchCluster, clusterProblem, leftOutRow, refuseWithoutCluster } from "./local-cluster-times.ts";
 import type { BenchOptions } from "./measure.ts";
 import { benchControlPlane } from "./control-plane.ts";

@@ -4,7 +4,7 @@ import {
   machineFamilies,
   oneOf,
   podFamilies,
-} from "../../plan/monitoring/scrape/index.ts";
+} from "../../src/plan/monitoring/scrape/index.ts";
 import { pagesPath } from "./simulated-addresses.ts";
 
 /** A series of kwok's `Metric`, whose labels and value are expressions in CEL. */

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { lastLines, runProcess } from "../../machine/process.ts";
-import { answered, readPhases } from "../../machine/phases.ts";
+import { lastLines, runProcess } from "../../src/system/process.ts";
+import { answered, readPhases } from "../../src/system/phases.ts";
 import { benchDir, launcher, root } from "./bench-paths.ts";
 import { playPublishers } from "./publishers.ts";
 import { type Row, time } from "./table.ts";

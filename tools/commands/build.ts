@@ -1,8 +1,8 @@
 import { join } from "node:path";
-import { root } from "../../machine/paths.ts";
-import { run } from "../../machine/run.ts";
-import { readOptions } from "../../engine/options/options.ts";
-import { say } from "../../engine/output.ts";
+import { root } from "../../src/system/paths.ts";
+import { run } from "../../src/system/run.ts";
+import { readOptions } from "../../src/cli/options/options.ts";
+import { say } from "../../src/cli/output.ts";
 
 /** `npm run build`: components/ as a package in dist/. */
 export async function build(argv: string[]): Promise<number> {

@@ -1,6 +1,6 @@
 import { checkSteps, runStep } from "../check-steps.ts";
-import { count } from "../../plan/texts/index.ts";
-import { say } from "../../engine/output.ts";
+import { count } from "../../src/plan/texts/index.ts";
+import { say } from "../../src/cli/output.ts";
 
 /**
  * `npm run check`: runs the checks of a pull request; the workflow runs the same steps by name. With names, it only
@@ -30,7 +30,7 @@ export async function check(argv: string[]): Promise<number> {
 }
 
 async function showVersions(): Promise<number> {
-  const { partAges } = await import("../../local/part-ages.ts");
+  const { partAges } = await import("../../src/local/part-ages.ts");
   const behind = (await partAges()).filter(({ version, newest }) => version !== newest);
   for (const { name, version, newest, held } of behind)
     say(`${name.padEnd(26)}${version.padEnd(12)}${newest.padEnd(12)}${held ?? ""}`.trimEnd());

@@ -1,8 +1,8 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { root } from "../../machine/paths.ts";
-import { readOptions } from "../../engine/options/options.ts";
-import { say } from "../../engine/output.ts";
+import { root } from "../../src/system/paths.ts";
+import { readOptions } from "../../src/cli/options/options.ts";
+import { say } from "../../src/cli/output.ts";
 
 /** `npm run docs`: generates the documentation of the schema and the docstrings; with `--check` it only reports what is out of date. */
 export async function docs(argv: string[]): Promise<number> {

@@ -1,6 +1,6 @@
 import { join } from "node:path";
-import { root } from "../../machine/paths.ts";
-import { runProcess } from "../../machine/process.ts";
+import { root } from "../../src/system/paths.ts";
+import { runProcess } from "../../src/system/process.ts";
 import { checkSteps, runStep } from "../check-steps.ts";
 
 /** The steps of `npm run check` that lint the code. */

@@ -1,9 +1,9 @@
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { root } from "../../machine/paths.ts";
+import { root } from "../../src/system/paths.ts";
 import { Browser } from "../docs/browser.ts";
-import { pause } from "../../machine/process.ts";
-import { say } from "../../engine/output.ts";
+import { pause } from "../../src/system/process.ts";
+import { say } from "../../src/cli/output.ts";
 
 /** Small enough for GitHub to show immediately, even on a slow connection. */
 const mostBytes = 150 * 1024;

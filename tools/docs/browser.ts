@@ -1,6 +1,6 @@
 import { type BrowserContext, chromium, type Request, type Page as Tab } from "playwright-core";
-import { pause } from "../../machine/process.ts";
-import { findProgram } from "../../local/packages.ts";
+import { pause } from "../../src/system/process.ts";
+import { findProgram } from "../../src/local/packages.ts";
 
 /** A Chromium of this machine. */
 export function findBrowser(): string | undefined {

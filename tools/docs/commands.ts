@@ -1,5 +1,5 @@
-import { commands } from "../../engine/command-table.ts";
-import { helpOf, typed } from "../../engine/options/help.ts";
+import { commands } from "../../src/cli/command-table.ts";
+import { helpOf, typed } from "../../src/cli/options/help.ts";
 
 const introduction = `# Commands
 

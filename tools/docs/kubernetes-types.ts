@@ -1,10 +1,10 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Field, KubernetesTypes, ObjectType } from "../../plan/objects/index.ts";
-import { mapValues, parseJson } from "../../plan/texts/index.ts";
-import { cacheDir, ensureDir, root } from "../../machine/paths.ts";
-import { goProgram, partVersion } from "../../local/toolchain/index.ts";
-import { runProcess } from "../../machine/process.ts";
+import type { Field, KubernetesTypes, ObjectType } from "../../src/plan/objects/index.ts";
+import { mapValues, parseJson } from "../../src/plan/texts/index.ts";
+import { cacheDir, ensureDir, root } from "../../src/system/paths.ts";
+import { goProgram, partVersion } from "../../src/local/toolchain/index.ts";
+import { runProcess } from "../../src/system/process.ts";
 
 /** A type of the API, or a field of one, as OpenAPI describes it. */
 export type OpenApi = Readonly<Record<string, unknown>>;

@@ -1,5 +1,5 @@
 import descriptions from "../../data/kubernetes/descriptions.json" with { type: "json" };
-import { directive, type Field, fieldsOf, kubernetesTypes } from "../../plan/objects/index.ts";
+import { directive, type Field, fieldsOf, kubernetesTypes } from "../../src/plan/objects/index.ts";
 import { reachableTypes } from "./kubernetes-types.ts";
 import type { JsonSchema } from "./stack-schema.ts";
 

@@ -1,8 +1,8 @@
 import { z } from "zod";
-import { sections } from "../../config/schema/sections.ts";
-import { kubernetesTypeOf } from "../../config/schema/pod.ts";
-import { aliasesIn, alternativesOf, respelledOf } from "../../config/schema/shapes.ts";
-import { formsOf, schemasAt } from "../../config/schema-walk.ts";
+import { sections } from "../../src/config/schema/sections.ts";
+import { kubernetesTypeOf } from "../../src/config/schema/pod.ts";
+import { aliasesIn, alternativesOf, respelledOf } from "../../src/config/schema/shapes.ts";
+import { formsOf, schemasAt } from "../../src/config/schema-walk.ts";
 import { podDefinitions } from "./pod-definitions.ts";
 
 /** The subset of JSON Schema that is generated here. */

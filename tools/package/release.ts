@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { parseJson } from "../../plan/texts/index.ts";
-import { runGit } from "../../machine/run.ts";
+import { parseJson } from "../../src/plan/texts/index.ts";
+import { runGit } from "../../src/system/run.ts";
 import { git, nextVersion, tagOf } from "./version.ts";
 
 /** A commit since the last release. */

@@ -1,4 +1,4 @@
-import { runProcess } from "../../machine/process.ts";
+import { runProcess } from "../../src/system/process.ts";
 
 /** The output of a git command; undefined if it fails, as outside a repository. */
 export async function git(root: string, ...args: string[]): Promise<string | undefined> {

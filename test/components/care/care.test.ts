@@ -25,7 +25,7 @@ import { chooseArchive, drill, drillFigures, sourceOf } from "../../../component
 import { bump, etcdClient, type MemberStatus, scratchEtcd } from "../../../components/programs/etcd-care/etcd.mjs";
 import { lentPrograms } from "../../../components/programs/etcd-care/programs.mjs";
 import { archivesOf, openStore } from "../../../components/programs/etcd-care/store.mjs";
-import { archiveSource, openArchive } from "../../../engine/jobs/etcd-archive.ts";
+import { archiveSource, openArchive } from "../../../src/cli/backup/etcd-archive.ts";
 import { temporaryFolder } from "../../engine/programs.ts";
 import { freePort } from "../../free-port.ts";
 import { hasEtcd, programs, RealEtcd } from "./real-etcd.ts";

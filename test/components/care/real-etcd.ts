@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { EtcdPrograms } from "../../../components/programs/etcd-care/etcd.mjs";
-import { binaryPath } from "../../../local/toolchain/programs.ts";
+import { binaryPath } from "../../../src/local/toolchain/programs.ts";
 import { freePort } from "../../free-port.ts";
 import { hangMillis } from "../../hang.ts";
 

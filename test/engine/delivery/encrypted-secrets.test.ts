@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test, vi } from "vitest";
-import { render } from "../../../engine/commands/render.ts";
+import { render } from "../../../src/cli/commands/render.ts";
 import { fakeProgram, failureOf, temporaryFolder } from "../programs.ts";
 
 /** Fakes for the tools, which are not installed here: they only record their input and their calls. */

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
-import { refuseEntries } from "../../../engine/delivery/entries.ts";
-import { deliveredBy } from "../../../engine/inventory/delivered.ts";
-import { findWorkload } from "../../../engine/jobs/stopped-workload.ts";
-import type { KubeObject } from "../../../engine/program/objects.ts";
+import { refuseEntries } from "../../../src/cli/gitops/entries.ts";
+import { deliveredBy } from "../../../src/engine/inventory/delivered.ts";
+import { findWorkload } from "../../../src/cli/backup/stopped-workload.ts";
+import type { KubeObject } from "../../../src/engine/runtime/objects.ts";
 import { failureOf } from "../programs.ts";
 
 /** A Deployment as a tool leaves it, and a cluster with the entry objects of these tools. */

@@ -2,9 +2,9 @@ import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync
 import { dirname, join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { parse, parseAllDocuments } from "yaml";
-import { render } from "../../../engine/commands/render.ts";
-import { readRendered } from "../../../engine/rendered-diff/rendered.ts";
-import { runGit } from "../../../machine/run.ts";
+import { render } from "../../../src/cli/commands/render.ts";
+import { readRendered } from "../../../src/cli/diff/rendered.ts";
+import { runGit } from "../../../src/system/run.ts";
 import { FakeRegistry } from "../../fake-registry.ts";
 import { failureOf, temporaryFolder } from "../programs.ts";
 

@@ -2,11 +2,11 @@ import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node
 import { dirname, join } from "node:path";
 import { afterAll, afterEach, beforeAll, expect, it, vi } from "vitest";
 import { parse, stringify } from "yaml";
-import { newStack } from "../../../engine/commands/new.ts";
-import { render } from "../../../engine/commands/render.ts";
-import { readImages } from "../../../engine/new/images/read-images.ts";
-import { workspace } from "../../../engine/stack/load-stack.ts";
-import { Repository } from "../../../oci/repository.ts";
+import { newStack } from "../../../src/cli/commands/new.ts";
+import { render } from "../../../src/cli/commands/render.ts";
+import { readImages } from "../../../src/cli/new/images/read-images.ts";
+import { workspace } from "../../../src/engine/stack-file/load-stack.ts";
+import { Repository } from "../../../src/oci/repository.ts";
 import { FakeRegistry } from "../../fake-registry.ts";
 import { fakeProgram, temporaryFolder } from "../programs.ts";
 import { lostOf, objectsIn, type Rendered } from "./lost.ts";

@@ -2,9 +2,9 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { withFittedEntries } from "../../../engine/new/manifests/cluster-objects.ts";
-import { withCluster } from "../../../engine/new/new-stack.ts";
-import { root } from "../../../machine/paths.ts";
+import { withFittedEntries } from "../../../src/cli/new/manifests/cluster-objects.ts";
+import { withCluster } from "../../../src/cli/new/new-stack.ts";
+import { root } from "../../../src/system/paths.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "new-"));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -2,9 +2,9 @@ import { existsSync, readFileSync, rmSync, statSync, writeFileSync } from "node:
 import { join } from "node:path";
 import { afterEach, expect, it, vi } from "vitest";
 import { parse } from "yaml";
-import { newStack as newFor } from "../../../engine/commands/new.ts";
-import { readImages } from "../../../engine/new/images/read-images.ts";
-import { workspace } from "../../../engine/stack/load-stack.ts";
+import { newStack as newFor } from "../../../src/cli/commands/new.ts";
+import { readImages } from "../../../src/cli/new/images/read-images.ts";
+import { workspace } from "../../../src/engine/stack-file/load-stack.ts";
 import { FakeRegistry } from "../../fake-registry.ts";
 import { failureOf, fakeProgram, temporaryFolder } from "../programs.ts";
 

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { withLikes } from "../../../engine/new/like.ts";
+import { withLikes } from "../../../src/cli/new/like.ts";
 
 const env = { A: "1", B: "2", C: "3", D: "4" };
 const web = { image: "x/shop:1", port: 80, env, secrets: { env: { KEY: { secure: "unset" } } }, calls: ["db"] };

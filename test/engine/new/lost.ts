@@ -1,15 +1,15 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseAllDocuments } from "yaml";
-import { isTypedMap, pairsOf, textsOf, type TypedMap } from "../../../engine/new/compose/compose-file.ts";
-import { envFilesOf } from "../../../engine/new/compose/compose-environment.ts";
-import { isWithin, mountsOf } from "../../../engine/new/compose/mounts.ts";
-import { readEnvFile, withVariables } from "../../../engine/new/compose/variables.ts";
-import type { ProjectFiles } from "../../../engine/new/app.ts";
-import { labelOf } from "../../../engine/new/label-names.ts";
-import { dependenciesOf } from "../../../engine/new/network/detected-calls.ts";
-import { readPorts } from "../../../engine/new/network/ports.ts";
-import { openSource } from "../../../engine/new/sources.ts";
+import { isTypedMap, pairsOf, textsOf, type TypedMap } from "../../../src/cli/new/compose/compose-file.ts";
+import { envFilesOf } from "../../../src/cli/new/compose/compose-environment.ts";
+import { isWithin, mountsOf } from "../../../src/cli/new/compose/mounts.ts";
+import { readEnvFile, withVariables } from "../../../src/cli/new/compose/variables.ts";
+import type { ProjectFiles } from "../../../src/cli/new/app.ts";
+import { labelOf } from "../../../src/cli/new/label-names.ts";
+import { dependenciesOf } from "../../../src/cli/new/network/detected-calls.ts";
+import { readPorts } from "../../../src/cli/new/network/ports.ts";
+import { openSource } from "../../../src/cli/new/sources.ts";
 
 interface Container {
   readonly env?: readonly { readonly name: string }[];

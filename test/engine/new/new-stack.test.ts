@@ -1,10 +1,10 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { withDigests } from "../../../engine/new/digests.ts";
-import { appOf, withCluster } from "../../../engine/new/new-stack.ts";
-import { openSource } from "../../../engine/new/sources.ts";
-import { stackText } from "../../../engine/new/stack-file-text.ts";
+import { withDigests } from "../../../src/cli/new/digests.ts";
+import { appOf, withCluster } from "../../../src/cli/new/new-stack.ts";
+import { openSource } from "../../../src/cli/new/sources.ts";
+import { stackText } from "../../../src/cli/new/stack-file-text.ts";
 import { temporaryFolder } from "../programs.ts";
 
 const digest = `sha256:${"a".repeat(64)}`;

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { plainRequest } from "../../../engine/new/plain-request.ts";
+import { plainRequest } from "../../../src/cli/new/plain-request.ts";
 
 const sh = (script: string) => ["sh", "-c", script];
 

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { fullName, parseImage } from "../../../plan/images/index.ts";
-import type { ImageConfig } from "../../../oci/image-config.ts";
+import { fullName, parseImage } from "../../../src/plan/images/index.ts";
+import type { ImageConfig } from "../../../src/oci/image-config.ts";
 import type { FakeRegistry } from "../../fake-registry.ts";
 
 /** A test image, in OCI format. */

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { imageFacts, userNumber } from "../../../engine/new/images/image-facts.ts";
-import { readImages } from "../../../engine/new/images/read-images.ts";
-import { Repository } from "../../../oci/repository.ts";
+import { imageFacts, userNumber } from "../../../src/cli/new/images/image-facts.ts";
+import { readImages } from "../../../src/cli/new/images/read-images.ts";
+import { Repository } from "../../../src/oci/repository.ts";
 import { FakeRegistry } from "../../fake-registry.ts";
 import { temporaryFolder } from "../programs.ts";
 import { publicImages, putImage } from "./public-images.ts";

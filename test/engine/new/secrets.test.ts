@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { readComposeFile } from "../../../engine/new/compose/compose-file.ts";
-import { translateCompose } from "../../../engine/new/translate.ts";
+import { readComposeFile } from "../../../src/cli/new/compose/compose-file.ts";
+import { translateCompose } from "../../../src/cli/new/translate.ts";
 import { translateText } from "./translate-text.ts";
 
 it("an empty password stays empty, except for a database that does not start without one", () => {

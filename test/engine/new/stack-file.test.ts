@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { parse } from "yaml";
-import { stackText } from "../../../engine/new/stack-file-text.ts";
+import { stackText } from "../../../src/cli/new/stack-file-text.ts";
 
 it("a multi-line string round-trips, by itself and in a list", () => {
   const text = fc.string({ unit: fc.constantFrom("a", " ", "\n", "\t", "#", ":", "-", '"', "|", "$") });

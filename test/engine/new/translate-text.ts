@@ -1,6 +1,6 @@
 import { join } from "node:path/posix";
-import { readComposeFile } from "../../../engine/new/compose/compose-file.ts";
-import { translateCompose } from "../../../engine/new/translate.ts";
+import { readComposeFile } from "../../../src/cli/new/compose/compose-file.ts";
+import { translateCompose } from "../../../src/cli/new/translate.ts";
 
 /**
  * Translates a Compose file whose project has these files. Returns its services and remarks, except the remark that

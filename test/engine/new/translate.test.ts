@@ -2,11 +2,11 @@ import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { parse } from "yaml";
 import { describe, expect, it } from "vitest";
-import { parseConfig } from "../../../config/parse.ts";
-import { readComposeFile } from "../../../engine/new/compose/compose-file.ts";
-import { withCluster } from "../../../engine/new/new-stack.ts";
-import { stackText } from "../../../engine/new/stack-file-text.ts";
-import { type Answers, translateCompose } from "../../../engine/new/translate.ts";
+import { parseConfig } from "../../../src/config/parse.ts";
+import { readComposeFile } from "../../../src/cli/new/compose/compose-file.ts";
+import { withCluster } from "../../../src/cli/new/new-stack.ts";
+import { stackText } from "../../../src/cli/new/stack-file-text.ts";
+import { type Answers, translateCompose } from "../../../src/cli/new/translate.ts";
 import { translateText } from "./translate-text.ts";
 
 const nothing = { text: () => undefined, names: () => undefined };

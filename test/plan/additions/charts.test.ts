@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { planChart } from "../../../plan/objects/chart.ts";
+import { planChart } from "../../../src/plan/objects/chart.ts";
 
 const planOf = (document: object) => planChart("shop", JSON.stringify(document), JSON.stringify(document), "apps");
 

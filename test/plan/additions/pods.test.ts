@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { withLimitsAboveRequests } from "../../../plan/additions/limits.ts";
-import { settledPods } from "../../../plan/additions/addition-pods.ts";
+import { withLimitsAboveRequests } from "../../../src/plan/additions/limits.ts";
+import { settledPods } from "../../../src/plan/additions/addition-pods.ts";
 
 describe("pods of a manifest", () => {
   it("keep all their explicit settings", () => {

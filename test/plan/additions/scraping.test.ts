@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import type { Addition } from "../../../plan/calls/addition.ts";
-import { additionJobs } from "../../../plan/monitoring/scrape/scraping.ts";
-import { planConnections } from "../../../plan/connections/connections.ts";
-import { planNetworkPolicies } from "../../../plan/connections/network-policies.ts";
-import type { ChartObject } from "../../../plan/objects/chart.ts";
+import type { Addition } from "../../../src/plan/calls/addition.ts";
+import { additionJobs } from "../../../src/plan/monitoring/scrape/scraping.ts";
+import { planConnections } from "../../../src/plan/connections/connections.ts";
+import { planNetworkPolicies } from "../../../src/plan/connections/network-policies.ts";
+import type { ChartObject } from "../../../src/plan/objects/chart.ts";
 import { connectionSettings, namespaces } from "../connections/connection-settings.ts";
 import { type Point, passes } from "../connections/policy-evaluator.ts";
 import { noMonitoring } from "../no-monitoring.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import type { Addition } from "../../../plan/calls/addition.ts";
-import { calledServices, entriesOf, servicesOfApiServers } from "../../../plan/additions/addition-services.ts";
-import type { ChartObject } from "../../../plan/objects/chart.ts";
+import type { Addition } from "../../../src/plan/calls/addition.ts";
+import { calledServices, entriesOf, servicesOfApiServers } from "../../../src/plan/additions/addition-services.ts";
+import type { ChartObject } from "../../../src/plan/objects/chart.ts";
 
 const object = (kind: string, name: string, spec: object, namespace = "apps"): ChartObject => ({
   apiVersion: kind === "Service" ? "v1" : "apps/v1",

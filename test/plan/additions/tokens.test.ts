@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { objectsOf, podsOf } from "../../../plan/calls/addition.ts";
-import { readManifests } from "../../../plan/additions/manifests.ts";
-import { withAdmittedTokens } from "../../../plan/additions/tokens.ts";
-import type { Patches } from "../../../plan/objects/patches.ts";
+import { objectsOf, podsOf } from "../../../src/plan/calls/addition.ts";
+import { readManifests } from "../../../src/plan/additions/manifests.ts";
+import { withAdmittedTokens } from "../../../src/plan/additions/tokens.ts";
+import type { Patches } from "../../../src/plan/objects/patches.ts";
 
 /** The pods of `made` in the stack's namespace apps, alongside other objects. */
 function podsBeside(made: object, others: readonly object[] = [], patches: Patches = {}) {

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import type { Container } from "../../../plan/calls/addition.ts";
-import { readManifests } from "../../../plan/additions/manifests.ts";
-import { settled } from "../../../plan/additions/settle.ts";
-import type { Patches } from "../../../plan/objects/patches.ts";
-import { knownImages } from "../../../config/read-known-images.ts";
+import type { Container } from "../../../src/plan/calls/addition.ts";
+import { readManifests } from "../../../src/plan/additions/manifests.ts";
+import { settled } from "../../../src/plan/additions/settle.ts";
+import type { Patches } from "../../../src/plan/objects/patches.ts";
+import { knownImages } from "../../../src/config/read-known-images.ts";
 
 interface Pod {
   readonly securityContext: Readonly<Record<string, unknown>>;

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { parseConfig } from "../../../config/parse.ts";
-import { planConnections } from "../../../plan/connections/index.ts";
+import { parseConfig } from "../../../src/config/parse.ts";
+import { planConnections } from "../../../src/plan/connections/index.ts";
 
 const planned = (expose: object) => {
   const config = parseConfig({

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { planConnections } from "../../../plan/connections/connections.ts";
-import { planNetworkPolicies } from "../../../plan/connections/network-policies.ts";
+import { planConnections } from "../../../src/plan/connections/connections.ts";
+import { planNetworkPolicies } from "../../../src/plan/connections/network-policies.ts";
 import {
   aJob,
   anySettings,

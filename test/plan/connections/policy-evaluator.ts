@@ -1,4 +1,4 @@
-import type { PolicySpec } from "../../../plan/connections/network-policies.ts";
+import type { PolicySpec } from "../../../src/plan/connections/network-policies.ts";
 
 /** A NetworkPolicy as the API server stores it. */
 export interface Policy {

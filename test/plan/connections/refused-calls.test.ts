@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { planConnections } from "../../../plan/connections/connections.ts";
-import { callsElsewhere, type IngressPolicy, refusalOf } from "../../../plan/connections/refused-calls.ts";
+import { planConnections } from "../../../src/plan/connections/connections.ts";
+import { callsElsewhere, type IngressPolicy, refusalOf } from "../../../src/plan/connections/refused-calls.ts";
 import { aService, connectionSettings } from "./connection-settings.ts";
 
 const settings = connectionSettings({ services: { shop: aService({ calls: ["redis.data:6379"] }) } });

@@ -12,19 +12,19 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { haproxyConfigHash } from "../../../plan/control-plane/balancer/balancer-files.ts";
+import { haproxyConfigHash } from "../../../src/plan/control-plane/balancer/balancer-files.ts";
 import {
   balancerRestartLines,
   balancerJoinLines,
   balancerScript,
   noBalancerLines,
-} from "../../../plan/control-plane/balancer/balancer-step.ts";
-import type { BalancerSettings } from "../../../plan/control-plane/layout/balancer-settings.ts";
-import { planControlPlane } from "../../../plan/control-plane/control-plane.ts";
-import type { StepContext } from "../../../plan/control-plane/layout/planned.ts";
-import { renewOperation } from "../../../plan/control-plane/operations/renew.ts";
-import { upgradeOperation } from "../../../plan/control-plane/operations/upgrade.ts";
-import { lines, prelude } from "../../../plan/texts/shell.ts";
+} from "../../../src/plan/control-plane/balancer/balancer-step.ts";
+import type { BalancerSettings } from "../../../src/plan/control-plane/layout/balancer-settings.ts";
+import { planControlPlane } from "../../../src/plan/control-plane/control-plane.ts";
+import type { StepContext } from "../../../src/plan/control-plane/layout/planned.ts";
+import { renewOperation } from "../../../src/plan/control-plane/operations/renew.ts";
+import { upgradeOperation } from "../../../src/plan/control-plane/operations/upgrade.ts";
+import { lines, prelude } from "../../../src/plan/texts/shell.ts";
 import { members } from "./settings.ts";
 
 const haproxy: BalancerSettings = { kind: "haproxy", address: "192.0.2.200", port: 8443 };

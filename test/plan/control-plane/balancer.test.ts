@@ -12,30 +12,30 @@ import {
   balancerImages,
   balancerProblems,
   balancerReferences,
-} from "../../../plan/control-plane/balancer/balancer.ts";
-import type { BalancerPlan, BalancerSettings } from "../../../plan/control-plane/layout/balancer-settings.ts";
+} from "../../../src/plan/control-plane/balancer/balancer.ts";
+import type { BalancerPlan, BalancerSettings } from "../../../src/plan/control-plane/layout/balancer-settings.ts";
 import {
   checkScript,
   haproxyConfig,
   haproxyConfigHash,
   keepalivedConfig,
-} from "../../../plan/control-plane/balancer/balancer-files.ts";
+} from "../../../src/plan/control-plane/balancer/balancer-files.ts";
 import {
   haproxyManifest,
   keepalivedManifest,
   kubeVipManifest,
-} from "../../../plan/control-plane/balancer/balancer-pods.ts";
-import { planControlPlane } from "../../../plan/control-plane/control-plane.ts";
-import { formatPlan } from "../../../plan/control-plane/format-plan.ts";
-import type { KubeadmSettings } from "../../../plan/control-plane/layout/host-settings.ts";
-import { initDocuments } from "../../../plan/control-plane/hardening/kubeadm-config.ts";
-import { effectOf } from "../../../plan/control-plane/layout/failure-impact.ts";
-import { openPorts } from "../../../plan/control-plane/site.ts";
-import { controlPlaneLayout } from "../../../plan/control-plane/balancer/balancer-jobs.ts";
-import { imageCatalog } from "../../../config/parse.ts";
-import { ensureCheckers, findProgram } from "../../../local/packages.ts";
+} from "../../../src/plan/control-plane/balancer/balancer-pods.ts";
+import { planControlPlane } from "../../../src/plan/control-plane/control-plane.ts";
+import { formatPlan } from "../../../src/plan/control-plane/format-plan.ts";
+import type { KubeadmSettings } from "../../../src/plan/control-plane/layout/host-settings.ts";
+import { initDocuments } from "../../../src/plan/control-plane/hardening/kubeadm-config.ts";
+import { effectOf } from "../../../src/plan/control-plane/layout/failure-impact.ts";
+import { openPorts } from "../../../src/plan/control-plane/site.ts";
+import { controlPlaneLayout } from "../../../src/plan/control-plane/balancer/balancer-jobs.ts";
+import { imageCatalog } from "../../../src/config/parse.ts";
+import { ensureCheckers, findProgram } from "../../../src/local/packages.ts";
 import { members, settings } from "./settings.ts";
-import { placeComponents } from "../../../plan/control-plane/layout/topology.ts";
+import { placeComponents } from "../../../src/plan/control-plane/layout/topology.ts";
 
 const haproxy: BalancerSettings = { kind: "haproxy", address: "192.0.2.200", port: 8443 };
 const kubeVip: BalancerSettings = { kind: "kube-vip", address: "192.0.2.200" };

@@ -12,13 +12,13 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { type BundleFile, bundleFiles } from "../../../plan/control-plane/steps/bundle.ts";
-import { runnerScript } from "../../../plan/control-plane/steps/bundle-runner.ts";
-import { planControlPlane } from "../../../plan/control-plane/control-plane.ts";
-import { hostScripts } from "../../../plan/control-plane/steps/host-scripts.ts";
-import type { KubeadmSettings } from "../../../plan/control-plane/layout/host-settings.ts";
-import { initDocuments, toYaml } from "../../../plan/control-plane/hardening/kubeadm-config.ts";
-import { writeBundle } from "../../../engine/hosts/plan-bundle.ts";
+import { type BundleFile, bundleFiles } from "../../../src/plan/control-plane/steps/bundle.ts";
+import { runnerScript } from "../../../src/plan/control-plane/steps/bundle-runner.ts";
+import { planControlPlane } from "../../../src/plan/control-plane/control-plane.ts";
+import { hostScripts } from "../../../src/plan/control-plane/steps/host-scripts.ts";
+import type { KubeadmSettings } from "../../../src/plan/control-plane/layout/host-settings.ts";
+import { initDocuments, toYaml } from "../../../src/plan/control-plane/hardening/kubeadm-config.ts";
+import { writeBundle } from "../../../src/cli/control-plane/plan-bundle.ts";
 import { members, settings } from "./settings.ts";
 
 const contextOf = (input: KubeadmSettings) => ({ settings: input, plan: planControlPlane(input) });

@@ -12,9 +12,9 @@ import {
   type EtcdBackupSettings,
   storePort,
   withoutCare,
-} from "../../../plan/control-plane/care/care.ts";
-import { careProblems } from "../../../plan/control-plane/care/care-checks.ts";
-import type { KubeadmSettings } from "../../../plan/control-plane/layout/host-settings.ts";
+} from "../../../src/plan/control-plane/care/care.ts";
+import { careProblems } from "../../../src/plan/control-plane/care/care-checks.ts";
+import type { KubeadmSettings } from "../../../src/plan/control-plane/layout/host-settings.ts";
 import { members, settings } from "./settings.ts";
 
 const { recipient, identity } = makeIdentity();

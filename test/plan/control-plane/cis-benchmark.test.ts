@@ -6,8 +6,8 @@ import {
   etcdFlags,
   type Flag,
   schedulerFlags,
-} from "../../../plan/control-plane/hardening/hardening.ts";
-import { kubeletDocument } from "../../../plan/control-plane/hardening/kubelet-config.ts";
+} from "../../../src/plan/control-plane/hardening/hardening.ts";
+import { kubeletDocument } from "../../../src/plan/control-plane/hardening/kubelet-config.ts";
 import { cisRows, flagFault, kubeletFault } from "./cis-table.ts";
 import { settings } from "./settings.ts";
 

@@ -1,11 +1,11 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { compareCluster } from "../../../plan/control-plane/cluster-differences.ts";
-import { clusterLines, clusterNews, planBeside, reportCluster } from "../../../plan/control-plane/cluster-report.ts";
-import type { ClusterState } from "../../../plan/control-plane/operations/cluster-state.ts";
-import { planControlPlane } from "../../../plan/control-plane/control-plane.ts";
-import type { KubeadmSettings } from "../../../plan/control-plane/layout/host-settings.ts";
-import { asFound } from "../../../plan/control-plane/plan-change.ts";
+import { compareCluster } from "../../../src/plan/control-plane/cluster-differences.ts";
+import { clusterLines, clusterNews, planBeside, reportCluster } from "../../../src/plan/control-plane/cluster-report.ts";
+import type { ClusterState } from "../../../src/plan/control-plane/operations/cluster-state.ts";
+import { planControlPlane } from "../../../src/plan/control-plane/control-plane.ts";
+import type { KubeadmSettings } from "../../../src/plan/control-plane/layout/host-settings.ts";
+import { asFound } from "../../../src/plan/control-plane/plan-change.ts";
 import { etcd, haproxy, layout, ownEvents, redundant } from "./layouts.ts";
 
 const worker = { role: "worker" as const };

@@ -1,15 +1,15 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { planControlPlane } from "../../../plan/control-plane/control-plane.ts";
-import { controlPlaneProblems } from "../../../plan/control-plane/control-plane-checks.ts";
+import { planControlPlane } from "../../../src/plan/control-plane/control-plane.ts";
+import { controlPlaneProblems } from "../../../src/plan/control-plane/control-plane-checks.ts";
 import {
   type HostSettings,
   type KubeadmSettings,
   quorumOf,
   toleranceOf,
-} from "../../../plan/control-plane/layout/host-settings.ts";
-import { formatProblem } from "../../../plan/texts/problems.ts";
-import { contains, overlap, parseSubnet } from "../../../plan/texts/subnet.ts";
+} from "../../../src/plan/control-plane/layout/host-settings.ts";
+import { formatProblem } from "../../../src/plan/texts/problems.ts";
+import { contains, overlap, parseSubnet } from "../../../src/plan/texts/subnet.ts";
 import { members, settings } from "./settings.ts";
 
 const problemsOf = (input: KubeadmSettings) => controlPlaneProblems(input).map(formatProblem);

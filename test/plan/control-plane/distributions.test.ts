@@ -1,7 +1,7 @@
 import { rmSync } from "node:fs";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { planControlPlane } from "../../../plan/control-plane/control-plane.ts";
-import { prepareScript } from "../../../plan/control-plane/steps/host-steps.ts";
+import { planControlPlane } from "../../../src/plan/control-plane/control-plane.ts";
+import { prepareScript } from "../../../src/plan/control-plane/steps/host-steps.ts";
 import { FakeHost } from "./fake-host.ts";
 import { settings } from "./settings.ts";
 

@@ -2,17 +2,17 @@ import { createHash } from "node:crypto";
 import { rmSync } from "node:fs";
 import { expect } from "vitest";
 import { parse } from "yaml";
-import { planControlPlane } from "../../../plan/control-plane/control-plane.ts";
+import { planControlPlane } from "../../../src/plan/control-plane/control-plane.ts";
 import {
   beginEncryption,
   firstReads,
   memberReads,
   sealEncryption,
-} from "../../../plan/control-plane/hardening/encryption.ts";
-import type { EncryptionSettings } from "../../../plan/control-plane/layout/hardening-settings.ts";
-import { hostScripts } from "../../../plan/control-plane/steps/host-scripts.ts";
-import type { StepContext } from "../../../plan/control-plane/layout/planned.ts";
-import { lines, prelude } from "../../../plan/texts/shell.ts";
+} from "../../../src/plan/control-plane/hardening/encryption.ts";
+import type { EncryptionSettings } from "../../../src/plan/control-plane/layout/hardening-settings.ts";
+import { hostScripts } from "../../../src/plan/control-plane/steps/host-scripts.ts";
+import type { StepContext } from "../../../src/plan/control-plane/layout/planned.ts";
+import { lines, prelude } from "../../../src/plan/texts/shell.ts";
 import { FakeHost } from "./fake-host.ts";
 import { members } from "./settings.ts";
 

@@ -1,10 +1,10 @@
 import { rmSync } from "node:fs";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { planControlPlane } from "../../../plan/control-plane/control-plane.ts";
-import { endpointProblems } from "../../../plan/control-plane/endpoint-problems.ts";
-import type { KubeadmSettings } from "../../../plan/control-plane/layout/host-settings.ts";
-import { endpointOperation, previousEndpoint } from "../../../plan/control-plane/operations/endpoint.ts";
-import { asFound } from "../../../plan/control-plane/plan-change.ts";
+import { planControlPlane } from "../../../src/plan/control-plane/control-plane.ts";
+import { endpointProblems } from "../../../src/plan/control-plane/endpoint-problems.ts";
+import type { KubeadmSettings } from "../../../src/plan/control-plane/layout/host-settings.ts";
+import { endpointOperation, previousEndpoint } from "../../../src/plan/control-plane/operations/endpoint.ts";
+import { asFound } from "../../../src/plan/control-plane/plan-change.ts";
 import { FakeHost } from "./fake-host.ts";
 import { haproxy, layout } from "./layouts.ts";
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { type ExistingCluster, existingReport } from "../../../plan/control-plane/existing-cluster.ts";
+import { type ExistingCluster, existingReport } from "../../../src/plan/control-plane/existing-cluster.ts";
 
 const now = new Date("2026-11-23T12:00:00Z");
 const inDays = (days: number) => new Date(now.getTime() + days * 86_400_000 + 1000);

@@ -12,7 +12,7 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { kernelSettings } from "../../../plan/control-plane/hardening/kubelet-config.ts";
+import { kernelSettings } from "../../../src/plan/control-plane/hardening/kubelet-config.ts";
 
 /**
  * A host simulated by a directory: a script's absolute paths are redirected into it, and every program that would

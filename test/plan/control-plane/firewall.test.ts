@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { parseConfig } from "../../../config/parse.ts";
-import { planConnections } from "../../../plan/connections/connections.ts";
-import { planControlPlane } from "../../../plan/control-plane/control-plane.ts";
-import { openPorts } from "../../../plan/control-plane/firewall.ts";
-import { withLayout } from "../../../plan/control-plane/balancer/balancer-jobs.ts";
+import { parseConfig } from "../../../src/config/parse.ts";
+import { planConnections } from "../../../src/plan/connections/connections.ts";
+import { planControlPlane } from "../../../src/plan/control-plane/control-plane.ts";
+import { openPorts } from "../../../src/plan/control-plane/firewall.ts";
+import { withLayout } from "../../../src/plan/control-plane/balancer/balancer-jobs.ts";
 import { members } from "./settings.ts";
 
 const kubeadm = {

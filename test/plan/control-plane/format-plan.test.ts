@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { planControlPlane } from "../../../plan/control-plane/control-plane.ts";
-import { formatPlan } from "../../../plan/control-plane/format-plan.ts";
+import { planControlPlane } from "../../../src/plan/control-plane/control-plane.ts";
+import { formatPlan } from "../../../src/plan/control-plane/format-plan.ts";
 import { members, settings } from "./settings.ts";
 
 describe("the human-readable plan", () => {

@@ -5,19 +5,19 @@ import {
   apiServerVolumes,
   auditPolicyFile,
   authenticationFile,
-} from "../../../plan/control-plane/hardening/api-server-files.ts";
-import { auditPolicy } from "../../../plan/control-plane/hardening/audit.ts";
-import { authenticationDocument } from "../../../plan/control-plane/hardening/authentication.ts";
-import { planControlPlane } from "../../../plan/control-plane/control-plane.ts";
-import { hardeningProblems } from "../../../plan/control-plane/hardening/hardening-checks.ts";
-import { apiServerFlags, etcdFlags } from "../../../plan/control-plane/hardening/hardening.ts";
-import type { IssuerSettings } from "../../../plan/control-plane/layout/hardening-settings.ts";
-import type { HostSettings, KubeadmSettings } from "../../../plan/control-plane/layout/host-settings.ts";
-import { joinDocument } from "../../../plan/control-plane/hardening/kubeadm-config.ts";
-import { kubeletDocument, reservedLines, reservedText } from "../../../plan/control-plane/hardening/kubelet-config.ts";
-import { evictionOf, reservedOf } from "../../../plan/control-plane/layout/requirements.ts";
-import { formatProblem } from "../../../plan/texts/problems.ts";
-import { prelude } from "../../../plan/texts/shell.ts";
+} from "../../../src/plan/control-plane/hardening/api-server-files.ts";
+import { auditPolicy } from "../../../src/plan/control-plane/hardening/audit.ts";
+import { authenticationDocument } from "../../../src/plan/control-plane/hardening/authentication.ts";
+import { planControlPlane } from "../../../src/plan/control-plane/control-plane.ts";
+import { hardeningProblems } from "../../../src/plan/control-plane/hardening/hardening-checks.ts";
+import { apiServerFlags, etcdFlags } from "../../../src/plan/control-plane/hardening/hardening.ts";
+import type { IssuerSettings } from "../../../src/plan/control-plane/layout/hardening-settings.ts";
+import type { HostSettings, KubeadmSettings } from "../../../src/plan/control-plane/layout/host-settings.ts";
+import { joinDocument } from "../../../src/plan/control-plane/hardening/kubeadm-config.ts";
+import { kubeletDocument, reservedLines, reservedText } from "../../../src/plan/control-plane/hardening/kubelet-config.ts";
+import { evictionOf, reservedOf } from "../../../src/plan/control-plane/layout/requirements.ts";
+import { formatProblem } from "../../../src/plan/texts/problems.ts";
+import { prelude } from "../../../src/plan/texts/shell.ts";
 import { FakeHost } from "./fake-host.ts";
 import { members, settings } from "./settings.ts";
 

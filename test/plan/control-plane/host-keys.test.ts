@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { type HostKeySettings, hostKeyWarnings } from "../../../plan/control-plane/layout/host-keys.ts";
+import { type HostKeySettings, hostKeyWarnings } from "../../../src/plan/control-plane/layout/host-keys.ts";
 
 const hostKey = "ssh-ed25519 AAAA";
 const ssh = { user: "root", port: 22 };

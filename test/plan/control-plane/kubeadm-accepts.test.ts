@@ -1,15 +1,15 @@
-import { discoveryFile } from "../../../plan/control-plane/layout/host-paths.ts";
+import { discoveryFile } from "../../../src/plan/control-plane/layout/host-paths.ts";
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { controlPlaneProblems } from "../../../plan/control-plane/control-plane-checks.ts";
-import { planControlPlane } from "../../../plan/control-plane/control-plane.ts";
-import type { HostSettings, KubeadmSettings } from "../../../plan/control-plane/layout/host-settings.ts";
-import { initDocuments, joinDocument, toYaml } from "../../../plan/control-plane/hardening/kubeadm-config.ts";
-import { binaryPath } from "../../../local/toolchain/programs.ts";
+import { controlPlaneProblems } from "../../../src/plan/control-plane/control-plane-checks.ts";
+import { planControlPlane } from "../../../src/plan/control-plane/control-plane.ts";
+import type { HostSettings, KubeadmSettings } from "../../../src/plan/control-plane/layout/host-settings.ts";
+import { initDocuments, joinDocument, toYaml } from "../../../src/plan/control-plane/hardening/kubeadm-config.ts";
+import { binaryPath } from "../../../src/local/toolchain/programs.ts";
 import { settings } from "./settings.ts";
 
 // Skipped until the local run has built kubeadm: building it takes minutes, and unit tests take seconds.

@@ -1,22 +1,22 @@
-import { discoveryFile } from "../../../plan/control-plane/layout/host-paths.ts";
+import { discoveryFile } from "../../../src/plan/control-plane/layout/host-paths.ts";
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { parseAllDocuments } from "yaml";
-import { planControlPlane } from "../../../plan/control-plane/control-plane.ts";
-import { apiServerVolumes } from "../../../plan/control-plane/hardening/api-server-files.ts";
+import { planControlPlane } from "../../../src/plan/control-plane/control-plane.ts";
+import { apiServerVolumes } from "../../../src/plan/control-plane/hardening/api-server-files.ts";
 import {
   apiServerFlags,
   controllerManagerFlags,
   etcdFlags,
   schedulerFlags,
-} from "../../../plan/control-plane/hardening/hardening.ts";
-import type { KubeadmSettings } from "../../../plan/control-plane/layout/host-settings.ts";
-import { initDocuments, joinDocument, toYaml } from "../../../plan/control-plane/hardening/kubeadm-config.ts";
-import { kubeletDocument } from "../../../plan/control-plane/hardening/kubelet-config.ts";
-import { binaryPath } from "../../../local/toolchain/programs.ts";
+} from "../../../src/plan/control-plane/hardening/hardening.ts";
+import type { KubeadmSettings } from "../../../src/plan/control-plane/layout/host-settings.ts";
+import { initDocuments, joinDocument, toYaml } from "../../../src/plan/control-plane/hardening/kubeadm-config.ts";
+import { kubeletDocument } from "../../../src/plan/control-plane/hardening/kubelet-config.ts";
+import { binaryPath } from "../../../src/local/toolchain/programs.ts";
 import { members, settings } from "./settings.ts";
 
 const documentsOf = (input: KubeadmSettings, mirror?: string) => initDocuments(input, planControlPlane(input), mirror);

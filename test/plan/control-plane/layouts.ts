@@ -1,4 +1,4 @@
-import type { HostSettings, KubeadmSettings } from "../../../plan/control-plane/layout/host-settings.ts";
+import type { HostSettings, KubeadmSettings } from "../../../src/plan/control-plane/layout/host-settings.ts";
 import { settings } from "./settings.ts";
 
 type Hosts = Record<string, Partial<HostSettings>>;

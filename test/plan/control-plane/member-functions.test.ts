@@ -12,11 +12,11 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { planControlPlane } from "../../../plan/control-plane/control-plane.ts";
-import { etcdManifest } from "../../../plan/control-plane/members/etcd-manifest.ts";
-import { etcdStepLines } from "../../../plan/control-plane/members/external-etcd.ts";
-import { memberFunctions } from "../../../plan/control-plane/members/member-functions.ts";
-import { lines, prelude } from "../../../plan/texts/shell.ts";
+import { planControlPlane } from "../../../src/plan/control-plane/control-plane.ts";
+import { etcdManifest } from "../../../src/plan/control-plane/members/etcd-manifest.ts";
+import { etcdStepLines } from "../../../src/plan/control-plane/members/external-etcd.ts";
+import { memberFunctions } from "../../../src/plan/control-plane/members/member-functions.ts";
+import { lines, prelude } from "../../../src/plan/texts/shell.ts";
 import { settings } from "./settings.ts";
 
 const input = settings({ goal: "control-plane-redundancy", endpoint: "k8s.example.com:8443" });

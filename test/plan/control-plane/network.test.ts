@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { planControlPlane } from "../../../plan/control-plane/control-plane.ts";
-import { networkFile } from "../../../plan/control-plane/layout/pod-network.ts";
+import { planControlPlane } from "../../../src/plan/control-plane/control-plane.ts";
+import { networkFile } from "../../../src/plan/control-plane/layout/pod-network.ts";
 import { hasNamespaces, isolated } from "../../local/namespaces.ts";
 import { members } from "./settings.ts";
 

@@ -1,10 +1,10 @@
 import { mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { planControlPlane } from "../../../plan/control-plane/control-plane.ts";
-import { prepareScript } from "../../../plan/control-plane/steps/host-steps.ts";
-import type { KubeadmSettings } from "../../../plan/control-plane/layout/host-settings.ts";
-import { initScript } from "../../../plan/control-plane/steps/init-step.ts";
+import { planControlPlane } from "../../../src/plan/control-plane/control-plane.ts";
+import { prepareScript } from "../../../src/plan/control-plane/steps/host-steps.ts";
+import type { KubeadmSettings } from "../../../src/plan/control-plane/layout/host-settings.ts";
+import { initScript } from "../../../src/plan/control-plane/steps/init-step.ts";
 import { FakeHost } from "./fake-host.ts";
 import { settings } from "./settings.ts";
 

@@ -1,28 +1,28 @@
 import { execFileSync } from "node:child_process";
 import { rmSync } from "node:fs";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { planControlPlane } from "../../../plan/control-plane/control-plane.ts";
-import { formatOperation } from "../../../plan/control-plane/operations/format-operation.ts";
+import { planControlPlane } from "../../../src/plan/control-plane/control-plane.ts";
+import { formatOperation } from "../../../src/plan/control-plane/operations/format-operation.ts";
 import {
   findingsScript,
   type HostFindings,
   parseFindings,
   unreachableHost,
   wrongClocks,
-} from "../../../plan/control-plane/members/host-findings.ts";
-import type { KubeadmSettings } from "../../../plan/control-plane/layout/host-settings.ts";
-import { mendOperation, mendProblems } from "../../../plan/control-plane/operations/mend-member.ts";
-import { joinedOperation, recoverOperation } from "../../../plan/control-plane/operations/recover.ts";
-import { recoverProblems, sourceProblems } from "../../../plan/control-plane/operations/recover-problems.ts";
+} from "../../../src/plan/control-plane/members/host-findings.ts";
+import type { KubeadmSettings } from "../../../src/plan/control-plane/layout/host-settings.ts";
+import { mendOperation, mendProblems } from "../../../src/plan/control-plane/operations/mend-member.ts";
+import { joinedOperation, recoverOperation } from "../../../src/plan/control-plane/operations/recover.ts";
+import { recoverProblems, sourceProblems } from "../../../src/plan/control-plane/operations/recover-problems.ts";
 import {
   copyOf,
   type Recovery,
   type RecoverySource,
   survivorOf,
-} from "../../../plan/control-plane/operations/recovery.ts";
-import { machinesOf } from "../../../plan/control-plane/operations/replace.ts";
-import { restoreScript } from "../../../plan/control-plane/operations/restore-script.ts";
-import { formatProblem } from "../../../plan/texts/problems.ts";
+} from "../../../src/plan/control-plane/operations/recovery.ts";
+import { machinesOf } from "../../../src/plan/control-plane/operations/replace.ts";
+import { restoreScript } from "../../../src/plan/control-plane/operations/restore-script.ts";
+import { formatProblem } from "../../../src/plan/texts/problems.ts";
 import { BareHost } from "./bare-host.ts";
 import { FakeHost } from "./fake-host.ts";
 import { etcd, layout, layouts, ownEvents } from "./layouts.ts";

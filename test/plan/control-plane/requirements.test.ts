@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { requirementsOf, reservedOf } from "../../../plan/control-plane/layout/requirements.ts";
-import { placeComponents } from "../../../plan/control-plane/layout/topology.ts";
+import { requirementsOf, reservedOf } from "../../../src/plan/control-plane/layout/requirements.ts";
+import { placeComponents } from "../../../src/plan/control-plane/layout/topology.ts";
 import { settings } from "./settings.ts";
 
 describe("the resources that are reserved on a machine", () => {

@@ -1,17 +1,17 @@
 import { rmSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { planControlPlane } from "../../../plan/control-plane/control-plane.ts";
-import type { KubeadmSettings } from "../../../plan/control-plane/layout/host-settings.ts";
-import type { ClusterState } from "../../../plan/control-plane/operations/cluster-state.ts";
+import { planControlPlane } from "../../../src/plan/control-plane/control-plane.ts";
+import type { KubeadmSettings } from "../../../src/plan/control-plane/layout/host-settings.ts";
+import type { ClusterState } from "../../../src/plan/control-plane/operations/cluster-state.ts";
 import {
   afterUp,
   joiningHosts,
   resizeAfter,
   resizeBefore,
   upOutline,
-} from "../../../plan/control-plane/operations/resize.ts";
-import { asFound } from "../../../plan/control-plane/plan-change.ts";
-import { resizeProblems } from "../../../plan/control-plane/resize-problems.ts";
+} from "../../../src/plan/control-plane/operations/resize.ts";
+import { asFound } from "../../../src/plan/control-plane/plan-change.ts";
+import { resizeProblems } from "../../../src/plan/control-plane/resize-problems.ts";
 import { FakeHost } from "./fake-host.ts";
 import { etcd, haproxy, layout, ownEvents, redundant } from "./layouts.ts";
 

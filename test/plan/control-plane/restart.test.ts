@@ -1,15 +1,15 @@
 import { rmSync } from "node:fs";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { planControlPlane } from "../../../plan/control-plane/control-plane.ts";
-import type { KubeadmSettings } from "../../../plan/control-plane/layout/host-settings.ts";
-import type { ClusterState } from "../../../plan/control-plane/operations/cluster-state.ts";
+import { planControlPlane } from "../../../src/plan/control-plane/control-plane.ts";
+import type { KubeadmSettings } from "../../../src/plan/control-plane/layout/host-settings.ts";
+import type { ClusterState } from "../../../src/plan/control-plane/operations/cluster-state.ts";
 import {
   hasRestarted,
   needsRestartScript,
   restartOperation,
   restartProblems,
-} from "../../../plan/control-plane/operations/restart.ts";
-import { asFound } from "../../../plan/control-plane/plan-change.ts";
+} from "../../../src/plan/control-plane/operations/restart.ts";
+import { asFound } from "../../../src/plan/control-plane/plan-change.ts";
 import { FakeHost } from "./fake-host.ts";
 import { layout } from "./layouts.ts";
 

@@ -1,4 +1,4 @@
-import type { HostSettings, KubeadmSettings } from "../../../plan/control-plane/layout/host-settings.ts";
+import type { HostSettings, KubeadmSettings } from "../../../src/plan/control-plane/layout/host-settings.ts";
 
 /** One control-plane host, plus a test's own settings. */
 export function settings(more: Partial<KubeadmSettings> = {}): KubeadmSettings {

@@ -1,11 +1,11 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { planControlPlane } from "../../../plan/control-plane/control-plane.ts";
-import { controlPlaneProblems } from "../../../plan/control-plane/control-plane-checks.ts";
-import type { HostSettings, KubeadmSettings } from "../../../plan/control-plane/layout/host-settings.ts";
-import { effectOf } from "../../../plan/control-plane/layout/failure-impact.ts";
-import { formatProblem } from "../../../plan/texts/problems.ts";
-import { beyondKubeadm, countParts, placeComponents } from "../../../plan/control-plane/layout/topology.ts";
+import { planControlPlane } from "../../../src/plan/control-plane/control-plane.ts";
+import { controlPlaneProblems } from "../../../src/plan/control-plane/control-plane-checks.ts";
+import type { HostSettings, KubeadmSettings } from "../../../src/plan/control-plane/layout/host-settings.ts";
+import { effectOf } from "../../../src/plan/control-plane/layout/failure-impact.ts";
+import { formatProblem } from "../../../src/plan/texts/problems.ts";
+import { beyondKubeadm, countParts, placeComponents } from "../../../src/plan/control-plane/layout/topology.ts";
 import { settings } from "./settings.ts";
 
 type Hosts = Record<string, Partial<HostSettings>>;

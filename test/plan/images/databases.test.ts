@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { databaseOf } from "../../../plan/images/index.ts";
+import { databaseOf } from "../../../src/plan/images/index.ts";
 
 const digest = `@sha256:${"a".repeat(64)}`;
 

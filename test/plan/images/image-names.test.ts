@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { imageNameProblem, type ImageSources, thirdPartyImage } from "../../../plan/images/image-names.ts";
+import { imageNameProblem, type ImageSources, thirdPartyImage } from "../../../src/plan/images/image-names.ts";
 
 const digest = `@sha256:${"a".repeat(64)}`;
 const sources: ImageSources = {

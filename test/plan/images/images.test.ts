@@ -1,8 +1,8 @@
-import { appImages, requiredImages } from "../../../plan/features/required-images.ts";
+import { appImages, requiredImages } from "../../../src/plan/features/required-images.ts";
 import { describe, expect, it } from "vitest";
-import { parseConfig, imageCatalog } from "../../../config/parse.ts";
-import { controlPlaneImages, digestOf, imageReference, mirrorRepository } from "../../../plan/images/images.ts";
-import { recipes } from "../../../local/image-recipes.ts";
+import { parseConfig, imageCatalog } from "../../../src/config/parse.ts";
+import { controlPlaneImages, digestOf, imageReference, mirrorRepository } from "../../../src/plan/images/images.ts";
+import { recipes } from "../../../src/local/image-recipes.ts";
 import { stackSections } from "../../stacks.ts";
 
 const catalog = imageCatalog();

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { knownImage } from "../../../plan/images/known-images.ts";
-import { knownImages } from "../../../config/read-known-images.ts";
+import { knownImage } from "../../../src/plan/images/known-images.ts";
+import { knownImages } from "../../../src/config/read-known-images.ts";
 
 it.each([
   ["postgres:18", 5432, "999:999"],

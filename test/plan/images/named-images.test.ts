@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { parseConfig } from "../../../config/parse.ts";
-import { namedImages } from "../../../plan/features/named-images.ts";
-import { isTrusted } from "../../../plan/images/trusted-images.ts";
+import { parseConfig } from "../../../src/config/parse.ts";
+import { namedImages } from "../../../src/plan/features/named-images.ts";
+import { isTrusted } from "../../../src/plan/images/trusted-images.ts";
 
 const places = { builds: ["app"], catalog: { perl: { image: "docker.io/library/perl", tag: "5" } }, registry: "r.io" };
 

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { fullName, parseImage } from "../../../plan/images/parse-image.ts";
+import { fullName, parseImage } from "../../../src/plan/images/parse-image.ts";
 
 const digest = `sha256:${"a".repeat(64)}`;
 

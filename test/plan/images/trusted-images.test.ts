@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { beginsWithHost, hasDigest, isTrusted, repositoryOf } from "../../../plan/images/trusted-images.ts";
+import { beginsWithHost, hasDigest, isTrusted, repositoryOf } from "../../../src/plan/images/trusted-images.ts";
 
 const digest = `sha256:${"a".repeat(64)}`;
 

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { jobProblems, longestCallSeconds } from "../../../plan/jobs/job-checks.ts";
-import { formatProblem } from "../../../plan/texts/problems.ts";
-import { parseConfig } from "../../../config/parse.ts";
-import { completeJob } from "../../../config/complete.ts";
-import { jobSchema } from "../../../config/schema/jobs.ts";
+import { jobProblems, longestCallSeconds } from "../../../src/plan/jobs/job-checks.ts";
+import { formatProblem } from "../../../src/plan/texts/problems.ts";
+import { parseConfig } from "../../../src/config/parse.ts";
+import { completeJob } from "../../../src/config/complete.ts";
+import { jobSchema } from "../../../src/config/schema/jobs.ts";
 import { stackSections } from "../../stacks.ts";
 
 const sources = {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { callEnvironment, callUrl, oneOffJobName } from "../../../plan/jobs/jobs.ts";
+import { callEnvironment, callUrl, oneOffJobName } from "../../../src/plan/jobs/jobs.ts";
 
 describe("a call's URL", () => {
   it.each([

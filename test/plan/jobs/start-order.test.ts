@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { jobsBefore, startOrder } from "../../../plan/jobs/start-order.ts";
+import { jobsBefore, startOrder } from "../../../src/plan/jobs/start-order.ts";
 
 describe("the order in which services start", () => {
   const jobs = { migrate: { before: ["api"], calls: ["db"] }, nightly: { calls: ["api"] } };

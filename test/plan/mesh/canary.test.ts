@@ -9,11 +9,11 @@ import {
   livePercent,
   needsJudging,
   numberOf,
-} from "../../../plan/mesh/routes/canary.ts";
-import { gatewayRoute } from "../../../plan/mesh/routes/gateway-routes.ts";
-import { istioRoutes } from "../../../plan/mesh/routes/istio-routes.ts";
-import { planRoutes } from "../../../plan/mesh/routes/routes.ts";
-import type { TrafficService } from "../../../plan/mesh/routes/traffic-settings.ts";
+} from "../../../src/plan/mesh/routes/canary.ts";
+import { gatewayRoute } from "../../../src/plan/mesh/routes/gateway-routes.ts";
+import { istioRoutes } from "../../../src/plan/mesh/routes/istio-routes.ts";
+import { planRoutes } from "../../../src/plan/mesh/routes/routes.ts";
+import type { TrafficService } from "../../../src/plan/mesh/routes/traffic-settings.ts";
 import { aCanary, aRoute, aService, namespace } from "./settings.ts";
 
 const versions = { "v0.1": { weight: 100 }, "v0.2": {} };

@@ -1,9 +1,9 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { edgeRoutes } from "../../../plan/mesh/routes/edge-routes.ts";
-import { planEdge } from "../../../plan/mesh/edge.ts";
-import type { MatchSettings, TextMatch } from "../../../plan/mesh/routes/traffic-settings.ts";
-import type { IngressSettings } from "../../../plan/ingress/ingress.ts";
+import { edgeRoutes } from "../../../src/plan/mesh/routes/edge-routes.ts";
+import { planEdge } from "../../../src/plan/mesh/edge.ts";
+import type { MatchSettings, TextMatch } from "../../../src/plan/mesh/routes/traffic-settings.ts";
+import type { IngressSettings } from "../../../src/plan/ingress/ingress.ts";
 import { aMatch, aRoute, aService } from "./settings.ts";
 
 const ports = { httpPort: 80, httpsPort: 443 };

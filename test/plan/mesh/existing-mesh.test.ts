@@ -6,8 +6,8 @@ import {
   type FoundMesh,
   neededKinds,
   revisionEnding,
-} from "../../../plan/mesh/existing-mesh.ts";
-import { selects } from "../../../plan/objects/selector.ts";
+} from "../../../src/plan/mesh/existing-mesh.ts";
+import { selects } from "../../../src/plan/objects/selector.ts";
 
 const needs: ExistingMeshNeeds = {
   mesh: { mode: "existing", trustDomain: "cluster.local" },

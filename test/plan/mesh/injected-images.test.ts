@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { injectedImages, type InjectorValues } from "../../../plan/mesh/injected-images.ts";
+import { injectedImages, type InjectorValues } from "../../../src/plan/mesh/injected-images.ts";
 
 const global = { hub: "docker.io/istio", tag: "1.24.1" };
 const typed = (imageType: string) => ({ defaultConfig: { image: { imageType } } });

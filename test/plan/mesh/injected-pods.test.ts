@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import type { InjectorValues } from "../../../plan/mesh/injected-images.ts";
-import { hasNativeSidecars, usesCni } from "../../../plan/mesh/injected-pods.ts";
+import type { InjectorValues } from "../../../src/plan/mesh/injected-images.ts";
+import { hasNativeSidecars, usesCni } from "../../../src/plan/mesh/injected-pods.ts";
 
 const older = { enabled: true, chained: true };
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { type InstallationNeeds, installationProblems } from "../../../plan/mesh/installation-checks.ts";
+import { type InstallationNeeds, installationProblems } from "../../../src/plan/mesh/installation-checks.ts";
 
 const mesh = {
   mode: "install",

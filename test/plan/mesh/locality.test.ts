@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { istioRoutes } from "../../../plan/mesh/routes/istio-routes.ts";
-import { covers, localityProblems } from "../../../plan/mesh/routes/locality-checks.ts";
-import { planRoutes } from "../../../plan/mesh/routes/routes.ts";
+import { istioRoutes } from "../../../src/plan/mesh/routes/istio-routes.ts";
+import { covers, localityProblems } from "../../../src/plan/mesh/routes/locality-checks.ts";
+import { planRoutes } from "../../../src/plan/mesh/routes/routes.ts";
 import { aRoute, aService, namespace } from "./settings.ts";
 
 const part = fc.constantFrom("a", "b");

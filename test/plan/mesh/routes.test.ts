@@ -1,10 +1,10 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { gatewayRoute } from "../../../plan/mesh/routes/gateway-routes.ts";
-import { istioRoutes } from "../../../plan/mesh/routes/istio-routes.ts";
-import { planRoutes, type RouteTable, type Rule } from "../../../plan/mesh/routes/routes.ts";
-import { sharesOf } from "../../../plan/mesh/routes/shares.ts";
-import type { TextMatch, TrafficService } from "../../../plan/mesh/routes/traffic-settings.ts";
+import { gatewayRoute } from "../../../src/plan/mesh/routes/gateway-routes.ts";
+import { istioRoutes } from "../../../src/plan/mesh/routes/istio-routes.ts";
+import { planRoutes, type RouteTable, type Rule } from "../../../src/plan/mesh/routes/routes.ts";
+import { sharesOf } from "../../../src/plan/mesh/routes/shares.ts";
+import type { TextMatch, TrafficService } from "../../../src/plan/mesh/routes/traffic-settings.ts";
 import { aCanary, aMatch, anyVersioned, aRoute, aService, namespace, outliers } from "./settings.ts";
 
 /* eslint-disable @typescript-eslint/no-explicit-any -- Istio's objects are untyped here */

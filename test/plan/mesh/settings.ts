@@ -6,7 +6,7 @@ import type {
   RouteSettings,
   TextMatch,
   TrafficService,
-} from "../../../plan/mesh/routes/traffic-settings.ts";
+} from "../../../src/plan/mesh/routes/traffic-settings.ts";
 import { namespaces as otherNamespaces } from "../connections/connection-settings.ts";
 
 export const namespace = "apps";

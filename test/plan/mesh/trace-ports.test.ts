@@ -2,9 +2,9 @@
 import * as pulumi from "@pulumi/pulumi";
 import { describe, expect, test } from "vitest";
 import { leavePastProxy } from "../../../components/mesh/outside-mesh.ts";
-import { planConnections } from "../../../plan/connections/connections.ts";
-import type { SidecarNeeds } from "../../../plan/mesh/sidecars.ts";
-import { tracePorts } from "../../../plan/mesh/trace-ports.ts";
+import { planConnections } from "../../../src/plan/connections/connections.ts";
+import type { SidecarNeeds } from "../../../src/plan/mesh/sidecars.ts";
+import { tracePorts } from "../../../src/plan/mesh/trace-ports.ts";
 import { connectionSettings } from "../connections/connection-settings.ts";
 import { anExternal, aService } from "./settings.ts";
 

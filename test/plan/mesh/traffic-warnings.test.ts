@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { istioRoutes } from "../../../plan/mesh/routes/istio-routes.ts";
-import { planRoutes } from "../../../plan/mesh/routes/routes.ts";
-import { trafficWarnings } from "../../../plan/mesh/routes/traffic-warnings.ts";
-import { parseConfig } from "../../../config/parse.ts";
+import { istioRoutes } from "../../../src/plan/mesh/routes/istio-routes.ts";
+import { planRoutes } from "../../../src/plan/mesh/routes/routes.ts";
+import { trafficWarnings } from "../../../src/plan/mesh/routes/traffic-warnings.ts";
+import { parseConfig } from "../../../src/config/parse.ts";
 import { runnableSections, type Sections } from "../../stacks.ts";
 
 const configOf = (svcb: object, more: Sections = {}) =>

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { type ConnectionSettings, planConnections } from "../../../plan/connections/connections.ts";
-import { within } from "../../../plan/calls/cluster-network.ts";
-import { planNetworkPolicies } from "../../../plan/connections/network-policies.ts";
-import { istioRoutes } from "../../../plan/mesh/routes/istio-routes.ts";
-import { planTraffic, type TrafficNeeds } from "../../../plan/mesh/traffic.ts";
+import { type ConnectionSettings, planConnections } from "../../../src/plan/connections/connections.ts";
+import { within } from "../../../src/plan/calls/cluster-network.ts";
+import { planNetworkPolicies } from "../../../src/plan/connections/network-policies.ts";
+import { istioRoutes } from "../../../src/plan/mesh/routes/istio-routes.ts";
+import { planTraffic, type TrafficNeeds } from "../../../src/plan/mesh/traffic.ts";
 import { connectionSettings } from "../connections/connection-settings.ts";
 import { anExternal, aService, namespaces } from "./settings.ts";
 

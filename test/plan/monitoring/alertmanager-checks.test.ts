@@ -3,7 +3,7 @@ import {
   alertmanagerProblems,
   alertmanagerWarnings,
   type AlertmanagerWanted,
-} from "../../../plan/monitoring/rules/alertmanager-checks.ts";
+} from "../../../src/plan/monitoring/rules/alertmanager-checks.ts";
 
 type Settings = AlertmanagerWanted["alertmanager"];
 type Receiver = Settings["receivers"][string];

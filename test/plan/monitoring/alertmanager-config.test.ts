@@ -15,10 +15,10 @@ import {
   retentionHours,
   severities,
   watchdog,
-} from "../../../plan/monitoring/rules/alertmanager-config.ts";
-import { alertmanagerCredentials } from "../../../plan/monitoring/rules/alertmanager-credentials.ts";
-import { ruleGroups } from "../../../plan/monitoring/rules/rule-files.ts";
-import { binaryPath } from "../../../local/toolchain/programs.ts";
+} from "../../../src/plan/monitoring/rules/alertmanager-config.ts";
+import { alertmanagerCredentials } from "../../../src/plan/monitoring/rules/alertmanager-credentials.ts";
+import { ruleGroups } from "../../../src/plan/monitoring/rules/rule-files.ts";
+import { binaryPath } from "../../../src/local/toolchain/programs.ts";
 import { temporaryFolder } from "../../engine/programs.ts";
 
 const amtool = binaryPath("alertmanager", "amtool");

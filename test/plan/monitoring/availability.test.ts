@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from "vitest";
-import { availabilityWarnings, type AvailabilityWanted } from "../../../plan/monitoring/rules/availability.ts";
+import { availabilityWarnings, type AvailabilityWanted } from "../../../src/plan/monitoring/rules/availability.ts";
 import { runProgram } from "../../program-objects.ts";
 import { runnableSections } from "../../stacks.ts";
 

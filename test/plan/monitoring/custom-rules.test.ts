@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { alertRules, shippedRules } from "../../../components/monitoring/alert-rules.ts";
-import { changedRules, ruleChangeProblems } from "../../../plan/monitoring/rules/custom-rules.ts";
-import { ruleFileOf } from "../../../plan/monitoring/rules/prometheus-rule.ts";
-import { ruleFileProblems } from "../../../plan/monitoring/rules/rule-files.ts";
-import { withThreshold } from "../../../plan/monitoring/rules/thresholds.ts";
+import { changedRules, ruleChangeProblems } from "../../../src/plan/monitoring/rules/custom-rules.ts";
+import { ruleFileOf } from "../../../src/plan/monitoring/rules/prometheus-rule.ts";
+import { ruleFileProblems } from "../../../src/plan/monitoring/rules/rule-files.ts";
+import { withThreshold } from "../../../src/plan/monitoring/rules/thresholds.ts";
 
 describe("an alert's threshold", () => {
   it.each([

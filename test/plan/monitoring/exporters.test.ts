@@ -3,9 +3,9 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { alertRules } from "../../../components/monitoring/alert-rules.ts";
-import { watchedResources } from "../../../plan/monitoring/kube-state-metrics.ts";
-import { nodeExporterFlags } from "../../../plan/monitoring/node-exporter.ts";
-import { serviceRules } from "../../../plan/monitoring/rules/service-rules.ts";
+import { watchedResources } from "../../../src/plan/monitoring/kube-state-metrics.ts";
+import { nodeExporterFlags } from "../../../src/plan/monitoring/node-exporter.ts";
+import { serviceRules } from "../../../src/plan/monitoring/rules/service-rules.ts";
 import { namespaces } from "./scrape-needs.ts";
 
 /** A flag's value as a regular expression. */

@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
 import { shippedDashboards } from "../../../components/monitoring/dashboards.ts";
-import { datasourceUids } from "../../../plan/monitoring/dashboards.ts";
-import { filledDashboards } from "../../../plan/monitoring/filled-dashboards.ts";
-import { parseConfig } from "../../../config/parse.ts";
-import { measured } from "../../../stack/monitoring/dashboards.ts";
+import { datasourceUids } from "../../../src/plan/monitoring/dashboards.ts";
+import { filledDashboards } from "../../../src/plan/monitoring/filled-dashboards.ts";
+import { parseConfig } from "../../../src/config/parse.ts";
+import { measured } from "../../../src/program/monitoring/dashboards.ts";
 import { formProblems, readDashboards } from "../../monitoring/panels.ts";
 import { stackSections } from "../../stacks.ts";
 

@@ -3,7 +3,7 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { parse } from "yaml";
-import { gatewayConfig, type GatewaySettings } from "../../../plan/monitoring/logs/gateway-config.ts";
+import { gatewayConfig, type GatewaySettings } from "../../../src/plan/monitoring/logs/gateway-config.ts";
 import { temporaryFolder } from "../../engine/programs.ts";
 import { collector, RunningGateway } from "./running-gateway.ts";
 import { hangMillis } from "../../hang.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { grafanaFiles, type GrafanaSettings } from "../../../plan/monitoring/grafana.ts";
-import { planDashboards } from "../../../plan/monitoring/dashboards.ts";
+import { grafanaFiles, type GrafanaSettings } from "../../../src/plan/monitoring/grafana.ts";
+import { planDashboards } from "../../../src/plan/monitoring/dashboards.ts";
 
 const settings: GrafanaSettings = {
   anonymousViewers: false,

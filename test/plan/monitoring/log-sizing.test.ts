@@ -5,8 +5,8 @@ import {
   logSizing,
   logSizingProblems,
   logSizingText,
-} from "../../../plan/monitoring/sizing/log-sizing.ts";
-import { parseConfig } from "../../../config/parse.ts";
+} from "../../../src/plan/monitoring/sizing/log-sizing.ts";
+import { parseConfig } from "../../../src/config/parse.ts";
 import { runnableSections } from "../../stacks.ts";
 import { needs } from "./scrape-needs.ts";
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
-import { streamLabels } from "../../../plan/monitoring/logs/log-fields.ts";
-import { lokiConfig } from "../../../plan/monitoring/logs/loki.ts";
+import { streamLabels } from "../../../src/plan/monitoring/logs/log-fields.ts";
+import { lokiConfig } from "../../../src/plan/monitoring/logs/loki.ts";
 
 const settings = { retentionDays: 14, memoryMiB: 512 };
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { followMonitors, type Monitor } from "../../../plan/monitoring/scrape/monitors.ts";
-import { ownTargetJobs } from "../../../plan/monitoring/scrape/own-targets.ts";
+import { followMonitors, type Monitor } from "../../../src/plan/monitoring/scrape/monitors.ts";
+import { ownTargetJobs } from "../../../src/plan/monitoring/scrape/own-targets.ts";
 
 const metadata = (name: string, namespace = "databases", labels = {}) => ({ name, namespace, labels });
 const postgres = { app: "postgres" };

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { datasourceConnections } from "../../../plan/connections/datasource-connections.ts";
+import { datasourceConnections } from "../../../src/plan/connections/datasource-connections.ts";
 import {
   datasourceSecrets,
   type OwnDatasource,
   provisionedDatasources,
-} from "../../../plan/monitoring/own-datasources.ts";
+} from "../../../src/plan/monitoring/own-datasources.ts";
 
 const database: OwnDatasource = {
   name: "shop db",

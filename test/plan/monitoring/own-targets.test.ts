@@ -1,14 +1,14 @@
 import { describe, expect, it } from "vitest";
-import { parts } from "../../../plan/parts/monitoring-parts.ts";
-import { ownTargetProblems } from "../../../plan/monitoring/scrape/own-target-checks.ts";
-import { type OwnTarget, ownTargetConnections, ownTargetJobs } from "../../../plan/monitoring/scrape/own-targets.ts";
+import { parts } from "../../../src/plan/parts/monitoring-parts.ts";
+import { ownTargetProblems } from "../../../src/plan/monitoring/scrape/own-target-checks.ts";
+import { type OwnTarget, ownTargetConnections, ownTargetJobs } from "../../../src/plan/monitoring/scrape/own-targets.ts";
 import {
   remoteName,
   type RemoteWrite,
   remoteWriteConfig,
   remoteWriteConnections,
-} from "../../../plan/monitoring/scrape/remote-write.ts";
-import { scrapeRights } from "../../../plan/monitoring/scrape/scrape-rights.ts";
+} from "../../../src/plan/monitoring/scrape/remote-write.ts";
+import { scrapeRights } from "../../../src/plan/monitoring/scrape/scrape-rights.ts";
 import { namespaces } from "./scrape-needs.ts";
 
 const usual = {

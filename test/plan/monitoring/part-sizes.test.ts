@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { withSizes } from "../../../plan/monitoring/sizing/part-sizes.ts";
-import { parts } from "../../../plan/parts/monitoring-parts.ts";
-import { prometheusProblems } from "../../../plan/monitoring/sizing/prometheus-checks.ts";
-import { withSampleLimits } from "../../../plan/monitoring/sizing/sample-limits.ts";
-import { scrapeJobs } from "../../../plan/monitoring/scrape/scrape-jobs.ts";
-import { sizing } from "../../../plan/monitoring/sizing/sizing.ts";
+import { withSizes } from "../../../src/plan/monitoring/sizing/part-sizes.ts";
+import { parts } from "../../../src/plan/parts/monitoring-parts.ts";
+import { prometheusProblems } from "../../../src/plan/monitoring/sizing/prometheus-checks.ts";
+import { withSampleLimits } from "../../../src/plan/monitoring/sizing/sample-limits.ts";
+import { scrapeJobs } from "../../../src/plan/monitoring/scrape/scrape-jobs.ts";
+import { sizing } from "../../../src/plan/monitoring/sizing/sizing.ts";
 import { allParts, needs } from "./scrape-needs.ts";
 
 const usual = Object.fromEntries(

@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
-import type { ScrapeJob } from "../../../plan/monitoring/scrape/scrape-job.ts";
+import type { ScrapeJob } from "../../../src/plan/monitoring/scrape/scrape-job.ts";
 import {
   expectedJobs,
   scrapeJobs,
   scrapedTypes,
   type ScrapeNeeds,
-} from "../../../plan/monitoring/scrape/scrape-jobs.ts";
-import { scrapeRights } from "../../../plan/monitoring/scrape/scrape-rights.ts";
+} from "../../../src/plan/monitoring/scrape/scrape-jobs.ts";
+import { scrapeRights } from "../../../src/plan/monitoring/scrape/scrape-rights.ts";
 import { allParts, namespaces, needs } from "./scrape-needs.ts";
 
 const namesOf = (settings: ScrapeNeeds) => scrapeJobs(settings).map(({ job_name }) => job_name);

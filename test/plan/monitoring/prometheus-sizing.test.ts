@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { prometheusProblems } from "../../../plan/monitoring/sizing/prometheus-checks.ts";
-import { estimatedSeries, sizeOf, sizing, sizingText } from "../../../plan/monitoring/sizing/sizing.ts";
-import { parseConfig } from "../../../config/parse.ts";
+import { prometheusProblems } from "../../../src/plan/monitoring/sizing/prometheus-checks.ts";
+import { estimatedSeries, sizeOf, sizing, sizingText } from "../../../src/plan/monitoring/sizing/sizing.ts";
+import { parseConfig } from "../../../src/config/parse.ts";
 import { runnableSections } from "../../stacks.ts";
 import { allParts, needs, resources } from "./scrape-needs.ts";
 

@@ -9,10 +9,10 @@ import {
   type PrometheusSettings,
   retentionSize,
   scrapeRules,
-} from "../../../plan/monitoring/scrape/prometheus.ts";
-import { meshCertificates } from "../../../plan/monitoring/scrape/mesh-jobs.ts";
-import { scrapeJobs } from "../../../plan/monitoring/scrape/scrape-jobs.ts";
-import { binaryPath } from "../../../local/toolchain/programs.ts";
+} from "../../../src/plan/monitoring/scrape/prometheus.ts";
+import { meshCertificates } from "../../../src/plan/monitoring/scrape/mesh-jobs.ts";
+import { scrapeJobs } from "../../../src/plan/monitoring/scrape/scrape-jobs.ts";
+import { binaryPath } from "../../../src/local/toolchain/programs.ts";
 import { temporaryFolder } from "../../engine/programs.ts";
 import { objectsOf, runProgram } from "../../program-objects.ts";
 import { runnableSections } from "../../stacks.ts";

@@ -2,11 +2,11 @@ import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { imageCatalog } from "../../../config.ts";
+import { imageCatalog } from "../../../src/program/load-config.ts";
 import { shippedRules } from "../../../components/monitoring/alert-rules.ts";
-import { expressionProblems } from "../../../plan/monitoring/promql/promql.ts";
-import { ruleGroups } from "../../../plan/monitoring/rules/rule-files.ts";
-import { binaryPath } from "../../../local/toolchain/programs.ts";
+import { expressionProblems } from "../../../src/plan/monitoring/promql/promql.ts";
+import { ruleGroups } from "../../../src/plan/monitoring/rules/rule-files.ts";
+import { binaryPath } from "../../../src/local/toolchain/programs.ts";
 import { temporaryFolder } from "../../engine/programs.ts";
 import { metricNames } from "../../monitoring/metric-names.ts";
 

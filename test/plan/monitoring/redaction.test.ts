@@ -1,12 +1,12 @@
 import { describe, expect, test } from "vitest";
-import { redactionProblems } from "../../../plan/monitoring/logs/redaction-checks.ts";
+import { redactionProblems } from "../../../src/plan/monitoring/logs/redaction-checks.ts";
 import {
   literal,
   redacted,
   redactionStatements,
   secretKeys,
   secretTexts,
-} from "../../../plan/monitoring/logs/redaction.ts";
+} from "../../../src/plan/monitoring/logs/redaction.ts";
 import { redactedLines } from "./redacted-lines.ts";
 
 const own = "cust-[0-9]{8}";

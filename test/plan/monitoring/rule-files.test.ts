@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { formatProblem } from "../../../plan/texts/problems.ts";
-import { ruleFileProblems, type RuleText } from "../../../plan/monitoring/rules/rule-files.ts";
+import { formatProblem } from "../../../src/plan/texts/problems.ts";
+import { ruleFileProblems, type RuleText } from "../../../src/plan/monitoring/rules/rule-files.ts";
 
 const alert = { alert: "ShopDown", expr: "up == 0", labels: { severity: "warning" } };
 const record = { record: "shop:up:sum", expr: "sum(up)" };

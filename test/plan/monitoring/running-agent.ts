@@ -7,8 +7,8 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parse, stringify } from "yaml";
-import { agentConfig, agentState, hostLogs } from "../../../plan/monitoring/logs/log-agent.ts";
-import { binaryPath } from "../../../local/toolchain/programs.ts";
+import { agentConfig, agentState, hostLogs } from "../../../src/plan/monitoring/logs/log-agent.ts";
+import { binaryPath } from "../../../src/local/toolchain/programs.ts";
 
 export const collector = binaryPath("opentelemetry-collector", "otelcol-contrib");
 

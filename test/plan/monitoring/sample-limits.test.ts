@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { prometheusProblems } from "../../../plan/monitoring/sizing/prometheus-checks.ts";
-import { withSampleLimits } from "../../../plan/monitoring/sizing/sample-limits.ts";
-import { scrapeJobs } from "../../../plan/monitoring/scrape/scrape-jobs.ts";
-import { sizing } from "../../../plan/monitoring/sizing/sizing.ts";
+import { prometheusProblems } from "../../../src/plan/monitoring/sizing/prometheus-checks.ts";
+import { withSampleLimits } from "../../../src/plan/monitoring/sizing/sample-limits.ts";
+import { scrapeJobs } from "../../../src/plan/monitoring/scrape/scrape-jobs.ts";
+import { sizing } from "../../../src/plan/monitoring/sizing/sizing.ts";
 import { objectsOf, runProgram } from "../../program-objects.ts";
 import { runnableSections } from "../../stacks.ts";
 import { needs } from "./scrape-needs.ts";

@@ -1,5 +1,5 @@
-import type { ScrapeNeeds } from "../../../plan/monitoring/scrape/scrape-jobs.ts";
-import type { SizingNeeds } from "../../../plan/monitoring/sizing/sizing.ts";
+import type { ScrapeNeeds } from "../../../src/plan/monitoring/scrape/scrape-jobs.ts";
+import type { SizingNeeds } from "../../../src/plan/monitoring/sizing/sizing.ts";
 
 type Needs = ScrapeNeeds & SizingNeeds;
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { stringify } from "yaml";
-import { seriesPresence } from "../../../plan/monitoring/rules/series-presence.ts";
+import { seriesPresence } from "../../../src/plan/monitoring/rules/series-presence.ts";
 
 const rulesOf = (...rules: object[]) => stringify({ groups: [{ name: "rules", rules }] });
 const canHave = seriesPresence({

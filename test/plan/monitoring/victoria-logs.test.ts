@@ -10,8 +10,8 @@ import {
   victoriaLogsData,
   victoriaLogsFlags,
   victoriaLogsKey,
-} from "../../../plan/monitoring/logs/victoria-logs.ts";
-import { binaryPath } from "../../../local/toolchain/programs.ts";
+} from "../../../src/plan/monitoring/logs/victoria-logs.ts";
+import { binaryPath } from "../../../src/local/toolchain/programs.ts";
 import { freePort } from "../../free-port.ts";
 import { collector, RunningGateway } from "./running-gateway.ts";
 import { hangMillis } from "../../hang.ts";

@@ -1,9 +1,9 @@
-import { parseConfig } from "../../../config/parse.ts";
+import { parseConfig } from "../../../src/config/parse.ts";
 import { stackSections } from "../../stacks.ts";
 import { describe, expect, it } from "vitest";
-import { ingressBackends, quietRelabelling, workloadRules } from "../../../plan/monitoring/rules/index.ts";
-import { stackWorkloads } from "../../../plan/workloads/index.ts";
-import { parseYaml } from "../../../plan/texts/index.ts";
+import { ingressBackends, quietRelabelling, workloadRules } from "../../../src/plan/monitoring/rules/index.ts";
+import { stackWorkloads } from "../../../src/plan/workloads/index.ts";
+import { parseYaml } from "../../../src/plan/texts/index.ts";
 
 const metadata = (name: string) => ({ name, namespace: "apps" });
 const pods = (app: string) => ({ metadata: { labels: { app } }, spec: { containers: [{ name: app, image: app }] } });

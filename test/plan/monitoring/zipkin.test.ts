@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { zipkinProblems } from "../../../plan/monitoring/logs/zipkin-checks.ts";
-import { heapMiB, memoryFor, spansIn, zipkinEnvironment } from "../../../plan/monitoring/logs/zipkin.ts";
+import { zipkinProblems } from "../../../src/plan/monitoring/logs/zipkin-checks.ts";
+import { heapMiB, memoryFor, spansIn, zipkinEnvironment } from "../../../src/plan/monitoring/logs/zipkin.ts";
 
 describe("Zipkin's memory", () => {
   test("is the heap plus the JVM's overhead", () => {

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { replacementOf } from "../../../plan/objects/removed-apis.ts";
+import { replacementOf } from "../../../src/plan/objects/removed-apis.ts";
 
 it.each([
   ["extensions/v1beta1", "Ingress", "networking.k8s.io/v1"],

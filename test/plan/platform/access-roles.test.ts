@@ -5,8 +5,8 @@ import {
   clusterRules,
   namespaceRules,
   type Rule,
-} from "../../../plan/security/access-roles.ts";
-import type { Place } from "../../../plan/calls/parties.ts";
+} from "../../../src/plan/security/access-roles.ts";
+import type { Place } from "../../../src/plan/calls/parties.ts";
 
 /** Every single permission of the rules, as group/resource/verb. */
 function rightsOf(rules: readonly Rule[]): Set<string> {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { bringsPolicyEnforcer, policyEnforcerWarnings } from "../../../plan/platform/policy-enforcer.ts";
-import { parseConfig } from "../../../config/parse.ts";
+import { bringsPolicyEnforcer, policyEnforcerWarnings } from "../../../src/plan/platform/policy-enforcer.ts";
+import { parseConfig } from "../../../src/config/parse.ts";
 import { runnableSections } from "../../stacks.ts";
 
 const withNetwork = (stack: "dev" | "prod", network: object, unavailable: readonly string[] = [], edition = 2) => {

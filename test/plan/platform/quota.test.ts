@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { containerRange, needOf, quotaOf, type QuotaNeeds } from "../../../plan/security/quota.ts";
+import { containerRange, needOf, quotaOf, type QuotaNeeds } from "../../../src/plan/security/quota.ts";
 import { namespaces } from "../monitoring/scrape-needs.ts";
 import { noMonitoring } from "../no-monitoring.ts";
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { parseConfig } from "../../../config/parse.ts";
-import { InputError } from "../../../plan/texts/problems.ts";
+import { parseConfig } from "../../../src/config/parse.ts";
+import { InputError } from "../../../src/plan/texts/problems.ts";
 
 type Raw = Record<string, unknown>;
 

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { parseConfig } from "../../../config/parse.ts";
-import { admissionWarnings } from "../../../plan/security/admission-warnings.ts";
-import { generators, planGeneratedSecrets } from "../../../plan/platform/generated-secrets.ts";
-import { lessRestricted } from "../../../plan/security/namespaces.ts";
-import { requiredImages } from "../../../plan/features/required-images.ts";
-import { admits, planSecurity, refusalsElsewhere } from "../../../plan/security/security.ts";
+import { parseConfig } from "../../../src/config/parse.ts";
+import { admissionWarnings } from "../../../src/plan/security/admission-warnings.ts";
+import { generators, planGeneratedSecrets } from "../../../src/plan/platform/generated-secrets.ts";
+import { lessRestricted } from "../../../src/plan/security/namespaces.ts";
+import { requiredImages } from "../../../src/plan/features/required-images.ts";
+import { admits, planSecurity, refusalsElsewhere } from "../../../src/plan/security/security.ts";
 
 const key = "-----BEGIN PUBLIC KEY-----\nMFkw\n-----END PUBLIC KEY-----\n";
 const volume = { mountPath: "/data", storageGiB: 1 };

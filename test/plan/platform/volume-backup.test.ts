@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { claimRepository, repositoryPort, volumeBackups } from "../../../plan/platform/volume-backup.ts";
-import { storageProblems } from "../../../plan/platform/storage-checks.ts";
+import { claimRepository, repositoryPort, volumeBackups } from "../../../src/plan/platform/volume-backup.ts";
+import { storageProblems } from "../../../src/plan/platform/storage-checks.ts";
 
 describe("the backups of a stack", () => {
   it("are one per claim of each volume with a backup", () => {

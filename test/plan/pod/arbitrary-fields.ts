@@ -1,5 +1,5 @@
 import fc from "fast-check";
-import { alternativesOf, type Field, fieldsOf } from "../../../plan/objects/types.ts";
+import { alternativesOf, type Field, fieldsOf } from "../../../src/plan/objects/types.ts";
 
 const scalars: Record<string, fc.Arbitrary<unknown>> = {
   string: fc.constantFrom("a", "b", "c"),

@@ -1,9 +1,9 @@
 import { existsSync } from "node:fs";
 import { expect, it } from "vitest";
-import { merge } from "../../../plan/objects/merge.ts";
-import { runProcess } from "../../../machine/process.ts";
-import { findProgram } from "../../../local/packages.ts";
-import { binaryPath } from "../../../local/toolchain/programs.ts";
+import { merge } from "../../../src/plan/objects/merge.ts";
+import { runProcess } from "../../../src/system/process.ts";
+import { findProgram } from "../../../src/local/packages.ts";
+import { binaryPath } from "../../../src/local/toolchain/programs.ts";
 
 const built = binaryPath("kubernetes", "kubectl");
 const kubectl = existsSync(built) ? built : findProgram("kubectl");

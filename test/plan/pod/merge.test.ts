@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { merge } from "../../../plan/objects/merge.ts";
-import { typeProblems } from "../../../plan/objects/type-problems.ts";
-import { alternativesOf, type Field, fieldsOf } from "../../../plan/objects/types.ts";
+import { merge } from "../../../src/plan/objects/merge.ts";
+import { typeProblems } from "../../../src/plan/objects/type-problems.ts";
+import { alternativesOf, type Field, fieldsOf } from "../../../src/plan/objects/types.ts";
 import { arbitraryOf } from "./arbitrary-fields.ts";
 
 const container = "core.v1.Container";

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { mergePod } from "../../../plan/objects/pod.ts";
-import { podProblems } from "../../../plan/objects/pod-problems.ts";
-import { formatProblem } from "../../../plan/texts/problems.ts";
+import { mergePod } from "../../../src/plan/objects/pod.ts";
+import { podProblems } from "../../../src/plan/objects/pod-problems.ts";
+import { formatProblem } from "../../../src/plan/texts/problems.ts";
 
 const resources = { requests: { cpu: "100m", memory: "128Mi" }, limits: { memory: "128Mi" } };
 const securityContext = { privileged: false, readOnlyRootFilesystem: true };

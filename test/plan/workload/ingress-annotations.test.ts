@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { annotationProblems } from "../../../plan/ingress/ingress-annotations.ts";
-import type { IngressSettings } from "../../../plan/ingress/ingress.ts";
+import { annotationProblems } from "../../../src/plan/ingress/ingress-annotations.ts";
+import type { IngressSettings } from "../../../src/plan/ingress/ingress.ts";
 
 const nginx = "nginx.ingress.kubernetes.io";
 const said = (ingress: Partial<IngressSettings>, protocol?: string) =>

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { type HintedIngresses, ingressHints } from "../../../plan/ingress/ingress-hints.ts";
+import { type HintedIngresses, ingressHints } from "../../../src/plan/ingress/ingress-hints.ts";
 
 const hinted = (service: object, ingress: object, own: object) =>
   ingressHints({

@@ -6,7 +6,7 @@ import {
   ingressPath,
   type IngressSettings,
   patternHosts,
-} from "../../../plan/ingress/ingress.ts";
+} from "../../../src/plan/ingress/ingress.ts";
 
 const ingress = (more: Partial<IngressSettings> = {}): IngressSettings => ({
   hostname: "shop.example.com",

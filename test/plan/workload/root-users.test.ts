@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { rootProblems, rootWorkloads } from "../../../plan/security/root-users.ts";
+import { rootProblems, rootWorkloads } from "../../../src/plan/security/root-users.ts";
 
 const node = (name: string, userNamespaces?: boolean) => ({
   metadata: { name },

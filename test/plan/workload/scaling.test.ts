@@ -6,7 +6,7 @@ import {
   scaleOf,
   type ScaleSettings,
   type WorkloadKind,
-} from "../../../plan/workload/scaling.ts";
+} from "../../../src/plan/workload/scaling.ts";
 
 const volumes = { data: {} };
 

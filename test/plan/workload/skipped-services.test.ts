@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { skippedJobs, skippedServices, withoutServices } from "../../../plan/features/skipped-services.ts";
+import { skippedJobs, skippedServices, withoutServices } from "../../../src/plan/features/skipped-services.ts";
 
 const images = { builds: { app: {} }, catalog: { redis: { image: "docker.io/library/redis", tag: "8.2" } } };
 const services = {

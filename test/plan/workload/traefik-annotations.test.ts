@@ -5,9 +5,9 @@ import {
   ignoredAnnotationWarnings,
   ignoredProtection,
   supportedAnnotations,
-} from "../../../plan/ingress/traefik-annotations.ts";
-import { partFolder } from "../../../local/toolchain/parts.ts";
-import { tryRun } from "../../../machine/run.ts";
+} from "../../../src/plan/ingress/traefik-annotations.ts";
+import { partFolder } from "../../../src/local/toolchain/parts.ts";
+import { tryRun } from "../../../src/system/run.ts";
 
 const nginx = (annotations: Readonly<Record<string, string>>) =>
   Object.fromEntries(

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import type { Addition } from "../../../plan/calls/addition.ts";
-import { stackWorkloads, type WorkloadSources } from "../../../plan/workloads/workloads.ts";
-import { volumeHolders } from "../../../plan/workloads/volumes.ts";
+import type { Addition } from "../../../src/plan/calls/addition.ts";
+import { stackWorkloads, type WorkloadSources } from "../../../src/plan/workloads/workloads.ts";
+import { volumeHolders } from "../../../src/plan/workloads/volumes.ts";
 import { namespaces } from "../monitoring/scrape-needs.ts";
 
 const resources = { cpuMillis: 100, memoryMiB: 128, ephemeralMiB: 256 };

@@ -1,10 +1,10 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Provider } from "@pulumi/pulumi/provider/provider.js";
 import server from "@pulumi/pulumi/provider/server.js";
-import { type HostAddress, Ssh } from "../../../engine/hosts/ssh.ts";
-import { decode } from "../../../engine/program/registration.ts";
-import { workspace } from "../../../engine/stack/load-stack.ts";
-import { shellQuote } from "../../../plan/texts/index.ts";
+import { type HostAddress, Ssh } from "../../../src/engine/hosts/ssh.ts";
+import { decode } from "../../../src/engine/runtime/registration.ts";
+import { workspace } from "../../../src/engine/stack-file/load-stack.ts";
+import { shellQuote } from "../../../src/plan/texts/index.ts";
 
 /** Replaces Pulumi's command provider if a machine has none: it runs remote commands by SSH, and again if any input has changed. */
 interface Command {

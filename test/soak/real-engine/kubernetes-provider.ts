@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Provider } from "@pulumi/pulumi/provider/provider.js";
 import server from "@pulumi/pulumi/provider/server.js";
-import { decode } from "../../../engine/program/registration.ts";
-import { runProcess } from "../../../machine/process.ts";
+import { decode } from "../../../src/engine/runtime/registration.ts";
+import { runProcess } from "../../../src/system/process.ts";
 
 /**
  * Replaces Pulumi's Kubernetes provider if a machine has none: it applies objects with kubectl, with the real provider's field

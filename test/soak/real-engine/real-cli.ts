@@ -3,9 +3,9 @@ import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "nod
 import { homedir, tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { createInterface } from "node:readline";
-import { findProgram } from "../../../local/packages.ts";
-import { binaryPath, ensurePart } from "../../../local/toolchain/programs.ts";
-import { type ProcessResult, runProcess } from "../../../machine/process.ts";
+import { findProgram } from "../../../src/local/packages.ts";
+import { binaryPath, ensurePart } from "../../../src/local/toolchain/programs.ts";
+import { type ProcessResult, runProcess } from "../../../src/system/process.ts";
 import { stateDir } from "../../cluster/quorum.ts";
 
 /** Providers that this directory has a replacement for. */

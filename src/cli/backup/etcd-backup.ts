@@ -1,0 +1,155 @@
+import { existsSync, mkdirSync, renameSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
+import { makeIdentity } from "../../../components/programs/etcd-care/age.mjs";
+import { drill } from "../../../components/programs/etcd-care/drill.mjs";
+import type { EtcdPrograms } from "../../../components/programs/etcd-care/etcd.mjs";
+import { careNames, careOf, type CareTask } from "../../plan/control-plane/care/index.ts";
+import type { Config } from "../../config/parse.ts";
+import { findProgram } from "../../local/packages.ts";
+import { binaryPath } from "../../local/toolchain/index.ts";
+import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
+import type { KubeObject } from "../../engine/runtime/objects.ts";
+import { getOne } from "../../engine/kubernetes/read-objects.ts";
+import { ExitError } from "../../system/errors.ts";
+import { inTemporaryFolder } from "../../system/files.ts";
+import { archiveSource, describedFile, openArchive, refuseDamaged } from "./etcd-archive.ts";
+import { runningPod, waitForJob } from "../jobs/job-end.ts";
+import type { Options } from "../options/options.ts";
+import { say } from "../output.ts";
+import { jobFromCronJob } from "../jobs/job-runs.ts";
+
+export const etcdUsage =
+  "backup list|run|drill etcd, fetch etcd [ARCHIVE] --to DIR, drill etcd --from ARCHIVE --key FILE, open ARCHIVE --key FILE --to DIR, keygen FILE";
+
+/** Context of the etcd backup commands. */
+export interface EtcdBackupRun {
+  readonly config: Config;
+  readonly kubectl: Kubectl;
+  readonly options: Pick<Options, "timeoutSeconds">;
+}
+
+/** Generates a key pair: writes the private key to a file, and the public key to standard output. */
+export function keygen(file: string | undefined): number {
+  if (file === undefined) throw new ExitError(`backup keygen needs the name of a file; ${etcdUsage}`, 2);
+  if (existsSync(file))
+    throw new ExitError(`${file} already exists, and may be the only key for archives; use another file`, 2);
+  const { recipient, identity } = makeIdentity();
+  writeFileSync(file, `# public key: ${recipient}\n${identity}\n`, { mode: 0o600, flag: "wx" });
+  say(recipient);
+  say(
+    `add it to quorum:controlPlane.etcd.backup.recipients; store ${file} outside the cluster, in more than one place`,
+  );
+  return 0;
+}
+
+/** Opens an archive on this machine. */
+export async function open(
+  archive: string | undefined,
+  key: string | undefined,
+  to: string | undefined,
+): Promise<number> {
+  if (archive === undefined || to === undefined)
+    throw new ExitError(`backup open needs an archive and --to DIR; ${etcdUsage}`, 2);
+  const { cluster, time, snapshot } = await openArchive(archive, key, to);
+  say(
+    `${to} has snapshot.db and kubernetes/ of ${cluster}, of ${time}: revision ${snapshot.revision}, ${snapshot.keys} keys`,
+  );
+  return 0;
+}
+
+/** Verifies on this machine that the environment's key decrypts an archive, and that a cluster can be restored from it. */
+export async function drillHere(archive: string, key: string | undefined): Promise<number> {
+  return inTemporaryFolder(join(tmpdir(), "quorum-drill-"), async (work) => {
+    const source = archiveSource(archive, key);
+    const { snapshot, time } = await drill({ source, programs: programsHere(), work });
+    say(`the drill succeeded: ${snapshot.keys} keys at revision ${snapshot.revision}, of ${time}`);
+    return 0;
+  });
+}
+
+/** etcd's binaries on this machine: from PATH, or else those built for the local cluster. */
+function programsHere(): EtcdPrograms {
+  const find = (name: "etcd" | "etcdctl" | "etcdutl") => {
+    const built = binaryPath("etcd", name);
+    const found = findProgram(name) ?? (existsSync(built) ? built : undefined);
+    if (found === undefined)
+      throw new ExitError(`${name} is not on this machine; install etcd of the cluster's version`, 2);
+    return found;
+  };
+  return { etcd: find("etcd"), etcdctl: find("etcdctl"), etcdutl: find("etcdutl") };
+}
+
+/** Runs a maintenance task immediately, and prints its log. */
+export async function runTask(run: EtcdBackupRun, task: CareTask): Promise<number> {
+  return report(run, await startJob(run, task, []));
+}
+
+/** Lists the archives in the store. */
+export async function listArchives(run: EtcdBackupRun): Promise<number> {
+  return report(run, await startJob(run, "backup", ["list"]));
+}
+
+async function report({ kubectl, options }: EtcdBackupRun, job: KubeObject): Promise<number> {
+  const { succeeded, lines } = await waitForJob(kubectl, job, options);
+  for (const line of lines) say(line);
+  if (!succeeded) say(`Job ${job.metadata.namespace ?? ""}/${job.metadata.name} failed`);
+  return succeeded ? 0 : 1;
+}
+
+/** Downloads an archive and its description from the store. @param name undefined for the latest */
+export async function fetchArchive(
+  run: EtcdBackupRun,
+  name: string | undefined,
+  to: string | undefined,
+): Promise<number> {
+  if (to === undefined) throw new ExitError(`backup fetch needs --to DIR; ${etcdUsage}`, 2);
+  const { kubectl, options } = run;
+  const archive = name ?? (await newest(run));
+  const job = await startJob(run, "backup", ["hold"]);
+  const { namespace = "default", name: jobName } = job.metadata;
+  try {
+    const pod = await runningPod(kubectl, namespace, jobName, options.timeoutSeconds);
+    mkdirSync(to, { recursive: true });
+    for (const file of [`${archive}.json`, archive]) {
+      const target = join(to, file);
+      const cat = ["node", "/opt/etcd-care/backup.mjs", "cat", file];
+      await kubectl.save(["exec", "-n", namespace, pod, "-c", careNames.backup, "--", ...cat], `${target}.part`);
+      if (file === archive) await refuseDamaged(`${target}.part`, describedFile(target));
+      renameSync(`${target}.part`, target);
+    }
+    say(resolve(to, archive));
+    return 0;
+  } finally {
+    await kubectl.call(["delete", "job", jobName, "-n", namespace, "--wait=false"]);
+  }
+}
+
+async function newest(run: EtcdBackupRun): Promise<string> {
+  const { lines } = await waitForJob(run.kubectl, await startJob(run, "backup", ["list"]), run.options);
+  const [first = ""] = lines;
+  const name = /^\S+\.tar(\.age)?(?= )/.exec(first)?.[0];
+  if (name === undefined) throw new Error(first === "" ? "the archives in the store could not be listed" : first);
+  return name;
+}
+
+/** Starts a Job from a task's CronJob, optionally with other arguments. */
+async function startJob(
+  { config, kubectl }: EtcdBackupRun,
+  task: CareTask,
+  words: readonly string[],
+): Promise<KubeObject> {
+  const cronJob = careNames[task];
+  const namespace = config.namespaces.agents;
+  if (careOf(config.controlPlane)[task] === undefined)
+    throw new ExitError(`this stack has no ${cronJob}; set quorum:controlPlane.etcd.${task}`, 2);
+  const found = await getOne(kubectl, "cronjob", namespace, cronJob);
+  if (found === undefined)
+    throw new Error(`CronJob ${namespace}/${cronJob} does not exist in the cluster; create it with npm run up`);
+  const job = jobFromCronJob(found, { name: `${cronJob}-${Date.now().toString(36)}` }, (spec) => ({
+    ...spec,
+    containers: spec.containers.map((each) => ({ ...each, command: [...(each.command ?? []), ...words] })),
+  }));
+  await kubectl.call(["create", "-f", "-"], { input: JSON.stringify(job) });
+  return job;
+}

@@ -1,0 +1,126 @@
+import { type DatabaseEngine, databaseOf } from "../../plan/images/index.ts";
+import { databaseScript, isInitialPassword } from "../../plan/platform/index.ts";
+import { lines, shellQuote } from "../../plan/texts/index.ts";
+import { type LivePodSpec, specOf, statusOf, templateOf } from "../../engine/kubernetes/live-fields.ts";
+import { getMany, type KubectlCaller } from "../../engine/kubernetes/read-objects.ts";
+import type { KubeObject } from "../../engine/runtime/objects.ts";
+
+type Container = LivePodSpec["containers"][number];
+
+/** A value of a Secret that a server has copied into its volume: a new value in the Secret does not change it there. */
+export interface StoredPassword {
+  readonly workload: KubeObject;
+  readonly container: Container;
+  /** Undefined for a server whose passwords quorum cannot change. */
+  readonly engine: DatabaseEngine | undefined;
+  readonly key: string;
+  /** Undefined if the container reads it from a file. */
+  readonly variable: string | undefined;
+}
+
+/** A generated Secret in one namespace. */
+export interface SecretInNamespace {
+  readonly name: string;
+  readonly keys: readonly string[];
+  readonly namespace: string;
+}
+
+/**
+ * The values of a Secret that servers have stored.
+ *
+ * @param engines databases with an image of their own, by the name of their workload
+ */
+export async function storedPasswords(
+  kubectl: KubectlCaller,
+  secrets: readonly SecretInNamespace[],
+  engines: Readonly<Record<string, DatabaseEngine>> = {},
+): Promise<StoredPassword[]> {
+  const read: StoredPassword[] = [];
+  for (const secret of secrets)
+    for (const workload of await getMany(kubectl, "deployments,statefulsets", secret.namespace))
+      for (const container of containersWithClaims(workload)) {
+        const own = container.name === workload.metadata.name ? engines[container.name] : undefined;
+        const engine = databaseOf(container.image ?? "")?.engine ?? own;
+        read.push(...readsOf(secret, container, workload).map((one) => ({ ...one, workload, container, engine })));
+      }
+  // A database's initialization can store any value. Apps name their variables as their database does, but only log in with them.
+  const isOfClient = ({ key, variable }: StoredPassword) =>
+    read.some((one) => one.engine !== undefined && one.key === key && one.variable === variable);
+  return read.filter((one) => one.engine !== undefined || (isInitialPassword(one.variable ?? "") && !isOfClient(one)));
+}
+
+function containersWithClaims(workload: KubeObject): Container[] {
+  const { containers = [], volumes = [] } = templateOf(workload).spec ?? {};
+  const claims = [
+    ...volumes
+      .filter((volume) => volume.persistentVolumeClaim ?? volume.hostPath ?? volume.nfs)
+      .map(({ name }) => name),
+    ...(specOf(workload).volumeClaimTemplates ?? []).map(({ metadata }) => metadata.name),
+  ];
+  return containers.filter(({ volumeMounts = [] }) => volumeMounts.some(({ name }) => claims.includes(name)));
+}
+
+function readsOf(
+  { name, keys }: SecretInNamespace,
+  { env = [], envFrom = [], volumeMounts = [] }: Container,
+  workload: KubeObject,
+): Pick<StoredPassword, "key" | "variable">[] {
+  const isMounted = (templateOf(workload).spec?.volumes ?? []).some(
+    (volume) =>
+      (volume.secret?.secretName === name || volume.projected?.sources?.some(({ secret }) => secret?.name === name)) &&
+      volumeMounts.some((mount) => mount.name === volume.name),
+  );
+  return [
+    ...env.flatMap(({ name: variable, valueFrom }) =>
+      valueFrom?.secretKeyRef?.name === name ? [{ key: valueFrom.secretKeyRef.key, variable }] : [],
+    ),
+    ...envFrom
+      .filter(({ secretRef }) => secretRef?.name === name)
+      .flatMap(({ prefix = "" }) => keys.map((key) => ({ key, variable: `${prefix}${key}` }))),
+    ...(isMounted ? keys.map((key) => ({ key, variable: undefined })) : []),
+  ];
+}
+
+/** Whether `changePasswords` can change it. */
+export const isChangeable = ({ engine, variable = "" }: StoredPassword): boolean =>
+  engine !== undefined && isInitialPassword(variable);
+
+/**
+ * Changes the passwords in each pod of their databases; it can be repeated. The values go through standard input.
+ *
+ * @param values by key of the Secret
+ * @throws if a database has no running pod, or rejects the change
+ */
+export async function changePasswords(
+  kubectl: KubectlCaller,
+  passwords: readonly StoredPassword[],
+  values: Readonly<Record<string, string>>,
+  log: (line: string) => void,
+): Promise<void> {
+  for (const all of Map.groupBy(passwords, ({ container }) => container).values()) {
+    const [{ workload, container, engine }] = all as [StoredPassword & { engine: DatabaseEngine }];
+    const { name, namespace = "default" } = workload.metadata;
+    const { selector, replicas = 1 } = specOf(workload);
+    const labels = Object.entries(selector?.matchLabels ?? {}).map((label) => label.join("="));
+    const pods = (await getMany(kubectl, "pods", namespace, labels.join(","))).filter(
+      (pod) => statusOf(pod).phase === "Running" && pod.metadata.deletionTimestamp === undefined,
+    );
+    if (pods.length < Math.max(1, replicas))
+      throw new Error(
+        `${name} has ${pods.length} running pods of ${replicas}; start them all, and run the command again`,
+      );
+    const script = lines(
+      `export DATABASE=${engine} DATABASE_HOST=127.0.0.1 DATABASE_PORT=${container.ports?.[0]?.containerPort ?? defaultPorts[engine]}`,
+      ...all.map(({ variable = "", key }) => `NEW_${variable}=${shellQuote(values[key] ?? "")}`),
+      databaseScript(engine),
+      "set_passwords </dev/null",
+    );
+    for (const pod of pods) {
+      const exec = ["exec", "-i", "-n", namespace, pod.metadata.name, "-c", container.name, "--", "sh", "-s"];
+      await kubectl.call(exec, { input: script, timeoutSeconds: 300 });
+    }
+    log(`${namespace}/${name}: the database has the new password`);
+  }
+}
+
+const defaultPorts = { postgres: 5432, mysql: 3306, mariadb: 3306, mongodb: 27017 };

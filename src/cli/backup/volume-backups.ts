@@ -1,0 +1,157 @@
+import { type RunTimes, maxAgeSeconds } from "../../plan/jobs/index.ts";
+import { drillOf, type VolumeBackupPlan, volumeBackupTimes } from "../../plan/platform/index.ts";
+import type { Config } from "../../config/parse.ts";
+import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
+import type { KubeObject } from "../../engine/runtime/objects.ts";
+import { specOf, statusOf } from "../../engine/kubernetes/live-fields.ts";
+import { getOne } from "../../engine/kubernetes/read-objects.ts";
+import type { Options } from "../options/options.ts";
+import { say } from "../output.ts";
+import {
+  ownedBy,
+  uniqueName,
+  volumeJob,
+  type VolumeJobEnd,
+  type VolumeJobRequest,
+  waitForVolumeJob,
+} from "./volume-jobs.ts";
+
+/** Context of the backup commands. */
+export interface BackupRun {
+  readonly config: Config;
+  readonly kubectl: Kubectl;
+  readonly options: Options;
+  /** Namespace of the first backup's claim, which all claims of one target share. */
+  readonly namespace: string;
+  readonly backups: readonly VolumeBackupPlan[];
+}
+
+type Cluster = Pick<BackupRun, "config" | "kubectl">;
+
+/** SERVICE/VOLUME, which names all claims of a StatefulSet's volume. Outside the services' namespaces, it starts with NAMESPACE/. */
+export function volumeOf({ namespace, service, volume }: VolumeBackupPlan): string {
+  return `${namespace === undefined ? "" : `${namespace}/`}${service}/${volume}`;
+}
+
+/** SERVICE/VOLUME, or SERVICE/VOLUME/N for the claim of one pod of a StatefulSet. */
+export function nameOf(each: VolumeBackupPlan): string {
+  return `${volumeOf(each)}${each.ordinal === undefined ? "" : `/${each.ordinal}`}`;
+}
+
+/** Namespace of the claim, and of its CronJob. */
+export function namespaceOf({ namespaces }: Config, { namespace, place }: VolumeBackupPlan): string {
+  return namespace ?? namespaces[place];
+}
+
+/** @throws if the stack was not deployed with this CronJob */
+export async function cronJobOf(
+  { kubectl, config }: Cluster,
+  each: VolumeBackupPlan,
+  name = each.job,
+): Promise<KubeObject> {
+  const namespace = namespaceOf(config, each);
+  const found = await getOne(kubectl, "cronjob", namespace, name);
+  if (found !== undefined) return found;
+  throw new Error(`${nameOf(each)} has no CronJob ${namespace}/${name} in the cluster; create it with npm run up`);
+}
+
+/**
+ * Names of the repositories that `--from` can mean: the kind of the source's workload, which decides the name of its claim, is unknown.
+ *
+ * @param from STACK, STACK/SERVICE/VOLUME or STACK/SERVICE/VOLUME/N
+ */
+export function sourcesOf(from: string, each: VolumeBackupPlan, ownStack: string): string[] {
+  const match = /^([\w][\w.-]*)(?:\/([a-z0-9.-]+)\/([a-z0-9.-]+)(?:\/(\d+))?)?$/.exec(from);
+  if (match === null)
+    throw new Error(`--from is "${from}", but it must be STACK or STACK/SERVICE/VOLUME, such as prod/db/data`);
+  const [, stack = "", given, volume = each.volume, ordinal] = match;
+  const service = given ?? each.service;
+  const claims = [
+    ...(given === undefined ? [each.claim] : []),
+    ...(ordinal === undefined ? [`${service}-${volume}`] : []),
+    `${volume}-${service}-${ordinal ?? each.ordinal ?? 0}`,
+    // A claim of a manifest or a chart is named as its volume.
+    ...(each.declared === undefined ? [] : [volume]),
+  ].filter((claim) => stack !== ownStack || claim !== each.claim);
+  const prefix = each.namespace === undefined ? stack : `${stack}.${each.namespace}`;
+  return [...new Set(claims)].map((claim) => `${prefix}.${claim}`);
+}
+
+/** Prints when each backup and drill has last succeeded. @returns 1 if one is overdue, as its alert would say */
+export async function listBackups({ backups, kubectl, config }: BackupRun, now = new Date()): Promise<number> {
+  let code = 0;
+  for (const each of backups) {
+    const drill = drillOf(each, config.backup?.drill);
+    const jobs = [
+      { title: nameOf(each), name: each.job },
+      ...(drill === undefined || drill.suspended ? [] : [{ title: `${nameOf(each)} (drill)`, name: drill.job }]),
+    ];
+    for (const { title, name } of jobs) {
+      const cronJob = await getOne(kubectl, "cronjob", namespaceOf(config, each), name);
+      if (cronJob === undefined) {
+        say(`${title}  does not exist yet: npm run up creates CronJob ${name}`);
+        code = 1;
+        continue;
+      }
+      const { lastSuccessfulTime, lastScheduleTime } = statusOf(cronJob);
+      const { schedule, timeZone } = specOf(cronJob) as Pick<RunTimes, "schedule" | "timeZone">;
+      const since = Date.parse(lastSuccessfulTime ?? String(cronJob.metadata["creationTimestamp"]));
+      const isOverdue = (now.getTime() - since) / 1000 > maxAgeSeconds({ schedule, timeZone, ...volumeBackupTimes });
+      const overdue = isOverdue ? "  OVERDUE: see docs/runbooks/volume-backup.md" : "";
+      say(
+        `${title}  last success ${lastSuccessfulTime ?? "never"}  last run ${lastScheduleTime ?? "never"}  schedule ${schedule} ${timeZone}${overdue}`,
+      );
+      if (isOverdue) code = 1;
+    }
+  }
+  return code;
+}
+
+type Task = Pick<VolumeJobRequest, "mode" | "replace" | "snapshot">;
+
+/** Runs a Job for a claim, and waits for its end. */
+export async function runTask(
+  run: Cluster & Pick<BackupRun, "options">,
+  each: VolumeBackupPlan,
+  task: Task,
+): Promise<VolumeJobEnd> {
+  const { kubectl, config, options } = run;
+  const drill = drillOf(each, config.backup?.drill);
+  if (task.mode === "drill" && drill === undefined)
+    throw new Error(`${nameOf(each)} has no drill; set quorum:backup.drill.enabled to true, and run npm run up`);
+  const cronJob = await cronJobOf(run, each, task.mode === "drill" ? drill?.job : each.job);
+  const sources = options.from === undefined ? undefined : sourcesOf(options.from, each, options.stack);
+  const start = async (request: Omit<VolumeJobRequest, "name">) => {
+    const job = volumeJob(cronJob, { ...request, sources, name: uniqueName(cronJob.metadata.name) });
+    await kubectl.call(["create", "-f", "-"], { input: JSON.stringify(job) });
+    return { job, end: await waitForVolumeJob(kubectl, job, options) };
+  };
+  const claim =
+    task.mode === "backup" ? await getOne(kubectl, "pvc", namespaceOf(config, each), each.claim) : undefined;
+  const claimCreated = claim?.metadata["creationTimestamp"] as string | undefined;
+  const isShared = !String(specOf(claim)["accessModes"]).includes("ReadWriteOncePod");
+  if (claim !== undefined && isShared && config.backup?.clone === true && each.dump === undefined) {
+    const { end } = await start({ ...task, mode: "identify", claimCreated, into: each.claim, beside: each.beside });
+    if (!end.succeeded) return end;
+  }
+  const { job, end } = await start({ ...task, claimCreated });
+  if (task.mode === "drill") {
+    // Only now, as the CronJob deletes a finished Job at once, with its log and its scratch volume.
+    const patch = JSON.stringify({ metadata: ownedBy(cronJob) });
+    const words = ["job", job.metadata.name, "-n", namespaceOf(config, each)];
+    await kubectl.call(
+      end.succeeded ? ["patch", ...words, "--type=merge", "-p", patch] : ["delete", ...words, "--ignore-not-found"],
+    );
+  }
+  return end;
+}
+
+/** Runs one Job for each claim, all in parallel, and prints their logs. */
+export async function runAll(run: BackupRun, task: Task): Promise<number> {
+  const ends = await Promise.all(run.backups.map(async (each) => ({ each, end: await runTask(run, each, task) })));
+  for (const { each, end } of ends) {
+    say(`${nameOf(each)}: ${end.succeeded ? "done" : "failed"}`);
+    for (const line of end.lines) say(`  ${line}`);
+  }
+  return ends.every(({ end }) => end.succeeded) ? 0 : 1;
+}

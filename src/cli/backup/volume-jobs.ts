@@ -1,0 +1,190 @@
+import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
+import type { KubeObject } from "../../engine/runtime/objects.ts";
+import { annotationsOf, type LivePodSpec, statusOf } from "../../engine/kubernetes/live-fields.ts";
+import { besideItsPod } from "../../../components/platform/backup-pods.ts";
+import { backupMountPath, boundedName, dataVolumesAnnotation, serverContainer } from "../../plan/platform/index.ts";
+import { parseJson, withoutKeys } from "../../plan/texts/index.ts";
+import { type JobEnd, lastPodOf, waitForJob, type WaitOptions } from "../jobs/job-end.ts";
+import { jobFromCronJob } from "../jobs/job-runs.ts";
+
+type Container = LivePodSpec["containers"][number];
+type Volume = NonNullable<LivePodSpec["volumes"]>[number];
+
+/** The task of a Job that is created from the CronJob of a backup or a drill. */
+export interface VolumeJobRequest {
+  /** `identify` gives a claim its ID, which a backup of a clone cannot. */
+  readonly mode: "backup" | "identify" | "restore" | "drill" | "check" | "list" | "hold";
+  readonly name: string;
+  /** @default latest */
+  readonly snapshot?: string | undefined;
+  /** Names of other repositories, of which the one with the latest backup is read. @default the claim's own */
+  readonly sources?: readonly string[] | undefined;
+  readonly overwrite?: boolean | undefined;
+  /** Whether a backup continues the repository of another volume. @default false */
+  readonly replace?: boolean | undefined;
+  /** When the claim was created. @default unknown */
+  readonly claimCreated?: string | undefined;
+  /** With `identify`: labels of the pod that has the claim. @default none */
+  readonly beside?: Readonly<Record<string, string>> | undefined;
+  /** Claim to restore into, or to identify. @default the one that is backed up */
+  readonly into?: string | undefined;
+  /** Whether a database's server gets the service's other volumes too. @default false */
+  readonly inPlace?: boolean | undefined;
+  /** Labels of the nodes that a restore can run on: an unbound claim gets its volume there. @default any */
+  readonly nodeSelector?: Readonly<Record<string, string>> | undefined;
+}
+
+/** What a restore's pod reports in its termination message. */
+export interface RestoreReport {
+  /** Of the snapshot. */
+  readonly time: string;
+  readonly repository: string;
+  /** Tag of the snapshot with the generated Secrets; empty if there is none. */
+  readonly secrets: string;
+  /** Whether the database has this cluster's passwords; null for other volumes. */
+  readonly login: boolean | null;
+}
+
+/** Annotation with the request that a Job was created for. */
+const requestAnnotation = "quorum.dev/request";
+
+/** Name of a manual run. */
+export const uniqueName = (cronJob: string): string => boundedName(`${cronJob}-${Date.now().toString(36)}`, 63);
+
+/** A Job that its CronJob owns counts towards that one's last successful time, and so towards its alerts. */
+export function ownedBy({ metadata }: KubeObject): { readonly ownerReferences: readonly object[] } {
+  const owner = { apiVersion: "batch/v1", kind: "CronJob", name: metadata.name, uid: metadata["uid"] };
+  return { ownerReferences: [{ ...owner, controller: true }] };
+}
+
+/**
+ * A Job from the CronJob of a backup or a drill, optionally with another task but the same image, settings and secrets.
+ * `restore` and `identify` mount the claim read-write; a backup and a drill have the volume of their CronJob, and the other modes none.
+ */
+export function volumeJob(cronJob: KubeObject, request: VolumeJobRequest): KubeObject {
+  const { mode, name, overwrite, replace, snapshot, sources = [] } = request;
+  const metadata = {
+    name,
+    annotations: { [requestAnnotation]: requestText(request) },
+    ...(mode === "backup" && ownedBy(cronJob)),
+  };
+  const environment = {
+    MODE: mode,
+    SNAPSHOT: snapshot ?? "latest",
+    SOURCES: sources.join(" "),
+    OVERWRITE: overwrite === true ? "yes" : "no",
+    CLAIM_CREATED: request.claimCreated ?? "",
+    ...(mode === "identify" && { WRITABLE_PATH: backupMountPath }),
+    REPLACE: replace === true ? "yes" : "no",
+  };
+  const others = request.inPlace === true ? (annotationsOf(cronJob)[dataVolumesAnnotation] ?? "[]") : "[]";
+  return jobFromCronJob(cronJob, metadata, (spec) => {
+    // An earlier release's script would ignore it, and restore other data.
+    if (sources.length > 0 && !spec.containers.some(({ env = [] }) => env.some((one) => one.name === "SOURCES")))
+      throw new Error(`--from needs the current CronJob ${cronJob.metadata.name}; update it with npm run up`);
+    return withVolume(
+      withEnvironment(spec, environment),
+      request,
+      parseJson(others, dataVolumesAnnotation) as Volume[],
+    );
+  });
+}
+
+export function requestText({ mode, snapshot, overwrite, into, sources }: VolumeJobRequest): string {
+  return JSON.stringify({
+    mode,
+    snapshot: snapshot ?? "latest",
+    overwrite: overwrite ?? false,
+    into: into ?? "",
+    sources,
+  });
+}
+
+export function requestOf(job: KubeObject): string | undefined {
+  return annotationsOf(job)[requestAnnotation];
+}
+
+/** A service's own containers can have variables of the same names. */
+const runsScript = ({ env = [] }: Container): boolean => env.some(({ name }) => name === "VOLUME_TAG");
+
+function withEnvironment(spec: LivePodSpec, values: Readonly<Record<string, string>>): LivePodSpec {
+  const change = (container: Container): Container => {
+    const env = container.env?.map((one) => (one.name in values ? { ...one, value: values[one.name] ?? "" } : one));
+    return runsScript(container) && env !== undefined ? { ...container, env } : container;
+  };
+  const { containers, initContainers } = spec;
+  return {
+    ...spec,
+    containers: containers.map(change),
+    ...(initContainers && { initContainers: initContainers.map(change) }),
+  };
+}
+
+function withVolume(
+  spec: LivePodSpec,
+  { mode, into, nodeSelector = {}, beside = {} }: VolumeJobRequest,
+  others: readonly Volume[],
+): LivePodSpec {
+  if (mode === "backup" || mode === "drill") return spec;
+  const writes = mode === "restore" || mode === "identify";
+  const rest = {
+    ...withoutKeys<unknown>(spec, "affinity", "nodeSelector"),
+    ...(Object.keys(beside).length > 0 && {
+      affinity: besideItsPod({ beside }) as NonNullable<LivePodSpec["affinity"]>,
+    }),
+  };
+  const volumes = (spec.volumes ?? []).map((volume) => {
+    if (volume.name !== "data") return others.find(({ name }) => name === volume.name) ?? volume;
+    if (!writes) return { name: "data", emptyDir: {} };
+    const claimName = into ?? volume.persistentVolumeClaim?.claimName ?? "";
+    return { name: "data", persistentVolumeClaim: { claimName } };
+  });
+  const containers = spec.containers.map((container) => ({
+    ...container,
+    volumeMounts: (container.volumeMounts ?? []).map((mount) =>
+      mount.name === "data" && writes ? { ...mount, readOnly: false } : mount,
+    ),
+  }));
+  return { ...rest, ...(Object.keys(nodeSelector).length > 0 && { nodeSelector }), containers, volumes };
+}
+
+/** The end of a Job of `volumeJob`. */
+export interface VolumeJobEnd extends JobEnd {
+  /** Undefined if the Job failed, restored nothing, or is from an earlier release's CronJob. */
+  readonly report?: RestoreReport | undefined;
+}
+
+const serverLines = 15;
+
+/** Like `waitForJob`, with the log of every step. A Job whose database crashes is deleted, as Kubernetes would restart that for hours. */
+export async function waitForVolumeJob(kubectl: Kubectl, job: KubeObject, options: WaitOptions): Promise<VolumeJobEnd> {
+  const { name, namespace = "default" } = job.metadata;
+  const steps = async () => {
+    const pod = await lastPodOf(kubectl, namespace, name);
+    const { initContainerStatuses = [], containerStatuses = [] } = statusOf(pod);
+    const log = async (container: string, ...flags: string[]) => {
+      const words = ["logs", pod?.metadata.name ?? "", "-n", namespace, "-c", container, ...flags];
+      return (await kubectl.call(words).catch(() => "")).split("\n").filter((line) => line !== "");
+    };
+    const server = initContainerStatuses.find((one) => one.name === serverContainer);
+    const prepare = initContainerStatuses.find((one) => one.name === "prepare-database");
+    return { log, server, prepare, main: containerStatuses[0] };
+  };
+  const hasServer = JSON.stringify(job["spec"]).includes('"prepare-database"');
+  const hasCrashed = async () => hasServer && ((await steps()).server?.restartCount ?? 0) > 0;
+  const end = await waitForJob(kubectl, job, { ...options, givesUp: hasCrashed });
+  const { log, server, prepare, main } = await steps();
+  const before = prepare === undefined ? [] : await log(prepare.name);
+  if (server !== undefined && server.restartCount > 0 && !end.succeeded) {
+    const said = await log(server.name, "--previous", `--tail=${serverLines}`);
+    const { reason = "Error" } = server.lastState?.terminated ?? {};
+    await kubectl.call(["delete", "job", name, "-n", namespace, "--ignore-not-found", "--cascade=foreground"]);
+    return { succeeded: false, exitCode: 1, lines: [...before, `the database's server ended (${reason}):`, ...said] };
+  }
+  const { exitCode = 0 } = prepare?.state?.terminated ?? {};
+  if (exitCode !== 0) return { succeeded: false, exitCode, lines: before };
+  const { message = "" } = main?.state?.terminated ?? {};
+  const report =
+    end.succeeded && message !== "" ? (parseJson(message, "a restore's report") as RestoreReport) : undefined;
+  return { ...end, lines: [...before, ...end.lines], report };
+}

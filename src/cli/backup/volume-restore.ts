@@ -1,0 +1,260 @@
+import { boundedName, drillOf, untouchedExitCode, type VolumeBackupPlan } from "../../plan/platform/index.ts";
+import { managedLabels } from "../../../components/platform/managed-labels.ts";
+import { specOf } from "../../engine/kubernetes/live-fields.ts";
+import { type BackupRun, cronJobOf, nameOf, sourcesOf } from "./volume-backups.ts";
+import { say } from "../output.ts";
+import { pause } from "../../system/process.ts";
+import { getMany, getOne } from "../../engine/kubernetes/read-objects.ts";
+import { secretRunOf, waitForRestarts } from "./generated-secrets.ts";
+import { conditionsOf } from "../jobs/job-end.ts";
+import { restoreSecrets } from "./restore-secrets.ts";
+import {
+  findWorkload,
+  isFinished,
+  leaseOfStack,
+  namesClaim,
+  startWorkload,
+  type StoppedWorkload,
+  stopWorkload,
+  waitUntilUnused,
+  type WorkloadRun,
+} from "./stopped-workload.ts";
+import { requestOf, requestText, type RestoreReport, volumeJob, waitForVolumeJob } from "./volume-jobs.ts";
+
+export interface RestoreRequest {
+  readonly snapshot: string;
+  /** STACK or STACK/SERVICE/VOLUME. @default the volume's own backups */
+  readonly from: string | undefined;
+  readonly into: string | undefined;
+  readonly overwrite: boolean;
+  /** Whether generated Secrets are restored even if they were rotated since, or are another stack's. */
+  readonly secrets: boolean;
+  readonly yes: boolean;
+}
+
+/**
+ * Restores the volumes of a service: stops its pods, fills each claim with a Job, and starts the pods again.
+ * Steps are idempotent: the next run finds an interrupted run's progress in the cluster and the volume, and resumes from there.
+ */
+export async function restoreVolumes(run: BackupRun, request: RestoreRequest): Promise<number> {
+  const { backups, kubectl, options } = run;
+  const [first] = backups;
+  if (first === undefined) return 0;
+  if ((request.into !== undefined || request.snapshot !== "latest") && backups.length > 1) {
+    throw new Error(
+      `${first.service}/${first.volume} has ${backups.length} claims, but --snapshot and --into apply to a single one; specify it, for example ${nameOf(first)}`,
+    );
+  }
+  const own = { kind: first.ordinal === undefined ? "deployment" : "statefulset", name: first.service } as const;
+  const using = request.into === undefined ? (first.mountedBy ?? [own]) : [];
+  const workloads = await Promise.all(using.map(({ kind, name }) => findWorkload(around(run), kind, name)));
+  for (const line of await describe(run, request, workloads)) say(line);
+  if (!request.yes) {
+    say("nothing was changed; run it with --yes");
+    return 0;
+  }
+  // Before anything is stopped, as these can fail.
+  const jobs = await Promise.all(backups.map(async (each) => ({ each, ...(await restoreJob(run, request, each)) })));
+  await using _lease = await leaseOfStack(kubectl, options.stack, run.config.owner);
+  for (const workload of workloads) await stopWorkload(around(run), workload);
+  const outcomes: Outcome[] = [];
+  for (const job of jobs) outcomes.push(await restoreOne(run, job, workloads));
+  if (outcomes.some(({ state }) => state === "half")) return 1;
+  const isRestored = outcomes.every(({ state }) => state === "restored");
+  const report = isRestored && request.into === undefined ? outcomes[0]?.report : undefined;
+  const isOwn = (request.from?.split("/")[0] ?? options.stack) === options.stack;
+  const secrets =
+    report && (await restoreSecrets(run, first, report, request.secrets ? "all" : isOwn ? "lost" : "none"));
+  const done = isRestored ? "the data is restored" : "the volume is unchanged";
+  await Promise.all(workloads.map((workload) => startWorkload(around(run), workload, done)));
+  // Only now: until the pods have started, an existing Job shows a later run what is already done.
+  for (const each of backups) await removeJob(run, each);
+  await waitForRestarts(secretRunOf(run.config, kubectl, options), secrets?.restarted ?? []);
+  if (report?.login === false && secrets?.hasPassword !== true)
+    throw new Error(
+      `the files of ${nameOf(first)} are restored, but the database rejects this cluster's password, so its clients are locked out; set the password that it had at the backup, or reset it as the database's manual says`,
+    );
+  return isRestored ? 0 : 1;
+}
+
+/** Context for stopping and starting a workload. */
+const around = ({ kubectl, namespace, options }: BackupRun): WorkloadRun => ({
+  kubectl,
+  namespace,
+  timeoutSeconds: options.timeoutSeconds,
+});
+
+async function describe(
+  run: BackupRun,
+  request: RestoreRequest,
+  workloads: readonly StoppedWorkload[],
+): Promise<string[]> {
+  const { backups, kubectl, namespace, options } = run;
+  const [first] = backups;
+  const lines = [
+    `restore of ${backups.length === 1 && first !== undefined ? nameOf(first) : `${first?.service}/${first?.volume}`}, stack ${options.stack}, snapshot ${request.snapshot}${request.from === undefined ? "" : ` of ${request.from}`}:`,
+  ];
+  for (const workload of workloads)
+    lines.push(
+      workload.interrupted
+        ? `  ${workload.kind} ${namespace}/${workload.name} is stopped by an incomplete restore, which this one resumes`
+        : `  stop ${workload.kind} ${namespace}/${workload.name}: ${workload.replicas} pods, the service is down during the restore`,
+    );
+  for (const each of backups) {
+    const claim = request.into ?? each.claim;
+    const present = await getOne(kubectl, "pvc", namespace, claim);
+    lines.push(
+      present === undefined
+        ? `  create the missing claim ${claim} and restore the data`
+        : request.overwrite
+          ? `  back up the data of claim ${claim} as before-restore, then REPLACE all of it`
+          : `  restore the data of claim ${claim}, only if it is empty (--overwrite replaces existing data)`,
+    );
+  }
+  if (request.into === undefined && Object.keys(run.config.security.generatedSecrets).length > 0)
+    lines.push(
+      request.secrets
+        ? "  restore the generated Secrets, and restart the pods that use them"
+        : "  restore generated Secrets that were lost since this stack's backup, and restart the pods that use them",
+    );
+  const pods = workloads.reduce((sum, { replicas }) => sum + replicas, 0);
+  if (workloads.length > 0) lines.push(`  start ${pods} pods again and wait for them`);
+  return lines;
+}
+
+interface Outcome {
+  /** `half` if a volume is incomplete, so that its service must stay stopped; `refused` if it was not changed. */
+  readonly state: "restored" | "refused" | "half";
+  readonly report?: RestoreReport | undefined;
+}
+
+/** A database is restored by the pod of its drill, which starts its server; an earlier release has created none. */
+async function restoreJob(run: BackupRun, request: RestoreRequest, each: VolumeBackupPlan) {
+  const { snapshot, overwrite, from, into } = request;
+  const asked = {
+    mode: "restore" as const,
+    name: jobName(each),
+    snapshot,
+    sources: from === undefined ? undefined : sourcesOf(from, each, run.options.stack),
+    overwrite,
+    into: into ?? each.claim,
+    inPlace: into === undefined,
+    // A claim that the service did not create may be on any node.
+    nodeSelector: into === undefined ? each.nodeSelector : undefined,
+  };
+  const drill = each.dump && drillOf(each);
+  const template = drill && (await getOne(run.kubectl, "cronjob", run.namespace, drill.job));
+  return { asked, job: volumeJob(template ?? (await cronJobOf(run, each)), asked) };
+}
+
+async function restoreOne(
+  run: BackupRun,
+  { each, asked, job }: { readonly each: VolumeBackupPlan } & Awaited<ReturnType<typeof restoreJob>>,
+  workloads: readonly StoppedWorkload[],
+): Promise<Outcome> {
+  const { kubectl, namespace, options } = run;
+  const claim = asked.into;
+  const earlier = await getOne(kubectl, "job", namespace, asked.name);
+  const running = earlier !== undefined && !conditionsOf(earlier).some((one) => one === "Complete" || one === "Failed");
+  const isSame = earlier !== undefined && requestOf(earlier) === requestText(asked);
+  if (running && !isSame)
+    throw new Error(
+      `another restore of ${nameOf(each)} is running (Job ${namespace}/${asked.name}); wait until it ends`,
+    );
+  const done = isSame && workloads.some(({ interrupted }) => interrupted) && conditionsOf(earlier).includes("Complete");
+  if (!running && !done) {
+    if (earlier !== undefined) await removeJob(run, each);
+    await waitUntilUnused(around(run), claim);
+    await ensureClaim(run, claim, asked.inPlace ? claimObject(run, each, workloads) : undefined);
+    await kubectl.call(["create", "-f", "-"], { input: JSON.stringify(job) });
+  }
+  const { succeeded, exitCode, lines, report } = await waitForVolumeJob(kubectl, job, options);
+  say(`${nameOf(each)}: ${done ? "was restored by the previous run" : succeeded ? "restored" : "not restored"}`);
+  for (const line of lines) say(`  ${line}`);
+  if (succeeded) return { state: "restored", report };
+  // An interrupted run can have left a new database without a mark.
+  const isDoubtful = each.dump?.needsEmptyVolume === true && workloads.some(({ interrupted }) => interrupted);
+  if (exitCode === untouchedExitCode && !isDoubtful) return { state: "refused" };
+  const stopped = workloads.map(({ kind, name }) => `, so ${kind} ${name} stays stopped`).join("");
+  say(`claim ${claim} may be incomplete${stopped}; fix the error above and run the same command again`);
+  if (asked.overwrite)
+    say(
+      `to go back, restore the snapshot with the tag before-restore: npm run backup -- list ${nameOf(each)} shows its ID`,
+    );
+  return { state: "half" };
+}
+
+const jobName = ({ claim }: VolumeBackupPlan) => boundedName(`restore-${claim}`, 63);
+
+async function removeJob({ kubectl, namespace }: BackupRun, each: VolumeBackupPlan): Promise<void> {
+  await kubectl.call(["delete", "job", jobName(each), "-n", namespace, "--ignore-not-found", "--cascade=foreground"]);
+}
+
+/**
+ * Creates a missing claim. Waits for a claim that is being deleted.
+ *
+ * @param object undefined for a claim that is not the stack's
+ */
+async function ensureClaim(run: BackupRun, claim: string, object: object | undefined) {
+  const { kubectl, namespace, options } = run;
+  const ends = performance.now() + options.timeoutSeconds * 1000;
+  for (;;) {
+    const present = await getOne(kubectl, "pvc", namespace, claim);
+    if (present === undefined) break;
+    if (present.metadata.deletionTimestamp === undefined) return;
+    await removeFinishedPods(run, claim);
+    if (performance.now() > ends)
+      throw new Error(
+        `claim ${claim} is being deleted, but still exists after ${options.timeoutSeconds} s; check which pods use it`,
+      );
+    await pause(500);
+  }
+  if (object === undefined)
+    throw new Error(`claim ${claim} does not exist in ${namespace}; create it, then run the command again`);
+  await kubectl.call(["create", "-f", "-"], { input: JSON.stringify(object) });
+  say(`made claim ${claim}`);
+}
+
+/** Kubernetes keeps a deleted claim while any pod refers to it, including finished backup pods. */
+async function removeFinishedPods({ kubectl, namespace }: BackupRun, claim: string): Promise<void> {
+  const names = (await getMany(kubectl, "pods", namespace))
+    .filter((pod) => namesClaim(pod, claim) && isFinished(pod))
+    .map(({ metadata }) => metadata.name);
+  if (names.length > 0) await kubectl.call(["delete", "pod", ...names, "-n", namespace, "--ignore-not-found"]);
+}
+
+/** The claim as its StatefulSet or the stack would create it. */
+function claimObject(
+  { config, namespace, options }: BackupRun,
+  each: VolumeBackupPlan,
+  [workload]: readonly StoppedWorkload[],
+): object {
+  const base = { apiVersion: "v1", kind: "PersistentVolumeClaim" };
+  const managed = managedLabels(options.stack, config.owner);
+  if (each.declared !== undefined) {
+    const { metadata } = each.declared;
+    return { ...each.declared, metadata: { ...metadata, labels: { ...(metadata["labels"] as object), ...managed } } };
+  }
+  const { volumeClaimTemplates = [], selector } = specOf(workload?.object);
+  const template = volumeClaimTemplates.find(({ metadata }) => metadata.name === each.volume);
+  if (template !== undefined) {
+    const labels = { ...template.metadata.labels, ...selector?.matchLabels };
+    return { ...base, metadata: { name: each.claim, namespace, labels }, spec: template["spec"] };
+  }
+  const { storageGiB, className } = each;
+  const ours = config.storage.provisioner === "local-path" ? "local-path" : undefined;
+  const storageClassName = className ?? config.storage.className ?? ours;
+  return {
+    ...base,
+    metadata: {
+      name: each.claim,
+      namespace,
+      labels: { app: each.service, ...managed },
+    },
+    spec: {
+      accessModes: ["ReadWriteOnce"],
+      resources: { requests: { storage: `${storageGiB}Gi` } },
+      ...(storageClassName === undefined ? {} : { storageClassName }),
+    },
+  };
+}

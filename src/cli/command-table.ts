@@ -1,0 +1,225 @@
+import type { OptionName } from "./options/option-table.ts";
+
+type Run = (argv: string[]) => Promise<number>;
+
+/** A command: its summary, its arguments, and how to load it on demand. */
+export interface Command {
+  readonly summary: string;
+  /** Arguments before the options, one usage per line; without it, only options. */
+  readonly words?: readonly string[];
+  readonly options: readonly OptionName[];
+  readonly load: () => Promise<Run>;
+}
+
+const stack = ["stack", "config-file"] as const satisfies readonly OptionName[];
+const cluster = [...stack, "context"] as const satisfies readonly OptionName[];
+const change = [...cluster, "engine", "timeout", "existing", "yes"] as const satisfies readonly OptionName[];
+
+export const commands: Readonly<Record<string, Command>> = {
+  start: {
+    summary: "start the local cluster and deploy stack dev",
+    options: [...change, "allow-empty-volumes", "compile"],
+    load: async () => (await import("./commands/start.ts")).start,
+  },
+  new: {
+    summary: "create a stack file for an existing cluster, from a Compose file, manifests or scratch",
+    words: ["STACK"],
+    options: ["from", "context", "registry", "profile"],
+    load: async () => (await import("./commands/new.ts")).newStack,
+  },
+  inspect: {
+    summary: "record what a stack's plan depends on in its cluster",
+    options: cluster,
+    load: async () => (await import("./commands/inspect.ts")).inspect,
+  },
+  up: {
+    summary: "deploy a stack",
+    options: [...change, "allow-empty-volumes", "target"],
+    load: async () => (await import("./commands/up.ts")).up,
+  },
+  dev: {
+    summary: "deploy a stack and reload your app's code on every change",
+    options: [...cluster, "timeout", "existing", "yes", "allow-empty-volumes"],
+    load: async () => (await import("./commands/dev.ts")).dev,
+  },
+  preview: {
+    summary: "preview the changes of up without applying them",
+    options: [...cluster, "engine", "json", "existing", "allow-empty-volumes", "target"],
+    load: async () => (await import("./commands/preview.ts")).preview,
+  },
+  down: {
+    summary: "delete the resources of a stack",
+    options: change,
+    load: async () => (await import("./commands/down.ts")).down,
+  },
+  render: {
+    summary: "render manifests: for review, or with --for for Argo CD, Flux or kubectl",
+    options: [...cluster, "out", "for", "push", "check"],
+    load: async () => (await import("./commands/render.ts")).render,
+  },
+  handover: {
+    summary: "transfer a running stack to Argo CD, Flux or kubectl, or back to up",
+    words: ["argocd", "flux", "kubectl", "quorum"],
+    options: [...cluster, "engine", "existing", "show", "yes"],
+    load: async () => (await import("./gitops/handover.ts")).handover,
+  },
+  policy: {
+    summary: "check a stack against the policy rules",
+    options: [...cluster, "json", "markdown"],
+    load: async () => (await import("./commands/policy.ts")).policy,
+  },
+  diff: {
+    summary: "compare a stack's rendered manifests with those of a Git revision",
+    options: [...stack, "base", "base-dir", "head-dir", "out", "exit-code", "allow-empty-volumes"],
+    load: async () => (await import("./commands/diff.ts")).diff,
+  },
+  bundle: {
+    summary: "bundle a stack with its images for an air-gapped site",
+    options: [...cluster, "out"],
+    load: async () => (await import("./commands/bundle.ts")).bundle,
+  },
+  "supply-chain": {
+    summary: "attach and verify SBOMs and signatures of your images",
+    words: ["attach", "verify", "keygen"],
+    options: [...stack, "key"],
+    load: async () => (await import("./commands/supply-chain.ts")).supplyChain,
+  },
+  plan: {
+    summary: "show the plan of a stack's control plane",
+    options: [...stack, "json", "markdown", "offline", "base", "dead", "bundle"],
+    load: async () => (await import("./commands/plan.ts")).plan,
+  },
+  "control-plane": {
+    summary:
+      "remove, restart or replace hosts, change the endpoint, renew certificates, upgrade Kubernetes or recover etcd",
+    words: ["resize", "restart [HOST…]", "endpoint", "renew", "replace HOST", "recover", "upgrade VERSION"],
+    options: [
+      ...stack,
+      "engine",
+      "timeout",
+      "show",
+      "markdown",
+      "from",
+      "key",
+      "dead",
+      "volumes",
+      "needed",
+      "run",
+      "member",
+      "existing",
+      "yes",
+    ],
+    load: async () => (await import("./commands/control-plane.ts")).controlPlane,
+  },
+  job: {
+    summary: "list jobs or run one now",
+    words: ["list", "run NAME"],
+    options: [...cluster, "timeout"],
+    load: async () => (await import("./commands/job.ts")).job,
+  },
+  backup: {
+    summary: "list, run, check and restore backups of volumes and etcd",
+    words: [
+      "list [SERVICE/VOLUME]",
+      "check [SERVICE/VOLUME]",
+      "run|drill|restore SERVICE/VOLUME|all",
+      "list|run|drill etcd",
+      "fetch etcd [ARCHIVE]",
+      "open ARCHIVE",
+      "keygen FILE",
+    ],
+    options: [
+      ...cluster,
+      "timeout",
+      "snapshot",
+      "into",
+      "overwrite",
+      "with-secrets",
+      "replace",
+      "yes",
+      "from",
+      "key",
+      "to",
+    ],
+    load: async () => (await import("./commands/backup.ts")).backup,
+  },
+  pull: {
+    summary: "pin a stack's third-party images to the latest digests of their tags",
+    options: stack,
+    load: async () => (await import("./images/pull.ts")).pull,
+  },
+  fill: {
+    summary: "copy existing files into a volume, such as those of a Compose app",
+    words: ["SERVICE/VOLUME DIRECTORY", "SERVICE/VOLUME docker:VOLUME", "SERVICE/VOLUME -"],
+    options: [...cluster, "timeout", "overwrite", "yes"],
+    load: async () => (await import("./commands/fill.ts")).fill,
+  },
+  secret: {
+    summary: "list and rotate generated Secrets",
+    words: ["list", "rotate NAME"],
+    options: [...cluster, "timeout", "secret-only"],
+    load: async () => (await import("./commands/secret.ts")).secret,
+  },
+  ui: {
+    summary: "create a login token for the cluster UI (Headlamp)",
+    words: ["token"],
+    options: [...cluster, "duration"],
+    load: async () => (await import("./commands/ui.ts")).ui,
+  },
+  local: {
+    summary: "manage the local cluster's hosts on this machine",
+    words: ["start", "stop", "status", "remove", "reset"],
+    options: ["stack", "json"],
+    load: async () => (await import("./commands/local.ts")).main,
+  },
+  test: {
+    summary: "run the tests",
+    words: ["[all|unit|cluster|soak] [FILE… and whatever else vitest takes]"],
+    options: [],
+    load: async () => (await import("../../tools/run-tests.ts")).main,
+  },
+  bench: {
+    summary: "run the benchmarks",
+    words: [
+      "[render|delivery|cluster|control-plane|host-loss|etcd|database|mesh|monitoring|idle|nodes|start|dev|library]",
+    ],
+    options: ["rounds", "most", "cold", "published"],
+    load: async () => (await import("../../tools/bench/run-benchmarks.ts")).main,
+  },
+  check: {
+    summary: "run the pull request checks",
+    words: ["[STEP…]", "versions"],
+    options: ["list"],
+    load: async () => (await import("../../tools/commands/check.ts")).check,
+  },
+  docs: {
+    summary: "regenerate the reference docs and the editor schema",
+    options: ["check"],
+    load: async () => (await import("../../tools/commands/docs.ts")).docs,
+  },
+  build: {
+    summary: "build components/ as an npm package in dist/",
+    options: ["name"],
+    load: async () => (await import("../../tools/commands/build.ts")).build,
+  },
+  release: {
+    summary: "raise the version, commit and tag it with notes from the commits, and pack the library",
+    options: ["show", "name"],
+    load: async () => (await import("../../tools/commands/build.ts")).release,
+  },
+  screenshots: {
+    summary: "take the README's screenshots of stack dev",
+    options: [],
+    load: async () => (await import("../../tools/commands/screenshots.ts")).screenshots,
+  },
+  lint: {
+    summary: "check formatting, lint rules and types",
+    options: [],
+    load: async () => (await import("../../tools/commands/lint.ts")).lint,
+  },
+  format: {
+    summary: "format all files",
+    options: [],
+    load: async () => (await import("../../tools/commands/lint.ts")).format,
+  },
+};

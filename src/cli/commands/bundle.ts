@@ -1,0 +1,38 @@
+import { loadStack, workspace } from "../../engine/stack-file/load-stack.ts";
+import { readOptions } from "../options/options.ts";
+import { readStack } from "../../engine/stack-file/read-stack.ts";
+import { count, list } from "../../plan/texts/index.ts";
+import { stackOptions } from "../open-engine.ts";
+import { say } from "../output.ts";
+import { programFile } from "../../engine/runtime/entry-point.ts";
+
+/** `npm run bundle`: a stack, its images included, as one file for an air-gapped cluster. */
+export async function bundle(argv: string[]): Promise<number> {
+  const options = readOptions("bundle", argv);
+  const { out } = options;
+  if (out === undefined) throw new Error("bundle needs --out FILE, the output file, such as dev.tar");
+  const { makeBundle } = await import("../bundle/air-gap-bundle.ts");
+  const { writeTar } = await import("../bundle/write-tar.ts");
+  const asked = { ...stackOptions(options), secrets: "placeholder" as const };
+  const config = loadStack(options.stack, asked);
+  const { entries, images, secrets } = await makeBundle({
+    stack: readStack(workspace, asked),
+    config,
+    program: programFile(workspace),
+    log: () => undefined,
+  });
+  say(`${count(images.length, "image")}:`);
+  for (const { named, manifest } of images) say(`  ${named.slice(named.indexOf("/") + 1)}@${manifest.digest}`);
+  const byTag = Object.entries(config.images.builds).flatMap(([name, { digest }]) =>
+    digest === undefined ? name : [],
+  );
+  if (byTag.length > 0)
+    say(
+      `bundled as last pushed with the tag ${options.stack}, which may differ from this checkout and from what runs: ${list(byTag)}; choose another with quorum:images.builds.NAME.digest`,
+    );
+  const size = await writeTar(entries, out);
+  say(`${out}: ${count(entries.length, "file")}, ${Math.ceil(size / 2 ** 20)} MiB`);
+  if (secrets.length > 0) say(`to be set before the installation: ${secrets.join(", ")}`);
+  say(`there: tar -xf ${out} && ./install.sh REGISTRY`);
+  return 0;
+}

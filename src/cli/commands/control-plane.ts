@@ -1,0 +1,128 @@
+import { balancerReferences } from "../../plan/control-plane/balancer/index.ts";
+import { endpointProblems, planControlPlane } from "../../plan/control-plane/index.ts";
+import { refuse } from "../../plan/texts/index.ts";
+import {
+  endpointOperation,
+  isBeingLetIn,
+  machinesOf,
+  previousEndpoint,
+  renewOperation,
+  replaceOperation,
+  replaceProblems,
+} from "../../plan/control-plane/operations/index.ts";
+import { ExitError } from "../../system/errors.ts";
+import { loadStack, workspace } from "../../engine/stack-file/load-stack.ts";
+import type { OptionName } from "../options/option-table.ts";
+import { readWords } from "../options/options.ts";
+import { presentCluster } from "../control-plane/query-cluster.ts";
+import { askHosts } from "../control-plane/run-operation.ts";
+import { forgetHostKey } from "../../system/host-keys.ts";
+import { say } from "../output.ts";
+import { carryOut, type OperationContext } from "../control-plane/operation-context.ts";
+import { recover } from "../control-plane/recover.ts";
+import { resize } from "../control-plane/resize.ts";
+import { restart } from "../control-plane/restart.ts";
+import { bringUp, provideOwnParts } from "./up.ts";
+import { upgrade } from "../control-plane/upgrade.ts";
+
+interface Action {
+  readonly usage: string;
+  /** Number of arguments that must follow the operation's name. */
+  readonly words: number | "any";
+  /** Options specific to this operation. */
+  readonly options?: readonly OptionName[];
+  readonly run: (context: OperationContext, words: readonly string[]) => Promise<void>;
+}
+
+const actions: Readonly<Record<string, Action>> = {
+  endpoint: { usage: "endpoint", words: 0, options: ["existing", "yes"], run: changeEndpoint },
+  renew: { usage: "renew", words: 0, run: renew },
+  replace: { usage: "replace HOST", words: 1, options: ["existing", "yes"], run: replace },
+  resize: {
+    usage: "resize [--dead HOST,…] [--volumes refuse|abandon]",
+    words: 0,
+    options: ["dead", "volumes", "existing", "yes"],
+    run: resize,
+  },
+  restart: {
+    usage: "restart [HOST…] [--needed] [--run FILE]",
+    words: "any",
+    options: ["needed", "run"],
+    run: restart,
+  },
+  recover: {
+    usage: "recover [--from survivor|FILE] [--key FILE] [--dead HOST,…] | recover --member HOST",
+    words: 0,
+    options: ["from", "key", "dead", "member", "existing", "yes"],
+    run: recover,
+  },
+  upgrade: { usage: "upgrade VERSION", words: 1, run: (context, [version = ""]) => upgrade(context, version) },
+};
+
+/** Host operations that `up` must not perform automatically. Each prints its steps first; `--show` stops there. */
+export async function controlPlane(argv: string[]): Promise<number> {
+  const [operation, ...words] = readWords("control-plane", argv).words;
+  const names = Object.values(actions)
+    .map(({ usage }) => usage)
+    .join(", ");
+  if (operation === undefined) throw new ExitError(`control-plane needs an operation: ${names}`, 2);
+  const action = actions[operation];
+  if (action === undefined)
+    throw new ExitError(`"${operation}" is not an operation of control-plane; the operations are ${names}`, 2);
+  if (action.words !== "any" && words.length !== action.words)
+    throw new ExitError(`usage: npm run control-plane -- ${action.usage}`, 2);
+  const common = ["stack", "config-file", "engine", "timeout", "show", "markdown"] as const;
+  const allowed = [...common, ...(action.options ?? [])];
+  const { options } = readWords(`control-plane ${operation}`, argv, allowed);
+  const { controlPlane, images } = loadStack(options.stack, { configFile: options.configFile, secrets: "required" });
+  if (controlPlane.mode === "existing")
+    throw new ExitError(
+      `stack ${options.stack} uses an existing cluster, whose control plane quorum does not manage`,
+      2,
+    );
+  const plan = planControlPlane(controlPlane);
+  const settings = { workspace, controlPlane, log: say };
+  const references = balancerReferences(controlPlane.balancer, images);
+  const steps = { settings: controlPlane, plan, mirror: images.mirror, images: references };
+  await action.run({ options, plan, settings, steps }, words);
+  return 0;
+}
+
+async function changeEndpoint(context: OperationContext): Promise<void> {
+  const { plan, settings, options, steps } = context;
+  const found = await presentCluster(settings, plan);
+  const previous = previousEndpoint(plan, found);
+  if (previous !== undefined) {
+    refuse("the change of the endpoint", endpointProblems(steps, found, previous));
+    // A load balancer on local hosts pulls its images before `up` would provide them.
+    if (!options.show) await provideOwnParts(options, say);
+    if (!(await carryOut(endpointOperation(steps, found, previous), context))) return;
+  }
+  // Also without a change: an earlier run may have ended during its `up`.
+  if (!options.show) await bringUp(options, say);
+  say(`cluster ${plan.clusterName} has the endpoint ${plan.endpoint}`);
+}
+
+async function renew(context: OperationContext): Promise<void> {
+  if (await carryOut(renewOperation(context.plan, context.steps.settings), context))
+    say(
+      "the control plane's certificates are renewed, except for its CAs; run up, so that the stack uses the administrator's new kubeconfig",
+    );
+}
+
+async function replace(context: OperationContext, [name = ""]: readonly string[]): Promise<void> {
+  const { plan, settings, options } = context;
+  refuse("the replacement", replaceProblems(plan, name));
+  const host = machinesOf(plan).find((each) => each.name === name);
+  if (host === undefined) return;
+  const operation = replaceOperation(settings.controlPlane, plan, host);
+  const [found] = options.show ? [] : await askHosts([name], settings);
+  if (found !== undefined && isBeingLetIn(plan, host, found)) {
+    say(`an earlier run has started to add ${name} at ${host.address}; up continues with that`);
+  } else if (await carryOut(operation, context)) {
+    forgetHostKey(workspace, host.sshAddress ?? host.address, settings.controlPlane.ssh.port);
+    say(`${name} is removed; up adds the new machine at ${host.address}`);
+  } else if (options.show) return;
+  // After an interruption during `up`, the member responds and nothing is left to remove, but `up` still has to finish.
+  await bringUp(options, say);
+}

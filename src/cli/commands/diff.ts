@@ -1,0 +1,158 @@
+import { existsSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { Config } from "../../config/parse.ts";
+import { knownImages } from "../../config/read-known-images.ts";
+import { dataChanges } from "../../plan/workloads/index.ts";
+import { refuseChanges, refusedOf } from "../../engine/inventory/data-guards.ts";
+import { readTextFile } from "../../config/text-file.ts";
+import { attempt, list, parseYaml, textsIn } from "../../plan/texts/index.ts";
+import { loadStack, workspace } from "../../engine/stack-file/load-stack.ts";
+import { type Options, readOptions } from "../options/options.ts";
+import { runProcess } from "../../system/process.ts";
+import { type Checkout, linkOutside, renderCheckout, withRevision } from "../diff/base.ts";
+import { buildFacts, compareBuilds } from "../diff/build-facts.ts";
+import { compareRenders } from "../diff/compare.ts";
+import { controlPlaneReport } from "../diff/control-plane-report.ts";
+import { type ControlPlaneReport, diffMarkdown } from "../diff/markdown.ts";
+import { emptyRender, readRendered, type Rendered } from "../diff/rendered.ts";
+import { alertFacts, imageFacts, policyFacts, routeFacts } from "../diff/topics.ts";
+import { readStack } from "../../engine/stack-file/read-stack.ts";
+import { inTemporaryFolder } from "../../system/files.ts";
+import { say, sayAside } from "../output.ts";
+import { programFile } from "../../engine/runtime/entry-point.ts";
+
+/** Exit code of --exit-code if there is a difference; 1 means failure for every command. */
+const differs = 2;
+
+/**
+ * `npm run diff`: the changes in a stack's rendered objects since a Git revision, as Markdown for a pull request.
+ * Needs no cluster, Docker or credentials, and shows no secrets.
+ * Exit codes: 0 if the comparison succeeded, 1 if it failed; with --exit-code, 2 if there is a difference;
+ * 3 if a change of volumes is refused.
+ */
+export async function diff(argv: string[]): Promise<number> {
+  const options = readOptions("diff", argv);
+  const { base, baseDir, headDir } = options;
+  if (base === undefined && baseDir === undefined)
+    throw new Error("diff needs --base REV, the revision to compare with, or --base-dir DIR, a render of it");
+  if (headDir !== undefined && options.configFile === undefined)
+    throw new Error("--head-dir has only manifests; set the stack file of that render with --config-file");
+  const config = loadStack(options.stack, { configFile: options.configFile });
+  const { stack, configFile } = options;
+  const hasSecrets = readStack(workspace, { stack, configFile, secrets: "placeholder" }).secretKeys.length > 0;
+  return inTemporaryFolder(join(tmpdir(), "quorum-diff-"), async (folder) => {
+    const before = await readBase(options, config, folder);
+    const head =
+      headDir === undefined ? await renderHead(options, join(folder, "head")) : readRendered(headDir, "--head-dir");
+    const changes = compareRenders(before.render, head);
+    const images = [...before.builds, ...imageFacts(before.render, head)];
+    const data = dataChanges({
+      before: [...before.render.objects.values()],
+      after: [...head.objects.values()],
+      services: Object.keys(config.services),
+      known: knownImages(),
+    });
+    const report = {
+      data,
+      stack: options.stack,
+      base: before.name,
+      head: headDir === undefined ? await headName() : `the render in ${headDir}`,
+      changes,
+      images,
+      routes: routeFacts(before.render, head),
+      policies: policyFacts(changes),
+      alerts: alertFacts(before.render, head),
+      controlPlane: before.controlPlane,
+      notes: [...before.notes, ...(hasSecrets ? ["The values of secrets are not compared."] : [])],
+    };
+    const text = diffMarkdown(report);
+    if (options.out === undefined) say(text.trimEnd());
+    else writeFileSync(options.out, text);
+    refuseChanges(refusedOf(data, options["allow-empty-volumes"] ?? false));
+    const same = changes.length === 0 && images.length === 0 && before.controlPlane.summary === undefined;
+    return options.exitCode === true && !same ? differs : 0;
+  });
+}
+
+interface Base {
+  readonly name: string;
+  readonly render: Rendered;
+  readonly controlPlane: ControlPlaneReport;
+  readonly builds: ReturnType<typeof buildFacts>;
+  readonly notes: readonly string[];
+}
+
+async function readBase(options: Options, head: Config, folder: string): Promise<Base> {
+  const { base, baseDir, stack } = options;
+  const prepared = baseDir === undefined ? undefined : readRendered(baseDir, "--base-dir");
+  if (base === undefined)
+    return {
+      name: `the render in ${baseDir ?? ""}`,
+      render: prepared ?? emptyRender,
+      controlPlane: { summary: undefined, problems: [] },
+      builds: [],
+      notes: [
+        "The control plane and build contexts are not compared, as --base-dir has only manifests; set --base too.",
+      ],
+    };
+  return withRevision(workspace.root, base, async (checkout) => {
+    const name = `${base} (${checkout.commit.slice(0, 10)})`;
+    const file = join(checkout.folder, `Pulumi.${stack}.yaml`);
+    if (!existsSync(file)) {
+      const notes = [`The stack is new: ${base} has no Pulumi.${stack}.yaml.`];
+      return { name, render: emptyRender, controlPlane: controlPlaneReport(undefined, head), builds: [], notes };
+    }
+    // Before the render, which adds files to the checkout.
+    const { notes, ...settings } = await settingsOf(checkout, file, head, options);
+    if (prepared !== undefined) return { name, render: prepared, ...settings, notes };
+    // The render reports a file that cannot be read.
+    const values = textsIn(attempt(() => parseYaml(readTextFile(file), file))).map(({ text }) => text);
+    const outside = await linkOutside(workspace.root, checkout, values);
+    if (outside.length > 0) notes.push(`Outside this Git repository, so not compared: ${list(outside)}.`);
+    const out = join(folder, "base");
+    await renderCheckout(checkout, { root: workspace.root, stack, out, log: sayAside });
+    return { name, render: readRendered(out, "--base"), ...settings, notes };
+  });
+}
+
+/** Settings of the two stack files that do not appear in any manifest. */
+async function settingsOf(
+  checkout: Checkout,
+  file: string,
+  head: Config,
+  options: Options,
+): Promise<Pick<Base, "controlPlane" | "builds"> & { readonly notes: string[] }> {
+  let before: Config;
+  try {
+    before = loadStack(options.stack, { configFile: file });
+  } catch (error) {
+    // The base was rendered by its own code; this checkout may validate stack files more strictly.
+    const why = (error as Error).message.split("\n")[0] ?? "";
+    const notes = [
+      `The control plane and build contexts are not compared, as the base's stack file does not match the current schema (${why}).`,
+    ];
+    return { controlPlane: { summary: undefined, problems: [] }, builds: [], notes };
+  }
+  const [old, now, base] = [before.images.builds, head.images.builds, checkout.folder];
+  const compared =
+    options.headDir === undefined
+      ? await compareBuilds(old, now, { base, head: workspace.root })
+      : { builds: buildFacts(old, now, { base, head: undefined }), notes: [] };
+  return { controlPlane: controlPlaneReport(before, head), ...compared };
+}
+
+async function renderHead({ stack, configFile }: Options, out: string): Promise<Rendered> {
+  const { render } = await import("../../engine/runtime/render-program.ts");
+  const config = readStack(workspace, { stack, configFile, secrets: "placeholder" });
+  await render({ config, program: programFile(workspace), log: sayAside }, out);
+  return readRendered(out, "head");
+}
+
+/** The commit that is checked out, and whether files differ from it. */
+async function headName(): Promise<string> {
+  const ask = async (...args: string[]) => (await runProcess("git", args, { cwd: workspace.root })).stdout.trim();
+  const commit = await ask("rev-parse", "--short=10", "HEAD");
+  const edited = await ask("status", "--porcelain", "--untracked-files=no");
+  return edited === "" ? commit : `${commit} with uncommitted changes`;
+}

@@ -1,0 +1,16 @@
+import { fillVolume } from "../backup/volume-fill.ts";
+import { readWords } from "../options/options.ts";
+
+const usage = "fill SERVICE/VOLUME SOURCE; SOURCE is a directory, docker:VOLUME, or - for a tar archive from stdin";
+
+/** `npm run fill -- SERVICE/VOLUME SOURCE`: copies existing files into a volume of a stack. */
+export async function fill(argv: string[]): Promise<number> {
+  const { words, options } = readWords("fill", argv);
+  const [target, source, extra] = words;
+  if (target === undefined || source === undefined) throw new Error(`fill needs two arguments: ${usage}`);
+  if (extra !== undefined) throw new Error(`"${extra}" is one argument too many; ${usage}`);
+  const [service = "", volume, ...folders] = target.split("/").filter((part) => part !== "");
+  if (volume === undefined || folders.includes(".."))
+    throw new Error(`"${target}" is not a volume; ${usage}, such as: fill db/data ./postgres`);
+  return fillVolume({ service, volume, folder: folders.join("/") }, source, options);
+}

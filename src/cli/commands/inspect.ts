@@ -1,0 +1,77 @@
+import { basename } from "node:path";
+import { list } from "../../plan/texts/index.ts";
+import { differencesOf } from "../../plan/cluster/index.ts";
+import { readRecord, recordText } from "../../config/record-file.ts";
+import { writeWhole } from "../../system/files.ts";
+import { readClusterId } from "../../program/cluster/cluster-identity.ts";
+import { readPath, withCluster } from "../../program/cluster/cluster-reads.ts";
+import { readCluster, type UnreadFact } from "../../program/cluster/read-cluster.ts";
+import { monitoredNamespaces, type ReadApiPath } from "../../program/cluster/scrape-targets.ts";
+import { accessOf } from "../open-cluster.ts";
+import { type Options, readOptions } from "../options/options.ts";
+import { loadStack, workspace } from "../../engine/stack-file/load-stack.ts";
+import { clusterRecord } from "../../engine/stack-file/read-stack.ts";
+import { type Log, say } from "../output.ts";
+
+/** Keys of the stack file that set a recorded property, for clusters that do not show it. */
+const settingOf: Readonly<Record<string, string>> = {
+  apiPorts: "controlPlane.apiPorts",
+  dns: "controlPlane.dnsCaches",
+  ingressClasses: "ingress.className",
+  istio: "mesh.trustDomain",
+  kubeletsSignThemselves: "monitoring.metricsServer.kubeletInsecureTls",
+  metricsServer: "monitoring.metricsServer.enabled",
+  nodes: "controlPlane.nodes",
+  pods: "controlPlane.pods",
+  policyEnforcer: "controlPlane.policyEnforcer",
+  scrape: "monitoring.prometheus.scrape",
+  storageClasses: "storage.className",
+};
+
+/** `npm run inspect`: writes what the plan of a stack depends on in its cluster to a file next to the stack file. */
+export async function inspect(argv: string[]): Promise<number> {
+  await inspectStack(readOptions("inspect", argv), say);
+  return 0;
+}
+
+/** @throws if the cluster does not respond at all; the file then stays as it is */
+export async function inspectStack(options: Options, log: Log): Promise<void> {
+  const { stack, configFile, context } = options;
+  const asked = { stack, configFile, context };
+  const config = loadStack(stack, { ...asked, withoutRecord: true });
+  const file = clusterRecord(workspace, asked);
+  const before = readRecord(file);
+  const { record, unread, last } = await withCluster(accessOf(config, stack), async (kubectl) => {
+    const read: ReadApiPath = (at) => readPath(kubectl, at);
+    await read("/version");
+    const id = await readClusterId(read).catch(() => before?.id);
+    const last = (before?.id ?? id) === id ? before : undefined;
+    return {
+      last,
+      ...(await readCluster(read, stack, monitoredNamespaces(config), { owner: config.owner, last, warn: log })),
+    };
+  });
+  const name = basename(file);
+  if (last !== before)
+    log(
+      `warning: this is another cluster than the recorded one, and up now deploys to it; if that is a mistake, restore ${name} from Git`,
+    );
+  for (const line of unreadLines(unread, last !== undefined)) log(line);
+  const changes = before === undefined ? [] : differencesOf(before, record);
+  for (const { key, recorded, live } of changes) log(`${key}: ${recorded} → ${live}`);
+  const text = recordText(record, stack);
+  writeWhole(file, text);
+  if (before === undefined) log(`${name} is written: what the plan depends on in this cluster; commit it`);
+  else if (text !== recordText(before, stack))
+    log(`${name} is updated; npm run preview -- --stack ${stack} shows what changes`);
+  else log(unread.length === 0 ? `${name} is up to date` : `${name} is unchanged, as far as the cluster could be read`);
+}
+
+function unreadLines(unread: readonly UnreadFact[], hasLast: boolean): string[] {
+  const [first] = unread;
+  if (first === undefined) return [];
+  const kept = hasLast ? "their recorded values stay" : "the plan uses defaults for them";
+  const keys = unread.flatMap(({ key }) => (settingOf[key] === undefined ? [] : `quorum:${settingOf[key]}`));
+  const fix = keys.length === 0 ? "" : `; to set them yourself, use ${list(keys)}`;
+  return [`warning: ${list(unread.map(({ key }) => key))} cannot be read (${first.reason}): ${kept}${fix}`];
+}

@@ -1,0 +1,21 @@
+import { type JobRun, listJobs, runJob } from "../jobs/job-runs.ts";
+import { openStackCluster } from "../open-cluster.ts";
+import { readVerb } from "../options/verbs.ts";
+import { say } from "../output.ts";
+
+/** `npm run job -- list | run NAME`: the jobs of a stack. */
+export async function job(argv: string[]): Promise<number> {
+  const { verb, target, options } = readVerb("job", argv);
+  const { config, kubectl } = await openStackCluster(options);
+  const run: JobRun = {
+    kubectl,
+    jobs: config.jobs,
+    namespaces: config.namespaces,
+    timeoutSeconds: options.timeoutSeconds,
+    log: say,
+    now: () => new Date(),
+  };
+  if (verb === "run") return runJob(run, target);
+  await listJobs(run);
+  return 0;
+}

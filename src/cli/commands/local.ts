@@ -1,0 +1,78 @@
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { loadStack } from "../../engine/stack-file/load-stack.ts";
+import { readWords } from "../options/options.ts";
+import {
+  ensureLocal,
+  removeStackHosts,
+  resetLocal,
+  startLoadBalancer,
+  status,
+  stopLocal,
+} from "../../local/cluster.ts";
+import { releaseLine } from "../../local/local-kubernetes.ts";
+import { localNeeds } from "../../local/needs.ts";
+import { stateDir } from "../../system/paths.ts";
+
+const usage = "npm run local -- start|stop|status|remove|reset [--stack S] [--json]";
+
+/** `npm run local`: manages the local hosts and their supporting services. */
+export async function main(argv: string[]): Promise<number> {
+  const {
+    words: [action],
+    options: { stack, json },
+  } = readWords("local", argv);
+  switch (action) {
+    case "start": {
+      const needs = localNeeds(loadStack(stack), stack);
+      await ensureLocal(needs, console.log);
+      console.log(releaseLine());
+      const kubeconfig = join(stateDir, `${stack}.kubeconfig`);
+      if (existsSync(kubeconfig))
+        await startLoadBalancer(
+          { stack, kubeconfig, addresses: needs.hosts.map(({ address }) => address) },
+          console.log,
+        );
+      console.log("hosts are ready; deploy the stack with npm run up");
+      return 0;
+    }
+    case "stop":
+      await stopLocal();
+      console.log("stopped; disks and images are kept for npm run local -- start");
+      return 0;
+    case "remove": {
+      const removed = await removeStackHosts(stack);
+      console.log(
+        removed.length === 0
+          ? `stack ${stack} has no hosts on this machine`
+          : `removed: ${removed.map(({ name }) => name).join(", ")} of stack ${stack}; hosts of other stacks are kept`,
+      );
+      return 0;
+    }
+    case "reset":
+      await resetLocal(stack);
+      console.log("removed: hosts, networks, disks and daemons of this checkout; the build cache is kept");
+      return 0;
+    case "status":
+      return printStatus(json);
+    default:
+      throw new Error(
+        `local is asked for ${action === undefined ? "nothing" : `"${action}"`}, but it knows start, stop, status, remove and reset; ${usage}`,
+      );
+  }
+}
+
+/** Exit code 1 if a component has crashed. */
+async function printStatus(json: boolean): Promise<number> {
+  const found = await status();
+  if (json) console.log(JSON.stringify(found, undefined, 2));
+  else {
+    for (const part of found) {
+      const release = part.kubernetes === undefined ? "" : `  Kubernetes ${part.kubernetes}`;
+      const columns = [part.name.padEnd(16), part.state.padEnd(8), String(part.pid ?? "-").padEnd(8), part.log];
+      console.log(`${columns.join(" ")}${release}`);
+      if (part.lastWords !== undefined) console.log(part.lastWords.replaceAll(/^/gm, "    | "));
+    }
+  }
+  return found.some(({ state }) => state === "died") ? 1 : 0;
+}

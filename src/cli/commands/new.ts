@@ -1,0 +1,168 @@
+import { existsSync, writeFileSync } from "node:fs";
+import { basename, join } from "node:path";
+import { stringify } from "yaml";
+import { newestEdition } from "../../config/schema/editions.ts";
+import { writePrivate } from "../../system/files.ts";
+import { ask, canAsk } from "../options/ask.ts";
+import { workspace } from "../../engine/stack-file/load-stack.ts";
+import { clusterFacts, hasNamespaces } from "../new/cluster-facts.ts";
+import { withDigests } from "../new/digests.ts";
+import { dockerImage, dockerVolumes } from "../new/docker-command.ts";
+import { readImages } from "../new/images/read-images.ts";
+import { withLikes } from "../new/like.ts";
+import { withFittedEntries } from "../new/manifests/cluster-objects.ts";
+import { localCluster } from "../new/local-cluster.ts";
+import { appOf, type ClusterChoice, withCluster } from "../new/new-stack.ts";
+import { inLines } from "../new/remarks.ts";
+import { openSource, type Source } from "../new/sources.ts";
+import { stackText } from "../new/stack-file-text.ts";
+import type { Answers, Translation } from "../new/translate.ts";
+import { type Options, readOptions, readWords } from "../options/options.ts";
+import { runProcess } from "../../system/process.ts";
+import { stackFile } from "../../engine/stack-file/read-stack.ts";
+import { readKubeconfig, toolCluster } from "../../local/tool-clusters.ts";
+import { count, list } from "../../plan/texts/index.ts";
+import { say } from "../output.ts";
+import { inspectStack } from "./inspect.ts";
+
+/**
+ * `npm run new -- STACK`: writes a stack file for an existing cluster, from scratch or from an existing app.
+ *
+ * @param findLocal finds the local cluster of this checkout
+ * @param read reads the configurations of public images
+ */
+export async function newStack(argv: string[], findLocal = localCluster, read = readImages): Promise<number> {
+  const { words, options } = readWords("new", argv);
+  const [stack, extra] = words;
+  if (stack === undefined)
+    throw new Error("new needs the stack's name, as in: npm run new -- test --from compose.yaml");
+  if (extra !== undefined) throw new Error(`"${extra}" is not expected; a stack has one name, without spaces`);
+  const file = stackFile(workspace, { stack });
+  if (existsSync(file)) throw new Error(`${file} already exists, and is not overwritten; use another name`);
+  const source = options.from === undefined ? undefined : openSource(options.from, workspace.root);
+  const cluster = await chosenCluster(options, findLocal);
+  const [isShared, { platforms, hasUserNamespaces, hasPrometheus }, volumes] = await Promise.all([
+    hasNamespaces(cluster),
+    clusterFacts(cluster),
+    source?.kind === "compose" ? dockerVolumes() : undefined,
+  ]);
+  const apart = isShared ? stack.toLowerCase().replace(/[^a-z0-9]+/g, "-") : undefined;
+  const known = {
+    stack,
+    profiles: options.profiles,
+    namespace: apart,
+    hasUserNamespaces,
+    dockerVolumes: volumes ?? new Set(),
+  };
+  const wanted = appOf(source, known).open.images;
+  const images = await read(wanted, { platforms, mirror: cluster.mirror, here: dockerImage });
+  const app = await answered(source, { ...known, images: images.facts });
+  const digestOf = (image: string) => images.digests.get(image) ?? images.digests.get(image.replace(/:latest$/, ""));
+  const { sections: written, secrets } = withLikes({
+    sections: withCluster(withDigests(app.sections, digestOf), { ...cluster, apart, hasPrometheus }),
+    secrets: app.secrets,
+  });
+  const { sections, notes } = await withFittedEntries(written);
+  const isBuilt = Object.hasOwn(sections["images"] ?? {}, "builds");
+  if (isBuilt && !cluster.hasRegistry)
+    throw new Error(
+      "images are built for this stack, but no registry is set; add --registry HOST, from which the cluster's nodes can pull, such as localhost:5001",
+    );
+  const text = stackText(["yaml-language-server: $schema=./stack.schema.json"], {
+    edition: newestEdition,
+    ...sections,
+  });
+  writeFileSync(file, text, { flag: "wx" });
+  say(`${file} is written, with ${count(text.split("\n").length - 1, "line")}`);
+  for (const note of [...images.problems, ...notes]) say(inLines(note));
+  const from = source?.kind === "compose" ? source.compose.file : (options.from ?? "");
+  for (const { line, text: remark } of app.remarks)
+    say(`${from}:${line}: ${inLines(remark, `${basename(from)}:${line}: `.length)}`);
+  const fill = `npm run fill -- --stack ${stack}`;
+  // With Docker here, `new` has found the volumes that have data.
+  if (
+    volumes === undefined &&
+    hasClaims(app.sections["services"] ?? {}) &&
+    !app.remarks.some((remark) => remark.text.includes(fill))
+  )
+    say(`volumes start empty; to copy existing data: ${fill} SERVICE/VOLUME DIRECTORY`);
+  for (const note of monitoringNotes(app.sections, hasPrometheus)) say(inLines(note));
+  keepSecrets(stack, secrets);
+  await recordCluster(stack);
+  say(`to preview its changes: npm run preview -- --stack ${stack}`);
+  return 0;
+}
+
+/** If the cluster does not respond, the first `up` writes the record. */
+async function recordCluster(stack: string): Promise<void> {
+  await inspectStack(readOptions("inspect", ["--stack", stack]), say).catch((error: unknown) => {
+    say(`what the plan depends on in the cluster is not recorded yet: ${(error as Error).message}`);
+  });
+}
+
+/** Notes on a new stack's monitoring: what it covers, and what still has to be configured. */
+function monitoringNotes(sections: Translation["sections"], hasPrometheus: boolean): string[] {
+  const names = ["services", "jobs", "manifests", "charts"].flatMap((section) => Object.keys(sections[section] ?? {}));
+  if (hasPrometheus) return [`monitoring: the cluster's Prometheus gets alerts for ${list(names)}`];
+  return [
+    `monitoring: alerts and dashboards for ${list(names)}; no one is notified yet: add quorum:monitoring.alertmanager.receivers`,
+    "logs are not stored, as that requires access to the nodes; use the log agent of the cluster, if it has one",
+  ];
+}
+
+/** Whether services have volumes of their own, which only those of a Compose file do. */
+function hasClaims(services: object): boolean {
+  const volumes = Object.values(services as Record<string, { readonly volumes?: object }>).flatMap((one) =>
+    Object.values((one.volumes ?? {}) as Record<string, object>),
+  );
+  return volumes.some((volume) => "storageGiB" in volume);
+}
+
+/** The translated app, after prompts for missing values if there is a terminal. */
+async function answered(source: Source | undefined, known: Answers): Promise<Translation> {
+  const first = appOf(source, known);
+  const { variables, ports } = first.open;
+  if (variables.length + ports.length === 0 || !canAsk()) return first;
+  const given = { variables: {} as Record<string, string>, ports: {} as Record<string, number> };
+  for (const name of variables) given.variables[name] = await ask(`Value of ${name}: `);
+  for (const name of ports) {
+    const port = Number(await ask(`Port that ${name} listens on (empty for none): `));
+    if (Number.isInteger(port) && port > 0) given.ports[name] = port;
+  }
+  return appOf(source, { ...known, ...given });
+}
+
+/** The given cluster, else the local one if it runs, else the one of the current context. */
+async function chosenCluster(
+  { context: named, registry }: Pick<Options, "context" | "registry">,
+  findLocal: typeof localCluster,
+): Promise<ClusterChoice & { readonly hasRegistry: boolean }> {
+  const local = named === undefined && registry === undefined ? await findLocal() : undefined;
+  if (local !== undefined) {
+    say(`using the local cluster of stack ${local.stack}; select another with --context NAME`);
+    return { ...local, hasRegistry: true };
+  }
+  const context = named ?? (await currentContext());
+  // The nodes of a tool's cluster on this machine get images without one.
+  const hasRegistry = registry !== undefined || toolCluster(context, await readKubeconfig()) !== undefined;
+  return { context, registry: registry ?? "localhost:5000", hasRegistry };
+}
+
+async function currentContext(): Promise<string> {
+  const asked = await runProcess("kubectl", ["config", "current-context"]).catch(() => undefined);
+  const context = asked?.stdout.trim() ?? "";
+  if (context === "") throw new Error("no cluster is selected; add --context NAME, one of kubectl config get-contexts");
+  return context;
+}
+
+/** Saves the secret values that the stack file refers to. An existing secrets file has secrets in it, so it is never overwritten. */
+function keepSecrets(stack: string, secrets: Readonly<Record<string, string>>): void {
+  const names = Object.keys(secrets);
+  if (names.length === 0) return;
+  const file = join(workspace.stateDir, `secrets.${stack}.yaml`);
+  if (existsSync(file)) say(`${file} already exists; add these values: ${names.join(", ")}`);
+  else {
+    writePrivate(file, stringify(secrets, { lineWidth: 0 }));
+    say(`${file} has ${count(names.length, "secret")}, readable only by you`);
+  }
+}

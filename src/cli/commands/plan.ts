@@ -1,0 +1,102 @@
+import { existsSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { planConnections } from "../../plan/connections/index.ts";
+import { balancerReferences, withLayout } from "../../plan/control-plane/balancer/index.ts";
+import {
+  clusterLines,
+  formatChange,
+  formatPlan,
+  planBeside,
+  planChange,
+  planControlPlane,
+} from "../../plan/control-plane/index.ts";
+import { clusterWarnings } from "../../plan/cluster/index.ts";
+import { policyEnforcerWarnings } from "../../plan/platform/index.ts";
+import type { ControlPlanePlan } from "../../plan/control-plane/layout/index.ts";
+import { refuse } from "../../plan/texts/index.ts";
+import { askStack, clusterJson } from "../control-plane/query-cluster.ts";
+import { kubeconfigFile } from "../../engine/kubernetes/cluster-access.ts";
+import { writeBundle } from "../control-plane/plan-bundle.ts";
+import { formatExisting, reportExisting } from "../control-plane/existing-report.ts";
+import { loadStack, workspace } from "../../engine/stack-file/load-stack.ts";
+import { type Options, readOptions } from "../options/options.ts";
+import { runProcess } from "../../system/process.ts";
+import { inTemporaryFolder } from "../../system/files.ts";
+import { say, sayAside } from "../output.ts";
+import { kubectlFor } from "../open-cluster.ts";
+
+/**
+ * `npm run plan`: prints the plan of the stack's control plane, the effect of each failure, and the differences to the
+ * running cluster; with `--offline`, it does not connect to the cluster. With `--base REV`, it prints the changes from
+ * that Git revision's plan, one etcd member at a time; `--dead HOST,…` lists hosts that have already failed. With
+ * `--bundle DIR`, it writes the steps of the plan to a directory for hosts without SSH.
+ */
+export async function plan(argv: string[]): Promise<number> {
+  const options = readOptions("plan", argv);
+  const { stack, configFile, json, base, dead, bundle } = options;
+  if (base === undefined && dead.length > 0)
+    throw new Error("--dead needs --base, the revision whose plan includes the lost hosts");
+  if (base !== undefined && bundle !== undefined)
+    throw new Error("--bundle writes a complete plan and --base only compares two; use one of them");
+  const config = loadStack(stack, { configFile });
+  const { controlPlane, images } = config;
+  if (controlPlane.mode === "existing") {
+    const { context } = controlPlane;
+    if (bundle !== undefined)
+      throw new Error(
+        `stack ${stack} uses the existing cluster of context "${context}": it has no host steps to bundle`,
+      );
+    const found = await reportExisting(config, await kubectlFor(config, stack));
+    for (const warning of clusterWarnings(config)) sayAside(`warning: ${warning}`);
+    say(
+      json
+        ? JSON.stringify({ mode: "existing", context, found }, null, 2)
+        : `stack ${stack} uses the existing cluster of context "${context}", which quorum does not manage\n${formatExisting(found, options.markdown ? "markdown" : "text")}`,
+    );
+    return 0;
+  }
+  const planned = planControlPlane(controlPlane);
+  const format = options.markdown ? "markdown" : "text";
+  if (bundle !== undefined) {
+    const references = balancerReferences(controlPlane.balancer, images);
+    const context = { settings: controlPlane, plan: planned, mirror: images.mirror, images: references };
+    const files = writeBundle(context, bundle);
+    say(`${files.length} files in ${bundle}: see its README.md for the steps on each host`);
+    return 0;
+  }
+  if (base === undefined) {
+    const made = existsSync(kubeconfigFile(workspace, stack));
+    const cluster = made && options.offline !== true ? await askStack(options) : undefined;
+    const answer = cluster?.answer;
+    const beside = answer !== undefined && "value" in answer ? planBeside(planned, answer.value) : planned;
+    const standing = answer && clusterLines(planned, answer);
+    const page = () => formatPlan(beside, format, planConnections(withLayout(config)), controlPlane.ssh.port, standing);
+    const document = () => ({ ...beside, ...(cluster && { cluster: clusterJson(cluster) }) });
+    for (const warning of policyEnforcerWarnings(controlPlane)) sayAside(`warning: ${warning}`);
+    say(json ? JSON.stringify(document(), null, 2) : page().trimEnd());
+    return 0;
+  }
+  const before = await planAt(base, options);
+  if (before === undefined) {
+    say(`at ${base}, stack ${stack} had no control plane: all of it is new`);
+    return 0;
+  }
+  const change = planChange(before, planned, dead);
+  refuse("the change of the control plane", change.problems);
+  say(json ? JSON.stringify(change, null, 2) : formatChange(change, format).trimEnd());
+  return 0;
+}
+
+/** The plan of the stack file at a Git revision. */
+async function planAt(base: string, options: Options): Promise<ControlPlanePlan | undefined> {
+  const file = `Pulumi.${options.stack}.yaml`;
+  const { code, stdout, stderr } = await runProcess("git", ["show", `${base}:./${file}`], { cwd: workspace.root });
+  if (code !== 0) throw new Error(`--base is "${base}", but ${file} cannot be read there: ${stderr.trim()}`);
+  return inTemporaryFolder(join(tmpdir(), "quorum-plan-"), (folder) => {
+    const copy = join(folder, file);
+    writeFileSync(copy, stdout);
+    const { controlPlane } = loadStack(options.stack, { configFile: copy });
+    return controlPlane.mode === "existing" ? undefined : planControlPlane(controlPlane);
+  });
+}

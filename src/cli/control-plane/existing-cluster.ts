@@ -1,0 +1,176 @@
+import { X509Certificate } from "node:crypto";
+import { readFileSync } from "node:fs";
+import { connect } from "node:tls";
+import type { Answer } from "../../plan/control-plane/operations/index.ts";
+import type { EtcdAnswer, ExistingCluster } from "../../plan/control-plane/index.ts";
+import { parseJson } from "../../plan/texts/index.ts";
+import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
+import { getItems } from "../../engine/kubernetes/read-objects.ts";
+import { lastLines } from "../../system/process.ts";
+import { statusOf, templateOf, trueCondition } from "../../engine/kubernetes/live-fields.ts";
+import type { KubeObject } from "../../engine/runtime/objects.ts";
+
+/** Timeout of each request: errors are reported, and nothing waits for them. */
+const questionSeconds = 5;
+/** kubeadm's port for etcd's metrics; on loopback unless the cluster's operator has exposed it. */
+const etcdMetricsPort = 2381;
+/** Maximum number of nodes whose kubelet certificates are checked, with one request each. */
+const mostNodes = 20;
+
+interface Kubeconfig {
+  readonly clusters?: readonly { readonly cluster: { readonly server: string } }[];
+  readonly users?: readonly {
+    readonly user: { readonly "client-certificate-data"?: string; readonly "client-certificate"?: string };
+  }[];
+}
+
+/** Reads the state of a cluster, as far as the kubeconfig's permissions allow. Changes nothing. */
+export async function askExistingCluster(kubectl: Kubectl): Promise<ExistingCluster> {
+  const ask = (args: readonly string[]) => kubectl.call(args, { timeoutSeconds: questionSeconds });
+  const list: List = (words) => getItems(kubectl, words, { timeoutSeconds: questionSeconds });
+  const version = await answered(async () => {
+    const { gitVersion } = parseJson(await ask(["get", "--raw", "/version"]), "the cluster's version") as {
+      gitVersion: string;
+    };
+    return gitVersion.replace(/^v/, "");
+  });
+  if ("reason" in version) {
+    const none = { reason: version.reason };
+    return { version, nodes: none, etcd: none, failing: none, certificates: [], backups: none, images: none };
+  }
+  const [nodes, etcd, failing, backups, images, own] = await Promise.all([
+    answered(async () => (await list(["nodes"])).map(nodeOf)),
+    answered(() => askEtcd(ask, list)),
+    answered(() => failingChecks(ask)),
+    answered(async () => {
+      const jobs = await list(["cronjobs", "--all-namespaces"]);
+      return jobs.filter(savesEtcd).map((job) => {
+        const dateOf = (time: unknown) => (typeof time === "string" ? new Date(time) : undefined);
+        return {
+          name: `${job.metadata.namespace}/${job.metadata.name}`,
+          last: dateOf(statusOf(job).lastSuccessfulTime),
+          created: dateOf(job.metadata["creationTimestamp"]),
+        };
+      });
+    }),
+    answered(async () => {
+      const workloads = await list(["deployments,daemonsets,statefulsets", "--all-namespaces"]);
+      return workloads.flatMap((workload) => {
+        const { namespace = "" } = workload.metadata;
+        return (templateOf(workload).spec?.containers ?? []).map(({ image = "" }) => ({ namespace, image }));
+      });
+    }),
+    ownCertificates(ask),
+  ]);
+  const names = "value" in nodes ? nodes.value.slice(0, mostNodes).map(({ name }) => name) : [];
+  const kubelets = await Promise.all(
+    names.map(async (name) => ({ what: `kubelet of ${name}`, ends: await answered(() => kubeletEnds(ask, name)) })),
+  );
+  return { version, nodes, etcd, failing, certificates: [...own, ...kubelets], backups, images };
+}
+
+/** The result, or the last line of the error. */
+async function answered<T>(question: () => Promise<T>): Promise<Answer<T>> {
+  try {
+    return { value: await question() };
+  } catch (error) {
+    const [reason = "no answer"] = lastLines(error instanceof Error ? error.message : String(error), 1);
+    return { reason: reason.replace(/^Error from server /, "").slice(0, 200) };
+  }
+}
+
+type Ask = (args: readonly string[]) => Promise<string>;
+type List = (words: readonly string[]) => Promise<KubeObject[]>;
+
+const isReady = (object: KubeObject) => trueCondition(object, "Ready") !== undefined;
+
+const nodeOf = (node: KubeObject) => ({
+  name: node.metadata.name,
+  kubelet: (statusOf(node).nodeInfo?.kubeletVersion ?? "").replace(/^v/, ""),
+  ready: isReady(node),
+});
+
+async function askEtcd(ask: Ask, list: List): Promise<EtcdAnswer[]> {
+  const pods = await list(["pods", "--namespace", "kube-system", "-l", "component=etcd"]);
+  if (pods.length === 0)
+    throw new Error("no pod in kube-system has the label component=etcd: etcd runs outside the cluster");
+  return Promise.all(
+    pods.map(async (pod) => ({
+      pod: pod.metadata.name,
+      ready: isReady(pod),
+      metrics: await answered(async () => {
+        const path = `/api/v1/namespaces/kube-system/pods/${pod.metadata.name}:${etcdMetricsPort}/proxy/metrics`;
+        const text = await ask(["get", "--raw", path]);
+        return {
+          leader: figure(text, "etcd_server_has_leader") === 1,
+          bytes: figure(text, "etcd_mvcc_db_total_size_in_bytes"),
+          quota: figure(text, "etcd_server_quota_backend_bytes"),
+        };
+      }),
+    })),
+  );
+}
+
+/** @throws when the metrics have no such series */
+function figure(metrics: string, name: string): number {
+  const value = new RegExp(`^${name}(?:\\{[^}]*\\})? (\\S+)$`, "m").exec(metrics)?.[1];
+  if (value === undefined) throw new Error(`its metrics have no ${name}`);
+  return Number(value);
+}
+
+async function failingChecks(ask: Ask): Promise<string[]> {
+  // A failed check returns an error that quotes the same lines.
+  const text = await ask(["get", "--raw", "/readyz?verbose"]).catch((error: unknown) =>
+    error instanceof Error && /\[[-+]\]/.test(error.message) ? error.message : Promise.reject(error as Error),
+  );
+  return [...text.matchAll(/\[-\](\S+)/g)].map(([, name = ""]) => name);
+}
+
+/** quorum's own backup job, or another with such a name. */
+const savesEtcd = ({ metadata: { name } }: KubeObject) => /etcd/.test(name) && /backup|snapshot/.test(name);
+
+async function ownCertificates(ask: Ask): Promise<{ what: string; ends: Answer<Date> }[]> {
+  const config = await answered(async () => {
+    const text = await ask(["config", "view", "--minify", "--raw", "-o", "json"]);
+    return parseJson(text, "kubectl's output") as Kubeconfig;
+  });
+  if ("reason" in config) return [{ what: "API server", ends: config }];
+  const server = config.value.clusters?.[0]?.cluster.server;
+  const user = config.value.users?.[0]?.user;
+  const given = user?.["client-certificate-data"];
+  const file = user?.["client-certificate"];
+  const pem = given !== undefined ? Buffer.from(given, "base64") : file === undefined ? undefined : readFileSync(file);
+  return [
+    { what: "API server", ends: await answered(() => servedUntil(server ?? "")) },
+    ...(pem === undefined
+      ? []
+      : [{ what: "this kubeconfig's", ends: { value: new Date(new X509Certificate(pem).validTo) } }]),
+  ];
+}
+
+/** Expiry date of the certificate that a server presents, regardless of its issuer. */
+function servedUntil(url: string): Promise<Date> {
+  const { hostname, port } = new URL(url);
+  return new Promise((resolve, reject) => {
+    const socket = connect({
+      host: hostname,
+      port: Number(port === "" ? 443 : port),
+      rejectUnauthorized: false,
+      servername: /^[\d.:[\]]+$/.test(hostname) ? "" : hostname,
+    });
+    socket.setTimeout(questionSeconds * 1000, () => socket.destroy(new Error(`${hostname} is unreachable`)));
+    socket.once("secureConnect", () => {
+      const { valid_to: end } = socket.getPeerCertificate();
+      socket.destroy();
+      resolve(new Date(end));
+    });
+    socket.once("error", reject);
+  });
+}
+
+async function kubeletEnds(ask: Ask, node: string): Promise<Date> {
+  const metrics = await ask(["get", "--raw", `/api/v1/nodes/${node}/proxy/metrics`]);
+  const left = figure(metrics, "kubelet_certificate_manager_client_ttl_seconds");
+  if (!Number.isFinite(left)) throw new Error("it does not renew its certificate automatically");
+  return new Date(Date.now() + left * 1000);
+}

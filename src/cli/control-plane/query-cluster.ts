@@ -1,0 +1,129 @@
+import { type ClusterReport, planControlPlane, reportCluster } from "../../plan/control-plane/index.ts";
+import {
+  type Answer,
+  clusterScript,
+  type ClusterState,
+  parseCluster,
+} from "../../plan/control-plane/operations/index.ts";
+import type { ControlPlanePlan } from "../../plan/control-plane/layout/index.ts";
+import { ExitError, Interrupted } from "../../system/errors.ts";
+import { pause } from "../../system/process.ts";
+import { Ssh } from "../../engine/hosts/ssh.ts";
+import { loadStack, workspace } from "../../engine/stack-file/load-stack.ts";
+import type { Options } from "../options/options.ts";
+import { addressOf, type OperationSettings, runOn } from "./run-operation.ts";
+
+/** Timeout of the query. */
+const askSeconds = 5;
+
+/**
+ * Queries a control plane's hosts in parallel, and compares their cluster with its plan. Changes nothing.
+ *
+ * @returns the reason if the query fails; undefined if the hosts do not belong to a cluster yet
+ * @throws only Interrupted
+ */
+export async function askCluster(
+  settings: Pick<OperationSettings, "workspace" | "controlPlane">,
+  plan: ControlPlanePlan,
+  seconds = askSeconds,
+): Promise<Answer<ClusterReport> | undefined> {
+  const found = await findCluster(settings, plan, seconds);
+  return found === undefined || "reason" in found ? found : { value: reportCluster(plan, found.value) };
+}
+
+/**
+ * Like `askCluster`, without the comparison.
+ *
+ * @param seconds timeout
+ */
+export async function findCluster(
+  { workspace, controlPlane }: Pick<OperationSettings, "workspace" | "controlPlane">,
+  plan: ControlPlanePlan,
+  seconds = askSeconds,
+): Promise<Answer<ClusterState> | undefined> {
+  using ssh = new Ssh(workspace);
+  const signal = AbortSignal.timeout(seconds * 1000);
+  const machines = [...plan.hosts.filter(({ role }) => role === "control-plane"), ...plan.etcdHosts];
+  const answers = new Map<string, string>();
+  const reasons: string[] = [];
+  try {
+    await Promise.all(
+      machines.map(async ({ name }) => {
+        try {
+          const script = clusterScript(name, Math.max(3, Math.floor(seconds / 5)));
+          const { code, stdout } = await runOn(ssh, addressOf(controlPlane, name), script, signal);
+          if (code === 0) answers.set(name, stdout);
+          else reasons.push(`${name} exited with code ${code}`);
+        } catch (error) {
+          reasons.push(reasonOf(error));
+        }
+      }),
+    );
+    const found = answers.size === 0 ? undefined : parseCluster(plan, answers);
+    if (found !== undefined) return found;
+    if (signal.aborted) return { reason: `no response within ${seconds} s` };
+    return reasons[0] === undefined ? undefined : { reason: reasons[0] };
+  } catch (error) {
+    return { reason: reasonOf(error) };
+  }
+}
+
+/** A cluster with failed members takes longer to respond, and an operation cannot proceed without the response. */
+const operationSeconds = 60;
+/** Attempts of an operation: while members join or leave, etcd may not respond for some seconds. */
+const operationTries = 6;
+
+/** Queries the cluster for an operation. @throws if there is no cluster, or it is unreachable */
+export async function presentCluster(
+  settings: Pick<OperationSettings, "workspace" | "controlPlane">,
+  plan: ControlPlanePlan,
+): Promise<ClusterState> {
+  const ask = async () => {
+    const answer = await findCluster(settings, plan, operationSeconds);
+    // Without the nodes, workers that left the file and hosts that still claim the API's address would be overlooked.
+    const blind = answer !== undefined && "value" in answer && answer.value.nodes.length === 0;
+    return blind ? { reason: "etcd responds, but no API server lists the nodes" } : answer;
+  };
+  let found = await ask();
+  for (let tries = 1; tries < operationTries && found !== undefined && "reason" in found; tries++) {
+    await pause(5000);
+    found = await ask();
+  }
+  if (found === undefined)
+    throw new ExitError(`there is no cluster ${plan.clusterName} yet; create it with \`npm run up\``, 2);
+  if ("reason" in found) throw new Error(`cluster ${plan.clusterName} is unreachable: ${found.reason}`);
+  return found.value;
+}
+
+/** A stack's plan, and its cluster's response. */
+export interface AskedStack {
+  readonly plan: ControlPlanePlan;
+  readonly answer: Answer<ClusterReport>;
+}
+
+/** Queries a stack's cluster for read-only commands. @returns undefined if the stack has no cluster yet */
+export async function askStack(
+  options: Pick<Options, "stack" | "configFile" | "context">,
+): Promise<AskedStack | undefined> {
+  const { controlPlane: planned } = loadStack(options.stack, options);
+  if (planned.mode === "existing") return undefined;
+  const plan = planControlPlane(planned);
+  try {
+    const { controlPlane } = loadStack(options.stack, { ...options, secrets: "available" });
+    const answer = controlPlane.mode === "kubeadm" ? await askCluster({ workspace, controlPlane }, plan) : undefined;
+    return answer && { plan, answer };
+  } catch (error) {
+    return { plan, answer: { reason: reasonOf(error) } };
+  }
+}
+
+/** The value of `cluster` in a command's JSON output. */
+export function clusterJson({ answer }: AskedStack): object {
+  return "value" in answer ? answer.value : answer;
+}
+
+/** @throws Interrupted unchanged */
+function reasonOf(error: unknown): string {
+  if (error instanceof Interrupted) throw error;
+  return error instanceof Error ? error.message : String(error);
+}

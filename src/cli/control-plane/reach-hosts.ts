@@ -1,0 +1,32 @@
+import { type Problem, refuse } from "../../plan/texts/index.ts";
+import { HostUnreachable, Ssh } from "../../engine/hosts/ssh.ts";
+import { addressOf, type OperationSettings } from "./run-operation.ts";
+
+const marker = "quorum-reached";
+
+/**
+ * Connects to every host of a control plane in parallel, before any is changed: otherwise a mistyped address would only
+ * be found when the cluster is already half built.
+ *
+ * @throws InputError with each unreachable host, by its key, with the reason and the fix
+ */
+export async function refuseUnreachableHosts({
+  workspace,
+  controlPlane,
+}: Pick<OperationSettings, "workspace" | "controlPlane">): Promise<void> {
+  using ssh = new Ssh(workspace);
+  const found = await Promise.all(
+    Object.keys(controlPlane.hosts).map(async (name): Promise<Problem[]> => {
+      const address = addressOf(controlPlane, name);
+      try {
+        await ssh.run(address, `echo ${marker}\n`, marker);
+        return [];
+      } catch (error) {
+        if (!(error instanceof HostUnreachable)) throw error;
+        const reason = error.message.replace(/^host \S+, port (\d+),/, "port $1 of it");
+        return [{ key: `quorum:controlPlane.hosts.${name}.address`, text: `is ${address.host}, but ${reason}` }];
+      }
+    }),
+  );
+  refuse("the control plane", found.flat());
+}

@@ -1,0 +1,199 @@
+import { tmpdir } from "node:os";
+import { basename, join } from "node:path";
+import { type HostFindings, unreachableHost, wrongClocks } from "../../plan/control-plane/members/index.ts";
+import {
+  joinedOperation,
+  membersOf,
+  mendOperation,
+  mendProblems,
+  recoverOperation,
+  recoverProblems,
+  type RecoverySource,
+  sourceProblems,
+  survivorOf,
+} from "../../plan/control-plane/operations/index.ts";
+import { list, type Problem, refuse } from "../../plan/texts/index.ts";
+import { ExitError } from "../../system/errors.ts";
+import { workspace } from "../../engine/stack-file/load-stack.ts";
+import { askHosts, runOperation } from "./run-operation.ts";
+import { forgetHostKey } from "../../system/host-keys.ts";
+import { readSnapshotFile } from "../backup/snapshot-file.ts";
+import { runProcess } from "../../system/process.ts";
+import { say } from "../output.ts";
+import { carryOut, type OperationContext } from "./operation-context.ts";
+import { bringUp } from "../commands/up.ts";
+import { inTemporaryFolder } from "../../system/files.ts";
+
+/** `control-plane recover`: restores a lost quorum, or with `--member` a single member whose host is up. */
+export async function recover(context: OperationContext): Promise<void> {
+  const { member, from, key, dead } = context.options;
+  if (member !== undefined && (from !== undefined || key !== undefined))
+    throw new ExitError(
+      "--from and --key are not supported with --member, which copies the data from the other members",
+      2,
+    );
+  if (key !== undefined && (from === undefined || from === "survivor"))
+    throw new ExitError("--key decrypts an archive, but --from is not set; set both or neither", 2);
+  const { plan, settings } = context;
+  const machines = [...plan.hosts.filter(({ role }) => role === "control-plane"), ...plan.etcdHosts];
+  const names = machines.map(({ name }) => name);
+  refuse("the recovery", unknownHosts(dead, names));
+  if (!context.options.show)
+    for (const host of machines)
+      if (dead.includes(host.name))
+        forgetHostKey(workspace, host.sshAddress ?? host.address, settings.controlPlane.ssh.port);
+  const asked = await askHosts(names, settings);
+  const findings = asked.map((found) => (dead.includes(found.host) ? asDead(found, plan.first.name) : found));
+  refuse("the recovery", clockProblems(findings));
+  if (member === undefined) await recoverQuorum(context, findings);
+  else await mendMember(context, member, findings);
+}
+
+/** A host that is declared lost counts as having no cluster data, regardless of which machine has its address. */
+function asDead(found: HostFindings, first: string): HostFindings {
+  if (found.unreachable !== undefined) return found;
+  const gone = unreachableHost(found.host, "its machine is new (--dead)");
+  return found.host === first
+    ? { ...found, etcd: "off", data: found.recovery === undefined ? "none" : found.data }
+    : gone;
+}
+
+function unknownHosts(dead: readonly string[], names: readonly string[]): Problem[] {
+  return dead
+    .filter((name) => !names.includes(name))
+    .map((name) => ({
+      key: "--dead",
+      text: `names "${name}", but it must be a control-plane host; use ${list(names, "or")}`,
+    }));
+}
+
+function clockProblems(findings: readonly HostFindings[]): Problem[] {
+  return wrongClocks(findings, Date.now() / 1000).map(({ host, seconds }) => ({
+    key: `quorum:controlPlane.hosts.${host}`,
+    text: `has a clock that is ${Math.abs(seconds)} s ${seconds > 0 ? "fast" : "slow"} against this machine's, which alone makes certificates and elections fail; correct it (chronyc makestep, or timedatectl) and check whether etcd recovers`,
+  }));
+}
+
+async function mendMember(context: OperationContext, name: string, findings: readonly HostFindings[]): Promise<void> {
+  const { plan } = context;
+  refuse("the recovery", mendProblems(plan, name, findings));
+  const host = plan.hosts.find((each) => each.name === name);
+  const helper = plan.hosts.find(
+    (each) => each !== host && findings.some((found) => found.host === each.name && found.etcd === "answers"),
+  );
+  if (host === undefined || helper === undefined) return;
+  if (await carryOut(mendOperation(plan, host, helper, stamp()), context))
+    say(`the member of ${name} is a voter again`);
+}
+
+async function recoverQuorum(context: OperationContext, findings: readonly HostFindings[]): Promise<void> {
+  const { plan, options, steps } = context;
+  const lead = findings.find(({ host }) => host === plan.first.name);
+  if (lead?.etcd === "answers" && lead.joining && lead.recovery === undefined) {
+    if (options.show) say("the data is already restored; the other hosts rejoin with the next up");
+    else await letOthersIn(context);
+    return;
+  }
+  const from = options.from === undefined || options.from === "survivor" ? options.from : "snapshot";
+  refuse("the recovery", recoverProblems(steps, findings, from));
+  const isRestored = await inTemporaryFolder(join(tmpdir(), "quorum-recover-"), async (folder) => {
+    const begun = lead?.recovery;
+    // Several hosts restore sequentially, so one restored host does not mean that all are.
+    const source =
+      begun?.restored === true && plan.etcdMode === "stacked" ? undefined : await sourceOf(context, findings, folder);
+    refuse("the recovery", source === undefined ? [] : sourceProblems(steps, findings, source));
+    const recovery = { context: steps, findings, id: begun?.id ?? stamp(), source };
+    return carryOut(recoverOperation(recovery), context);
+  });
+  if (isRestored) await letOthersIn(context);
+}
+
+/** The other control plane hosts join through `up`, once all machines are available. */
+async function letOthersIn(context: OperationContext): Promise<void> {
+  const { plan, settings, options } = context;
+  const found = await askHosts(
+    plan.hosts.map(({ name }) => name),
+    settings,
+  );
+  const missing = found.filter(({ unreachable }) => unreachable !== undefined);
+  for (const { host, unreachable } of missing) say(`${host}: ${unreachable}`);
+  if (missing.length > 0) {
+    say(
+      `etcd is restored${plan.etcdMode === "stacked" ? " with 1 of 1 member, which must not fail" : ""}; start machines for ${list(missing.map(({ host }) => host))} and run \`npm run up\` to let them join, or remove them from quorum:controlPlane.hosts`,
+    );
+    return;
+  }
+  say("etcd is restored; up restores the stack and lets the other hosts join");
+  await bringUp(options, say);
+  await runOperation(joinedOperation(plan), settings);
+}
+
+async function sourceOf(
+  context: OperationContext,
+  findings: readonly HostFindings[],
+  folder: string,
+): Promise<RecoverySource> {
+  const { plan, settings, options } = context;
+  const { from } = options;
+  if (from === undefined || from === "survivor") {
+    const members = membersOf(findings, plan.members);
+    const survivor = survivorOf(
+      members,
+      findings.find(({ host }) => host === plan.first.name),
+    );
+    if (survivor === undefined) throw new Error("no host has etcd data; use a snapshot: --from FILE");
+    return { kind: "survivor", host: survivor.host, revision: survivor.revision };
+  }
+  const archive = /\.tar(\.age)?$/.test(from);
+  const opened = archive ? await openKept(from, options.key, folder) : undefined;
+  const file = opened?.snapshot ?? from;
+  const { summed, clusters } = await readSnapshotFile(file);
+  const known = [...clusters, ...(opened === undefined ? [] : [opened.cluster])];
+  const { clusterName } = settings.controlPlane;
+  const last = known.at(-1);
+  if (last !== undefined && !known.includes(clusterName))
+    throw new ExitError(
+      `--from is "${from}", but that is a snapshot of cluster ${list([...new Set(known)], "or")}, and quorum:controlPlane.clusterName is ${clusterName}; use one of this cluster`,
+      2,
+    );
+  return {
+    kind: "snapshot",
+    file,
+    shown: opened?.shown ?? basename(from),
+    summed,
+    kept: opened?.kept,
+    kubernetesVersion: opened?.kubernetesVersion,
+  };
+}
+
+interface OpenedArchive {
+  readonly cluster: string;
+  readonly snapshot: string;
+  readonly kept: string;
+  readonly shown: string;
+  readonly kubernetesVersion: string;
+}
+
+/** Opens an EtcdBackup archive, only on this machine. */
+async function openKept(file: string, key: string | undefined, folder: string): Promise<OpenedArchive> {
+  const { openArchive } = await import("../backup/etcd-archive.ts");
+  const { cluster, time, snapshot, kubernetesVersion } = await openArchive(file, key, folder);
+  const kept = join(folder, "kept.tar");
+  const { code, stderr } = await runProcess("tar", ["-C", join(folder, "kubernetes"), "-cf", kept, "."]);
+  if (code !== 0) throw new Error(`the files of the snapshot's archive could not be packed: ${stderr.trim()}`);
+  return {
+    cluster,
+    snapshot: join(folder, "snapshot.db"),
+    kept,
+    shown: `the snapshot of ${time}, revision ${snapshot.revision}, with its CAs`,
+    kubernetesVersion: kubernetesVersion.replace(/^v/, ""),
+  };
+}
+
+/** A timestamp such as `2026-11-23T06-37-03Z`, used as an operation's ID. */
+function stamp(): string {
+  return new Date()
+    .toISOString()
+    .replace(/\.\d+Z$/, "Z")
+    .replaceAll(":", "-");
+}

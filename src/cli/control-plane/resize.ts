@@ -1,0 +1,138 @@
+import { resizeProblems } from "../../plan/control-plane/index.ts";
+import { hostFolder } from "../../plan/control-plane/layout/index.ts";
+import type { OperationOutline } from "../../plan/control-plane/members/index.ts";
+import {
+  afterUp,
+  type ClusterState,
+  formatOperation,
+  joiningHosts,
+  leavingHosts,
+  losesTolerance,
+  movedHosts,
+  otherAddresses,
+  parseResidents,
+  resizeAfter,
+  resizeBefore,
+  type ResizeInput,
+  type Residents,
+  residentsScript,
+  upOutline,
+} from "../../plan/control-plane/operations/index.ts";
+import { refuse } from "../../plan/texts/index.ts";
+import { say } from "../output.ts";
+import { bringUp } from "../commands/up.ts";
+import { ExitError } from "../../system/errors.ts";
+import { forgetHostKey } from "../../system/host-keys.ts";
+import { lastLines } from "../../system/process.ts";
+import { workspace } from "../../engine/stack-file/load-stack.ts";
+import { canAsk, confirm } from "../options/ask.ts";
+import { presentCluster } from "./query-cluster.ts";
+import { forgetSteps, type OperationContext } from "./operation-context.ts";
+import { addressAt, addressOf, runOn, runOperation } from "./run-operation.ts";
+import { HostUnreachable, Ssh } from "../../engine/hosts/ssh.ts";
+
+/** `control-plane resize`: changes a running cluster to the hosts and roles in the stack file. */
+export async function resize(context: OperationContext): Promise<void> {
+  const { plan, settings, options, steps } = context;
+  const { dead } = options;
+  const found = await present(context);
+  for (const name of found.foreign ?? [])
+    say(`${name} is not in the stack file, but quorum has not added it either, or has no access to it: it is kept`);
+  const { volumes, blocked } = await residentsOf(context, found);
+  const abandoned = options.volumes === "abandon" ? volumes : [];
+  refuse("the resize", resizeProblems(plan, found, dead, { blocked, volumes: abandoned.length > 0 ? [] : volumes }));
+  const input: ResizeInput = { settings: steps.settings, plan, found, dead, abandoned };
+  const before = resizeBefore(input);
+  const leaving = leavingHosts(plan, found);
+  const done = `cluster ${plan.clusterName} has the hosts, roles and etcd members of the stack file`;
+  const up = () => bringUp(options, say, { resizes: true });
+  if (leaving.length === 0 && before.steps.length === 1 && joiningHosts(input).length === 0) {
+    // An earlier run may have ended during its `up`, after the last host had joined or left.
+    if (!options.show) await up();
+    say(`${done}; there is nothing to resize`);
+    return;
+  }
+  const after = resizeAfter({ ...input, found: afterUp(input) });
+  const outline: OperationOutline = { ...before, steps: [...before.steps, upOutline(input), ...after.steps] };
+  say(formatOperation(outline, options.markdown ? "markdown" : "text"));
+  if (options.show) return;
+  await confirmLosses(context, [
+    ...(losesTolerance(input) ? ["etcd then tolerates the failure of no member"] : []),
+    ...movedHosts(plan, found).map(({ name, address }) => `${name} is reset at ${address}, which stops its pods`),
+    ...abandoned.map(
+      ({ node, claim }) => `the claim ${claim} is deleted, and its data stay only on the disk of ${node}`,
+    ),
+  ]);
+  for (const { name, address, sshAddress = address } of leaving)
+    if (dead.includes(name)) forgetHostKey(workspace, sshAddress, settings.controlPlane.ssh.port);
+  await forgetSteps(before, options);
+  await runOperation(before, { ...settings, others: otherAddresses(plan, found) });
+  await up();
+  const joined = await present(context);
+  refuse("the resize", resizeProblems(plan, joined, [], { volumes: [], blocked: [] }));
+  await runOperation(resizeAfter({ ...input, found: joined }), { ...settings, others: otherAddresses(plan, joined) });
+  // A claim that belongs to the stack is created again, without its data.
+  if (abandoned.length > 0) await up();
+  say(done);
+}
+
+/** The cluster without nodes that quorum has not added, such as those of an autoscaler: they are not in the stack file. */
+async function present(context: OperationContext): Promise<ClusterState> {
+  const { plan, settings, options } = context;
+  const found = await presentCluster(settings, plan);
+  const reached = await reachOthers(context, otherAddresses(plan, found));
+  const own = (name: string) =>
+    found.members.some(({ host }) => host === name) ||
+    found.leaving.some(({ host }) => host === name) ||
+    options.dead.includes(name);
+  const ready = (name: string) => found.nodes.some((node) => node.name === name && node.ready);
+  const foreign = [...reached].flatMap(([name, answer]) =>
+    !own(name) && (answer === "foreign" || (answer === "none" && ready(name))) ? [name] : [],
+  );
+  return {
+    ...found,
+    nodes: found.nodes.filter(({ name }) => !foreign.includes(name)),
+    others: Object.fromEntries([...reached].map(([name, answer]) => [name, answer !== "none"])),
+    foreign,
+  };
+}
+
+/** How hosts that the stack's file does not have respond to SSH: as one of this cluster's, as a foreign one, or not at all. */
+async function reachOthers(
+  { settings }: OperationContext,
+  others: ReadonlyMap<string, string>,
+): Promise<ReadonlyMap<string, "own" | "foreign" | "none">> {
+  using ssh = new Ssh(settings.workspace);
+  const reached = [...others].map(async ([name, address]): Promise<[string, "own" | "foreign" | "none"]> => {
+    try {
+      const script = `[ ! -e ${hostFolder}/cluster ] || echo own\n`;
+      const { stdout } = await runOn(ssh, addressAt(settings.controlPlane, address), script);
+      return [name, stdout.trim() === "own" ? "own" : "foreign"];
+    } catch (error) {
+      if (error instanceof HostUnreachable) return [name, "none"];
+      throw error;
+    }
+  });
+  return new Map(await Promise.all(reached));
+}
+
+/** Anything that keeps pods on the nodes being removed; read on a control plane host that remains. */
+async function residentsOf({ plan, settings }: OperationContext, found: ClusterState): Promise<Residents> {
+  const nodes = leavingHosts(plan, found).flatMap(({ name, to, isNode, down }) =>
+    to === "out" && isNode && !down ? [name] : [],
+  );
+  const host = found.hosts.find(({ pods }) => pods.includes("kube-apiserver"))?.host;
+  if (nodes.length === 0 || host === undefined) return { volumes: [], blocked: [] };
+  using ssh = new Ssh(settings.workspace);
+  const { code, stdout, stderr } = await runOn(ssh, addressOf(settings.controlPlane, host), residentsScript(nodes));
+  if (code !== 0) throw new Error(`volumes and pods cannot be read on ${host}: ${lastLines(stderr, 3).join("\n")}`);
+  return parseResidents(nodes, stdout);
+}
+
+/** @throws unless the user confirms, interactively or with `--yes` */
+async function confirmLosses({ options }: OperationContext, losses: readonly string[]): Promise<void> {
+  if (losses.length === 0 || options.yes === true) return;
+  const what = losses.join("; ");
+  if (!canAsk()) throw new ExitError(`${what}: confirm it with --yes`, 2);
+  await confirm(`${what}. `);
+}

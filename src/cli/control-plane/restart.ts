@@ -1,0 +1,56 @@
+import { basename } from "node:path";
+import {
+  machinesOf,
+  needsRestartScript,
+  type Restart,
+  restartOperation,
+  restartProblems,
+} from "../../plan/control-plane/operations/index.ts";
+import { refuse } from "../../plan/texts/index.ts";
+import { say } from "../output.ts";
+import { readTextFile } from "../../config/text-file.ts";
+import { ExitError } from "../../system/errors.ts";
+import { lastLines } from "../../system/process.ts";
+import { presentCluster } from "./query-cluster.ts";
+import { carryOut, type OperationContext } from "./operation-context.ts";
+import { addressOf, runOn } from "./run-operation.ts";
+import { Ssh } from "../../engine/hosts/ssh.ts";
+
+/** `control-plane restart`: restarts hosts one at a time, drained, for maintenance. */
+export async function restart(context: OperationContext, words: readonly string[]): Promise<void> {
+  const { plan, settings, options } = context;
+  const file = options.run;
+  const script = file === undefined ? undefined : { name: basename(file), text: readScript(file) };
+  const named = words.length > 0 ? words : machinesOf(plan).map(({ name }) => name);
+  const all: Restart = { plan, found: await presentCluster(settings, plan), hosts: named, script };
+  refuse("the restart", restartProblems(all));
+  const hosts = options.needed === true ? await needing(context, named) : named;
+  if (hosts.length === 0) {
+    say("no host reports that it needs a restart");
+    return;
+  }
+  if (await carryOut(restartOperation({ ...all, hosts }), context))
+    say(`${hosts.length} of ${hosts.length} hosts restarted`);
+}
+
+function readScript(file: string): string {
+  const text = readTextFile(file);
+  if (!text.startsWith("#!"))
+    throw new ExitError(`--run is "${file}", but its first line must name its interpreter, such as #!/bin/sh`, 2);
+  return text;
+}
+
+async function needing({ settings }: OperationContext, names: readonly string[]): Promise<string[]> {
+  using ssh = new Ssh(settings.workspace);
+  const answers = await Promise.all(
+    names.map(async (name) => {
+      const { code, stdout, stderr } = await runOn(ssh, addressOf(settings.controlPlane, name), needsRestartScript);
+      if (code !== 0)
+        throw new Error(
+          `whether ${name} needs a restart is unknown (${lastLines(stderr, 1)[0] ?? `exit code ${code}`}); fix that, or name the hosts to restart without --needed`,
+        );
+      return stdout.trim() === "yes" ? [name] : [];
+    }),
+  );
+  return answers.flat();
+}

@@ -1,0 +1,96 @@
+import { realpathSync } from "node:fs";
+import { dirname, join, relative, resolve } from "node:path";
+import type { Config } from "../../config/parse.ts";
+import { type BuildInputs, contextHash } from "../../../components/image/context-hash.ts";
+import { ignoreRules } from "../../../components/image/ignore-rules.ts";
+import { runGit } from "../../system/run.ts";
+import { attempt } from "../../plan/texts/index.ts";
+import { isInside, topOf } from "./base.ts";
+import type { Fact } from "./topics.ts";
+
+type Builds = Config["images"]["builds"];
+
+/**
+ * Compares the builds of a revision with those of the working tree, in the files that Git tracks: the revision has no others.
+ *
+ * @returns also a note for each build context with files that are not compared
+ */
+export async function compareBuilds(
+  before: Builds,
+  after: Builds,
+  roots: { readonly base: string; readonly head: string },
+): Promise<{ readonly builds: Fact[]; readonly notes: string[] }> {
+  const [head, top] = [realpathSync(roots.head), await topOf(roots.head)];
+  const files = async (...flags: string[]) =>
+    (await runGit(top, ["ls-files", "-z", ...flags])).split("\0").slice(0, -1);
+  const entries = (await files("--stage")).map((line) => ({
+    path: join(top, line.slice(line.indexOf("\t") + 1)),
+    isSubmodule: line.startsWith("160000"),
+  }));
+  const tracked = new Set<string>();
+  for (const { path } of entries) for (let one = path; !tracked.has(one); one = dirname(one)) tracked.add(one);
+  const others = [
+    ...(await files("--others", "--exclude-standard")).map((file) => join(top, file)),
+    ...entries.flatMap(({ path, isSubmodule }) => (isSubmodule ? path : [])),
+  ];
+  const notes: string[] = [];
+  const comparable = Object.entries(after).filter(([name, build]) => {
+    if (build.digest !== undefined || before[name] === undefined || before[name].digest !== undefined) return true;
+    const { context, dockerfile } = inputsOf(head, build);
+    const rules = ignoreRules(context, dockerfile);
+    const isSent = (path: string) =>
+      isInside(context, path) && !rules.ignores(relative(context, path).replaceAll("\\", "/"));
+    const isInGit = isInside(top, context) && tracked.has(context) && tracked.has(dockerfile);
+    const what = `The build context ${build.context} of image ${name}`;
+    if (!isInGit) notes.push(`${what} is not compared, as it or its Dockerfile is not in this Git repository.`);
+    else if (others.some(isSent)) notes.push(`${what} has untracked files or a submodule, which are not compared.`);
+    return isInGit;
+  });
+  return { builds: buildFacts(before, Object.fromEntries(comparable), { base: roots.base, head, tracked }), notes };
+}
+
+/**
+ * Images whose build inputs have changed: a render cannot show that, as their digests are only known during `up`.
+ * An explicitly set digest does appear in the manifests.
+ *
+ * @param roots the two checkouts, `head` undefined if only its manifests are known; and the paths of the head that count, by default all
+ */
+export function buildFacts(
+  before: Builds,
+  after: Builds,
+  roots: { readonly base: string; readonly head: string | undefined; readonly tracked?: ReadonlySet<string> },
+): Fact[] {
+  return Object.entries(after).flatMap(([name, build]): Fact[] => {
+    const old = before[name];
+    if (build.digest !== undefined) return [];
+    if (old === undefined) return [{ what: name, text: `is new, and built by up from ${build.context}` }];
+    if (old.digest !== undefined)
+      return [{ what: name, text: `is built by up from ${build.context}; previously its digest was set` }];
+    if (roots.head === undefined)
+      return [{ what: name, text: `is built by up from ${build.context}; changes of its files are unknown here` }];
+    const [from, to] = [
+      // The base may lack a Dockerfile that was added since.
+      attempt(() => contextHash(inputsOf(roots.base, old))) ?? "none",
+      contextHash(inputsOf(roots.head, build), roots.tracked),
+    ];
+    if (from === to) return [];
+    return [
+      {
+        what: name,
+        from: from.slice(0, 10),
+        to: to.slice(0, 10),
+        text: `its build context ${build.context} changes: up builds it, and replaces all pods that use it`,
+      },
+    ];
+  });
+}
+
+function inputsOf(root: string, { context, dockerfile, args, platform, target }: Builds[string]): BuildInputs {
+  return {
+    context: resolve(root, context),
+    dockerfile: resolve(root, dockerfile ?? join(context, "Dockerfile")),
+    args,
+    platform,
+    target,
+  };
+}

@@ -1,0 +1,40 @@
+import { canAsk, confirm } from "../options/ask.ts";
+import { chooseEngine } from "../../engine/choose-engine.ts";
+import type { Options } from "../options/options.ts";
+import { readVerb } from "../options/verbs.ts";
+import { openCli } from "../open-engine.ts";
+import { say } from "../output.ts";
+import { type DeliveryTool, deliveryTools } from "../../plan/choices/index.ts";
+
+/** `npm run handover -- argocd | flux | kubectl | quorum`: transfers a running stack to another tool, or back. */
+export async function handover(argv: string[]): Promise<number> {
+  const { verb, options } = readVerb("handover", argv);
+  const { handBack, handOverTo } = await import("./hand-over.ts");
+  const { show } = options;
+  const agree = async () => {
+    if (options.yes !== true && canAsk()) await confirm();
+  };
+  const tool = deliveryTools.find((one) => one === verb);
+  const choice = chooseEngine(options.engine);
+  if (tool === undefined) {
+    await handBack(options, { show, agree, log: say }, choice.engine === "cli");
+    return 0;
+  }
+  const release = async () => (await openCli(choice, options, say, { runsProgram: false })).release();
+  await handOverTo(options, tool, { show, agree, log: say, ...(choice.engine === "cli" && { release }) });
+  if (!show) for (const line of nextSteps(options, tool)) say(line);
+  return 0;
+}
+
+function nextSteps({ stack }: Options, tool: DeliveryTool): string[] {
+  const render = `npm run render -- --stack ${stack} --for ${tool} --out DIR`;
+  const apply = {
+    argocd: "commit DIR, then: kubectl apply -f DIR/argocd.yaml, and sync without pruning first",
+    flux: "commit DIR, then: kubectl apply -f DIR/flux.yaml",
+    kubectl: "kubectl apply --server-side -R -f DIR",
+  }[tool];
+  return [
+    `next: ${render}; ${apply}`,
+    "older releases of quorum do not know the handover: their up competes with the tool, and their down deletes the stack",
+  ];
+}

@@ -1,0 +1,69 @@
+import { namedImages, requiredImages } from "../../plan/features/index.ts";
+import { type CatalogImage, imageReference } from "../../plan/images/index.ts";
+import type { Config } from "../../config/parse.ts";
+import { machinePlatform } from "../../local/local-images.ts";
+import { ImagesHere } from "../../local/image-sources.ts";
+import { loadStack } from "../../engine/stack-file/load-stack.ts";
+import { withObjects } from "../../engine/stack-file/with-objects.ts";
+import type { Options } from "../options/options.ts";
+import { bringImages, type ImageToPull } from "../../oci/mirror.ts";
+import type { RegistryCredentials } from "../../oci/credentials.ts";
+import { openStackCluster } from "../open-cluster.ts";
+import { stackOptions, usesLocalRegistry } from "../open-engine.ts";
+import type { Log } from "../output.ts";
+
+/**
+ * Copies the workloads' images to the registry that the cluster pulls from; with a mirror, also those of the stack's own components.
+ *
+ * @throws if an image is unavailable, as its pods could never start
+ */
+export async function bringStackImages(options: Options, log: Log): Promise<void> {
+  // Load the stack as it is deployed: on another cluster, a stack for local hosts does not use the local mirror.
+  const config = loadStack(options.stack, { ...stackOptions(options), secrets: "available" });
+  const local = usesLocalRegistry(config);
+  const { registry, mirror, archives, builds } = config.images;
+  const wanted: ImageToPull[] = [
+    ...namedImages(await withObjects(config), { ...config.images, builds: Object.keys(builds) }),
+    ...(local || mirror === undefined ? [] : ownParts(config, mirror)),
+  ];
+  if (wanted.length === 0) return;
+  const problems = await bringImages(wanted, {
+    ours: [registry, ...(mirror === undefined ? [] : [mirror])],
+    here: new ImagesHere(archives),
+    credentials: (host) => credentialsFor(host, config),
+    platforms: local ? [machinePlatform] : mirror === undefined ? undefined : await nodePlatforms(options),
+    log,
+  });
+  if (problems.length > 0) throw new Error(problems.join("\n"));
+}
+
+/** The images in data/images.yaml, whose path on a mirror is derived from their upstream location. */
+function ownParts(config: Config, mirror: string): ImageToPull[] {
+  const { catalog, unavailable } = config.images;
+  return requiredImages(config)
+    .filter((name) => !unavailable.includes(name))
+    .map((name) => {
+      const { image, tag } = catalog[name] as CatalogImage;
+      return { written: name, upstream: `${image}:${tag}`, reference: imageReference(catalog, name, mirror) };
+    });
+}
+
+/** Credentials of the stack for a registry; undefined if they are not set, or not known here. */
+export function credentialsFor(host: string, { images }: Config): RegistryCredentials | undefined {
+  const [build] = Object.values(images.builds).flatMap(({ credentials }) => credentials ?? []);
+  const given = images.registry.split("/")[0] === host ? (build ?? images.pull[host]) : images.pull[host];
+  return given?.password.startsWith("unset:") === true ? undefined : given;
+}
+
+/** The platforms of the cluster's nodes; undefined if unknown, as before the cluster exists. */
+async function nodePlatforms(options: Options): Promise<string[] | undefined> {
+  const path = '{range .items[*]}{.status.nodeInfo.operatingSystem}/{.status.nodeInfo.architecture}{"\\n"}{end}';
+  try {
+    const { kubectl } = await openStackCluster(options);
+    const said = await kubectl.call(["get", "nodes", "--request-timeout=10s", "-o", `jsonpath=${path}`]);
+    const platforms = [...new Set(said.split("\n").filter((line) => line !== ""))];
+    return platforms.length === 0 ? undefined : platforms;
+  } catch {
+    return undefined;
+  }
+}

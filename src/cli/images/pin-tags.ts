@@ -1,0 +1,88 @@
+import { basename } from "node:path";
+import { namedImages } from "../../plan/features/index.ts";
+import { hasDigest, type NamedImage } from "../../plan/images/index.ts";
+import { list } from "../../plan/texts/index.ts";
+import { defaultsOf } from "../../config/schema/editions.ts";
+import type { Config } from "../../config/parse.ts";
+import { usesLocalRegistry } from "../open-engine.ts";
+import type { Log } from "../output.ts";
+import type { Options } from "../options/options.ts";
+import { loadStack, workspace } from "../../engine/stack-file/load-stack.ts";
+import { readStack, stackFile } from "../../engine/stack-file/read-stack.ts";
+import {
+  imagesIn,
+  type PlacedImage,
+  type Resolved,
+  resolveTag,
+  shortDigest,
+  unplacedLines,
+  unresolvedLines,
+  writeDigests,
+} from "./stack-digests.ts";
+
+/**
+ * Writes the digest of each image of services and jobs that has only a tag into the stack file. The plan is then made from the file, so the
+ * same commit runs the same images everywhere. An image whose digest cannot be read stays as it is.
+ */
+export async function pinTags(options: Options, log: Log): Promise<void> {
+  const { file, pinned, unresolved } = await resolveTags(options);
+  for (const line of unresolved) log(line);
+  if (pinned.length === 0) return;
+  const names = list([...new Set(pinned.map(({ tagged, digest }) => `${tagged} to ${shortDigest(digest)}`))]);
+  try {
+    writeDigests(file, pinned);
+    log(`pinned ${names} in ${basename(file)}; commit it; for newer images: npm run pull -- --stack ${options.stack}`);
+  } catch (error) {
+    log(`${basename(file)} cannot be written (${(error as Error).message}), so ${names} is not pinned`);
+  }
+}
+
+/** Says what `pinTags` would write, as the changes of a preview do not include it. */
+export async function previewPins(options: Options, log: Log): Promise<void> {
+  const { file, pinned } = await resolveTags(options);
+  if (pinned.length === 0) return;
+  const names = list([...new Set(pinned.map(({ tagged }) => tagged))]);
+  log(
+    `up first adds the digest of ${names} to ${basename(file)}; to preview that too: npm run pull -- --stack ${options.stack}`,
+  );
+}
+
+interface Pins {
+  readonly file: string;
+  readonly pinned: readonly PlacedImage[];
+  /** Messages about the others. */
+  readonly unresolved: readonly string[];
+}
+
+async function resolveTags(options: Options): Promise<Pins> {
+  const file = stackFile(workspace, options);
+  const read = { ...options, allowsTags: true };
+  const config = loadStack(options.stack, read);
+  const { "quorum:edition": edition = "1" } = readStack(workspace, { ...read, secrets: "placeholder" }).values;
+  // With targets, all other workloads stay as they are.
+  const isWanted = defaultsOf(Number(edition)).pinsTags && options.targets === undefined;
+  const named = namedImages(config, { ...config.images, builds: Object.keys(config.images.builds) });
+  const open = named.filter(({ written }) => !hasDigest(written));
+  const unique = new Map(open.map((one) => [one.written, one]));
+  if (!isWanted || open.length === 0) return { file, pinned: [], unresolved: [] };
+  const signedIn = loadStack(options.stack, { ...read, secrets: "available" });
+  const answers = await Promise.all([...unique.values()].map((image) => digestToRun(image, signedIn)));
+  const resolved = new Map(
+    [...unique.keys()].flatMap((written, index) => (answers[index] === undefined ? [] : [[written, answers[index]]])),
+  );
+  const placed = imagesIn(file);
+  const pinned = placed.flatMap((image) => {
+    const answer = image.digest === undefined ? resolved.get(image.tagged) : undefined;
+    return answer !== undefined && "digest" in answer ? [{ ...image, digest: answer.digest }] : [];
+  });
+  return { file, pinned, unresolved: [...unresolvedLines(resolved), ...unplacedLines(open, placed)] };
+}
+
+/** The digest of what the nodes would pull; undefined for a copy whose digest may exist on this machine only. */
+async function digestToRun({ reference, upstream }: NamedImage, config: Config): Promise<Resolved | undefined> {
+  const pulled = await resolveTag(reference, config);
+  if (reference === upstream) return pulled;
+  if ("reason" in pulled && pulled.mayBeAbsent === true)
+    return config.images.archives.length > 0 ? undefined : resolveTag(upstream, config);
+  return usesLocalRegistry(config) ? undefined : pulled;
+}

@@ -1,0 +1,39 @@
+import { readOptions } from "../options/options.ts";
+import { loadStack, workspace } from "../../engine/stack-file/load-stack.ts";
+import { stackFile } from "../../engine/stack-file/read-stack.ts";
+import { say } from "../output.ts";
+import { namedImages } from "../../plan/features/index.ts";
+import { count } from "../../plan/texts/index.ts";
+import { imagesIn, resolveTag, shortDigest, unplacedLines, unresolvedLines, writeDigests } from "./stack-digests.ts";
+
+/** `npm run pull`: pins the third-party images of a stack to the digests that their tags have now. */
+export async function pull(argv: string[]): Promise<number> {
+  const options = readOptions("pull", argv);
+  const config = loadStack(options.stack, { ...options, secrets: "available", allowsTags: true });
+  const file = stackFile(workspace, options);
+  const images = imagesIn(file);
+  const tags = [...new Set(images.map(({ tagged }) => tagged))];
+  const resolved = new Map(await Promise.all(tags.map(async (tag) => [tag, await resolveTag(tag, config)] as const)));
+  const changed = images.flatMap((image) => {
+    const latest = resolved.get(image.tagged);
+    const isNew = latest !== undefined && "digest" in latest && latest.digest !== image.digest;
+    return isNew ? [{ ...image, before: image.digest, digest: latest.digest }] : [];
+  });
+  const named = namedImages(config, { ...config.images, builds: Object.keys(config.images.builds) });
+  const unresolved = [...unresolvedLines(resolved), ...unplacedLines(named, images)];
+  const changes = changed.map(
+    ({ tagged, before, digest }) => `${tagged}: ${shortDigest(before)} → ${shortDigest(digest)}`,
+  );
+  for (const line of [...unresolved, ...new Set(changes)]) say(line);
+  if (Object.keys({ ...config.manifests, ...config.charts }).length > 0)
+    say("the images in the files of quorum:manifests and quorum:charts are not checked");
+  if (changed.length === 0) {
+    const checked = images.length === 0 ? "has no image with a tag" : "has the latest digests";
+    say(`${file} ${unresolved.length === 0 ? checked : "is unchanged"}`);
+    return 0;
+  }
+  writeDigests(file, changed);
+  const preview = `npm run preview -- --stack ${options.stack}`;
+  say(`${file} has ${count(changed.length, "new digest")}; ${preview} shows the changes`);
+  return 0;
+}

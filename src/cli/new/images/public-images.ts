@@ -1,0 +1,58 @@
+import { readFileSync } from "node:fs";
+import { basename, join } from "node:path";
+import { nameInTable } from "../../../plan/images/index.ts";
+import { parseYaml } from "../../../plan/texts/index.ts";
+import { root } from "../../../system/paths.ts";
+
+/** Values that `new` writes into the stack file for a public image: data/public-images.yaml. */
+export interface PublicImage {
+  /** `1000:0`, `any`, or `root`. Undefined if only the image's configuration specifies it. */
+  readonly user?: string;
+  readonly port?: number;
+  readonly data?: readonly string[];
+  readonly writable?: readonly string[];
+  readonly memoryMiB?: number;
+  /** Whether it only has clients inside the app. */
+  readonly internal?: boolean;
+  readonly tmp?: "image";
+  /** Ports on the internet that it needs for its purpose, such as `443` or `53/UDP`. */
+  readonly outbound?: readonly (number | string)[];
+  /** False if no port is open at all times. */
+  readonly probes?: false;
+}
+
+let found: Readonly<Record<string, PublicImage>> | undefined;
+
+function rows(): [name: string, row: PublicImage][] {
+  const file = join(root, "data/public-images.yaml");
+  found ??= parseYaml(readFileSync(file, "utf8"), file) as Readonly<Record<string, PublicImage>>;
+  return Object.entries(found);
+}
+
+/** Projects publish the same image in several registries. */
+const withoutRegistry = (name: string) => name.replace(/^[^/]*\.[^/]*\/(?=.*\/)/, "");
+
+export function publicImageFacts(image: string | undefined): PublicImage {
+  // These variants have another user, which their configuration names.
+  if (image === undefined || /rootless|non-root/.test(image)) return {};
+  const name = nameInTable(image);
+  const [, row = {}] =
+    rows().find(([one]) => one === name) ??
+    rows().find(([one]) => withoutRegistry(one) === withoutRegistry(name)) ??
+    [];
+  return row;
+}
+
+/** Memory that a public image needs, or other builds of an official one: bitnami/elasticsearch as much as elasticsearch. */
+export function memoryOfImage(image: string | undefined): number | undefined {
+  const program = basename(nameInTable(image ?? "")).replace(/-oss$/, "");
+  return publicImageFacts(image).memoryMiB ?? publicImageFacts(program).memoryMiB;
+}
+
+/** `outbound` of a stack file. */
+export function outboundOfImage(image: string | undefined): object[] {
+  return (publicImageFacts(image).outbound ?? []).map((written) => {
+    const [port, protocol] = String(written).split("/");
+    return { subnet: "0.0.0.0/0", port: Number(port), ...(protocol !== undefined && { protocol }) };
+  });
+}

@@ -1,0 +1,139 @@
+import { baselineCapabilities } from "../../../policy/rules/pod-security.ts";
+import { withoutEmptyFields } from "../../plan/texts/index.ts";
+import type { ComposeService, Tell } from "./app.ts";
+import { pairsOf, textsOf, type Typed, type TypedMap } from "./compose/compose-file.ts";
+import { secondsOf } from "./health.ts";
+import type { Storage } from "./volumes/compose-volumes.ts";
+
+/** Keys for settings that always apply here, or that only a developer's machine needs. */
+const needless = new Set(
+  "annotations attach cap_drop cgroup_parent container_name depends_on develop dns_search expose external_links hostname init labels logging mem_swappiness memswap_limit networks platform ports profiles pull_policy restart".split(
+    " ",
+  ),
+);
+const carried = new Set(
+  "build cap_add command configs cpus deploy entrypoint env_file environment extra_hosts healthcheck image links mem_limit mem_reservation read_only scale secrets shm_size stdin_open stop_grace_period tmpfs tty user volumes working_dir".split(
+    " ",
+  ),
+);
+const onHost = "podSecurity: privileged";
+/** Settings that are denied by default, each with the Kubernetes field that enables it. */
+const privileged: Readonly<Record<string, string>> = {
+  privileged: `container: { securityContext: { privileged: true } } and ${onHost}`,
+  pid: `pod: { hostPID: true } and ${onHost}`,
+  ipc: `pod: { hostIPC: true } and ${onHost}`,
+  devices: `a volume with hostPath and ${onHost}`,
+  device_cgroup_rules: `container: { securityContext: { privileged: true } } and ${onHost}`,
+  dns: "pod: { dnsPolicy: None, dnsConfig: { nameservers: [...] } }",
+  sysctls: "pod: { securityContext: { sysctls: [...] } }",
+  security_opt: "container: { securityContext: ... }",
+  ulimits: "the node's container runtime sets them for all pods",
+  runtime: "pod: { runtimeClassName: ... }",
+  pids_limit: "podPidsLimit of the node's kubelet",
+};
+
+const installs = /\b(apk add|(apt|apt-get|yum|dnf)( -\S+)* install)\b/;
+
+/** Converts the settings that map to Kubernetes' own fields. */
+export function ownFieldsOf(
+  { label, keys }: ComposeService,
+  { volumes = {}, nested = [] }: Partial<Pick<Storage, "volumes" | "nested">> = {},
+): Record<string, unknown> {
+  const capabilities = capabilitiesOf(keys).filter((name) => baselineCapabilities.includes(name));
+  const isReadOnly = keys["read_only"] === "true" && keys["tmpfs"] === undefined;
+  const hosts = pairsOf(keys["extra_hosts"]).flatMap(([name, address]) => {
+    const [host = "", ip = address ?? ""] = address === null ? name.split(/:(.*)/) : [name];
+    return /^[\d.]+$|:.*:/.test(ip) ? [{ ip, hostnames: [host] }] : [];
+  });
+  const grace = secondsOf(keys["stop_grace_period"]);
+  const securityContext = withoutEmptyFields({
+    capabilities: capabilities.length > 0 ? { add: capabilities } : undefined,
+    readOnlyRootFilesystem: isReadOnly ? true : undefined,
+  });
+  return withoutEmptyFields({
+    podSecurity: capabilities.every((name) => name === "NET_BIND_SERVICE") ? undefined : "baseline",
+    gracePeriodSeconds: grace > 30 ? grace : undefined,
+    pod: withoutEmptyFields({
+      hostname: Object.keys(volumes).length === 0 ? undefined : hostnameOf(label, keys),
+      hostAliases: hosts,
+    }),
+    container: withoutEmptyFields({
+      workingDir: textsOf(keys["working_dir"])[0],
+      // Shells and some development servers end when their input is closed.
+      stdin: keys["stdin_open"] === "true" ? true : undefined,
+      tty: keys["tty"] === "true" ? true : undefined,
+      securityContext,
+      volumeMounts: nested,
+    }),
+  });
+}
+
+/** Some servers name their data after the hostname, which differs in each pod. RabbitMQ always does. */
+function hostnameOf(label: string, keys: TypedMap): string | undefined {
+  const [name = ""] = textsOf(keys["hostname"])[0]?.toLowerCase().split(".") ?? [];
+  if (/^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/.test(name)) return name;
+  return /(^|\/)rabbitmq(:|@|$)/.test(textsOf(keys["image"])[0] ?? "") ? label : undefined;
+}
+
+/** Privilege escalation is always disabled here. */
+const isAlwaysSo = (key: string, value: Typed) =>
+  key === "security_opt" && textsOf(value).every((option) => /^no-new-privileges(:true)?$/.test(option));
+
+/** Reports every key that has no equivalent in a stack file. */
+export function tellLost({ name, keys }: ComposeService, tell: Tell): void {
+  for (const [key, value] of Object.entries(keys)) {
+    const at = ["services", name, key];
+    const way = privileged[key];
+    if (value === null || value === "false" || key.startsWith("x-") || isAlwaysSo(key, value)) continue;
+    if (key === "network_mode") {
+      const [mode = ""] = textsOf(value);
+      if (mode === "host")
+        tell(at, `${name} is not on the host network; if it needs that: pod: { hostNetwork: true } and ${onHost}`);
+      else if (/^(service|container):/.test(mode))
+        tell(
+          at,
+          `${name} has its own network, not that of ${mode}; if it needs the same one: pod: { containers: ... } of that service`,
+        );
+    } else if (way !== undefined) tell(at, `${key} of {} is skipped; if it needs it: ${way}`, name);
+    else if (!needless.has(key) && !carried.has(key))
+      tell(
+        at,
+        `${key} of {} is skipped, as it has no equivalent; see pod and container in docs/configuration.md`,
+        name,
+      );
+  }
+  const hosts = textsOf(keys["extra_hosts"]).find((host) => host.includes("host-gateway"));
+  if (hosts !== undefined)
+    tell(
+      ["services", name, "extra_hosts"],
+      "{} cannot connect to the developer's machine; add its address there to outbound",
+      name,
+    );
+  const lost = capabilitiesOf(keys).filter((capability) => !baselineCapabilities.includes(capability));
+  if (lost.length > 0) {
+    const add = `container: { securityContext: { capabilities: { add: [${lost.join(", ")}] } } }`;
+    tell(
+      ["services", name, "cap_add"],
+      `${lost.join(", ")} of ${name} is skipped; if it needs it: ${add} and ${onHost}`,
+    );
+  }
+  if (installs.test([...textsOf(keys["entrypoint"]), ...textsOf(keys["command"])].join(" ")))
+    tell(
+      ["services", name, "command"],
+      "{} installs packages when it starts, which requires root and internet access; build an image with them",
+      name,
+    );
+  if (isGpu(keys))
+    tell(
+      ["services", name, "deploy"],
+      `${name} requests a GPU: container: { resources: { limits: { nvidia.com/gpu: 1 } } }`,
+    );
+}
+
+function capabilitiesOf(keys: TypedMap): string[] {
+  return textsOf(keys["cap_add"]).map((name) => name.toUpperCase().replace(/^CAP_/, ""));
+}
+
+function isGpu(keys: TypedMap): boolean {
+  return JSON.stringify(keys["deploy"] ?? "").includes('"gpu"') || keys["gpus"] !== undefined;
+}

@@ -1,0 +1,113 @@
+import { additionProblems, createdNamespaces, referredNamespace } from "../../../plan/additions/index.ts";
+import {
+  type Addition,
+  type Additions,
+  objectsOf,
+  placeOf,
+  podsOf,
+  type PodSecurityLevel,
+} from "../../../plan/calls/index.ts";
+import { type ChartObject, describe } from "../../../plan/objects/index.ts";
+import { formatProblem, list } from "../../../plan/texts/index.ts";
+import { type Config, parseConfig } from "../../../config/parse.ts";
+import { knownImages } from "../../../config/read-known-images.ts";
+import { readAdditions } from "../../../program/read-manifests.ts";
+import { withUsedBuilds } from "./manifest-builds.ts";
+import { labelOf } from "../label-names.ts";
+import { neededLevel } from "../pod-level.ts";
+
+type Sections = Readonly<Record<string, unknown>>;
+
+/** Settings of an entry of `quorum:manifests` or `quorum:charts` that its objects need. */
+interface EntrySettings {
+  readonly namespace?: string;
+  readonly clusterWide?: true;
+  readonly podSecurity?: PodSecurityLevel;
+}
+
+/**
+ * The sections with the settings that manifests and charts need on a shared cluster.
+ *
+ * @returns also what these settings allow, for the user to check
+ * @throws with each object that the next command would reject
+ */
+export async function withFittedEntries(sections: Sections): Promise<{ sections: Sections; notes: string[] }> {
+  const entries = ["manifests", "charts"].flatMap((section) =>
+    Object.entries((sections[section] ?? {}) as Sections).map(([name, entry]) => ({ section, name, entry })),
+  );
+  if (entries.length === 0) return { sections, notes: [] };
+  const config = parseConfig(sections);
+  const { additions, problems } = await readAdditions(config);
+  refuse(problems);
+  const notes: string[] = [];
+  const fitted = entries.map(({ section, name, entry }) => {
+    const addition = additions[name];
+    const settings = addition === undefined ? {} : settingsOf(name, addition, config);
+    if (addition !== undefined) notes.push(...notesOn(`quorum:${section}.${name}`, addition, settings));
+    const whole = typeof entry === "string" ? { files: [entry] } : (entry as object);
+    return { section, name, entry: Object.keys(settings).length === 0 ? entry : { ...whole, ...settings } };
+  });
+  const result = { ...sections };
+  for (const { section, name, entry } of fitted) result[section] = { ...(result[section] as object), [name]: entry };
+  const placed = await checkedAdditions(parseConfig(result));
+  const built = withUsedBuilds(result, placed);
+  return { sections: built.sections, notes: [...notes, ...built.notes] };
+}
+
+async function checkedAdditions(config: Config): Promise<Additions> {
+  const { additions, problems } = await readAdditions(config);
+  refuse([...problems, ...additionProblems(additions, config, { complete: problems.length === 0 })]);
+  return additions;
+}
+
+function refuse(problems: readonly Parameters<typeof formatProblem>[0][]): void {
+  if (problems.length > 0)
+    throw new Error(`the objects cannot become part of a stack yet:\n  ${problems.map(formatProblem).join("\n  ")}`);
+}
+
+function settingsOf(name: string, addition: Addition, { namespaces }: Config): EntrySettings {
+  const objects = objectsOf(addition);
+  const level = neededLevel(objects, knownImages());
+  const services = namespaces[placeOf({ podSecurity: level })];
+  const inside = [addition.namespace, ...createdNamespaces({ [name]: addition })];
+  const specified = objects.flatMap(({ metadata: { namespace = addition.namespace } }) =>
+    inside.includes(namespace) || namespace.startsWith("kube-") ? [] : [namespace],
+  );
+  const [only, ...others] = new Set(specified);
+  const chosen =
+    referredNamespace(addition) ?? (others.length === 0 ? only : undefined) ?? operatorNamespace(name, objects);
+  const namespace = chosen === "default" ? services : chosen;
+  const isOutside = ({ kind, metadata }: ChartObject) =>
+    kind !== "Namespace" && ![...inside, chosen].includes(metadata.namespace ?? "");
+  // A dedicated namespace has the level `baseline`.
+  const usual = namespace === undefined || namespace === services ? "restricted" : "baseline";
+  return {
+    ...(namespace !== undefined && { namespace }),
+    ...(objects.some(isOutside) && { clusterWide: true }),
+    ...(level !== usual && level !== "restricted" && { podSecurity: level }),
+  };
+}
+
+/** An operator creates pods that the policies of the services' namespace would reject. */
+function operatorNamespace(name: string, objects: readonly ChartObject[]): string | undefined {
+  const isOperator =
+    objects.some(({ kind }) => kind === "CustomResourceDefinition") && objects.some((object) => podsOf(object));
+  return isOperator && !objects.some(({ kind }) => kind === "Namespace") ? labelOf(name) : undefined;
+}
+
+function notesOn(key: string, addition: Addition, { namespace, clusterWide, podSecurity }: EntrySettings): string[] {
+  const beyond = objectsOf(addition).filter(
+    ({ kind, metadata }) => kind !== "Namespace" && metadata.namespace === undefined,
+  );
+  const named = beyond.slice(0, 3).map(describe);
+  const others = beyond.length > named.length ? ` and ${beyond.length - named.length} more` : "";
+  return [
+    ...(clusterWide
+      ? [`${key}.clusterWide lets it create ${list(named) || "objects in other namespaces"}${others}`]
+      : []),
+    ...(namespace === undefined ? [] : [`${key}.namespace: its objects go to ${namespace}`]),
+    ...(podSecurity === undefined
+      ? []
+      : [`${key}.podSecurity is ${podSecurity}, as its pods need it, or images may start as root`]),
+  ];
+}

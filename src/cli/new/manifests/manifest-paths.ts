@@ -1,0 +1,62 @@
+import { existsSync, readdirSync, statSync } from "node:fs";
+import { join, relative } from "node:path";
+import { attempt, parseYamlStream } from "../../../plan/texts/index.ts";
+import { readTextFile } from "../../../config/text-file.ts";
+import { isKustomization } from "../../../program/manifest-files.ts";
+
+/** Conventional directories for an app's manifests next to its code. */
+const conventional = ["k8s", ".k8s", "kubernetes", "kube", "manifests", "deploy", "deployment", "deployments"];
+
+/**
+ * The files of a directory that `kubectl apply -f` would read, or its kustomization: other files and subdirectories may be variants.
+ *
+ * @returns undefined for a directory without manifests
+ * @throws if only subdirectories have manifests, and which of them to use is the user's decision
+ */
+export function manifestPaths(directory: string): string[] | undefined {
+  if (isKustomization(directory)) return [directory];
+  const names = readdirSync(directory).sort();
+  const files = names.map((name) => join(directory, name)).filter((path) => statSync(path).isFile() && isYaml(path));
+  const manifests = files.filter(hasObjects);
+  if (manifests.length > 0) {
+    const isAlone = manifests.length === files.length && !hasYamlBelow(directory);
+    return isAlone ? [directory] : manifests;
+  }
+  const kustomizations = subdirectories(directory).filter(isKustomization);
+  if (kustomizations.length === 0) return hasYamlBelow(directory) ? [directory] : undefined;
+  const shown = kustomizations.map((path) => relative(directory, path)).join(", ");
+  throw new Error(`has the kustomizations ${shown}; name the one to use, such as an overlay`);
+}
+
+/** The manifests in a source directory, or in a subdirectory with a conventional name. */
+export function manifestsBesideCode(directory: string): string[] {
+  const files = readdirSync(directory)
+    .sort()
+    .map((name) => join(directory, name));
+  const beside = files.filter((path) => statSync(path).isFile() && isYaml(path) && hasObjects(path));
+  if (beside.length > 0) return beside;
+  const places = conventional.map((name) => join(directory, name)).filter(existsSync);
+  return places.map(manifestPaths).find((paths) => paths !== undefined) ?? [];
+}
+
+const isYaml = (path: string) => /\.(ya?ml|json)$/i.test(path);
+
+function hasObjects(path: string): boolean {
+  // It may be a template, or a file that is not for Kubernetes.
+  return attempt(() => parseYamlStream(readTextFile(path), path).some(isObject)) ?? false;
+}
+
+function isObject(document: unknown): boolean {
+  const { apiVersion = "", kind } = (document ?? {}) as { readonly apiVersion?: unknown; readonly kind?: unknown };
+  return typeof kind === "string" && !/^(skaffold|kustomize)/.test(String(apiVersion));
+}
+
+const subdirectories = (directory: string): string[] =>
+  readdirSync(directory, { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isDirectory())
+    .map((entry) => join(entry.parentPath, entry.name));
+
+const hasYamlBelow = (directory: string): boolean =>
+  readdirSync(directory, { recursive: true, withFileTypes: true }).some(
+    (entry) => entry.isFile() && entry.parentPath !== directory && isYaml(entry.name),
+  );

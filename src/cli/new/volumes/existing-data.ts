@@ -1,0 +1,108 @@
+import { join, resolve } from "node:path/posix";
+import { parseImage, postgresData, postgresHome, postgresNeeds } from "../../../plan/images/index.ts";
+import { root } from "../../../system/paths.ts";
+import type { ComposeService, ProjectFiles } from "../app.ts";
+import { type ExternalVolume, isNamed, isWithin, type Mount } from "../compose/mounts.ts";
+import { likeKnown } from "../images/image-ports.ts";
+import { type SharedVolume, type Data, isEmpty } from "./compose-claims.ts";
+import type { App } from "../compose-service.ts";
+import type { Storage } from "./compose-volumes.ts";
+
+/** Files that a volume has in Docker, and that its new one starts without. */
+export interface ExistingData {
+  /** The source: a path, a Docker volume, or a network share. */
+  readonly from: string | ExternalVolume;
+  readonly volume: string;
+  /** The mount path in the service. */
+  readonly target: string;
+  /** Index of the mount. */
+  readonly index: number;
+}
+
+/** Volume settings that depend on the PostgreSQL version. */
+interface PostgresVolumes {
+  readonly volumes: Storage["volumes"];
+  readonly env?: Readonly<Record<string, string>>;
+}
+
+/** Whether files are known to exist, with the secrets that they were written with. */
+export const hasFiles = ({ source, elsewhere, nfs }: Mount, files: ProjectFiles): boolean =>
+  elsewhere !== undefined || nfs !== undefined || (source !== undefined && !isNamed(source) && !isEmpty(source, files));
+
+/** Existing files of a service's volumes; those of a shared volume are listed for its first user. */
+export function existingDataOf(
+  name: string,
+  {
+    data,
+    claims,
+    files,
+  }: { readonly data: readonly Data[]; readonly claims: readonly SharedVolume[]; readonly files: ProjectFiles },
+): ExistingData[] {
+  return data.flatMap((one) => {
+    const { service, mount, index } = one;
+    const { source, target, elsewhere, nfs } = mount;
+    const holds = (user: Data) => user === one || (user.service === service && isWithin(target, user.mount.target));
+    const claim = claims.find(({ users }) => users.some(holds));
+    const isFirst = claim?.users[0]?.service === service;
+    const isPath = source !== undefined && !isNamed(source) && (source.startsWith("/") || !isEmpty(source, files));
+    const from = elsewhere ?? (isPath ? source : undefined);
+    if (service.name !== name || claim === undefined || !isFirst || from === undefined || nfs !== undefined) return [];
+    return [{ from, volume: claim.name, target, index }];
+  });
+}
+
+/** Mounts a new PostgreSQL volume where its version expects it. */
+export function forPostgres(image: string | undefined, volumes: Storage["volumes"]): PostgresVolumes {
+  const { tag = "latest" } = parseImage(image ?? "") ?? {};
+  const ofOthers = likeKnown(image) === "postgres" ? `own/postgres:${tag}` : "";
+  const needs = postgresNeeds(image ?? "") ?? postgresNeeds(ofOthers);
+  const [name, volume] = Object.entries(volumes).find(([, { mountPath }]) => mountPath === postgresData) ?? [];
+  const isKept =
+    name !== undefined || Object.values(volumes).some(({ mountPath }) => isWithin(postgresData, mountPath));
+  if (needs === "folder" && isKept) return { volumes, env: { PGDATA: `${postgresData}/pgdata` } };
+  if (name === undefined || needs === undefined) return { volumes };
+  return { volumes: { ...volumes, [name]: { ...volume, mountPath: postgresHome } } };
+}
+
+/** Destination of the files that Docker has at `target`; undefined if the PostgreSQL version cannot use an older version's files. */
+export function placeOf(target: string, { volumes, env = {} }: PostgresVolumes): string | undefined {
+  if (target !== postgresData) return target;
+  const isMoved = !Object.values(volumes).some(({ mountPath }) => mountPath === target);
+  return isMoved ? undefined : (env["PGDATA"] ?? target);
+}
+
+/** Reports each volume that Docker has files for, with the command that copies them. */
+export function tellOfData(
+  { name, label }: ComposeService,
+  { isPlaced, data, app }: { readonly isPlaced: boolean; readonly data: PostgresVolumes; readonly app: App },
+): void {
+  for (const { from, volume, target, index } of app.storage.get(name)?.existing ?? []) {
+    const at = ["services", name, "volumes", index];
+    const what = typeof from === "string" ? from : "docker" in from ? `the Docker volume ${from.docker}` : from.share;
+    const { mountPath = target } = data.volumes[volume] ?? {};
+    const below = isWithin(target, mountPath) && target !== postgresData ? target.slice(mountPath.length) : "";
+    const fill = `npm run fill -- --stack ${app.stack} ${label}/${volume}${below}`;
+    if (!isPlaced && placeOf(target, data) === undefined)
+      app.tell(at, `${label}/${volume} starts empty; PostgreSQL needs a dump of ${what}: docs/your-app.md`);
+    else if (typeof from === "string" && app.files.names(from) === undefined)
+      app.tell(
+        at,
+        `no data are here for {}; if Compose runs on another machine, run there: npm run fill -- --stack ${app.stack} SERVICE/VOLUME DIRECTORY`,
+        `${label}/${volume}`,
+      );
+    else if (typeof from === "string")
+      app.tell(at, `${label}/${volume} starts empty; to copy its data: ${fill} ${pathOf(from, app.folder)}`);
+    else if ("docker" in from)
+      app.tell(at, `${label}/${volume} starts empty; to copy its data: ${fill} docker:${from.docker}`);
+    else app.tell(at, `${label}/${volume} starts empty; to copy ${what}, mount it here, then: ${fill} DIRECTORY`);
+  }
+}
+
+/** A path for commands that run in the checkout's root. */
+function pathOf(path: string, folder: string): string {
+  if (/^[/~]/.test(path)) return path;
+  const joined = join(folder, path);
+  if (!joined.startsWith("..")) return `./${joined}`;
+  const whole = resolve(root, joined);
+  return whole.length < joined.length ? whole : joined;
+}

@@ -1,0 +1,28 @@
+import { ask, canAsk, confirm } from "./ask.ts";
+import { type DataLoss, lossLines } from "../../engine/inventory/data-loss.ts";
+import type { Options } from "./options.ts";
+
+/** The prompt before a command deletes data: undefined with `--yes`, or without a terminal. */
+export function agreement(
+  command: "up" | "down",
+  { yes, stack }: Pick<Options, "yes" | "stack">,
+  log: (line: string) => void,
+): ((losses: readonly DataLoss[]) => Promise<void>) | undefined {
+  return yes === true || !canAsk() ? undefined : askFor(`${command} of stack ${stack}`, log, ask);
+}
+
+/** Prompts once about all losses, and continues only after `yes`. */
+export function askFor(
+  run: string,
+  log: (line: string) => void,
+  answer: (question: string) => Promise<string>,
+): (losses: readonly DataLoss[]) => Promise<void> {
+  const agreed = new Set<string>();
+  return async (losses) => {
+    const lines = lossLines(losses).filter((line) => !agreed.has(line));
+    if (lines.length === 0) return;
+    for (const line of [`${run} permanently deletes:`, ...lines]) log(line);
+    await confirm("", answer);
+    for (const line of lines) agreed.add(line);
+  };
+}

@@ -1,0 +1,46 @@
+import type { Config } from "../config/parse.ts";
+import { viewerAccount } from "../plan/platform/index.ts";
+import type { KubectlCaller } from "../engine/kubernetes/read-objects.ts";
+
+/** Minimum lifetime that the API server allows. */
+const leastMinutes = 10;
+const mostMinutes = 24 * 60;
+
+/**
+ * Minutes of a duration such as 30m or 8h.
+ *
+ * @throws if it is invalid, or too long for a token that cannot be revoked
+ */
+export function tokenMinutes(duration: string): number {
+  const [, amount, unit] = /^(\d{1,4})([mh])$/.exec(duration) ?? [];
+  const minutes = Number(amount) * (unit === "h" ? 60 : 1);
+  if (minutes >= leastMinutes && minutes <= mostMinutes) return minutes;
+  throw new Error(
+    `--duration is "${duration}", but it must be from ${leastMinutes}m to 24h; set it, for example to 1h`,
+  );
+}
+
+/**
+ * Creates a token for the read-only ServiceAccount of the UI. It is not stored.
+ *
+ * @throws if the stack has no UI, or is not deployed yet
+ */
+export async function uiToken(
+  kubectl: KubectlCaller,
+  { ui, namespaces, skipped }: Pick<Config, "ui" | "namespaces" | "skipped">,
+  minutes: number,
+): Promise<string> {
+  if (!ui.headlamp.enabled) {
+    const left = skipped.find(({ name }) => name === "headlamp");
+    throw new Error(
+      left === undefined
+        ? "quorum:ui.headlamp.enabled is false, but tokens are only for Headlamp; set it to true and run up"
+        : `Headlamp is skipped in this stack: ${left.reason}; provide its image in a registry`,
+    );
+  }
+  const namespace = namespaces.ui;
+  const made = await kubectl.call(["get", "sa", viewerAccount, "-n", namespace, "--ignore-not-found", "-o", "name"]);
+  if (made.trim() === "")
+    throw new Error(`ServiceAccount ${namespace}/${viewerAccount} does not exist yet; create it with npm run up`);
+  return (await kubectl.call(["create", "token", viewerAccount, "-n", namespace, `--duration=${minutes}m`])).trim();
+}

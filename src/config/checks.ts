@@ -1,0 +1,282 @@
+import { allDashboardProblems } from "../../components/monitoring/dashboards.ts";
+import { ownSeverities, ruleProblems } from "../../components/monitoring/alert-rules.ts";
+import { clusterProblems } from "../plan/cluster/index.ts";
+import { connectionProblems } from "../plan/connections/index.ts";
+import { balancerImageProblems } from "../plan/control-plane/balancer/index.ts";
+import { careProblems } from "../plan/control-plane/care/index.ts";
+import { controlPlaneProblems } from "../plan/control-plane/index.ts";
+import { catalogRelease, type ImageCatalog, type ImageSources, zeroDigest } from "../plan/images/index.ts";
+import { jobProblems } from "../plan/jobs/index.ts";
+import { installationProblems } from "../plan/mesh/index.ts";
+import { trafficConfigProblems } from "../plan/mesh/routes/index.ts";
+import { logSizingProblems, prometheusProblems } from "../plan/monitoring/sizing/index.ts";
+import { datasourceUid, monitoringProblems } from "../plan/monitoring/index.ts";
+import { ownTargetProblems } from "../plan/monitoring/scrape/index.ts";
+import type { PresentParts } from "../plan/parts/index.ts";
+import { patchProblems } from "../plan/objects/index.ts";
+import {
+  classlessClaims,
+  namespaceProblems,
+  platformProblems,
+  policyEnforcerProblems,
+  registryProblems,
+  storageProblems,
+} from "../plan/platform/index.ts";
+import { podSecurityProblems, securityProblems } from "../plan/security/index.ts";
+import { isMapping, oneProblem, type Problem, suggestion } from "../plan/texts/index.ts";
+import { ingressProblems } from "../plan/ingress/index.ts";
+import { serviceProblems } from "../plan/features/index.ts";
+import { podHosts, workloadProblems } from "../plan/workload/index.ts";
+import { databaseProblems } from "../plan/workloads/index.ts";
+import type { RecordedCluster } from "./record-file.ts";
+import { otherExposures } from "./exposures.ts";
+import { loadBalancerConflicts } from "./load-balancer-charts.ts";
+import { placeProblems, podFieldProblems } from "./pod-fields.ts";
+import type { Backup, Images, Monitoring, ParsedSections, StorageConfig } from "./schema/sections.ts";
+import { givenKeys, namesIn, type Raw } from "./values.ts";
+import type { ControlPlaneConfig } from "./by-cluster.ts";
+import type { Job, NamespaceNames, Service } from "./complete.ts";
+
+/** The sections of a configuration, each valid by itself. */
+export interface Sections extends Omit<ParsedSections, "edition" | "owner" | "policy" | Completed> {
+  /** Undefined without a record of the cluster. */
+  readonly cluster: RecordedCluster | undefined;
+  readonly services: Readonly<Record<string, Service>>;
+  readonly jobs: Readonly<Record<string, Job>>;
+  readonly namespaces: NamespaceNames;
+  readonly backup: (Backup & { readonly outbound: NonNullable<Backup["outbound"]> }) | undefined;
+  /** As written; `monitoring` has the default of each component's `enabled`. */
+  readonly wantedParts: Monitoring;
+  readonly monitoring: PresentParts<Monitoring>;
+  readonly controlPlane: ControlPlaneConfig;
+  /** Names of Prometheus' scrape jobs. */
+  readonly scrapeJobs: readonly string[];
+}
+
+type Completed = "services" | "jobs" | "namespaces" | "backup" | "monitoring" | "controlPlane";
+
+/** Inputs of the checks in addition to the sections. */
+export interface Around {
+  readonly raw: Raw;
+  /** The valid sections, for checks that only need some of them. */
+  readonly read: Partial<Sections>;
+  readonly catalog: ImageCatalog;
+  /** Whether placeholders for unset values are rejected. */
+  readonly complete: boolean;
+}
+
+type Check = (all: Sections, around: Around) => readonly Problem[];
+
+/** The cross-section checks, in the order in which their problems are reported. */
+const checks: readonly Check[] = [
+  ({ images }, { catalog, complete }) => imageProblems(images, catalog, complete),
+  ({ namespaces }) => namespaceProblems(namespaces),
+  ({ platform, namespaces, security, storage, wantedParts: monitoring, ingress, mesh, controlPlane }) =>
+    platformProblems({ platform, namespaces, security, storage, monitoring, ingress, mesh, controlPlane }),
+  (all) => securityProblems(all),
+  ({ controlPlane }, { catalog }) => hostProblems(controlPlane, catalog),
+  ({ controlPlane, storage }) =>
+    controlPlane.mode === "kubeadm"
+      ? careProblems(controlPlane, { localPath: storage.provisioner !== "existing" })
+      : [],
+  ({ controlPlane, images }) =>
+    controlPlane.mode === "kubeadm" ? balancerImageProblems(controlPlane.balancer, images.unavailable) : [],
+  ({ monitoring, platform, controlPlane, ingress, services }, { raw, complete }) =>
+    monitoringProblems(monitoring, {
+      platform,
+      local: isLocal(controlPlane),
+      complete,
+      services: namesIn(raw["services"]),
+      ownSeverities: ownSeverities(monitoring.prometheus.rules, monitoring.prometheus),
+      ingress,
+      hostnames: hostnamesOf(services),
+    }),
+  ({ monitoring, platform, namespaces, scrapeJobs: jobs }, { complete }) =>
+    ownTargetProblems(monitoring.prometheus, { platform, complete, namespaces, jobs }),
+  ({ monitoring: { grafana, dashboards } }) =>
+    allDashboardProblems(
+      grafana.dashboards,
+      grafana.enabled || dashboards.enabled,
+      grafana.datasources.map(datasourceUid),
+    ),
+  ({ monitoring: { prometheus } }) => ruleProblems(prometheus.rules, prometheus.enabled, prometheus),
+  (all) => prometheusProblems(all),
+  (all) => logSizingProblems(all),
+  (all, { raw }) =>
+    connectionProblems(all, {
+      declared: namesIn(raw["services"]),
+      external: namesIn(isMapping(raw["mesh"]) ? raw["mesh"]["external"] : undefined),
+      additions: [
+        ...Object.entries(all.manifests).map(([name, one]) => ({ ...one, name, key: `quorum:manifests.${name}` })),
+        ...Object.entries(all.charts).map(([name, one]) => ({ ...one, name, key: `quorum:charts.${name}` })),
+      ],
+    }),
+  (all, { raw }) => trafficConfigProblems(all, namesIn(raw["services"])),
+  ({ mesh, ingress, services, monitoring, controlPlane }) =>
+    installationProblems({ mesh, ingress, services, monitoring, local: isLocal(controlPlane) }),
+  ({ jobs, services }, around) =>
+    jobProblems(jobs, givenKeys(around.raw["jobs"]), {
+      images: imageSources(around),
+      generated: around.read.security?.generatedSecrets,
+      services,
+    }),
+  (_, around) => podFieldProblems(around.raw, { images: imageSources(around), mesh: around.read.mesh }),
+  ({ services }) => placeProblems("services", services),
+  ({ jobs }) => placeProblems("jobs", jobs),
+  ({ patches }) => patchProblems(patches),
+  ({ registry }) => registryProblems({ registry }),
+  (all) =>
+    clusterProblems(all, provisionerOf(all.storage, all.controlPlane) === "local-path" ? [] : classlessClaims(all)),
+  ({ services, manifests, charts, backup, storage, controlPlane }, { raw }) =>
+    storageProblems(
+      {
+        services,
+        backup,
+        backedUpEntries: [...backedUp("manifests", manifests), ...backedUp("charts", charts)],
+      },
+      raw["backup"] !== undefined,
+      provisionerOf(storage, controlPlane) === "local-path",
+    ),
+  (all) => databaseProblems(all),
+  (all) => ingressProblems(all),
+  (all) => loadBalancerConflicts(all),
+  ({ services, ingress }) => podSecurityProblems("quorum:services", services, ingress.controller),
+  ({ jobs }) => podSecurityProblems("quorum:jobs", jobs, "existing"),
+  ({ services, security, storage, monitoring, controlPlane }) =>
+    workloadProblems(services, {
+      hosts: podHosts(controlPlane),
+      local: isLocal(controlPlane),
+      metrics: controlPlane.mode === "existing" ? undefined : monitoring.metricsServer.enabled,
+      retain: storage.retain ?? !isLocal(controlPlane),
+      generated: security.generatedSecrets,
+    }),
+  ({ services }, around) => {
+    const { monitoring, ingress, registry, ui, mesh, controlPlane } = around.read;
+    const local = controlPlane !== undefined && isLocal(controlPlane);
+    const others = otherExposures({ monitoring, ingress, registry, ui, mesh, local });
+    return serviceProblems(services, { images: imageSources(around), others, oneAddress: local });
+  },
+];
+
+/** Thrown if a check reads an invalid section, whose own problems are already reported. */
+class WrongSection extends Error {}
+
+/**
+ * The problems of the sections taken together. A check that reads an invalid section is skipped.
+ *
+ * @param wrong names of the invalid sections
+ */
+export function togetherProblems(wrong: ReadonlySet<string>, around: Around): Problem[] {
+  const right = new Proxy(around.read, {
+    get: (all, name) => {
+      if (wrong.has(String(name))) throw new WrongSection();
+      return Reflect.get(all, name) as unknown;
+    },
+  }) as Sections;
+  return checks.flatMap((check) => {
+    try {
+      return check(right, around);
+    } catch (error) {
+      if (error instanceof WrongSection) return [];
+      throw error;
+    }
+  });
+}
+
+export function isLocal(controlPlane: ControlPlaneConfig): boolean {
+  return controlPlane.mode === "kubeadm" && controlPlane.local;
+}
+
+export function provisionerOf({ provisioner }: StorageConfig, { mode }: ControlPlaneConfig): "local-path" | "existing" {
+  return provisioner ?? (mode === "kubeadm" ? "local-path" : "existing");
+}
+
+export function digestsOf(images: Images, controlPlane: ControlPlaneConfig): "required" | "allowed" {
+  return images.digests ?? (isLocal(controlPlane) ? "allowed" : "required");
+}
+
+/** Keys of the manifests or charts whose volumes are backed up. */
+function backedUp(section: string, entries: Readonly<Record<string, { readonly backup: boolean }>>): string[] {
+  return Object.entries(entries).flatMap(([name, { backup }]) => (backup ? [`quorum:${section}.${name}`] : []));
+}
+
+/** The hostnames of services, by service. */
+function hostnamesOf(services: Readonly<Record<string, Service>>): Record<string, string | readonly string[]> {
+  return Object.fromEntries(
+    Object.entries(services).flatMap(([name, { ingress }]) =>
+      ingress === undefined ? [] : [[name, ingress.hostname]],
+    ),
+  );
+}
+
+/** The image sources, as far as they are known if some of their settings are invalid. */
+function imageSources({ raw, catalog, read: { images, controlPlane } }: Around): ImageSources {
+  return {
+    // From the raw value: a problem in one build must not make it look absent.
+    builds: namesIn(isMapping(raw["images"]) ? raw["images"]["builds"] : undefined),
+    catalog,
+    registry: images?.registry ?? "",
+    mirror: images?.mirror,
+    trusted: images?.trusted,
+    digests: images && controlPlane ? digestsOf(images, controlPlane) : "allowed",
+  };
+}
+
+function imageProblems(images: Images, catalog: ImageCatalog, complete: boolean): Problem[] {
+  const names = Object.keys(catalog);
+  const problems = images.unavailable.flatMap((name, index): Problem[] => {
+    if (names.includes(name)) return [];
+    return oneProblem(
+      `quorum:images.unavailable.${index}`,
+      `is "${name}", but it must be a name of data/images.yaml; ${suggestion(name, names, `set it to one of ${names.join(", ")}`)}`,
+    );
+  });
+  for (const [name, build] of Object.entries(images.builds)) {
+    if (build.digest === undefined && images.unavailable.includes("node")) {
+      problems.push({
+        key: `quorum:images.builds.${name}.digest`,
+        text: "is missing, but without the base image node, which is in images.unavailable, nothing can be built; set the digest of an image that was built elsewhere",
+      });
+    }
+    if (complete && build.digest === zeroDigest) {
+      problems.push({
+        key: `quorum:images.builds.${name}.digest`,
+        text: "is all zeros, but it must be the digest of an image that was pushed; set it, or remove it to build the image",
+      });
+    }
+  }
+  return problems;
+}
+
+function hostProblems(controlPlane: ControlPlaneConfig, catalog: ImageCatalog): Problem[] {
+  if (controlPlane.mode === "existing") return [];
+  const { ssh, kubernetesVersion, local } = controlPlane;
+  const problems = [...controlPlaneProblems(controlPlane), ...policyEnforcerProblems(controlPlane)];
+  const given = ssh.privateKey !== undefined || ssh.privateKeyFile !== undefined;
+  if (!given && ssh.agent !== true) {
+    problems.push({
+      key: "quorum:controlPlane.ssh.privateKeyFile",
+      text: "is missing, but host steps need a key; set it, for example to ~/.ssh/id_ed25519, or set the secret privateKey, or agent to true",
+    });
+  }
+  if (given && ssh.agent === true) {
+    problems.push({
+      key: "quorum:controlPlane.ssh.agent",
+      text: "is true, but a private key is set too; remove one of them",
+    });
+  }
+  if (ssh.privateKey !== undefined && ssh.privateKeyFile !== undefined) {
+    problems.push({
+      key: "quorum:controlPlane.ssh.privateKeyFile",
+      text: `is "${ssh.privateKeyFile}", but privateKey is set too; remove one of them`,
+    });
+  }
+  const shipped = catalogRelease(catalog);
+  if (local && kubernetesVersion !== shipped) {
+    problems.push({
+      key: "quorum:controlPlane.kubernetesVersion",
+      text: `is "${kubernetesVersion}", but local hosts have ${shipped ?? "none"}; set it to that`,
+    });
+  }
+  return problems;
+}

@@ -1,0 +1,98 @@
+import type { z } from "zod";
+import { editionSchema } from "./editions.ts";
+import { chartsSchema, manifestsSchema } from "./manifests.ts";
+import { controlPlaneSchema } from "./control-plane.ts";
+import { deliverySchema } from "./delivery.ts";
+import { imagesSchema } from "./images.ts";
+import { jobName, jobSchema } from "./jobs.ts";
+import { loadBalancerSchema } from "./load-balancer.ts";
+import { meshSchema } from "./mesh.ts";
+import { monitoringSchema } from "./monitoring.ts";
+import { patchesSchema } from "./patches.ts";
+import { ingressSchema, namespacesSchema, ownerSchema, platformSchema, uiSchema } from "./platform.ts";
+import { policySchema } from "./policy.ts";
+import { registrySchema } from "./registry.ts";
+import { securitySchema } from "./security.ts";
+import { serviceName, serviceSchema } from "./services.ts";
+import { named } from "./shapes.ts";
+import { backupSchema, storageSchema } from "./storage.ts";
+
+/** Every section of the configuration: `quorum:<name>` in Pulumi.<stack>.yaml. */
+export const sections = {
+  edition: editionSchema.describe(
+    "Defaults of the stack file: a new edition changes some, and a file keeps those of the edition that it names. See [docs/upgrading.md](docs/upgrading.md#editions).",
+  ),
+  owner: ownerSchema
+    .optional()
+    .describe(
+      "ID of the repository that manages the stack; the first `up` writes it to Pulumi.yaml: [docs/engines.md](docs/engines.md#stack-ownership).",
+    ),
+  platform: platformSchema.describe(
+    "`owned`: the stack configures the whole cluster. `shared`: it creates nothing outside its own namespaces.",
+  ),
+  images: imagesSchema.describe(
+    "Registry for the stack's images, mirror for all others, images to build, trusted registries.",
+  ),
+  services: named(serviceName, serviceSchema, "services, by name").describe(
+    "Services: image, workload kind, replicas or autoscaling, volumes, ports and ingress, files, environment and secrets.",
+  ),
+  jobs: named(jobName, jobSchema, "jobs, by name").describe(
+    "CronJobs and one-off Jobs: a request to a service, or an image with a command; deadlines, retries, history.",
+  ),
+  manifests: manifestsSchema.describe(
+    "Your own manifests, deployed unchanged as part of the stack; see [docs/existing.md](docs/existing.md).",
+  ),
+  charts: chartsSchema.describe("Helm charts, deployed as part of the stack."),
+  namespaces: namespacesSchema.describe(
+    "Namespaces of the services, the monitoring, its node agents and the other components.",
+  ),
+  security: securitySchema.describe(
+    "Quotas, RBAC, exemptions from admission policies, image signatures, generated Secrets; see [docs/security.md](docs/security.md).",
+  ),
+  storage: storageSchema.describe("StorageClass: local-path, or one that the cluster already has."),
+  backup: backupSchema
+    .optional()
+    .describe("Backups of volumes with `backup: true`: repository, schedule and retention."),
+  ingress: ingressSchema.describe(
+    "An ingress controller that the stack installs, or an existing one; see [docs/ingress.md](docs/ingress.md).",
+  ),
+  loadBalancer: loadBalancerSchema
+    .optional()
+    .describe(
+      "MetalLB, which gives addresses to Services on your own hosts; see [docs/bare-metal.md](docs/bare-metal.md).",
+    ),
+  registry: registrySchema.optional().describe("A registry in the cluster; see [docs/registry.md](docs/registry.md)."),
+  monitoring: monitoringSchema.describe(
+    "Metrics, alerts and their receivers, dashboards, logs, traces, sign-in; see [docs/monitoring.md](docs/monitoring.md).",
+  ),
+  mesh: meshSchema.describe(
+    "Service mesh: an installed or existing Istio, its proxies and gateways, external hosts; see [docs/mesh.md](docs/mesh.md).",
+  ),
+  ui: uiSchema.describe("Headlamp, a web UI for the cluster, with read-only access."),
+  controlPlane: controlPlaneSchema.describe(
+    "The context of an existing cluster, or hosts on which kubeadm creates one; see [docs/control-plane.md](docs/control-plane.md).",
+  ),
+  patches: patchesSchema.describe(
+    "Patches of any object of the stack, by kind and name; see [docs/kubernetes-fields.md](docs/kubernetes-fields.md).",
+  ),
+  delivery: deliverySchema.describe(
+    "GitOps: the tool that applies the rendered manifests, their repository, and the form of Secrets; see [docs/gitops.md](docs/gitops.md).",
+  ),
+  policy: policySchema.describe(
+    "Policy enforcement: whether violations stop `up`, and exceptions; see [docs/policy.md](docs/policy.md).",
+  ),
+} as const;
+
+export type SectionName = keyof typeof sections;
+export type ParsedSections = { readonly [Name in SectionName]: z.output<(typeof sections)[Name]> };
+export type Images = z.infer<typeof imagesSchema>;
+export type ChartSettings = z.infer<typeof chartsSchema>;
+export type Security = z.infer<typeof securitySchema>;
+export type StorageConfig = z.infer<typeof storageSchema>;
+export type Backup = z.infer<typeof backupSchema>;
+export type Ingress = z.infer<typeof ingressSchema>;
+export type PolicyConfig = z.infer<typeof policySchema>;
+export type RegistryConfig = z.infer<typeof registrySchema>;
+export type Monitoring = z.infer<typeof monitoringSchema>;
+export type Mesh = z.infer<typeof meshSchema>;
+export type Ui = z.infer<typeof uiSchema>;

@@ -1,0 +1,211 @@
+import { pause } from "../../system/process.ts";
+import { handOver, isPulumiManaged, replaceAll } from "../inventory/adopt.ts";
+import { count } from "../../plan/texts/index.ts";
+import type { ChangePlan, ObjectChange } from "./changes.ts";
+import { stopReplaced } from "../inventory/data-guards.ts";
+import type { StackHome } from "../inventory/stack-home.ts";
+import { type InventoryEntry, inventoryObject, sameInventory, unionOf } from "../inventory/inventory.ts";
+import { keepClaims } from "../inventory/keep-claims.ts";
+import { type Kubectl, KubectlError } from "../kubernetes/kubectl.ts";
+import type { Lease } from "../inventory/lease.ts";
+import { type DesiredObject, describe, type KubeObject, type ObjectIdentity } from "../runtime/objects.ts";
+import { OneOffJobs, rememberEnded } from "./one-off.ts";
+import { readRefusals, refusalError } from "../kubernetes/rejections.ts";
+import { goesBack, readGoodStates } from "../kubernetes/last-good.ts";
+import { restoreByApply, waitOrGoBack } from "../inventory/rollback.ts";
+import type { Removal } from "../inventory/removals.ts";
+import { releaseReplicas } from "../inventory/scale.ts";
+import { timed } from "../../system/phases.ts";
+import type { Wave } from "../runtime/waves.ts";
+
+export interface ApplySettings {
+  readonly kubectl: Kubectl;
+  readonly lease: Lease;
+  readonly home: StackHome;
+  readonly timeoutSeconds: number;
+  /** Called when all objects are applied; it runs while the engine waits for them. @default none */
+  readonly applied?: (() => Promise<void>) | undefined;
+  readonly log: (line: string) => void;
+}
+
+/** An earlier `down` or another user may still be deleting objects that the program has again. */
+async function waitForLeaving({ leaving }: ChangePlan, { kubectl, log, timeoutSeconds }: ApplySettings): Promise<void> {
+  if (leaving.length === 0) return;
+  log(`waiting for deletion: ${firstOf(leaving)}`);
+  await kubectl.waitUntilGone(leaving, timeoutSeconds);
+}
+
+/** Whether applying a plan would change nothing in the cluster, apart from the inventory. */
+export function isEmptyPlan(plan: ChangePlan): boolean {
+  return plan.changes.every(({ action }) => action === "same") && deletions(plan.removals).length === 0;
+}
+
+/**
+ * Applies the program's objects to the cluster. The inventory lists every object before it is created, and objects are
+ * deleted last, so an interrupted run leaves nothing that the next one does not know.
+ */
+export async function carryOut(
+  plan: ChangePlan,
+  waves: readonly Wave[],
+  outputs: unknown,
+  settings: ApplySettings,
+): Promise<void> {
+  const { kubectl, lease, home, log, timeoutSeconds } = settings;
+  const unlisted = () =>
+    unionOf(
+      plan.remembered,
+      plan.removals.map(({ entry }) => entry),
+    );
+  const before = plan.inventory ?? { entries: unlisted(), outputs: {} };
+  const during = {
+    entries: unionOf(before.entries, rememberEnded(waves, plan.changes, false)),
+    outputs: before.outputs,
+    owner: home.owner,
+  };
+  if (plan.inventory === undefined || !sameInventory(plan.inventory, during)) {
+    await kubectl.apply([inventoryObject(home, during)], { dryRun: false });
+  }
+  await waitForLeaving(plan, settings);
+  await takeOver(kubectl, plan.changes);
+  await releaseReplicas(kubectl, plan.changes);
+  const goodStates = await readGoodStates(kubectl, goingBack(plan.changes));
+  const changes = new Map(plan.changes.map((change) => [change.desired, change]));
+  const mayGoOn = () => lease.assertHeld();
+  const restore = restoreByApply(kubectl, plan.changes);
+  const jobs = new OneOffJobs(kubectl, home, plan.changes, during);
+  const waiting = { kubectl, log, timeoutSeconds, mayGoOn, jobs, before: goodStates, restore };
+  const wait = (objects: readonly DesiredObject[]) => {
+    const { ended } = jobs;
+    const there = objects.filter(({ key }) => !ended.has(key));
+    return timed("ready", () =>
+      waitOrGoBack(
+        there.map(({ object }) => object),
+        waiting,
+      ),
+    );
+  };
+  // An autoscaler that is being removed would conflict with the replica count that the program now sets.
+  const removals = deletions(plan.removals);
+  const [scalers, others] = [removals.filter(isAutoscaler), removals.filter((entry) => !isAutoscaler(entry))];
+  await removeAll(scalers, settings);
+  await stopReplaced(plan.replaced ?? [], settings);
+  for (const [index, wave] of waves.entries()) {
+    mayGoOn();
+    const work = wave.objects
+      .map((desired) => changes.get(desired))
+      .filter((change) => change !== undefined && change.action !== "same");
+    if (work.length > 0 && waves.length > 1)
+      log(`wave ${index + 1} of ${waves.length}: ${count(work.length, "object")}`);
+    await applyWave(work as ObjectChange[], settings);
+    const later = waves
+      .slice(index + 1)
+      .some((next) => next.objects.some((desired) => changes.get(desired)?.action !== "same"));
+    if (later) await wait(wave.gates);
+  }
+  await Promise.all([wait(waves.flatMap((wave) => wave.objects)), settings.applied?.()]);
+  mayGoOn();
+  await keepClaims(others, settings);
+  await removeAll(others, settings);
+  const kept = plan.removals
+    .filter(({ entry, keptBecause }) => keptBecause !== undefined && entry.keep !== undefined)
+    .map(({ entry }) => entry);
+  const now = unionOf(kept, rememberEnded(waves, plan.changes, true));
+  await recordInventory(kubectl, home, unionOf(plan.remembered, now), outputs);
+}
+
+export async function recordInventory(
+  kubectl: Kubectl,
+  home: StackHome,
+  entries: readonly InventoryEntry[],
+  outputs: unknown,
+): Promise<void> {
+  await kubectl.apply([inventoryObject(home, { entries, outputs })], { dryRun: false });
+}
+
+function isAutoscaler({ kind }: InventoryEntry): boolean {
+  return kind === "HorizontalPodAutoscaler" || kind === "ScaledObject";
+}
+
+/** Present state of the workloads with automatic rollback. */
+function goingBack(changes: readonly ObjectChange[]): KubeObject[] {
+  return changes.flatMap(({ live, object }) => (live !== undefined && goesBack(object) ? [live] : []));
+}
+
+/** Takes ownership of the fields of objects that Pulumi's provider created, before they are applied. */
+async function takeOver(kubectl: Kubectl, changes: readonly ObjectChange[]): Promise<void> {
+  const live = changes.flatMap((change) => change.live ?? []);
+  await replaceAll(kubectl, live, { transfer: handOver, isLeft: isPulumiManaged });
+}
+
+/** Rejections that depend on other objects: a webhook that is starting, a terminating namespace, a new kind, a quota that is being updated. */
+const notYet =
+  /failed calling webhook|conversion webhook|no endpoints available|being terminated|no matches for kind|has been modified/i;
+
+async function applyWave(work: readonly ObjectChange[], settings: ApplySettings): Promise<void> {
+  const objects = work.map(({ object }) => object);
+  const ends = performance.now() + settings.timeoutSeconds * 1000;
+  let said = "";
+  for (;;) {
+    try {
+      await timed("apply", () => settings.kubectl.apply(objects, { dryRun: false, onWarning: settings.log }));
+      return;
+    } catch (error) {
+      if (!(error instanceof KubectlError)) throw error;
+      const refusals = readRefusals(error, objects);
+      if (refusals.length > 0) throw refusalError(refusals);
+      if (!error.lines.every((line) => notYet.test(line)) || performance.now() > ends) throw error;
+      const [first = ""] = error.message.split("\n");
+      if (first !== said) settings.log(`trying again: ${first}`);
+      said = first;
+      await pause(2000);
+    }
+  }
+}
+
+/** Kinds that are active until they are deleted, and need their permissions and settings for it. */
+const workloads = new Set(["APIService", "CronJob", "DaemonSet", "Deployment", "Job", "StatefulSet"]);
+
+/** Kinds that route requests: they must be deleted before the services that they refer to, regardless of which run created them. */
+const routes = new Set(["HTTPRoute", "Ingress", "VirtualService"]);
+
+/** A claim is deleted after all pods that refer to it, including those of finished jobs. */
+function turnOf({ kind }: InventoryEntry): number {
+  if (routes.has(kind)) return 0;
+  if (kind === "PersistentVolumeClaim") return 2;
+  return kind === "Namespace" ? 3 : 1;
+}
+
+/** Objects to delete, in reverse order of creation: routes first, workloads before their dependencies, claims and namespaces last. */
+export function deletions(removals: readonly Removal[]): InventoryEntry[] {
+  const gone = removals.filter(({ keptBecause }) => keptBecause === undefined).map(({ entry }) => entry);
+  const first = (entry: InventoryEntry) => (workloads.has(entry.kind) ? 0 : 1);
+  return gone
+    .map((entry, index) => ({ entry, index }))
+    .sort(
+      (a, b) =>
+        turnOf(a.entry) - turnOf(b.entry) ||
+        b.entry.wave - a.entry.wave ||
+        first(a.entry) - first(b.entry) ||
+        b.index - a.index,
+    )
+    .map(({ entry }) => entry);
+}
+
+function firstOf(objects: readonly ObjectIdentity[]): string {
+  return `${objects.slice(0, 3).map(describe).join(", ")}${objects.length > 3 ? ", …" : ""}`;
+}
+
+/** Deletes wave by wave, waiting for each: an object's dependencies must exist until its deletion is complete. */
+export async function removeAll(
+  entries: readonly InventoryEntry[],
+  settings: Pick<ApplySettings, "kubectl" | "timeoutSeconds" | "log">,
+): Promise<void> {
+  const groups = Map.groupBy(entries, (entry) => {
+    const turn = turnOf(entry);
+    return turn === 1 ? `${entry.wave} ${workloads.has(entry.kind)}` : String(turn);
+  });
+  for (const group of groups.values()) {
+    settings.log(`deleting ${count(group.length, "object")}: ${firstOf(group)}`);
+    await settings.kubectl.remove(group, settings.timeoutSeconds);
+  }
+}

@@ -1,0 +1,261 @@
+import { findByLabel, isApplied, isPulumiManaged, withoutPulumiFields } from "../inventory/adopt.ts";
+import { deliveredBy, DeliveredError, deliveryFix } from "../inventory/delivered.ts";
+import { guardData } from "../inventory/data-guards.ts";
+import { refuseForeign } from "../inventory/foreign.ts";
+import { isOurs, type StackHome } from "../inventory/stack-home.ts";
+import { planRemovals, type Removal } from "../inventory/removals.ts";
+import { mapValues, valueAt } from "../../plan/texts/index.ts";
+import { isServing } from "../../plan/workloads/index.ts";
+import { chooseTargets } from "./choose-targets.ts";
+import { diffObjects, type FieldChange } from "../runtime/object-diff.ts";
+import { keepLive, parsePath, showPath } from "../runtime/field-path.ts";
+import {
+  type Inventory,
+  type InventoryEntry,
+  entriesOf,
+  inventoryIdentity,
+  readInventory,
+  unionOf,
+  withoutThose,
+} from "../inventory/inventory.ts";
+import type { KnownSame } from "../kubernetes/unchanged-cache.ts";
+import { type Kubectl, KubectlError, LiveObjects } from "../kubernetes/kubectl.ts";
+import {
+  type DesiredObject,
+  identityOf,
+  keyOf,
+  isClusterScoped,
+  type KubeObject,
+  type ObjectIdentity,
+} from "../runtime/objects.ts";
+import { readRefusals, refusalError } from "../kubernetes/rejections.ts";
+import type { Target } from "../targets.ts";
+import { hasUnknown, isSecret, unknown, unknownPaths } from "../runtime/registration.ts";
+import { endedJobs } from "./one-off.ts";
+import { claimsReplicas, leavesReplicas, withLiveReplicas, withoutReplicas } from "../inventory/scale.ts";
+import type { Wave } from "../runtime/waves.ts";
+
+/** The planned change of one of the program's objects. */
+export interface ObjectChange {
+  readonly desired: DesiredObject;
+  /** `adopt`: it already matches the program, but was created by others, and now belongs to the stack. */
+  readonly action: "create" | "update" | "adopt" | "same";
+  readonly fields: readonly FieldChange[];
+  readonly live: KubeObject | undefined;
+  /** Whether the object is a dependency of a `--target`, but not a target itself. */
+  readonly needed?: boolean;
+  /** The object for kubectl: the program's, with the live values of fields whose changes it ignores. */
+  readonly object: KubeObject;
+  /** The object is a Job that has succeeded and was deleted by its TTL: there is nothing to create and nothing to wait for. */
+  readonly ended?: boolean;
+}
+
+export interface ChangePlan {
+  /** The program's objects in their order; with `--target` only the selected ones. */
+  readonly waves: readonly Wave[];
+  readonly changes: readonly ObjectChange[];
+  readonly removals: readonly Removal[];
+  /** With `--target`: inventory entries that are kept, regardless of the selected objects. */
+  readonly remembered: readonly InventoryEntry[];
+  /** The stack's inventory in the cluster; undefined if there is none. */
+  readonly inventory: Inventory | undefined;
+  /** Selected objects, or the inventory, that are terminating. They count as deleted, and are re-created once they are gone. */
+  readonly leaving: readonly ObjectIdentity[];
+  /** Removed workloads that must stop before others get their claims. @default none */
+  readonly replaced?: readonly KubeObject[];
+}
+
+/**
+ * Compares the program's objects with the cluster's. Changes nothing.
+ *
+ * @param targets objects to change. @default the whole stack
+ * @param same objects that are known to be unchanged. @default every object is compared with the cluster
+ * @param allowsEmpty whether a workload may start without the data that it has now
+ * @throws with the objects that the API server rejects, or the changes of volumes that are refused
+ */
+export async function planChanges(
+  kubectl: Kubectl,
+  home: StackHome,
+  program: readonly Wave[],
+  targets: readonly Target[] = [],
+  same?: KnownSame,
+  allowsEmpty = false,
+): Promise<ChangePlan> {
+  const inProgram = program.flatMap((wave) => wave.objects);
+  const inventoryAt = inventoryIdentity(home.name);
+  const found = await kubectl.get([...inProgram.map(({ object }) => identityOf(object)), inventoryAt]);
+  const leaving = found.filter(isLeavingAmong(found));
+  const live = new LiveObjects(found.filter((object) => !leaving.includes(object)));
+  const stored = live.find(inventoryAt);
+  const inventory = stored === undefined ? undefined : readInventory(stored);
+  if (inventory !== undefined && inventory.owner !== home.owner && home.takesOver !== true)
+    throw new Error(`another run has just created a stack ${home.stack} in this cluster; run the command again`);
+  const tool = deliveredBy(home.stack, found);
+  if (tool !== undefined) throw new DeliveredError(home.stack, tool, deliveryFix(home.stack, tool));
+  const ended = endedJobs(inventory);
+  const isMade = (entry: InventoryEntry) => isOurs(live.find(entry)?.metadata.labels, home);
+  const known =
+    inventory?.entries ??
+    // The inventory lists the whole stack, even if this run only changes a part of it.
+    unionOf(await findByLabel(kubectl, home, inProgram), targets.length === 0 ? [] : entriesOf(program).filter(isMade));
+  const isThere = ({ key, object }: DesiredObject) => ended.has(key) || live.find(identityOf(object)) !== undefined;
+  const chosen = targets.length === 0 ? undefined : chooseTargets(program, targets, known, isThere);
+  const waves = chosen?.waves ?? program;
+  const all = waves
+    .flatMap((wave) => wave.objects)
+    .map((desired) => candidateOf(desired, live.find(identityOf(desired.object))));
+  const isGone = (candidate: Candidate) => candidate.live === undefined && ended.has(candidate.desired.key);
+  const candidates = all.filter((candidate) => !isGone(candidate));
+  const left = withoutThose(known.filter(isServing), entriesOf(program));
+  const existing = [...found, ...(left.length === 0 ? [] : await kubectl.get(left))];
+  const before = existing.filter((one) => !leaving.includes(one) && isOurs(one.metadata.labels, home));
+  // Before the dry run, whose errors for the same changes name no fix.
+  const guarded = { before, desired: inProgram, allowsEmpty, hasTargets: chosen !== undefined };
+  const { replaced, adopted } = await guardData(kubectl, guarded);
+  refuseForeign(
+    candidates.filter(({ desired }) => !adopted.includes(desired)),
+    home,
+    inventory,
+  );
+  const namespaces = namespacesAmong(inProgram.filter(isThere));
+  const asked = candidates.filter(({ live, trial }) => live === undefined || same?.has({ live, trial }) !== true);
+  const outcomes = await tryHandOver(kubectl, asked, await tryOut(kubectl, asked, namespaces));
+  const removals = await planRemovals(kubectl, home, known, [...entriesOf(program), ...(chosen?.others ?? [])]);
+  const changes = all.map((candidate): ObjectChange => {
+    const { desired, object } = candidate;
+    if (isGone(candidate)) return { desired, action: "same", fields: [], live: undefined, object, ended: true };
+    const change = changeOf(candidate, outcomes);
+    return chosen?.needed.has(desired.key) === true ? { ...change, needed: true } : change;
+  });
+  if (chosen === undefined)
+    same?.keep(
+      all.flatMap(({ desired, live, trial }, index) =>
+        live !== undefined && changes[index]?.action === "same" && !holdsSecret(desired) ? [{ live, trial }] : [],
+      ),
+    );
+  const deleted = removals.filter(({ keptBecause }) => keptBecause === undefined).map(({ entry }) => entry);
+  const remembered = chosen === undefined ? [] : withoutThose(known, deleted);
+  const wanted = new Set([...all.map(({ desired }) => desired.key), keyOf(inventoryAt)]);
+  const awaited = leaving.map(identityOf).filter((identity) => wanted.has(keyOf(identity)));
+  return { waves, changes, removals, remembered, inventory, leaving: awaited, replaced };
+}
+
+/** Not even a hash of a secret is stored: a human-chosen value could be guessed from it. */
+const holdsSecret = ({ object, secretPaths }: DesiredObject) => object.kind === "Secret" || secretPaths.length > 0;
+
+/** An object is terminating if it or its namespace is marked for deletion. */
+function isLeavingAmong(found: readonly KubeObject[]): (object: KubeObject) => boolean {
+  const marked = found.filter(({ metadata }) => metadata.deletionTimestamp !== undefined);
+  const namespaces = new Set(marked.filter(({ kind }) => kind === "Namespace").map(({ metadata }) => metadata.name));
+  return (object) => marked.includes(object) || namespaces.has(object.metadata.namespace ?? "");
+}
+
+interface Candidate {
+  readonly desired: DesiredObject;
+  readonly live: KubeObject | undefined;
+  readonly object: KubeObject;
+  /** `object` with live or dummy values instead of unknown ones, for the dry run. */
+  readonly trial: KubeObject;
+}
+
+function candidateOf(desired: DesiredObject, live: KubeObject | undefined): Candidate {
+  if (live === undefined)
+    return { desired, live, object: desired.object, trial: fillUnknowns(desired.object, live) as KubeObject };
+  const kept = desired.ignoreChanges.reduce(
+    (object: unknown, path) => keepLive(object, live, parsePath(path)),
+    desired.object,
+  ) as KubeObject;
+  const object = leavesReplicas(desired) ? withoutReplicas(kept) : kept;
+  // If quorum still owns `replicas`, it hands the field over before omitting it, which a dry run cannot show.
+  const handedOver = leavesReplicas(desired) && claimsReplicas(live) ? withLiveReplicas(object, live) : object;
+  return { desired, live, object, trial: fillUnknowns(handedOver, live) as KubeObject };
+}
+
+function fillUnknowns(value: unknown, live: unknown): unknown {
+  if (value === unknown) return live ?? "unknown";
+  if (Array.isArray(value))
+    return value.map((item: unknown, index) =>
+      fillUnknowns(item, Array.isArray(live) ? (live as unknown[])[index] : undefined),
+    );
+  if (typeof value !== "object" || value === null) return value;
+  const fields = (live ?? {}) as Record<string, unknown>;
+  return mapValues(value, (item, key) => fillUnknowns(item, fields[key]));
+}
+
+/**
+ * The result of a server-side dry run of each object. New objects are only validated, and only if they could be created
+ * immediately: their namespace and kind must already exist.
+ */
+async function tryOut(
+  kubectl: Kubectl,
+  candidates: readonly Candidate[],
+  namespaces: ReadonlySet<string>,
+): Promise<LiveObjects> {
+  const existing = candidates.filter(({ live }) => live !== undefined).map(({ trial }) => trial);
+  const creatable = candidates.filter((candidate) => canTryCreation(candidate, namespaces)).map(({ trial }) => trial);
+  try {
+    return new LiveObjects(await kubectl.apply([...existing, ...creatable], { dryRun: true }));
+  } catch (error) {
+    if (!(error instanceof KubectlError)) throw error;
+    const refusals = readRefusals(error, [...existing, ...creatable]);
+    if (refusals.length > 0) throw refusalError(refusals);
+    if (creatable.length === 0) throw error;
+    // A new object may fail because another new one (a webhook, a quota) is missing, which is no reason to stop.
+    return new LiveObjects(await kubectl.apply(existing, { dryRun: true }));
+  }
+}
+
+/** Dry run for objects that the Pulumi CLI created, as if quorum already owned their fields. */
+async function tryHandOver(
+  kubectl: Kubectl,
+  candidates: readonly Candidate[],
+  outcomes: LiveObjects,
+): Promise<LiveObjects> {
+  const theirs = candidates.flatMap(({ live, trial }) => {
+    if (live === undefined || !isPulumiManaged(live)) return [];
+    return [withoutPulumiFields(outcomes.find(identityOf(trial)) ?? live, live, trial)];
+  });
+  return theirs.length === 0 ? outcomes : outcomes.overlaidBy(await kubectl.replace(theirs, { dryRun: true }));
+}
+
+const ownGroup = /^(v1|apps\/|batch\/|policy\/|autoscaling\/|[\w.]+\.k8s\.io\/)/;
+/** Namespaces that every cluster has. */
+const givenNamespaces = ["default", "kube-system", "kube-public", "kube-node-lease"];
+
+/** The namespaces that are known to exist, given the program's existing objects. */
+function namespacesAmong(present: readonly DesiredObject[]): Set<string> {
+  const namespaces = present.filter(({ object }) => object.kind === "Namespace");
+  return new Set([...givenNamespaces, ...namespaces.map(({ object }) => object.metadata.name)]);
+}
+
+function canTryCreation({ object, live }: Candidate, namespaces: ReadonlySet<string>): boolean {
+  // Pods are checked against ServiceAccounts and quotas that may not exist yet; the server may not know custom resources yet.
+  if (live !== undefined || object.kind === "Pod" || hasUnknown(object) || !ownGroup.test(object.apiVersion))
+    return false;
+  return isClusterScoped(identityOf(object)) || namespaces.has(object.metadata.namespace ?? "");
+}
+
+function changeOf({ desired, live, object }: Candidate, outcomes: LiveObjects): ObjectChange {
+  if (live === undefined) return { desired, action: "create", fields: [], live, object };
+  const outcome = outcomes.find(identityOf(object)) ?? live;
+  const known = diffObjects(live, outcome, desired.secretPaths);
+  const secretFields = desired.secretPaths.map(withoutPositions);
+  const later = unknownPaths(object).map((path) => ({
+    path: showPath(path.map(position)),
+    from: valueAt(live, path),
+    to: unknown,
+    secret: object.kind === "Secret" || isSecret(secretFields, withoutPositions(path)),
+  }));
+  const fields = [...known, ...later];
+  const foreign = !isApplied(live) || isPulumiManaged(live);
+  return { desired, action: fields.length > 0 ? "update" : foreign ? "adopt" : "same", fields, live, object };
+}
+
+function position(part: string): string {
+  return /^\d+$/.test(part) ? `[${part}]` : part;
+}
+
+/** A list position may have another element in the cluster than in the program, so all elements count as secret. */
+function withoutPositions(path: readonly string[]): string[] {
+  return path.filter((part) => !/^\d+$/.test(part));
+}

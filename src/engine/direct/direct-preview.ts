@@ -1,0 +1,52 @@
+import { type ChangePlan, planChanges } from "./changes.ts";
+import { chooseTargets } from "./choose-targets.ts";
+import { findHome } from "../inventory/find-home.ts";
+import { makeImportFile } from "../pulumi-cli/import-file.ts";
+import { findLosses, type DataLoss, lossLines } from "../inventory/data-loss.ts";
+import { pulumiId } from "../runtime/objects.ts";
+import { countChanges, objectLines, previewJson, previewLines, summarize } from "./report.ts";
+import { claimOf, type Evaluation, evaluate, knownSame, openCluster, type Session } from "../runtime/session.ts";
+
+/** Prints what `up` would change; changes nothing. With `json`, returns the same in machine-readable form. */
+export async function preview(session: Session, json: boolean): Promise<object | undefined> {
+  const evaluation = await evaluate(session, "preview");
+  session.judge?.(evaluation.objects);
+  const { plan, losses } = await planOf(session, evaluation);
+  if (json)
+    return { ...previewJson(session.config.stack, evaluation, plan), losses, import: importOf(evaluation, plan) };
+  for (const line of [...previewLines(evaluation.images, evaluation.steps), ...objectLines(plan)]) session.log(line);
+  if (losses.length > 0) for (const line of ["permanently lost with up:", ...lossLines(losses)]) session.log(line);
+  session.log(summarize(countChanges(plan), true));
+  return undefined;
+}
+
+/** Input for `pulumi import --file` to manage the same objects; without the provider's secrets. */
+function importOf({ resources }: Evaluation, plan: ChangePlan): object {
+  const present = plan.changes
+    .filter(({ live }) => live !== undefined)
+    .map(({ desired }) => ({ urn: desired.urn, id: pulumiId(desired.object) }));
+  const { nameTable, resources: specs } = makeImportFile(resources, present);
+  return { nameTable, resources: specs };
+}
+
+/** If the cluster does not exist yet, every object is planned for creation. */
+async function planOf(
+  session: Session,
+  { cluster, waves: program, objects }: Evaluation,
+): Promise<{ plan: ChangePlan; losses: readonly DataLoss[] }> {
+  const { targets = [] } = session;
+  if (cluster !== undefined) {
+    const kubectl = await openCluster(session, cluster);
+    const home = await findHome(kubectl, claimOf(session), objects);
+    const plan = await planChanges(kubectl, home, program, targets, knownSame(session, home), session.allowsEmpty);
+    return { plan, losses: await findLosses(kubectl, plan) };
+  }
+  if (objects.length > 0)
+    session.log("the cluster's kubeconfig is only known after up, so all objects are shown as new");
+  const chosen = targets.length === 0 ? undefined : chooseTargets(program, targets, [], () => false);
+  const waves = chosen?.waves ?? program;
+  const changes = waves
+    .flatMap((wave) => wave.objects)
+    .map((desired) => ({ desired, action: "create" as const, fields: [], live: undefined, object: desired.object }));
+  return { plan: { waves, changes, removals: [], remembered: [], inventory: undefined, leaving: [] }, losses: [] };
+}

@@ -1,0 +1,120 @@
+import { takeLock } from "../../system/lock.ts";
+import { carryOut, isEmptyPlan, recordInventory } from "./apply.ts";
+import { type ChangePlan, planChanges } from "./changes.ts";
+import { DeliveredError } from "../inventory/delivered.ts";
+import { findHome } from "../inventory/find-home.ts";
+import type { StackHome } from "../inventory/stack-home.ts";
+import { type Inventory, inventoryIdentity, sameInventory, unionOf } from "../inventory/inventory.ts";
+import type { Kubectl } from "../kubernetes/kubectl.ts";
+import { Lease } from "../inventory/lease.ts";
+import { findLosses } from "../inventory/data-loss.ts";
+import { showOutput } from "../runtime/monitor.ts";
+import { OneOffJobs, rememberEnded } from "./one-off.ts";
+import { noteRead } from "./read-ahead.ts";
+import { countChanges, nothingToChange, objectLines, summarize } from "./report.ts";
+import { claimOf, type Evaluation, evaluate, knownSame, openCluster, type Session } from "../runtime/session.ts";
+import { restoreByApply, waitOrGoBack } from "../inventory/rollback.ts";
+import { servingKinds } from "../kubernetes/live-fields.ts";
+import { pendingOf } from "../kubernetes/wait.ts";
+
+/** The result of deploying a stack. */
+export interface UpResult {
+  /** Stack outputs that are safe to show to users. */
+  readonly outputs: Readonly<Record<string, unknown>>;
+  /** The result of running the program. */
+  readonly evaluation: Evaluation;
+}
+
+/** Deploys a stack: images and host steps while the program runs, then its objects, wave by wave, until all are ready. */
+export async function up(session: Session): Promise<UpResult> {
+  const { workspace, config } = session;
+  using _lock = takeLock(workspace, config.stack);
+  const evaluation = await evaluate(session, "up");
+  session.judge?.(evaluation.objects);
+  await session.ready;
+  const outputs = showOutput(evaluation.outputs) as Record<string, unknown>;
+  if (evaluation.cluster === undefined) {
+    session.log("the stack has no Kubernetes objects");
+    return { outputs, evaluation };
+  }
+  const kubectl = await openCluster(session, evaluation.cluster);
+  noteRead(session, evaluation);
+  const home = await findHome(session.recent ?? kubectl, claimOf(session), evaluation.objects);
+  await using lease = await Lease.acquire(kubectl, home.name);
+  try {
+    await applyObjects(session, evaluation, outputs, { kubectl, lease, home });
+  } catch (error) {
+    // Images and hosts are done.
+    if (!(error instanceof DeliveredError)) throw error;
+    session.log(`no object was changed: ${error.message}`);
+  }
+  return { outputs, evaluation };
+}
+
+async function applyObjects(
+  session: Session,
+  evaluation: Evaluation,
+  made: unknown,
+  { kubectl, lease, home }: { readonly kubectl: Kubectl; readonly lease: Lease; readonly home: StackHome },
+): Promise<void> {
+  const { log, timeoutSeconds, targets = [], agree, recent, applied } = session;
+  const counts = recent !== undefined && (await recent.stillCounts(kubectl, inventoryIdentity(home.name)));
+  const plan = await planChanges(
+    counts ? recent : kubectl,
+    home,
+    evaluation.waves,
+    targets,
+    knownSame(session, home),
+    session.allowsEmpty,
+  );
+  // The outputs describe the whole stack, and only the selected part matches the program.
+  const outputs = targets.length > 0 && plan.inventory !== undefined ? plan.inventory.outputs : made;
+  for (const line of objectLines(plan)) log(line);
+  if (agree !== undefined) await agree(await findLosses(kubectl, plan));
+  if (!isEmptyPlan(plan)) {
+    await carryOut(plan, plan.waves, outputs, {
+      kubectl,
+      lease,
+      home,
+      timeoutSeconds,
+      applied: applied && (() => applied(outputs)),
+      log,
+    });
+    log(summarize(countChanges(plan)));
+    return;
+  }
+  const inventory = await settleInventory(kubectl, home, plan, outputs);
+  const live = plan.changes.flatMap((change) => change.live ?? []);
+  const pending = pendingOf(live).map(({ object }) => object);
+  if (pending.length > 0) {
+    // An earlier run's change may only fail now; only the cluster still has the state from before that run.
+    const restore = restoreByApply(kubectl, plan.changes);
+    const mayGoOn = () => lease.assertHeld();
+    const jobs = new OneOffJobs(kubectl, home, plan.changes, inventory);
+    const awaited = live.filter((object) => servingKinds.has(object.kind) || pending.includes(object));
+    await waitOrGoBack(awaited, { kubectl, log, timeoutSeconds, mayGoOn, jobs, before: new Map(), restore });
+  }
+  const hasMade =
+    evaluation.images.some(({ built }) => built) || evaluation.steps.some(({ action }) => action !== "same");
+  log(hasMade || targets.length > 0 ? summarize(countChanges(plan)) : nothingToChange(evaluation));
+}
+
+/** Even if no object changes, outputs may be new, and an earlier run may have been interrupted before its final write. */
+async function settleInventory(
+  kubectl: Kubectl,
+  home: StackHome,
+  plan: ChangePlan,
+  outputs: unknown,
+): Promise<Inventory> {
+  const inventory = unchangedInventory(home, plan, outputs);
+  if (plan.inventory === undefined || !sameInventory(plan.inventory, inventory))
+    await recordInventory(kubectl, home, inventory.entries, outputs);
+  return inventory;
+}
+
+/** The inventory to store when no object changes. */
+export function unchangedInventory(home: StackHome, plan: ChangePlan, outputs: unknown): Inventory {
+  const kept = plan.removals.filter(({ entry }) => entry.keep !== undefined).map(({ entry }) => entry);
+  const entries = unionOf(plan.remembered, unionOf(kept, rememberEnded(plan.waves, plan.changes, false)));
+  return { entries, outputs, owner: home.owner };
+}

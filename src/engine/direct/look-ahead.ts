@@ -1,0 +1,90 @@
+import { existsSync } from "node:fs";
+import { count, list } from "../../plan/texts/index.ts";
+import { isEmptyPlan } from "./apply.ts";
+import { type ChangePlan, planChanges } from "./changes.ts";
+import { kubeconfigFile } from "../kubernetes/cluster-access.ts";
+import { findHome } from "../inventory/find-home.ts";
+import { type Inventory, sameInventory } from "../inventory/inventory.ts";
+import { findLosses, type DataLoss } from "../inventory/data-loss.ts";
+import { showOutput } from "../runtime/monitor.ts";
+import { readAhead } from "./read-ahead.ts";
+import { RecentAnswers } from "../kubernetes/caching-kubectl.ts";
+import { nothingToChange } from "./report.ts";
+import { claimOf, evaluate, type Evaluation, knownSame, kubectlSettings, type Session } from "../runtime/session.ts";
+import { unchangedInventory, type UpResult } from "./direct-up.ts";
+import { pendingOf } from "../kubernetes/wait.ts";
+
+/** Results of the check that `up` can reuse. */
+export interface Seen {
+  readonly recent?: RecentAnswers | undefined;
+  /** Set if `up` has nothing to do. */
+  readonly settled?: UpResult | undefined;
+}
+
+/**
+ * Checks whether an `up` can start before anything is created: images and host steps come before the objects, and would
+ * already be done when the user declines the loss of data. Changes nothing.
+ *
+ * @throws if the user declines, or if targets cannot be deployed separately
+ */
+export async function lookAhead(session: Session): Promise<Seen> {
+  const { agree, targets = [], workspace, config, ownHosts } = session;
+  // Hosts that are not a cluster yet have no data to lose.
+  if (targets.length === 0 && ownHosts === true && !existsSync(kubeconfigFile(workspace, config.stack))) return {};
+  // `up` prints all of this again, unless it has nothing to do.
+  const said: string[] = [];
+  const log = (line: string) => void said.push(line);
+  const { losses, recent, settled } = await see({ ...session, log }).catch((error: unknown): Sight => {
+    // `up` reports the error, unless it fixes it: the cluster may need a host step first. It then prompts once the cluster responds.
+    if (targets.length > 0 || (error instanceof Error && error.name === "Interrupted")) throw error;
+    return { losses: [] };
+  });
+  await agree?.(losses);
+  if (settled !== undefined) for (const line of [...said, nothingToChange(settled.evaluation)]) session.log(line);
+  return { recent, settled };
+}
+
+interface Sight extends Seen {
+  readonly losses: readonly DataLoss[];
+}
+
+async function see(session: Session): Promise<Sight> {
+  const ahead = await readAhead(session);
+  const evaluation = await evaluate(session, "preview");
+  session.judge?.(evaluation.objects);
+  const { targets = [], agree } = session;
+  if (targets.length > 0) refuseSteps(evaluation);
+  const { cluster, objects, waves } = evaluation;
+  if (cluster === undefined) return { losses: [] };
+  const recent = ahead ?? new RecentAnswers(await kubectlSettings(session, cluster));
+  const home = await findHome(recent, claimOf(session), objects);
+  const plan = await planChanges(recent, home, waves, targets, knownSame(session, home), session.allowsEmpty);
+  const outputs = showOutput(evaluation.outputs) as UpResult["outputs"];
+  const settled =
+    targets.length === 0 && isSettled(evaluation, plan, unchangedInventory(home, plan, outputs))
+      ? { outputs, evaluation }
+      : undefined;
+  return { losses: agree === undefined ? [] : await findLosses(recent, plan), recent, settled };
+}
+
+/** Whether images, hosts and objects match the program and are healthy. */
+function isSettled({ images, steps }: Evaluation, plan: ChangePlan, inventory: Inventory): boolean {
+  return (
+    images.every(({ built, reference }) => !built && reference !== undefined) &&
+    steps.every(({ action }) => action === "same") &&
+    isEmptyPlan(plan) &&
+    plan.leaving.length === 0 &&
+    plan.inventory !== undefined &&
+    sameInventory(plan.inventory, inventory) &&
+    pendingOf(plan.changes.flatMap(({ live }) => live ?? [])).length === 0
+  );
+}
+
+/** Targets are objects. Hosts only change with the whole stack, and every object depends on them. */
+function refuseSteps({ steps }: Evaluation): void {
+  const missing = steps.filter(({ action }) => action !== "same").map(({ name, host }) => `${name} on ${host}`);
+  if (missing.length === 0) return;
+  throw new Error(
+    `--target does not change hosts, but ${count(missing.length, "host step")} must run first: ${list(missing)}; run up without --target`,
+  );
+}

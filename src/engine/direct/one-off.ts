@@ -1,0 +1,79 @@
+import type { ObjectChange } from "./changes.ts";
+import { entriesOf, type Inventory, type InventoryEntry, inventoryObject } from "../inventory/inventory.ts";
+import type { StackHome } from "../inventory/stack-home.ts";
+import type { Kubectl } from "../kubernetes/kubectl.ts";
+import { identityOf, keyOf, type KubeObject } from "../runtime/objects.ts";
+import { hasSucceeded } from "../kubernetes/readiness.ts";
+import type { Wave } from "../runtime/waves.ts";
+
+/** Whether an object is a Job that is deleted after it finishes, so that its absence does not mean that it never ran. */
+function leavesByItself({ kind, spec }: KubeObject): boolean {
+  const { ttlSecondsAfterFinished, suspend } = (spec ?? {}) as Record<string, unknown>;
+  return kind === "Job" && typeof ttlSecondsAfterFinished === "number" && suspend !== true;
+}
+
+/** Keys of the Jobs that have succeeded, and that may have been deleted by their TTL since. */
+export function endedJobs(inventory: Inventory | undefined): ReadonlySet<string> {
+  return new Set((inventory?.entries ?? []).filter(({ ended }) => ended === true).map(keyOf));
+}
+
+/**
+ * The new inventory, with a mark for Jobs that need not run again after their deletion: those that have succeeded and have a TTL.
+ *
+ * @param allReady all objects are ready, so all finished Jobs have succeeded
+ */
+export function rememberEnded(
+  waves: readonly Wave[],
+  changes: readonly ObjectChange[],
+  allReady: boolean,
+): InventoryEntry[] {
+  const ended = new Set(
+    changes
+      .filter(({ ended, object, live }) => {
+        if (ended === true) return true;
+        return leavesByItself(object) && (allReady || (live !== undefined && hasSucceeded(live)));
+      })
+      .map(({ desired }) => desired.key),
+  );
+  return entriesOf(waves).map((entry) => (ended.has(keyOf(entry)) ? { ...entry, ended: true } : entry));
+}
+
+/**
+ * Records each Job with a TTL in the inventory as soon as it has succeeded, while the engine waits for other objects:
+ * the run may still fail, and the Job may be deleted before the next one.
+ */
+export class OneOffJobs {
+  readonly #kubectl: Kubectl;
+  readonly #home: StackHome;
+  readonly #keys: ReadonlySet<string>;
+  #inventory: Inventory;
+
+  constructor(kubectl: Kubectl, home: StackHome, changes: readonly ObjectChange[], inventory: Inventory) {
+    this.#kubectl = kubectl;
+    this.#home = home;
+    this.#keys = new Set(changes.filter(({ object }) => leavesByItself(object)).map(({ desired }) => desired.key));
+    this.#inventory = inventory;
+  }
+
+  /** Keys of Jobs that have succeeded. They may already be deleted, so there is nothing to wait for. */
+  get ended(): ReadonlySet<string> {
+    return endedJobs(this.#inventory);
+  }
+
+  /** Jobs that have not been observed to succeed. */
+  get running(): readonly InventoryEntry[] {
+    return this.#inventory.entries.filter((entry) => entry.ended !== true && this.#keys.has(keyOf(entry)));
+  }
+
+  /** Records the objects' current state. */
+  async see(objects: readonly KubeObject[]): Promise<void> {
+    const succeeded = new Set(objects.filter(hasSucceeded).map((object) => keyOf(identityOf(object))));
+    const ended = new Set(this.running.map(keyOf).filter((key) => succeeded.has(key)));
+    if (ended.size === 0) return;
+    const entries = this.#inventory.entries.map((entry) =>
+      ended.has(keyOf(entry)) ? { ...entry, ended: true } : entry,
+    );
+    this.#inventory = { ...this.#inventory, entries };
+    await this.#kubectl.apply([inventoryObject(this.#home, this.#inventory)], { dryRun: false });
+  }
+}

@@ -1,0 +1,93 @@
+import { count } from "../../plan/texts/index.ts";
+import type { ChangePlan } from "./changes.ts";
+import { showChange } from "../runtime/object-diff.ts";
+import type { HostStepResult } from "../hosts/host-step.ts";
+import type { ImageResult } from "../images/image.ts";
+import { describe, identityOf } from "../runtime/objects.ts";
+import type { Evaluation } from "../runtime/session.ts";
+
+export interface Counts {
+  readonly created: number;
+  readonly changed: number;
+  readonly deleted: number;
+  readonly unchanged: number;
+}
+
+export function countChanges(plan: ChangePlan): Counts {
+  const of = (...actions: string[]) => plan.changes.filter(({ action }) => actions.includes(action)).length;
+  return {
+    created: of("create"),
+    changed: of("update", "adopt"),
+    deleted: plan.removals.filter(({ keptBecause }) => keptBecause === undefined).length,
+    unchanged: of("same"),
+  };
+}
+
+/** Summarizes the changes that were made, or with `toBe`, those that `up` would make. */
+export function summarize({ created, changed, deleted, unchanged }: Counts, toBe = false): string {
+  const verb = toBe ? "to be " : "";
+  return `${created} ${verb}created, ${changed} ${verb}changed, ${deleted} ${verb}deleted, ${unchanged} unchanged`;
+}
+
+/** One line for each created, changed or deleted object; unchanged ones are omitted. */
+export function objectLines(plan: ChangePlan): string[] {
+  const lines: string[] = [];
+  for (const { action, fields, object, needed } of plan.changes) {
+    const name = `${describe(identityOf(object))}${needed === true ? " (dependency of --target)" : ""}`;
+    if (action === "create") lines.push(`+ ${name}`);
+    if (action === "adopt") lines.push(`~ ${name}  (adopted unchanged)`);
+    if (action !== "update") continue;
+    if (fields.length <= 2) lines.push(`~ ${name}  ${fields.map(showChange).join("; ")}`);
+    else lines.push(`~ ${name}`, ...fields.map((field) => `    ${showChange(field)}`));
+  }
+  for (const { entry, keptBecause } of plan.removals) {
+    lines.push(keptBecause === undefined ? `- ${describe(entry)}` : `! ${describe(entry)} stays: ${keptBecause}`);
+  }
+  return lines;
+}
+
+/** A preview's lines about images and host steps. */
+export function previewLines(images: readonly ImageResult[], steps: readonly HostStepResult[]): string[] {
+  return [
+    ...images.filter(({ built }) => built).map(({ name }) => `~ image ${name}  (up builds and pushes it)`),
+    ...steps
+      .filter(({ action }) => action !== "same")
+      .map(({ name, host, action }) => `${action === "new" ? "+" : "~"} host step ${name} on ${host}  (up runs it)`),
+  ];
+}
+
+/** The single output line of a no-op `up`. */
+export function nothingToChange({ objects, steps, images }: Evaluation): string {
+  const references = images.map(({ reference }) => reference ?? "unknown");
+  const parts = [
+    count(objects.length, "object"),
+    count(steps.length, "host step"),
+    ...(references.length === 0 ? [] : [`image ${references.join(", ")}`]),
+  ];
+  return `nothing to change: ${parts.join(", ")}`;
+}
+
+/** A machine-readable preview. */
+export function previewJson(stack: string, evaluation: Pick<Evaluation, "images" | "steps">, plan: ChangePlan): object {
+  return {
+    stack,
+    engine: "direct",
+    summary: countChanges(plan),
+    images: evaluation.images,
+    steps: evaluation.steps,
+    objects: [
+      ...plan.changes
+        .filter(({ action }) => action !== "same")
+        .map(({ action, fields, object }) => ({
+          action,
+          ...identityOf(object),
+          fields: fields.map((field) => ({ path: field.path, change: showChange(field) })),
+        })),
+      ...plan.removals.map(({ entry: { apiVersion, kind, namespace, name }, keptBecause }) => ({
+        action: keptBecause === undefined ? "delete" : "keep",
+        ...{ apiVersion, kind, namespace, name },
+        ...(keptBecause === undefined ? {} : { keptBecause }),
+      })),
+    ],
+  };
+}

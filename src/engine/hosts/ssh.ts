@@ -1,0 +1,156 @@
+import { mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { shellQuote } from "../../plan/texts/index.ts";
+import type { Workspace } from "../../system/files.ts";
+import { knownAs } from "../../system/host-keys.ts";
+import { removeLeftovers } from "../../system/lock.ts";
+import { lastLines, type ProcessResult, runProcess } from "../../system/process.ts";
+
+/** SSH connection settings of a host; `name` is for messages. */
+export interface HostAddress {
+  readonly host: string;
+  readonly port: number;
+  readonly user: string;
+  /** Content of the private key; without it, ssh uses the user's own keys. */
+  readonly privateKey?: string | undefined;
+  /** Public host key, as in known_hosts; without it, the first one seen is trusted and kept. */
+  readonly hostKey?: string | undefined;
+  /** Jump host, which uses the same key. */
+  readonly bastion?: Pick<HostAddress, "host" | "port" | "user" | "hostKey"> | undefined;
+}
+
+/** The host denied the login, or is unreachable. */
+export class HostUnreachable extends Error {}
+
+export interface ScriptOutput {
+  readonly onStdout?: (text: string) => void;
+  readonly onStderr?: (text: string) => void;
+  /** Closes the connection. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+const connectTimeoutSeconds = 10;
+/** The shell that reads its script from standard input. */
+const standardInput = "bash -s";
+let keyFiles = 0;
+
+/** Runs scripts on hosts with the ssh client; uses its own known_hosts file and never changes the user's. */
+export class Ssh {
+  readonly #folder: string;
+  readonly #keys = new Map<string, string>();
+
+  constructor(workspace: Workspace) {
+    this.#folder = join(workspace.stateDir, "ssh");
+  }
+
+  /**
+   * Runs a bash script on a host. The script is passed on standard input, so it does not appear in a process list.
+   * It must first print `marker` on its own line, which distinguishes its exit codes from ssh's and its output from a login message. The
+   * result's standard output is everything after the marker.
+   *
+   * @throws HostUnreachable with the host and the fix
+   */
+  async run(address: HostAddress, script: string, marker: string, output: ScriptOutput = {}): Promise<ProcessResult> {
+    if (address.privateKey?.startsWith("unset:") === true) {
+      throw new HostUnreachable(
+        `host ${address.host}, port ${address.port}, is not accessible yet: its private key does not exist`,
+      );
+    }
+    const { onStdout, onStderr, signal } = output;
+    const result = await runProcess("ssh", this.commandLine(address), {
+      input: script,
+      signal,
+      ...(onStdout === undefined ? {} : { onStdout: (text) => onStdout(text.replace(`${marker}\n`, "")) }),
+      ...(onStderr === undefined ? {} : { onStderr }),
+    });
+    const start = result.stdout.indexOf(`${marker}\n`);
+    if (start === -1) throw new HostUnreachable(unreachableMessage(address, result, this.#folder));
+    return { ...result, stdout: result.stdout.slice(start + marker.length + 1) };
+  }
+
+  /** Removes the private key files that this run wrote. */
+  [Symbol.dispose](): void {
+    for (const file of this.#keys.values()) rmSync(file, { force: true });
+    this.#keys.clear();
+  }
+
+  /**
+   * The ssh client's arguments; also for a command whose input or output is too large to buffer.
+   *
+   * @param command runs as root, even if the login is another user's
+   */
+  commandLine(address: HostAddress, command = standardInput): string[] {
+    const { host, port, user, bastion } = address;
+    const asked = command === standardInput ? command : `bash -c ${shellQuote(command)}`;
+    return [
+      "-T",
+      ...this.#options(address),
+      ...(bastion === undefined ? [] : ["-o", `ProxyCommand=${this.#proxyCommand(address, bastion)}`]),
+      ...["-p", String(port), "-l", user, "--", host, user === "root" ? command : `sudo -n ${asked}`],
+    ];
+  }
+
+  /** Not ssh's ProxyJump, which would use neither this key nor this known_hosts file. */
+  #proxyCommand({ privateKey }: HostAddress, bastion: NonNullable<HostAddress["bastion"]>): string {
+    const { host, port, user, hostKey } = bastion;
+    const options = this.#options({ host, port, user, privateKey, hostKey }).map((one) => one.replaceAll("%", "%%"));
+    const words = ["ssh", ...options, "-W", "%h:%p", "-p", String(port), "-l", user, "--", host];
+    return words.map(shellQuote).join(" ");
+  }
+
+  #options(address: HostAddress): string[] {
+    const known = address.hostKey === undefined ? this.#knownHosts() : this.#pinnedHost(address, address.hostKey);
+    const options = {
+      BatchMode: "yes",
+      ConnectTimeout: connectTimeoutSeconds,
+      ServerAliveInterval: 15,
+      ServerAliveCountMax: 8,
+      StrictHostKeyChecking: address.hostKey === undefined ? "accept-new" : "yes",
+      UserKnownHostsFile: `"${known}"`,
+      LogLevel: "ERROR",
+      ...(address.privateKey === undefined ? {} : { IdentitiesOnly: "yes", IdentityAgent: "none" }),
+    };
+    return [
+      ...(address.privateKey === undefined ? [] : ["-i", this.#keyFile(address.privateKey)]),
+      ...Object.entries(options).flatMap(([key, value]) => ["-o", `${key}=${value}`]),
+    ];
+  }
+
+  #knownHosts(): string {
+    mkdirSync(this.#folder, { recursive: true, mode: 0o700 });
+    return join(this.#folder, "known_hosts");
+  }
+
+  #pinnedHost(address: HostAddress, hostKey: string): string {
+    const file = `${this.#knownHosts()}.${address.host}`;
+    writeFileSync(file, `${knownAs(address.host, address.port)} ${hostKey}\n`);
+    return file;
+  }
+
+  #keyFile(privateKey: string): string {
+    const present = this.#keys.get(privateKey);
+    if (present !== undefined) return present;
+    mkdirSync(this.#folder, { recursive: true, mode: 0o700 });
+    removeLeftovers(this.#folder, "key");
+    const file = join(this.#folder, `key-${process.pid}-${keyFiles++}`);
+    writeFileSync(file, privateKey.endsWith("\n") ? privateKey : `${privateKey}\n`, { mode: 0o600 });
+    this.#keys.set(privateKey, file);
+    return file;
+  }
+}
+
+function unreachableMessage(address: HostAddress, result: ProcessResult, folder: string): string {
+  const { host, port, user } = address;
+  const reason = lastLines(result.stderr, 1).join("") || `ssh exited with code ${result.code}`;
+  const where = `host ${host}, port ${port}, is not accessible as ${user}`;
+  if (/host key.*changed|host key verification failed/i.test(result.stderr)) {
+    if (address.hostKey !== undefined || address.bastion?.hostKey !== undefined)
+      return `${where}: its host key is not the hostKey in quorum:controlPlane; if the machine or the bastion was re-created, set the new key there`;
+    return `${where}: its host key has changed; if the machine was re-created, run: ssh-keygen -R "${knownAs(host, port)}" -f ${join(folder, "known_hosts")}`;
+  }
+  if (/permission denied/i.test(result.stderr))
+    return `${where}: ${reason}; set quorum:controlPlane.ssh to a user and key that the host accepts`;
+  if (/sudo/.test(result.stderr))
+    return `${where}: ${reason}; let ${user} use sudo without a password there, or set quorum:controlPlane.ssh.user to root`;
+  return `${where}: ${reason}; start the host and its sshd (npm run local -- start, for hosts on this machine), or correct its address in quorum:controlPlane.hosts`;
+}

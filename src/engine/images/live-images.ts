@@ -1,0 +1,113 @@
+import { contentName } from "../../plan/images/index.ts";
+import { count } from "../../plan/texts/index.ts";
+import type { Kubectl } from "../kubernetes/kubectl.ts";
+import { getItems } from "../kubernetes/read-objects.ts";
+import { podsOf, recentExit } from "../kubernetes/stuck-pods.ts";
+import { type KubeObject, namespaceFlags } from "../runtime/objects.ts";
+import { imageType, type Registration } from "../runtime/registration.ts";
+import { type Evaluation, imageMaker, type Session } from "../runtime/session.ts";
+import { NotReadyError, waitUntilReady } from "../kubernetes/wait.ts";
+
+/** Kinds that are updated with a changed image; a completed Job is not rerun. */
+const following = new Set(["CronJob", "DaemonSet", "Deployment", "StatefulSet"]);
+
+/**
+ * The images that a stack builds, and the workloads that run them. Rolls out a changed image without planning or reading the rest of the
+ * stack.
+ */
+export class LiveImages {
+  readonly #session: Session;
+  readonly #kubectl: Kubectl;
+  readonly #images: readonly Registration[];
+  #workloads: readonly KubeObject[];
+  /** Each image's last digest or content tag, by URN. */
+  readonly #digests = new Map<string, string>();
+  #lastRollout: { readonly workloads: readonly KubeObject[]; readonly time: number };
+
+  constructor(session: Session, { resources, objects, images }: Evaluation, kubectl: Kubectl) {
+    this.#session = session;
+    this.#kubectl = kubectl;
+    this.#images = resources.filter(({ type }) => type === imageType);
+    for (const { urn, name } of this.#images) {
+      const reference = images.find((image) => image.name === name)?.reference;
+      if (reference !== undefined) this.#digests.set(urn, contentName(reference));
+    }
+    this.#workloads = objects.map(({ object }) => object).filter(({ kind }) => following.has(kind));
+    this.#lastRollout = { workloads: this.#workloads, time: Date.now() };
+  }
+
+  /**
+   * Builds the changed images, and waits until their pods are ready.
+   *
+   * @returns the updated workloads; empty if no image changed
+   * @throws if a build fails or pods do not become ready; the previous pods then keep running
+   */
+  async refresh(): Promise<string[]> {
+    const maker = imageMaker(this.#session, false);
+    const moved = new Map<string, string>();
+    for (const image of this.#images) {
+      const before = this.#digests.get(image.urn);
+      const now = contentName(String((await maker.make(image)).outputs["repoDigest"]));
+      if (before !== undefined && before !== now) moved.set(before, now);
+      this.#digests.set(image.urn, now);
+    }
+    const moves = this.#workloads.map((before) => ({ before, now: withDigests(before, moved) }));
+    const changed = moves.filter(({ before, now }) => before !== now);
+    if (changed.length === 0) return [];
+    this.#workloads = moves.map(({ now }) => now);
+    await this.#rollOut(changed.map(({ now }) => now)).catch(async (error: unknown) => {
+      if (!(error instanceof NotReadyError)) throw error;
+      await this.#kubectl.apply(
+        changed.map(({ before }) => before),
+        { dryRun: false },
+      );
+      throw new Error(`${error.message}\n${count(changed.length, "workload")} set back to the previous image`);
+    });
+    return changed.map(({ now }) => now.metadata.name);
+  }
+
+  /** A line for each workload of the last rollout with a container that has just exited: no rollout waits for that. */
+  async findCrashes(): Promise<string[]> {
+    const { workloads, time } = this.#lastRollout;
+    const pods = await getItems(this.#kubectl, ["pods", ...namespaceFlags(workloads)]);
+    return workloads.flatMap((workload) => {
+      const exit = recentExit(podsOf(workload, pods), time);
+      const { name, namespace = "default" } = workload.metadata;
+      return exit === undefined
+        ? []
+        : `${name}: ${exit}; see kubectl logs --previous -n ${namespace} ${workload.kind.toLowerCase()}/${name}`;
+    });
+  }
+
+  async #rollOut(objects: readonly KubeObject[]): Promise<void> {
+    const { timeoutSeconds } = this.#session;
+    await this.#kubectl.apply(objects.map(allAtOnce), { dryRun: false });
+    await waitUntilReady(objects, { kubectl: this.#kubectl, timeoutSeconds, log: () => undefined });
+    this.#lastRollout = { workloads: objects, time: Date.now() };
+  }
+}
+
+/** Replaces changed digests; returns the same value if it refers to none of them. */
+function withDigests<Value>(value: Value, moved: ReadonlyMap<string, string>): Value {
+  if (typeof value === "string")
+    return [...moved].reduce((text: string, [from, to]) => text.replaceAll(from, to), value) as Value;
+  if (typeof value !== "object" || value === null) return value;
+  const before = Object.entries(value);
+  const now = before.map(([key, one]) => [key, withDigests(one as unknown, moved)] as const);
+  if (now.every(([, one], index) => one === before[index]?.[1])) return value;
+  return (Array.isArray(value) ? now.map(([, one]) => one) : Object.fromEntries(now)) as Value;
+}
+
+/** Replaces all pods at the same time; the next `up` restores the rollout strategy. */
+function allAtOnce(object: KubeObject): KubeObject {
+  const spec = object["spec"] as { strategy?: { type?: string; rollingUpdate?: object } };
+  if (object.kind !== "Deployment" || spec.strategy?.type === "Recreate") return object;
+  const rollingUpdate = { ...spec.strategy?.rollingUpdate, maxSurge: "100%" };
+  return { ...object, spec: { ...spec, strategy: { type: "RollingUpdate", rollingUpdate } } };
+}
+
+/** The directories that a stack's images are built from. */
+export function buildFolders({ resources }: Evaluation): string[] {
+  const builds = resources.filter(({ type }) => type === imageType).map(({ inputs }) => inputs["build"]);
+  return [...new Set(builds.map((build) => String((build as { context?: string }).context ?? ".")))];
+}

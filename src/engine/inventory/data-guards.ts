@@ -1,0 +1,94 @@
+import { knownImages } from "../../config/read-known-images.ts";
+import { ExitError } from "../../system/errors.ts";
+import { count, formatProblem, list, type Problem } from "../../plan/texts/index.ts";
+import { type DataChange, dataChanges, replacedWorkloads, usedClaims } from "../../plan/workloads/index.ts";
+import type { Kubectl } from "../kubernetes/kubectl.ts";
+import { specOf } from "../kubernetes/live-fields.ts";
+import { describe, type DesiredObject, identityOf, type KubeObject } from "../runtime/objects.ts";
+import { keepClaims } from "./keep-claims.ts";
+import { resizeProblems } from "./resized-claims.ts";
+
+/** Exit code if a change is refused, as for a violated policy. */
+const refusedExitCode = 3;
+
+interface GuardedChange {
+  /** The stack's workloads and claims in the cluster. */
+  readonly before: readonly KubeObject[];
+  /** All objects of the program. */
+  readonly desired: readonly DesiredObject[];
+  /** Whether only some of them are applied, with `--target`. */
+  readonly hasTargets: boolean;
+  /** `--allow-empty-volumes`. */
+  readonly allowsEmpty: boolean;
+}
+
+/** Claims that go from one workload to another. */
+interface ClaimTransfer {
+  /** The workloads that had them, for `stopReplaced`. */
+  readonly replaced: readonly KubeObject[];
+  /** Those that a StatefulSet created, and that so lack the stack's labels. */
+  readonly adopted: readonly DesiredObject[];
+}
+
+/**
+ * Checks that every workload still has its data afterwards. Changes nothing.
+ *
+ * @throws ExitError with each change and its way out
+ */
+export async function guardData(kubectl: Kubectl, change: GuardedChange): Promise<ClaimTransfer> {
+  const { before, desired, hasTargets, allowsEmpty } = change;
+  const after = desired.map(({ object }) => object);
+  const services = desired.flatMap(({ urn, object }) =>
+    urn.includes("quorum:workload:Workload$kubernetes:apps/") ? [object.metadata.name] : [],
+  );
+  const comparison = { before, after, services, known: knownImages() };
+  // Most runs change no volume, and then read no claim.
+  const changes =
+    dataChanges(comparison).length === 0
+      ? []
+      : dataChanges({ ...comparison, bound: await boundClaims(kubectl, usedClaims([...before, ...after])) });
+  refuseChanges([...refusedOf(changes, allowsEmpty), ...(await resizeProblems(kubectl, before, after, services))]);
+  const replaced = replacedWorkloads(before, after);
+  if (hasTargets && replaced.length > 0)
+    throw new Error(
+      `another workload gets the volume of ${list(replaced.map(identityOf).map(describe))}, which must stop first; run up without --target`,
+    );
+  const inherited = new Set(usedClaims(replaced.filter(({ kind }) => kind === "StatefulSet")));
+  const isInherited = (object: KubeObject) => object.kind === "PersistentVolumeClaim" && inherited.has(claimId(object));
+  return { replaced, adopted: desired.filter(({ object }) => isInherited(object)) };
+}
+
+/** @throws ExitError if there are any */
+export function refuseChanges(problems: readonly Problem[]): void {
+  if (problems.length === 0) return;
+  const lines = problems.map((problem) => `  ${formatProblem(problem)}`);
+  const head = `${count(lines.length, "change")} of volumes ${lines.length === 1 ? "is" : "are"} refused; no object was changed`;
+  throw new ExitError(`${head}:\n${lines.join("\n")}`, refusedExitCode);
+}
+
+export const refusedOf = (changes: readonly DataChange[], allowsEmpty: boolean): DataChange[] =>
+  changes.filter(({ startsEmpty }) => !startsEmpty || !allowsEmpty);
+
+async function boundClaims(kubectl: Kubectl, ids: readonly string[]): Promise<Set<string>> {
+  const asked = ids.map((id) => {
+    const [namespace, name = ""] = id.split("/");
+    return { apiVersion: "v1", kind: "PersistentVolumeClaim", namespace, name };
+  });
+  const bound = (await kubectl.get(asked)).filter((claim) => (specOf(claim).volumeName ?? "") !== "");
+  return new Set(bound.map(claimId));
+}
+
+const claimId = ({ metadata }: KubeObject): string => `${metadata.namespace ?? ""}/${metadata.name}`;
+
+/** Deletes workloads whose claims others get, and waits until their pods have ended. Their claims stay. */
+export async function stopReplaced(
+  workloads: readonly KubeObject[],
+  { kubectl, timeoutSeconds, log }: { kubectl: Kubectl; timeoutSeconds: number; log: (line: string) => void },
+): Promise<void> {
+  if (workloads.length === 0) return;
+  const identities = workloads.map(identityOf);
+  log(`stopping ${list(identities.map(describe))} first: another workload gets its volume`);
+  const entries = identities.map((identity) => ({ ...identity, wave: 0 }));
+  await keepClaims(entries, { kubectl, timeoutSeconds, log: () => undefined });
+  await kubectl.remove(identities, timeoutSeconds);
+}

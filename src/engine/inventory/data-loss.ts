@@ -1,0 +1,264 @@
+import { list } from "../../plan/texts/index.ts";
+import { annotationsOf, specOf, statusOf } from "../kubernetes/live-fields.ts";
+import { appliedFields } from "./adopt.ts";
+import type { ObjectChange } from "../direct/index.ts";
+import { claimsOf } from "./keep-claims.ts";
+import { type Kubectl, KubectlError } from "../kubernetes/kubectl.ts";
+import {
+  describe,
+  identityOf,
+  keyOf,
+  type KubeObject,
+  mayOwn,
+  type ObjectIdentity,
+  ownersOf,
+} from "../runtime/objects.ts";
+import { getPermitted } from "../kubernetes/read-objects.ts";
+import { leavesReplicas } from "./scale.ts";
+
+/** An object that `up` deletes or shrinks, with the data that are lost: they are neither in the program nor in the state. */
+export interface DataLoss {
+  readonly object: ObjectIdentity;
+  readonly lost: readonly string[];
+}
+
+/** Content that is deleted with an object: claims, whose volumes may be retained, and a description of everything else. */
+interface Holding {
+  readonly object: KubeObject;
+  readonly claims?: readonly KubeObject[];
+  readonly others?: readonly string[];
+}
+
+const holders = new Set([
+  "CustomResourceDefinition",
+  "Namespace",
+  "PersistentVolume",
+  "PersistentVolumeClaim",
+  "Secret",
+]);
+/** Kinds that users and their tools create in a namespace, in addition to claims. Objects that these create have an owner. */
+const listedKinds = "persistentvolumeclaims,secrets,deployments.apps,statefulsets.apps,daemonsets.apps,cronjobs.batch";
+/** Shows which values of a Secret the program wrote. */
+const managed = "--show-managed-fields";
+/** Maximum number of other users' objects that are listed by name. */
+const shownNames = 5;
+
+/** The parts of a change that determine whether a StatefulSet is scaled in. */
+export interface Resizing extends Pick<ObjectChange, "object" | "live"> {
+  readonly desired: Pick<ObjectChange["desired"], "object" | "ignoreChanges">;
+}
+
+/** An object that the program no longer has. */
+interface Leaving {
+  readonly entry: ObjectIdentity;
+  /** Why it is kept anyway. */
+  readonly keptBecause: string | undefined;
+}
+
+/** The data that applying a plan would permanently delete. Changes nothing. */
+export async function findLosses(
+  kubectl: Kubectl,
+  { changes, removals }: { readonly changes: readonly Resizing[]; readonly removals: readonly Leaving[] },
+): Promise<DataLoss[]> {
+  const gone = removals.filter(({ keptBecause }) => keptBecause === undefined).map(({ entry }) => entry);
+  const asked = gone.filter(mayHold);
+  const live = asked.length === 0 ? [] : await kubectl.get(asked);
+  const spaces = new Set(live.filter(({ kind }) => kind === "Namespace").map(({ metadata }) => metadata.name));
+  // Objects in a namespace that is being deleted are listed with the namespace.
+  const apart = live.filter(({ metadata }) => !spaces.has(metadata.namespace ?? ""));
+  const operated = apart.filter((object) => isOperated(identityOf(object)));
+  const found = await Promise.all([
+    ownedClaims(kubectl, operated),
+    Promise.all(apart.map((object) => heldBy(kubectl, object, gone))),
+    Promise.all(changes.filter(dropsClaims).map((change) => droppedBy(kubectl, change))),
+  ]);
+  const holdings = found.flat();
+  const lasting = await volumesThatStay(
+    kubectl,
+    holdings.flatMap(({ claims = [] }) => claims),
+  );
+  return holdings.flatMap(({ object, claims = [], others = [] }) => {
+    const emptied = claims.filter((claim) => isBound(claim) && !lasting.has(volumeOf(claim)));
+    const lost = [...emptied.map((claim) => (claim === object ? contentOf(claim) : named(claim))), ...others];
+    return lost.length === 0 ? [] : [{ object: identityOf(object), lost }];
+  });
+}
+
+/**
+ * The StatefulSets among deleted objects, each treated as scaled to zero under its claim retention policy for deletion.
+ * Skips those in a deleted namespace, whose claims are all deleted anyway. An `up` of the direct engine keeps these claims.
+ */
+export async function goingSets(kubectl: Kubectl, gone: readonly ObjectIdentity[]): Promise<Resizing[]> {
+  const spaces = new Set(gone.filter(({ kind }) => kind === "Namespace").map(({ name }) => name));
+  const sets = gone.filter(({ kind, namespace = "" }) => kind === "StatefulSet" && !spaces.has(namespace));
+  return (await kubectl.get(sets)).map((live): Resizing => {
+    const spec = specOf(live);
+    const whenScaled = spec.persistentVolumeClaimRetentionPolicy?.whenDeleted ?? "Retain";
+    const object = { ...live, spec: { ...spec, replicas: 0, persistentVolumeClaimRetentionPolicy: { whenScaled } } };
+    return { desired: { object, ignoreChanges: [] }, object, live };
+  });
+}
+
+/** One line for each object, with its contents. */
+export function lossLines(losses: readonly DataLoss[]): string[] {
+  return losses.map(({ object, lost }) => `  ${describe(object)}: ${lost.join(", ")}`);
+}
+
+function mayHold(entry: ObjectIdentity): boolean {
+  return holders.has(entry.kind) || isOperated(entry);
+}
+
+/** An operator's custom resource, such as a database, may own claims. `up` keeps the claims of StatefulSets. */
+function isOperated(identity: ObjectIdentity): boolean {
+  return mayOwn(identity) && !/^(apps|batch)\//.test(identity.apiVersion);
+}
+
+/** The claims that are deleted with operators' custom resources. */
+async function ownedClaims(kubectl: Kubectl, objects: readonly KubeObject[]): Promise<Holding[]> {
+  const byNamespace = Map.groupBy(objects, ({ metadata }) => metadata.namespace);
+  const holdings = await Promise.all(
+    [...byNamespace].map(async ([namespace, owners]) => {
+      if (namespace === undefined) return [];
+      const claims = (await getPermitted(kubectl, ["persistentvolumeclaims", "-n", namespace, managed])) ?? [];
+      return owners.map((object) => ({
+        object,
+        claims: claims.filter((claim) => ownersOf(claim).some(({ uid }) => uid === object.metadata["uid"])),
+      }));
+    }),
+  );
+  return holdings.flat();
+}
+
+async function heldBy(kubectl: Kubectl, object: KubeObject, gone: readonly ObjectIdentity[]): Promise<Holding> {
+  switch (object.kind) {
+    case "PersistentVolumeClaim":
+      return { object, claims: [object] };
+    case "PersistentVolume": {
+      const { persistentVolumeReclaimPolicy: policy, capacity } = specOf(object);
+      return { object, others: policy === "Delete" ? [`${capacity?.storage ?? "all"} of data`] : [] };
+    }
+    case "Secret": {
+      const keys = valuesMadeElsewhere(object);
+      return { object, others: keys.length === 0 ? [] : [`the values of ${list(keys)}`] };
+    }
+    case "Namespace":
+      return heldByNamespace(kubectl, object, gone);
+    case "CustomResourceDefinition":
+      return heldByDefinition(kubectl, object, gone);
+    default:
+      return { object };
+  }
+}
+
+const unread = "contents unknown (no permission)";
+
+async function heldByNamespace(
+  kubectl: Kubectl,
+  object: KubeObject,
+  gone: readonly ObjectIdentity[],
+): Promise<Holding> {
+  const inside = await getPermitted(kubectl, [listedKinds, "-n", object.metadata.name, managed]);
+  if (inside === undefined) return { object, others: [unread] };
+  const ours = new Set(gone.map(keyOf));
+  const secrets = inside.filter((each) => each.kind === "Secret" && valuesMadeElsewhere(each).length > 0);
+  const foreign = inside.filter(
+    (each) =>
+      !["PersistentVolumeClaim", "Secret"].includes(each.kind) &&
+      ownersOf(each).length === 0 &&
+      !ours.has(keyOf(identityOf(each))),
+  );
+  return {
+    object,
+    claims: inside.filter(({ kind }) => kind === "PersistentVolumeClaim"),
+    others: [
+      ...secrets.map(({ metadata }) => `Secret ${metadata.name}`),
+      ...foreign.map(({ kind, metadata }) => `${kind} ${metadata.name}, which does not belong to this stack`),
+    ],
+  };
+}
+
+/** Deleting a CRD deletes all of its objects, including those that others created. */
+async function heldByDefinition(
+  kubectl: Kubectl,
+  object: KubeObject,
+  gone: readonly ObjectIdentity[],
+): Promise<Holding> {
+  const ours = new Set(gone.map(keyOf));
+  const all = await getPermitted(kubectl, [object.metadata.name, "-A", managed]);
+  if (all === undefined) return { object, others: [unread] };
+  const foreign = all.filter((each) => ownersOf(each).length === 0 && !ours.has(keyOf(identityOf(each))));
+  const names = foreign.slice(0, shownNames).map(({ kind, metadata: { namespace, name } }) => {
+    return `${kind} ${namespace === undefined ? "" : `${namespace}/`}${name}`;
+  });
+  const more = foreign.length - names.length;
+  return { object, others: more > 0 ? [...names, `and ${more} more`] : names };
+}
+
+/** Secret types whose values controllers regenerate automatically. */
+const remadeTypes = /^(kubernetes\.io\/service-account-token$|istio\.io\/)/;
+
+/** Keys of a Secret that the program did not write: generated in the cluster, or added manually. */
+function valuesMadeElsewhere(secret: KubeObject): string[] {
+  const { type = "", data = {} } = secret as {
+    readonly type?: string;
+    readonly data?: Readonly<Record<string, string>>;
+  };
+  const annotations = annotationsOf(secret);
+  const isRemade =
+    ownersOf(secret).length > 0 ||
+    remadeTypes.test(type) ||
+    annotations["cert-manager.io/certificate-name"] !== undefined;
+  if (isRemade) return [];
+  const written = (appliedFields(secret)["f:data"] ?? {}) as Readonly<Record<string, unknown>>;
+  return Object.keys(data).filter((key) => !Object.hasOwn(written, `f:${key}`));
+}
+
+/** Whether a StatefulSet is scaled in and deletes the claims of the removed pods. */
+function dropsClaims({ desired, object, live }: Resizing): boolean {
+  if (object.kind !== "StatefulSet" || live === undefined || leavesReplicas(desired)) return false;
+  const [before, after] = [specOf(live), specOf(object)];
+  return (
+    after.persistentVolumeClaimRetentionPolicy?.whenScaled === "Delete" &&
+    (after.replicas ?? 1) < (before.replicas ?? 1)
+  );
+}
+
+async function droppedBy(kubectl: Kubectl, { object, live = object }: Resizing): Promise<Holding> {
+  const stays = new Set(claimsOf(object).map(({ name }) => name));
+  const claims = await kubectl.get(claimsOf(live).filter(({ name }) => !stays.has(name)));
+  return { object, claims };
+}
+
+/**
+ * Names of the claims' volumes that are retained when the claim is deleted. Without permission to read volumes, the
+ * user is asked about all of them.
+ */
+async function volumesThatStay(kubectl: Kubectl, claims: readonly KubeObject[]): Promise<ReadonlySet<string>> {
+  const names = new Set(claims.filter(isBound).map(volumeOf));
+  if (names.size === 0) return names;
+  const asked = [...names].map((name) => ({ apiVersion: "v1", kind: "PersistentVolume", name }));
+  const volumes = await kubectl.get(asked).catch((error: unknown) => {
+    if (error instanceof KubectlError) return [];
+    throw error;
+  });
+  const stay = volumes.filter((volume) => specOf(volume).persistentVolumeReclaimPolicy === "Retain");
+  return new Set(stay.map(({ metadata }) => metadata.name));
+}
+
+function volumeOf(claim: KubeObject): string {
+  return specOf(claim).volumeName ?? "";
+}
+
+/** A claim that was never bound has no data. */
+function isBound(claim: KubeObject): boolean {
+  return volumeOf(claim) !== "";
+}
+
+function contentOf(claim: KubeObject): string {
+  const size = statusOf(claim).capacity?.storage;
+  const { creationTimestamp = "" } = claim.metadata as { readonly creationTimestamp?: string };
+  const since = creationTimestamp.slice(0, 10);
+  return [size ?? "a volume", ...(since === "" ? [] : [`since ${since}`])].join(" ");
+}
+
+const named = (claim: KubeObject): string => `claim ${claim.metadata.name} (${contentOf(claim)})`;

@@ -1,0 +1,82 @@
+import { ownerLabel, stackLabel } from "../../../components/platform/managed-labels.ts";
+import { count } from "../../plan/texts/index.ts";
+import { findLabelled } from "./adopt.ts";
+import { plainHome, type StackHome } from "./stack-home.ts";
+import { type Inventory, inventoryIdentity, readInventory } from "./inventory.ts";
+import { type Kubectl, LiveObjects } from "../kubernetes/kubectl.ts";
+import { describe, type DesiredObject, identityOf, type ObjectIdentity } from "../runtime/objects.ts";
+
+/** The user's decision about existing objects with the stack's name and no owner: they belong to this repository, or stay unchanged. */
+export type ExistingAnswer = "mine" | "leave";
+
+/** Inputs that determine who owns a stack's name. */
+export interface StackClaim {
+  readonly stack: string;
+  readonly owner: string | undefined;
+  readonly answer: ExistingAnswer | undefined;
+  /** The cluster's hosts are processes of this checkout. */
+  readonly ownHosts: boolean;
+}
+
+/** Only the user can decide who owns these objects. */
+export class OwnerQuestion extends Error {}
+
+/**
+ * Finds the name of this repository's stack in a cluster. Changes nothing.
+ *
+ * @param wanted the program's objects; undefined if the Pulumi CLI's state lists the stack's objects
+ * @throws OwnerQuestion with the objects that may belong to another repository, and both possible fixes
+ */
+export async function findHome(
+  kubectl: Kubectl,
+  claim: StackClaim,
+  wanted: readonly DesiredObject[] | undefined,
+): Promise<StackHome> {
+  const { stack, owner, answer, ownHosts } = claim;
+  const plain = plainHome(stack, owner);
+  if (owner === undefined) return plain;
+  const apart = { stack, owner, name: `${stack}--${owner}` };
+  const names = [plain, apart].map(({ name }) => inventoryIdentity(name));
+  const [plainAt, apartAt] = names as [ObjectIdentity, ObjectIdentity];
+  const live = new LiveObjects(await kubectl.get(names));
+  if (live.find(apartAt) !== undefined) return apart;
+  const stored = live.find(plainAt);
+  const inventory = stored && readInventory(stored);
+  if (inventory?.owner === owner) return plain;
+  if (inventory?.owner !== undefined) return apart;
+  if (inventory !== undefined && ownHosts && madeOnHosts(inventory)) return { ...plain, takesOver: true };
+  const found = inventory?.entries ?? (wanted === undefined ? [] : await withoutOwner(kubectl, stack, wanted));
+  if (found.length === 0 || answer === "mine") return { ...plain, takesOver: true };
+  if (answer === "leave") return apart;
+  throw new OwnerQuestion(question(stack, found));
+}
+
+/** Hosts are prepared with a key that only their checkout has; other checkouts use them as an existing cluster. */
+function madeOnHosts({ outputs }: Inventory): boolean {
+  return (outputs as { controlPlane?: { mode?: string } } | undefined)?.controlPlane?.mode === "kubeadm";
+}
+
+async function withoutOwner(
+  kubectl: Kubectl,
+  stack: string,
+  wanted: readonly DesiredObject[],
+): Promise<ObjectIdentity[]> {
+  const labelled = await findLabelled(kubectl, stack, wanted);
+  return labelled.filter(({ metadata }) => metadata.labels?.[ownerLabel] === undefined).map(identityOf);
+}
+
+const listed = 20;
+
+function question(stack: string, found: readonly ObjectIdentity[]): string {
+  const lines = found.slice(0, listed).map((each) => `  ${describe(each)}`);
+  const more =
+    found.length > listed ? [`  … and ${found.length - listed} more with the label ${stackLabel}=${stack}`] : [];
+  return [
+    `the cluster has ${count(found.length, "object")} of a stack ${stack} without an owner, which may belong to another repository; nothing was changed. Run the command again`,
+    `  with --existing mine, if they belong to this repository: it adopts them, and deletes those that are no longer in the program`,
+    `  with --existing leave, if not: they are not changed, and this stack is deployed next to them`,
+    "They are:",
+    ...lines,
+    ...more,
+  ].join("\n");
+}

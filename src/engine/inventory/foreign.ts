@@ -1,0 +1,46 @@
+import { ownerLabel, stackLabel } from "../../../components/platform/managed-labels.ts";
+import { describe, type DesiredObject, identityOf, keyOf, type KubeObject } from "../runtime/objects.ts";
+import { count } from "../../plan/texts/index.ts";
+import { isOurs, type StackHome } from "./stack-home.ts";
+import type { Inventory } from "./inventory.ts";
+
+/**
+ * Objects that others have created must not be changed, and `down` must never delete them. An object belongs to the
+ * stack if its inventory or its labels say so.
+ *
+ * @throws with every such object and both possible fixes
+ */
+export function refuseForeign(
+  candidates: readonly { readonly desired: Pick<DesiredObject, "key">; readonly live: KubeObject | undefined }[],
+  home: StackHome,
+  inventory: Inventory | undefined,
+): void {
+  const ours = new Set((inventory?.entries ?? []).map(keyOf));
+  const foreign = candidates.flatMap(({ desired, live }) =>
+    live === undefined || ours.has(desired.key) || isOurs(live.metadata.labels, home) ? [] : [live],
+  );
+  if (foreign.length === 0) return;
+  const lines = foreign.map((live) => `  ${describe(identityOf(live))}${whose(live)}`);
+  const owners = new Set(
+    foreign
+      .filter(({ metadata }) => metadata.labels?.[stackLabel] === home.stack)
+      .map(({ metadata }) => metadata.labels?.[ownerLabel]),
+  );
+  const [owner] = owners;
+  const ownId =
+    owners.size === 1 && owner !== undefined && owner !== home.owner
+      ? `; if ${owner} is this repository's ID, add it to Pulumi.yaml, under config: \`quorum:owner: ${owner}\``
+      : "";
+  const labels = Object.entries({ [stackLabel]: home.stack, [ownerLabel]: home.owner }).flatMap(([key, value]) =>
+    value === undefined ? [] : [`${key}=${value}`],
+  );
+  throw new Error(
+    `${count(lines.length, "object")} of the program already ${lines.length === 1 ? "exists" : "exist"} in the cluster, but ${lines.length === 1 ? "does" : "do"} not belong to the stack; use other names, or let the stack adopt them (kubectl label … ${labels.join(" ")} --overwrite)${ownId}:\n${lines.join("\n")}`,
+  );
+}
+
+function whose({ metadata }: KubeObject): string {
+  const { [stackLabel]: stack, [ownerLabel]: owner } = metadata.labels ?? {};
+  if (stack === undefined) return "";
+  return ` (of stack ${stack}${owner === undefined ? "" : ` of ${owner}`})`;
+}

@@ -1,0 +1,204 @@
+import type { types } from "@pulumi/kubernetes";
+import type { Unwrap } from "@pulumi/pulumi";
+import { parseJson } from "../../plan/texts/index.ts";
+import { machineToken, runIdentity, runIsDead } from "../../system/lock.ts";
+import { type Kubectl, type KubectlCall, KubectlError } from "../kubernetes/kubectl.ts";
+import { inventoryIdentity, systemNamespace, systemNamespaceObject } from "./inventory.ts";
+import { getOne } from "../kubernetes/read-objects.ts";
+
+const durationSeconds = 30;
+const renewMilliseconds = 10_000;
+/** Delay after a failed renewal: more attempts fit in before the Lease expires, even if one hangs until its timeout. */
+const retryMilliseconds = 1000;
+const renewal: KubectlCall = { timeoutSeconds: 15, evenIfInterrupted: true };
+
+/** Identifies the machine and boot that the holder runs on. */
+const machineAnnotation = "quorum.dev/machine";
+
+interface LeaseObject {
+  readonly metadata: Unwrap<types.input.meta.v1.ObjectMeta>;
+  readonly spec: Unwrap<types.input.coordination.v1.LeaseSpec>;
+}
+
+export function leaseName(stack: string): string {
+  return inventoryIdentity(stack).name.replace("quorum-inventory-", "quorum-");
+}
+
+/** Whether a Lease is free: its holder has not renewed it in time, or was a process on this machine that has exited. */
+export function isFree({ metadata, spec }: LeaseObject, now: number): boolean {
+  if (spec.holderIdentity === undefined || spec.holderIdentity === "" || spec.renewTime === undefined) return true;
+  const ends = Date.parse(spec.renewTime) + (spec.leaseDurationSeconds ?? durationSeconds) * 1000;
+  return ends < now || runIsDead(spec.holderIdentity, metadata.annotations?.[machineAnnotation]);
+}
+
+/** A Lease in the cluster that prevents concurrent runs of a stack from any machine. */
+export class Lease {
+  readonly #kubectl: Kubectl;
+  readonly #stack: string;
+  #object: LeaseObject;
+  #timer: NodeJS.Timeout | undefined;
+  #retry: NodeJS.Timeout | undefined;
+  #renewing: Promise<void> | undefined;
+  #renewedAt = performance.now();
+  #lost: Error | undefined;
+
+  private constructor(kubectl: Kubectl, stack: string, object: LeaseObject) {
+    this.#kubectl = kubectl;
+    this.#stack = stack;
+    this.#object = object;
+    this.#timer = setInterval(() => this.#renewOnce(), renewMilliseconds);
+    this.#timer.unref();
+  }
+
+  /** A second renewal during a slow one would use the same resourceVersion, and be rejected. */
+  #renewOnce(): void {
+    this.#renewing ??= this.#renew().finally(() => (this.#renewing = undefined));
+  }
+
+  /** @throws with the holder and the time of acquisition if another run holds the Lease */
+  static async acquire(kubectl: Kubectl, stack: string): Promise<Lease> {
+    const wanted = leaseObject(stack, {}, 0);
+    for (let attempt = 0; attempt < 5; attempt++) {
+      const answer = await write(kubectl, "create", wanted, { idempotent: true });
+      if (typeof answer !== "string") return new Lease(kubectl, stack, answer);
+      if (/namespaces .* not found/.test(answer)) {
+        await kubectl.apply([systemNamespaceObject], { dryRun: false });
+        continue;
+      }
+      if (!/AlreadyExists|already exists/.test(answer)) throw new KubectlError([answer]);
+      const present = await read(kubectl, stack);
+      if (present === undefined) continue;
+      // A write whose response was lost.
+      if (isSameHold(present, wanted)) return new Lease(kubectl, stack, present);
+      if (!isFree(present, Date.now())) {
+        const { holderIdentity, acquireTime } = present.spec;
+        throw new Error(
+          `stack ${stack} is being changed by another run (${holderIdentity ?? "unknown"}, since ${acquireTime ?? "unknown"}); wait until it ends, or stop it: its Lease expires ${durationSeconds} s later`,
+        );
+      }
+      const taken = await write(
+        kubectl,
+        "replace",
+        leaseObject(stack, present.metadata, (present.spec.leaseTransitions ?? 0) + 1, wanted.spec.acquireTime),
+      );
+      if (typeof taken !== "string") return new Lease(kubectl, stack, taken);
+    }
+    throw new Error(`other runs repeatedly acquire the Lease of stack ${stack}; wait until they end`);
+  }
+
+  /** @throws if the Lease was lost */
+  assertHeld(): void {
+    if (this.#lost !== undefined) throw this.#lost;
+  }
+
+  /** Releases the Lease, unless another run has acquired it. */
+  async release(): Promise<void> {
+    this.#stop();
+    await this.#renewing;
+    this.#stop();
+    if (this.#lost !== undefined) return;
+    const { uid, resourceVersion, name, namespace } = this.#object.metadata;
+    const input = JSON.stringify({ apiVersion: "v1", kind: "DeleteOptions", preconditions: { uid, resourceVersion } });
+    const path = `/apis/coordination.k8s.io/v1/namespaces/${namespace}/leases/${name}`;
+    // The Lease expires automatically, so an unreachable cluster is no reason to fail.
+    await this.#kubectl.call(["delete", "--raw", path, "-f", "-"], { ...renewal, input }).catch(() => undefined);
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.release();
+  }
+
+  async #renew(): Promise<void> {
+    const began = performance.now();
+    const answer = await this.#write().catch(String);
+    if (typeof answer !== "string") {
+      this.#object = answer;
+      this.#renewedAt = began;
+    } else if (
+      /Conflict|NotFound|not found/.test(answer) ||
+      performance.now() - this.#renewedAt > durationSeconds * 1000
+    ) {
+      this.#lost = new Error(
+        `this run lost the Lease of stack ${this.#stack} (${answer}); check whether another run is active, then run the command again`,
+      );
+      this.#stop();
+    } else {
+      this.#retry = setTimeout(() => this.#renewOnce(), retryMilliseconds).unref();
+    }
+  }
+
+  #stop(): void {
+    clearInterval(this.#timer);
+    clearTimeout(this.#retry);
+  }
+
+  /** The renewed Lease, or the API server's error message. */
+  async #write(): Promise<LeaseObject | string> {
+    const answer = await this.#replace();
+    if (typeof answer !== "string" || !answer.includes("Conflict")) return answer;
+    // A renewal whose response was lost has also changed the resourceVersion.
+    const present = await read(this.#kubectl, this.#stack, renewal);
+    if (present === undefined || !isSameHold(present, this.#object)) return answer;
+    this.#object = present;
+    return this.#replace();
+  }
+
+  #replace(): Promise<LeaseObject | string> {
+    const { metadata, spec } = this.#object;
+    const renewed = leaseObject(this.#stack, metadata, spec.leaseTransitions ?? 0, spec.acquireTime);
+    return write(this.#kubectl, "replace", renewed, renewal);
+  }
+}
+
+/** Whether one run has held the Lease continuously: a run's name alone may recur on another machine. */
+function isSameHold({ spec: a }: LeaseObject, { spec: b }: LeaseObject): boolean {
+  return a.holderIdentity === b.holderIdentity && a.acquireTime === b.acquireTime;
+}
+
+function leaseObject(
+  stack: string,
+  metadata: LeaseObject["metadata"],
+  leaseTransitions: number,
+  acquireTime?: string,
+): LeaseObject & { readonly apiVersion: string; readonly kind: string } {
+  const machine = machineToken();
+  // The API requires microseconds; a Date has milliseconds.
+  const now = new Date().toISOString().replace("Z", "000Z");
+  return {
+    apiVersion: "coordination.k8s.io/v1",
+    kind: "Lease",
+    metadata: {
+      ...metadata,
+      name: leaseName(stack),
+      namespace: systemNamespace,
+      ...(machine === undefined ? {} : { annotations: { [machineAnnotation]: machine } }),
+    },
+    spec: {
+      holderIdentity: runIdentity(),
+      leaseDurationSeconds: durationSeconds,
+      acquireTime: acquireTime ?? now,
+      renewTime: now,
+      leaseTransitions,
+    },
+  };
+}
+
+const read = (kubectl: Kubectl, stack: string, call?: KubectlCall) =>
+  getOne<LeaseObject>(kubectl, "lease", systemNamespace, leaseName(stack), call);
+
+/** The written Lease, or the API server's error message. */
+async function write(
+  kubectl: Kubectl,
+  verb: "create" | "replace",
+  lease: object,
+  call: KubectlCall = {},
+): Promise<LeaseObject | string> {
+  const input = JSON.stringify(lease);
+  try {
+    const text = await kubectl.call([verb, "-f", "-", "-o", "json"], { ...call, input, evenIfInterrupted: true });
+    return parseJson(text, "kubectl's output") as LeaseObject;
+  } catch (error) {
+    if (error instanceof KubectlError) return error.message;
+    throw error;
+  }
+}

@@ -1,0 +1,148 @@
+import type { ObjectChange } from "../direct/index.ts";
+import { type Kubectl, KubectlError, LiveObjects, UnansweredError } from "../kubernetes/kubectl.ts";
+import { type GoodState, goesBack, servingTemplate } from "../kubernetes/last-good.ts";
+import { describe, identityOf, keyOf, type KubeObject } from "../runtime/objects.ts";
+import { NotReadyError, type WaitSettings, waitUntilReady } from "../kubernetes/wait.ts";
+import { withoutKeys } from "../../plan/texts/index.ts";
+import { type LivePodTemplate, templateOf, withTemplate, statusOf } from "../kubernetes/live-fields.ts";
+
+export interface RollbackSettings extends WaitSettings {
+  /** Workloads that were good before the run, by key. */
+  readonly before: ReadonlyMap<string, GoodState>;
+  /** Restores a workload's template, and the content of its files that have changed since. */
+  readonly restore: (workload: KubeObject, good: GoodState) => Promise<void>;
+}
+
+/**
+ * Waits until all of these objects are ready. A workload with automatic rollback that does not become ready is rolled
+ * back to its last good template, and the function waits for that too.
+ *
+ * @throws NotReadyError, whose message also lists what was rolled back
+ */
+export async function waitOrGoBack(objects: readonly KubeObject[], settings: RollbackSettings): Promise<void> {
+  try {
+    await waitUntilReady(objects, settings);
+  } catch (error) {
+    if (error instanceof UnansweredError && objects.some(goesBack))
+      throw new UnansweredError(
+        `${error.message}\nthe rollout continues, and nothing was rolled back; the next up waits for it, and rolls back what has failed`,
+      );
+    if (!(error instanceof NotReadyError)) throw error;
+    const said = await goBack(error.objects.filter(goesBack), settings);
+    throw said.length === 0 ? error : new NotReadyError([error.message, ...said].join("\n"), error.objects);
+  }
+}
+
+/** Returns one line per workload. */
+async function goBack(failed: readonly KubeObject[], settings: RollbackSettings): Promise<string[]> {
+  const { kubectl, log, restore } = settings;
+  const lines: string[] = [];
+  for (const workload of failed) {
+    settings.mayGoOn?.();
+    const name = describe(identityOf(workload));
+    const good = await lastGood(workload, settings);
+    if (typeof good === "string") {
+      lines.push(`${name} is not rolled back: ${good}`);
+      continue;
+    }
+    log(`rolling ${name} back to its last working revision (image ${imagesOf(good.template)})`);
+    try {
+      await restore(workload, good);
+      await removeBadPods(kubectl, workload);
+      await waitUntilReady([workload], settings);
+      lines.push(
+        `${name} was rolled back to its last working revision (image ${imagesOf(good.template)}) and is ready; the change is not deployed, so fix it and run up again`,
+      );
+    } catch (error) {
+      if (!(error instanceof Error) || error.name === "Interrupted") throw error;
+      lines.push(`${name} could not be rolled back to its last working revision: ${error.message}`);
+    }
+  }
+  return lines;
+}
+
+/** A workload's rollback target, or why it has none. */
+async function lastGood(workload: KubeObject, { kubectl, before }: RollbackSettings): Promise<GoodState | string> {
+  const known = before.get(keyOf(identityOf(workload)));
+  if (known === undefined) {
+    const template = await servingTemplate(kubectl, workload);
+    return template === undefined ? "it has no earlier working revision" : { template, files: [] };
+  }
+  const changed =
+    JSON.stringify(known.template) !== JSON.stringify(templateOf(workload)) ||
+    (await haveChanged(kubectl, known.files));
+  return changed ? known : "it worked with the same template and files before this run";
+}
+
+async function haveChanged(kubectl: Kubectl, files: readonly KubeObject[]): Promise<boolean> {
+  if (files.length === 0) return false;
+  const now = new LiveObjects(await kubectl.get(files.map(identityOf)));
+  const text = (file: KubeObject | undefined) => JSON.stringify(file && contentOf(file));
+  return files.some((file) => text(file) !== text(now.find(identityOf(file))));
+}
+
+/**
+ * A StatefulSet waits for its stuck pod and does not replace it, even after the template is fixed.
+ *
+ * @see kubernetes.io/docs/concepts/workloads/controllers/statefulset, "Forced rollback"
+ */
+async function removeBadPods(kubectl: Kubectl, workload: KubeObject): Promise<void> {
+  const { kind, metadata } = workload;
+  const { updateRevision } = statusOf(workload);
+  if (kind !== "StatefulSet" || updateRevision === undefined) return;
+  const selector = `controller-revision-hash=${updateRevision}`;
+  await kubectl.call(["delete", "pods", "-n", metadata.namespace ?? "default", "-l", selector, "--wait=false"]);
+}
+
+function imagesOf(template: LivePodTemplate): string {
+  const { containers = [] } = template.spec ?? {};
+  return containers.map(({ image }) => image ?? "unknown").join(", ");
+}
+
+/** Rolls back by server-side apply, so that quorum still owns all fields and the next run can remove any that are restored here. */
+export function restoreByApply(kubectl: Kubectl, changes: readonly ObjectChange[]): RollbackSettings["restore"] {
+  const wanted = new Map(changes.map(({ object }) => [keyOf(identityOf(object)), object]));
+  return async (workload, { template, files }) => {
+    const object = wanted.get(keyOf(identityOf(workload)));
+    if (object === undefined) return;
+    const contents = files.flatMap((file) => {
+      const now = wanted.get(keyOf(identityOf(file)));
+      return now === undefined || now["immutable"] === true ? [] : [withContent(now, file)];
+    });
+    await kubectl.apply([...contents, withTemplate(object, template)], { dryRun: false });
+  };
+}
+
+/**
+ * Rolls back with the field manager that Pulumi's provider uses without server-side apply: its next update takes ownership of that
+ * manager's fields.
+ */
+export function restoreByReplace(kubectl: Kubectl): RollbackSettings["restore"] {
+  return async (workload, { template, files }) => {
+    for (let attempt = 1; ; attempt++) {
+      const now = await kubectl.get([identityOf(workload), ...files.map(identityOf)]);
+      const then = new Map(files.map((file) => [keyOf(identityOf(file)), file]));
+      const restored = now.flatMap((object): KubeObject[] => {
+        const file = then.get(keyOf(identityOf(object)));
+        if (file === undefined) return [withTemplate(object, template)];
+        return object["immutable"] === true ? [] : [withContent(object, file)];
+      });
+      try {
+        await kubectl.replace(restored, { dryRun: false, manager: "pulumi-kubernetes" });
+        return;
+      } catch (error) {
+        // A controller may have written the object since we read it.
+        if (!(error instanceof KubectlError) || !/has been modified/.test(error.message) || attempt === 5) throw error;
+      }
+    }
+  };
+}
+
+function withContent(file: KubeObject, then: KubeObject): KubeObject {
+  return { ...(withoutKeys(file, "data", "binaryData") as unknown as KubeObject), ...contentOf(then) };
+}
+
+function contentOf(file: KubeObject): { data?: unknown; binaryData?: unknown } {
+  const { data, binaryData } = file;
+  return { ...(data === undefined ? {} : { data }), ...(binaryData === undefined ? {} : { binaryData }) };
+}

@@ -1,0 +1,27 @@
+import { ownerLabel, stackLabel } from "../../../components/platform/managed-labels.ts";
+
+/** A stack's identity in a cluster: another repository may have a stack with the same name there. */
+export interface StackHome {
+  readonly stack: string;
+  /** ID of the stack's repository; undefined if it has none. */
+  readonly owner: string | undefined;
+  /** Base name of the inventory and the Lease: the stack, or stack and owner if the stack's name belongs to another repository. */
+  readonly name: string;
+  /** Whether the stack adopts existing objects without an owner. */
+  readonly takesOver?: boolean;
+}
+
+/** The identity of a stack whose name is not used by another repository. */
+export function plainHome(stack: string, owner?: string): StackHome {
+  return { stack, owner, name: stack };
+}
+
+/**
+ * Whether an object's labels assign it to the stack. Objects of earlier versions have no owner label, so the stack's
+ * name is enough for them.
+ */
+export function isOurs(labels: Readonly<Record<string, string>> | undefined, home: StackHome): boolean {
+  if (labels?.[stackLabel] !== home.stack) return false;
+  const owner = labels[ownerLabel];
+  return owner === home.owner || (owner === undefined && home.name === home.stack);
+}

@@ -1,0 +1,66 @@
+import { contentName } from "../../plan/images/index.ts";
+import { describe, type DesiredObject, identityOf, type KubeObject } from "../runtime/objects.ts";
+import { selects } from "./stuck-pods.ts";
+import { servingKinds, specOf, templateOf, withTemplate } from "./live-fields.ts";
+import { withoutKeys } from "../../plan/texts/index.ts";
+
+/** Time after which a process is reported as slow to terminate. */
+const slowSeconds = 10;
+
+/** Whether the new pods of a workload start only after the old ones have ended. */
+function waitsForOldPods(object: KubeObject): boolean {
+  const { strategy } = specOf(object);
+  return object.kind === "StatefulSet" || object.kind === "DaemonSet" || strategy?.type === "Recreate";
+}
+
+/** Reports workloads whose rollout waits for a process that does not end after SIGTERM. */
+export class SlowEnds {
+  readonly #since = new Map<string, number>();
+  readonly #reported = new Set<string>();
+
+  /** @returns a line for each workload, once */
+  observe(workloads: readonly KubeObject[], pods: readonly KubeObject[], now: number): string[] {
+    const lines: string[] = [];
+    for (const pod of pods.filter(({ metadata }) => metadata.deletionTimestamp !== undefined)) {
+      const id = String(pod.metadata["uid"]);
+      const since = this.#since.get(id) ?? now;
+      this.#since.set(id, since);
+      const seconds = Math.round((now - since) / 1000);
+      const workload = workloads.find((each) => waitsForOldPods(each) && selects(each, pod));
+      if (workload === undefined || seconds < slowSeconds) continue;
+      const name = describe(identityOf(workload));
+      if (this.#reported.has(name)) continue;
+      this.#reported.add(name);
+      lines.push(
+        `${name} waits for pod ${pod.metadata.name}, which is still running ${seconds} s after SIGTERM; handle SIGTERM in its process, or set pod: { shareProcessNamespace: true }, so that the signal terminates processes that do not handle it`,
+      );
+    }
+    return lines;
+  }
+}
+
+/**
+ * Adapts the objects for a developer who changes these images: old pods get one second to terminate. A process that ignores SIGTERM would
+ * otherwise use its full grace period on each change; new pods with its volume wait for that, and browsers keep their connection and see
+ * the old page in the meantime. New pods count as available as soon as they are ready.
+ */
+export function endingAtOnce(
+  objects: readonly DesiredObject[],
+  images: readonly { readonly reference: string | undefined }[],
+): DesiredObject[] {
+  const built = images.flatMap(({ reference }) => (reference === undefined ? [] : [contentName(reference)]));
+  return objects.map((desired) => {
+    const { object } = desired;
+    const template = templateOf(object);
+    if (!servingKinds.has(object.kind) || template.spec === undefined) return desired;
+    const { containers } = template.spec;
+    if (!containers.some(({ image = "" }) => built.some((name) => image.includes(name)))) return desired;
+    const pod = {
+      ...template.spec,
+      terminationGracePeriodSeconds: 1,
+      containers: containers.map((container) => withoutKeys<unknown>(container, "lifecycle") as typeof container),
+    };
+    const atOnce = { ...object, spec: withoutKeys(specOf(object), "minReadySeconds") };
+    return { ...desired, object: withTemplate(atOnce, { ...template, spec: pod }) };
+  });
+}

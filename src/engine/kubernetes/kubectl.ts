@@ -1,0 +1,239 @@
+import { parseJson } from "../../plan/texts/index.ts";
+import { KubectlClient, KubectlError, resourceName } from "../../system/kubectl.ts";
+import { pause, type ProcessResult } from "../../system/process.ts";
+import { maskSecrets } from "../../system/secret-values.ts";
+import { systemNamespace } from "../inventory/inventory.ts";
+import { describe, identityOf, keyOf, type KubeObject, mayOwn, type ObjectIdentity } from "../runtime/objects.ts";
+
+export {
+  type KubectlTarget,
+  type KubectlCall,
+  KubectlError,
+  type KubectlSettings,
+  UnansweredError,
+} from "../../system/kubectl.ts";
+
+export interface ApplyOptions {
+  readonly dryRun: boolean;
+  readonly onWarning?: (line: string) => void;
+  /** The field manager. @default quorum */
+  readonly manager?: string;
+  /** Whether to force conflicts, taking ownership of other managers' fields. @default true */
+  readonly force?: boolean;
+}
+
+const fieldManager = "quorum";
+/** From this number of objects of a kind in a namespace on, a list is cheaper than a request for each. */
+const listFrom = 50;
+const readFlags = ["--ignore-not-found", "--show-managed-fields", "-o", "json"];
+
+/** The objects that a cluster has, by key. */
+export class LiveObjects {
+  readonly #byKey = new Map<string, KubeObject>();
+
+  constructor(objects: readonly KubeObject[]) {
+    for (const object of objects) this.#byKey.set(keyOf(identityOf(object)), object);
+  }
+
+  /** A copy in which these objects replace those with the same keys. */
+  overlaidBy(objects: readonly KubeObject[]): LiveObjects {
+    return new LiveObjects([...this.#byKey.values(), ...objects]);
+  }
+
+  /**
+   * The scope of a custom resource may be unknown: an object without a namespace in its manifest may have been put into "default", and the
+   * cluster drops the namespace of a cluster-scoped object.
+   */
+  find(identity: ObjectIdentity): KubeObject | undefined {
+    const otherwise = identity.namespace === undefined ? "default" : undefined;
+    return this.#byKey.get(keyOf(identity)) ?? this.#byKey.get(keyOf({ ...identity, namespace: otherwise }));
+  }
+}
+
+/** The kubectl operations that the engine needs; each is one process, regardless of the number of objects. */
+export class Kubectl extends KubectlClient {
+  /** The objects that exist. Objects whose kind or namespace does not exist yet are omitted. */
+  async get(identities: readonly ObjectIdentity[]): Promise<KubeObject[]> {
+    const groups = Map.groupBy(identities, ({ apiVersion, kind, namespace }) =>
+      [apiVersion, kind, namespace].join(" "),
+    );
+    const answers = await Promise.all(
+      [...groups.values()].map(async (group) => ({
+        group,
+        found: group.length < listFrom ? undefined : await this.#findInList(group),
+      })),
+    );
+    const others = answers.flatMap(({ group, found }) => (found === undefined ? group : []));
+    const result = await this.#onKnownKinds("get", readFlags, others);
+    return [
+      ...answers.flatMap(({ found = [] }) => found),
+      ...(result === undefined ? [] : parseObjects(result.stdout)),
+    ];
+  }
+
+  /**
+   * Objects of one kind in one namespace. Undefined if listing is not allowed: users who can get objects by name may
+   * not be allowed to list them.
+   */
+  async #findInList(group: readonly ObjectIdentity[]): Promise<KubeObject[] | undefined> {
+    const [{ apiVersion, kind, namespace } = { apiVersion: "", kind: "" }] = group;
+    const within = namespace === undefined ? [] : ["--namespace", namespace];
+    const result = await this.run(["get", resourceName({ apiVersion, kind }), ...within, ...readFlags]);
+    if (result.code !== 0) {
+      const error = this.failure(result.stderr);
+      if (error instanceof KubectlError) return undefined;
+      // Otherwise an unreachable cluster would get a request for each object.
+      throw error;
+    }
+    const names = new Set(group.map(({ name }) => name));
+    return parseObjects(result.stdout).filter(({ metadata }) => names.has(metadata.name));
+  }
+
+  /** All objects of these kinds with a label, in all namespaces; kinds that the cluster does not have are skipped. */
+  async listByLabel(kinds: readonly { apiVersion: string; kind: string }[], selector: string): Promise<KubeObject[]> {
+    let names = kinds.map(resourceName);
+    while (names.length > 0) {
+      const result = await this.run([
+        ...["get", names.join(","), "-A", "-l", selector],
+        ...["--ignore-not-found", "-o", "json"],
+      ]);
+      if (result.code === 0) return parseObjects(result.stdout);
+      const missing = [...result.stderr.matchAll(/resource type "([^"]+)"/g)].map(([, name = ""]) => name);
+      const known = names.filter((name) => !missing.some((each) => name === each || name.startsWith(`${each}.`)));
+      if (known.length === names.length) throw this.failure(result.stderr);
+      names = known;
+    }
+    return [];
+  }
+
+  /** Server-side apply. With `dryRun`, returns the resulting objects, in no particular order. */
+  async apply(objects: readonly KubeObject[], options: ApplyOptions): Promise<KubeObject[]> {
+    if (objects.length === 0) return [];
+    const output = options.dryRun ? ["--dry-run=server", "-o", "json"] : [];
+    // Server-side validation rejects unknown fields and names the object; kubectl's own validation does not.
+    const args = [
+      "apply",
+      "--server-side",
+      ...(options.force === false ? [] : ["--force-conflicts"]),
+      `--field-manager=${options.manager ?? fieldManager}`,
+      "--validate=ignore",
+      ...output,
+      "-f",
+      "-",
+    ];
+    const result = await this.run(args, { input: list(objects) });
+    for (const line of warnings(result)) options.onWarning?.(maskSecrets(line));
+    if (result.code !== 0) throw this.failure(result.stderr);
+    return options.dryRun ? parseObjects(result.stdout) : [];
+  }
+
+  /** Replaces whole objects, as they were read. */
+  async replace(
+    objects: readonly KubeObject[],
+    options: Pick<ApplyOptions, "dryRun" | "manager">,
+  ): Promise<KubeObject[]> {
+    const dryRun = options.dryRun ? ["--dry-run=server"] : [];
+    const manager = options.manager === undefined ? [] : [`--field-manager=${options.manager}`];
+    return parseObjects(
+      await this.call(["replace", "--validate=ignore", ...dryRun, ...manager, "-o", "json", "-f", "-"], {
+        input: list(objects),
+      }),
+    );
+  }
+
+  /** Deletes these objects, owners first, and waits until they are gone. @throws if any still exists after the timeout */
+  async remove(identities: readonly ObjectIdentity[], timeoutSeconds: number): Promise<void> {
+    const began = performance.now();
+    const flags = ["--ignore-not-found", "--wait=false"];
+    // With foreground deletion an owner exists until its pods are gone, so their dependencies outlive them; it is slow for each object.
+    await this.#onKnownKinds("delete", ["--cascade=foreground", ...flags], identities.filter(mayOwn));
+    const others = identities.filter((identity) => !mayOwn(identity));
+    await this.#onKnownKinds("delete", ["--cascade=background", ...flags], others);
+    await this.waitUntilGone(identities, timeoutSeconds, began);
+  }
+
+  /** Waits until none of these objects is terminating. @throws if one still is after the timeout */
+  async waitUntilGone(
+    identities: readonly ObjectIdentity[],
+    timeoutSeconds: number,
+    since = performance.now(),
+  ): Promise<void> {
+    const ends = since + timeoutSeconds * 1000;
+    // kubectl's own wait checks objects sequentially, five per second.
+    for (let asked = identities; ; await pause(500)) {
+      // An object without a deletion timestamp has been created again in the meantime.
+      const left = (await this.get(asked)).filter(({ metadata }) => metadata.deletionTimestamp !== undefined);
+      if (left.length === 0) return;
+      if (performance.now() > ends) throw new Error(stillThere(left, timeoutSeconds));
+      asked = left.map(identityOf);
+    }
+  }
+
+  protected override failure(stderr: string): Error {
+    const error = super.failure(stderr);
+    if (!(error instanceof KubectlError) || !new RegExp(`is forbidden: User .*"${systemNamespace}"`).test(stderr))
+      return error;
+    return new KubectlError([
+      ...error.lines.slice(0, 1),
+      `quorum keeps the inventory and the lock of each stack in the namespace ${systemNamespace}; ask the cluster's administrator to create it, and for permission to read and write its ConfigMaps and Leases`,
+    ]);
+  }
+
+  /** Requests all kinds together, and again without those that the cluster does not have. Undefined if none is left. */
+  async #onKnownKinds(
+    verb: string,
+    flags: readonly string[],
+    identities: readonly ObjectIdentity[],
+  ): Promise<ProcessResult | undefined> {
+    let asked = identities;
+    while (asked.length > 0) {
+      const input = list(
+        asked.map(({ apiVersion, kind, namespace, name }) => ({
+          apiVersion,
+          kind,
+          metadata: namespace === undefined ? { name } : { name, namespace },
+        })),
+      );
+      const result = await this.run([verb, "-f", "-", ...flags], { input });
+      if (result.code === 0) return result;
+      const known = withoutMissingKinds(asked, result.stderr);
+      if (known.length === asked.length) throw this.failure(result.stderr);
+      asked = known;
+    }
+    return undefined;
+  }
+}
+
+function stillThere(left: readonly KubeObject[], seconds: number): string {
+  const named = left.map((object) => {
+    const { finalizers = [] } = object.metadata;
+    return `${describe(identityOf(object))}${finalizers.length === 0 ? "" : ` (held by ${finalizers.join(", ")})`}`;
+  });
+  return `not deleted after ${seconds} s: ${named.join(", ")}; check what their finalizers wait for, and run the command again`;
+}
+
+function list(items: readonly object[]): string {
+  return JSON.stringify({ apiVersion: "v1", kind: "List", items });
+}
+
+function parseObjects(text: string): KubeObject[] {
+  if (text.trim() === "") return [];
+  // replace prints concatenated JSON documents, while get and apply print a List.
+  if (/^\}\s*\{$/m.test(text))
+    return text.split(/(?<=^\})\s*(?=^\{)/m).map((each) => parseJson(each, "kubectl's output") as KubeObject);
+  const answer = parseJson(text, "kubectl's output") as KubeObject;
+  return answer.kind === "List" || Array.isArray(answer["items"]) ? (answer["items"] as KubeObject[]) : [answer];
+}
+
+function withoutMissingKinds(identities: readonly ObjectIdentity[], stderr: string): ObjectIdentity[] {
+  const missing = new Set(
+    [...stderr.matchAll(/no matches for kind "([^"]+)" in version "([^"]+)"/g)].map(
+      ([, kind, version]) => `${version} ${kind}`,
+    ),
+  );
+  return identities.filter(({ apiVersion, kind }) => !missing.has(`${apiVersion} ${kind}`));
+}
+
+function warnings({ stderr }: ProcessResult): string[] {
+  return [...new Set(stderr.split("\n").filter((line) => line.startsWith("Warning: ")))];
+}

@@ -1,0 +1,67 @@
+import { count } from "../../plan/texts/index.ts";
+import { maskSecrets } from "../../system/secret-values.ts";
+import type { KubectlError } from "./kubectl.ts";
+import { describe, groupOf, identityOf, type KubeObject } from "../runtime/objects.ts";
+
+/** An error of the API server, and the object that it rejects. */
+export interface Refusal {
+  readonly object: KubeObject;
+  readonly message: string;
+}
+
+const fixedFields =
+  /field is immutable|may not change once set|cannot change roleRef|updates to \w+ are forbidden|is immutable|updates to statefulset spec|forbidden: updates to/i;
+
+/**
+ * Errors of the API server for objects that were applied or tried: immutable fields, invalid values. Lines without one
+ * of these objects are omitted.
+ */
+export function readRefusals(error: KubectlError, objects: readonly KubeObject[]): Refusal[] {
+  return error.lines.flatMap((line) =>
+    objects.filter((object) => names(line, object)).map((object) => ({ object, message: explain(line, object) })),
+  );
+}
+
+function names(line: string, { apiVersion, kind, metadata }: KubeObject): boolean {
+  const group = groupOf(apiVersion);
+  const typed = /failed to create typed patch object \(([^/]*)\/([^;]+); ([^,]+), Kind=([^)]+)\)/.exec(line);
+  if (typed !== null) {
+    const [, namespace, name, version, typedKind] = typed;
+    // The core group's version is written "/v1" there.
+    return (
+      namespace === (metadata.namespace ?? "") &&
+      name === metadata.name &&
+      version?.replace(/^\//, "") === apiVersion &&
+      typedKind === kind
+    );
+  }
+  const invalid = /(?:The )?([A-Z]\w*)(?:\.([\w.-]+))? "([^"]+)" is invalid: /.exec(line);
+  if (invalid === null) return false;
+  const [, invalidKind, invalidGroup, name] = invalid;
+  return invalidKind === kind && name === metadata.name && (invalidGroup === undefined || invalidGroup === group);
+}
+
+function explain(line: string, object: KubeObject): string {
+  const said = line
+    .replace(/^.*?(?:is invalid: |failed to create typed patch object \([^)]*\): )/, "")
+    .replace(/^errors:\s*/, "");
+  if (!fixedFields.test(said)) return shorten(maskSecrets(said));
+  const field = /^\[?([\w.[\]"/-]+):/.exec(said)?.[1] ?? "a field";
+  const { namespace } = object.metadata;
+  const remove = `kubectl delete ${object.kind.toLowerCase()} ${object.metadata.name}${namespace === undefined ? "" : ` -n ${namespace}`}`;
+  // Deleting it with its dependents can delete its claims, and a new name gives it empty ones.
+  if (object.kind === "StatefulSet" && "volumeClaimTemplates" in (object["spec"] as object))
+    return `${field} is immutable; delete it without its claims (${remove} --cascade=orphan), then its pods, and run up again`;
+  return `${field} is immutable; rename the object, or delete it first (${remove}) and run up again`;
+}
+
+/** The server repeats entire pod templates in Go's notation; only the actual error matters. */
+function shorten(said: string): string {
+  const text = said.replace(/Invalid value: (?:\{.*\}|v\d\.\S*\{.*\}|&v\d.*\}): /g, "");
+  return text.length > 400 ? `${text.slice(0, 400)}…` : text;
+}
+
+export function refusalError(refusals: readonly Refusal[]): Error {
+  const lines = refusals.map(({ object, message }) => `  ${describe(identityOf(object))}: ${message}`);
+  return new Error(`the API server rejects ${count(lines.length, "object")}:\n${lines.join("\n")}`);
+}

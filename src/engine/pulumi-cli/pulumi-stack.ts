@@ -1,0 +1,132 @@
+import { rmSync } from "node:fs";
+import { parseJson } from "../../plan/texts/index.ts";
+import type { PushedImage } from "../images/image.ts";
+import type { DataLoss } from "../inventory/data-loss.ts";
+import type { KubectlTarget } from "../kubernetes/kubectl.ts";
+import type { Guarded } from "./pulumi-guards.ts";
+import type { Session } from "../runtime/session.ts";
+import type { Workspace } from "../../system/files.ts";
+import { lastLines, type ProcessOptions, type ProcessResult, runProcess } from "../../system/process.ts";
+import { findBackend } from "./backend.ts";
+import { type Backend, preparePulumiProject, type PulumiProject } from "./pulumi-project.ts";
+import type { PulumiConfig, StackOptions } from "../stack-file/read-stack.ts";
+
+export interface PulumiSettings {
+  /** Path of the CLI. */
+  readonly program: string;
+  readonly workspace: Workspace;
+  readonly stack: StackOptions;
+  /** The stack's name in the user's backend, such as `acme/shop/dev`. @default its name */
+  readonly fullName?: string | undefined;
+  /** Whether this is only a preview: a missing stack is then not created in the user's backend. @default false */
+  readonly looksOnly?: boolean;
+  /** The direct engine on the same stack; only used when one engine takes over from the other. */
+  readonly session: () => Promise<Session>;
+  /** The user's own key for the hosts, which `up` puts into the state. @default the state's key stays */
+  readonly sshKey?: () => Promise<string | undefined>;
+  /** Called after each `up` with all images that the stack builds, as the CLI does not report which are new. @default none */
+  readonly pushed?: (image: PushedImage) => Promise<void>;
+  /** Prompts before an `up` that permanently deletes data; throws if the user declines. @default no prompt */
+  readonly agree?: ((losses: readonly DataLoss[]) => Promise<void>) | undefined;
+  /**
+   * Checks before a preview or an `up` that every workload keeps its data; throws if not. @default no check
+   *
+   * @param access the cluster in the state; undefined if the state has none
+   */
+  readonly guard?: (access: KubectlTarget | undefined) => Promise<Guarded | undefined>;
+  readonly log: (line: string) => void;
+  /** Set for the CLI and its providers. @default nothing */
+  readonly env?: Readonly<Record<string, string>>;
+}
+
+/** Runs the CLI on a stack. */
+export type OnStack = (args: readonly string[], more?: ProcessOptions) => Promise<ProcessResult>;
+
+/** An existing, configured stack of the CLI. */
+interface CliStack {
+  readonly onStack: OnStack;
+  /** The direct engine on the same stack. */
+  readonly session: () => Promise<Session>;
+  /** Removes anything that was only created for a preview. */
+  readonly close: () => void;
+}
+
+/** Finds the stack in its backend, creates it if necessary, and configures it. */
+export async function openCliStack(settings: PulumiSettings): Promise<CliStack> {
+  const backend = await backendFor(settings);
+  const { project, name, run, onStack } = openProject(settings, backend);
+  if (backend !== "user" || settings.looksOnly !== true) await makeStack(run, name, backend);
+  for (const { path, value } of project.secrets)
+    expectSuccess(`config set ${path}`, await onStack(["config", "set", "--secret", "--path", path], { input: value }));
+  return {
+    onStack,
+    session: () => sessionWithSecrets(settings, onStack),
+    close: () => {
+      if (backend === "scratch") rmSync(project.folder, { recursive: true, force: true });
+    },
+  };
+}
+
+/** Runs the CLI in a project, with or without the stack. */
+interface OpenProject {
+  readonly project: PulumiProject;
+  readonly name: string;
+  readonly run: OnStack;
+  readonly onStack: OnStack;
+}
+
+function openProject(
+  { program, workspace, stack, fullName, env: more }: PulumiSettings,
+  backend: Backend,
+): OpenProject {
+  const project = preparePulumiProject(workspace, stack, backend);
+  // The file backend has no organizations.
+  const name = backend === "user" ? (fullName ?? stack.stack) : stack.stack;
+  const run: OnStack = (args, options = {}) => {
+    const env = { ...project.env, ...more, ...options.env };
+    return runProcess(program, [...args, "--non-interactive"], { ...options, cwd: project.folder, env });
+  };
+  return { project, name, run, onStack: (args, options) => run([...args, "--stack", name], options) };
+}
+
+/** The backend with the stack's state. A preview does not create a missing stack in its backend. */
+async function backendFor(settings: PulumiSettings): Promise<Backend> {
+  const { program, workspace, stack, fullName: name = stack.stack, looksOnly, log } = settings;
+  const backend = findBackend(workspace);
+  if (backend === "own" || looksOnly !== true) return backend;
+  const asked = ["stack", "--show-name", "--stack", name, "--non-interactive"];
+  const found = await runProcess(program, asked, { cwd: workspace.root });
+  if (found.code === 0) return backend;
+  if (!/no stack named/i.test(found.stderr)) expectSuccess("stack", found);
+  log(`your Pulumi backend has no stack ${name} yet, so all of it is new; up creates it there`);
+  return "scratch";
+}
+
+async function makeStack(run: OnStack, name: string, backend: Backend): Promise<void> {
+  const made = await run(["stack", "init", name, "--no-select"]);
+  if (made.code === 0 || /already exists/i.test(made.stderr + made.stdout)) return;
+  const fix = backend === "user" ? "; pulumi whoami must work, or log out to use a local state" : "";
+  throw new Error(`the Pulumi CLI cannot create stack ${name}: ${lastLines(made.stderr, 3).join(" ")}${fix}`);
+}
+
+/** The direct engine's view of the stack, with configuration values from the CLI: only the CLI can decrypt its secrets. */
+async function sessionWithSecrets({ session }: PulumiSettings, onStack: OnStack): Promise<Session> {
+  const opened = await session();
+  const asked = await onStack(["config", "--json", "--show-secrets"]);
+  expectSuccess("config", asked);
+  const answer = parseJson(asked.stdout, "pulumi's answer") as Record<string, { value?: string; secret: boolean }>;
+  const entries = Object.entries(answer);
+  const config: PulumiConfig = {
+    ...opened.config,
+    values: { ...opened.config.values, ...Object.fromEntries(entries.map(([key, { value = "" }]) => [key, value])) },
+    secretKeys: entries.filter(([, { secret }]) => secret).map(([key]) => key),
+  };
+  return { ...opened, config };
+}
+
+/** @throws with the CLI's last log lines unless it succeeded */
+export function expectSuccess(what: string, { code, stderr }: ProcessResult, more = ""): void {
+  if (code === 0) return;
+  const said = stderr === "" ? "see its output above" : lastLines(stderr, 5).join("\n");
+  throw new Error(`pulumi ${what} exited with code ${code}: ${said}${more === "" ? "" : `\n${more}`}`);
+}

@@ -1,0 +1,148 @@
+import { count, list, mapValues } from "../../plan/texts/index.ts";
+import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { offline } from "../../config/offline.ts";
+import { sectionPrefix } from "../../config/stack-keys.ts";
+import { zeroDigest } from "../../plan/images/index.ts";
+import { toManifest } from "./manifest.ts";
+import type { ResourceMakers } from "./monitor.ts";
+import { collectObjects, describe, type DesiredObject, identityOf } from "./objects.ts";
+import { hasUnknown, unknown } from "./registration.ts";
+import { evaluateWith, type Session } from "./session.ts";
+import { planWaves } from "./waves.ts";
+import { withoutTag } from "../images/image.ts";
+import { readJsonFile } from "../../system/files.ts";
+
+/** Lists the files of a render, so that the next one knows which it owns. Not .json: kubectl would apply it with the rest. */
+export const renderMarker = ".quorum-render";
+
+/** The content of that file. */
+export interface RenderMarker {
+  readonly stack: string;
+  readonly protected?: readonly string[];
+  readonly retained?: readonly string[];
+  /** Only set in a render for a GitOps tool. */
+  readonly layout?: number;
+  readonly tool?: string;
+  /** Only set in a render for review. */
+  readonly files?: readonly string[];
+}
+
+export const readRenderMarker = (folder: string) => readJsonFile<RenderMarker>(join(folder, renderMarker));
+
+/**
+ * Writes the stack's objects as plain manifests, one per file, numbered in apply order. Needs no cluster, Docker or credentials: values
+ * that are only known during `up` are written as the all-zero digest or as `unset:<name>`.
+ *
+ * @returns the number of objects that contain such a placeholder, and so must not be applied
+ * @throws if the directory contains anything that is not from an earlier render
+ */
+export async function render(session: Pick<Session, "config" | "program" | "log">, out: string): Promise<number> {
+  const folder = resolve(out);
+  const own = readRenderMarker(folder)?.files ?? [];
+  refuseForeignFiles(folder, own);
+  const objects = await renderObjects(session);
+  const width = Math.max(3, String(objects.length).length);
+  const files = new Map(
+    objects.map((desired, index) => [fileName(desired, String(index + 1).padStart(width, "0")), desired]),
+  );
+  mkdirSync(folder, { recursive: true });
+  for (const stale of own) if (!files.has(stale)) rmSync(join(folder, stale), { force: true });
+  writeFileSync(
+    join(folder, renderMarker),
+    `${JSON.stringify({ stack: session.config.stack, files: [...files.keys()], ...keptOf(objects) }, null, 2)}\n`,
+  );
+  for (const [name, desired] of files) writeFileSync(join(folder, name), toManifest(withPlaceholders(desired)));
+  session.log(`${count(objects.length, "object")} rendered to ${out}`);
+  return objects.filter(placeholderFinder(session.config.secretKeys)).length;
+}
+
+/** Finds objects with placeholders: a user's own string may contain `unset:` too. */
+function placeholderFinder(secretKeys: readonly string[]): (desired: DesiredObject) => boolean {
+  const placeholders = [zeroDigest, ...secretKeys.map((key) => `unset:${key.replace(`${sectionPrefix}:`, "")}`)];
+  const isIn = (text: string) => placeholders.some((one) => text.includes(one));
+  return ({ object }) => {
+    const data = object.kind === "Secret" ? Object.values(object["data"] ?? {}) : [];
+    return (
+      hasUnknown(object) ||
+      isIn(JSON.stringify(object)) ||
+      data.some((value) => isIn(Buffer.from(String(value), "base64").toString()))
+    );
+  };
+}
+
+/**
+ * The objects of a render in apply order, with `unknown` for values that only `up` can determine. Other resources are omitted.
+ *
+ * @param tell receives the line that lists the omitted resources
+ */
+export async function renderObjects(
+  session: Pick<Session, "config" | "program" | "log">,
+  tell: (line: string) => void = session.log,
+): Promise<DesiredObject[]> {
+  const { stack } = session.config;
+  const left: string[] = [];
+  const leaveOut = (what: string) => void left.push(what);
+  const { resources } = await evaluateWith(
+    { ...session, config: offline(session.config), leaveOut },
+    placeholderMakers,
+    true,
+  );
+  const objects = planWaves(collectObjects(resources, stack, leaveOut)).flatMap((wave) => wave.objects);
+  if (left.length > 0) tell(leftOutLine(left));
+  return objects;
+}
+
+/** More names would drown out the command's own output. */
+const shownNames = 5;
+
+function leftOutLine(left: readonly string[]): string {
+  const names = [...new Set(left)];
+  const more = names.length > shownNames ? [`${names.length - shownNames} more`] : [];
+  return `skipped, as only the Pulumi CLI can create it: ${list([...names.slice(0, shownNames), ...more])}`;
+}
+
+/** Outputs for resources that are not created. */
+export const placeholderMakers: ResourceMakers = {
+  image: ({ name, inputs }) => {
+    const baseImageName = withoutTag(String(inputs["imageName"]));
+    return Promise.resolve({ id: name, outputs: { baseImageName, repoDigest: `${baseImageName}@${zeroDigest}` } });
+  },
+  hostStep: ({ name }) => Promise.resolve({ id: name, outputs: { stdout: `unset:${name}`, stderr: "" } }),
+};
+
+function withPlaceholders({ object }: DesiredObject): Readonly<Record<string, unknown>> {
+  if (!hasUnknown(object)) return object;
+  const fill = (value: unknown, path: string): unknown => {
+    if (value === unknown) return `unset:${path}`;
+    if (Array.isArray(value)) return value.map((item, index) => fill(item, `${path}.${index}`));
+    if (typeof value !== "object" || value === null) return value;
+    return mapValues(value, (item, key) => fill(item, `${path}.${key}`));
+  };
+  return fill(object, describe(identityOf(object)).replaceAll(" ", "/")) as Record<string, unknown>;
+}
+
+/** Objects that stay in the cluster when they are removed from the program, which manifests do not show. */
+function keptOf(objects: readonly DesiredObject[]): { protected: string[]; retained: string[] } {
+  const keys = (kept: readonly DesiredObject[]) => kept.map(({ key }) => key);
+  return {
+    protected: keys(objects.filter(({ protect }) => protect)),
+    retained: keys(objects.filter(({ retain }) => retain)),
+  };
+}
+
+function fileName({ object }: DesiredObject, number: string): string {
+  const { namespace, name } = object.metadata;
+  const parts = [number, object.kind.toLowerCase(), ...(namespace === undefined ? [] : [namespace]), name];
+  return `${parts.join("-").replace(/[^A-Za-z0-9.-]/g, "_")}.yaml`;
+}
+
+function refuseForeignFiles(folder: string, earlier: readonly string[]): void {
+  if (!existsSync(folder)) return;
+  const own = new Set([...earlier, renderMarker]);
+  const foreign = readdirSync(folder).filter((name) => !own.has(name));
+  if (foreign.length === 0) return;
+  throw new Error(
+    `--out is ${folder}, which contains other files (${foreign.slice(0, 3).join(", ")}${foreign.length > 3 ? ", …" : ""}); use an empty directory, or one of an earlier render`,
+  );
+}

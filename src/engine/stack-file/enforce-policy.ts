@@ -1,0 +1,71 @@
+import { relative } from "node:path";
+import type { Config } from "../../config/parse.ts";
+import { checkPolicy, type PolicyReport, refusals } from "../../../policy/check-policy.ts";
+import { policyFacts } from "../../../policy/policy-facts.ts";
+import { policySummary, violationLine } from "../../../policy/format.ts";
+import { isAdded } from "../../../policy/read-object.ts";
+import type { PolicyResource } from "../../../policy/rule-types.ts";
+import type { DesiredObject } from "../runtime/objects.ts";
+import { renderObjects } from "../runtime/render-program.ts";
+import { ExitError } from "../../system/errors.ts";
+import { workspace } from "./load-stack.ts";
+import { readStack, type StackOptions } from "./read-stack.ts";
+import { programFile } from "../runtime/entry-point.ts";
+
+/** Exit code if a stack violates a mandatory rule: distinct from that of a failed command. */
+export const policyExitCode = 3;
+/** More lines of advice would drown out the command's own output. */
+const shownAdvice = 5;
+
+/** Evaluates the policies for a program's objects. @throws if there are none, which is no reason to pass */
+export function judge(config: Config, stack: string, objects: readonly DesiredObject[]): PolicyReport {
+  if (objects.length === 0)
+    throw new Error(
+      `${relative(workspace.root, programFile(workspace))} creates no Kubernetes object, so the policy of stack ${stack} has checked nothing; set main in Pulumi.yaml to the stack's program, which must create its resources when it is imported, or in its default export`,
+    );
+  const resources = objects.map(({ object, protect, retain, urn }): PolicyResource => ({
+    object,
+    kept: protect || retain,
+    isAdded: isAdded(urn),
+    name: urn.split("::").slice(3).join("::"),
+  }));
+  const today = new Date().toISOString().slice(0, 10);
+  return checkPolicy({ facts: policyFacts(config, stack), resources }, config.policy, today);
+}
+
+/**
+ * Evaluates the policies for a stack's render: needs no cluster, Docker or credentials.
+ *
+ * @param log receives the program's output
+ * @param tell receives the line that lists resources without a policy check
+ */
+export async function judgeRender(
+  config: Config,
+  options: StackOptions,
+  log: (line: string) => void,
+  tell = log,
+): Promise<PolicyReport> {
+  const values = readStack(workspace, { ...options, secrets: "placeholder" });
+  const objects = await renderObjects({ config: values, program: programFile(workspace), log }, tell);
+  return judge(config, options.stack, objects);
+}
+
+/**
+ * Reports every violation.
+ *
+ * @throws ExitError if a mandatory rule is violated
+ */
+export function enforce(report: PolicyReport, log: (line: string) => void): void {
+  const refused = refusals(report);
+  const advisory = report.violations.filter(({ level }) => level === "advisory");
+  for (const one of advisory.slice(0, shownAdvice)) log(`advisory: ${violationLine(one)}`);
+  if (advisory.length > shownAdvice)
+    log(`advisory: ${advisory.length - shownAdvice} more; npm run policy -- --stack ${report.stack} lists them`);
+  log(policySummary(report));
+  if (refused.length === 0) return;
+  const lines = refused.map((one) => `  ${violationLine(one)}`);
+  throw new ExitError(
+    `stack ${report.stack} violates the policy, so nothing was changed; fix it, or add an exception with a reason to quorum:policy.exceptions:\n${lines.join("\n")}`,
+    policyExitCode,
+  );
+}

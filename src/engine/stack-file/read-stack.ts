@@ -1,0 +1,168 @@
+import { existsSync, readdirSync } from "node:fs";
+import { basename, join } from "node:path";
+import { didYouMean, isMapping, list, parseYaml, refuse } from "../../plan/texts/index.ts";
+import { applyOverrides, asMap, flatten, type Overrides } from "../../config/overrides.ts";
+import { recordFile, withRecord } from "../../config/record-file.ts";
+import { encryptedPaths, mapSecrets, type ValuePath, withEncrypted } from "../../config/encrypted.ts";
+import type { Workspace } from "../../system/files.ts";
+import { openEnvironments } from "./stack-environments.ts";
+import { sectionPrefix } from "../../config/stack-keys.ts";
+import { readStackFile } from "../../config/stack-file.ts";
+import { isEncrypted, secretReader, type StackSecret } from "./stack-secrets.ts";
+import { refuseTemplateSecrets } from "./template-secrets.ts";
+import { readTextFile } from "../../config/text-file.ts";
+
+export { secretVariable, type StackSecret } from "./stack-secrets.ts";
+
+/** A stack's configuration in the Pulumi SDK's format. */
+export interface PulumiConfig {
+  readonly project: string;
+  readonly stack: string;
+  /** Every value as a string; maps and lists as JSON. */
+  readonly values: Readonly<Record<string, string>>;
+  /** Keys of `values` that contain a secret. */
+  readonly secretKeys: readonly string[];
+}
+
+export interface StackOptions extends Overrides {
+  readonly stack: string;
+  /** Read instead of Pulumi.<stack>.yaml. */
+  readonly configFile?: string | undefined;
+  /** `placeholder` reads no secrets and uses `unset:<key>` for all; `available` uses it only for missing ones. @default required */
+  readonly secrets?: "required" | "available" | "placeholder" | undefined;
+  readonly env?: Readonly<Record<string, string | undefined>> | undefined;
+  /** Whether to ignore the cluster record, as it may be wrong. @default false */
+  readonly withoutRecord?: boolean | undefined;
+}
+
+/** Reads Pulumi.yaml and the stack's file. @throws naming the file, and every secret that is missing */
+export function readStack(workspace: Workspace, options: StackOptions): PulumiConfig {
+  const project = readProject(workspace);
+  const inFile = readStackValues(workspace, options);
+  const opened = openEnvironments(workspace, stackFile(workspace, options), options);
+  const raw = applyOverrides({ ...inFile, ...opened?.values }, options);
+  const secrets = secretReader(workspace, sectionPrefix, options);
+  const values: Record<string, string> = { ...project.defaults };
+  const secretKeys: string[] = [...(opened?.secretKeys ?? [])];
+  for (const [key, value] of Object.entries(raw)) {
+    const before = secrets.found.length;
+    values[key] = flatten(secrets.resolve(value, key));
+    if (secrets.found.length > before) secretKeys.push(key);
+  }
+  secrets.refuseMissing();
+  const all = withEncrypted(values, encryptedPaths(raw));
+  return {
+    project: project.name,
+    stack: options.stack,
+    values: options.withoutRecord === true ? all : withRecord(all, clusterRecord(workspace, options)),
+    secretKeys,
+  };
+}
+
+/**
+ * A stack file for the Pulumi CLI, with the overrides of the command line.
+ *
+ * @param encryptedByBackend whether the stack's own backend may have encrypted the values without a key in the file, as Pulumi Cloud does
+ * @returns the file's content, the paths of its encrypted values, and the secrets that the CLI has not encrypted into it yet
+ */
+export function readCliStack(
+  workspace: Workspace,
+  options: StackOptions,
+  encryptedByBackend = false,
+): { document: Record<string, unknown>; encrypted: readonly ValuePath[]; secrets: StackSecret[] } {
+  const document = readYaml(stackFile(workspace, options));
+  const config = applyOverrides(readStackValues(workspace, options), options);
+  // Which values of an environment (Pulumi ESC) are encrypted is unknown here.
+  const encrypted = document["environment"] === undefined ? encryptedPaths(config) : [];
+  if (document["encryptionsalt"] !== undefined || document["encryptedkey"] !== undefined) {
+    refuseUnsetSecrets(workspace, options);
+    return { document: { ...document, config }, encrypted, secrets: [] };
+  }
+  const reader = secretReader(workspace, sectionPrefix, options);
+  const stays = (secret: unknown) => encryptedByBackend && isEncrypted(secret);
+  const plain = Object.entries(config).map(([key, value]) => [key, reader.withoutSecrets(value, key, stays)] as const);
+  reader.refuseMissing();
+  return {
+    document: { ...document, config: Object.fromEntries(plain.filter(([, value]) => value !== undefined)) },
+    encrypted,
+    secrets: reader.found,
+  };
+}
+
+/**
+ * Rejects a file with unset secrets that only the CLI can store, which the Pulumi CLI would report as a bad value without the key.
+ *
+ * @throws with the command that sets each secret that is still `{ secure: unset }`
+ */
+export function refuseUnsetSecrets(workspace: Workspace, options: StackOptions): void {
+  const unset: string[] = [];
+  const note = (encrypted: unknown, path: string) => void (encrypted === "unset" && unset.push(path));
+  const values = applyOverrides(readStackValues(workspace, options), options);
+  for (const [key, value] of Object.entries(values)) mapSecrets(value, key, note);
+  if (unset.length === 0) return;
+  const commands = unset.map((path) => `  pulumi config set --secret --path '${path}' --stack ${options.stack}`);
+  throw new Error(
+    `secrets of stack ${options.stack} are { secure: unset } in ${basename(stackFile(workspace, options))}, but the Pulumi CLI needs each encrypted; run:\n${commands.join("\n")}`,
+  );
+}
+
+export function stackFile(workspace: Workspace, options: StackOptions): string {
+  if (!/^[A-Za-z0-9_.-]{1,100}$/.test(options.stack)) {
+    throw new Error(`--stack is "${options.stack}", but a stack's name has only letters, digits, "-", "_" and "."`);
+  }
+  return options.configFile ?? join(workspace.root, `Pulumi.${options.stack}.yaml`);
+}
+
+/** The record of the stack's cluster. */
+export function clusterRecord(workspace: Workspace, options: StackOptions): string {
+  return recordFile(stackFile(workspace, options), options.stack);
+}
+
+function readProject(workspace: Workspace): { name: string; defaults: Record<string, string> } {
+  const document = readYaml(join(workspace.root, "Pulumi.yaml"));
+  const name = document["name"];
+  if (typeof name !== "string") throw new Error("Pulumi.yaml has no name, but a Pulumi project must have one");
+  const defaults: Record<string, string> = {};
+  for (const [key, declared] of Object.entries(asMap(document["config"] ?? {}, "Pulumi.yaml: config"))) {
+    const value = isMapping(declared) ? (declared["value"] ?? declared["default"]) : declared;
+    if (value !== undefined) defaults[key.includes(":") ? key : `${name}:${key}`] = flatten(value);
+  }
+  return { name, defaults };
+}
+
+function readStackValues(workspace: Workspace, options: StackOptions): Record<string, unknown> {
+  const file = stackFile(workspace, options);
+  if (!existsSync(file)) {
+    if (options.configFile !== undefined)
+      throw new Error(`--config-file is ${options.configFile}, but that file does not exist; set it to the stack file`);
+    const near = readdirSync(workspace.root).find((name) => plainName(name) === plainName(basename(file)));
+    if (near !== undefined)
+      throw new Error(`${basename(file)} was not found, but ${near} exists; rename it to ${basename(file)}`);
+    const stacks = readdirSync(workspace.root).flatMap((name) => /^Pulumi\.(.+)\.yaml$/.exec(name)?.[1] ?? []);
+    const meant = didYouMean(options.stack, stacks);
+    const others = stacks.length === 0 ? "" : `use ${list(stacks, "or")}, or `;
+    const fix =
+      meant === undefined ? `${others}create one with npm run new -- ${options.stack}` : `did you mean ${meant}?`;
+    throw new Error(`${basename(file)} was not found, so there is no stack "${options.stack}"; ${fix}`);
+  }
+  const { config, problems } = readStackFile(file, readProject(workspace).name);
+  refuse(basename(file), problems);
+  const values: Record<string, unknown> = {};
+  for (const [key, value] of Object.entries(config)) {
+    values[key.includes(":") ? key : `${sectionPrefix}:${key}`] = value;
+  }
+  refuseTemplateSecrets(values);
+  return values;
+}
+
+/** Windows hides file extensions, and not every system is case-sensitive. */
+const plainName = (file: string): string =>
+  file
+    .toLowerCase()
+    .replace(/\.txt$/, "")
+    .replace(/\.yml$/, ".yaml");
+
+function readYaml(file: string): Record<string, unknown> {
+  if (!existsSync(file)) throw new Error(`${file} was not found; run the command in the checkout of the project`);
+  return asMap(parseYaml(readTextFile(file), basename(file)) ?? {}, basename(file));
+}

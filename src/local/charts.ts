@@ -1,0 +1,39 @@
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { parseJson } from "../plan/texts/index.ts";
+import { findProgram } from "./packages.ts";
+import { tryRun } from "../system/run.ts";
+import { goProgram, partFolder } from "./toolchain/index.ts";
+
+let found: Promise<string> | undefined;
+
+/**
+ * Directory with Istio's charts from its Go module: downloaded once through the Go module proxy or its mirror, and verified against
+ * `local/toolchain/istio/go.sum`.
+ *
+ * @throws if the module is missing and Go is not available to download it
+ */
+export function istioCharts(): Promise<string> {
+  return (found ??= fetchCharts());
+}
+
+async function fetchCharts(): Promise<string> {
+  const advice =
+    "set quorum:mesh.charts to a directory with the charts base, istiod, cni and gateway, or to the URL of their repository";
+  if (findProgram("go") === undefined)
+    throw new Error(`Istio's charts are in its Go module, which needs Go 1.26; install it, or ${advice}`);
+  const answer = await tryRun(goProgram(), ["mod", "download", "-json", "istio.io/istio"], {
+    cwd: partFolder("istiod"),
+  });
+  const { Dir: folder, Error: reason } = (
+    answer.stdout === "" ? {} : parseJson(answer.stdout, "the output of go mod download")
+  ) as {
+    readonly Dir?: string;
+    readonly Error?: string;
+  };
+  const charts = folder === undefined ? undefined : join(folder, "manifests", "charts");
+  if (answer.code === 0 && charts !== undefined && existsSync(charts)) return charts;
+  throw new Error(
+    `Istio's charts cannot be downloaded with its Go module: ${reason ?? answer.stderr.trim()}; ${advice}`,
+  );
+}

@@ -1,0 +1,228 @@
+import { rmSync } from "node:fs";
+import { createServer } from "node:net";
+import { join } from "node:path";
+import { thisMachine, unfitReasons } from "../system/machine-facts.ts";
+import { timed } from "../system/phases.ts";
+import { chooseRelease } from "./choose-release.ts";
+import { removeDocker } from "./docker.ts";
+import {
+  gatewayOf,
+  madeHosts,
+  noteOwner,
+  ownerOf,
+  releaseOf,
+  removeHost,
+  startHost,
+  stopHost,
+  type LocalHost,
+} from "./hosts.ts";
+import { ensureImages, ensureLayers } from "./local-images.ts";
+import { raiseLimits, restoreLimits } from "./kernel-limits.ts";
+import { ensureBridge, otherCheckout, refuseFirewall, refuseForeignBridge, removeBridge } from "./network.ts";
+import { ensurePackages, findProgram } from "./packages.ts";
+import { root, stateDir } from "../system/paths.ts";
+import { reachDirectly } from "./proxy.ts";
+import { registryPort, startRegistry, startRegistryForHosts } from "./local-registry.ts";
+import {
+  logFile,
+  logTail,
+  serviceListens,
+  serviceNames,
+  servicePid,
+  serviceState,
+  startService,
+  stopService,
+  type ServiceState,
+} from "./background-service.ts";
+import { ensureParts, hasParts, hostParts } from "./toolchain/index.ts";
+
+export interface LocalNeeds {
+  readonly stack: string;
+  readonly hosts: readonly LocalHost[];
+  readonly serviceSubnet: string;
+  /** Third-party images, by their names in data/images.yaml. */
+  readonly images: readonly string[];
+  /** Loopback ports that the stack's Services will be forwarded from. */
+  readonly ports: readonly number[];
+}
+
+type Log = (line: string) => void;
+const loadBalancer = "load-balancer";
+/** Each stack's hosts are a cluster with its own load balancer; the default stack's has no suffix. */
+const balancerOf = (stack: string) => (stack === "dev" ? loadBalancer : `${loadBalancer}-${stack}`);
+const balancers = () => serviceNames().filter((name) => name === loadBalancer || name.startsWith(`${loadBalancer}-`));
+const ownCluster = "or use your own cluster: npm start -- --context NAME";
+
+function refuseUnfitMachine(): void {
+  const reasons = unfitReasons(thisMachine());
+  if (reasons.length > 0)
+    throw new Error(`this machine cannot run the local cluster: ${reasons.join("; ")}; fix that, ${ownCluster}`);
+}
+
+function portIsFree(port: number): Promise<boolean> {
+  return new Promise((resolve) => {
+    const server = createServer();
+    server.once("error", () => resolve(false));
+    server.listen(port, "127.0.0.1", () => server.close(() => resolve(true)));
+  });
+}
+
+async function refusePortsInUse({ stack, ports }: LocalNeeds): Promise<void> {
+  const taken: number[] = [];
+  for (const port of new Set([registryPort, ...ports])) {
+    const holder = port === registryPort ? "registry" : balancerOf(stack);
+    if (!serviceListens(holder, port) && !(await portIsFree(port))) taken.push(port);
+  }
+  if (taken.length > 0) {
+    throw new Error(
+      `loopback port ${taken.join(" and ")} ${taken.length > 1 ? "are" : "is"} in use by another process, but the local cluster needs ${taken.length > 1 ? "them" : "it"}; stop that process (ss -ltnp shows it)${
+        taken.every((port) => port === registryPort) ? "" : ", or change expose.port of the service"
+      }`,
+    );
+  }
+}
+
+/** Prepares this machine for a stack: packages, components, registry, images and hosts. Running parts are not changed. */
+export async function ensureLocal(needs: LocalNeeds, log: Log): Promise<{ unavailable: string[] }> {
+  refuseUnfitMachine();
+  // First, as the hosts of another checkout use the same ports. Without `ip` there cannot be any.
+  if (findProgram("ip") !== undefined) await refuseForeignBridge();
+  await refusePortsInUse(needs);
+  await chooseRelease(log);
+  // Compiling needs none of the packages, but root file systems need all of them.
+  const isFirst = !hasParts(hostParts);
+  await Promise.all([
+    timed("packages", () => ensurePackages(log)).then(() => (isFirst ? ensureLayers(needs.images, log) : undefined)),
+    ...(isFirst ? [timed("toolchain", () => ensureParts(hostParts, log))] : []),
+  ]);
+  const network = { gateway: gatewayOf(needs.hosts), serviceSubnet: needs.serviceSubnet };
+  reachDirectly([network.gateway, ...needs.hosts.map(({ address }) => address)]);
+  await timed("registry", async () => {
+    await ensureBridge(network);
+    await startRegistry();
+    await startRegistryForHosts(network.gateway);
+  });
+  const unavailable = await timed("images", () => ensureImages(needs.images, log));
+  raiseLimits();
+  await timed("hosts", async () => {
+    for (const host of needs.hosts) {
+      const started = await startHost(host, needs.hosts, network);
+      noteOwner(host, needs.stack);
+      if (started) log(`host ${host.name} (${host.address}) is up`);
+      await refuseFirewall(host.name, network);
+    }
+  });
+  return { unavailable };
+}
+
+/** Restarts a host, like a reboot. */
+export async function restartLocalHost(
+  name: string,
+  needs: Pick<LocalNeeds, "hosts" | "serviceSubnet">,
+): Promise<void> {
+  const host = needs.hosts.find((one) => one.name === name);
+  if (host === undefined) throw new Error(`this machine has no host ${name}`);
+  await stopHost(name);
+  await startHost(host, needs.hosts, { gateway: gatewayOf(needs.hosts), serviceSubnet: needs.serviceSubnet });
+}
+
+/** Forwards the loopback ports of the LoadBalancer Services of a stack's cluster. */
+export async function startLoadBalancer(
+  target: { stack: string; kubeconfig: string; addresses: readonly string[] },
+  log: Log,
+): Promise<void> {
+  const started = await startService({
+    name: balancerOf(target.stack),
+    command: process.execPath,
+    args: [join(root, "local", "load-balancer.ts"), target.kubeconfig, ...target.addresses],
+    ready: () => Promise.resolve(true),
+  });
+  if (started) log("started the load balancer for the cluster's loopback ports");
+}
+
+export interface PartStatus {
+  readonly name: string;
+  readonly state: ServiceState;
+  readonly pid?: number;
+  readonly log: string;
+  /** The host's Kubernetes version, without the leading v. */
+  readonly kubernetes?: string;
+  /** The last log lines, if the component crashed. */
+  readonly lastWords?: string;
+}
+
+/** The state of every component of the local cluster. */
+export async function status(): Promise<PartStatus[]> {
+  const releases = new Map<string, string | undefined>();
+  for (const name of madeHosts()) releases.set(`host-${name}`, await releaseOf(name));
+  const hosts = [...releases.keys()];
+  const services = ["registry", "registry-hosts", "docker", ...new Set([loadBalancer, ...balancers()]), ...hosts];
+  return services.map((name) => {
+    const state = serviceState(name);
+    const pid = servicePid(name);
+    const kubernetes = releases.get(name);
+    const base = { name, state, ...(kubernetes && { kubernetes }), log: logFile(name) };
+    if (pid !== undefined) return { ...base, pid };
+    return state === "died" ? { ...base, lastWords: logTail(name, 5) } : base;
+  });
+}
+
+/** Stops every process that this checkout's local cluster started; keeps disks, networks and images. */
+export async function stopLocal(): Promise<void> {
+  for (const name of balancers()) await stopService(name);
+  for (const name of madeHosts()) await stopHost(name);
+  for (const name of ["docker", "registry-hosts", "registry"]) await stopService(name);
+}
+
+/**
+ * Stops everything and removes what the local run created on this machine, except for the cache.
+ *
+ * @param stack owner of the hosts that have no recorded one
+ */
+export async function resetLocal(stack: string): Promise<void> {
+  const stacks = new Set([stack, ...madeHosts().flatMap((name) => ownerOf(name)?.stack ?? [])]);
+  await stopLocal();
+  // First, while the hosts can still be removed again: an interrupted reset must not leave records of hosts that no longer exist.
+  stacks.forEach(forgetStack);
+  for (const name of madeHosts()) await removeHost(name);
+  await removeBridge();
+  // The limits are the machine's, not the checkout's: the last checkout that removes its hosts restores them.
+  if ((await otherCheckout()) === undefined) restoreLimits();
+  await removeDocker();
+  for (const name of [
+    "hosts",
+    "registry",
+    "build",
+    "services",
+    "logs",
+    "ssh",
+    "phases.json",
+    "kube-cache",
+    "packaged-kubernetes",
+  ]) {
+    rmSync(join(stateDir, name), { recursive: true, force: true });
+  }
+}
+
+/** Removes one stack's hosts; keeps everything that other stacks' hosts need. @returns the removed hosts */
+export async function removeStackHosts(stack: string): Promise<LocalHost[]> {
+  const owned = madeHosts().flatMap((name) => {
+    const owner = ownerOf(name);
+    return owner?.stack === stack ? [{ name, address: owner.address }] : [];
+  });
+  if (owned.length === 0) return [];
+  await stopService(balancerOf(stack));
+  forgetStack(stack);
+  for (const { name } of owned) await removeHost(name);
+  return owned;
+}
+
+/** Deletes a stack's records with its hosts: stale state would treat the hosts' steps as done. */
+function forgetStack(stack: string): void {
+  const notes = [
+    `${stack}.kubeconfig`,
+    `${stack}.unavailable.json`,
+    join("state", ".pulumi", "stacks", "quorum", `${stack}.json`),
+  ];
+  for (const name of notes) rmSync(join(stateDir, name), { force: true });
+}

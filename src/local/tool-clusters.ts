@@ -1,0 +1,154 @@
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { parseJson, parseYaml } from "../plan/texts/index.ts";
+import { Interrupted } from "../system/errors.ts";
+import { writePrivate } from "../system/files.ts";
+import { stateDir } from "../system/paths.ts";
+import { lastLines, type ProcessResult, runProcess } from "../system/process.ts";
+import { whyUnreachable } from "../oci/reach.ts";
+import { registryUrl } from "../oci/reference.ts";
+import { findProgram } from "./packages.ts";
+import { toolPath } from "./tools.ts";
+
+/** A cluster that a tool runs on this machine. Its nodes get images from the local Docker, without a registry. */
+export interface ToolCluster {
+  readonly tool: "Docker Desktop" | "k3d" | "kind" | "minikube";
+  /** The kubeconfig context. */
+  readonly context: string;
+  /** Command that loads an image into the nodes; undefined if they share Docker's images. */
+  readonly load: ((image: string) => readonly [string, ...string[]]) | undefined;
+}
+
+/** The fields of `kubectl config view` that identify the tool behind a cluster. */
+export interface KubeconfigView {
+  readonly "current-context"?: string;
+  readonly contexts?: readonly { readonly name: string; readonly context: { readonly cluster: string } }[] | null;
+  readonly clusters?:
+    | readonly {
+        readonly name: string;
+        readonly cluster: {
+          readonly extensions?: readonly { readonly extension?: { readonly provider?: string } | null }[];
+        };
+      }[]
+    | null;
+}
+
+/**
+ * The tool that runs a context's cluster, detected from its kubeconfig entries; undefined for any other cluster.
+ *
+ * @see https://kind.sigs.k8s.io/docs/user/quick-start/, https://k3d.io/stable/usage/commands/k3d_image_import and
+ * https://minikube.sigs.k8s.io/docs/commands/image/
+ */
+export function toolCluster(context: string, view: KubeconfigView): ToolCluster | undefined {
+  const [, tool, name = ""] = /^(kind|k3d)-(.+)$/.exec(context) ?? [];
+  if (tool === "kind")
+    return { tool, context, load: (image) => ["kind", "load", "docker-image", image, "--name", name] };
+  if (tool === "k3d") return { tool, context, load: (image) => ["k3d", "image", "import", image, "--cluster", name] };
+  if (/^docker-(for-)?desktop$/.test(context)) return { tool: "Docker Desktop", context, load: undefined };
+  const cluster = view.contexts?.find((one) => one.name === context)?.context.cluster;
+  const extensions = view.clusters?.find((one) => one.name === cluster)?.cluster.extensions ?? [];
+  if (!extensions.some(({ extension }) => extension?.provider === "minikube.sigs.k8s.io")) return undefined;
+  // The context is named after the profile.
+  const load = (image: string) => ["minikube", "image", "load", image, "--profile", context] as const;
+  return { tool: "minikube", context, load };
+}
+
+/** The user's own kubectl, else quorum's; undefined if neither is available. */
+export async function kubectl(args: readonly string[]): Promise<ProcessResult | undefined> {
+  try {
+    return await runProcess(findProgram("kubectl") ?? (await toolPath("kubectl")), args);
+  } catch (error) {
+    if (error instanceof Interrupted) throw error;
+    return undefined;
+  }
+}
+
+/** The kubeconfig that kubectl reads, without its secrets; empty if kubectl is not available. */
+export async function readKubeconfig(file?: string): Promise<KubeconfigView> {
+  const flags = file === undefined ? [] : ["--kubeconfig", file];
+  const asked = await kubectl([...flags, "config", "view", "--output=json"]);
+  return asked?.code === 0 ? (parseJson(asked.stdout, "kubectl's output") as KubeconfigView) : {};
+}
+
+/** File with the context that a stack for local hosts is deployed to instead, so that later commands use the same cluster. */
+const answerFile = (stack: string) => join(stateDir, `${stack}.context`);
+
+export function rememberContext(stack: string, context: string): void {
+  writePrivate(answerFile(stack), `${context}\n`);
+}
+
+export function rememberedContext(stack: string, { contexts }: KubeconfigView): string | undefined {
+  const file = answerFile(stack);
+  const before = existsSync(file) ? readFileSync(file, "utf8").trim() : "";
+  return contexts?.some(({ name }) => name === before) === true ? before : undefined;
+}
+
+/** The unambiguous context: the current one if a local tool runs its cluster, else the only such context. */
+export function surelyMeant(view: KubeconfigView): string | undefined {
+  const here = (view.contexts ?? []).map(({ name }) => name).filter((name) => toolCluster(name, view) !== undefined);
+  const current = view["current-context"] ?? "";
+  return here.includes(current) ? current : here.length === 1 ? here[0] : undefined;
+}
+
+/** The fields of quorum:images that determine how nodes get built images. */
+export interface BuiltImages {
+  readonly registry: string;
+  readonly builds: Readonly<Record<string, { readonly digest?: string | undefined }>>;
+}
+
+/** Whether a stack builds images for a local registry that does not exist or that the cluster's nodes are not configured for. */
+export async function needsLoading(cluster: ToolCluster, { registry, builds }: BuiltImages): Promise<boolean> {
+  const host = registry.split("/")[0] ?? registry;
+  if (Object.values(builds).every(({ digest }) => digest !== undefined)) return false;
+  if (!registryUrl(host).startsWith("http:")) return false;
+  return (await whyUnreachable(host)) !== undefined || !(await pullsFrom(cluster, host));
+}
+
+/**
+ * Whether the cluster advertises that its nodes pull from a local registry, as the usual setup scripts make it do.
+ *
+ * @see https://kind.sigs.k8s.io/docs/user/local-registry
+ */
+export async function pullsFrom({ context }: ToolCluster, registry: string): Promise<boolean> {
+  const asked = await kubectl([
+    ...["--context", context, "get", "configmap", "local-registry-hosting", "--namespace", "kube-public"],
+    ...["--ignore-not-found", "--request-timeout=5s", "--output=jsonpath={.data.localRegistryHosting\\.v1}"],
+  ]);
+  if (asked?.code !== 0 || asked.stdout.trim() === "") return false;
+  return (parseYaml(asked.stdout, "the cluster's local-registry-hosting") as { host?: string }).host === registry;
+}
+
+/** A field of each node; empty if the cluster does not respond. */
+async function askNodes({ context }: ToolCluster, path: string): Promise<string[]> {
+  const output = `--output=jsonpath={range .items[*]}${path} {"\\n"}{end}`;
+  const asked = await kubectl(["--context", context, "get", "nodes", "--request-timeout=5s", output]);
+  return (asked?.code === 0 ? asked.stdout : "").split("\n").filter((line) => line !== "");
+}
+
+/** Whether every node reports the image; nodes only list their largest images. */
+async function nodesHave(cluster: ToolCluster, image: string): Promise<boolean> {
+  const nodes = await askNodes(cluster, "{.status.images[*].names[*]}");
+  return nodes.length > 0 && nodes.every((line) => line.split(" ").includes(image));
+}
+
+/** UIDs of the nodes: a re-created node has a new one, and none of the images that were loaded before. */
+export async function nodeIds(cluster: ToolCluster): Promise<string[]> {
+  return (await askNodes(cluster, "{.metadata.uid}")).map((id) => id.trim()).sort();
+}
+
+/**
+ * Loads an image from the local Docker into the cluster's nodes.
+ *
+ * @returns whether any node was missing it
+ * @throws with the end of the tool's output
+ */
+export async function loadImage(cluster: ToolCluster, image: string, dockerHost?: string): Promise<boolean> {
+  const { tool, load } = cluster;
+  if (load === undefined || (await nodesHave(cluster, image))) return false;
+  const [program, ...args] = load(image);
+  const env = dockerHost === undefined ? {} : { DOCKER_HOST: dockerHost };
+  const { code, stdout, stderr } = await runProcess(program, args, { env });
+  if (code === 0) return true;
+  const said = lastLines(stderr === "" ? stdout : stderr, 3).join("\n");
+  throw new Error(`${tool} did not accept the image ${image}, so its pods could not start:\n${said}`);
+}

@@ -1,0 +1,147 @@
+import { pause } from "../system/process.ts";
+import { type RegistryCredentials, identityUser } from "./credentials.ts";
+
+export type Chunks = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
+
+/** A registry request, apart from its method and URL. */
+export interface RegistryRequest {
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly body?: RequestInit["body"];
+  /** Opens a large body; called again for each attempt. */
+  readonly open?: () => Promise<Chunks>;
+}
+
+/** Only the wait for a response times out: transferring a large layer can take any amount of time. */
+const answerTimeoutMilliseconds = 60_000;
+/** Status codes of a registry that is rate limiting or restarting. */
+const busy = [429, 503];
+const mostTries = 5;
+/** A longer wait is reported as an error, with its reason. */
+const longestWaitSeconds = 60;
+
+/** Limits for requests that are not worth a long wait. */
+export interface RequestLimits {
+  /** Maximum number of attempts while a registry is busy. @default 5 */
+  readonly tries?: number;
+  /** Aborts all requests. */
+  readonly signal?: AbortSignal;
+}
+
+/** An HTTP client for one registry, with its credentials. */
+export class RegistryClient {
+  readonly #registry: string;
+  readonly #credentials: RegistryCredentials | undefined;
+  readonly #limits: RequestLimits;
+  /** Scoped to the last request: a pull token cannot push, and the registry then responds with the required scope. */
+  #token: string | undefined;
+
+  constructor(registry: string, credentials: RegistryCredentials | undefined, limits: RequestLimits = {}) {
+    this.#registry = registry;
+    this.#credentials = credentials;
+    this.#limits = limits;
+  }
+
+  /** Sends a request, and retries while the registry is busy. @throws if the registry is unreachable */
+  async ask(method: string, url: string, question: RegistryRequest): Promise<Response> {
+    const { tries: most = mostTries } = this.#limits;
+    for (let tries = 1; ; tries++) {
+      const response = await this.#askAs(method, url, question);
+      const seconds = busy.includes(response.status) && tries < most ? waitSeconds(response, tries) : Infinity;
+      if (seconds > longestWaitSeconds) return response;
+      await response.body?.cancel();
+      await pause(seconds * 1000);
+    }
+  }
+
+  async #askAs(method: string, url: string, question: RegistryRequest): Promise<Response> {
+    const response = await this.#send(method, url, question);
+    if (response.status !== 401) return response;
+    if (!(await this.#fetchToken(response.headers.get("www-authenticate") ?? ""))) return response;
+    await response.body?.cancel();
+    return this.#send(method, url, question);
+  }
+
+  #basic(): string | undefined {
+    if (this.#credentials === undefined || this.#credentials.username === identityUser) return undefined;
+    const { username, password } = this.#credentials;
+    return `Basic ${Buffer.from(`${username}:${password}`).toString("base64")}`;
+  }
+
+  async #send(method: string, url: string, { headers: given, body, open }: RegistryRequest): Promise<Response> {
+    const authorization = this.#token ?? this.#basic();
+    const headers = new Headers(given);
+    if (authorization !== undefined) headers.set("Authorization", authorization);
+    const limit = new AbortController();
+    const timer = setTimeout(() => limit.abort(), answerTimeoutMilliseconds);
+    const signal = AbortSignal.any([limit.signal, ...(this.#limits.signal === undefined ? [] : [this.#limits.signal])]);
+    const sent = open === undefined ? body && { body } : { body: whileItFlows(await open(), timer), duplex: "half" };
+    try {
+      return await fetch(url, { method, headers, signal, ...sent } as RequestInit);
+    } catch (error) {
+      throw new Error(
+        `registry ${this.#registry} is unreachable (${reasonOf(error)}); start it, or set another in quorum:images`,
+        { cause: error },
+      );
+    } finally {
+      clearTimeout(timer);
+    }
+  }
+
+  /**
+   * Fetches the token that the registry requires for the last request; false if it requires or issues none.
+   *
+   * @see https://distribution.github.io/distribution/spec/auth/token/ and, for identity tokens, /auth/oauth/
+   */
+  async #fetchToken(challenge: string): Promise<boolean> {
+    if (!/^bearer /i.test(challenge)) return false;
+    const fields = new Map(
+      [...challenge.matchAll(/(\w+)="([^"]*)"/g)].map(([, key = "", value = ""]) => [key.toLowerCase(), value]),
+    );
+    const url = new URL(fields.get("realm") ?? "");
+    const asked = new URLSearchParams();
+    for (const key of ["service", "scope"]) {
+      const value = fields.get(key);
+      if (value !== undefined) asked.set(key, value);
+    }
+    this.#token = undefined;
+    const response = await this.#askForToken(url, asked);
+    if (!response.ok) return false;
+    const body = (await response.json()) as { token?: string; access_token?: string };
+    const token = body.token ?? body.access_token;
+    this.#token = token && `Bearer ${token}`;
+    return token !== undefined;
+  }
+
+  #askForToken(url: URL, asked: URLSearchParams): Promise<Response> {
+    const { username, password = "" } = this.#credentials ?? {};
+    if (username !== identityUser) {
+      for (const [key, value] of asked) url.searchParams.set(key, value);
+      return this.#send("GET", url.href, {});
+    }
+    const refresh = { grant_type: "refresh_token", client_id: "quorum", refresh_token: password };
+    return this.#send("POST", url.href, { body: new URLSearchParams({ ...Object.fromEntries(asked), ...refresh }) });
+  }
+}
+
+/** Delay before retrying a busy registry: its Retry-After in seconds or as a date, else a backoff that increases with each attempt. */
+function waitSeconds(response: Response, tries: number): number {
+  const said = response.headers.get("retry-after");
+  if (said === null) return 2 ** (tries - 1);
+  const seconds = /^\d+$/.test(said) ? Number(said) : (Date.parse(said) - Date.now()) / 1000;
+  return Number.isNaN(seconds) ? 2 ** (tries - 1) : Math.max(0, seconds);
+}
+
+/** Restarts the response timeout with each chunk that is sent. */
+async function* whileItFlows(chunks: Chunks, timer: NodeJS.Timeout): AsyncGenerator<Uint8Array> {
+  for await (const chunk of chunks) {
+    timer.refresh();
+    yield chunk;
+  }
+}
+
+/** fetch hides why a connection failed in the error's cause. */
+export function reasonOf(error: unknown): string {
+  if (!(error instanceof Error)) return String(error);
+  const cause = error.cause as (Error & { code?: string }) | undefined;
+  return cause?.code ?? cause?.message ?? error.message;
+}

@@ -1,0 +1,213 @@
+import * as pulumi from "@pulumi/pulumi";
+import { Jobs } from "../../components/jobs/jobs.ts";
+import { job, placeOf, type SecuredPods, service as serviceParty } from "../plan/calls/index.ts";
+import { searchesOf } from "../plan/connections/index.ts";
+import {
+  authoritySecret,
+  insideUrl,
+  isMember,
+  isMeshed,
+  priorityClassName,
+  priorityClassOf,
+} from "../plan/parts/index.ts";
+import { withImages } from "../plan/objects/index.ts";
+import { scrapeAnnotations } from "../plan/monitoring/existing/index.ts";
+import { podHosts, portsOf } from "../plan/workload/index.ts";
+import { calleesOf, jobsBefore, startOrder } from "../plan/jobs/index.ts";
+import { autoscalersOfService } from "../plan/workloads/index.ts";
+import { askedName } from "../plan/ingress/index.ts";
+import type { IngressController } from "../../components/platform/ingress-controller.ts";
+import { Ingresses } from "../../components/workload/ingresses.ts";
+import { type VersionArgs, Workload, type WorkloadArgs } from "../../components/workload/workload.ts";
+import { isCi } from "../system/machine-facts.ts";
+import { mapValues } from "../plan/texts/index.ts";
+import { createBackups } from "./backups.ts";
+import type { StackContext } from "./context.ts";
+import { takesMetrics } from "./monitoring/traces.ts";
+import type { Platform } from "./platform.ts";
+
+type Service = StackContext["config"]["services"][string];
+
+/**
+ * Creates services, their external access, jobs, and backups of their volumes.
+ *
+ * @returns the pods of each service, by its name
+ */
+export function makeApplications(
+  context: StackContext,
+  platform: Platform,
+  controller: IngressController | undefined,
+): ReadonlyMap<string, Workload> {
+  const workloads = makeServices(context, platform);
+  makeIngress(context, platform, controller);
+  const others = Object.entries(context.config.jobs).filter(([, { before }]) => before.length === 0);
+  makeJobs("jobs", Object.fromEntries(others), { context, platform, workloads });
+  createBackups(context, platform, workloads);
+  return workloads;
+}
+
+interface Surroundings {
+  readonly context: StackContext;
+  readonly platform: Platform;
+  /** Services that exist already, by name. */
+  readonly workloads: ReadonlyMap<string, Workload>;
+}
+
+function makeJobs(name: string, given: StackContext["config"]["jobs"], { context, platform, workloads }: Surroundings) {
+  const { config, provider, images, connections } = context;
+  const jobs = mapValues(given, (one, jobName) => ({
+    ...one,
+    searches: searchesOf(job(jobName, one), connections, config.namespaces),
+  }));
+  return new Jobs(
+    name,
+    {
+      jobs,
+      namespace: platform.nameOf("apps"),
+      elsewhere: elsewhere(given, platform),
+      withSecrets: platform.withSecrets("apps"),
+      services: config.services,
+      after: workloads,
+      image: images.of,
+      callImage: images.thirdParty("node"),
+      storageClassName: platform.storageClassName,
+      retainVolumes: config.storage.retain,
+      priorityClassName: config.platform === "owned" ? priorityClassName("batch") : undefined,
+      // A comment on a pull request only changes if the plan does.
+      showsRuns: !isCi(),
+    },
+    { provider },
+  );
+}
+
+/** Namespaces of the services and jobs that run outside the default one, because their pods need more privileges. */
+function elsewhere(
+  all: Readonly<Record<string, SecuredPods & Pick<Service, "secrets">>>,
+  platform: Platform,
+): Record<string, pulumi.Output<string>> {
+  const others = Object.entries(all).filter(([, one]) => placeOf(one) !== "apps");
+  return Object.fromEntries(others.map(([name, one]) => [name, namespaceOf(one, platform)]));
+}
+
+/** The namespace of a service's or a job's pods, as an output that waits for all their dependencies. */
+function namespaceOf(one: SecuredPods & Pick<Service, "secrets">, platform: Platform): pulumi.Output<string> {
+  const generated = Object.keys(one.secrets.generated).length > 0;
+  return generated ? platform.withSecrets(placeOf(one)) : platform.nameOf(placeOf(one));
+}
+
+function makeServices(context: StackContext, platform: Platform): Map<string, Workload> {
+  const { services, jobs } = context.config;
+  const workloads = new Map<string, Workload>();
+  const made = new Map<string, Jobs>();
+  const madeBefore = (service: string) =>
+    jobsBefore(service, jobs).flatMap((name) => {
+      const one = jobs[name];
+      if (one === undefined) return [];
+      const callees = [
+        ...calleesOf(one).flatMap((callee) => workloads.get(callee) ?? []),
+        ...one.calls.flatMap((call) => platform.answering?.(call) ?? []),
+      ];
+      const around = { context, platform: waitingFor(callees, platform), workloads };
+      const job = made.get(name) ?? makeJobs(`jobs-${name}`, { [name]: one }, around);
+      made.set(name, job);
+      return job.oneOff.map((run) => run.job);
+    });
+  for (const name of startOrder(Object.keys(services), jobs)) {
+    const service = services[name];
+    if (service === undefined) continue;
+    const isShared = Object.values(jobs).some(({ serviceAccount }) => serviceAccount?.name === name);
+    const accountNamespace = isShared ? platform.nameOf(placeOf(service)) : undefined;
+    workloads.set(
+      name,
+      makeService(name, { ...service, accountNamespace }, context, waitingFor(madeBefore(name), platform)),
+    );
+  }
+  return workloads;
+}
+
+/** A copy of the platform whose namespace outputs also wait for these resources. */
+function waitingFor(resources: readonly pulumi.Resource[], platform: Platform): Platform {
+  if (resources.length === 0) return platform;
+  const urns = pulumi.all(resources.map(({ urn }) => urn));
+  const last = (name: pulumi.Output<string>) => pulumi.all([name, urns]).apply(([known]) => known);
+  return {
+    ...platform,
+    nameOf: (place) => last(platform.nameOf(place)),
+    withSecrets: (place) => last(platform.withSecrets(place)),
+  };
+}
+
+function makeService(
+  name: string,
+  service: Service & Pick<WorkloadArgs, "accountNamespace">,
+  { config, provider, images, connections }: StackContext,
+  platform: Platform,
+): Workload {
+  const { collector, existing, tls } = config.monitoring;
+  const gateway = collector.gateway.enabled
+    ? {
+        tracesEndpoint: insideUrl("gateway", tls !== undefined, config.namespaces.monitoring),
+        tracesAuthority: tls && authoritySecret,
+        otlpMetrics: takesMetrics(config.monitoring),
+      }
+    : existing?.otlp && { tracesEndpoint: existing.otlp.endpoint };
+  const { path, port = portsOf(service)[0]?.port } = service.scrapeAt ?? {};
+  const byAgent = service.scrape && existing?.agent !== undefined && existing.prometheus === undefined;
+  return new Workload(
+    name,
+    {
+      ...service,
+      namespace: namespaceOf(service, platform),
+      searches: searchesOf(serviceParty(name, service), connections, config.namespaces),
+      image: images.of(service.image),
+      pod: withImages(service.pod, images.of),
+      versions: service.versions && versionsOf(service.versions, images),
+      versionServices: service.route?.api === "gateway",
+      besideProxy: isMeshed(config.mesh) && isMember(service),
+      hostname: service.ingress && askedName(service.ingress),
+      throughGateway: service.ingress?.api === "HTTPRoute" && config.ingress.controller !== "istio",
+      protocol: service.protocol ?? (isMeshed(config.mesh) ? "http" : undefined),
+      priorityClassName: priorityClassOf(service.priority, config.platform),
+      ...(service.traces && gateway),
+      ...(byAgent &&
+        port !== undefined && { annotations: { ...scrapeAnnotations(port, path), ...service.annotations } }),
+      storageClassName: platform.storageClassName,
+      retainVolumes: config.storage.retain,
+      hosts: podHosts(config.controlPlane),
+      scaledBy: autoscalersOfService(name, config),
+    },
+    { provider },
+  );
+}
+
+type Versions = NonNullable<Service["versions"]>;
+
+function versionsOf(versions: Versions, images: StackContext["images"]): Record<string, VersionArgs> {
+  return mapValues(versions, ({ image, pod, ...version }) => ({
+    ...version,
+    pod: withImages(pod, images.of),
+    ...(image !== undefined && { image: images.of(image) }),
+  }));
+}
+
+function makeIngress(
+  { config, provider }: StackContext,
+  platform: Platform,
+  controller: IngressController | undefined,
+): void {
+  const { ingress, services } = config;
+  // The mesh's gateway uses the mesh's own routes, which are created with the service's other routes.
+  if (ingress.controller === "istio") return;
+  if (Object.values(services).some((service) => service.ingress !== undefined))
+    new Ingresses(
+      "ingress",
+      {
+        ...ingress,
+        namespace: platform.nameOf("apps"),
+        elsewhere: elsewhere(services, platform),
+        services,
+        controller,
+      },
+      { provider },
+    );
+}

@@ -1,0 +1,73 @@
+import * as pulumi from "@pulumi/pulumi";
+import {
+  type Canary,
+  canaryPercent,
+  figureQueries,
+  type Figures,
+  figuresOf,
+  judge,
+  judgedCanaries,
+  livePercent,
+  type MetricSource,
+  needsJudging,
+  wayOut,
+} from "../plan/mesh/routes/index.ts";
+import { authoritySecret, isMeshed, serverName, serves } from "../plan/parts/index.ts";
+import { readObject, type StackCluster, withCluster } from "./cluster/cluster-reads.ts";
+import type { StackContext } from "./context.ts";
+import { askPrometheus, type PrometheusPlace } from "./cluster/prometheus-query.ts";
+import { awaitedCluster } from "./known-value.ts";
+
+/**
+ * Evaluates the next step of each canary. Only in `up`, with both engines, as a preview changes nothing and a render has no cluster.
+ *
+ * @throws with the metrics if a step fails: to be called before the routes are created
+ */
+export async function judgeCanaries(context: StackContext): Promise<void> {
+  const { config, access } = context;
+  const canaries = isMeshed(config.mesh) ? judgedCanaries(config.services) : [];
+  if (pulumi.runtime.isDryRun() || canaries.length === 0) return;
+  const cluster = await awaitedCluster(access);
+  for (const canary of canaries) await judgeStep(canary, config, cluster);
+}
+
+async function judgeStep(canary: Canary, config: StackContext["config"], cluster: StackCluster): Promise<void> {
+  const { monitoring, namespaces } = config;
+  const secure = serves("prometheus", monitoring);
+  const place: PrometheusPlace = {
+    namespace: namespaces.monitoring,
+    tls: secure ? { serverName: serverName("prometheus", namespaces), secret: authoritySecret } : undefined,
+  };
+  await withCluster(cluster, async (kubectl) => {
+    const now = livePercent(canary, await readObject(kubectl, canary.route, namespaces.apps));
+    if (!needsJudging(canary, now)) return;
+    const step = `canary ${canary.service} ${canary.settings.to} from ${now} % to ${canaryPercent(canary.settings)} %`;
+    const found = await figures(canary, namespaces.apps, (expressions) =>
+      askPrometheus(kubectl, place, expressions).catch((error: unknown) => {
+        const reason = `Prometheus is unavailable (${(error as Error).message})`;
+        throw new Error(`${step}: rejected, as ${reason}; ${wayOut(canary)}`, { cause: error });
+      }),
+    );
+    const { allowed, lines } = judge(canary, now, found);
+    if (!allowed) throw new Error(`${lines.join("\n")}\n  ${wayOut(canary)}`);
+    void pulumi.log.info(lines.join("\n"));
+  });
+}
+
+type Ask = (expressions: readonly string[]) => Promise<readonly (number | undefined)[]>;
+
+/** Uses Istio's metrics if it has any for the new version, else the application's. */
+async function figures(
+  canary: Canary,
+  namespace: string,
+  ask: Ask,
+): Promise<{ readonly new: Figures; readonly old: Figures }> {
+  const by = async (source: MetricSource) => {
+    const sides = (["new", "old"] as const).map((which) => figureQueries(canary, namespace, source, which));
+    const numbers = await ask(sides.flatMap(({ requests, errors, p95Seconds }) => [requests, errors, p95Seconds]));
+    const at = (first: number) => figuresOf(numbers[first], numbers[first + 1], numbers[first + 2]);
+    return { new: at(0), old: at(3) };
+  };
+  const istio = await by("istio");
+  return istio.new.requests > 0 || istio.old.requests > 0 ? istio : by("app");
+}

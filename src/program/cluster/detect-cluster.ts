@@ -1,0 +1,143 @@
+import * as pulumi from "@pulumi/pulumi";
+import {
+  type CountedList,
+  countOf,
+  type FoundCluster,
+  type KubeletAnswer,
+  signsItself,
+} from "../../plan/monitoring/scrape/index.ts";
+import { planConnections } from "../../plan/connections/index.ts";
+import { withLayout } from "../../plan/control-plane/balancer/index.ts";
+import { list } from "../../plan/texts/index.ts";
+import { isWritten, loadConfig, type StackConfig } from "../load-config.ts";
+import { readPath, withCluster } from "./cluster-reads.ts";
+import { compareRecord } from "./cluster-record.ts";
+import type { StackContext } from "../context.ts";
+import { readFound, recordFound } from "./detected-annotation.ts";
+import { knownCluster } from "../known-value.ts";
+import { findPrograms, findTargets, monitoredNamespaces, type ReadApiPath } from "./scrape-targets.ts";
+
+/** Number of other nodes whose kubelet is tried if the first does not respond. */
+const listedNodes = 10;
+
+/**
+ * Compares the cluster with its record. Without one, the stack gets detected properties: the size of the cluster, the CA of
+ * its kubelets, and existing metrics components. If one cannot be read, the value from the last `up` is kept. A render sends
+ * no requests, and without a record neither does a stack that does not monitor the cluster.
+ */
+export async function withFoundCluster(context: StackContext): Promise<StackContext> {
+  const { config, access } = context;
+  if (config.offline || isKnown(config)) return context;
+  if (config.cluster === undefined && (config.platform === "shared" || !config.monitoring.prometheus.enabled))
+    return context;
+  const cluster = await knownCluster(access);
+  if (cluster === undefined) return context;
+  const read: ReadApiPath = async (at) => withCluster(cluster, (kubectl) => readPath(kubectl, at));
+  if (config.cluster !== undefined) {
+    await compareRecord(read, config.cluster, context);
+    return context;
+  }
+  const found = await findCluster(read, config);
+  pulumi.runtime.registerStackTransformation(recordFound(found));
+  const { additions } = config;
+  const all: StackConfig = { ...loadConfig(found), ...(additions && { additions }), images: config.images };
+  return { ...context, config: all, connections: planConnections(withLayout(all)) };
+}
+
+/** Local hosts need no detection, unless the stack uses ServiceMonitors of other namespaces. */
+function isKnown({ controlPlane, monitoring }: StackConfig): boolean {
+  return (
+    controlPlane.mode === "kubeadm" && controlPlane.local === true && monitoring.prometheus.serviceMonitors.length === 0
+  );
+}
+
+/** A fact that could not be read. */
+interface Failure {
+  /** The stack file key that can set it instead. */
+  readonly key: string;
+  readonly reason: string;
+  /** Whether the last `up` found it. */
+  readonly kept: boolean;
+}
+
+/** The detected value, or the one from the last `up` if it cannot be read. */
+type OrLast = <Fact extends keyof FoundCluster>(
+  fact: Fact,
+  key: string,
+  answer: () => Promise<FoundCluster[Fact]>,
+) => Promise<FoundCluster[Fact] | undefined>;
+
+async function findCluster(read: ReadApiPath, config: StackConfig): Promise<FoundCluster> {
+  const { controlPlane, namespaces } = config;
+  const last = readFound(read, namespaces.monitoring).catch((): Partial<FoundCluster> => ({}));
+  const failures: Failure[] = [];
+  const orLast: OrLast = async (fact, key, answer) =>
+    answer().catch(async (error: unknown) => {
+      const known = (await last)[fact];
+      failures.push({ key, reason: (error as Error).message, kept: known !== undefined });
+      return known;
+    });
+  const [size, scrape = []] = await Promise.all([
+    controlPlane.mode === "existing" ? findSize(read, last, orLast) : {},
+    orLast("scrape", "quorum:monitoring.prometheus.scrape", async () =>
+      findTargets(read, await findPrograms(read), monitoredNamespaces(config), (text) => void pulumi.log.warn(text)),
+    ),
+  ]);
+  warnOf(failures);
+  return { ...size, scrape };
+}
+
+async function findSize(
+  read: ReadApiPath,
+  last: Promise<Partial<FoundCluster>>,
+  orLast: OrLast,
+): Promise<Omit<FoundCluster, "scrape">> {
+  const nodes = read<CountedList>(`/api/v1/nodes?limit=${listedNodes}`);
+  // Never awaited if the stack file sets all values.
+  nodes.catch(() => undefined);
+  const counted = (listed: CountedList | undefined) => listed && countOf(listed);
+  const unlessWritten: OrLast = async (fact, key, answer) => (isWritten(key) ? undefined : orLast(fact, key, answer));
+  const [nodeCount, podCount, kubeletsSignThemselves] = await Promise.all([
+    unlessWritten("nodes", "quorum:controlPlane.nodes", () => nodes.then(counted)),
+    unlessWritten("pods", "quorum:controlPlane.pods", () => read<CountedList>("/api/v1/pods?limit=1").then(counted)),
+    unlessWritten("kubeletsSignThemselves", "quorum:monitoring.metricsServer.kubeletInsecureTls", () =>
+      nodes.then((listed) => askKubelets(read, listed, last)),
+    ),
+  ]);
+  return { nodes: nodeCount, pods: podCount, kubeletsSignThemselves };
+}
+
+function warnOf(failures: readonly Failure[]): void {
+  const lost = failures.filter(({ kept }) => !kept);
+  const [first] = [...lost, ...failures];
+  if (first === undefined) return;
+  const effect =
+    lost.length === 0
+      ? "the monitoring uses the results of the last `up`"
+      : `the monitoring uses defaults; if they do not fit, set ${list(lost.map(({ key }) => key))}`;
+  void pulumi.log.warn(`part of the cluster's state is unknown: ${first.reason}; ${effect}`);
+}
+
+/**
+ * The first kubelet's configuration is used. If it does not respond, the result of the last `up` takes precedence over
+ * other nodes: they may be of another type.
+ */
+async function askKubelets(
+  read: ReadApiPath,
+  nodes: CountedList | undefined,
+  last: Promise<Partial<FoundCluster>>,
+): Promise<boolean | undefined> {
+  const ask = async ({ metadata: { name } }: CountedList["items"][number]) => {
+    const answer = await read<KubeletAnswer>(`/api/v1/nodes/${name}/proxy/configz`);
+    if (answer === undefined) throw new Error(`node ${name} has no kubelet that returns its configuration`);
+    return signsItself(answer);
+  };
+  const [first, ...others] = nodes?.items ?? [];
+  return (
+    first &&
+    ask(first).catch(
+      async (error: unknown) =>
+        (await last).kubeletsSignThemselves ?? Promise.any(others.map(ask)).catch(() => Promise.reject(error as Error)),
+    )
+  );
+}

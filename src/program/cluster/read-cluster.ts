@@ -1,0 +1,247 @@
+import { ownerLabel, stackLabel } from "../../../components/platform/managed-labels.ts";
+import {
+  apiPortsOf,
+  ciliumSettings,
+  classesOf,
+  dnsServers,
+  type EndpointSlice,
+  enforcerOf,
+  hasDockerLogs,
+  type KubeletConfig,
+  type LiveClaim,
+  type LiveClass,
+  type LiveConfigMap,
+  type LiveDaemonSet,
+  type LiveNode,
+  type LivePod,
+  type LiveService,
+  type LiveWebhooks,
+  type Metadata,
+  minorVersion,
+  nodePools,
+  type ObjectList,
+  platformOf,
+} from "../../plan/cluster/index.ts";
+import type { InjectionWebhook } from "../../plan/mesh/index.ts";
+import { countOf, signsItself } from "../../plan/monitoring/scrape/index.ts";
+import { type RecordedCluster, recordFormat } from "../../config/record-file.ts";
+import { knownApis } from "../../plan/choices/index.ts";
+import { readClusterId } from "./cluster-identity.ts";
+import { findMonitoring } from "../existing-monitoring.ts";
+import { findIstio } from "./read-istio.ts";
+import {
+  findPrograms,
+  findTargets,
+  ingressPods,
+  type MonitoredNamespaces,
+  type ReadApiPath,
+  readItems,
+} from "./scrape-targets.ts";
+
+/** A property of the cluster that could not be read. */
+export interface UnreadFact {
+  /** Its key in the record. */
+  readonly key: string;
+  readonly reason: string;
+}
+
+type Fact = Exclude<keyof RecordedCluster, "format">;
+
+interface ReadOptions {
+  /** `quorum:owner`, which distinguishes the stack from another repository's with the same name. */
+  readonly owner?: string | undefined;
+  /** The record whose values are kept if the cluster does not respond. */
+  readonly last?: RecordedCluster | undefined;
+  readonly warn: (warning: string) => void;
+}
+
+const admission = "/apis/admissionregistration.k8s.io/v1";
+/** Each developer has their own such cluster for the same stack, and often creates it again. */
+const personalPlatforms = ["docker-desktop", "k3d", "kind", "minikube"];
+const listedNodes = 50;
+/** Maximum number of node pools whose kubelet is queried: one per pool, as they share their configuration. */
+const mostPools = 10;
+/** Nodes of a pool that are tried until one responds. */
+const triedNodes = 3;
+
+/**
+ * Reads the cluster properties that a stack's plan depends on. The stack's own objects do not count: otherwise the next plan would omit
+ * them.
+ */
+export async function readCluster(
+  read: ReadApiPath,
+  stack: string,
+  monitored: MonitoredNamespaces,
+  { owner, last, warn }: ReadOptions,
+): Promise<{ readonly record: RecordedCluster; readonly unread: readonly UnreadFact[] }> {
+  const unread: UnreadFact[] = [];
+  // If either side has no owner, the name decides.
+  const isOwn = ({ labels = {} }: Pick<Metadata, "labels"> = {}) =>
+    labels[stackLabel] === stack && (owner === undefined || (labels[ownerLabel] ?? owner) === owner);
+  const items = async <Item>(path: string): Promise<Item[]> =>
+    (await readItems<Item & { readonly metadata?: Metadata }>(read, path)).filter(({ metadata }) => !isOwn(metadata));
+  const lists = {
+    version: once(async () => (await read<{ gitVersion: string }>("/version"))?.gitVersion ?? ""),
+    nodes: once(async () => (await read<ObjectList<LiveNode>>(`/api/v1/nodes?limit=${listedNodes}`)) ?? { items: [] }),
+    groups: once(async () =>
+      ((await read<{ groups: { name: string }[] }>("/apis"))?.groups ?? []).map(({ name }) => name),
+    ),
+    webhooks: once(() => items<LiveWebhooks>(`${admission}/validatingwebhookconfigurations`)),
+  };
+  const programs = once(() => findPrograms(read));
+  const kubelets = once(async () => askKubelets(read, (await lists.nodes()).items));
+  const platform = once(async () =>
+    platformOf({
+      gitVersion: await lists.version(),
+      nodes: (await lists.nodes()).items,
+      groups: await lists.groups(),
+      webhooks: await lists.webhooks(),
+    }),
+  );
+  const enforcer = once(async () => {
+    const found = await platform();
+    const autoMode = found === "eks-auto" ? await read<LiveConfigMap>(systemConfigMap("amazon-vpc-cni")) : undefined;
+    return enforcerOf(await items<LiveDaemonSet>("/apis/apps/v1/daemonsets"), found, autoMode);
+  });
+  const volumeClasses = once(async () =>
+    classesOf(await items<LiveClass>("/apis/storage.k8s.io/v1/storageclasses"), "storageclass"),
+  );
+  const finders: { readonly [Key in Fact]: () => Promise<RecordedCluster[Key]> } = {
+    id: async () =>
+      personalPlatforms.includes((await platform().catch(() => last?.platform)) ?? "")
+        ? undefined
+        : readClusterId(read),
+    kubernetes: async () => minorVersion(await lists.version()),
+    platform,
+    nodes: async () => sizeOf(await lists.nodes()),
+    pods: async () => sizeOf(await read<ObjectList<LivePod>>("/api/v1/pods?limit=1")),
+    kubeletsSignThemselves: async () => {
+      const [first] = await kubelets();
+      return first && signsItself({ kubeletconfig: first });
+    },
+    dockerLogs: async () => hasDockerLogs((await lists.nodes()).items) || undefined,
+    dns: async () => findDns(read, await kubelets()),
+    apiPorts: async () =>
+      apiPortsOf(
+        await items<EndpointSlice>(
+          "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices?labelSelector=kubernetes.io%2Fservice-name%3Dkubernetes",
+        ),
+      ),
+    policyEnforcer: enforcer,
+    storageClasses: volumeClasses,
+    boundClaims: async () =>
+      (await volumeClasses()).default === undefined ? findBoundClaims(read, monitored.own) : undefined,
+    ingressClasses: async () =>
+      classesOf(await items<LiveClass>("/apis/networking.k8s.io/v1/ingressclasses"), "ingressclass"),
+    ingressOnHosts: async () =>
+      ingressPods(await programs()).some(({ spec }) => spec.hostNetwork === true) || undefined,
+    apis: async () => findApis(read, await lists.groups(), isOwn),
+    metricsServer: async () => {
+      const at = "/apis/apiregistration.k8s.io/v1/apiservices/v1beta1.metrics.k8s.io";
+      const found = await read<{ readonly metadata: Metadata }>(at);
+      return found !== undefined && !isOwn(found.metadata);
+    },
+    // An API server only creates the default roles if it uses RBAC, which MicroK8s does not by default.
+    rbac: async () =>
+      (await platform()) === "microk8s"
+        ? (await read("/apis/rbac.authorization.k8s.io/v1/clusterroles/system:basic-user")) !== undefined
+        : undefined,
+    cilium: async () => {
+      const config =
+        (await enforcer()) === "cilium" ? await read<LiveConfigMap>(systemConfigMap("cilium-config")) : undefined;
+      return config && ciliumSettings(config);
+    },
+    istio: async () => {
+      if (!(await lists.groups()).includes("networking.istio.io")) return undefined;
+      const configurations = await items<{ webhooks?: InjectionWebhook[] }>(
+        `${admission}/mutatingwebhookconfigurations`,
+      );
+      const webhooks = configurations.flatMap((one) => one.webhooks ?? []);
+      return findIstio(read, webhooks);
+    },
+    scrape: async () => findTargets(read, await programs(), monitored, warn),
+    monitoring: async () => findMonitoring(read, await lists.groups(), monitored.own, warn),
+  };
+  const found = (Object.keys(finders) as Fact[]).map(async (key) => {
+    const value = await finders[key]().catch((error: unknown) => {
+      unread.push({ key, reason: (error as Error).message });
+      return last?.[key];
+    });
+    return [key, value];
+  });
+  const facts = Object.fromEntries(await Promise.all(found)) as Partial<RecordedCluster>;
+  const { dns = { pods: [], addresses: [], onNode: false }, apiPorts = [], apis = [], scrape = [] } = facts;
+  const record: RecordedCluster = { format: recordFormat, ...facts, dns, apiPorts, apis, scrape };
+  return { record, unread };
+}
+
+/** Caches a response that several facts are read from. */
+function once<Value>(read: () => Promise<Value>): () => Promise<Value> {
+  let answer: Promise<Value> | undefined;
+  return () => (answer ??= read());
+}
+
+const systemConfigMap = (name: string) => `/api/v1/namespaces/kube-system/configmaps/${name}`;
+
+async function findBoundClaims(read: ReadApiPath, namespaces: readonly string[]): Promise<string[]> {
+  const found = [...new Set(namespaces)].map(async (namespace) => {
+    const claims = await readItems<LiveClaim>(read, `/api/v1/namespaces/${namespace}/persistentvolumeclaims`);
+    const bound = claims.filter(({ status }) => status?.phase === "Bound");
+    return bound.map(({ metadata }) => `${namespace}/${metadata.name}`);
+  });
+  return (await Promise.all(found)).flat().sort();
+}
+
+const sizeOf = (list: ObjectList<{ readonly metadata: Metadata }> | undefined) =>
+  list && countOf({ metadata: list.metadata ?? {}, items: list.items });
+
+/** The configuration of one kubelet of each pool. @throws if a pool has none that responds */
+async function askKubelets(read: ReadApiPath, nodes: readonly LiveNode[]): Promise<KubeletConfig[]> {
+  const ask = async ({ metadata: { name } }: LiveNode) => {
+    const answer = await read<{ kubeletconfig?: KubeletConfig }>(`/api/v1/nodes/${name}/proxy/configz`);
+    if (answer?.kubeletconfig === undefined)
+      throw new Error(`the kubelet of node ${name} does not show its configuration`);
+    return answer.kubeletconfig;
+  };
+  return Promise.all(
+    nodePools(nodes)
+      .slice(0, mostPools)
+      .map(async ([first, ...others]) => {
+        if (first === undefined) throw new Error("the cluster has no nodes");
+        return ask(first).catch(async (error: unknown) => {
+          for (const other of others.slice(0, triedNodes - 1)) {
+            const answer = await ask(other).catch(() => undefined);
+            if (answer !== undefined) return answer;
+          }
+          throw error;
+        });
+      }),
+  );
+}
+
+async function findDns(read: ReadApiPath, kubelets: readonly KubeletConfig[]): Promise<RecordedCluster["dns"]> {
+  const addresses = [...new Set(kubelets.flatMap(({ clusterDNS = [] }) => clusterDNS))];
+  const at = (address: string) =>
+    readItems<LiveService>(read, `/api/v1/services?fieldSelector=spec.clusterIP%3D${address}`);
+  const [services, caches] = await Promise.all([
+    Promise.all(addresses.map(at)),
+    readItems<LivePod>(read, "/api/v1/pods?labelSelector=k8s-app%3Dnode-local-dns"),
+  ]);
+  return dnsServers(addresses, services.flat(), caches);
+}
+
+const gatewayApi = "gateway.networking.k8s.io";
+
+async function findApis(
+  read: ReadApiPath,
+  groups: readonly string[],
+  isOwn: (metadata?: Metadata) => boolean,
+): Promise<RecordedCluster["apis"]> {
+  const found = knownApis.filter((api) => groups.includes(api));
+  if (!found.includes(gatewayApi)) return found;
+  // A user who cannot read the CRD has not created it either.
+  const definition = await read<{ readonly metadata: Metadata }>(
+    `/apis/apiextensions.k8s.io/v1/customresourcedefinitions/gateways.${gatewayApi}`,
+  ).catch(() => undefined);
+  return isOwn(definition?.metadata) ? found.filter((api) => api !== gatewayApi) : found;
+}

@@ -1,0 +1,109 @@
+import { resolve } from "node:path";
+import * as k8s from "@pulumi/kubernetes";
+import * as pulumi from "@pulumi/pulumi";
+import {
+  type ClusterAccess,
+  ControlPlane,
+  type ControlPlaneSummary,
+} from "../../components/control-plane/control-plane.ts";
+import type { LocalNodes } from "../../components/image/app-image.ts";
+import { AppImages } from "../../components/image/app-images.ts";
+import { type ConnectionPlan, planConnections } from "../plan/connections/index.ts";
+import { withLayout } from "../plan/control-plane/balancer/index.ts";
+import { imageReference, thirdPartyImage } from "../plan/images/index.ts";
+import { pageImage } from "../plan/parts/index.ts";
+import type { StackConfig } from "./load-config.ts";
+import { formatProblem, mapValues, refuse, withoutKeys } from "../plan/texts/index.ts";
+import { isOffline } from "../config/offline.ts";
+import { root, stateDir } from "../system/paths.ts";
+import { buildArgs } from "./build-args.ts";
+import { stateInContext } from "./state-in-context.ts";
+
+/** Shared inputs of all parts of the stack. */
+export interface StackContext {
+  readonly stack: string;
+  readonly config: StackConfig;
+  /** Provider of the stack's cluster, used for every object. */
+  readonly provider: k8s.Provider;
+  readonly controlPlane: ControlPlaneSummary;
+  /** Access to the cluster, for requests before anything is created. */
+  readonly access: ClusterAccess;
+  readonly images: StackImages;
+  readonly connections: ConnectionPlan;
+}
+
+/** Resolves image names to references. */
+export interface StackImages {
+  /** Repository of the first-party images, without their names. */
+  readonly repository: string;
+  /** References of the user's builds by name, without quorum's own images. */
+  readonly builds: Readonly<Record<string, pulumi.Output<string>>>;
+  /** Resolves an image of data/images.yaml. */
+  readonly thirdParty: (name: string) => string;
+  /** Resolves the image of a service or a job: a built image, one of data/images.yaml, or a full reference. */
+  readonly of: (name: string) => pulumi.Input<string>;
+}
+
+/**
+ * Creates the cluster, and the context for everything that runs on it.
+ *
+ * @param nodes nodes that load the stack's images from the local Docker; without them the images are pushed
+ */
+export function openStack(config: StackConfig, stack: string, nodes?: LocalNodes): StackContext {
+  checkBuildContexts(config);
+  const cluster = new ControlPlane("control-plane", config.controlPlane);
+  const provider = new k8s.Provider(
+    "cluster",
+    {
+      ...cluster.access,
+      enableConfigMapMutable: true,
+      enableSecretMutable: true,
+      enableServerSideApply: true,
+      // The program's values take precedence over those of other field managers.
+      enablePatchForce: true,
+    },
+    { dependsOn: [cluster] },
+  );
+  return {
+    stack,
+    config,
+    provider,
+    controlPlane: cluster.summary,
+    access: cluster.access,
+    images: stackImages(config, stack, nodes),
+    connections: planConnections(withLayout(config)),
+  };
+}
+
+/** A render only warns: it builds nothing by itself, and `diff` also renders the commit before the fix. */
+function checkBuildContexts({ images }: StackConfig): void {
+  const problems = Object.entries(images.builds).flatMap(([name, { context, dockerfile, digest }]) => {
+    const paths = { context: resolve(root, context), dockerfile: resolve(root, dockerfile ?? `${context}/Dockerfile`) };
+    const problem = digest === undefined ? stateInContext(paths, stateDir) : undefined;
+    const key = `quorum:images.builds.${name}.context`;
+    return problem === undefined ? [] : { key, text: `is "${context}", but ${problem}` };
+  });
+  if (!isOffline(pulumi.runtime.allConfig())) refuse("the configuration", problems);
+  for (const problem of problems) void pulumi.log.warn(formatProblem(problem));
+}
+
+function stackImages({ images }: StackConfig, stack: string, nodes: LocalNodes | undefined): StackImages {
+  const thirdParty = (name: string) => imageReference(images.catalog, name, images.mirror);
+  // The same in a renamed project: trust, signatures and SBOMs use this path.
+  const repository = `${images.registry}/quorum`;
+  const builds = Object.keys(images.builds);
+  const built = new AppImages("images", {
+    builds: mapValues(images.builds, (build) =>
+      build.digest === undefined ? { ...build, args: buildArgs(build, images) } : build,
+    ),
+    repository,
+    tag: stack,
+    nodes,
+  });
+  return {
+    repository,
+    builds: mapValues(withoutKeys(images.builds, pageImage), (_, name) => built.reference(name)),
+    thirdParty,
+    of: (name) => thirdPartyImage(name, { ...images, builds }) ?? built.reference(name),
+  };
+}

@@ -1,0 +1,149 @@
+import { existsSync, readFileSync } from "node:fs";
+import { resolve } from "node:path";
+import * as pulumi from "@pulumi/pulumi";
+import type { Additions } from "../plan/calls/index.ts";
+import type {
+  ExistingControlPlaneArgs,
+  KubeadmControlPlaneArgs,
+  SshArgs,
+} from "../../components/control-plane/control-plane.ts";
+import type { KubeadmSettings } from "../plan/control-plane/layout/index.ts";
+import { balancerReferences } from "../plan/control-plane/balancer/index.ts";
+import type { FoundCluster } from "../plan/monitoring/scrape/index.ts";
+import { receiverPorts } from "../plan/connections/index.ts";
+import { decodeText, isMapping } from "../plan/texts/index.ts";
+import { recordOf } from "../config/record-file.ts";
+import { encryptedOf, type StoredConfig, type ValuePath } from "../config/encrypted.ts";
+import { hiddenTexts } from "../config/secret-strings.ts";
+import { fromHome } from "../config/home-path.ts";
+import { isOffline } from "../config/offline.ts";
+import { type Config, parseConfig, parseValue } from "../config/parse.ts";
+import { openSshKey } from "../config/private-key.ts";
+import { runnerOf } from "../config/runner.ts";
+import { withSecrets, type WithSecrets } from "../config/secret-keys.ts";
+import { namingLines } from "../config/stack-lines.ts";
+import type { ControlPlaneConfig } from "../config/by-cluster.ts";
+import { onLocalRelease } from "../local/local-kubernetes.ts";
+
+export { type Config, imageCatalog, parseConfig } from "../config/parse.ts";
+
+const project = "quorum";
+/** Not in the SDK's published types; the only way to find out that a value was encrypted in the stack file. */
+const { isConfigSecret } = pulumi.runtime as unknown as { readonly isConfigSecret: (key: string) => boolean };
+
+type ExistingCluster = Extract<ControlPlaneConfig, { mode: "existing" }>;
+
+/** For an existing cluster, NetworkPolicies need more settings than the ControlPlane component does. */
+type StackControlPlane = (
+  | ExistingControlPlaneArgs
+  | (KubeadmControlPlaneArgs & KubeadmSettings & { readonly ssh: Required<Pick<SshArgs, "user" | "port">> })
+) &
+  Partial<Pick<ExistingCluster, "dnsCaches" | "dnsPods" | "dnsOnNode" | "apiPorts" | "policyEnforcer">>;
+
+/** A configuration whose secrets are secret outputs, as components expect them. */
+export interface StackConfig extends Omit<WithSecrets<Config>, "controlPlane"> {
+  readonly controlPlane: StackControlPlane;
+  /** Whether the program must not send requests to the cluster. */
+  readonly offline: boolean;
+  /** The objects of manifests and charts, once they are read. */
+  readonly additions?: Additions;
+  /** Paths of encrypted values in the sections; undefined if it is only known which sections have any. */
+  readonly encrypted: readonly ValuePath[] | undefined;
+}
+
+/**
+ * Reads the configuration of the running stack; no other code does.
+ *
+ * @param found detected properties of the cluster, for settings that the configuration omits
+ * @throws InputError with all problems at once
+ */
+export function loadConfig(found?: FoundCluster): StackConfig {
+  const stored = storedConfig();
+  const { raw, secretSections, encrypted } = stored;
+  const offline = isOffline(pulumi.runtime.allConfig());
+  const cluster = recordOf(pulumi.runtime.allConfig());
+  const options = { secretSections, encrypted, complete: !pulumi.runtime.isDryRun(), cluster, found };
+  // Pulumi's own commands print the error unchanged.
+  const parsed = namingLines(() => parseConfig(raw, options));
+  // A render must be the same on every machine.
+  const config = offline ? parsed : onLocalRelease(parsed);
+  const secret = withSecrets(withReceiverPorts(config), stored);
+  return {
+    ...secret,
+    controlPlane: controlPlaneArgs(secret),
+    offline,
+    encrypted,
+  };
+}
+
+/** Encrypted values of the running stack that `loadConfig` does not return as secrets. */
+export function otherSecrets(): string[] {
+  return hiddenTexts(storedConfig());
+}
+
+/** Replaces the values of the running stack; those that were secret stay so. */
+export function overwriteConfig(values: Record<string, string>): void {
+  pulumi.runtime.setAllConfig(values, Object.keys(values).filter(isConfigSecret));
+}
+
+function storedConfig(): StoredConfig {
+  const values = pulumi.runtime.allConfig();
+  const raw: Record<string, unknown> = {};
+  const secretSections: string[] = [];
+  for (const [key, value] of Object.entries(values)) {
+    if (!key.startsWith(`${project}:`)) continue;
+    const section = key.slice(project.length + 1);
+    raw[section] = parseValue(value);
+    if (isConfigSecret(key)) secretSections.push(section);
+  }
+  return { raw, secretSections, encrypted: encryptedOf(values) };
+}
+
+/** The ports of receivers are determined here, as their URLs are secret outputs afterwards. */
+function withReceiverPorts(config: Config): Config {
+  const { monitoring } = config;
+  const { alertmanager } = monitoring;
+  const outbound = alertmanager.outbound ?? receiverPorts(alertmanager);
+  return { ...config, monitoring: { ...monitoring, alertmanager: { ...alertmanager, outbound } } };
+}
+
+/** Whether the stack file sets a key, such as `quorum:controlPlane.nodes`; defaults do not count. */
+export function isWritten(key: string): boolean {
+  const [section = "", ...path] = key.split(".");
+  const written: unknown = parseValue(pulumi.runtime.allConfig()[section] ?? "null");
+  const value = path.reduce((at, name) => (isMapping(at) ? at[name] : undefined), written);
+  return value !== undefined && value !== null;
+}
+
+function controlPlaneArgs({ controlPlane, images }: WithSecrets<Config>): StackControlPlane {
+  if (controlPlane.mode === "existing") return controlPlane;
+  const { user, port, bastion } = controlPlane.ssh;
+  const references = balancerReferences(controlPlane.balancer, images);
+  return {
+    ...controlPlane,
+    mirror: images.mirror,
+    images: references,
+    ssh: { user, port, bastion, ...sshKey(controlPlane) },
+  };
+}
+
+function sshKey({
+  ssh,
+  local,
+}: Extract<WithSecrets<Config>["controlPlane"], { mode: "kubeadm" }>): Omit<SshArgs, "user" | "port"> {
+  if (ssh.agent === true) return {};
+  if (ssh.privateKey !== undefined)
+    return { privateKey: pulumi.secret(openSshKey(ssh.privateKey, "quorum:controlPlane.ssh.privateKey")) };
+  const key = "quorum:controlPlane.ssh.privateKeyFile";
+  const file = resolve(fromHome(ssh.privateKeyFile ?? ""));
+  if (existsSync(file)) {
+    const privateKey = pulumi.secret(openSshKey(decodeText(readFileSync(file), file), key));
+    // `npm run up` has stored this key in the state, and a step that had no key or no bastion must get it.
+    const isInState = runnerOf(pulumi.runtime.allConfig()) === "cli" && !pulumi.runtime.isDryRun();
+    return { privateKey, keyIsPersonal: !isInState };
+  }
+  // A preview or a render uses no key, and the key of local hosts does not exist before they do.
+  if (pulumi.runtime.isDryRun()) return { privateKey: pulumi.secret(`unset:${key}`), keyIsMissing: true };
+  const fix = local ? "run `npm run local -- start`" : "set it to a private key that the hosts accept";
+  throw new Error(`${key} is "${ssh.privateKeyFile ?? ""}", but there is no such file; ${fix}`);
+}

@@ -1,0 +1,83 @@
+import {
+  additionProblems,
+  calledObjects,
+  mentionedRepositories,
+  operatorsFirst,
+  settled,
+  withAdmittedTokens,
+  withOwnNamespaces,
+} from "../plan/additions/index.ts";
+import type { Addition } from "../plan/calls/index.ts";
+import { namedImages } from "../plan/features/index.ts";
+import { repositoryOf } from "../plan/images/index.ts";
+import type { ChartObject } from "../plan/objects/index.ts";
+import { podSecurityLabels } from "../plan/security/index.ts";
+import { mapValues, refuse } from "../plan/texts/index.ts";
+import { volumeHolders } from "../plan/workloads/index.ts";
+import { Manifests } from "../../components/platform/manifests.ts";
+import { PullSecret } from "../../components/platform/pull-secrets.ts";
+import type { StackConfig } from "./load-config.ts";
+import { knownImages } from "../config/read-known-images.ts";
+import type { StackContext } from "./context.ts";
+import type { Platform } from "./platform.ts";
+import { kubernetesVersionOf } from "./cluster/kubernetes-version.ts";
+import { readAdditions } from "./read-manifests.ts";
+
+/**
+ * Adds the objects of manifests and charts to the configuration: they affect network access, quotas, and which images are trusted.
+ *
+ * @throws InputError with all problems at once
+ */
+export async function withAdditions(config: StackConfig): Promise<StackConfig> {
+  const kubernetesVersion = await kubernetesVersionOf(config);
+  const { additions, problems } = await readAdditions({ ...config, kubernetesVersion });
+  refuse("the configuration of this stack", [
+    ...problems,
+    ...additionProblems(additions, config, { complete: problems.length === 0 }),
+  ]);
+  const { images } = config;
+  const places = { ...images, builds: Object.keys(images.builds) };
+  const named = images.trustsNamed
+    ? [
+        ...namedImages({ additions }, places).map(({ reference }) => repositoryOf(reference)),
+        ...mentionedRepositories(additions),
+      ]
+    : [];
+  const known = knownImages();
+  const placed = withOwnNamespaces(additions, podSecurityLabels);
+  return {
+    ...config,
+    images: { ...images, trusted: [...new Set([...images.trusted, ...named])] },
+    additions: mapValues(placed, (one, name) => settled(name, one, config, places, known)),
+  };
+}
+
+/**
+ * Creates the objects of manifests and charts, once the services' namespace is ready for pods.
+ *
+ * @returns the platform, including the namespaces among these objects
+ */
+export function makeAdditions({ config, provider, connections }: StackContext, before: Platform): Platform {
+  const { namespaces: names, platform, storage } = config;
+  const given = config.additions ?? {};
+  const created = connections.places.map((place) => names[place]);
+  const additions = platform === "owned" ? withAdmittedTokens(given, created, config.patches) : given;
+  const retained = storage.retain ? volumeHolders(config) : undefined;
+  const made: Manifests[] = [];
+  for (const name of operatorsFirst(additions)) {
+    const { objects, namespace } = additions[name] as Addition;
+    const args = { objects, namespace, after: [before.policies], operators: [...made], retained };
+    made.push(new Manifests(name, args, { provider }));
+  }
+  const resourcesFor = (objects: readonly ChartObject[]) => made.flatMap((one) => one.resourcesFor(objects));
+  const added = Object.fromEntries(
+    Object.values(additions)
+      .flatMap(({ objects }) => objects.first.filter(({ kind }) => kind === "Namespace"))
+      .flatMap((one) => resourcesFor([one]).map(({ urn }) => [one.metadata.name, urn.apply(() => one.metadata.name)])),
+  );
+  const { pull: credentials } = config.images;
+  if (Object.keys(credentials).length > 0)
+    for (const [name, namespace] of Object.entries(added))
+      new PullSecret(`added-${name}-pull`, { namespace, credentials }, { provider });
+  return { ...before, added, answering: (call) => resourcesFor(calledObjects(call, additions)) };
+}

@@ -1,0 +1,55 @@
+import * as pulumi from "@pulumi/pulumi";
+import { Alertmanager, type ReceiverArgs } from "../../../components/monitoring/alertmanager.ts";
+import { calledService, placeOf } from "../../plan/calls/index.ts";
+import { callUrl } from "../../plan/jobs/index.ts";
+import { alertmanagerWarnings, availabilityWarnings } from "../../plan/monitoring/rules/index.ts";
+import { stackUrls } from "../../plan/urls/index.ts";
+import type { StackConfig } from "../load-config.ts";
+import type { StackContext } from "../context.ts";
+import type { Platform } from "../platform.ts";
+import { partArgs } from "./part-args.ts";
+import { mapValues } from "../../plan/texts/index.ts";
+
+/** Creates Alertmanager with its receivers. */
+export function makeAlerting(context: StackContext, platform: Platform): void {
+  const { config, provider } = context;
+  const { alertmanager } = config.monitoring;
+  const kind = stackKind(config);
+  const warnings = [...alertmanagerWarnings(config.monitoring, kind), ...availabilityWarnings(config.monitoring, kind)];
+  for (const warning of warnings) void pulumi.log.warn(warning);
+  if (!alertmanager.enabled) return;
+  const { deadMansSwitch } = alertmanager;
+  new Alertmanager(
+    "alertmanager",
+    {
+      ...alertmanager,
+      ...partArgs("alertmanager", context, platform),
+      receivers: receiverArgs(config),
+      deadMansSwitch: deadMansSwitch && { ...deadMansSwitch, url: addressOf(deadMansSwitch, config) },
+      externalUrl: stackUrls(config)["alertmanager"],
+      retainVolumes: config.storage.retain,
+    },
+    { provider },
+  );
+}
+
+function stackKind({ platform, controlPlane }: StackConfig) {
+  return { platform, local: controlPlane.mode === "kubeadm" && controlPlane.local };
+}
+
+function receiverArgs(config: StackConfig): Record<string, ReceiverArgs> {
+  return mapValues(config.monitoring.alertmanager.receivers, ({ webhook, ...receiver }) => ({
+    ...receiver,
+    webhook: webhook && { url: addressOf(webhook, config), bearerToken: webhook.bearerToken },
+  }));
+}
+
+/** Alertmanager is in another namespace than the services that it calls. */
+function addressOf(
+  { url, call }: { readonly url?: pulumi.Output<string> | undefined; readonly call?: string | undefined },
+  { services, namespaces }: StackConfig,
+): pulumi.Input<string> {
+  if (call !== undefined) return callUrl(call, services, namespaces[placeOf(services[calledService(call)] ?? {})]);
+  if (url === undefined) throw new Error("a webhook has neither url nor call; set one");
+  return url;
+}

@@ -1,0 +1,94 @@
+import { grafanaDashboards, shippedRunbooks } from "../../../components/monitoring/dashboards.ts";
+import { DashboardsPage } from "../../../components/monitoring/dashboards-page.ts";
+import { Grafana } from "../../../components/monitoring/grafana.ts";
+import { withLayout } from "../../plan/control-plane/balancer/index.ts";
+import { insideUrl, pageImage, partPriorityClass, partTls } from "../../plan/parts/index.ts";
+import { datasourceUids } from "../../plan/monitoring/index.ts";
+import { scrapeJobs, steadyInterval } from "../../plan/monitoring/scrape/index.ts";
+import { seriesPresence } from "../../plan/monitoring/rules/index.ts";
+import { placeOf } from "../../plan/calls/index.ts";
+import { pageUrls } from "../../plan/urls/index.ts";
+import type { StackContext } from "../context.ts";
+import type { Platform } from "../platform.ts";
+import { mapValues } from "../../plan/texts/index.ts";
+import { rulesOf } from "./metrics.ts";
+import { partArgs } from "./part-args.ts";
+
+/** Creates the dashboards for all metrics. */
+export function makeDashboards(context: StackContext, platform: Platform): void {
+  const { grafana, dashboards } = context.config.monitoring;
+  if (!grafana.enabled && !dashboards.enabled) return;
+  const canHave = measured(context.config);
+  if (grafana.enabled) makeGrafana(context, platform, canHave);
+  if (dashboards.enabled) makePage(context, platform, canHave);
+}
+
+type Presence = ReturnType<typeof measured>;
+
+function makePage({ config, provider, images, stack }: StackContext, platform: Platform, canHave: Presence): void {
+  const { monitoring } = config;
+  const { dashboards, prometheus } = monitoring;
+  const urls = pageUrls(config);
+  const { victoriaLogs: logs, zipkin: traces, alertmanager: alerts, grafana } = urls;
+  const others = Object.fromEntries(Object.entries(urls).filter(([name]) => name !== "dashboards"));
+  new DashboardsPage(
+    "dashboards",
+    {
+      ...dashboards,
+      namespace: platform.nameOf("monitoring"),
+      image: images.of(pageImage),
+      dashboards: grafanaDashboards(monitoring.grafana.dashboards, {
+        datasources: ["prometheus"],
+        canHave,
+      }),
+      prometheus: insideUrl("prometheus", monitoring.tls !== undefined),
+      scrapeIntervalSeconds: steadyInterval(prometheus.scrapeIntervalSeconds),
+      stack: { name: stack, urls: others, skipped: config.skipped },
+      links: {
+        ...(logs && { logs }),
+        ...(traces && { traces }),
+        ...(alerts && { alerts }),
+        ...(grafana && { grafana }),
+      },
+      runbooks: shippedRunbooks(),
+      tls: partTls("dashboards", monitoring),
+      priorityClassName: partPriorityClass(config.platform),
+    },
+    { provider },
+  );
+}
+
+function makeGrafana(context: StackContext, platform: Platform, canHave: Presence): void {
+  const { config, provider } = context;
+  const { monitoring } = config;
+  const { grafana, signIn } = monitoring;
+  const datasources = datasourceUids.filter((uid) => monitoring[uid].enabled);
+  const urls = pageUrls(config);
+  new Grafana(
+    "grafana",
+    {
+      ...grafana,
+      ...partArgs("grafana", context, platform),
+      namespace: platform.withSecrets("monitoring"),
+      url: urls["grafana"],
+      dashboards: grafanaDashboards(grafana.dashboards, {
+        datasources,
+        logsPage: urls["victoriaLogs"],
+        canHave,
+      }),
+      datasources: Object.fromEntries(datasources.map((uid) => [uid, insideUrl(uid, monitoring.tls !== undefined)])),
+      ownDatasources: grafana.datasources,
+      serviceNamespaces: mapValues(config.services, (one) => config.namespaces[placeOf(one)]),
+      scrapeIntervalSeconds: steadyInterval(monitoring.prometheus.scrapeIntervalSeconds),
+      signIn,
+      retainVolume: config.storage.retain,
+    },
+    { provider },
+  );
+}
+
+/** Returns whether an expression can ever have a result in this stack's Prometheus. */
+export function measured(config: StackContext["config"]): (expression: string) => boolean {
+  const jobs = scrapeJobs(withLayout(config));
+  return seriesPresence({ jobs: jobs.map(({ job_name }) => job_name), rules: rulesOf(config, jobs) });
+}

@@ -1,0 +1,70 @@
+import * as k8s from "@pulumi/kubernetes";
+import * as pulumi from "@pulumi/pulumi";
+import { grafanaDashboards } from "../../../components/monitoring/dashboards.ts";
+import { ExistingPrometheus } from "../../../components/monitoring/existing-prometheus.ts";
+import { type Labels, placeOf } from "../../plan/calls/index.ts";
+import {
+  gatewayMonitorSpec,
+  podMonitors,
+  prometheusRuleGroups,
+  scrapesGateway,
+  withKubeletJob,
+} from "../../plan/monitoring/existing/index.ts";
+import { planDashboards } from "../../plan/monitoring/index.ts";
+import { ingressBackends, quietRelabelling, seriesPresence } from "../../plan/monitoring/rules/index.ts";
+import { parts } from "../../plan/parts/index.ts";
+import { stackWorkloads } from "../../plan/workloads/index.ts";
+import type { StackContext } from "../context.ts";
+import type { Platform } from "../platform.ts";
+import { rulesOf } from "./metrics.ts";
+
+/** Folder of the workload dashboards; node and control plane dashboards are left to the cluster's own monitoring. */
+const shownFolder = "applications";
+/** Scrape jobs that the cluster's Prometheus is expected to have. */
+const usualJobs = ["business-metrics", "cadvisor", "kube-state-metrics"];
+
+/** Creates the objects that the cluster's existing Prometheus and Grafana need to monitor the stack. */
+export function makeForExisting(context: StackContext, platform: Platform): void {
+  const { prometheus, dashboards } = context.config.monitoring.existing ?? {};
+  if (prometheus !== undefined) makeMonitors(context, platform, prometheus.labels);
+  if (dashboards !== undefined) makeConfigMaps(context, platform, dashboards.labels);
+}
+
+function makeMonitors({ config, provider }: StackContext, platform: Platform, labels: Labels): void {
+  const { monitoring } = config;
+  const { gateway } = monitoring.collector;
+  const namespace = platform.nameOf("monitoring");
+  const workloads = stackWorkloads(config);
+  const isScraped = scrapesGateway(monitoring);
+  if (gateway.replicas > 1)
+    void pulumi.log.warn(
+      `quorum:monitoring.collector.gateway.replicas is ${gateway.replicas}, but the cluster's Prometheus only gets the OpenTelemetry metrics of services from a single gateway; set it to 1`,
+    );
+  new ExistingPrometheus(
+    "existing-prometheus",
+    {
+      labels,
+      monitors: [
+        ...podMonitors(config, (service) => platform.nameOf(placeOf(service))),
+        ...(isScraped ? [{ name: parts.gateway.pods.app, namespace, spec: gatewayMonitorSpec() }] : []),
+      ],
+      namespace,
+      groups: prometheusRuleGroups(rulesOf(config, []), {
+        namespaces: [config.namespaces.apps, ...workloads.map((one) => one.namespace)],
+        quiet: quietRelabelling(workloads, ingressBackends(config)),
+        runbooksUrl: monitoring.alertmanager.runbooksUrl,
+      }),
+    },
+    { provider },
+  );
+}
+
+function makeConfigMaps({ config, provider }: StackContext, platform: Platform, labels: Labels): void {
+  const namespace = platform.nameOf("monitoring");
+  const canHave = seriesPresence({ jobs: usualJobs, rules: rulesOf(config, []) });
+  const shown = grafanaDashboards([], { datasources: ["prometheus"], canHave })
+    .filter(({ folder }) => folder === shownFolder)
+    .map((file) => ({ ...file, text: withKubeletJob(file.text) }));
+  for (const { name, data } of planDashboards(shown).flatMap(({ configMaps }) => configMaps))
+    new k8s.core.v1.ConfigMap(`existing-${name}`, { metadata: { name, namespace, labels }, data }, { provider });
+}

@@ -1,0 +1,152 @@
+import * as pulumi from "@pulumi/pulumi";
+import { alertRules } from "../../../components/monitoring/alert-rules.ts";
+import { KubeStateMetrics } from "../../../components/monitoring/kube-state-metrics.ts";
+import { MetricsServer } from "../../../components/monitoring/metrics-server.ts";
+import { NodeExporter } from "../../../components/monitoring/node-exporter.ts";
+import { Prometheus, type PrometheusArgs } from "../../../components/monitoring/prometheus.ts";
+import { careRules } from "../../plan/control-plane/care/index.ts";
+import { withLayout } from "../../plan/control-plane/balancer/index.ts";
+import { jobRules } from "../../plan/jobs/index.ts";
+import { podInjectionLabels } from "../../plan/parts/index.ts";
+import {
+  alertmanagerTargets,
+  credentialFiles,
+  expectedJobs,
+  expectedTargets,
+  remoteName,
+  type ScrapeJob,
+  scrapeJobs,
+  scrapeRules,
+} from "../../plan/monitoring/scrape/index.ts";
+import { prometheusProblems, sizing, sizingText, withSampleLimits } from "../../plan/monitoring/sizing/index.ts";
+import { ingressBackends, quietRelabelling, serviceRules, workloadRules } from "../../plan/monitoring/rules/index.ts";
+import { stackUrls } from "../../plan/urls/index.ts";
+import { podHosts } from "../../plan/workload/index.ts";
+import { stackWorkloads } from "../../plan/workloads/index.ts";
+import type { StackContext } from "../context.ts";
+import type { Platform } from "../platform.ts";
+import { partArgs } from "./part-args.ts";
+
+/** Creates the metrics components. */
+export function makeMetrics(context: StackContext, platform: Platform): void {
+  const { config, provider, images } = context;
+  const { prometheus, metricsServer } = config.monitoring;
+  if (prometheus.enabled) makePrometheus(context, platform);
+  if (metricsServer.enabled)
+    new MetricsServer("metrics-server", { ...metricsServer, image: images.thirdParty("metrics-server") }, { provider });
+  makeExporters(context, platform);
+}
+
+function makePrometheus(context: StackContext, platform: Platform): void {
+  const { stack, config, provider } = context;
+  const { prometheus, alertmanager } = config.monitoring;
+  const size = sizing(config);
+  const jobs = withSampleLimits(scrapeJobs(withLayout(config)), prometheus.samplesPerTarget, size);
+  void pulumi.log.info(sizingText(size, prometheus));
+  // The cluster may be larger than the stack file states, whose values have already been checked.
+  for (const { key, text } of prometheusProblems(config)) void pulumi.log.warn(`${key} ${text}`);
+  new Prometheus(
+    "prometheus",
+    {
+      ...prometheus,
+      ...partArgs("prometheus", context, platform),
+      credentials: {
+        ...credentialFiles(
+          "scrape",
+          prometheus.scrape.map((one) => ({ ...one, name: one.job })),
+        ),
+        ...credentialFiles(
+          "remote-write",
+          prometheus.remoteWrite.map((one, index) => ({ ...one, name: remoteName(one, index) })),
+        ),
+      },
+      namespace: platform.inMesh("monitoring"),
+      proxyLabels: podInjectionLabels(config.mesh),
+      jobs,
+      places: placesOf(context, platform),
+      externalLabels: { cluster: clusterOf(config), stack },
+      alertmanagers: alertmanager.enabled
+        ? alertmanagerTargets(alertmanager.replicas, config.namespaces.monitoring)
+        : [],
+      alertRelabelling: quietRelabelling(stackWorkloads(config), ingressBackends(config)),
+      hosts: podHosts(config.controlPlane),
+      externalUrl: stackUrls(config)["prometheus"],
+      rules: rulesOf(config, jobs),
+      retainVolumes: config.storage.retain,
+    },
+    { provider },
+  );
+}
+
+/** The rule files: those of data/rules, the user's, and generated ones. */
+export function rulesOf(config: StackContext["config"], jobs: readonly ScrapeJob[]): Readonly<Record<string, string>> {
+  const { prometheus, alertmanager } = config.monitoring;
+  return {
+    ...alertRules(prometheus.rules, prometheus),
+    "configured-jobs": jobRules(stackWorkloads(config)),
+    "configured-care": careRules(config.controlPlane),
+    "configured-services": serviceRules(config.namespaces, config.services),
+    "configured-workloads": workloadRules(stackWorkloads(config), ingressBackends(config)),
+    "configured-scrapes": scrapeRules({
+      expectedSeries: sizing(config).series,
+      samplesPerTarget: prometheus.samplesPerTarget,
+      jobs,
+      replicas: prometheus.replicas,
+      alertmanagers: alertmanager.enabled ? alertmanager.replicas : 0,
+      expectedJobs: expectedJobs(jobs, config),
+      expectedTargets: expectedTargets(config),
+      controlPlaneOfOthers: config.controlPlane.mode === "existing",
+      balancerAddress: balancerAddress(config),
+    }),
+  };
+}
+
+/** Address of a load balancer on the hosts; it is only monitored with node-exporter. */
+function balancerAddress({ controlPlane, monitoring }: StackContext["config"]): string | undefined {
+  if (controlPlane.mode === "existing" || !monitoring.nodeExporter.enabled) return undefined;
+  const { balancer } = controlPlane;
+  return balancer === undefined || balancer.kind === "given" ? undefined : balancer.address;
+}
+
+/** The stack's existing namespaces, by purpose. */
+function placesOf({ config, connections }: StackContext, platform: Platform): NonNullable<PrometheusArgs["places"]> {
+  return Object.fromEntries(
+    connections.places.map((place) => [place, { name: config.namespaces[place], namespace: platform.nameOf(place) }]),
+  );
+}
+
+/** Readable name of the cluster. */
+function clusterOf({ controlPlane }: StackContext["config"]): string {
+  return controlPlane.mode === "kubeadm" ? controlPlane.clusterName : controlPlane.context;
+}
+
+/** Creates the exporters for node and cluster object metrics. */
+function makeExporters(context: StackContext, platform: Platform): void {
+  const { config, provider } = context;
+  const { kubeStateMetrics, nodeExporter } = config.monitoring;
+  if (kubeStateMetrics.enabled) {
+    new KubeStateMetrics(
+      "kube-state-metrics",
+      {
+        ...kubeStateMetrics,
+        ...partArgs("kubeStateMetrics", context, platform),
+        // On a shared platform, only the owner may read objects of the whole cluster.
+        namespaces:
+          config.platform === "shared"
+            ? Object.fromEntries([
+                ...context.connections.places.map((place) => [place, platform.nameOf(place)] as const),
+                ...Object.entries(platform.added ?? {}).map(([name, there]) => [`added-${name}`, there] as const),
+              ])
+            : undefined,
+      },
+      { provider },
+    );
+  }
+  if (nodeExporter.enabled) {
+    new NodeExporter(
+      "node-exporter",
+      { ...nodeExporter, ...partArgs("nodeExporter", context, platform) },
+      { provider },
+    );
+  }
+}

@@ -1,0 +1,77 @@
+import * as pulumi from "@pulumi/pulumi";
+import { type Entrance, entrances } from "../plan/urls/index.ts";
+import { runnerOf } from "../config/runner.ts";
+import { type BalancedService, balancerAddress } from "./cluster/balancer-address.ts";
+import { readPath, type StackCluster, withCluster } from "./cluster/cluster-reads.ts";
+import type { StackContext } from "./context.ts";
+
+/** The Services that the program creates. */
+export class CreatedServices {
+  readonly #all: { readonly name: unknown; readonly resource: pulumi.Resource }[] = [];
+
+  readonly note: pulumi.ResourceTransformation = ({ type, resource, props }) => {
+    const { metadata } = props as { readonly metadata?: { readonly name?: unknown } };
+    if (type === "kubernetes:core/v1:Service") this.#all.push({ name: metadata?.name, resource });
+    return undefined;
+  };
+
+  /** An output that waits for the Services with this name. */
+  named(name: string): pulumi.Output<unknown> {
+    return pulumi.all(
+      this.#all.filter((one) => one.name === name).map(({ resource }) => (resource as pulumi.CustomResource).id),
+    );
+  }
+}
+
+/** Not in the SDK's published types: represents a value that is only known during `up`. */
+const { unknown } = pulumi as unknown as { readonly unknown: undefined };
+
+type Texts = Record<string, pulumi.Input<string | undefined>>;
+
+/** Stack outputs with the external URLs, and with commands to access components that have none. */
+export function stackEntrances(
+  context: StackContext,
+  services: CreatedServices,
+): { readonly urls: Texts; readonly portForward: Texts } {
+  const urls: Texts = {};
+  const portForward: Texts = {};
+  for (const entrance of entrances(context.config, context.stack)) {
+    const { name, url, balanced } = entrance;
+    if (url !== undefined) urls[name] = url;
+    else if (balanced === undefined) portForward[name] = entrance.portForward;
+    else {
+      const found = balancedUrl(context, { ...entrance, balanced }, services.named(balanced.service));
+      urls[name] = found;
+      portForward[name] = found.apply((known) => (known === undefined ? entrance.portForward : undefined));
+    }
+  }
+  return { urls, portForward };
+}
+
+function balancedUrl(
+  { config, access }: StackContext,
+  {
+    name,
+    balanced: { namespace, service, urlAt },
+    portForward = "",
+  }: Entrance & { balanced: NonNullable<Entrance["balanced"]> },
+  created: pulumi.Output<unknown>,
+): pulumi.Output<string | undefined> {
+  if (config.offline) return pulumi.output(undefined);
+  const path = `/api/v1/namespaces/${namespace}/services/${service}`;
+  return pulumi.all([access.kubeconfig, access.context, created]).apply(async ([kubeconfig, context]) => {
+    const cluster: StackCluster = { kubeconfig, context };
+    const read = async () => withCluster(cluster, (kubectl) => readPath<BalancedService>(kubectl, path));
+    const preview = pulumi.runtime.isDryRun();
+    // With the direct engine, a Service has an ID before it exists.
+    if (preview && (await read().catch(() => undefined)) === undefined) return unknown;
+    const address = await balancerAddress(read, preview ? 0 : undefined).catch(() => undefined);
+    if (address !== undefined) return urlAt(address);
+    // quorum's own commands report this themselves when they finish.
+    if (!preview && runnerOf(pulumi.runtime.allConfig()) === undefined)
+      void pulumi.log.warn(
+        `${name} has no load balancer address; until then: ${portForward}. Then the next \`up\` adds its URL to the outputs`,
+      );
+    return undefined;
+  });
+}

@@ -1,0 +1,102 @@
+import { existsSync } from "node:fs";
+import { basename, join } from "node:path";
+import * as pulumi from "@pulumi/pulumi";
+import type { LocalNodes } from "../../components/image/app-image.ts";
+import { isMapping, mapValues, refuse } from "../plan/texts/index.ts";
+import { overwriteConfig } from "./load-config.ts";
+import { encryptedPaths, withEncrypted } from "../config/encrypted.ts";
+import { fromHome } from "../config/home-path.ts";
+import { isOffline } from "../config/offline.ts";
+import { applyOverrides, flatten } from "../config/overrides.ts";
+import { encryptedProblems, parseValue } from "../config/parse.ts";
+import { runnerOf } from "../config/runner.ts";
+import { readStackFile } from "../config/stack-file.ts";
+import { renamedProblem, sectionPrefix } from "../config/stack-keys.ts";
+import { thisMachine, unfitReasons } from "../system/machine-facts.ts";
+import { serviceState } from "../local/background-service.ts";
+import * as tools from "../local/tool-clusters.ts";
+import { root } from "../system/paths.ts";
+
+type Sections = Readonly<Record<string, unknown>>;
+
+/**
+ * Does the preparation of quorum's commands for Pulumi's own `up` and `preview`: rejects values that Pulumi misreads in the stack file, and
+ * selects the cluster that the stack is deployed to from this machine.
+ *
+ * @param folder directory of the stack file
+ * @returns the nodes that load the stack's images from the local Docker; undefined if images are pushed to a registry
+ * @throws InputError with each mistake in the stack file
+ */
+export async function prepareByHand(stack: string, folder = root): Promise<LocalNodes | undefined> {
+  const runner = runnerOf(pulumi.runtime.allConfig());
+  if (runner === "direct" || isOffline(pulumi.runtime.allConfig())) return undefined;
+  if (runner === undefined) readByHand(join(folder, `Pulumi.${stack}.yaml`), pulumi.runtime.allConfig());
+  const values = pulumi.runtime.allConfig();
+  const typed = mapValues(values, (value) => parseValue(value));
+  const found = await findCluster(stack, typed);
+  if (found === undefined) return undefined;
+  const { sections, cluster } = found;
+  const loads = cluster !== undefined && (await needsLoading(cluster, sections));
+  const here = loads ? applyOverrides(sections, { loadsInto: cluster }) : sections;
+  const changed = Object.entries(here).filter(([key, value]) => value !== typed[key]);
+  // Only changed keys: values of other programs must stay exactly the same.
+  overwriteConfig({ ...values, ...Object.fromEntries(changed.map(([key, value]) => [key, flatten(value)])) });
+  return loads ? { load: cluster.load, ids: await tools.nodeIds(cluster) } : undefined;
+}
+
+/** Pulumi ignores unknown keys, reads `0042` as 34, and reports which sections are encrypted, but not which values. */
+function readByHand(file: string, values: Readonly<Record<string, string>>): void {
+  if (!existsSync(file)) return;
+  const project = pulumi.getProject();
+  const { config, problems, hasEnvironment } = readStackFile(file, project);
+  const bare = Object.keys(config).filter((key) => !key.includes(":"));
+  const read = (key: string) => (bare.includes(key) ? `${project}:${key}` : key);
+  // Another file was selected with --config-file, so this one does not apply.
+  if (!Object.keys(config).every((key) => Object.hasOwn(values, read(key)))) return;
+  refuse(basename(file), [...problems, ...bare.flatMap((key) => renamedProblem(read(key), project) ?? [])]);
+  const named = Object.fromEntries(Object.entries(config).map(([key, value]) => [read(key), value]));
+  const encrypted = encryptedPaths(named);
+  if (encrypted.length === 0) return;
+  const ours = Object.entries(named).filter(([key]) => key.startsWith(`${sectionPrefix}:`));
+  const sections = Object.fromEntries(ours.map(([key, value]) => [key.slice(sectionPrefix.length + 1), value]));
+  refuse(basename(file), encryptedProblems(sections));
+  // An environment (Pulumi ESC) may have encrypted values too.
+  if (!hasEnvironment) overwriteConfig(withEncrypted(values, encrypted));
+}
+
+/** The cluster of a local tool, with the sections that apply to it; undefined if the stack has another cluster, or its own hosts. */
+async function findCluster(
+  stack: string,
+  sections: Sections,
+): Promise<{ readonly sections: Sections; readonly cluster: tools.ToolCluster | undefined } | undefined> {
+  const controlPlane = sections["quorum:controlPlane"];
+  if (!isMapping(controlPlane)) return undefined;
+  const { mode, local, context, kubeconfig } = controlPlane;
+  if (mode === "existing") {
+    const view = await tools.readKubeconfig(typeof kubeconfig === "string" ? fromHome(kubeconfig) : undefined);
+    return typeof context === "string" ? { sections, cluster: tools.toolCluster(context, view) } : undefined;
+  }
+  const reasons = local === true ? unfitReasons(thisMachine()) : [];
+  if (reasons.length === 0) return undefined;
+  const view = await tools.readKubeconfig();
+  const chosen = tools.rememberedContext(stack, view) ?? tools.surelyMeant(view);
+  if (chosen !== undefined) {
+    const localRegistryRuns = serviceState("registry") === "running";
+    void pulumi.log.info(`this machine cannot run local hosts, so stack ${stack} is deployed to context ${chosen}`);
+    return {
+      sections: applyOverrides(sections, { context: chosen, localRegistryRuns }),
+      cluster: tools.toolCluster(chosen, view),
+    };
+  }
+  if (pulumi.runtime.isDryRun()) return undefined;
+  throw new Error(
+    `stack ${stack} needs hosts on this machine, but ${reasons.join("; ")}; start a cluster of kind, k3d, minikube or Docker Desktop, and select it with kubectl config use-context NAME`,
+  );
+}
+
+/** These sections are not validated yet; the schema reports their problems later. */
+async function needsLoading(cluster: tools.ToolCluster, sections: Sections): Promise<boolean> {
+  const images = sections["quorum:images"];
+  if (!isMapping(images) || typeof images["registry"] !== "string" || !isMapping(images["builds"])) return false;
+  return tools.needsLoading(cluster, images as unknown as tools.BuiltImages);
+}

@@ -1,0 +1,231 @@
+import * as pulumi from "@pulumi/pulumi";
+import {
+  backedUpSecrets,
+  bringsPolicyEnforcer,
+  generatorOf,
+  planGeneratedSecrets,
+  policyEnforcer,
+  scratchClassOf,
+  secretCopies,
+} from "../plan/platform/index.ts";
+import { stackBackups, workloadEntries } from "../plan/workloads/index.ts";
+import { limitsCriticalPods } from "../plan/cluster/index.ts";
+import { challengedPlaces, planNetworkPolicies } from "../plan/connections/index.ts";
+import { type AppPlace, type Call, type Place, placeOf } from "../plan/calls/index.ts";
+import { partPriorityClass, partsWithIngress } from "../plan/parts/index.ts";
+import { planSecurity } from "../plan/security/index.ts";
+import { routesOf } from "../plan/ingress/index.ts";
+import { ClusterUi } from "../../components/platform/cluster-ui.ts";
+import { CriticalPods } from "../../components/platform/critical-pods.ts";
+import { GeneratedSecrets } from "../../components/platform/generated-secrets.ts";
+import { Harbor } from "../../components/platform/harbor.ts";
+import { IngressController } from "../../components/platform/ingress-controller.ts";
+import { LocalPath } from "../../components/platform/local-path.ts";
+import { NetworkPolicies } from "../../components/platform/network-policies.ts";
+import { PolicyEnforcer } from "../../components/platform/policy-enforcer.ts";
+import { PullSecret } from "../../components/platform/pull-secrets.ts";
+import { Registry } from "../../components/platform/registry.ts";
+import { SecretCopies } from "../../components/platform/secret-copies.ts";
+import { SecurityBaseline } from "../../components/platform/security-baseline.ts";
+import { toolPath } from "../local/tools.ts";
+import type { StackContext } from "./context.ts";
+
+/** The foundation of applications and monitoring. */
+export interface Platform {
+  /** Name of a namespace, as an output that waits for its policies, so that its users are created after them. */
+  readonly nameOf: (place: Place) => pulumi.Output<string>;
+  /** Like `nameOf`, but also waits until the stack's mesh, if any, can inject proxies there. */
+  readonly inMesh: (place: Place) => pulumi.Output<string>;
+  /** Like `nameOf`, but also waits for the namespace's generated secrets. */
+  readonly withSecrets: (place: Place) => pulumi.Output<string>;
+  readonly policies: NetworkPolicies;
+  /** Namespaces that manifests and charts create, by name, each as an output that waits for it. @default none */
+  readonly added?: Readonly<Record<string, pulumi.Output<string>>>;
+  /** Objects of manifests and charts that serve a call. @default none */
+  readonly answering?: (call: Call) => readonly pulumi.Resource[];
+  /** StorageClass of volumes; undefined: the cluster's default class. */
+  readonly storageClassName: pulumi.Input<string> | undefined;
+}
+
+/** Namespaces, access, policies, generated secrets and storage. */
+export function makePlatform(context: StackContext): Platform {
+  const { stack, config, provider, images, connections } = context;
+  const enforced = bringsPolicyEnforcer(config.controlPlane);
+  const namespaces = new SecurityBaseline(
+    "security",
+    {
+      stack,
+      owner: config.owner,
+      ...planSecurity(config, connections.places, images.repository, challengedPlaces(config).length > 0),
+      pull: config.images.pull,
+      otherPulls: config.monitoring.metricsServer.enabled || enforced ? { system: "kube-system" } : {},
+    },
+    { provider },
+  );
+  const policies = new NetworkPolicies(
+    "network-policies",
+    {
+      policies: planNetworkPolicies(connections, config.namespaces),
+      namespaces: Object.fromEntries(connections.places.map((place) => [place, namespaces.nameOf(place)])),
+    },
+    { provider },
+  );
+  if (enforced) new PolicyEnforcer("policy-enforcer", { image: images.thirdParty(policyEnforcer) }, { provider });
+  const nameOf = (place: Place) => policies.nameOf(place);
+  const generated = new Map<Place, pulumi.Output<string>>();
+  const jobOf = (place: Place) => {
+    const job = generatorOf(place);
+    return job.place === place ? undefined : { namespace: nameOf(job.place), name: job.name };
+  };
+  for (const { place, secrets } of planGeneratedSecrets(config.security.generatedSecrets)) {
+    const args = {
+      namespace: nameOf(place),
+      job: jobOf(place),
+      secrets,
+      image: images.thirdParty("node"),
+      stack,
+    };
+    generated.set(place, new GeneratedSecrets(`generated-secrets-${place}`, args, { provider }).namespace);
+  }
+  const copies = { ...secretCopies(workloadEntries(config)), ...copiesForBackups(config) };
+  const made = generated.get("apps");
+  if (made !== undefined && Object.keys(copies).length > 0) {
+    const wanted = Object.entries(copies) as [AppPlace, string[]][];
+    const args = {
+      from: made,
+      job: jobOf("apps"),
+      copies: Object.fromEntries(wanted.map(([place, secrets]) => [place, { namespace: nameOf(place), secrets }])),
+      image: images.thirdParty("node"),
+    };
+    const { done } = new SecretCopies("secret-copies", args, { provider });
+    for (const [place] of wanted)
+      generated.set(
+        place,
+        pulumi.all([nameOf(place), done]).apply(([name]) => name),
+      );
+  }
+  const storage = makeStorage(context);
+  if (limitsCriticalPods(config.cluster?.platform)) {
+    const onNodes = connections.places.filter((place) => place === "agents" || place === "meshAgents");
+    const critical = {
+      ...Object.fromEntries(onNodes.map((place) => [place, nameOf(place)])),
+      ...(storage && { "local-path": storage.namespace }),
+    };
+    new CriticalPods("critical-pods", { namespaces: critical }, { provider });
+  }
+  return {
+    nameOf,
+    inMesh: nameOf,
+    withSecrets: (place) => generated.get(place) ?? nameOf(place),
+    policies,
+    storageClassName: storage?.className ?? config.storage.className,
+  };
+}
+
+/** A backup saves all Secrets of the services, and its pod can only read those of its own namespace. */
+function copiesForBackups(config: StackContext["config"]): Partial<Record<AppPlace, string[]>> {
+  const names = backedUpSecrets(config.security.generatedSecrets).map(({ name }) => name);
+  const elsewhere = stackBackups(config).filter(({ place, namespace }) => place !== "apps" && namespace === undefined);
+  return Object.fromEntries(elsewhere.map(({ place }) => [place, names]));
+}
+
+function makeStorage({ config, provider, images }: StackContext): LocalPath | undefined {
+  if (config.storage.provisioner !== "local-path") return undefined;
+  const localPath = new LocalPath(
+    "local-path",
+    {
+      ...config.storage,
+      scratchClassName: scratchClassOf(config),
+      image: images.thirdParty("local-path-provisioner"),
+      helperImage: images.thirdParty("busybox"),
+    },
+    { provider },
+  );
+  if (Object.keys(config.images.pull).length > 0) {
+    const args = { namespace: localPath.namespace, credentials: config.images.pull };
+    new PullSecret("local-path-pull", args, { provider });
+  }
+  return localPath;
+}
+
+/** Additional namespaces that have services with an ingress. */
+function placesWithIngress(services: StackContext["config"]["services"]): AppPlace[] {
+  const places = Object.values(services).flatMap((one) => (one.ingress === undefined ? [] : [placeOf(one)]));
+  return [...new Set(places)].filter((place) => place !== "apps").sort();
+}
+
+/** The stack's ingress controller; undefined if the cluster's existing one is used. */
+export function makeIngressController(
+  { config, provider, images }: StackContext,
+  { nameOf }: Platform,
+): IngressController | undefined {
+  const { ingress, services, monitoring } = config;
+  if (ingress.controller !== "traefik") return undefined;
+  return new IngressController(
+    "ingress-controller",
+    {
+      ...ingress,
+      namespace: nameOf("ingress"),
+      served: {
+        apps: nameOf("apps"),
+        ...Object.fromEntries(placesWithIngress(services).map((place) => [place, nameOf(place)])),
+        ...(partsWithIngress(monitoring).length > 0 && { monitoring: nameOf("monitoring") }),
+      },
+      image: images.thirdParty("traefik"),
+      gatewayApi: routesOf(services).length > 0,
+      priorityClassName: partPriorityClass(config.platform),
+    },
+    { provider },
+  );
+}
+
+/** Creates the stack's own registry, if configured. */
+export async function makeRegistry({ config, provider, images }: StackContext, platform: Platform): Promise<void> {
+  const { registry, storage } = config;
+  if (registry?.kind === "distribution") {
+    new Registry(
+      "registry",
+      {
+        ...registry,
+        namespace: platform.nameOf("registry"),
+        image: images.thirdParty("registry"),
+        nodeImage: images.thirdParty("node"),
+        storageClassName: platform.storageClassName,
+        retainVolume: storage.retain,
+        priorityClassName: partPriorityClass(config.platform),
+      },
+      { provider },
+    );
+  }
+  if (registry?.kind === "harbor") {
+    new Harbor(
+      "harbor",
+      {
+        ...config.images,
+        ...registry,
+        helm: await toolPath("helm"),
+        namespace: config.namespaces.registry,
+        storageClassName: storage.className,
+        retain: storage.retain,
+        metrics: config.monitoring.prometheus.enabled,
+      },
+      { provider, dependsOn: [platform.policies] },
+    );
+  }
+}
+
+/** Creates the cluster's web UI, if enabled. */
+export function makeUi({ config, provider, images, connections }: StackContext, { nameOf }: Platform): void {
+  if (!config.ui.headlamp.enabled) return;
+  const own = Object.fromEntries(connections.places.map((place) => [place, nameOf(place)]));
+  new ClusterUi(
+    "cluster-ui",
+    {
+      ...config.ui.headlamp,
+      namespace: nameOf("ui"),
+      image: images.thirdParty("headlamp"),
+      only: config.platform === "shared" ? own : undefined,
+    },
+    { provider },
+  );
+}

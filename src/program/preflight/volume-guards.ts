@@ -1,0 +1,105 @@
+import * as pulumi from "@pulumi/pulumi";
+import { ownerLabel, stackLabel } from "../../../components/platform/managed-labels.ts";
+import type { Config } from "../../config/parse.ts";
+import { knownImages } from "../../config/read-known-images.ts";
+import { runnerOf } from "../../config/runner.ts";
+import { placeOf } from "../../plan/calls/index.ts";
+import type { ChartObject } from "../../plan/objects/index.ts";
+import { formatProblem, listOf, mapOf, type Problem, valueAt } from "../../plan/texts/index.ts";
+import { podVolumeName, scaleOf, sharedClaimOf } from "../../plan/workload/index.ts";
+import { dataChanges, isServing, replacedWorkloads } from "../../plan/workloads/index.ts";
+import { readAll, withCluster } from "../cluster/cluster-reads.ts";
+import type { StackContext } from "../context.ts";
+import { knownCluster, knownValue } from "../known-value.ts";
+
+type Service = Config["services"][string];
+
+/**
+ * Stops Pulumi's own `up` and `preview` if a service would lose its data. quorum's commands compare the final objects; a program
+ * has to decide before it creates any, so it compares the settings of the services with their workloads in the cluster.
+ *
+ * @throws with each change and its way out
+ */
+export async function guardVolumesByHand({ config, access, stack }: StackContext): Promise<void> {
+  const hasClaims = Object.values(config.services).some(({ volumes }) => Object.keys(volumes).length > 0);
+  if (runnerOf(pulumi.runtime.allConfig()) !== undefined || config.offline || !hasClaims) return;
+  const cluster = await knownCluster(access);
+  if (cluster === undefined) return;
+  // Variables and arguments are outputs if their section has a secret.
+  const plain = await knownValue(pulumi.output<unknown>(config.services));
+  const services = Object.entries(plain as Readonly<Record<string, Service>>);
+  const namespaceOf = (service: Service) => config.namespaces[placeOf(service)];
+  const namespaces = new Set(services.map(([, service]) => namespaceOf(service)));
+  const kinds = "deployments,statefulsets,daemonsets,persistentvolumeclaims";
+  const live = await withCluster(cluster, async (kubectl) =>
+    (await Promise.all([...namespaces].map((one) => readAll<ChartObject>(kubectl, kinds, one)))).flat(),
+  ).catch((error: unknown) => {
+    if (!pulumi.runtime.isDryRun()) throw error;
+    void pulumi.log.warn(`changes of volumes are not checked: ${(error as Error).message}`);
+    return [];
+  });
+  const before = live.filter((one) => {
+    const { app, [stackLabel]: of, [ownerLabel]: owner = config.owner } = mapOf(one.metadata["labels"]);
+    return isServing(one) && app === one.metadata.name && of === stack && owner === config.owner;
+  });
+  const after = services.map(([name, service]) => {
+    const workload = workloadOf(name, namespaceOf(service), service);
+    // Kubernetes' own fields may move the data directory; its settings alone would then always differ from the cluster.
+    const main = listOf(service.pod?.["containers"]).filter((one) => mapOf(one)["name"] === name);
+    const patches = Object.entries(config.patches).filter(([target]) => target.includes(name) || target.includes("*"));
+    const fields = JSON.stringify([main, service.container, patches]);
+    const mayDiffer = /PGDATA|volumeMounts|"(args|command|image)"/.test(fields);
+    return (mayDiffer ? before.find((one) => isSame(one, workload)) : undefined) ?? workload;
+  });
+  const bound = live.filter((one) => valueAt(one, ["spec", "volumeName"]) !== undefined);
+  const problems: Problem[] = [
+    ...dataChanges({
+      before,
+      after,
+      services: Object.keys(config.services),
+      known: knownImages(),
+      bound: new Set(bound.map(({ metadata }) => `${metadata.namespace ?? ""}/${metadata.name}`)),
+    }),
+    ...replacedWorkloads(before, after).map(({ kind, metadata }) => ({
+      key: `${kind} ${metadata.namespace ?? ""}/${metadata.name}`,
+      text: "must stop before another workload gets its claim; npm run up does that",
+    })),
+  ];
+  if (problems.length === 0) return;
+  const lines = problems.map((problem) => `  ${formatProblem(problem)}`);
+  throw new pulumi.RunError(
+    `changes of volumes are refused; --allow-empty-volumes is an option of npm run up:\n${lines.join("\n")}`,
+  );
+}
+
+const isSame = (a: ChartObject, b: ChartObject): boolean =>
+  a.kind === b.kind && a.metadata.name === b.metadata.name && a.metadata.namespace === b.metadata.namespace;
+
+/** The fields of a service's workload that determine where its data are. */
+function workloadOf(name: string, namespace: string, service: Service): ChartObject {
+  const { kind, image, command, args, env, volumes, mounts, annotations } = service;
+  const all = [
+    ...Object.entries(volumes).map(([volume, one]) => {
+      const claimName = sharedClaimOf(name, kind, volume, one);
+      const source = claimName === undefined ? undefined : { persistentVolumeClaim: { claimName } };
+      return { name: source === undefined ? volume : podVolumeName(volume), mountPath: one.mountPath, source };
+    }),
+    ...Object.entries(mounts).map(([volume, one]) => ({ ...one, name: podVolumeName(volume) })),
+  ];
+  const variables = Object.entries(env).map(([variable, value]) => ({ name: variable, value }));
+  return {
+    apiVersion: "apps/v1",
+    kind,
+    metadata: { name, namespace, annotations },
+    spec: {
+      replicas: scaleOf(service)?.minReplicas,
+      volumeClaimTemplates: all.filter(({ source }) => source === undefined).map((one) => ({ metadata: one })),
+      template: {
+        spec: {
+          containers: [{ name, image, command, args, env: variables, volumeMounts: all }],
+          volumes: all.map((one) => ({ name: one.name, ...one.source })),
+        },
+      },
+    },
+  };
+}

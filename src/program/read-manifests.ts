@@ -1,0 +1,95 @@
+import { existsSync } from "node:fs";
+import { resolve } from "node:path";
+import { type Addition, type AdditionSettings, placeOf } from "../plan/calls/index.ts";
+import { readManifests, withScopes } from "../plan/additions/index.ts";
+import { type ChartPlan, newestKubernetes } from "../plan/objects/index.ts";
+import type { Problem } from "../plan/texts/index.ts";
+import { renderChart } from "../../components/platform/chart.ts";
+import type { Config } from "./load-config.ts";
+import type { ValuePath } from "../config/encrypted.ts";
+import { root } from "../system/paths.ts";
+import { toolPath } from "../local/tools.ts";
+import { namingProblems } from "./chart-names.ts";
+import { readManifestFiles } from "./manifest-files.ts";
+
+/** Settings of a configuration that determine where objects are read from. */
+export interface AdditionSources extends Pick<Config, "manifests" | "charts" | "namespaces"> {
+  readonly controlPlane: object;
+  /** Version of the cluster. @default `quorum:controlPlane.kubernetesVersion`, or else the newest one that the project knows */
+  readonly kubernetesVersion?: string | undefined;
+  /** Paths of encrypted values in the sections. @default none are known */
+  readonly encrypted?: readonly ValuePath[] | undefined;
+}
+
+interface PlacedSettings extends AdditionSettings {
+  /** Namespace that the entry specifies for its objects. */
+  readonly namespace?: string | undefined;
+}
+
+interface ReadAdditions {
+  readonly additions: Readonly<Record<string, Addition>>;
+  readonly problems: readonly Problem[];
+}
+
+/** The objects of manifests and charts, as they were written. */
+export async function readAdditions({
+  manifests,
+  charts,
+  namespaces,
+  controlPlane,
+  kubernetesVersion = (controlPlane as { readonly kubernetesVersion?: string }).kubernetesVersion,
+  encrypted = [],
+}: AdditionSources): Promise<ReadAdditions> {
+  const problems: Problem[] = [];
+  const additions: Record<string, Addition> = {};
+  const namespaceOf = (settings: PlacedSettings) => settings.namespace ?? namespaces[placeOf(settings)];
+  const add = (name: string, key: string, objects: ChartPlan, settings: PlacedSettings) => {
+    const { calls, outbound, exposedTo, calledFrom, podSecurity, backup, clusterWide, page } = settings;
+    const namespace = namespaces[placeOf(settings)];
+    const ownNamespace = settings.namespace === namespace ? undefined : settings.namespace;
+    const given = { calls, outbound, exposedTo, calledFrom, podSecurity, backup, clusterWide, page };
+    additions[name] = { key, namespace, ownNamespace, objects, ...given };
+  };
+  for (const [name, { files, ...settings }] of Object.entries(manifests)) {
+    const key = `quorum:manifests.${name}`;
+    const refuse = (text: string) => void problems.push({ key, text });
+    const read = await Promise.all(files.map((path) => readManifestFiles(path, refuse)));
+    const { plan, problems: found } = readManifests(
+      key,
+      read.flat(),
+      namespaceOf(settings),
+      settings.namespace !== undefined,
+    );
+    problems.push(...found);
+    add(name, key, plan, settings);
+  }
+  const helm = Object.keys(charts).length > 0 ? await toolPath("helm") : "";
+  for (const [name, { chart, repository, version, values, objects: more = [], ...settings }] of Object.entries(
+    charts,
+  )) {
+    const { key = `quorum:charts.${name}` } = settings;
+    const inProject = repository === undefined && existsSync(resolve(root, chart));
+    const render = (given: typeof values) =>
+      renderChart(name, {
+        helm,
+        chart: inProject ? resolve(root, chart) : chart,
+        repository,
+        version,
+        values: given,
+        namespace: namespaceOf(settings),
+        kubernetesVersion: kubernetesVersion ?? newestKubernetes,
+      });
+    const secret = encrypted.filter((path) => path[0] === "charts" && path[1] === name && path[2] === "values");
+    let objects: ChartPlan;
+    try {
+      objects = render(values);
+      const inValues = secret.map((path) => path.slice(3));
+      problems.push(...namingProblems(key, inValues, { values, objects, render }));
+    } catch (error) {
+      problems.push({ key, text: `cannot be used: ${(error as Error).message}` });
+      continue;
+    }
+    add(name, key, { ...objects, rest: [...objects.rest, ...more] }, settings);
+  }
+  return { additions: withScopes(additions), problems };
+}

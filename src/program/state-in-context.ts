@@ -1,0 +1,48 @@
+import { existsSync, readdirSync, realpathSync } from "node:fs";
+import { basename, dirname, isAbsolute, join, relative, sep } from "node:path";
+import type { BuildInputs } from "../../components/image/context-hash.ts";
+import { ignoreRules } from "../../components/image/ignore-rules.ts";
+import { attempt, type IgnoreRules } from "../plan/texts/index.ts";
+
+/** Files that a run may write before it builds. */
+const laterFiles = ["secrets.dev.yaml", "dev.kubeconfig", "dev.state.json", "passphrase", "ssh/id", "logs/image.log"];
+
+/**
+ * The problem of a build context that includes a state directory, of this project or of another one.
+ *
+ * @param stateDir this project's, which need not exist yet
+ */
+export function stateInContext(
+  { context, dockerfile }: Pick<BuildInputs, "context" | "dockerfile">,
+  stateDir: string,
+): string | undefined {
+  if (!existsSync(context)) return undefined;
+  const rules = ignoreRules(context, dockerfile);
+  const own = relative(realpathSync(context), realPath(stateDir)).replaceAll(sep, "/");
+  const isBelow = !isAbsolute(own) && !`${own}/`.startsWith("../");
+  const isSent = (folder: string) =>
+    [...laterFiles.map((file) => `${folder}/${file}`), ...entriesBelow(context, folder, rules)].some(
+      (path) => !rules.ignores(path),
+    );
+  const others = entriesBelow(context, "", rules).filter((path) => basename(path) === ".quorum");
+  const sent = [...new Set([...(isBelow ? [own] : []), ...others])].find(isSent);
+  if (sent === undefined) return undefined;
+  const file = existsSync(`${dockerfile}.dockerignore`) ? `${dockerfile}.dockerignore` : join(context, ".dockerignore");
+  const line = basename(sent) === ".quorum" ? "**/.quorum" : sent;
+  return `the build context ${context} includes ${sent}/, whose kubeconfigs, keys and secrets could end up in the image; add the line ${line} at the end of ${file}`;
+}
+
+const realPath = (path: string): string =>
+  existsSync(path) ? realpathSync(path) : join(realPath(dirname(path)), basename(path));
+
+/** Paths below a directory of the context, except in directories that are excluded as a whole or have no project. */
+function entriesBelow(context: string, folder: string, rules: IgnoreRules): string[] {
+  const isSkipped = (folder !== "" && rules.prunes(folder)) || ["node_modules", ".git"].includes(basename(folder));
+  // The build reports a directory that it needs and cannot read.
+  const entries = isSkipped ? [] : (attempt(() => readdirSync(join(context, folder), { withFileTypes: true })) ?? []);
+  return entries.flatMap((entry) => {
+    const path = folder === "" ? entry.name : `${folder}/${entry.name}`;
+    if (entry.isSymbolicLink()) return [];
+    return [path, ...(entry.isDirectory() ? entriesBelow(context, path, rules) : [])];
+  });
+}
