@@ -1,13 +1,13 @@
 import * as pulumi from "@pulumi/pulumi";
-import { foreignReferenceWarnings } from "./src/plan/additions/index.ts";
+import { foreignReferenceWarnings } from "./src/plan/manifests/index.ts";
 import { clusterWarnings } from "./src/plan/cluster/index.ts";
 import { hostKeyWarnings } from "./src/plan/control-plane/layout/index.ts";
 import { policyEnforcerWarnings, safeguardWarnings } from "./src/plan/platform/index.ts";
-import { formatProblem } from "./src/plan/texts/index.ts";
+import { formatProblem } from "./src/plan/util/index.ts";
 import { trafficWarnings } from "./src/plan/mesh/routes/index.ts";
 import { alertSilence, backupSilence } from "./src/plan/monitoring/rules/index.ts";
 import { admissionWarnings } from "./src/plan/security/index.ts";
-import { serviceHints, workloadWarnings } from "./src/plan/workload/index.ts";
+import { serviceHints, workloadWarnings } from "./src/plan/services/index.ts";
 import { ignoredReplicaWarnings } from "./src/plan/workloads/index.ts";
 import { ignoredAnnotationWarnings, ingressHints } from "./src/plan/ingress/index.ts";
 import { assignUsers } from "./components/platform/assigned-users.ts";

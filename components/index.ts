@@ -66,7 +66,7 @@ export { VolumeBackup, type VolumeBackupArgs } from "./platform/volume-backup.ts
 export { type GatewayReference, ServiceIngress, type ServiceIngressArgs } from "./workload/ingress.ts";
 export { Ingresses, type IngressesArgs } from "./workload/ingresses.ts";
 export { Workload } from "./workload/workload.ts";
-export type { ProbeArgs } from "../src/plan/workload/index.ts";
+export type { ProbeArgs } from "../src/plan/services/index.ts";
 export type { ContainerFields, PodFields } from "./types/kubernetes-fields.ts";
 export type {
   PlacementArgs,

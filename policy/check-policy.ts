@@ -1,4 +1,4 @@
-import { formatProblem, glob } from "../src/plan/texts/index.ts";
+import { formatProblem, glob } from "../src/plan/util/index.ts";
 import type { ValueOf } from "../src/config/schema/slice.ts";
 import type { policySchema } from "../src/config/schema/policy.ts";
 import { at, nameOf, unknownNamespace } from "./object-fields.ts";

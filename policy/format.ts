@@ -1,4 +1,4 @@
-import { count } from "../src/plan/texts/index.ts";
+import { count } from "../src/plan/util/index.ts";
 import { refusals, type PolicyReport, type Violation } from "./check-policy.ts";
 
 /** A one-line summary of a stack's report. */

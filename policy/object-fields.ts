@@ -1,4 +1,4 @@
-import { listOf, mapOf } from "../src/plan/texts/index.ts";
+import { listOf, mapOf } from "../src/plan/util/index.ts";
 import type { Finding, PolicyInput, PolicyObject, PolicyResource } from "./rule-types.ts";
 
 export type Fields = Readonly<Record<string, unknown>>;

@@ -1,5 +1,5 @@
-import type { Problem } from "../src/plan/texts/index.ts";
-import type { RuleName } from "../src/plan/choices/index.ts";
+import type { Problem } from "../src/plan/util/index.ts";
+import type { RuleName } from "../src/plan/enums/index.ts";
 import type { GivenFields } from "./user-keys.ts";
 
 /** A Kubernetes object as plain data. A symbol in it represents a value that only `up` can know. */

@@ -1,6 +1,6 @@
-import { glob, mapOf } from "../src/plan/texts/index.ts";
+import { glob, mapOf } from "../src/plan/util/index.ts";
 import type { SecuredPods } from "../src/plan/calls/index.ts";
-import { podVolumeName } from "../src/plan/workload/index.ts";
+import { podVolumeName } from "../src/plan/services/index.ts";
 import type { Fields } from "./object-fields.ts";
 import type { Finding, PolicyFacts } from "./rule-types.ts";
 

@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { InputError } from "../src/plan/texts/problems.ts";
+import { InputError } from "../src/plan/util/problems.ts";
 import { parseConfig } from "../src/config/parse.ts";
 import { temporaryFolder } from "./engine/programs.ts";
 

@@ -4,7 +4,7 @@ import { makeIdentity } from "../components/programs/etcd-care/age.mjs";
 import { planControlPlane } from "../src/plan/control-plane/control-plane.ts";
 import { parseConfig } from "../src/config/parse.ts";
 import { localCatalog } from "../src/local/local-kubernetes.ts";
-import { InputError } from "../src/plan/texts/problems.ts";
+import { InputError } from "../src/plan/util/problems.ts";
 import { usualSettings } from "./plan/no-monitoring.ts";
 import { record } from "./recorder.ts";
 import { runnableSections, stackSections } from "./stacks.ts";

@@ -4,7 +4,7 @@ import { createServer, request } from "node:http";
 import { connect, createServer as createHttp2Server } from "node:http2";
 import { setTimeout as wait } from "node:timers/promises";
 import { beforeAll, describe, expect, it, vi } from "vitest";
-import { appProtocolOf } from "../src/plan/workload/protocol.ts";
+import { appProtocolOf } from "../src/plan/services/protocol.ts";
 import type { IngressesArgs } from "../components/workload/ingresses.ts";
 import { serviceArgs } from "../components/workload/service.ts";
 import { ask, listen, namespace, startTraefik, told, traefik } from "./real-traefik.ts";

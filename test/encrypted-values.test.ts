@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { InputError, type Problem } from "../src/plan/texts/problems.ts";
+import { InputError, type Problem } from "../src/plan/util/problems.ts";
 import type { ValuePath } from "../src/config/encrypted.ts";
 import { parseConfig } from "../src/config/parse.ts";
 import type { Registration } from "../src/engine/runtime/registration.ts";

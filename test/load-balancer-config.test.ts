@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { parseConfig } from "../src/config/parse.ts";
-import { InputError } from "../src/plan/texts/problems.ts";
+import { InputError } from "../src/plan/util/problems.ts";
 
 type Raw = Record<string, unknown>;
 

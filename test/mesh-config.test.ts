@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { InputError } from "../src/plan/texts/problems.ts";
+import { InputError } from "../src/plan/util/problems.ts";
 import { parseConfig } from "../src/config/parse.ts";
 import { runnableSections, type Sections } from "./stacks.ts";
 

@@ -1,7 +1,7 @@
 import { globSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { shellText } from "../src/plan/texts/shell.ts";
+import { shellText } from "../src/plan/util/shell.ts";
 import { findProgram } from "../src/local/packages.ts";
 import { runProcess } from "../src/system/process.ts";
 

@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { InputError } from "../src/plan/texts/index.ts";
+import { InputError } from "../src/plan/util/index.ts";
 import { readStackFile } from "../src/config/stack-file.ts";
 import { withLines } from "../src/config/stack-lines.ts";
 import { temporaryFolder } from "./engine/programs.ts";

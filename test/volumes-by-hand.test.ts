@@ -1,7 +1,7 @@
 import { runtime } from "@pulumi/pulumi";
 import { expect, it, vi } from "vitest";
 import { collectObjects } from "../src/engine/runtime/objects.ts";
-import { withoutKeys } from "../src/plan/texts/index.ts";
+import { withoutKeys } from "../src/plan/util/index.ts";
 import { record } from "./recorder.ts";
 
 const cluster = vi.hoisted(() => ({ objects: [] as object[] }));

@@ -1,10 +1,10 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import type { ArchiveStore, S3Store } from "../../src/plan/control-plane/care/index.ts";
+import type { ArchiveStore, S3Store } from "../../src/plan/control-plane/etcd-jobs/index.ts";
 import { claimSpec } from "../platform/data-volume.ts";
 import { restrictedContainer } from "../platform/restricted.ts";
 import { fromSecret } from "../platform/secret-environment.ts";
-import { carePaths } from "./care-job.ts";
+import { carePaths } from "./etcd-job.ts";
 
 type Container = k8s.types.input.core.v1.Container;
 

@@ -8,8 +8,8 @@ import {
   type KubeadmSettings,
   type StepContext,
 } from "../../src/plan/control-plane/layout/index.ts";
-import { asRoot } from "../../src/plan/texts/index.ts";
-import type { CareSettings } from "../../src/plan/control-plane/care/index.ts";
+import { asRoot } from "../../src/plan/util/index.ts";
+import type { CareSettings } from "../../src/plan/control-plane/etcd-jobs/index.ts";
 
 /** SSH access to the hosts. */
 export interface SshArgs {

@@ -1,7 +1,7 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { careResources, type EtcdBackupSettings } from "../../src/plan/control-plane/care/index.ts";
-import { careJob, type CareJobArgs, carePaths } from "./care-job.ts";
+import { careResources, type EtcdBackupSettings } from "../../src/plan/control-plane/etcd-jobs/index.ts";
+import { careJob, type CareJobArgs, carePaths } from "./etcd-job.ts";
 import type { ArchiveStoreParts, ArchiveVolume } from "./archive-store.ts";
 
 export interface EtcdBackupArgs extends CareJobArgs, EtcdBackupSettings<pulumi.Input<string>> {

@@ -1,8 +1,8 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { careResources, type EtcdMaintenanceSettings } from "../../src/plan/control-plane/care/index.ts";
+import { careResources, type EtcdMaintenanceSettings } from "../../src/plan/control-plane/etcd-jobs/index.ts";
 import { pki } from "../../src/plan/control-plane/layout/index.ts";
-import { careJob, type CareJobArgs } from "./care-job.ts";
+import { careJob, type CareJobArgs } from "./etcd-job.ts";
 
 export interface EtcdMaintenanceArgs extends CareJobArgs, Omit<EtcdMaintenanceSettings, "enabled"> {
   /** etcd clusters by name, with the client URLs of all members. */

@@ -1,8 +1,8 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { careResources, type RestoreDrillSettings } from "../../src/plan/control-plane/care/index.ts";
+import { careResources, type RestoreDrillSettings } from "../../src/plan/control-plane/etcd-jobs/index.ts";
 import type { ArchiveVolume } from "./archive-store.ts";
-import { careJob, type CareJobArgs, carePaths } from "./care-job.ts";
+import { careJob, type CareJobArgs, carePaths } from "./etcd-job.ts";
 
 export interface RestoreDrillArgs extends CareJobArgs, Omit<RestoreDrillSettings, "enabled"> {
   /** Name of the cluster whose archives are tested. */

@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { mapValues } from "../../src/plan/texts/index.ts";
+import { mapValues } from "../../src/plan/util/index.ts";
 import { AppImage, type AppImageArgs, type LocalNodes } from "./app-image.ts";
 
 export interface AppImagesArgs {

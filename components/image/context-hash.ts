@@ -1,7 +1,7 @@
 import { createHash, type Hash } from "node:crypto";
 import { closeSync, existsSync, lstatSync, openSync, readdirSync, readFileSync, readlinkSync, readSync } from "node:fs";
 import { join } from "node:path";
-import { type IgnoreRules, secretHash } from "../../src/plan/texts/index.ts";
+import { type IgnoreRules, secretHash } from "../../src/plan/util/index.ts";
 import { ignoreRules } from "./ignore-rules.ts";
 
 /** Inputs that determine a build's result, except for the content behind its base image's tag. */

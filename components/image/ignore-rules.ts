@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { decodeText, type IgnoreRules, parseDockerIgnore } from "../../src/plan/texts/index.ts";
+import { decodeText, type IgnoreRules, parseDockerIgnore } from "../../src/plan/util/index.ts";
 
 /**
  * Files of a build context that are not sent to the builder. As in BuildKit, `Dockerfile.dockerignore` next to the

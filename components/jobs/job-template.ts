@@ -3,7 +3,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import type { ConnectablePods } from "../../src/plan/connections/index.ts";
 import { callEnvironment, type CallSettings, jobLabel } from "../../src/plan/jobs/index.ts";
 import { mergePod } from "../../src/plan/objects/index.ts";
-import { podTolerations, type ResourceSettings } from "../../src/plan/workload/index.ts";
+import { podTolerations, type ResourceSettings } from "../../src/plan/services/index.ts";
 import { derive } from "../platform/derive.ts";
 import { podFailurePolicy } from "../platform/part-pods.ts";
 import { makeAccount, needsToken } from "../workload/account.ts";

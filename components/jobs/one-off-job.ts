@@ -1,7 +1,7 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import type { ConnectablePods } from "../../src/plan/connections/index.ts";
-import { secretHash } from "../../src/plan/texts/index.ts";
+import { secretHash } from "../../src/plan/util/index.ts";
 import { oneOffJobName } from "../../src/plan/jobs/index.ts";
 import { callScript, type JobArgs, jobSpec, makeJobParts, podsOf } from "./job-template.ts";
 

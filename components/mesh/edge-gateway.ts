@@ -1,7 +1,7 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import type { EdgePlan } from "../../src/plan/mesh/index.ts";
-import { edgeGatewayName } from "../../src/plan/parts/index.ts";
+import { edgeGatewayName } from "../../src/plan/catalog/index.ts";
 import { certificate } from "../platform/certificate.ts";
 
 export interface EdgeGatewayArgs extends EdgePlan {

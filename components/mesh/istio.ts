@@ -14,7 +14,7 @@ import {
   type RootTelemetry,
   type TraceSink,
 } from "../../src/plan/mesh/index.ts";
-import { egressGateway, ingressGateway } from "../../src/plan/parts/index.ts";
+import { egressGateway, ingressGateway } from "../../src/plan/catalog/index.ts";
 import { Chart } from "../platform/chart.ts";
 import type { IstioCharts } from "./istio-charts.ts";
 

@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { platformParts } from "../../src/plan/parts/index.ts";
+import { platformParts } from "../../src/plan/catalog/index.ts";
 import {
   istiodRules,
   kialiConfig,
@@ -9,7 +9,7 @@ import {
   type KialiSettings,
   tokenReviews,
 } from "../../src/plan/mesh/index.ts";
-import { contentHash } from "../../src/plan/texts/index.ts";
+import { contentHash } from "../../src/plan/util/index.ts";
 import type { ExposureArgs } from "../platform/exposure.ts";
 import { configMapVolume, secretVolume } from "../platform/part-files.ts";
 import { partAccount, partConfig, partDeployment, partMetadata, type PartPod } from "../platform/part-pods.ts";

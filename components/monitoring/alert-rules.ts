@@ -8,7 +8,7 @@ import {
   ruleGroups,
   type RuleText,
 } from "../../src/plan/monitoring/rules/index.ts";
-import { type Problem, refuse } from "../../src/plan/texts/index.ts";
+import { type Problem, refuse } from "../../src/plan/util/index.ts";
 import { noSuchFile, projectFiles, projectText } from "./project-files.ts";
 
 const folder = "data/rules";

@@ -1,5 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { alertmanagerPeers, parts, ports, webConfigFile } from "../../src/plan/parts/index.ts";
+import { alertmanagerPeers, parts, ports, webConfigFile } from "../../src/plan/catalog/index.ts";
 import {
   alertmanagerFiles,
   clusterTlsFile,

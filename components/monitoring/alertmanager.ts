@@ -11,7 +11,7 @@ import {
   ports,
   webConfig,
   webConfigFile,
-} from "../../src/plan/parts/index.ts";
+} from "../../src/plan/catalog/index.ts";
 import {
   alertmanagerConfig,
   alertmanagerCredentials,

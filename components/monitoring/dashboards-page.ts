@@ -1,6 +1,6 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { contentHash } from "../../src/plan/texts/index.ts";
+import { contentHash } from "../../src/plan/util/index.ts";
 import {
   type DashboardFile,
   planDashboards,
@@ -16,7 +16,7 @@ import {
   type PartTls,
   ports,
   tlsFiles,
-} from "../../src/plan/parts/index.ts";
+} from "../../src/plan/catalog/index.ts";
 import { containerResources } from "../platform/container-resources.ts";
 import type { ExposureArgs } from "../platform/exposure.ts";
 import { configMapVolume, partFiles } from "../platform/part-files.ts";

@@ -6,7 +6,7 @@ import {
   filledDashboards,
   ownFolder,
 } from "../../src/plan/monitoring/index.ts";
-import type { Problem } from "../../src/plan/texts/index.ts";
+import type { Problem } from "../../src/plan/util/index.ts";
 import { noSuchFile, projectFiles, projectText } from "./project-files.ts";
 
 const shipped = "data/dashboards";

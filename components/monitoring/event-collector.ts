@@ -1,7 +1,7 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { parts } from "../../src/plan/parts/index.ts";
-import { contentHash } from "../../src/plan/texts/index.ts";
+import { parts } from "../../src/plan/catalog/index.ts";
+import { contentHash } from "../../src/plan/util/index.ts";
 import { eventsConfig } from "../../src/plan/monitoring/logs/index.ts";
 import { partConfig, partDeployment, partMetadata } from "../platform/part-pods.ts";
 import { collectorPod, collectorSettings, type LogCollectorArgs, readingAccount } from "./log-collector.ts";

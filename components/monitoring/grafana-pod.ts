@@ -1,5 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { parts, type PartTls } from "../../src/plan/parts/index.ts";
+import { parts, type PartTls } from "../../src/plan/catalog/index.ts";
 import { grafanaAdminSecret, grafanaEncryptionSecret, grafanaPaths } from "../../src/plan/monitoring/index.ts";
 import { containerResources } from "../platform/container-resources.ts";
 import { type Mounted as Volume, type PartPod, tmpVolume } from "../platform/part-pods.ts";

@@ -1,7 +1,7 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { parts, type SignInSettings } from "../../src/plan/parts/index.ts";
-import { contentHash } from "../../src/plan/texts/index.ts";
+import { parts, type SignInSettings } from "../../src/plan/catalog/index.ts";
+import { contentHash } from "../../src/plan/util/index.ts";
 import {
   clientSecretFile,
   type DashboardFile,

@@ -1,6 +1,6 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { parts, type PartTls, ports, webConfigFile, webConfigFolder } from "../../src/plan/parts/index.ts";
+import { parts, type PartTls, ports, webConfigFile, webConfigFolder } from "../../src/plan/catalog/index.ts";
 import { namespacedResources, serviceFlags, watchedResources, watchRules } from "../../src/plan/monitoring/index.ts";
 import { containerResources } from "../platform/container-resources.ts";
 import { partAccount, partDeployment, partMetadata, type PartPod } from "../platform/part-pods.ts";

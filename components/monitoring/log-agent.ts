@@ -1,7 +1,7 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { parts } from "../../src/plan/parts/index.ts";
-import { contentHash } from "../../src/plan/texts/index.ts";
+import { parts } from "../../src/plan/catalog/index.ts";
+import { contentHash } from "../../src/plan/util/index.ts";
 import { agentConfig, agentSince, agentState, hostLogs } from "../../src/plan/monitoring/logs/index.ts";
 import { type Mounted, partConfig, partDaemonSet, partMetadata } from "../platform/part-pods.ts";
 import { restrictedContainer } from "../platform/restricted.ts";

@@ -1,7 +1,7 @@
 import { dirname } from "node:path/posix";
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
-import { collectorConfigFile, collectorMemory, parts, type PartTls, ports } from "../../src/plan/parts/index.ts";
+import { collectorConfigFile, collectorMemory, parts, type PartTls, ports } from "../../src/plan/catalog/index.ts";
 import type { Party } from "../../src/plan/calls/index.ts";
 import type { LogStore } from "../../src/plan/monitoring/logs/index.ts";
 import { containerResources } from "../platform/container-resources.ts";

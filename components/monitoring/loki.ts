@@ -1,7 +1,7 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { parts, type PartTls } from "../../src/plan/parts/index.ts";
-import { contentHash } from "../../src/plan/texts/index.ts";
+import { parts, type PartTls } from "../../src/plan/catalog/index.ts";
+import { contentHash } from "../../src/plan/util/index.ts";
 import { lokiConfig, lokiData, type LokiSettings } from "../../src/plan/monitoring/logs/index.ts";
 import { containerResources } from "../platform/container-resources.ts";
 import type { ExposureArgs } from "../platform/exposure.ts";

@@ -1,6 +1,6 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { parts } from "../../src/plan/parts/index.ts";
+import { parts } from "../../src/plan/catalog/index.ts";
 import { binaryQuantity, cpuQuantity } from "../platform/container-resources.ts";
 import { restrictedContainer, restrictedPod } from "../platform/restricted.ts";
 import { accountSubjects, grantClusterRole, rbacGroup } from "../platform/rbac.ts";

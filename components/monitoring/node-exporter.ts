@@ -1,6 +1,6 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { parts, type PartTls, webConfigFile, webConfigFolder } from "../../src/plan/parts/index.ts";
+import { parts, type PartTls, webConfigFile, webConfigFolder } from "../../src/plan/catalog/index.ts";
 import { figuresFolder, figuresMount, nodeExporterFlags, rootMount } from "../../src/plan/monitoring/index.ts";
 import { containerResources } from "../platform/container-resources.ts";
 import { partDaemonSet, partMetadata, type PartPod } from "../platform/part-pods.ts";

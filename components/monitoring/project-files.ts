@@ -1,6 +1,6 @@
 import { globSync, readFileSync, statSync } from "node:fs";
 import { join, normalize } from "node:path";
-import { decodeText } from "../../src/plan/texts/index.ts";
+import { decodeText } from "../../src/plan/util/index.ts";
 
 const project = join(import.meta.dirname, "../..");
 

@@ -7,7 +7,7 @@ import {
   type PartTls,
   webConfig,
   webConfigFile,
-} from "../../src/plan/parts/index.ts";
+} from "../../src/plan/catalog/index.ts";
 import {
   credentialsFolder,
   meshCertificates,
@@ -20,7 +20,7 @@ import {
   ruleFileEnding,
   type ScrapeJob,
 } from "../../src/plan/monitoring/scrape/index.ts";
-import { planSpread, type PodHost } from "../../src/plan/workload/index.ts";
+import { planSpread, type PodHost } from "../../src/plan/services/index.ts";
 import { containerResources } from "../platform/container-resources.ts";
 import type { ExposureArgs } from "../platform/exposure.ts";
 import { partFiles, secretVolume } from "../platform/part-files.ts";

@@ -10,8 +10,8 @@ import {
   signInProxyConfig,
   type SignInSettings,
   tlsFolder,
-} from "../../src/plan/parts/index.ts";
-import { contentHash } from "../../src/plan/texts/index.ts";
+} from "../../src/plan/catalog/index.ts";
+import { contentHash } from "../../src/plan/util/index.ts";
 import { configMapVolume, secretVolume } from "../platform/part-files.ts";
 import { partDeployment, partMetadata, type PartPod } from "../platform/part-pods.ts";
 import { partService } from "../platform/part-services.ts";

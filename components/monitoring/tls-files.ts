@@ -1,6 +1,6 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
-import { type PartTls, tlsFolder, webConfig, webConfigFile, webConfigFolder } from "../../src/plan/parts/index.ts";
+import { type PartTls, tlsFolder, webConfig, webConfigFile, webConfigFolder } from "../../src/plan/catalog/index.ts";
 import { configMapVolume, secretVolume } from "../platform/part-files.ts";
 import type { Mounted } from "../platform/part-pods.ts";
 

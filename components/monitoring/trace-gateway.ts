@@ -1,8 +1,8 @@
 import { dirname } from "node:path/posix";
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { collectorConfigFile, collectorMemory, parts, type PartTls, ports } from "../../src/plan/parts/index.ts";
-import { contentHash } from "../../src/plan/texts/index.ts";
+import { collectorConfigFile, collectorMemory, parts, type PartTls, ports } from "../../src/plan/catalog/index.ts";
+import { contentHash } from "../../src/plan/util/index.ts";
 import { gatewayConfig, gatewayPodVariable, type MetricsStore } from "../../src/plan/monitoring/logs/index.ts";
 import { containerResources } from "../platform/container-resources.ts";
 import { configMapVolume } from "../platform/part-files.ts";

@@ -1,6 +1,6 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { parts, type PartTls } from "../../src/plan/parts/index.ts";
+import { parts, type PartTls } from "../../src/plan/catalog/index.ts";
 import { victoriaLogsData, victoriaLogsFlags, victoriaLogsKey } from "../../src/plan/monitoring/logs/index.ts";
 import { containerResources } from "../platform/container-resources.ts";
 import type { ExposureArgs } from "../platform/exposure.ts";

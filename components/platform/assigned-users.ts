@@ -1,5 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { isMapping } from "../../src/plan/texts/index.ts";
+import { isMapping } from "../../src/plan/util/index.ts";
 import { change } from "./managed-labels.ts";
 
 type Fields = Readonly<Record<string, unknown>>;

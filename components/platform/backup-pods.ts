@@ -1,7 +1,7 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import { backupMountPath, type ClaimBackup } from "../../src/plan/platform/index.ts";
-import { podTolerations } from "../../src/plan/workload/index.ts";
+import { podTolerations } from "../../src/plan/services/index.ts";
 import { claimSpec } from "./data-volume.ts";
 import { configMapVolume, secretVolume } from "./part-files.ts";
 import { type Mounted, type PartPod, tmpVolume } from "./part-pods.ts";

@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "
 import { dirname, join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { type ChartObject, type ChartPlan, planChart } from "../../src/plan/objects/index.ts";
-import { parseJson } from "../../src/plan/texts/index.ts";
+import { parseJson } from "../../src/plan/util/index.ts";
 import { makeObjects } from "./manifests.ts";
 
 export interface ChartArgs {

@@ -1,7 +1,7 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { viewerAccount } from "../../src/plan/platform/index.ts";
-import { platformParts } from "../../src/plan/parts/index.ts";
+import { platformParts } from "../../src/plan/catalog/index.ts";
 import type { ExposureArgs } from "./exposure.ts";
 import { partDeployment, partMetadata, type PartPod, tmpVolume } from "./part-pods.ts";
 import { selectingService, servicePort } from "./part-services.ts";

@@ -1,6 +1,6 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type { Quantities } from "../../src/plan/security/index.ts";
-import { planResources, type ResourceSettings } from "../../src/plan/workload/index.ts";
+import { planResources, type ResourceSettings } from "../../src/plan/services/index.ts";
 
 /** Resource requests and limits of a container, as Kubernetes expects them. */
 export function containerResources(settings: ResourceSettings = {}): k8s.types.input.core.v1.ResourceRequirements {

@@ -1,8 +1,8 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import { type ClaimBackup, serverContainer } from "../../src/plan/platform/index.ts";
-import { present, withoutKeys } from "../../src/plan/texts/index.ts";
-import { podVolumeName } from "../../src/plan/workload/index.ts";
+import { present, withoutKeys } from "../../src/plan/util/index.ts";
+import { podVolumeName } from "../../src/plan/services/index.ts";
 import { backupPod, type BackupPodArgs, drillPod, scriptCommand, scriptPath, type ScriptPod } from "./backup-pods.ts";
 import { mountsOf, type PartPod } from "./part-pods.ts";
 

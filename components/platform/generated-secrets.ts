@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { generatedLabel, type GeneratedSecret, generatorName } from "../../src/plan/platform/index.ts";
-import { contentHash } from "../../src/plan/texts/index.ts";
+import { contentHash } from "../../src/plan/util/index.ts";
 import { apiProgramJob, writingRules } from "./api-program-pod.ts";
 import { programText } from "../programs/program-text.ts";
 

@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { operatorOf } from "../../src/plan/additions/index.ts";
+import { operatorOf } from "../../src/plan/manifests/index.ts";
 import {
   type ChartObject,
   type ChartPlan,

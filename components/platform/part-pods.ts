@@ -1,7 +1,7 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import type { Party } from "../../src/plan/calls/index.ts";
-import { withoutKeys } from "../../src/plan/texts/index.ts";
+import { withoutKeys } from "../../src/plan/util/index.ts";
 import { binaryQuantity } from "./container-resources.ts";
 import { type DataVolume, dataVolume } from "./data-volume.ts";
 import { podBudget } from "./pod-budget.ts";

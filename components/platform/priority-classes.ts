@@ -1,6 +1,6 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { priorityClasses } from "../../src/plan/parts/index.ts";
+import { priorityClasses } from "../../src/plan/catalog/index.ts";
 
 /** PriorityClasses for the order of scheduling and preemption. Cluster-wide: only a stack with its own cluster creates them. */
 export class PriorityClasses extends pulumi.ComponentResource {

@@ -1,8 +1,8 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { contentHash } from "../../src/plan/texts/index.ts";
+import { contentHash } from "../../src/plan/util/index.ts";
 import { registryConfig, registryPaths, registryRestartName } from "../../src/plan/platform/index.ts";
-import { platformParts } from "../../src/plan/parts/index.ts";
+import { platformParts } from "../../src/plan/catalog/index.ts";
 import { certificate } from "./certificate.ts";
 import { configMapVolume, partFiles, secretVolume } from "./part-files.ts";
 import { PodRestart } from "./pod-restart.ts";

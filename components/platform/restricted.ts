@@ -1,6 +1,6 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type { PodSecurityLevel } from "../../src/plan/calls/index.ts";
-import { firstUnprivilegedPort, userOf } from "../../src/plan/workload/index.ts";
+import { firstUnprivilegedPort, userOf } from "../../src/plan/services/index.ts";
 
 type PodSecurityContext = k8s.types.input.core.v1.PodSecurityContext;
 type SecurityContext = k8s.types.input.core.v1.SecurityContext;

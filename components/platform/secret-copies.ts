@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { contentHash } from "../../src/plan/texts/index.ts";
+import { contentHash } from "../../src/plan/util/index.ts";
 import { generatorName } from "../../src/plan/platform/index.ts";
 import { apiProgramJob, writingRules } from "./api-program-pod.ts";
 import type { JobPlace } from "./generated-secrets.ts";

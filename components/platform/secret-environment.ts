@@ -1,6 +1,6 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { mapValues } from "../../src/plan/texts/index.ts";
+import { mapValues } from "../../src/plan/util/index.ts";
 
 type Texts = Readonly<Record<string, pulumi.Input<string>>>;
 type EnvVar = k8s.types.input.core.v1.EnvVar;

@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { secretHash } from "../../src/plan/texts/index.ts";
+import { secretHash } from "../../src/plan/util/index.ts";
 
 /**
  * A hash of secrets that is not secret itself: otherwise the whole pod template would be secret, and no preview could show its changes.

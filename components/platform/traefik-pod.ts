@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { type IngressPorts, platformParts } from "../../src/plan/parts/index.ts";
+import { type IngressPorts, platformParts } from "../../src/plan/catalog/index.ts";
 import { usualGraceSeconds } from "../../src/plan/ingress/index.ts";
 import { softSpread } from "../../src/plan/objects/index.ts";
 import { type PartPod, tmpVolume } from "./part-pods.ts";

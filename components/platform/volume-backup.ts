@@ -13,7 +13,7 @@ import {
   volumeBackupScript,
   volumeBackupTimes,
 } from "../../src/plan/platform/index.ts";
-import { withoutKeys } from "../../src/plan/texts/index.ts";
+import { withoutKeys } from "../../src/plan/util/index.ts";
 import { backupPod, type BackupPodArgs, drillPod } from "./backup-pods.ts";
 import { dumpPod, restorePod, scriptKey, type ServerPod } from "./database-pods.ts";
 import { partCronJob, partPod } from "./part-pods.ts";

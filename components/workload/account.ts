@@ -1,6 +1,6 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { type ApiRights, rightsRules } from "../../src/plan/workload/index.ts";
+import { type ApiRights, rightsRules } from "../../src/plan/services/index.ts";
 import { accountSubjects, grantRole } from "../platform/rbac.ts";
 
 export interface AccountArgs {

@@ -13,7 +13,7 @@ import type {
   Spreading,
   VolumeSettings,
   WorkloadKind,
-} from "../../src/plan/workload/index.ts";
+} from "../../src/plan/services/index.ts";
 import type { AccountArgs } from "./account.ts";
 import type { ExposureArgs } from "../platform/exposure.ts";
 import type { ContainerFields, PodFields } from "../types/kubernetes-fields.ts";

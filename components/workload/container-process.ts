@@ -1,6 +1,6 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
-import { planResources, podVolumeName, type ResourceSettings } from "../../src/plan/workload/index.ts";
+import { planResources, podVolumeName, type ResourceSettings } from "../../src/plan/services/index.ts";
 import { containerResources } from "../platform/container-resources.ts";
 import { derive } from "../platform/derive.ts";
 import { podOfUser, restrictedContainer } from "../platform/restricted.ts";

@@ -1,6 +1,6 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
-import { minReadySeconds, podSelector, versionedName, type WorkloadPlan } from "../../src/plan/workload/index.ts";
+import { minReadySeconds, podSelector, versionedName, type WorkloadPlan } from "../../src/plan/services/index.ts";
 import type { WorkloadArgs } from "./args.ts";
 import { roleLabel } from "./pod-template.ts";
 import { claimTemplates } from "./volumes.ts";

@@ -1,8 +1,8 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
-import { homeOf, planTermination, portsOf } from "../../src/plan/workload/index.ts";
+import { homeOf, planTermination, portsOf } from "../../src/plan/services/index.ts";
 import { allVariables } from "../platform/secret-environment.ts";
-import { podGraceSeconds } from "../../src/plan/choices/index.ts";
+import { podGraceSeconds } from "../../src/plan/enums/index.ts";
 import type { WorkloadArgs } from "./args.ts";
 import { tracing } from "./tracing.ts";
 

@@ -1,6 +1,6 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { htpasswd } from "../../src/plan/workload/index.ts";
+import { htpasswd } from "../../src/plan/services/index.ts";
 import {
   affinityAnnotations,
   basicAuthAnnotations,

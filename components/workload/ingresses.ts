@@ -10,8 +10,8 @@ import {
   sharedCertificates,
   tlsSecretName,
 } from "../../src/plan/ingress/index.ts";
-import type { IngressPorts } from "../../src/plan/parts/index.ts";
-import { type ReachedService, servicePortOf } from "../../src/plan/workload/index.ts";
+import type { IngressPorts } from "../../src/plan/catalog/index.ts";
+import { type ReachedService, servicePortOf } from "../../src/plan/services/index.ts";
 import { certificate } from "../platform/certificate.ts";
 import { Gateway } from "../platform/gateway.ts";
 import type { IngressController } from "../platform/ingress-controller.ts";

@@ -1,6 +1,6 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { drainFor, usualDrainSeconds } from "../../src/plan/parts/index.ts";
+import { drainFor, usualDrainSeconds } from "../../src/plan/catalog/index.ts";
 import { type MergedPod, mergePod, type PodChanges } from "../../src/plan/objects/index.ts";
 import {
   planProbes,
@@ -12,11 +12,11 @@ import {
   serviceResources,
   type Spreading,
   type WorkloadPlan,
-} from "../../src/plan/workload/index.ts";
+} from "../../src/plan/services/index.ts";
 import { containerResources } from "../platform/container-resources.ts";
 import { derive } from "../platform/derive.ts";
 import { firstUnprivilegedPort, foreignContainer } from "../platform/restricted.ts";
-import { podGraceSeconds } from "../../src/plan/choices/index.ts";
+import { podGraceSeconds } from "../../src/plan/enums/index.ts";
 import { needsToken } from "./account.ts";
 import type { PlacementArgs, WorkloadArgs } from "./args.ts";
 import { environment } from "./environment.ts";

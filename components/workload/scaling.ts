@@ -1,6 +1,6 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
-import { podSelector, scaleMetrics, versionedName, type WorkloadPlan } from "../../src/plan/workload/index.ts";
+import { podSelector, scaleMetrics, versionedName, type WorkloadPlan } from "../../src/plan/services/index.ts";
 import { podBudget } from "../platform/pod-budget.ts";
 import type { WorkloadArgs } from "./args.ts";
 import type { Controller } from "./controller.ts";

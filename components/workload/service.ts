@@ -11,7 +11,7 @@ import {
   servicePortOf,
   versionedName,
   workloadNames,
-} from "../../src/plan/workload/index.ts";
+} from "../../src/plan/services/index.ts";
 import { exposure, type ExposureArgs } from "../platform/exposure.ts";
 import type { WorkloadArgs, WorkloadExposureArgs } from "./args.ts";
 import { roleLabel } from "./pod-template.ts";

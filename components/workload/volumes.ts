@@ -1,6 +1,6 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
-import { podVolumeName, sharedClaimOf } from "../../src/plan/workload/index.ts";
+import { podVolumeName, sharedClaimOf } from "../../src/plan/services/index.ts";
 import { claimSpec } from "../platform/data-volume.ts";
 import type { VolumeArgs, WorkloadArgs } from "./args.ts";
 

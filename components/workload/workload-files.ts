@@ -1,7 +1,7 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { contentHash } from "../../src/plan/texts/index.ts";
-import { fileKey, placeFiles, versionedName, workloadNames } from "../../src/plan/workload/index.ts";
+import { contentHash } from "../../src/plan/util/index.ts";
+import { fileKey, placeFiles, versionedName, workloadNames } from "../../src/plan/services/index.ts";
 import { opaqueSecret, secretVariables } from "../platform/secret-environment.ts";
 import { shownHash } from "../platform/shown-hash.ts";
 import type { WorkloadArgs } from "./args.ts";

@@ -10,7 +10,7 @@ import {
   versionedName,
   workloadNames,
   workloadsOf,
-} from "../../src/plan/workload/index.ts";
+} from "../../src/plan/services/index.ts";
 import type { ConnectablePods } from "../../src/plan/connections/index.ts";
 import { makeAccount, needsToken } from "./account.ts";
 import type { WorkloadArgs } from "./args.ts";

@@ -1,6 +1,6 @@
 import { at, finding, objectsOf, show } from "../object-fields.ts";
 import type { Finding, PolicyObject, StackRule } from "../rule-types.ts";
-import { listOf, mapOf } from "../../src/plan/texts/index.ts";
+import { listOf, mapOf } from "../../src/plan/util/index.ts";
 
 /** Verbs with which a ServiceAccount can escalate its privileges. */
 const risingVerbs = ["escalate", "bind", "impersonate"];

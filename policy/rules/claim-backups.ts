@@ -1,5 +1,5 @@
 import { groupOf, isBuiltIn } from "../../src/plan/objects/index.ts";
-import { list, listOf } from "../../src/plan/texts/index.ts";
+import { list, listOf } from "../../src/plan/util/index.ts";
 import { customWorkloads } from "../../src/plan/workloads/index.ts";
 import { at, finding, objectsOf } from "../object-fields.ts";
 import type { Finding, PolicyInput, PolicyObject } from "../rule-types.ts";

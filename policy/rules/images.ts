@@ -1,4 +1,4 @@
-import { list, listOf } from "../../src/plan/texts/index.ts";
+import { list, listOf } from "../../src/plan/util/index.ts";
 import { hasContentTag, hasDigest, isTrusted } from "../../src/plan/images/index.ts";
 import { at, containersOf, finding, type PodPlace, podsOf } from "../object-fields.ts";
 import type { Finding, PolicyInput, StackRule } from "../rule-types.ts";

@@ -1,6 +1,6 @@
 import { at, finding, objectsOf, podsOf, show } from "../object-fields.ts";
 import type { Finding, PolicyInput, PolicyObject, StackRule } from "../rule-types.ts";
-import { listOf, mapOf } from "../../src/plan/texts/index.ts";
+import { listOf, mapOf } from "../../src/plan/util/index.ts";
 
 /** A range with a shorter prefix is not a specific destination, but a large part of the Internet. */
 const leastPrefix = 8;

@@ -1,6 +1,6 @@
 import { at, containersOf, type Fields, finding, type PodPlace, show, textOf } from "../object-fields.ts";
 import type { Finding } from "../rule-types.ts";
-import { listOf, mapOf } from "../../src/plan/texts/index.ts";
+import { listOf, mapOf } from "../../src/plan/util/index.ts";
 
 /**
  * Volume types that Pod Security `restricted` allows.

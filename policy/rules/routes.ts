@@ -1,6 +1,6 @@
 import { finding, objectsOf, show } from "../object-fields.ts";
 import type { Finding, PolicyObject, StackRule } from "../rule-types.ts";
-import { listOf, mapOf } from "../../src/plan/texts/index.ts";
+import { listOf, mapOf } from "../../src/plan/util/index.ts";
 
 const total = 100;
 

@@ -1,4 +1,4 @@
-import { listOf, mapOf, secretIn, secretName } from "../../src/plan/texts/index.ts";
+import { listOf, mapOf, secretIn, secretName } from "../../src/plan/util/index.ts";
 import { allContainers, type ContainerPlace, finding, objectsOf, textOf } from "../object-fields.ts";
 import type { Finding, PolicyObject, StackRule } from "../rule-types.ts";
 

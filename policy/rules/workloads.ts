@@ -1,6 +1,6 @@
 import { allContainers, at, type Fields, finding, nameOf, objectsOf, podsOf, show } from "../object-fields.ts";
 import type { Finding, PolicyInput, PolicyObject, StackRule } from "../rule-types.ts";
-import { listOf, mapOf } from "../../src/plan/texts/index.ts";
+import { listOf, mapOf } from "../../src/plan/util/index.ts";
 
 /** No CPU limit: a pod that reaches one is throttled even while cores are idle. */
 const needed = [

@@ -2,7 +2,7 @@ import type { types } from "@pulumi/kubernetes";
 import type { Unwrap } from "@pulumi/pulumi";
 import { entrances, type EntranceSettings, forwarded } from "../plan/urls/index.ts";
 import { placeOf } from "../plan/calls/index.ts";
-import { hasOutsideService, workloadNames } from "../plan/workload/index.ts";
+import { hasOutsideService, workloadNames } from "../plan/services/index.ts";
 import type { Config } from "../config/parse.ts";
 import { type BalancedService, balancerAddress } from "../program/cluster/balancer-address.ts";
 import type { Kubectl } from "../engine/kubernetes/kubectl.ts";

@@ -4,7 +4,7 @@ import { describeFailure, exitCodeOf } from "../system/errors.ts";
 import { helpOf, listOfCommands, typed } from "./options/help.ts";
 import { refuseKeptByNpm } from "./options/kept-by-npm.ts";
 import { withLines } from "../config/stack-lines.ts";
-import { didYouMean } from "../plan/texts/index.ts";
+import { didYouMean } from "../plan/util/index.ts";
 import { interrupt } from "../system/process.ts";
 // Removes its environment variable before any child process starts.
 import "./options/typed-path.ts";

@@ -1,4 +1,4 @@
-import { isMapping, listOf, mapValues, type Problem } from "../plan/texts/index.ts";
+import { isMapping, listOf, mapValues, type Problem } from "../plan/util/index.ts";
 import type { Mapping } from "../plan/objects/index.ts";
 import { respellResources } from "./resource-spelling.ts";
 

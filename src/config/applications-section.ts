@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { isMapping, mapOf, mapValues, type Problem } from "../plan/texts/index.ts";
+import { isMapping, mapOf, mapValues, type Problem } from "../plan/util/index.ts";
 import type { Mapping } from "../plan/objects/index.ts";
 import { completeJob, completeService, type Job, type Service } from "./complete.ts";
 import { knownImages } from "./read-known-images.ts";

@@ -1,6 +1,6 @@
 import type { z } from "zod";
 import { type ClusterRecord, cniFoldersOf, istiodOf } from "../plan/cluster/index.ts";
-import { valueAt } from "../plan/texts/index.ts";
+import { valueAt } from "../plan/util/index.ts";
 import type { NamespaceNames } from "./complete.ts";
 import type { EditionDefaults } from "./schema/editions.ts";
 import type { controlPlaneSchema } from "./schema/control-plane.ts";

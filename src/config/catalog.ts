@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { z } from "zod";
 import type { ImageCatalog } from "../plan/images/index.ts";
-import { parseYaml } from "../plan/texts/index.ts";
+import { parseYaml } from "../plan/util/index.ts";
 
 const catalogSchema = z.record(
   z.string(),

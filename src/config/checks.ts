@@ -3,7 +3,7 @@ import { ownSeverities, ruleProblems } from "../../components/monitoring/alert-r
 import { clusterProblems } from "../plan/cluster/index.ts";
 import { connectionProblems } from "../plan/connections/index.ts";
 import { balancerImageProblems } from "../plan/control-plane/balancer/index.ts";
-import { careProblems } from "../plan/control-plane/care/index.ts";
+import { careProblems } from "../plan/control-plane/etcd-jobs/index.ts";
 import { controlPlaneProblems } from "../plan/control-plane/index.ts";
 import { catalogRelease, type ImageCatalog, type ImageSources, zeroDigest } from "../plan/images/index.ts";
 import { jobProblems } from "../plan/jobs/index.ts";
@@ -12,7 +12,7 @@ import { trafficConfigProblems } from "../plan/mesh/routes/index.ts";
 import { logSizingProblems, prometheusProblems } from "../plan/monitoring/sizing/index.ts";
 import { datasourceUid, monitoringProblems } from "../plan/monitoring/index.ts";
 import { ownTargetProblems } from "../plan/monitoring/scrape/index.ts";
-import type { PresentParts } from "../plan/parts/index.ts";
+import type { PresentParts } from "../plan/catalog/index.ts";
 import { patchProblems } from "../plan/objects/index.ts";
 import {
   classlessClaims,
@@ -23,10 +23,10 @@ import {
   storageProblems,
 } from "../plan/platform/index.ts";
 import { podSecurityProblems, securityProblems } from "../plan/security/index.ts";
-import { isMapping, oneProblem, type Problem, suggestion } from "../plan/texts/index.ts";
+import { isMapping, oneProblem, type Problem, suggestion } from "../plan/util/index.ts";
 import { ingressProblems } from "../plan/ingress/index.ts";
 import { serviceProblems } from "../plan/features/index.ts";
-import { podHosts, workloadProblems } from "../plan/workload/index.ts";
+import { podHosts, workloadProblems } from "../plan/services/index.ts";
 import { databaseProblems } from "../plan/workloads/index.ts";
 import type { RecordedCluster } from "./record-file.ts";
 import { otherExposures } from "./exposures.ts";

@@ -1,9 +1,9 @@
 import type { z } from "zod";
 import { knownImage, type KnownImages } from "../plan/images/index.ts";
-import { answersHttp, homeOf, portsOf, serviceResources, withExposedPorts } from "../plan/workload/index.ts";
+import { answersHttp, homeOf, portsOf, serviceResources, withExposedPorts } from "../plan/services/index.ts";
 import { placeOf } from "../plan/calls/index.ts";
 import { boundedName } from "../plan/platform/index.ts";
-import { mapValues, present } from "../plan/texts/index.ts";
+import { mapValues, present } from "../plan/util/index.ts";
 import type { jobSchema } from "./schema/jobs.ts";
 import type { namespacesSchema } from "./schema/platform.ts";
 import type { serviceSchema } from "./schema/services.ts";

@@ -1,4 +1,4 @@
-import { isMapping, parseJson, valueAt } from "../plan/texts/index.ts";
+import { isMapping, parseJson, valueAt } from "../plan/util/index.ts";
 import { sections } from "./schema/sections.ts";
 import { sectionPrefix } from "./stack-keys.ts";
 import type { Raw } from "./values.ts";

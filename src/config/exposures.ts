@@ -1,4 +1,4 @@
-import { exposedParts, type PresentParts } from "../plan/parts/index.ts";
+import { exposedParts, type PresentParts } from "../plan/catalog/index.ts";
 import type { Exposure } from "../plan/features/index.ts";
 import type { Ingress, Mesh, Monitoring, RegistryConfig, Ui } from "./schema/sections.ts";
 

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { isMapping, list, listOf, mapOf, type Problem, withoutEmptyFields, withoutKeys } from "../plan/texts/index.ts";
+import { isMapping, list, listOf, mapOf, type Problem, withoutEmptyFields, withoutKeys } from "../plan/util/index.ts";
 import type { Mapping } from "../plan/objects/index.ts";
 
 /** Keys that determine how a process is run: not its external access, replicas or data. */

@@ -1,5 +1,5 @@
 import { type Mapping, parseQuantity } from "../plan/objects/index.ts";
-import { isMapping, mapOf, mapValues } from "../plan/texts/index.ts";
+import { isMapping, mapOf, mapValues } from "../plan/util/index.ts";
 
 const ownKeys = { cpu: "cpuMillis", memory: "memoryMiB" } as const;
 

@@ -6,8 +6,8 @@ import {
   metallbObjects,
   metallbValues,
 } from "../plan/platform/index.ts";
-import { mapValues, type Problem } from "../plan/texts/index.ts";
-import { metallbChart } from "../plan/choices/index.ts";
+import { mapValues, type Problem } from "../plan/util/index.ts";
+import { metallbChart } from "../plan/enums/index.ts";
 import type { Sections } from "./checks.ts";
 import { otherExposures } from "./exposures.ts";
 import { chartsSchema } from "./schema/manifests.ts";

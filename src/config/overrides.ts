@@ -1,5 +1,5 @@
-import { isMapping, kindOf, listOf, mapOf, mapValues, withoutKeys } from "../plan/texts/index.ts";
-import type { DeliveryTool } from "../plan/choices/index.ts";
+import { isMapping, kindOf, listOf, mapOf, mapValues, withoutKeys } from "../plan/util/index.ts";
+import type { DeliveryTool } from "../plan/enums/index.ts";
 
 /** Settings that override a stack file, depending on where it is run. */
 export interface Overrides {

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { isMapping, type Problem, valueAt } from "../plan/texts/index.ts";
+import { isMapping, type Problem, valueAt } from "../plan/util/index.ts";
 import { aliasesIn } from "./schema/shapes.ts";
 import { mapMappings } from "./schema-walk.ts";
 import type { Raw } from "./values.ts";

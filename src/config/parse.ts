@@ -3,7 +3,7 @@ import { type Skipped, trustedRepositories, withoutRefused, withoutUnavailable }
 import { type ImageCatalog, imageName } from "../plan/images/index.ts";
 import { kialiSecret, plainClientWarnings } from "../plan/mesh/index.ts";
 import { withKnownPorts } from "../plan/mesh/routes/index.ts";
-import { isMeshed, presentParts, receivesOtlp } from "../plan/parts/index.ts";
+import { isMeshed, presentParts, receivesOtlp } from "../plan/catalog/index.ts";
 import { type FoundCluster, scrapeJobs, withFound } from "../plan/monitoring/scrape/index.ts";
 import { monitoringSecrets, withPageImage } from "../plan/monitoring/index.ts";
 import { withSizes } from "../plan/monitoring/sizing/index.ts";
@@ -17,7 +17,7 @@ import {
   type Problem,
   refuse,
   valueAt,
-} from "../plan/texts/index.ts";
+} from "../plan/util/index.ts";
 import { databaseWarnings } from "../plan/workloads/index.ts";
 import { anywhereAt } from "../plan/calls/index.ts";
 import { readApplications } from "./applications-section.ts";

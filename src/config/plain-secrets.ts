@@ -1,4 +1,4 @@
-import { type Problem, secretIn, secretName, textsIn } from "../plan/texts/index.ts";
+import { type Problem, secretIn, secretName, textsIn } from "../plan/util/index.ts";
 import type { StoredConfig, ValuePath } from "./encrypted.ts";
 import { isSecretItself } from "./secret-keys.ts";
 

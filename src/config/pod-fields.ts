@@ -1,8 +1,8 @@
 import { imageNameProblem, type ImageSources } from "../plan/images/index.ts";
-import { isMeshed, type MeshMode } from "../plan/parts/index.ts";
+import { isMeshed, type MeshMode } from "../plan/catalog/index.ts";
 import { type KubernetesSources, type Mapping, podImages, podProblems, sourceProblems } from "../plan/objects/index.ts";
-import { isMapping, mapOf, type Problem } from "../plan/texts/index.ts";
-import { type MountedFolders, mountProblems } from "../plan/workload/index.ts";
+import { isMapping, mapOf, type Problem } from "../plan/util/index.ts";
+import { type MountedFolders, mountProblems } from "../plan/services/index.ts";
 
 /** Context for validating `pod` and `container` of services and jobs. */
 interface Surroundings {

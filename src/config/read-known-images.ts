@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { KnownImages } from "../plan/images/index.ts";
-import { parseYaml } from "../plan/texts/index.ts";
+import { parseYaml } from "../plan/util/index.ts";
 
 let found: KnownImages | undefined;
 

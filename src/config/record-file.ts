@@ -4,7 +4,7 @@ import { stringify } from "yaml";
 import type { ClusterRecord } from "../plan/cluster/index.ts";
 import type { ExistingMonitoring } from "../plan/monitoring/existing/index.ts";
 import type { OwnTarget } from "../plan/monitoring/scrape/index.ts";
-import { InputError, parseJson, parseYaml, withoutEmptyFields } from "../plan/texts/index.ts";
+import { InputError, parseJson, parseYaml, withoutEmptyFields } from "../plan/util/index.ts";
 import { schemaProblems } from "./schema-problems.ts";
 import { clusterRecordSchema } from "./schema/cluster-record.ts";
 import { readTextFile } from "./text-file.ts";

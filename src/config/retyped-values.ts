@@ -1,5 +1,5 @@
 import { type Document, isAlias, isCollection, isMap, isPair, isScalar, type Node, visit } from "yaml";
-import { aliasTargets, type Problem } from "../plan/texts/index.ts";
+import { aliasTargets, type Problem } from "../plan/util/index.ts";
 
 /**
  * Values that a YAML parser reads as another type than the user intended:

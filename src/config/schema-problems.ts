@@ -1,6 +1,6 @@
 import type { z } from "zod";
 import { placeOfField } from "../plan/objects/index.ts";
-import { type Problem, suggestion, valueAt } from "../plan/texts/index.ts";
+import { type Problem, suggestion, valueAt } from "../plan/util/index.ts";
 import { otherKey, otherValue } from "./other-names.ts";
 
 /** Path segments below which a value may be secret. Messages never show one. */

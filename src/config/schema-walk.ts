@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { isMapping, mapValues } from "../plan/texts/index.ts";
+import { isMapping, mapValues } from "../plan/util/index.ts";
 import { alternativesOf } from "./schema/shapes.ts";
 import type { Raw } from "./values.ts";
 

@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { mapValues } from "../plan/texts/index.ts";
+import { mapValues } from "../plan/util/index.ts";
 import { encryptedTexts, type StoredConfig, type ValuePath } from "./encrypted.ts";
 
 /** Keys whose values are secrets; `*` matches any name or list index. */

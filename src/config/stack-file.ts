@@ -1,5 +1,5 @@
 import { basename } from "node:path";
-import { parseYamlDocument, type Problem, withUnixLines, yamlValue } from "../plan/texts/index.ts";
+import { parseYamlDocument, type Problem, withUnixLines, yamlValue } from "../plan/util/index.ts";
 import { readTextFile } from "./text-file.ts";
 import { asMap } from "./overrides.ts";
 import { retypedValues } from "./retyped-values.ts";

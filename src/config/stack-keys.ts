@@ -1,4 +1,4 @@
-import { didYouMean, type Problem } from "../plan/texts/index.ts";
+import { didYouMean, type Problem } from "../plan/util/index.ts";
 import { sections } from "./schema/sections.ts";
 
 /** Namespace of the program's configuration keys, regardless of the name of a copy of this project. */

@@ -1,5 +1,5 @@
 import { type Document, isAlias, isMap, isScalar, isSeq, type Pair } from "yaml";
-import { InputError, type Problem } from "../plan/texts/index.ts";
+import { InputError, type Problem } from "../plan/util/index.ts";
 
 /** The stack file that this process read last. */
 let last: { readonly name: string; readonly document: Document.Parsed; readonly text: string } | undefined;

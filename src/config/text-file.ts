@@ -1,6 +1,6 @@
 import { readFileSync, statSync } from "node:fs";
 import { basename } from "node:path";
-import { decodeText } from "../plan/texts/index.ts";
+import { decodeText } from "../plan/util/index.ts";
 
 /**
  * Reads a UTF-8 file that users write.

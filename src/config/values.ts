@@ -1,4 +1,4 @@
-import { isMapping, mapValues } from "../plan/texts/index.ts";
+import { isMapping, mapValues } from "../plan/util/index.ts";
 
 /** A configuration as written, before any schema has parsed it. */
 export type Raw = Readonly<Record<string, unknown>>;

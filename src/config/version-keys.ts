@@ -1,4 +1,4 @@
-import { isMapping, type Problem } from "../plan/texts/index.ts";
+import { isMapping, type Problem } from "../plan/util/index.ts";
 
 /** Why a key of a service cannot differ between its versions. */
 const reasons: readonly (readonly [reason: string, keys: readonly string[]])[] = [

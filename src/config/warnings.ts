@@ -1,5 +1,5 @@
-import { resourceWarnings } from "../plan/workload/index.ts";
-import { mapOf } from "../plan/texts/index.ts";
+import { resourceWarnings } from "../plan/services/index.ts";
+import { mapOf } from "../plan/util/index.ts";
 import type { Raw } from "./values.ts";
 
 /** Warnings that depend on how the stack file is written, before defaults are filled in. */

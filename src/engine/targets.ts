@@ -1,5 +1,5 @@
 import type { ObjectIdentity } from "../plan/objects/index.ts";
-import { didYouMean } from "../plan/texts/index.ts";
+import { didYouMean } from "../plan/util/index.ts";
 
 /** A `--target`: selects objects by kind and name, or resources by their Pulumi URN. */
 export interface Target {

@@ -11,7 +11,7 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { attempt } from "../plan/texts/index.ts";
+import { attempt } from "../plan/util/index.ts";
 import { ensureDir, stateDir } from "../system/paths.ts";
 import { processBeginning, processLives } from "../system/lock.ts";
 import { lastLines } from "../system/process.ts";

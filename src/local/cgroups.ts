@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from 
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { ensureDir } from "../system/paths.ts";
-import { attempt } from "../plan/texts/index.ts";
+import { attempt } from "../plan/util/index.ts";
 
 const root = "/sys/fs/cgroup";
 

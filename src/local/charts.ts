@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { parseJson } from "../plan/texts/index.ts";
+import { parseJson } from "../plan/util/index.ts";
 import { findProgram } from "./packages.ts";
 import { tryRun } from "../system/run.ts";
 import { goProgram, partFolder } from "./toolchain/index.ts";

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { createReadStream, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { parseJson } from "../plan/texts/index.ts";
+import { parseJson } from "../plan/util/index.ts";
 import { cacheDir, ensureDir } from "../system/paths.ts";
 import { run } from "../system/run.ts";
 import { madeOnce } from "../system/concurrency.ts";

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { chownSync, copyFileSync, mkdirSync, readFileSync, symlinkSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { parseJson } from "../plan/texts/index.ts";
+import { parseJson } from "../plan/util/index.ts";
 import { machineArch } from "../system/machine-facts.ts";
 import { run } from "../system/run.ts";
 import type { ImageRuntimeSettings } from "../oci/build-image.ts";

@@ -5,7 +5,7 @@ import { readFileSync } from "node:fs";
 import { request } from "node:https";
 import { connect, createServer, type Server, type Socket } from "node:net";
 import { setTimeout as pause } from "node:timers/promises";
-import { parseJson, parseYaml } from "../plan/texts/index.ts";
+import { parseJson, parseYaml } from "../plan/util/index.ts";
 
 interface Service {
   readonly metadata: { readonly namespace: string; readonly name: string; readonly creationTimestamp: string };

@@ -1,7 +1,7 @@
 import { catalogRelease, controlPlaneImages, type ImageCatalog, imageReference } from "../plan/images/index.ts";
 import { imageCatalog } from "../config/catalog.ts";
 import type { Config } from "../config/parse.ts";
-import { mapValues } from "../plan/texts/index.ts";
+import { mapValues } from "../plan/util/index.ts";
 import { registryPort } from "./local-registry.ts";
 import { partVersion, runsPackaged } from "./toolchain/index.ts";
 

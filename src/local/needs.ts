@@ -1,7 +1,7 @@
 import { exposuresOf, otherExposures } from "../config/exposures.ts";
 import type { Config } from "../config/parse.ts";
 import { requiredImages } from "../plan/features/index.ts";
-import { parts } from "../plan/parts/index.ts";
+import { parts } from "../plan/catalog/index.ts";
 import type { LocalNeeds } from "./cluster.ts";
 
 /**

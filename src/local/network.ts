@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import { parseJson } from "../plan/texts/index.ts";
+import { parseJson } from "../plan/util/index.ts";
 import type { HostNetwork, LocalHost } from "./hosts.ts";
 import { removeIfEmpty, root } from "../system/paths.ts";
 import { registryPort } from "./local-registry.ts";

@@ -1,4 +1,4 @@
-import { parseJson } from "../plan/texts/index.ts";
+import { parseJson } from "../plan/util/index.ts";
 import { run } from "../system/run.ts";
 import {
   goProgram,

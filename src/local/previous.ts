@@ -1,6 +1,6 @@
 import type { ImageCatalog } from "../plan/images/index.ts";
 import { imageCatalog } from "../config/parse.ts";
-import { mapValues } from "../plan/texts/index.ts";
+import { mapValues } from "../plan/util/index.ts";
 import { ensureImages } from "./local-images.ts";
 import { binaryPath, ensurePart, partVersion } from "./toolchain/index.ts";
 

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { parseJson, parseYaml } from "../plan/texts/index.ts";
+import { parseJson, parseYaml } from "../plan/util/index.ts";
 import { Interrupted } from "../system/errors.ts";
 import { writePrivate } from "../system/files.ts";
 import { stateDir } from "../system/paths.ts";

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { parseJson } from "../plan/texts/index.ts";
+import { parseJson } from "../plan/util/index.ts";
 import { cacheDir, ensureDir, root } from "../system/paths.ts";
 import { tryRun } from "../system/run.ts";
 import { inTemporaryFolder } from "../system/files.ts";

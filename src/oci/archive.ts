@@ -1,5 +1,5 @@
 import { fullName, parseImage } from "../plan/images/index.ts";
-import { parseJson } from "../plan/texts/index.ts";
+import { parseJson } from "../plan/util/index.ts";
 import type { ImageOrigin } from "./copy.ts";
 import { describeBlob, type Descriptor, type FoundManifest, type Manifest, manifestType } from "./repository.ts";
 import { TarIndex } from "./tar-index.ts";

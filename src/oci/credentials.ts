@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { readJsonFile } from "../system/files.ts";
-import { attempt, parseJson } from "../plan/texts/index.ts";
+import { attempt, parseJson } from "../plan/util/index.ts";
 
 export interface RegistryCredentials {
   /** `<token>` if the password is an identity token, as Azure's registry issues. */

@@ -1,6 +1,6 @@
 import { pipeline } from "node:stream";
 import { constants, createGunzip, createZstdDecompress } from "node:zlib";
-import { parseJson } from "../plan/texts/index.ts";
+import { parseJson } from "../plan/util/index.ts";
 import type { ImageOrigin } from "./copy.ts";
 import { type Descriptor, digestOfBytes, type FoundManifest } from "./repository.ts";
 import { filesInTar } from "./tar-entries.ts";

@@ -1,5 +1,5 @@
 import { type NamedImage, parseImage } from "../plan/images/index.ts";
-import { list } from "../plan/texts/index.ts";
+import { list } from "../plan/util/index.ts";
 import { twoAtATime } from "../system/concurrency.ts";
 import { copyImage, type ImageOrigin } from "./copy.ts";
 import type { RegistryCredentials } from "./credentials.ts";

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { buffer } from "node:stream/consumers";
-import { attempt, parseJson } from "../plan/texts/index.ts";
+import { attempt, parseJson } from "../plan/util/index.ts";
 import { type Chunks, type RegistryRequest, RegistryClient, type RequestLimits } from "./client.ts";
 import { type RegistryCredentials, dockerCredentials } from "./credentials.ts";
 import { registryUrl } from "./reference.ts";

@@ -9,10 +9,10 @@ import {
   isMeshed,
   priorityClassName,
   priorityClassOf,
-} from "../plan/parts/index.ts";
+} from "../plan/catalog/index.ts";
 import { withImages } from "../plan/objects/index.ts";
 import { scrapeAnnotations } from "../plan/monitoring/existing/index.ts";
-import { podHosts, portsOf } from "../plan/workload/index.ts";
+import { podHosts, portsOf } from "../plan/services/index.ts";
 import { calleesOf, jobsBefore, startOrder } from "../plan/jobs/index.ts";
 import { autoscalersOfService } from "../plan/workloads/index.ts";
 import { askedName } from "../plan/ingress/index.ts";
@@ -20,7 +20,7 @@ import type { IngressController } from "../../components/platform/ingress-contro
 import { Ingresses } from "../../components/workload/ingresses.ts";
 import { type VersionArgs, Workload, type WorkloadArgs } from "../../components/workload/workload.ts";
 import { isCi } from "../system/machine-facts.ts";
-import { mapValues } from "../plan/texts/index.ts";
+import { mapValues } from "../plan/util/index.ts";
 import { createBackups } from "./backups.ts";
 import type { StackContext } from "./context.ts";
 import { takesMetrics } from "./monitoring/traces.ts";

@@ -3,7 +3,7 @@ import { resolve } from "node:path";
 import type * as pulumi from "@pulumi/pulumi";
 import { baseArgs } from "../../components/image/app-images.ts";
 import { argUse, imageReference } from "../plan/images/index.ts";
-import { attempt } from "../plan/texts/index.ts";
+import { attempt } from "../plan/util/index.ts";
 import type { StackConfig } from "./load-config.ts";
 import { root } from "../system/paths.ts";
 import { buildLabels } from "./build-labels.ts";

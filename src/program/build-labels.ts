@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { join, resolve } from "node:path";
-import { attempt, type IgnoreRules } from "../plan/texts/index.ts";
+import { attempt, type IgnoreRules } from "../plan/util/index.ts";
 import { ignoreRules } from "../../components/image/ignore-rules.ts";
 
 const root = resolve(import.meta.dirname, "../..");

@@ -12,7 +12,7 @@ import {
   needsJudging,
   wayOut,
 } from "../plan/mesh/routes/index.ts";
-import { authoritySecret, isMeshed, serverName, serves } from "../plan/parts/index.ts";
+import { authoritySecret, isMeshed, serverName, serves } from "../plan/catalog/index.ts";
 import { readObject, type StackCluster, withCluster } from "./cluster/cluster-reads.ts";
 import type { StackContext } from "./context.ts";
 import { askPrometheus, type PrometheusPlace } from "./cluster/prometheus-query.ts";

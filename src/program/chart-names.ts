@@ -1,5 +1,5 @@
 import { type ChartPlan, titleOf } from "../plan/objects/index.ts";
-import { attempt, isMapping, type Problem } from "../plan/texts/index.ts";
+import { attempt, isMapping, type Problem } from "../plan/util/index.ts";
 import type { ValuePath } from "../config/encrypted.ts";
 import { notSecret } from "../config/schema-problems.ts";
 

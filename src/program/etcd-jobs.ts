@@ -1,12 +1,12 @@
 import * as pulumi from "@pulumi/pulumi";
 import { ArchiveVolume } from "../../components/control-plane/archive-store.ts";
-import type { CareJobArgs } from "../../components/control-plane/care-job.ts";
+import type { CareJobArgs } from "../../components/control-plane/etcd-job.ts";
 import { EtcdBackup } from "../../components/control-plane/etcd-backup.ts";
 import { EtcdMaintenance } from "../../components/control-plane/etcd-maintenance.ts";
 import { RestoreDrill } from "../../components/control-plane/restore-drill.ts";
-import { careEndpoints, careOf, careWarnings, certificateServers } from "../plan/control-plane/care/index.ts";
+import { careEndpoints, careOf, careWarnings, certificateServers } from "../plan/control-plane/etcd-jobs/index.ts";
 import { planControlPlane } from "../plan/control-plane/index.ts";
-import { partPriorityClass } from "../plan/parts/index.ts";
+import { partPriorityClass } from "../plan/catalog/index.ts";
 import type { StackContext } from "./context.ts";
 import type { Platform } from "./platform.ts";
 

@@ -10,10 +10,10 @@ import {
   revisionEnding,
   usesCni,
 } from "../plan/mesh/index.ts";
-import { isMember } from "../plan/parts/index.ts";
+import { isMember } from "../plan/catalog/index.ts";
 import { volumeBackups } from "../plan/platform/index.ts";
 import { admits } from "../plan/security/index.ts";
-import { InputError } from "../plan/texts/index.ts";
+import { InputError } from "../plan/util/index.ts";
 import type { KubectlClient } from "../system/kubectl.ts";
 import { readAll, readKinds, readObject, withCluster } from "./cluster/cluster-reads.ts";
 import type { StackContext } from "./context.ts";

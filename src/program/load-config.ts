@@ -11,7 +11,7 @@ import type { KubeadmSettings } from "../plan/control-plane/layout/index.ts";
 import { balancerReferences } from "../plan/control-plane/balancer/index.ts";
 import type { FoundCluster } from "../plan/monitoring/scrape/index.ts";
 import { receiverPorts } from "../plan/connections/index.ts";
-import { decodeText, isMapping } from "../plan/texts/index.ts";
+import { decodeText, isMapping } from "../plan/util/index.ts";
 import { recordOf } from "../config/record-file.ts";
 import { encryptedOf, type StoredConfig, type ValuePath } from "../config/encrypted.ts";
 import { hiddenTexts } from "../config/secret-strings.ts";

@@ -1,7 +1,7 @@
 import { existsSync, globSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
-import type { ManifestFile } from "../plan/additions/index.ts";
-import { decodeText, list, UnreadableBytes } from "../plan/texts/index.ts";
+import type { ManifestFile } from "../plan/manifests/index.ts";
+import { decodeText, list, UnreadableBytes } from "../plan/util/index.ts";
 import { root } from "../system/paths.ts";
 import { tryRun } from "../system/run.ts";
 import { toolPath } from "../local/tools.ts";

@@ -6,13 +6,13 @@ import {
   settled,
   withAdmittedTokens,
   withOwnNamespaces,
-} from "../plan/additions/index.ts";
+} from "../plan/manifests/index.ts";
 import type { Addition } from "../plan/calls/index.ts";
 import { namedImages } from "../plan/features/index.ts";
 import { repositoryOf } from "../plan/images/index.ts";
 import type { ChartObject } from "../plan/objects/index.ts";
 import { podSecurityLabels } from "../plan/security/index.ts";
-import { mapValues, refuse } from "../plan/texts/index.ts";
+import { mapValues, refuse } from "../plan/util/index.ts";
 import { volumeHolders } from "../plan/workloads/index.ts";
 import { Manifests } from "../../components/platform/manifests.ts";
 import { PullSecret } from "../../components/platform/pull-secrets.ts";

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { isPlainMapping, type Mapping } from "../plan/objects/index.ts";
-import { mapValues, secretForms } from "../plan/texts/index.ts";
+import { mapValues, secretForms } from "../plan/util/index.ts";
 
 /** Fields that identify an object: everyone who can list objects can read them. */
 const names = ["apiVersion", "kind", "metadata.name", "metadata.namespace"];

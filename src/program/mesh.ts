@@ -4,7 +4,7 @@ import { Istio } from "../../components/mesh/istio.ts";
 import { type IstioCharts, istioChartsAt } from "../../components/mesh/istio-charts.ts";
 import { Kiali } from "../../components/mesh/kiali.ts";
 import { istioProfileOf } from "../plan/cluster/index.ts";
-import { authoritySecret, hasEgressGateway, partPriorityClass, parts, ports } from "../plan/parts/index.ts";
+import { authoritySecret, hasEgressGateway, partPriorityClass, parts, ports } from "../plan/catalog/index.ts";
 import { planEdge } from "../plan/mesh/index.ts";
 import { istioCharts } from "../local/charts.ts";
 import { cacheDir } from "../system/paths.ts";

@@ -12,7 +12,7 @@ import {
   type Patches,
   unmetProblem,
 } from "../plan/objects/index.ts";
-import { refuse } from "../plan/texts/index.ts";
+import { refuse } from "../plan/util/index.ts";
 import { knownValue } from "./known-value.ts";
 
 interface KubernetesProps {

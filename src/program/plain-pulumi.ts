@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { basename, join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import type { LocalNodes } from "../../components/image/app-image.ts";
-import { isMapping, mapValues, refuse } from "../plan/texts/index.ts";
+import { isMapping, mapValues, refuse } from "../plan/util/index.ts";
 import { overwriteConfig } from "./load-config.ts";
 import { encryptedPaths, withEncrypted } from "../config/encrypted.ts";
 import { fromHome } from "../config/home-path.ts";

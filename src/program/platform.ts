@@ -12,7 +12,7 @@ import { stackBackups, workloadEntries } from "../plan/workloads/index.ts";
 import { limitsCriticalPods } from "../plan/cluster/index.ts";
 import { challengedPlaces, planNetworkPolicies } from "../plan/connections/index.ts";
 import { type AppPlace, type Call, type Place, placeOf } from "../plan/calls/index.ts";
-import { partPriorityClass, partsWithIngress } from "../plan/parts/index.ts";
+import { partPriorityClass, partsWithIngress } from "../plan/catalog/index.ts";
 import { planSecurity } from "../plan/security/index.ts";
 import { routesOf } from "../plan/ingress/index.ts";
 import { ClusterUi } from "../../components/platform/cluster-ui.ts";

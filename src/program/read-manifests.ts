@@ -1,9 +1,9 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { type Addition, type AdditionSettings, placeOf } from "../plan/calls/index.ts";
-import { readManifests, withScopes } from "../plan/additions/index.ts";
+import { readManifests, withScopes } from "../plan/manifests/index.ts";
 import { type ChartPlan, newestKubernetes } from "../plan/objects/index.ts";
-import type { Problem } from "../plan/texts/index.ts";
+import type { Problem } from "../plan/util/index.ts";
 import { renderChart } from "../../components/platform/chart.ts";
 import type { Config } from "./load-config.ts";
 import type { ValuePath } from "../config/encrypted.ts";

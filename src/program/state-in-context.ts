@@ -2,7 +2,7 @@ import { existsSync, readdirSync, realpathSync } from "node:fs";
 import { basename, dirname, isAbsolute, join, relative, sep } from "node:path";
 import type { BuildInputs } from "../../components/image/context-hash.ts";
 import { ignoreRules } from "../../components/image/ignore-rules.ts";
-import { attempt, type IgnoreRules } from "../plan/texts/index.ts";
+import { attempt, type IgnoreRules } from "../plan/util/index.ts";
 
 /** Files that a run may write before it builds. */
 const laterFiles = ["secrets.dev.yaml", "dev.kubeconfig", "dev.state.json", "passphrase", "ssh/id", "logs/image.log"];

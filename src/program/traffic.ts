@@ -4,7 +4,7 @@ import { MeshRoutes } from "../../components/mesh/mesh-routes.ts";
 import { leaveOutOfMesh, leavePastProxy } from "../../components/mesh/outside-mesh.ts";
 import { meshObjects } from "../../components/mesh/mesh-objects.ts";
 import { hasProxy, planTraffic, tracePorts, type TrafficPlan } from "../plan/mesh/index.ts";
-import { isMeshed } from "../plan/parts/index.ts";
+import { isMeshed } from "../plan/catalog/index.ts";
 import { generatorName } from "../plan/platform/index.ts";
 import { judgeCanaries } from "./canary.ts";
 import type { StackContext } from "./context.ts";

@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
-import { parseJson } from "../plan/texts/index.ts";
+import { parseJson } from "../plan/util/index.ts";
 
 /** Locations of a checkout's program and state. */
 export interface Workspace {

@@ -3,7 +3,7 @@ import { createWriteStream } from "node:fs";
 import type { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { setTimeout as sleep } from "node:timers/promises";
-import { withoutKubeconfig } from "../plan/texts/index.ts";
+import { withoutKubeconfig } from "../plan/util/index.ts";
 import { fromHome } from "../config/home-path.ts";
 import { endOf, type ProcessResult, runProcess } from "./process.ts";
 import { maskSecrets } from "./secret-values.ts";

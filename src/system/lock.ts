@@ -1,7 +1,7 @@
 import { existsSync, linkSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { hostname, userInfo } from "node:os";
 import { join } from "node:path";
-import { attempt, parseJson } from "../plan/texts/index.ts";
+import { attempt, parseJson } from "../plan/util/index.ts";
 import type { Workspace } from "./files.ts";
 import { pause } from "./process.ts";
 

@@ -1,4 +1,4 @@
-import { secretForms } from "../plan/texts/index.ts";
+import { secretForms } from "../plan/util/index.ts";
 
 /** Shorter secrets, such as `1`, occur in most messages: they are only masked in quotes, as the API server reports values. */
 const minLength = 4;

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect } from "vitest";
-import { InputError } from "../../src/plan/texts/problems.ts";
+import { InputError } from "../../src/plan/util/problems.ts";
 import { parseConfig } from "../../src/config/parse.ts";
 import { validConfig } from "../arbitrary-config.ts";
 import { mutate, mutation } from "../mutation.ts";

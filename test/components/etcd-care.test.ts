@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { ArchiveVolume } from "../../components/control-plane/archive-store.ts";
-import type { CareJobArgs } from "../../components/control-plane/care-job.ts";
+import type { CareJobArgs } from "../../components/control-plane/etcd-job.ts";
 import { backupFiles, EtcdBackup } from "../../components/control-plane/etcd-backup.ts";
 import { EtcdMaintenance, maintenanceFiles } from "../../components/control-plane/etcd-maintenance.ts";
 import { drillFiles, RestoreDrill } from "../../components/control-plane/restore-drill.ts";
-import type { ArchiveStore } from "../../src/plan/control-plane/care/care.ts";
+import type { ArchiveStore } from "../../src/plan/control-plane/etcd-jobs/etcd-jobs.ts";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { record } from "../recorder.ts";

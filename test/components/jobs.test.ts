@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { describe, expect, it, vi } from "vitest";
 import { Jobs, type JobsArgs } from "../../components/jobs/jobs.ts";
 import { callScript } from "../../components/jobs/job-template.ts";
-import { secretHash } from "../../src/plan/texts/hash.ts";
+import { secretHash } from "../../src/plan/util/hash.ts";
 import { oneOffJobName } from "../../src/plan/jobs/jobs.ts";
 import { completeJob } from "../../src/config/complete.ts";
 import { jobSchema } from "../../src/config/schema/jobs.ts";

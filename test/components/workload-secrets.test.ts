@@ -1,6 +1,6 @@
 import { secret } from "@pulumi/pulumi";
 import { describe, expect, it } from "vitest";
-import { secretHash } from "../../src/plan/texts/hash.ts";
+import { secretHash } from "../../src/plan/util/hash.ts";
 import { Workload, type SecretArgs } from "../../components/workload/workload.ts";
 import { record } from "../recorder.ts";
 

@@ -2,7 +2,7 @@ import { chmodSync, mkdirSync, symlinkSync, truncateSync, utimesSync, writeFileS
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { contextHash } from "../../components/image/context-hash.ts";
-import { parseDockerIgnore } from "../../src/plan/texts/docker-ignore.ts";
+import { parseDockerIgnore } from "../../src/plan/util/docker-ignore.ts";
 import { failureOf, temporaryFolder } from "./programs.ts";
 
 describe(".dockerignore", () => {

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { inspect } from "node:util";
 import fc from "fast-check";
 import { expect, test, vi } from "vitest";
-import { readManifests } from "../../src/plan/additions/manifests.ts";
+import { readManifests } from "../../src/plan/manifests/manifests.ts";
 import { dashboardProblems } from "../../src/plan/monitoring/dashboards.ts";
 import { ruleFileProblems } from "../../src/plan/monitoring/rules/rule-files.ts";
 import { planChart } from "../../src/plan/objects/chart.ts";

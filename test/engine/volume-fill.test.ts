@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 
 import { join } from "node:path";
 import { beforeEach, describe, expect, it } from "vitest";
 import { newPasswords, postgresFolder, postgresRelease, volumeIdFile } from "../../src/plan/platform/index.ts";
-import { shellText } from "../../src/plan/texts/index.ts";
+import { shellText } from "../../src/plan/util/index.ts";
 import { runProcess } from "../../src/system/process.ts";
 import { openFillSource } from "../../src/cli/backup/fill-source.ts";
 import { failureOf, fakeProgram, temporaryFolder } from "./programs.ts";

@@ -10,7 +10,7 @@ import { loadStack } from "../../src/engine/stack-file/load-stack.ts";
 import { fetchFromCondaForge } from "../../src/local/toolchain/conda-forge.ts";
 import { localCatalog, localRelease, onLocalRelease } from "../../src/local/local-kubernetes.ts";
 import { partVersion } from "../../src/local/toolchain/parts.ts";
-import { pageImage } from "../../src/plan/parts/index.ts";
+import { pageImage } from "../../src/plan/catalog/index.ts";
 import { stackSections } from "../stacks.ts";
 import { fakeProgram, temporaryFolder } from "../engine/programs.ts";
 

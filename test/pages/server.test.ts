@@ -4,7 +4,7 @@ import { createServer } from "node:http";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { healthPath, pagesServerConfig } from "../../src/plan/parts/pages-server.ts";
+import { healthPath, pagesServerConfig } from "../../src/plan/catalog/pages-server.ts";
 import { binaryPath } from "../../src/local/toolchain/programs.ts";
 import { temporaryFolder } from "../engine/programs.ts";
 import { freePort } from "../free-port.ts";

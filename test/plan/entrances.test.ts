@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { entrances, type EntranceSettings } from "../../src/plan/urls/entrances.ts";
+import { entrances, type EntranceSettings } from "../../src/plan/urls/endpoints.ts";
 import { noMonitoring } from "./no-monitoring.ts";
 
 const existing = { mode: "existing", context: "lab" } as const;

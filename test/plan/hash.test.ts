@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { contentHash } from "../../src/plan/texts/hash.ts";
+import { contentHash } from "../../src/plan/util/hash.ts";
 
 it("depends on names and values, not on their order", () => {
   const hash = contentHash({ a: "1", b: "2" });

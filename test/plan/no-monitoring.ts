@@ -1,5 +1,5 @@
-import { partNames, rows } from "../../src/plan/parts/monitoring-parts.ts";
-import { keyOf, type PartSettings } from "../../src/plan/parts/present-parts.ts";
+import { partNames, rows } from "../../src/plan/catalog/monitoring-parts.ts";
+import { keyOf, type PartSettings } from "../../src/plan/catalog/present-parts.ts";
 
 /** Components whose settings are directly below `quorum:monitoring`. */
 const direct = partNames.filter((name) => keyOf(name) === `quorum:monitoring.${name}`);

@@ -1,5 +1,5 @@
 import { describe, expect, it, test } from "vitest";
-import { didYouMean, InputError, list, refuse } from "../../src/plan/texts/problems.ts";
+import { didYouMean, InputError, list, refuse } from "../../src/plan/util/problems.ts";
 
 describe("refuse", () => {
   it("does not throw without problems", () => {

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, describe, expect, it } from "vitest";
-import { asRoot, indent, lines, prelude, putFile, shellQuote } from "../../src/plan/texts/shell.ts";
+import { asRoot, indent, lines, prelude, putFile, shellQuote } from "../../src/plan/util/shell.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "shell-"));
 afterAll(() => rmSync(folder, { recursive: true }));

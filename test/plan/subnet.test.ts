@@ -10,7 +10,7 @@ import {
   part,
   size,
   without,
-} from "../../src/plan/texts/subnet.ts";
+} from "../../src/plan/util/subnet.ts";
 
 const address = fc.integer({ min: 0, max: 2 ** 32 - 1 });
 const subnet = fc

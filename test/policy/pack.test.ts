@@ -8,7 +8,7 @@ import empty from "google-protobuf/google/protobuf/empty_pb.js";
 import struct, { type JavaScriptValue } from "google-protobuf/google/protobuf/struct_pb.js";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { stackSections } from "../stacks.ts";
-import { ruleNames } from "../../src/plan/choices/index.ts";
+import { ruleNames } from "../../src/plan/enums/index.ts";
 import { deployment, workload } from "./objects.ts";
 
 const root = join(import.meta.dirname, "../..");

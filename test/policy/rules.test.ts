@@ -5,7 +5,7 @@ import { imageCatalog } from "../../src/config/parse.ts";
 import { imageReference } from "../../src/plan/images/images.ts";
 import { rules } from "../../policy/rules.ts";
 import type { PolicyFacts, PolicyObject, PolicyResource } from "../../policy/rule-types.ts";
-import { ruleNames } from "../../src/plan/choices/index.ts";
+import { ruleNames } from "../../src/plan/enums/index.ts";
 import { container, deployment, digest, facts, object, workload } from "./objects.ts";
 
 interface Case {

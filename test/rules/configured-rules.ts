@@ -1,7 +1,7 @@
 import { cpSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { alertRules } from "../../components/monitoring/alert-rules.ts";
-import { careRules } from "../../src/plan/control-plane/care/care.ts";
+import { careRules } from "../../src/plan/control-plane/etcd-jobs/etcd-jobs.ts";
 import { jobRules } from "../../src/plan/jobs/job-rules.ts";
 import { scrapeRules } from "../../src/plan/monitoring/scrape/prometheus.ts";
 import { volumeBackupTimes } from "../../src/plan/platform/volume-backup.ts";

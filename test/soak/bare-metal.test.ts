@@ -8,7 +8,7 @@ import { merge } from "../../src/plan/objects/index.ts";
 import { root, succeed } from "../cluster/quorum.ts";
 import { noMonitoring } from "../cluster/small-sections.ts";
 import { nameOf, podOf, readRender } from "../conformance/rendered.ts";
-import { metallbChart } from "../../src/plan/choices/index.ts";
+import { metallbChart } from "../../src/plan/enums/index.ts";
 import { type LoneApiServer, startApiServer } from "./lone-api-server.ts";
 
 /** A directory with the charts as `helm pull` names them. They are in no package registry, so the tests are skipped without it. */

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { InputError } from "../../src/plan/texts/problems.ts";
+import { InputError } from "../../src/plan/util/problems.ts";
 import { parseConfig } from "../../src/config/parse.ts";
 import type { KubeObject } from "../../src/engine/runtime/objects.ts";
 import { kubeconform } from "../conformance/checkers.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { kindOf } from "../../tools/wording/places.ts";
+import { kindOf } from "../../tools/wording/occurrences.ts";
 
 const kindAt = (file: string, line: string) => kindOf(file, line, line.indexOf("anew"));
 

@@ -1,7 +1,7 @@
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse } from "yaml";
-import { shellQuote } from "../../src/plan/texts/index.ts";
+import { shellQuote } from "../../src/plan/util/index.ts";
 import { toManifest } from "../../src/engine/runtime/manifest.ts";
 import { tryRun } from "../../src/system/run.ts";
 import { toolPath } from "../../src/local/tools.ts";

@@ -1,6 +1,6 @@
 import { parse, stringify } from "yaml";
 import type { LiveConfigMap } from "../../src/plan/cluster/index.ts";
-import { withoutKeys } from "../../src/plan/texts/index.ts";
+import { withoutKeys } from "../../src/plan/util/index.ts";
 import { type Cluster, namespace } from "./monitoring-cluster.ts";
 
 /** Name of the baseline Prometheus. */

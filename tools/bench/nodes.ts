@@ -2,7 +2,7 @@ import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parse, stringify } from "yaml";
-import { parts, ports } from "../../src/plan/parts/index.ts";
+import { parts, ports } from "../../src/plan/catalog/index.ts";
 import type { Log } from "../../src/cli/output.ts";
 import { refuseForeignBridge } from "../../src/local/network.ts";
 import { registryPort } from "../../src/local/local-registry.ts";

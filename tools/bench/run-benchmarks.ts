@@ -1,5 +1,5 @@
 import { mkdirSync } from "node:fs";
-import { list } from "../../src/plan/texts/index.ts";
+import { list } from "../../src/plan/util/index.ts";
 import { readWords } from "../../src/cli/options/options.ts";
 import { benchCluster, clusterProblem, leftOutRow, refuseWithoutCluster } from "./local-cluster-times.ts";
 import type { BenchOptions } from "./measure.ts";

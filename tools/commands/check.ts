@@ -1,5 +1,5 @@
 import { checkSteps, runStep } from "../check-steps.ts";
-import { count } from "../../src/plan/texts/index.ts";
+import { count } from "../../src/plan/util/index.ts";
 import { say } from "../../src/cli/output.ts";
 
 /**

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Field, KubernetesTypes, ObjectType } from "../../src/plan/objects/index.ts";
-import { mapValues, parseJson } from "../../src/plan/texts/index.ts";
+import { mapValues, parseJson } from "../../src/plan/util/index.ts";
 import { cacheDir, ensureDir, root } from "../../src/system/paths.ts";
 import { goProgram, partVersion } from "../../src/local/toolchain/index.ts";
 import { runProcess } from "../../src/system/process.ts";

@@ -2,7 +2,7 @@ import { cpSync, existsSync, globSync, mkdirSync, readFileSync, renameSync, rmSy
 import { builtinModules } from "node:module";
 import { basename, dirname, join, relative, sep } from "node:path";
 import ts from "typescript";
-import { list, parseJson } from "../../src/plan/texts/index.ts";
+import { list, parseJson } from "../../src/plan/util/index.ts";
 import { runProcess } from "../../src/system/process.ts";
 import { movedModules } from "./moved-modules.ts";
 import { buildVersion } from "./version.ts";

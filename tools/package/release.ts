@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { parseJson } from "../../src/plan/texts/index.ts";
+import { parseJson } from "../../src/plan/util/index.ts";
 import { runGit } from "../../src/system/run.ts";
 import { git, nextVersion, tagOf } from "./version.ts";
 

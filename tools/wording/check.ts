@@ -4,7 +4,7 @@
  *   npx node tools/wording/check.ts                 fails with the places of all banned terms
  *   npx node tools/wording/check.ts --list [WORD]   lists the places of all terms of words.tsv, or of the rows that contain WORD
  */
-import { findPlaces, words, type Place } from "./places.ts";
+import { findPlaces, words, type Place } from "./occurrences.ts";
 
 const show = ({ file, line, kind, found, word, text }: Place) =>
   console.log(`${file}:${line} ${kind} "${found}": write ${word.term}\n    ${text.slice(0, 160)}`);

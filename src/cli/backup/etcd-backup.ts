@@ -4,7 +4,7 @@ import { join, resolve } from "node:path";
 import { makeIdentity } from "../../../components/programs/etcd-care/age.mjs";
 import { drill } from "../../../components/programs/etcd-care/drill.mjs";
 import type { EtcdPrograms } from "../../../components/programs/etcd-care/etcd.mjs";
-import { careNames, careOf, type CareTask } from "../../plan/control-plane/care/index.ts";
+import { careNames, careOf, type CareTask } from "../../plan/control-plane/etcd-jobs/index.ts";
 import type { Config } from "../../config/parse.ts";
 import { findProgram } from "../../local/packages.ts";
 import { binaryPath } from "../../local/toolchain/index.ts";

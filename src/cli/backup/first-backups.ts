@@ -5,7 +5,7 @@ import {
   volumeBackupName,
   type VolumeBackupPlan,
 } from "../../plan/platform/index.ts";
-import { contentHash } from "../../plan/texts/index.ts";
+import { contentHash } from "../../plan/util/index.ts";
 import { stackBackups } from "../../plan/workloads/index.ts";
 import { annotationsOf, specOf } from "../../engine/kubernetes/live-fields.ts";
 import { getOne, getPermitted } from "../../engine/kubernetes/read-objects.ts";

@@ -2,7 +2,7 @@ import { randomInt } from "node:crypto";
 import type { Config } from "../../config/parse.ts";
 import type { DatabaseEngine } from "../../plan/images/index.ts";
 import { boundedName, generatedLabel, type GeneratedSecretSettings, volumeBackups } from "../../plan/platform/index.ts";
-import { didYouMean, list, mapValues, parseJson } from "../../plan/texts/index.ts";
+import { didYouMean, list, mapValues, parseJson } from "../../plan/util/index.ts";
 import { entryOf } from "../gitops/entries.ts";
 import type { KubeObject } from "../../engine/runtime/objects.ts";
 import { getMany, getOne, type KubectlCaller } from "../../engine/kubernetes/read-objects.ts";

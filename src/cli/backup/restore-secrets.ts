@@ -1,5 +1,5 @@
 import { backedUpSecrets, isInitialPassword, type VolumeBackupPlan } from "../../plan/platform/index.ts";
-import { list } from "../../plan/texts/index.ts";
+import { list } from "../../plan/util/index.ts";
 import { scriptCommand } from "../../../components/platform/backup-pods.ts";
 import { templateOf } from "../../engine/kubernetes/live-fields.ts";
 import { getOne } from "../../engine/kubernetes/read-objects.ts";

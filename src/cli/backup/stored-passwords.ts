@@ -1,6 +1,6 @@
 import { type DatabaseEngine, databaseOf } from "../../plan/images/index.ts";
 import { databaseScript, isInitialPassword } from "../../plan/platform/index.ts";
-import { lines, shellQuote } from "../../plan/texts/index.ts";
+import { lines, shellQuote } from "../../plan/util/index.ts";
 import { type LivePodSpec, specOf, statusOf, templateOf } from "../../engine/kubernetes/live-fields.ts";
 import { getMany, type KubectlCaller } from "../../engine/kubernetes/read-objects.ts";
 import type { KubeObject } from "../../engine/runtime/objects.ts";

@@ -11,8 +11,8 @@ import {
   untouchedExitCode,
   volumeFillScript,
 } from "../../plan/platform/index.ts";
-import { sharedClaimOf } from "../../plan/workload/index.ts";
-import { count } from "../../plan/texts/index.ts";
+import { sharedClaimOf } from "../../plan/services/index.ts";
+import { count } from "../../plan/util/index.ts";
 import { pause, refuseIfInterrupted } from "../../system/process.ts";
 import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import { getMany, getOne } from "../../engine/kubernetes/read-objects.ts";

@@ -3,7 +3,7 @@ import type { KubeObject } from "../../engine/runtime/objects.ts";
 import { annotationsOf, type LivePodSpec, statusOf } from "../../engine/kubernetes/live-fields.ts";
 import { besideItsPod } from "../../../components/platform/backup-pods.ts";
 import { backupMountPath, boundedName, dataVolumesAnnotation, serverContainer } from "../../plan/platform/index.ts";
-import { parseJson, withoutKeys } from "../../plan/texts/index.ts";
+import { parseJson, withoutKeys } from "../../plan/util/index.ts";
 import { type JobEnd, lastPodOf, waitForJob, type WaitOptions } from "../jobs/job-end.ts";
 import { jobFromCronJob } from "../jobs/job-runs.ts";
 

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { mapValues, parseJson } from "../../plan/texts/index.ts";
+import { mapValues, parseJson } from "../../plan/util/index.ts";
 import type { Config } from "../../config/parse.ts";
 import { render } from "../../engine/runtime/render-program.ts";
 import { sectionPrefix } from "../../config/stack-keys.ts";

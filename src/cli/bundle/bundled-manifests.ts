@@ -1,4 +1,4 @@
-import { parseYaml } from "../../plan/texts/index.ts";
+import { parseYaml } from "../../plan/util/index.ts";
 import { toManifest } from "../../engine/runtime/manifest.ts";
 import type { ChartObject } from "../../plan/objects/index.ts";
 import { byDigest, referencesIn } from "./image-references.ts";

@@ -1,4 +1,4 @@
-import { mapOf, mapValues, withoutKeys } from "../../plan/texts/index.ts";
+import { mapOf, mapValues, withoutKeys } from "../../plan/util/index.ts";
 
 /**
  * Placeholder for the environment's registry in a bundle's manifests. `.invalid` never resolves (RFC 6761), so that

@@ -2,7 +2,7 @@ import { balancerImages } from "../../plan/control-plane/balancer/index.ts";
 import { catalogRelease, controlPlaneImages, imageReference, repositoryOf } from "../../plan/images/index.ts";
 import { namedImages } from "../../plan/features/index.ts";
 import type { Config } from "../../config/parse.ts";
-import { compareText } from "../../plan/texts/index.ts";
+import { compareText } from "../../plan/util/index.ts";
 import type { ImageToBundle } from "./bundled-images.ts";
 import { type BundledReference, siteRegistry } from "./image-references.ts";
 

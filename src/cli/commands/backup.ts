@@ -1,5 +1,5 @@
 import type { VolumeBackupPlan } from "../../plan/platform/index.ts";
-import { list } from "../../plan/texts/index.ts";
+import { list } from "../../plan/util/index.ts";
 import { stackBackups } from "../../plan/workloads/index.ts";
 import { type Options, readWords } from "../options/options.ts";
 import { openStackCluster } from "../open-cluster.ts";

@@ -1,7 +1,7 @@
 import { loadStack, workspace } from "../../engine/stack-file/load-stack.ts";
 import { readOptions } from "../options/options.ts";
 import { readStack } from "../../engine/stack-file/read-stack.ts";
-import { count, list } from "../../plan/texts/index.ts";
+import { count, list } from "../../plan/util/index.ts";
 import { stackOptions } from "../open-engine.ts";
 import { say } from "../output.ts";
 import { programFile } from "../../engine/runtime/entry-point.ts";

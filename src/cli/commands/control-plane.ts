@@ -1,6 +1,6 @@
 import { balancerReferences } from "../../plan/control-plane/balancer/index.ts";
 import { endpointProblems, planControlPlane } from "../../plan/control-plane/index.ts";
-import { refuse } from "../../plan/texts/index.ts";
+import { refuse } from "../../plan/util/index.ts";
 import {
   endpointOperation,
   isBeingLetIn,

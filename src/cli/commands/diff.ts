@@ -6,7 +6,7 @@ import { knownImages } from "../../config/read-known-images.ts";
 import { dataChanges } from "../../plan/workloads/index.ts";
 import { refuseChanges, refusedOf } from "../../engine/inventory/data-guards.ts";
 import { readTextFile } from "../../config/text-file.ts";
-import { attempt, list, parseYaml, textsIn } from "../../plan/texts/index.ts";
+import { attempt, list, parseYaml, textsIn } from "../../plan/util/index.ts";
 import { loadStack, workspace } from "../../engine/stack-file/load-stack.ts";
 import { type Options, readOptions } from "../options/options.ts";
 import { runProcess } from "../../system/process.ts";

@@ -1,5 +1,5 @@
 import { basename } from "node:path";
-import { list } from "../../plan/texts/index.ts";
+import { list } from "../../plan/util/index.ts";
 import { differencesOf } from "../../plan/cluster/index.ts";
 import { readRecord, recordText } from "../../config/record-file.ts";
 import { writeWhole } from "../../system/files.ts";

@@ -21,7 +21,7 @@ import { type Options, readOptions, readWords } from "../options/options.ts";
 import { runProcess } from "../../system/process.ts";
 import { stackFile } from "../../engine/stack-file/read-stack.ts";
 import { readKubeconfig, toolCluster } from "../../local/tool-clusters.ts";
-import { count, list } from "../../plan/texts/index.ts";
+import { count, list } from "../../plan/util/index.ts";
 import { say } from "../output.ts";
 import { inspectStack } from "./inspect.ts";
 

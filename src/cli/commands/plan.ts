@@ -14,7 +14,7 @@ import {
 import { clusterWarnings } from "../../plan/cluster/index.ts";
 import { policyEnforcerWarnings } from "../../plan/platform/index.ts";
 import type { ControlPlanePlan } from "../../plan/control-plane/layout/index.ts";
-import { refuse } from "../../plan/texts/index.ts";
+import { refuse } from "../../plan/util/index.ts";
 import { askStack, clusterJson } from "../control-plane/query-cluster.ts";
 import { kubeconfigFile } from "../../engine/kubernetes/cluster-access.ts";
 import { writeBundle } from "../control-plane/plan-bundle.ts";

@@ -2,7 +2,7 @@ import type { ExpectedSecret } from "../../plan/delivery/index.ts";
 import { loadStack, workspace } from "../../engine/stack-file/load-stack.ts";
 import { type Options, readOptions } from "../options/options.ts";
 import { readStack } from "../../engine/stack-file/read-stack.ts";
-import { count } from "../../plan/texts/index.ts";
+import { count } from "../../plan/util/index.ts";
 import { type Log, say, sayAside } from "../output.ts";
 import { programFile } from "../../engine/runtime/entry-point.ts";
 

@@ -1,6 +1,6 @@
 import { appImages } from "../../plan/features/index.ts";
 import { exposuresOf } from "../../config/exposures.ts";
-import { parts } from "../../plan/parts/index.ts";
+import { parts } from "../../plan/catalog/index.ts";
 import { type Config, imageCatalog } from "../../config/parse.ts";
 import { kubeconfigFile } from "../../engine/kubernetes/cluster-access.ts";
 import { withCluster } from "../options/choose-cluster.ts";

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { connect } from "node:tls";
 import type { Answer } from "../../plan/control-plane/operations/index.ts";
 import type { EtcdAnswer, ExistingCluster } from "../../plan/control-plane/index.ts";
-import { parseJson } from "../../plan/texts/index.ts";
+import { parseJson } from "../../plan/util/index.ts";
 import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import { getItems } from "../../engine/kubernetes/read-objects.ts";
 import { lastLines } from "../../system/process.ts";

@@ -1,6 +1,6 @@
 import { planConnections } from "../../plan/connections/index.ts";
 import { existingReport, type ExistingRow } from "../../plan/control-plane/index.ts";
-import { type PlanFormat, planTable } from "../../plan/texts/index.ts";
+import { type PlanFormat, planTable } from "../../plan/util/index.ts";
 import { refusalsElsewhere } from "../../plan/security/index.ts";
 import type { Config } from "../../config/parse.ts";
 import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";

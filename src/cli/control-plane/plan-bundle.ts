@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, readdirSync, rmSync, statSync, writeFileSync } f
 import { dirname, join, normalize } from "node:path";
 import { type BundleFile, bundleFiles, bundleMarker, bundleMemory } from "../../plan/control-plane/steps/index.ts";
 import type { StepContext } from "../../plan/control-plane/layout/index.ts";
-import { attempt } from "../../plan/texts/index.ts";
+import { attempt } from "../../plan/util/index.ts";
 import { readJsonFile } from "../../system/files.ts";
 
 interface Marker {

@@ -1,4 +1,4 @@
-import { type Problem, refuse } from "../../plan/texts/index.ts";
+import { type Problem, refuse } from "../../plan/util/index.ts";
 import { HostUnreachable, Ssh } from "../../engine/hosts/ssh.ts";
 import { addressOf, type OperationSettings } from "./run-operation.ts";
 

@@ -12,7 +12,7 @@ import {
   sourceProblems,
   survivorOf,
 } from "../../plan/control-plane/operations/index.ts";
-import { list, type Problem, refuse } from "../../plan/texts/index.ts";
+import { list, type Problem, refuse } from "../../plan/util/index.ts";
 import { ExitError } from "../../system/errors.ts";
 import { workspace } from "../../engine/stack-file/load-stack.ts";
 import { askHosts, runOperation } from "./run-operation.ts";

@@ -18,7 +18,7 @@ import {
   residentsScript,
   upOutline,
 } from "../../plan/control-plane/operations/index.ts";
-import { refuse } from "../../plan/texts/index.ts";
+import { refuse } from "../../plan/util/index.ts";
 import { say } from "../output.ts";
 import { bringUp } from "../commands/up.ts";
 import { ExitError } from "../../system/errors.ts";

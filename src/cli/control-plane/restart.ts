@@ -6,7 +6,7 @@ import {
   restartOperation,
   restartProblems,
 } from "../../plan/control-plane/operations/index.ts";
-import { refuse } from "../../plan/texts/index.ts";
+import { refuse } from "../../plan/util/index.ts";
 import { say } from "../output.ts";
 import { readTextFile } from "../../config/text-file.ts";
 import { ExitError } from "../../system/errors.ts";

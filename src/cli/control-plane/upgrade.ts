@@ -1,4 +1,4 @@
-import { refuse } from "../../plan/texts/index.ts";
+import { refuse } from "../../plan/util/index.ts";
 import { upgradeOf, upgradeOperation, upgradeProblems } from "../../plan/control-plane/operations/index.ts";
 import { askHosts } from "./run-operation.ts";
 import { say } from "../output.ts";

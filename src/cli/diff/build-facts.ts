@@ -4,7 +4,7 @@ import type { Config } from "../../config/parse.ts";
 import { type BuildInputs, contextHash } from "../../../components/image/context-hash.ts";
 import { ignoreRules } from "../../../components/image/ignore-rules.ts";
 import { runGit } from "../../system/run.ts";
-import { attempt } from "../../plan/texts/index.ts";
+import { attempt } from "../../plan/util/index.ts";
 import { isInside, topOf } from "./base.ts";
 import type { Fact } from "./topics.ts";
 

@@ -1,7 +1,7 @@
 import { jobLabel } from "../../plan/jobs/index.ts";
 import { diffObjects, type FieldChange } from "../../engine/runtime/object-diff.ts";
 import { identityOf, type KubeObject, type ObjectIdentity } from "../../engine/runtime/objects.ts";
-import { compareText } from "../../plan/texts/index.ts";
+import { compareText } from "../../plan/util/index.ts";
 import { redactChange } from "./redact.ts";
 import type { Rendered } from "./rendered.ts";
 import { fixedFieldsOf, lossByChange, lossByRemoval } from "./replacement.ts";

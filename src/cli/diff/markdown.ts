@@ -1,5 +1,5 @@
 import { showChange } from "../../engine/runtime/object-diff.ts";
-import { count, formatProblem, type Problem } from "../../plan/texts/index.ts";
+import { count, formatProblem, type Problem } from "../../plan/util/index.ts";
 import { type RenderedChange, type Risk, risks } from "./compare.ts";
 import type { Fact } from "./topics.ts";
 

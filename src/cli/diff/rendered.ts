@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { parseJson, parseYaml } from "../../plan/texts/index.ts";
+import { parseJson, parseYaml } from "../../plan/util/index.ts";
 import { ownerLabel } from "../../../components/platform/managed-labels.ts";
 import { describe, identityOf, keyOf, type KubeObject } from "../../engine/runtime/objects.ts";
 import { renderMarker, type RenderMarker } from "../../engine/runtime/render-program.ts";

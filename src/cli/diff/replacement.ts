@@ -1,7 +1,7 @@
 import type { FieldChange } from "../../engine/runtime/object-diff.ts";
 import { groupOf, type KubeObject } from "../../engine/runtime/objects.ts";
 import { parseQuantity } from "../../plan/objects/index.ts";
-import { listOf, mapOf } from "../../plan/texts/index.ts";
+import { listOf, mapOf } from "../../plan/util/index.ts";
 import { at, podSpec } from "./tree-values.ts";
 
 /** Immutable fields by kind. Source: the update validations of Kubernetes 1.37, pkg/apis. */

@@ -1,4 +1,4 @@
-import { attempt, listOf, mapOf, parseYaml } from "../../plan/texts/index.ts";
+import { attempt, listOf, mapOf, parseYaml } from "../../plan/util/index.ts";
 import type { KubeObject } from "../../engine/runtime/objects.ts";
 import type { RenderedChange } from "./compare.ts";
 import { redactText } from "./redact.ts";

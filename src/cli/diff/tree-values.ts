@@ -1,4 +1,4 @@
-import { listOf, mapOf } from "../../plan/texts/index.ts";
+import { listOf, mapOf } from "../../plan/util/index.ts";
 
 /** Functions for unvalidated objects: missing fields and those of another type are treated as empty. */
 export type Tree = Readonly<Record<string, unknown>>;

@@ -1,6 +1,6 @@
 import { digestsLabel, signaturesLabel } from "../../plan/security/index.ts";
 import { groupOf, type KubeObject } from "../../engine/runtime/objects.ts";
-import { listOf, mapOf } from "../../plan/texts/index.ts";
+import { listOf, mapOf } from "../../plan/util/index.ts";
 import { at, canonical, containersOf, podSpec, text, texts, type Tree } from "./tree-values.ts";
 
 /** How a change widens permissions or exposure; empty if it does not. `before` is undefined for a new object. */

@@ -3,7 +3,7 @@ import type { Outcome } from "../../engine/runtime/monitor.ts";
 import type { Registration } from "../../engine/runtime/registration.ts";
 import { ImageMaker } from "../../engine/images/image.ts";
 import { secretReader } from "../../engine/stack-file/stack-secrets.ts";
-import { mapTexts } from "../../plan/texts/index.ts";
+import { mapTexts } from "../../plan/util/index.ts";
 import { placeholderMakers } from "../../engine/runtime/render-program.ts";
 
 /**

@@ -1,10 +1,10 @@
 import type { Config } from "../../config/parse.ts";
 import { deliveryNamespaces, type Placeholders, toolTitles } from "../../plan/delivery/index.ts";
 import { clusterWideName } from "../../plan/security/index.ts";
-import { formatProblem, list } from "../../plan/texts/index.ts";
+import { formatProblem, list } from "../../plan/util/index.ts";
 import { describe, type DesiredObject, identityOf } from "../../engine/runtime/objects.ts";
 import { hasUnknown } from "../../engine/runtime/registration.ts";
-import type { DeliveryTool } from "../../plan/choices/index.ts";
+import type { DeliveryTool } from "../../plan/enums/index.ts";
 import { zeroDigest } from "../../plan/images/index.ts";
 
 /** Reasons in a stack's configuration why its manifests could not be applied. */

@@ -29,7 +29,7 @@ import { evaluateWith } from "../../engine/runtime/session.ts";
 import { loadStack, workspace } from "../../engine/stack-file/load-stack.ts";
 import { enforce, judge } from "../../engine/stack-file/enforce-policy.ts";
 import { readStack } from "../../engine/stack-file/read-stack.ts";
-import type { DeliveryTool } from "../../plan/choices/index.ts";
+import type { DeliveryTool } from "../../plan/enums/index.ts";
 import { objectProblems, pathProblems, stackProblems } from "./deployable-problems.ts";
 import { deliverSecret } from "./deliver-secret.ts";
 import { DeliveryImages } from "./delivery-images.ts";

@@ -3,7 +3,7 @@ import { devNull } from "node:os";
 import { join, resolve } from "node:path";
 import type { Config } from "../../config/parse.ts";
 import { type DeliveredObject, layerOf, pathOf } from "../../plan/delivery/index.ts";
-import { contentHash, parseYaml, secretHash } from "../../plan/texts/index.ts";
+import { contentHash, parseYaml, secretHash } from "../../plan/util/index.ts";
 import { findProgram } from "../../local/packages.ts";
 import { lastLines, runProcess } from "../../system/process.ts";
 import { toManifest } from "../../engine/runtime/manifest.ts";

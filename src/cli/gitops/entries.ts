@@ -1,7 +1,7 @@
 import { toolTitles } from "../../plan/delivery/index.ts";
 import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import type { KubeObject } from "../../engine/runtime/objects.ts";
-import type { DeliveryTool } from "../../plan/choices/index.ts";
+import type { DeliveryTool } from "../../plan/enums/index.ts";
 import { annotationsOf } from "../../engine/kubernetes/live-fields.ts";
 import { getItems } from "../../engine/kubernetes/read-objects.ts";
 

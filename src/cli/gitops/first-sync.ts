@@ -1,4 +1,4 @@
-import { count, list } from "../../plan/texts/index.ts";
+import { count, list } from "../../plan/util/index.ts";
 import { type Kubectl, LiveObjects } from "../../engine/kubernetes/kubectl.ts";
 import { diffObjects } from "../../engine/runtime/object-diff.ts";
 import { describe, identityOf, keyOf, type KubeObject } from "../../engine/runtime/objects.ts";

@@ -4,7 +4,7 @@ import type { Options } from "../options/options.ts";
 import { readVerb } from "../options/verbs.ts";
 import { openCli } from "../open-engine.ts";
 import { say } from "../output.ts";
-import { type DeliveryTool, deliveryTools } from "../../plan/choices/index.ts";
+import { type DeliveryTool, deliveryTools } from "../../plan/enums/index.ts";
 
 /** `npm run handover -- argocd | flux | kubectl | quorum`: transfers a running stack to another tool, or back. */
 export async function handover(argv: string[]): Promise<number> {

@@ -1,7 +1,7 @@
 import { openStackCluster } from "../open-cluster.ts";
 import { DeliveredError, readDelivery } from "../../engine/inventory/delivered.ts";
 import type { Options } from "../options/options.ts";
-import type { DeliveryTool } from "../../plan/choices/index.ts";
+import type { DeliveryTool } from "../../plan/enums/index.ts";
 
 /**
  * Rejects a command whose changes a GitOps tool would revert.

@@ -1,7 +1,7 @@
 import { basename } from "node:path";
 import { namedImages } from "../../plan/features/index.ts";
 import { hasDigest, type NamedImage } from "../../plan/images/index.ts";
-import { list } from "../../plan/texts/index.ts";
+import { list } from "../../plan/util/index.ts";
 import { defaultsOf } from "../../config/schema/editions.ts";
 import type { Config } from "../../config/parse.ts";
 import { usesLocalRegistry } from "../open-engine.ts";

@@ -3,7 +3,7 @@ import { loadStack, workspace } from "../../engine/stack-file/load-stack.ts";
 import { stackFile } from "../../engine/stack-file/read-stack.ts";
 import { say } from "../output.ts";
 import { namedImages } from "../../plan/features/index.ts";
-import { count } from "../../plan/texts/index.ts";
+import { count } from "../../plan/util/index.ts";
 import { imagesIn, resolveTag, shortDigest, unplacedLines, unresolvedLines, writeDigests } from "./stack-digests.ts";
 
 /** `npm run pull`: pins the third-party images of a stack to the digests that their tags have now. */

@@ -1,7 +1,7 @@
 import { readFileSync, realpathSync, statSync } from "node:fs";
 import { isAlias, isMap, isScalar, isSeq, type Scalar } from "yaml";
 import { type NamedImage, parseImage } from "../../plan/images/index.ts";
-import { aliasTargets, list, parseYamlDocument } from "../../plan/texts/index.ts";
+import { aliasTargets, list, parseYamlDocument } from "../../plan/util/index.ts";
 import { readTextFile } from "../../config/text-file.ts";
 import { writeWhole } from "../../system/files.ts";
 import type { Config } from "../../config/parse.ts";

@@ -1,5 +1,5 @@
 import { jobLabel, nextRuns, showRun } from "../../plan/jobs/index.ts";
-import { didYouMean, planTable } from "../../plan/texts/index.ts";
+import { didYouMean, planTable } from "../../plan/util/index.ts";
 import { placeOf } from "../../plan/calls/index.ts";
 import type { Config } from "../../config/parse.ts";
 import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";

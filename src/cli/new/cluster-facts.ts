@@ -1,6 +1,6 @@
 import { hasUserNamespaces, type RuntimeNode } from "../../plan/security/index.ts";
 import { existingPrometheus, type LivePrometheus } from "../../plan/monitoring/existing/index.ts";
-import { attempt, parseJson } from "../../plan/texts/index.ts";
+import { attempt, parseJson } from "../../plan/util/index.ts";
 import { kubectl } from "../../local/tool-clusters.ts";
 import type { ClusterChoice } from "./new-stack.ts";
 

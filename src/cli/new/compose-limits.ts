@@ -1,4 +1,4 @@
-import { withoutEmptyFields } from "../../plan/texts/index.ts";
+import { withoutEmptyFields } from "../../plan/util/index.ts";
 import { isTypedMap, type Typed, type TypedMap } from "./compose/compose-file.ts";
 
 const at = (value: Typed | undefined, ...path: string[]): Typed | undefined =>

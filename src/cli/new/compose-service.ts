@@ -1,5 +1,5 @@
 import { parseImage } from "../../plan/images/index.ts";
-import { withoutEmptyFields } from "../../plan/texts/index.ts";
+import { withoutEmptyFields } from "../../plan/util/index.ts";
 import type { ComposeService, ProjectFiles, Tell } from "./app.ts";
 import { publicImage } from "./images/builds.ts";
 import type { CallGraph } from "./network/call-graph.ts";

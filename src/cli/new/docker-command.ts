@@ -1,4 +1,4 @@
-import { parseJson } from "../../plan/texts/index.ts";
+import { parseJson } from "../../plan/util/index.ts";
 import { runProcess } from "../../system/process.ts";
 import type { ConfiguredImage, ImageConfig } from "../../oci/image-config.ts";
 

@@ -1,4 +1,4 @@
-import { commandTimeoutSeconds } from "../../plan/workload/index.ts";
+import { commandTimeoutSeconds } from "../../plan/services/index.ts";
 import type { ComposeService } from "./app.ts";
 import { isTypedMap, type Typed } from "./compose/compose-file.ts";
 import { withLocalhost } from "./network/own-names.ts";

@@ -1,4 +1,4 @@
-import { homeOf as homeOfMounts } from "../../plan/workload/index.ts";
+import { homeOf as homeOfMounts } from "../../plan/services/index.ts";
 import type { ComposeService } from "./app.ts";
 import { mountsOf } from "./compose/mounts.ts";
 import { publicImage } from "./images/builds.ts";

@@ -1,5 +1,5 @@
 import { baselineCapabilities } from "../../../policy/rules/pod-security.ts";
-import { withoutEmptyFields } from "../../plan/texts/index.ts";
+import { withoutEmptyFields } from "../../plan/util/index.ts";
 import type { ComposeService, Tell } from "./app.ts";
 import { pairsOf, textsOf, type Typed, type TypedMap } from "./compose/compose-file.ts";
 import { secondsOf } from "./health.ts";

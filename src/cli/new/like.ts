@@ -1,6 +1,6 @@
 import { inheritFrom } from "../../config/inherit.ts";
 import { parseImage } from "../../plan/images/index.ts";
-import { isMapping } from "../../plan/texts/index.ts";
+import { isMapping } from "../../plan/util/index.ts";
 
 type Workload = Readonly<Record<string, unknown>>;
 type Workloads = Readonly<Record<string, Workload>>;

@@ -1,4 +1,4 @@
-import { withoutEmptyFields } from "../../plan/texts/index.ts";
+import { withoutEmptyFields } from "../../plan/util/index.ts";
 import { baseOfDockerfile, portOfDockerfile, userInstruction, userOfDockerfile } from "./images/dockerfile.ts";
 import type { ImageFacts } from "./images/image-facts.ts";
 import { portsOf } from "./images/image-ports.ts";

@@ -1,4 +1,4 @@
-import { mapValues, withoutKeys } from "../../plan/texts/index.ts";
+import { mapValues, withoutKeys } from "../../plan/util/index.ts";
 
 type Sections = Readonly<Record<string, unknown>>;
 type Fields = Readonly<Record<string, unknown>>;

@@ -1,4 +1,4 @@
-import { settledPods } from "../../plan/additions/index.ts";
+import { settledPods } from "../../plan/manifests/index.ts";
 import { type Container, podsOf, type PodSecurityLevel, type PodTemplate } from "../../plan/calls/index.ts";
 import { imageInNeedOfUser, knownImage, type KnownImages } from "../../plan/images/index.ts";
 import type { ChartObject } from "../../plan/objects/index.ts";

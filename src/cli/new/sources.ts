@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
-import { parseYamlStream, UnreadableBytes } from "../../plan/texts/index.ts";
+import { parseYamlStream, UnreadableBytes } from "../../plan/util/index.ts";
 import { readTextFile } from "../../config/text-file.ts";
 import type { ProjectFiles } from "./app.ts";
 import { type ComposeFile, readComposeFile } from "./compose/compose-file.ts";

@@ -1,4 +1,4 @@
-import { withoutEmptyFields } from "../../plan/texts/index.ts";
+import { withoutEmptyFields } from "../../plan/util/index.ts";
 import type { ComposeService, ProjectFiles } from "./app.ts";
 import {
   argumentsOf,
@@ -13,7 +13,7 @@ import { calledIn, callGraph, withOpened, withoutClients } from "./network/call-
 import { type ComposeFile, isTypedMap, textsOf, type TypedMap } from "./compose/compose-file.ts";
 import { environmentOf } from "./compose/compose-environment.ts";
 import { filledContent, isAskedFor } from "./compose/content.ts";
-import { endsByItself, onlyPrepares } from "./ends-by-itself.ts";
+import { endsByItself, onlyPrepares } from "./one-off.ts";
 import { askedBy, healthOf } from "./health.ts";
 import type { ImageFacts } from "./images/image-facts.ts";
 import { portsOf } from "./images/image-ports.ts";
@@ -22,7 +22,7 @@ import { raisedServices, userOfService } from "./images/image-users.ts";
 import { labelOf } from "./label-names.ts";
 import { portsOfAll } from "./network/open-ports.ts";
 import { tellOfNetwork } from "./network/undeclared-calls.ts";
-import { wordEnd } from "./secrets/places.ts";
+import { wordEnd } from "./secrets/spans.ts";
 import type { Told } from "./secrets/secret-judge.ts";
 import { planSecrets } from "./secrets/plan-secrets.ts";
 import { type Remark, remarksOn } from "./remarks.ts";

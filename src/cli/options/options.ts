@@ -1,6 +1,6 @@
 import { parseArgs } from "node:util";
-import { didYouMean, list } from "../../plan/texts/index.ts";
-import { type DeliveryTool, deliveryTools } from "../../plan/choices/index.ts";
+import { didYouMean, list } from "../../plan/util/index.ts";
+import { type DeliveryTool, deliveryTools } from "../../plan/enums/index.ts";
 import type { EngineName } from "../../engine/choose-engine.ts";
 import { commands } from "../command-table.ts";
 import type { ExistingAnswer } from "../../engine/inventory/find-home.ts";

@@ -1,5 +1,5 @@
 import { commands } from "../command-table.ts";
-import { didYouMean, list } from "../../plan/texts/index.ts";
+import { didYouMean, list } from "../../plan/util/index.ts";
 import { type Options, readWords } from "./options.ts";
 
 /** A command's verb, such as `run`, and its target. */

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gunzipSync, zstdDecompressSync } from "node:zlib";
-import { parseJson } from "../../plan/texts/index.ts";
+import { parseJson } from "../../plan/util/index.ts";
 import { root } from "../../system/paths.ts";
 import { inTemporaryFolder } from "../../system/files.ts";
 import { tarEntries } from "../../oci/tar-entries.ts";

@@ -1,5 +1,5 @@
 import { createPrivateKey, createPublicKey, type KeyObject, sign, verify } from "node:crypto";
-import { parseJson } from "../../plan/texts/index.ts";
+import { parseJson } from "../../plan/util/index.ts";
 import { type Descriptor, manifestType, type Repository } from "../../oci/repository.ts";
 import { signedBundle } from "./signed-bundles.ts";
 

@@ -1,5 +1,5 @@
 import { type KeyObject, verify } from "node:crypto";
-import { parseJson } from "../../plan/texts/index.ts";
+import { parseJson } from "../../plan/util/index.ts";
 import type { Repository } from "../../oci/repository.ts";
 
 /** Media type of the sigstore bundles that cosign 3 attaches to images: both signatures and attestations. */

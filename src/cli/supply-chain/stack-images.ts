@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { count, parseJson } from "../../plan/texts/index.ts";
+import { count, parseJson } from "../../plan/util/index.ts";
 import type { Config } from "../../config/parse.ts";
 import { root } from "../../system/paths.ts";
 import { parseReference } from "../../oci/reference.ts";

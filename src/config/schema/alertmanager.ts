@@ -1,4 +1,4 @@
-import { parts } from "../../plan/parts/index.ts";
+import { parts } from "../../plan/catalog/index.ts";
 import { certificate, cpuMillis, enabled, httpUrl, memoryMiB, reached, secret, storageGiB } from "./part-keys.ts";
 import { outbound } from "./services.ts";
 import { flag, integer, label, list, mapping, named, text, textOr } from "./shapes.ts";

@@ -1,4 +1,4 @@
-import { policyEnforcers } from "../../plan/choices/index.ts";
+import { policyEnforcers } from "../../plan/enums/index.ts";
 import { choice, dnsName, integer, mapping, text, texts } from "./shapes.ts";
 
 export const policyEnforcer = choice(policyEnforcers)

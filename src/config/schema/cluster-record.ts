@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { knownApis, platforms, policyEnforcers } from "../../plan/choices/index.ts";
+import { knownApis, platforms, policyEnforcers } from "../../plan/enums/index.ts";
 import { dnsPods } from "./cluster-network.ts";
 import { existingMonitoring } from "./existing-monitoring.ts";
 import { address, choice, dnsName, flag, integer, label, list, mapping, text } from "./shapes.ts";

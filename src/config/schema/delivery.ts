@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { deliveryTools } from "../../plan/choices/index.ts";
+import { deliveryTools } from "../../plan/enums/index.ts";
 import { choice, dnsName, label, list, localName, mapping, text } from "./shapes.ts";
 
 const operatorNamespace = (usual: string) =>

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { decodeText } from "../../plan/texts/index.ts";
+import { decodeText } from "../../plan/util/index.ts";
 
 const project = join(import.meta.dirname, "../../..");
 

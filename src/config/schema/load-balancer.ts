@@ -1,6 +1,6 @@
 import { z } from "zod";
-import { metallbChart } from "../../plan/choices/index.ts";
-import { parseRange } from "../../plan/texts/index.ts";
+import { metallbChart } from "../../plan/enums/index.ts";
+import { parseRange } from "../../plan/util/index.ts";
 import { allowed, fields, list, localName, mapping, text } from "./shapes.ts";
 
 const rangeWords = allowed(

@@ -1,4 +1,4 @@
-import { parts } from "../../plan/parts/index.ts";
+import { parts } from "../../plan/catalog/index.ts";
 import { alertmanagerSchema } from "./alertmanager.ts";
 import { certificate, cpuMillis, enabled, file, httpUrl, memoryMiB, reached, secret, storageGiB } from "./part-keys.ts";
 import { existingMonitoring } from "./existing-monitoring.ts";

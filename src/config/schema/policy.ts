@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { ruleNames } from "../../plan/choices/index.ts";
+import { ruleNames } from "../../plan/enums/index.ts";
 import { choice, list, mapping, text } from "./shapes.ts";
 
 const reason = text(

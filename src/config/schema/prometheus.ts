@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { parts } from "../../plan/parts/index.ts";
+import { parts } from "../../plan/catalog/index.ts";
 import { cpuMillis, file, httpUrl, memoryMiB, reached, secret, storageGiB } from "./part-keys.ts";
 import { outbound } from "./services.ts";
 import { allowed, choice, dnsName, flag, integer, list, mapping, named, text, texts } from "./shapes.ts";

@@ -1,4 +1,4 @@
-import { podGraceSeconds } from "../../plan/choices/index.ts";
+import { podGraceSeconds } from "../../plan/enums/index.ts";
 import { annotations, imageName, placement, processKeys, versionResources } from "./containers.ts";
 import { exposedPorts, listeningKeys } from "./listening.ts";
 import {

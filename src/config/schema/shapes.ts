@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { fileText } from "./file-text.ts";
-import { isMapping, mapTexts, parseAddress, parseSubnet, UnreadableBytes } from "../../plan/texts/index.ts";
+import { isMapping, mapTexts, parseAddress, parseSubnet, UnreadableBytes } from "../../plan/util/index.ts";
 
 export const dnsLabel = /^[a-z]([a-z0-9-]*[a-z0-9])?$/;
 export const repository = /^[a-z0-9]([a-z0-9.-]*[a-z0-9])?(:\d{1,5})?(\/[a-z0-9]+([._-]+[a-z0-9]+)*)*$/;

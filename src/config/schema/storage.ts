@@ -1,4 +1,4 @@
-import { drillSchedule } from "../../plan/choices/index.ts";
+import { drillSchedule } from "../../plan/enums/index.ts";
 import { outbound } from "./services.ts";
 import { aliases, integer, text, choice, flag, mapping, texts, dnsName } from "./shapes.ts";
 import { pemCertificate, secretText } from "./remote-stores.ts";

@@ -1,6 +1,6 @@
 import { pause } from "../../system/process.ts";
 import { handOver, isPulumiManaged, replaceAll } from "../inventory/adopt.ts";
-import { count } from "../../plan/texts/index.ts";
+import { count } from "../../plan/util/index.ts";
 import type { ChangePlan, ObjectChange } from "./changes.ts";
 import { stopReplaced } from "../inventory/data-guards.ts";
 import type { StackHome } from "../inventory/stack-home.ts";

@@ -4,7 +4,7 @@ import { guardData } from "../inventory/data-guards.ts";
 import { refuseForeign } from "../inventory/foreign.ts";
 import { isOurs, type StackHome } from "../inventory/stack-home.ts";
 import { planRemovals, type Removal } from "../inventory/removals.ts";
-import { mapValues, valueAt } from "../../plan/texts/index.ts";
+import { mapValues, valueAt } from "../../plan/util/index.ts";
 import { isServing } from "../../plan/workloads/index.ts";
 import { chooseTargets } from "./choose-targets.ts";
 import { diffObjects, type FieldChange } from "../runtime/object-diff.ts";

@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { count, list } from "../../plan/texts/index.ts";
+import { count, list } from "../../plan/util/index.ts";
 import { isEmptyPlan } from "./apply.ts";
 import { type ChangePlan, planChanges } from "./changes.ts";
 import { kubeconfigFile } from "../kubernetes/cluster-access.ts";

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { parseJson } from "../../plan/texts/index.ts";
+import { parseJson } from "../../plan/util/index.ts";
 import { writePrivate } from "../../system/files.ts";
 import { kubeCache, kubeconfigFile } from "../kubernetes/cluster-access.ts";
 import { inventoryIdentity } from "../inventory/inventory.ts";

@@ -1,4 +1,4 @@
-import { count } from "../../plan/texts/index.ts";
+import { count } from "../../plan/util/index.ts";
 import type { ChangePlan } from "./changes.ts";
 import { showChange } from "../runtime/object-diff.ts";
 import type { HostStepResult } from "../hosts/host-step.ts";

@@ -4,7 +4,7 @@ import { createReadStream } from "node:fs";
 import { dirname } from "node:path";
 import type { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
-import { shellQuote } from "../../plan/texts/index.ts";
+import { shellQuote } from "../../plan/util/index.ts";
 import { type HostAddress, HostUnreachable, type Ssh } from "./ssh.ts";
 import { endOf, lastLines } from "../../system/process.ts";
 

@@ -1,6 +1,6 @@
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { shellQuote } from "../../plan/texts/index.ts";
+import { shellQuote } from "../../plan/util/index.ts";
 import type { Workspace } from "../../system/files.ts";
 import { knownAs } from "../../system/host-keys.ts";
 import { removeLeftovers } from "../../system/lock.ts";

@@ -1,5 +1,5 @@
 import { contentName } from "../../plan/images/index.ts";
-import { count } from "../../plan/texts/index.ts";
+import { count } from "../../plan/util/index.ts";
 import type { Kubectl } from "../kubernetes/kubectl.ts";
 import { getItems } from "../kubernetes/read-objects.ts";
 import { podsOf, recentExit } from "../kubernetes/stuck-pods.ts";

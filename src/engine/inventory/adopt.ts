@@ -1,4 +1,4 @@
-import { parseJson, valueAt } from "../../plan/texts/index.ts";
+import { parseJson, valueAt } from "../../plan/util/index.ts";
 import { stackLabel } from "../../../components/platform/managed-labels.ts";
 import { isOurs, type StackHome } from "./stack-home.ts";
 import type { InventoryEntry } from "./inventory.ts";

@@ -1,6 +1,6 @@
 import { knownImages } from "../../config/read-known-images.ts";
 import { ExitError } from "../../system/errors.ts";
-import { count, formatProblem, list, type Problem } from "../../plan/texts/index.ts";
+import { count, formatProblem, list, type Problem } from "../../plan/util/index.ts";
 import { type DataChange, dataChanges, replacedWorkloads, usedClaims } from "../../plan/workloads/index.ts";
 import type { Kubectl } from "../kubernetes/kubectl.ts";
 import { specOf } from "../kubernetes/live-fields.ts";

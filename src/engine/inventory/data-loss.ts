@@ -1,4 +1,4 @@
-import { list } from "../../plan/texts/index.ts";
+import { list } from "../../plan/util/index.ts";
 import { annotationsOf, specOf, statusOf } from "../kubernetes/live-fields.ts";
 import { appliedFields } from "./adopt.ts";
 import type { ObjectChange } from "../direct/index.ts";

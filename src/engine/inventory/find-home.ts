@@ -1,5 +1,5 @@
 import { ownerLabel, stackLabel } from "../../../components/platform/managed-labels.ts";
-import { count } from "../../plan/texts/index.ts";
+import { count } from "../../plan/util/index.ts";
 import { findLabelled } from "./adopt.ts";
 import { plainHome, type StackHome } from "./stack-home.ts";
 import { type Inventory, inventoryIdentity, readInventory } from "./inventory.ts";

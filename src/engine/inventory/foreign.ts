@@ -1,6 +1,6 @@
 import { ownerLabel, stackLabel } from "../../../components/platform/managed-labels.ts";
 import { describe, type DesiredObject, identityOf, keyOf, type KubeObject } from "../runtime/objects.ts";
-import { count } from "../../plan/texts/index.ts";
+import { count } from "../../plan/util/index.ts";
 import { isOurs, type StackHome } from "./stack-home.ts";
 import type { Inventory } from "./inventory.ts";
 

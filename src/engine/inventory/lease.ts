@@ -1,6 +1,6 @@
 import type { types } from "@pulumi/kubernetes";
 import type { Unwrap } from "@pulumi/pulumi";
-import { parseJson } from "../../plan/texts/index.ts";
+import { parseJson } from "../../plan/util/index.ts";
 import { machineToken, runIdentity, runIsDead } from "../../system/lock.ts";
 import { type Kubectl, type KubectlCall, KubectlError } from "../kubernetes/kubectl.ts";
 import { inventoryIdentity, systemNamespace, systemNamespaceObject } from "./inventory.ts";

@@ -1,5 +1,5 @@
 import { parseQuantity } from "../../plan/objects/index.ts";
-import { oneProblem, type Problem, valueAt } from "../../plan/texts/index.ts";
+import { oneProblem, type Problem, valueAt } from "../../plan/util/index.ts";
 import { claimUsers, volumeNameOf } from "../../plan/workloads/index.ts";
 import { type Kubectl, KubectlError, LiveObjects } from "../kubernetes/kubectl.ts";
 import { specOf } from "../kubernetes/live-fields.ts";

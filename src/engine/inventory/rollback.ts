@@ -3,7 +3,7 @@ import { type Kubectl, KubectlError, LiveObjects, UnansweredError } from "../kub
 import { type GoodState, goesBack, servingTemplate } from "../kubernetes/last-good.ts";
 import { describe, identityOf, keyOf, type KubeObject } from "../runtime/objects.ts";
 import { NotReadyError, type WaitSettings, waitUntilReady } from "../kubernetes/wait.ts";
-import { withoutKeys } from "../../plan/texts/index.ts";
+import { withoutKeys } from "../../plan/util/index.ts";
 import { type LivePodTemplate, templateOf, withTemplate, statusOf } from "../kubernetes/live-fields.ts";
 
 export interface RollbackSettings extends WaitSettings {

@@ -1,4 +1,4 @@
-import { withoutKeys } from "../../plan/texts/index.ts";
+import { withoutKeys } from "../../plan/util/index.ts";
 import { type LiveSpec, specOf } from "../kubernetes/live-fields.ts";
 import { appliedFields } from "./adopt.ts";
 import type { ObjectChange } from "../direct/index.ts";

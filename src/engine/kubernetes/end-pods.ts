@@ -2,7 +2,7 @@ import { contentName } from "../../plan/images/index.ts";
 import { describe, type DesiredObject, identityOf, type KubeObject } from "../runtime/objects.ts";
 import { selects } from "./stuck-pods.ts";
 import { servingKinds, specOf, templateOf, withTemplate } from "./live-fields.ts";
-import { withoutKeys } from "../../plan/texts/index.ts";
+import { withoutKeys } from "../../plan/util/index.ts";
 
 /** Time after which a process is reported as slow to terminate. */
 const slowSeconds = 10;

@@ -1,4 +1,4 @@
-import { parseJson } from "../../plan/texts/index.ts";
+import { parseJson } from "../../plan/util/index.ts";
 import { KubectlClient, KubectlError, resourceName } from "../../system/kubectl.ts";
 import { pause, type ProcessResult } from "../../system/process.ts";
 import { maskSecrets } from "../../system/secret-values.ts";

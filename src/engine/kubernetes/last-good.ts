@@ -1,4 +1,4 @@
-import { withoutKeys } from "../../plan/texts/index.ts";
+import { withoutKeys } from "../../plan/util/index.ts";
 import type { Kubectl } from "./kubectl.ts";
 import { identityOf, keyOf, type KubeObject, type ObjectIdentity, ownersOf } from "../runtime/objects.ts";
 import { getMany } from "./read-objects.ts";

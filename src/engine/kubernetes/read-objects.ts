@@ -1,4 +1,4 @@
-import { parseJson } from "../../plan/texts/index.ts";
+import { parseJson } from "../../plan/util/index.ts";
 import { type Kubectl, type KubectlCall, KubectlError } from "./kubectl.ts";
 import type { KubeObject } from "../runtime/objects.ts";
 

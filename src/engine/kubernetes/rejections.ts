@@ -1,4 +1,4 @@
-import { count } from "../../plan/texts/index.ts";
+import { count } from "../../plan/util/index.ts";
 import { maskSecrets } from "../../system/secret-values.ts";
 import type { KubectlError } from "./kubectl.ts";
 import { describe, groupOf, identityOf, type KubeObject } from "../runtime/objects.ts";

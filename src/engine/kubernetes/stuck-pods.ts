@@ -1,5 +1,5 @@
 import { additionLabel } from "../../plan/calls/index.ts";
-import { minReadySeconds } from "../../plan/workload/index.ts";
+import { minReadySeconds } from "../../plan/services/index.ts";
 import { describe, identityOf, type KubeObject } from "../runtime/objects.ts";
 import { type ContainerEnd, type ContainerStatus, specOf, statusOf } from "./live-fields.ts";
 

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { attempt, withoutKeys } from "../../plan/texts/index.ts";
+import { attempt, withoutKeys } from "../../plan/util/index.ts";
 import { readJsonFile, writePrivate } from "../../system/files.ts";
 import type { KubeObject } from "../runtime/objects.ts";
 

@@ -1,5 +1,5 @@
 import { runtime } from "@pulumi/pulumi";
-import { mapValues } from "../../plan/texts/index.ts";
+import { mapValues } from "../../plan/util/index.ts";
 import { keepLive } from "../runtime/field-path.ts";
 import { type Registration, unknownPaths } from "../runtime/registration.ts";
 import { parseState } from "./pulumi-state.ts";

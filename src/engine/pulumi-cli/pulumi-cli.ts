@@ -1,6 +1,6 @@
 import { rmSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { count, parseJson } from "../../plan/texts/index.ts";
+import { count, parseJson } from "../../plan/util/index.ts";
 import { kubeconfigPath } from "../kubernetes/cluster-access.ts";
 import { removeSystemNamespace } from "../inventory/system-namespace.ts";
 import { stackLabel } from "../../../components/platform/managed-labels.ts";

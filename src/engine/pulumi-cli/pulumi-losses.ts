@@ -1,4 +1,4 @@
-import { parseJson } from "../../plan/texts/index.ts";
+import { parseJson } from "../../plan/util/index.ts";
 import type { Kubectl } from "../kubernetes/kubectl.ts";
 import { findLosses, goingSets, type DataLoss, type Resizing } from "../inventory/data-loss.ts";
 import type { KubeObject, ObjectIdentity } from "../runtime/objects.ts";

@@ -5,7 +5,7 @@ import { stringify } from "yaml";
 import { withRecord } from "../../config/record-file.ts";
 import { withEncrypted } from "../../config/encrypted.ts";
 import { ranBy } from "../../config/runner.ts";
-import { parseJson, parseYaml } from "../../plan/texts/index.ts";
+import { parseJson, parseYaml } from "../../plan/util/index.ts";
 import { type Workspace, writePrivate } from "../../system/files.ts";
 import { processLives } from "../../system/lock.ts";
 import { readProjectFile } from "../runtime/entry-point.ts";

@@ -1,5 +1,5 @@
 import { rmSync } from "node:fs";
-import { parseJson } from "../../plan/texts/index.ts";
+import { parseJson } from "../../plan/util/index.ts";
 import type { PushedImage } from "../images/image.ts";
 import type { DataLoss } from "../inventory/data-loss.ts";
 import type { KubectlTarget } from "../kubernetes/kubectl.ts";

@@ -1,5 +1,5 @@
 import { runtime } from "@pulumi/pulumi";
-import { mapValues, parseJson } from "../../plan/texts/index.ts";
+import { mapValues, parseJson } from "../../plan/util/index.ts";
 import { imageType } from "../runtime/registration.ts";
 import type { RegistryCredentials } from "../../oci/credentials.ts";
 

@@ -2,7 +2,7 @@ import { existsSync, realpathSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { readTextFile } from "../../config/text-file.ts";
 import { readJsonFile, type Workspace } from "../../system/files.ts";
-import { isMapping, list, mapOf, parseYaml } from "../../plan/texts/index.ts";
+import { isMapping, list, mapOf, parseYaml } from "../../plan/util/index.ts";
 
 const indexFiles = ["index.js", "index.mjs", "index.ts", "index.mts"];
 

@@ -1,4 +1,4 @@
-import { valueAt } from "../../plan/texts/index.ts";
+import { valueAt } from "../../plan/util/index.ts";
 
 /** A part of a Pulumi property path: a field, an index, or `*` for every element. */
 export type PathPart = string | number;

@@ -5,7 +5,7 @@ import type {
   RegisterResourceOutputsRequest,
   RegisterResourceRequest,
 } from "@pulumi/pulumi/proto/resource_pb.js";
-import { mapValues } from "../../plan/texts/index.ts";
+import { mapValues } from "../../plan/util/index.ts";
 import { compute, type OnlyByCli, refuseOptions, unsupported } from "./only-by-cli.ts";
 import {
   decode,

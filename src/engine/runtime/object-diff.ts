@@ -1,4 +1,4 @@
-import { isMapping } from "../../plan/texts/index.ts";
+import { isMapping } from "../../plan/util/index.ts";
 import { showPath } from "./field-path.ts";
 import { isSecret, unknown } from "./registration.ts";
 import type { KubeObject } from "./objects.ts";

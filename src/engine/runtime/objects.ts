@@ -1,7 +1,7 @@
 import { clusterScopedGroups, groupOf, isClusterScoped, type ObjectIdentity } from "../../plan/objects/index.ts";
 import { stackLabel } from "../../../components/platform/managed-labels.ts";
 import { jobLabel } from "../../plan/jobs/index.ts";
-import { count, mapValues, textsIn, valueAt, withoutKeys } from "../../plan/texts/index.ts";
+import { count, mapValues, textsIn, valueAt, withoutKeys } from "../../plan/util/index.ts";
 import { isKubernetesObject, type LeaveOut } from "./monitor.ts";
 import { type Registration, unknown } from "./registration.ts";
 

@@ -1,4 +1,4 @@
-import { count, list, mapValues } from "../../plan/texts/index.ts";
+import { count, list, mapValues } from "../../plan/util/index.ts";
 import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { offline } from "../../config/offline.ts";

@@ -1,4 +1,4 @@
-import { compareText } from "../../plan/texts/index.ts";
+import { compareText } from "../../plan/util/index.ts";
 import type { DesiredObject, KubeObject } from "./objects.ts";
 import { groupOf } from "./objects.ts";
 

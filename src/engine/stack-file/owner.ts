@@ -2,7 +2,7 @@ import { randomBytes } from "node:crypto";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { isMap } from "yaml";
-import { parseYamlDocument } from "../../plan/texts/index.ts";
+import { parseYamlDocument } from "../../plan/util/index.ts";
 import { type Workspace, writePrivate } from "../../system/files.ts";
 import { readTextFile } from "../../config/text-file.ts";
 

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync } from "node:fs";
 import { basename, join } from "node:path";
-import { didYouMean, isMapping, list, parseYaml, refuse } from "../../plan/texts/index.ts";
+import { didYouMean, isMapping, list, parseYaml, refuse } from "../../plan/util/index.ts";
 import { applyOverrides, asMap, flatten, type Overrides } from "../../config/overrides.ts";
 import { recordFile, withRecord } from "../../config/record-file.ts";
 import { encryptedPaths, mapSecrets, type ValuePath, withEncrypted } from "../../config/encrypted.ts";

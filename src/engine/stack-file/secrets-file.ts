@@ -1,7 +1,7 @@
 import { existsSync, statSync } from "node:fs";
 import { basename } from "node:path";
 import { type Document, isAlias, isCollection, isMap, isScalar, type Node, visit } from "yaml";
-import { attempt, kindOf, parseJson, parseYamlDocument, withUnixLines } from "../../plan/texts/index.ts";
+import { attempt, kindOf, parseJson, parseYamlDocument, withUnixLines } from "../../plan/util/index.ts";
 import { readTextFile } from "../../config/text-file.ts";
 
 /** A key's entry in a secrets file. */

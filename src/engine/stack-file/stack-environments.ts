@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { basename } from "node:path";
-import { mapTexts, parseJson, parseYaml } from "../../plan/texts/index.ts";
+import { mapTexts, parseJson, parseYaml } from "../../plan/util/index.ts";
 import { chooseEngine } from "../choose-engine.ts";
 import { findBackend } from "../pulumi-cli/backend.ts";
 import type { Workspace } from "../../system/files.ts";

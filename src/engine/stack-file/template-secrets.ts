@@ -1,4 +1,4 @@
-import { InputError } from "../../plan/texts/index.ts";
+import { InputError } from "../../plan/util/index.ts";
 import { encryptedPaths } from "../../config/encrypted.ts";
 
 /** Environment variables in raw Kubernetes fields, for which the stack file has a better key. */

@@ -1,6 +1,6 @@
 import { chmodSync, copyFileSync, cpSync, existsSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { parseJson } from "../../plan/texts/index.ts";
+import { parseJson } from "../../plan/util/index.ts";
 import { run } from "../../system/run.ts";
 
 /** A Go module with replaced or edited files, for example because they import packages that no proxy serves. */

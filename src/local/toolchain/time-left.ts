@@ -1,4 +1,4 @@
-import { count } from "../../plan/texts/index.ts";
+import { count } from "../../plan/util/index.ts";
 import type { ToolchainPartName } from "./parts.ts";
 
 /**

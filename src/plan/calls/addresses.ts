@@ -1,6 +1,6 @@
-import { parseAddress } from "../texts/index.ts";
+import { parseAddress } from "../util/index.ts";
 import { elsewhereOf } from "./calls.ts";
-import { type Connection, outboundOf, type OutboundSettings, type Party, tcp } from "./parties.ts";
+import { type Connection, outboundOf, type OutboundSettings, type Party, tcp } from "./peers.ts";
 
 export const anywhere = "0.0.0.0/0";
 

@@ -1,5 +1,5 @@
 import type { ClusterNetwork } from "./cluster-network.ts";
-import { type Connection, type Party, tcp } from "./parties.ts";
+import { type Connection, type Party, tcp } from "./peers.ts";
 
 /** Connections for pods that read or write Kubernetes objects. */
 export function callsApiServer(from: Party, network: ClusterNetwork, why: string): Connection[] {

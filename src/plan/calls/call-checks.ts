@@ -1,7 +1,7 @@
-import { list, oneProblem, type Problem, suggestion } from "../texts/index.ts";
+import { list, oneProblem, type Problem, suggestion } from "../util/index.ts";
 import { type Call, calleeOf } from "./calls.ts";
-import { elsewhereProblems } from "./elsewhere-checks.ts";
-import type { Place } from "./parties.ts";
+import { elsewhereProblems } from "./remote-peer-checks.ts";
+import type { Place } from "./peers.ts";
 
 /** Valid callee names. */
 interface Callable {

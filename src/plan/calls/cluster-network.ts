@@ -1,7 +1,7 @@
 import { apiPort, type ControlPlaneLayout } from "../control-plane/layout/index.ts";
-import { overlap, parseSubnet } from "../texts/index.ts";
-import type { PolicyEnforcerName } from "../choices/index.ts";
-import type { DnsPods } from "./parties.ts";
+import { overlap, parseSubnet } from "../util/index.ts";
+import type { PolicyEnforcerName } from "../enums/index.ts";
+import type { DnsPods } from "./peers.ts";
 
 /** Known facts about the cluster's network. */
 export interface ClusterNetwork {

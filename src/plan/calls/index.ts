@@ -1,9 +1,9 @@
-export * from "./addition.ts";
+export * from "./manifest-source.ts";
 export { anywhere, anywhereAt, portOf, toAddress, toUrl } from "./addresses.ts";
 export { callsApiServer } from "./api-server.ts";
-export * from "./app-places.ts";
+export * from "./app-namespaces.ts";
 export { callProblems, undeclared } from "./call-checks.ts";
 export { askedOf, type Call, calledService, calleeOf, type Elsewhere, elsewhereOf, isLimited } from "./calls.ts";
 export { type ClusterNetwork, clusterNetwork, type NetworkSettings, within } from "./cluster-network.ts";
 export { clusterDomain, type ClusterDomainParts, serviceHost } from "./names.ts";
-export * from "./parties.ts";
+export * from "./peers.ts";

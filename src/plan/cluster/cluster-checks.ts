@@ -1,5 +1,5 @@
-import { list, type Problem } from "../texts/index.ts";
-import type { PlatformName } from "../choices/index.ts";
+import { list, type Problem } from "../util/index.ts";
+import type { PlatformName } from "../enums/index.ts";
 import type { ServiceKeys, Slice, StackKeys } from "../../config/schema/slice.ts";
 import { ciliumWarnings, type MeshNeeds, meshProblems } from "./recorded-mesh.ts";
 import type { ClusterRecord } from "./record.ts";

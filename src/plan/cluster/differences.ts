@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { parseJson } from "../texts/index.ts";
+import { parseJson } from "../util/index.ts";
 import type { ClusterRecord } from "./record.ts";
 
 /** A recorded value that no longer matches the cluster. */

@@ -1,4 +1,4 @@
-import type { PlatformName, PolicyEnforcerName } from "../choices/index.ts";
+import type { PlatformName, PolicyEnforcerName } from "../enums/index.ts";
 import type { EndpointSlice, LiveClass, LiveConfigMap, LiveDaemonSet, LiveNode } from "./answers.ts";
 import type { CiliumSettings, Classes } from "./record.ts";
 

@@ -1,4 +1,4 @@
-import type { PlatformName } from "../choices/index.ts";
+import type { PlatformName } from "../enums/index.ts";
 import type { LiveNode, LiveWebhooks } from "./answers.ts";
 import type { ClusterRecord } from "./record.ts";
 

@@ -1,4 +1,4 @@
-import { list, type Problem } from "../texts/index.ts";
+import { list, type Problem } from "../util/index.ts";
 import type { ClusterRecord, RecordedIstio } from "./record.ts";
 
 /** Mesh settings that depend on cluster features. */

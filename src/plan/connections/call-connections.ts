@@ -12,9 +12,9 @@ import {
   service,
   tcp,
 } from "../calls/index.ts";
-import { type AddedService, calledServices } from "../additions/index.ts";
+import { type AddedService, calledServices } from "../manifests/index.ts";
 import { externalConnections, type ExternalHosts } from "./external-connections.ts";
-import { type PortedService, portsOf } from "../workload/index.ts";
+import { type PortedService, portsOf } from "../services/index.ts";
 
 /** All possible callees. */
 export interface Callees {

@@ -1,4 +1,4 @@
-import { partsWithIngress, type ReachedPart } from "../parts/index.ts";
+import { partsWithIngress, type ReachedPart } from "../catalog/index.ts";
 import {
   type Endpoint,
   type Graph,

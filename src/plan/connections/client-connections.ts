@@ -1,5 +1,5 @@
 import { type Connection, type Elsewhere, type Party, type Place, placeNamed } from "../calls/index.ts";
-import { oneProblem, type Problem } from "../texts/index.ts";
+import { oneProblem, type Problem } from "../util/index.ts";
 
 /** Pods in a namespace outside the stack that connect to pods of the stack. */
 export interface Client extends Omit<Elsewhere, "service"> {

@@ -13,7 +13,7 @@ import { type Client, clientProblems } from "./client-connections.ts";
 import { type ConnectionSettings, exposedTo, type JobConnections, type ServiceConnections } from "./connections.ts";
 import { workloadEntries } from "../workloads/index.ts";
 import { platformConnections } from "./platform-connections.ts";
-import { oneProblem, type Problem } from "../texts/index.ts";
+import { oneProblem, type Problem } from "../util/index.ts";
 
 /** Context that declared connections are checked against. */
 export interface ConnectionSurroundings {

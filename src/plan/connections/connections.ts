@@ -23,18 +23,18 @@ import {
   tcp,
   toUrl,
 } from "../calls/index.ts";
-import { compareText } from "../texts/index.ts";
+import { compareText } from "../util/index.ts";
 import type { JobKeys, ServiceKeys, Slice } from "../../config/schema/slice.ts";
-import { additionParts } from "./addition-connections.ts";
+import { additionParts } from "./manifest-connections.ts";
 import { callsOf } from "./call-connections.ts";
 import type { Certified } from "./challenge-connections.ts";
 import { datasourceConnections, type DatasourceNeeds } from "./datasource-connections.ts";
 import type { ExternalHosts } from "./external-connections.ts";
-import type { CareControlPlane } from "../control-plane/care/index.ts";
+import type { CareControlPlane } from "../control-plane/etcd-jobs/index.ts";
 import type { BackedUpService } from "../platform/index.ts";
 import { type Client, clientConnections } from "./client-connections.ts";
-import { type ExposedPort, hasPeers, type PortedService, portsOf } from "../workload/index.ts";
-import { parts, ports } from "../parts/index.ts";
+import { type ExposedPort, hasPeers, type PortedService, portsOf } from "../services/index.ts";
+import { parts, ports } from "../catalog/index.ts";
 import { controllerOf, platformConnections, type PlatformSettings } from "./platform-connections.ts";
 
 /** Service settings that determine its connections. */

@@ -1,7 +1,7 @@
 import { datasourceAddress, type OwnDatasource } from "../monitoring/index.ts";
-import { parts } from "../parts/index.ts";
+import { parts } from "../catalog/index.ts";
 import { anywhereAt, type Connection, outboundOf, type SecuredPods, service, tcp, toAddress } from "../calls/index.ts";
-import { type PortedService, portsOf } from "../workload/index.ts";
+import { type PortedService, portsOf } from "../services/index.ts";
 
 /** Stack settings that determine which servers Grafana queries in addition to the monitoring components. */
 export interface DatasourceNeeds {

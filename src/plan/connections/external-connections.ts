@@ -1,4 +1,4 @@
-import { egressGateway, egressPortOf } from "../parts/index.ts";
+import { egressGateway, egressPortOf } from "../catalog/index.ts";
 import { anywhere, type Connection, type Endpoint, type Party, tcp } from "../calls/index.ts";
 import type { Slice, StackKeys } from "../../config/schema/slice.ts";
 

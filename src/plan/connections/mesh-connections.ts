@@ -11,7 +11,7 @@ import {
   parts,
   platformParts,
   ports,
-} from "../parts/index.ts";
+} from "../catalog/index.ts";
 import {
   anywhere,
   callsApiServer,
@@ -29,7 +29,7 @@ import {
   tcp,
 } from "../calls/index.ts";
 import type { Slice, StackKeys } from "../../config/schema/slice.ts";
-import { parseAddress } from "../texts/index.ts";
+import { parseAddress } from "../util/index.ts";
 import { type ExternalHosts, gatewayToExternal } from "./external-connections.ts";
 
 /** Settings of a mesh that determine network access in it. */

@@ -33,7 +33,7 @@ import {
   scrapedParts,
   settingsOf,
   signInProxy,
-} from "../parts/index.ts";
+} from "../catalog/index.ts";
 import {
   type OwnTarget,
   ownTargetConnections,

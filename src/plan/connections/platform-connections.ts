@@ -25,8 +25,8 @@ import {
   volumeBackupName,
 } from "../platform/index.ts";
 import { stackBackups } from "../workloads/index.ts";
-import { type CareControlPlane, carePart } from "../control-plane/care/index.ts";
-import { ingressGateway, parts, type PlatformNeeds, platformParts, type PlatformRow } from "../parts/index.ts";
+import { type CareControlPlane, carePart } from "../control-plane/etcd-jobs/index.ts";
+import { ingressGateway, parts, type PlatformNeeds, platformParts, type PlatformRow } from "../catalog/index.ts";
 import type { Slice, StackKeys } from "../../config/schema/slice.ts";
 import { type Certified, challengePart } from "./challenge-connections.ts";
 import { type MeshConnectionNeeds, meshPart } from "./mesh-connections.ts";
@@ -56,7 +56,7 @@ export interface PlatformSettings extends MonitoringNeeds, Pick<MeshConnectionNe
  * Every platform component that runs pods in a namespace of the stack, with its connections.
  *
  * A component that is not listed here can only use DNS, and accepts no connections. A row of
- * src/plan/parts/platform-parts.ts is enough to add one; any other component has a function from the settings to its graph,
+ * src/plan/catalog/platform-parts.ts is enough to add one; any other component has a function from the settings to its graph,
  * which returns an empty one if the stack does not have the component. Ports are container ports.
  */
 const graphsOf: readonly ((settings: PlatformSettings, network: ClusterNetwork) => Graph)[] = [

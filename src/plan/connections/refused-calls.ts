@@ -1,5 +1,5 @@
 import { type Selector, selects } from "../objects/index.ts";
-import { list } from "../texts/index.ts";
+import { list } from "../util/index.ts";
 import type { ConnectionPlan } from "./connections.ts";
 import { isParty, type Labels, type Place, podLabels } from "../calls/index.ts";
 

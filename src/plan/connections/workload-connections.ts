@@ -9,7 +9,7 @@ import {
   service,
   tcp,
 } from "../calls/index.ts";
-import type { NamedPort } from "../workload/index.ts";
+import type { NamedPort } from "../services/index.ts";
 import { type ConnectionPlan, dnsOf } from "./connections.ts";
 
 /** Pods of one workload or job. */

@@ -7,7 +7,7 @@ import {
   promotedWorkers,
 } from "./operations/index.ts";
 import type { ControlPlanePlan } from "./layout/index.ts";
-import { list } from "../texts/index.ts";
+import { list } from "../util/index.ts";
 
 /** A difference between a running cluster and its plan. */
 export interface HostDifference {

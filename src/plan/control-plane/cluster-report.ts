@@ -3,7 +3,7 @@ import { type Answer, type ClusterState, type FoundMember, standingWith, votersO
 import { type ControlPlanePlan, type EtcdCluster, lossesOf, type Placement, toleranceOf } from "./layout/index.ts";
 import { type Standing, standingOf } from "./members/index.ts";
 import { shownSteps } from "./steps/index.ts";
-import { list } from "../texts/index.ts";
+import { list } from "../util/index.ts";
 
 /** A running cluster compared with the plan of its stack. */
 export interface ClusterReport extends Omit<ClusterState, "hosts"> {

@@ -27,7 +27,7 @@ import {
   parseSubnet,
   type Problem,
   type Subnet,
-} from "../texts/index.ts";
+} from "../util/index.ts";
 import { hardeningProblems } from "./hardening/index.ts";
 
 /**

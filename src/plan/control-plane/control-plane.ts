@@ -21,7 +21,7 @@ import {
 } from "./layout/index.ts";
 import { planBalancer } from "./balancer/index.ts";
 import { controlPlaneProblems } from "./control-plane-checks.ts";
-import { formatSubnet, parseSubnet, refuse } from "../texts/index.ts";
+import { formatSubnet, parseSubnet, refuse } from "../util/index.ts";
 import { hardeningOf, hardeningWarnings } from "./hardening/index.ts";
 import { warningsOf } from "./plan-warnings.ts";
 import { certificates } from "./site.ts";

@@ -1,7 +1,7 @@
 import { compareCluster } from "./cluster-differences.ts";
 import type { StepContext } from "./layout/index.ts";
 import { endpointHost, type ClusterState } from "./operations/index.ts";
-import { oneProblem, type Problem } from "../texts/index.ts";
+import { oneProblem, type Problem } from "../util/index.ts";
 
 const key = "quorum:controlPlane";
 

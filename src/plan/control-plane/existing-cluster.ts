@@ -1,6 +1,6 @@
 import type { Answer } from "./operations/index.ts";
 import { compareVersions, minorOf, parseVersion } from "./layout/index.ts";
-import { list } from "../texts/index.ts";
+import { list } from "../util/index.ts";
 
 /** Findings about an existing cluster, from read-only requests. */
 export interface ExistingCluster {

@@ -1,7 +1,7 @@
-import { nodePorts, parts } from "../parts/index.ts";
+import { nodePorts, parts } from "../catalog/index.ts";
 import { type Connection, type Graph, isParty, type Party, sameParty, tcp } from "../calls/index.ts";
 import { balancerMetricsPort } from "./balancer/index.ts";
-import { careNames } from "./care/index.ts";
+import { careNames } from "./etcd-jobs/index.ts";
 import type { ControlPlanePlan, EtcdMember } from "./layout/index.ts";
 
 /** One row of the firewall's table. */

@@ -1,6 +1,6 @@
 import type { BalancerPlan, ControlPlanePlan, Loss, Requirement } from "./layout/index.ts";
 import { formatOperation } from "./operations/index.ts";
-import { count, list, type PlanFormat, planTable } from "../texts/index.ts";
+import { count, list, type PlanFormat, planTable } from "../util/index.ts";
 import type { Graph } from "../calls/index.ts";
 import { differenceLines } from "./cluster-differences.ts";
 import type { MemberStep } from "./members/index.ts";
@@ -8,7 +8,7 @@ import type { ChangeStep, PlanChange } from "./plan-change.ts";
 import { openPorts } from "./firewall.ts";
 import { keepsakes } from "./site.ts";
 
-export type { PlanFormat } from "../texts/index.ts";
+export type { PlanFormat } from "../util/index.ts";
 
 /**
  * A readable plan for a terminal or a pull request.

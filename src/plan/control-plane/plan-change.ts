@@ -2,7 +2,7 @@ import { compareCluster, fixedSettings, type HostDifference } from "./cluster-di
 import { type ClusterState, machinesOf, upgradeOutline, versionProblems } from "./operations/index.ts";
 import type { ControlPlanePlan, EtcdCluster } from "./layout/index.ts";
 import { type MemberChange, type MemberStep, type OperationOutline, planMemberChange } from "./members/index.ts";
-import { list, type Problem, suggestion } from "../texts/index.ts";
+import { list, type Problem, suggestion } from "../util/index.ts";
 
 /** The changes from one plan of a control plane to another. */
 export interface PlanChange {

@@ -6,7 +6,7 @@ import {
   quorumOf,
 } from "./layout/index.ts";
 import { healthPath } from "./members/index.ts";
-import { list } from "../texts/index.ts";
+import { list } from "../util/index.ts";
 
 type Drawn = Pick<ControlPlanePlan, "hosts" | "placements">;
 

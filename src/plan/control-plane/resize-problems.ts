@@ -1,7 +1,7 @@
 import { compareCluster } from "./cluster-differences.ts";
 import type { ControlPlanePlan } from "./layout/index.ts";
 import { type ClusterState, leavingHosts, machinesOf, movedHosts, type Residents } from "./operations/index.ts";
-import { list, oneProblem, type Problem } from "../texts/index.ts";
+import { list, oneProblem, type Problem } from "../util/index.ts";
 
 const key = "quorum:controlPlane.hosts";
 

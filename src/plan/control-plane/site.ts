@@ -1,5 +1,5 @@
 import type { Certificate, ControlPlanePlan, KubeadmSettings } from "./layout/index.ts";
-import { list } from "../texts/index.ts";
+import { list } from "../util/index.ts";
 
 export { type OpenPort, openPorts } from "./firewall.ts";
 

@@ -1,6 +1,6 @@
-import type { DeliveryTool } from "../choices/index.ts";
+import type { DeliveryTool } from "../enums/index.ts";
 import { hookOf } from "../objects/index.ts";
-import { withoutKeys } from "../texts/index.ts";
+import { withoutKeys } from "../util/index.ts";
 import type { DeliveredObject, DeliveryLayer } from "./layout.ts";
 import { isNeededFirst } from "./sync-waves.ts";
 

@@ -1,5 +1,5 @@
 import { groupOf } from "../objects/index.ts";
-import type { DeliveryTool } from "../choices/index.ts";
+import type { DeliveryTool } from "../enums/index.ts";
 import type { Slice, StackKeys } from "../../config/schema/slice.ts";
 import { ignoredFields } from "./annotations.ts";
 import type { DeliveredObject, DeliveryLayer } from "./layout.ts";

@@ -1,4 +1,4 @@
-import { textsIn } from "../texts/index.ts";
+import { textsIn } from "../util/index.ts";
 import type { DeliveredObject } from "./layout.ts";
 
 /** Prefix of a secret's placeholder in a render; the secret's key follows it. */

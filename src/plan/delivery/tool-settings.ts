@@ -1,4 +1,4 @@
-import type { DeliveryTool } from "../choices/index.ts";
+import type { DeliveryTool } from "../enums/index.ts";
 import type { Slice, StackKeys } from "../../config/schema/slice.ts";
 
 /** Field manager with which each tool applies objects. */

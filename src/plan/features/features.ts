@@ -1,6 +1,6 @@
-import { mapValues } from "../texts/index.ts";
+import { mapValues } from "../util/index.ts";
 import { withoutCalls, withoutParts } from "./skipped-components.ts";
-import { careImages, careOf, withoutCare } from "../control-plane/care/index.ts";
+import { careImages, careOf, withoutCare } from "../control-plane/etcd-jobs/index.ts";
 import { type ImageNeeds, jobImage } from "./required-images.ts";
 import { platformImages } from "./platform-images.ts";
 import { withoutPolicyEnforcer } from "../platform/index.ts";

@@ -1,5 +1,5 @@
 import { bringsPolicyEnforcer, harborImagePlaces, policyEnforcer } from "../platform/index.ts";
-import { platformParts, type PlatformRow } from "../parts/index.ts";
+import { platformParts, type PlatformRow } from "../catalog/index.ts";
 import type { ImageNeeds } from "./required-images.ts";
 
 /** Istio's own: istiod, the proxies, and the agents on the nodes. */
@@ -17,7 +17,7 @@ const imagesOf =
 
 /**
  * Optional platform components, by their names in the output `skipped`, with the images that each needs: none if the
- * stack does not have the component. Those of the monitoring are in src/plan/parts/monitoring-parts.ts.
+ * stack does not have the component. Those of the monitoring are in src/plan/catalog/monitoring-parts.ts.
  */
 export const platformImages = {
   "local-path-provisioner": ({ storage }) =>

@@ -1,5 +1,5 @@
-import { type MonitoringImages, type PartName, type Present, settingsOf, titleOf, withParts } from "../parts/index.ts";
-import type { PlatformName } from "../choices/index.ts";
+import { type MonitoringImages, type PartName, type Present, settingsOf, titleOf, withParts } from "../catalog/index.ts";
+import type { PlatformName } from "../enums/index.ts";
 import type { Skipped } from "./features.ts";
 
 /** Components that a platform does not admit. */

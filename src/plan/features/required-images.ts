@@ -1,7 +1,7 @@
 import { balancerImages } from "../control-plane/balancer/index.ts";
 import type { BalancerSettings } from "../control-plane/layout/index.ts";
-import { type CareControlPlane, careImages } from "../control-plane/care/index.ts";
-import { type MonitoringImages, monitoringImages } from "../parts/index.ts";
+import { type CareControlPlane, careImages } from "../control-plane/etcd-jobs/index.ts";
+import { type MonitoringImages, monitoringImages } from "../catalog/index.ts";
 import type { EnforcedNetwork } from "../platform/index.ts";
 import { type Mapping, podImages } from "../objects/index.ts";
 import { controlPlaneImages, type ImageCatalog } from "../images/index.ts";

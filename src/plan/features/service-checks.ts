@@ -1,6 +1,6 @@
 import { imageNameProblem, type ImageSources } from "../images/index.ts";
 import { imagesByKey } from "../workloads/index.ts";
-import { claimName, type Problem } from "../texts/index.ts";
+import { claimName, type Problem } from "../util/index.ts";
 import type { ServiceKeys, Slice } from "../../config/schema/slice.ts";
 
 /** The external address and ports of a Service. */

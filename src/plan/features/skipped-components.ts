@@ -1,7 +1,7 @@
 import { calledService } from "../calls/index.ts";
 import type { Skipped } from "./features.ts";
 import { scrapesGateway } from "../monitoring/existing/index.ts";
-import { list } from "../texts/index.ts";
+import { list } from "../util/index.ts";
 import {
   type MonitoringImages,
   type PartName,
@@ -14,7 +14,7 @@ import {
   signInProxyImages,
   titleOf,
   withParts,
-} from "../parts/index.ts";
+} from "../catalog/index.ts";
 
 /** Context for skipping components. */
 interface LeavingOut {

@@ -1,6 +1,6 @@
 import { calleeOf } from "../calls/index.ts";
 import type { StartedJob } from "../jobs/index.ts";
-import { mapValues, withoutKeys } from "../texts/index.ts";
+import { mapValues, withoutKeys } from "../util/index.ts";
 import type { Skipped } from "./features.ts";
 import { type ImageNeeds, imagesOfService, serviceImage } from "./required-images.ts";
 import type { ServiceImages } from "../workloads/index.ts";

@@ -1,4 +1,4 @@
-import { list, type Problem } from "../texts/index.ts";
+import { list, type Problem } from "../util/index.ts";
 import { type ImageCatalog, imageReference, mirrorRepository } from "./images.ts";
 import { fullName, parseImage } from "./parse-image.ts";
 import { hasDigest, isTrusted } from "./trusted-images.ts";

@@ -1,4 +1,4 @@
-import type { Problem } from "../texts/index.ts";
+import type { Problem } from "../util/index.ts";
 import {
   basicAuthAnnotations,
   ingressPath,

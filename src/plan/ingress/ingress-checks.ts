@@ -1,4 +1,4 @@
-import { longestPasswordBytes } from "../workload/index.ts";
+import { longestPasswordBytes } from "../services/index.ts";
 import type { ServiceKeys, Slice, StackKeys } from "../../config/schema/slice.ts";
 import { pathProblems } from "./ingress-path-checks.ts";
 import { annotationProblems } from "./ingress-annotations.ts";
@@ -10,8 +10,8 @@ import {
   patternHosts,
   tlsSecretName,
 } from "./ingress.ts";
-import { type IngressPorts, platformParts } from "../parts/index.ts";
-import { claimName, oneProblem, type Problem } from "../texts/index.ts";
+import { type IngressPorts, platformParts } from "../catalog/index.ts";
+import { claimName, oneProblem, type Problem } from "../util/index.ts";
 import { ignoredProtection } from "./traefik-annotations.ts";
 
 interface CheckedService extends Slice<ServiceKeys, "headless" | "affinitySeconds?"> {

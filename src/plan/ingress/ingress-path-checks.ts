@@ -1,4 +1,4 @@
-import { claimName, oneProblem, type Problem } from "../texts/index.ts";
+import { claimName, oneProblem, type Problem } from "../util/index.ts";
 import type { IngressSettings } from "./ingress.ts";
 
 /** A service's name, with its ingress settings. */

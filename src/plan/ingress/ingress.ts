@@ -1,5 +1,5 @@
-import type { IngressPorts } from "../parts/index.ts";
-import { byKey } from "../texts/index.ts";
+import type { IngressPorts } from "../catalog/index.ts";
+import { byKey } from "../util/index.ts";
 
 /** A service's settings for external requests, by an Ingress or an HTTPRoute. */
 export interface IngressSettings {

@@ -1,4 +1,4 @@
-import { didYouMean, type Problem } from "../texts/index.ts";
+import { didYouMean, type Problem } from "../util/index.ts";
 import type { IngressSettings } from "./ingress.ts";
 
 /** Parts of an Ingress or an HTTPRoute that its annotations are checked against. */

@@ -1,5 +1,5 @@
 import type { Call } from "../calls/index.ts";
-import { oneProblem, type Problem, problemsBelow, suggestion } from "../texts/index.ts";
+import { oneProblem, type Problem, problemsBelow, suggestion } from "../util/index.ts";
 import { imageNameProblem, type ImageSources } from "../images/index.ts";
 import {
   callsWithoutPort,
@@ -7,7 +7,7 @@ import {
   type GeneratedSecrets,
   type PortedService,
   workloadNames,
-} from "../workload/index.ts";
+} from "../services/index.ts";
 import type { JobKeys, Slice } from "../../config/schema/slice.ts";
 import { scheduleProblem, timeZoneProblem } from "./schedule.ts";
 import { startOrder } from "./start-order.ts";

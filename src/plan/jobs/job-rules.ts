@@ -1,4 +1,4 @@
-import { constantRule, constantRuleFile } from "../parts/index.ts";
+import { constantRule, constantRuleFile } from "../catalog/index.ts";
 import { largestGapSeconds } from "./schedule.ts";
 
 /** Settings of a CronJob that determine the maximum age of its last success. */

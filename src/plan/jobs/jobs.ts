@@ -1,12 +1,12 @@
 import { createHash } from "node:crypto";
 import { calledService } from "../calls/index.ts";
-import { type ReachedService, servicePortOf } from "../workload/index.ts";
+import { type ReachedService, servicePortOf } from "../services/index.ts";
 import { longestPauseSeconds } from "./job-checks.ts";
 
 /** Label of a job's pods and Jobs: the job's name. */
 export const jobLabel = "quorum.dev/job";
 
-export type { ReachedService as CalledService } from "../workload/index.ts";
+export type { ReachedService as CalledService } from "../services/index.ts";
 
 /**
  * The URL of a call `service/path`, by the Service's own port.

@@ -1,9 +1,9 @@
 import { connectionIndex, type ConnectionPlan } from "../connections/index.ts";
-import { meshPorts, parts, proxyStatsPath } from "../parts/index.ts";
+import { meshPorts, parts, proxyStatsPath } from "../catalog/index.ts";
 import { type Connection, type Party, type Place, sameParty } from "../calls/index.ts";
 import type { Mapping } from "../objects/index.ts";
 import type { Slice, StackKeys } from "../../config/schema/slice.ts";
-import { byKey, present } from "../texts/index.ts";
+import { byKey, present } from "../util/index.ts";
 import { hasIdentity, hasProxy, type MembershipNeeds } from "./members.ts";
 import { type MeshObject, security } from "./routes/index.ts";
 

@@ -1,6 +1,6 @@
 import { hostnamesOf, type IngressServices, type SharedCertificate, tlsSecretName } from "../ingress/index.ts";
-import { gatewaySelector, ingressGateway, type IngressPorts } from "../parts/index.ts";
-import { byKey } from "../texts/index.ts";
+import { gatewaySelector, ingressGateway, type IngressPorts } from "../catalog/index.ts";
+import { byKey } from "../util/index.ts";
 
 /** One server of a Gateway, in the form of networking.istio.io/v1. */
 export interface GatewayServer {

@@ -1,7 +1,7 @@
 import type { ConnectionPlan } from "../connections/index.ts";
 import { isParty, type Place, sameParty, serviceHost } from "../calls/index.ts";
 import type { Mapping } from "../objects/index.ts";
-import { present } from "../texts/index.ts";
+import { present } from "../util/index.ts";
 import { type AuthorizationNeeds, principalOf } from "./authorization.ts";
 import {
   calledPort,
@@ -18,7 +18,7 @@ import {
   security,
 } from "./routes/index.ts";
 import { hasProxy } from "./members.ts";
-import { egressGateway, egressPortOf, gatewaySelector } from "../parts/index.ts";
+import { egressGateway, egressPortOf, gatewaySelector } from "../catalog/index.ts";
 
 type Names = Readonly<Record<Place, string>>;
 

@@ -1,7 +1,7 @@
 import { withoutCni } from "../cluster/index.ts";
 import { type Selector, selects } from "../objects/index.ts";
-import { list, oneProblem, type Problem } from "../texts/index.ts";
-import { injectionLabels, isMember, isMeshed, type MeshMode } from "../parts/index.ts";
+import { list, oneProblem, type Problem } from "../util/index.ts";
+import { injectionLabels, isMember, isMeshed, type MeshMode } from "../catalog/index.ts";
 import type { Slice, StackKeys } from "../../config/schema/slice.ts";
 import { gatewayApi, networking, security } from "./routes/index.ts";
 

@@ -1,5 +1,5 @@
-import { list, type Problem } from "../texts/index.ts";
-import type { MeshMode } from "../parts/index.ts";
+import { list, type Problem } from "../util/index.ts";
+import type { MeshMode } from "../catalog/index.ts";
 import type { ServiceKeys, Slice, StackKeys } from "../../config/schema/slice.ts";
 
 /** Settings that determine how Istio is installed, and those that depend on it. */

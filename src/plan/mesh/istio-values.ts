@@ -2,9 +2,9 @@ import { agentResources } from "../security/index.ts";
 import { usualGraceSeconds } from "../ingress/index.ts";
 import { type ClusterDomainParts, serviceHost } from "../calls/index.ts";
 import { softSpread } from "../objects/index.ts";
-import { planResources } from "../workload/index.ts";
+import { planResources } from "../services/index.ts";
 import { neverArrived } from "./routes/index.ts";
-import { cniAgent, drainFor, egressGateway, gatewaySelector, ingressGateway, meshPorts } from "../parts/index.ts";
+import { cniAgent, drainFor, egressGateway, gatewaySelector, ingressGateway, meshPorts } from "../catalog/index.ts";
 import { keptProxySeries } from "./proxy-series.ts";
 
 /** Settings that determine the values of Istio's charts. */

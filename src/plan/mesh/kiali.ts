@@ -1,5 +1,5 @@
 import { stringify } from "yaml";
-import { insideUrl, platformParts } from "../parts/index.ts";
+import { insideUrl, platformParts } from "../catalog/index.ts";
 
 /** Settings of a stack for Kiali. */
 export interface KialiSettings {

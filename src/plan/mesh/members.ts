@@ -1,5 +1,5 @@
 import { type Endpoint, isParty, type Party, sameParty } from "../calls/index.ts";
-import { ingressGateway, isMember, isMeshed, type MeshMode, parts } from "../parts/index.ts";
+import { ingressGateway, isMember, isMeshed, type MeshMode, parts } from "../catalog/index.ts";
 import type { Slice, StackKeys } from "../../config/schema/slice.ts";
 
 /** Settings that determine which pods are in the mesh. */

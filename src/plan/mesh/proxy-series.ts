@@ -1,4 +1,4 @@
-import { grpcFailures } from "../parts/index.ts";
+import { grpcFailures } from "../catalog/index.ts";
 
 /**
  * Metrics that a proxy exposes in addition to Istio's defaults. Istio disables most of Envoy's own, as there would be

@@ -1,5 +1,5 @@
 import type { ChartObject } from "../objects/index.ts";
-import { grpcFailures } from "../parts/index.ts";
+import { grpcFailures } from "../catalog/index.ts";
 import { providers } from "./istio-values.ts";
 
 /** Telemetry settings of the whole mesh. */

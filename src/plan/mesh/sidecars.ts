@@ -1,6 +1,6 @@
 import { connectionIndex, type ConnectionPlan } from "../connections/index.ts";
 import { type Connection, type Party, type Place, serviceHost } from "../calls/index.ts";
-import { type ClusteredService, peerPortsOf, portsOf, versionedName, workloadNames } from "../workload/index.ts";
+import { type ClusteredService, peerPortsOf, portsOf, versionedName, workloadNames } from "../services/index.ts";
 import {
   type ExternalHost,
   externalHostName,
@@ -10,7 +10,7 @@ import {
   type TrafficService,
 } from "./routes/index.ts";
 import { hasProxy, type MembershipNeeds } from "./members.ts";
-import { meshPorts } from "../parts/index.ts";
+import { meshPorts } from "../catalog/index.ts";
 
 interface ProxiedService extends TrafficService, ClusteredService {
   readonly headless?: boolean;

@@ -1,10 +1,10 @@
 import { connectionIndex, type ConnectionPlan } from "../connections/index.ts";
-import { parts } from "../parts/index.ts";
+import { parts } from "../catalog/index.ts";
 import { type Connection, sameParty } from "../calls/index.ts";
 import { calledPort } from "./routes/index.ts";
 import { hasProxy } from "./members.ts";
 import type { SidecarNeeds } from "./sidecars.ts";
-import { servicePortOf } from "../workload/index.ts";
+import { servicePortOf } from "../services/index.ts";
 
 /**
  * Ports at which applications in the mesh send their own spans to the collector without their proxy: the proxy would create a span

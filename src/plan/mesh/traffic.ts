@@ -11,7 +11,7 @@ import {
   type RouteTable,
 } from "./routes/index.ts";
 import { egressGateObjects, egressObjects } from "./egress.ts";
-import { edgeGatewayName, isMeshed } from "../parts/index.ts";
+import { edgeGatewayName, isMeshed } from "../catalog/index.ts";
 import { planOutbound, planSidecars, type SidecarNeeds } from "./sidecars.ts";
 
 /** Settings of a stack for the traffic in its mesh. */

@@ -1,6 +1,6 @@
-import { claimName, list, type Problem } from "../texts/index.ts";
+import { claimName, list, type Problem } from "../util/index.ts";
 import { type IngressConfig, tlsPortProblem } from "../ingress/index.ts";
-import { type ReachedPart, reachedParts } from "../parts/index.ts";
+import { type ReachedPart, reachedParts } from "../catalog/index.ts";
 
 interface Reached {
   readonly enabled: boolean;

@@ -1,4 +1,4 @@
-import { parseJson } from "../texts/index.ts";
+import { parseJson } from "../util/index.ts";
 import { type DashboardFile, planDashboards } from "./dashboards.ts";
 
 /** Links to other pages, by the data that they show. */

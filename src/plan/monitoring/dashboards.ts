@@ -7,7 +7,7 @@ import {
   parseJson,
   type Problem,
   type UnreadableText,
-} from "../texts/index.ts";
+} from "../util/index.ts";
 
 /** A dashboard as it was read. */
 export interface DashboardFile {

@@ -1,6 +1,6 @@
-import { parseJson } from "../texts/index.ts";
+import { parseJson } from "../util/index.ts";
 import { type DashboardFile, datasourcesIn, type DatasourceUid, datasourceUids } from "./dashboards.ts";
-import { type Placed, withoutGaps } from "./panel-places.ts";
+import { type Placed, withoutGaps } from "./panel-positions.ts";
 
 /** The data that a stack has for its dashboards. */
 export interface DashboardSources {

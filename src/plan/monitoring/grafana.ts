@@ -1,4 +1,4 @@
-import { grafanaRole, parts, type PartTls, type SignInSettings, tlsFiles } from "../parts/index.ts";
+import { grafanaRole, parts, type PartTls, type SignInSettings, tlsFiles } from "../catalog/index.ts";
 import type { DashboardFolder, DatasourceUid } from "./dashboards.ts";
 import { type OwnDatasource, provisionedDatasources } from "./own-datasources.ts";
 

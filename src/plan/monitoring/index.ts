@@ -2,7 +2,7 @@ export { type DashboardFile, dashboardProblems, datasourceUids, ownFolder, planD
 export { type DashboardSources, filledDashboards } from "./filled-dashboards.ts";
 export * from "./grafana.ts";
 export { openedBy, serviceFlags, namespacedResources, watchedResources, watchRules } from "./kube-state-metrics.ts";
-export { monitoringSecretNames, monitoringSecrets } from "./made-secrets.ts";
+export { monitoringSecretNames, monitoringSecrets } from "./generated-secrets.ts";
 export { monitoringProblems } from "./monitoring-checks.ts";
 export { figuresFolder, figuresMount, nodeExporterFlags, rootMount } from "./node-exporter.ts";
 export { datasourceAddress, datasourceSecrets, datasourceUid, type OwnDatasource } from "./own-datasources.ts";

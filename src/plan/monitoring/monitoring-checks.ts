@@ -1,8 +1,8 @@
-import type { Problem } from "../texts/index.ts";
+import type { Problem } from "../util/index.ts";
 import { accessProblems, type AccessSurroundings, type AccessWanted } from "./access-checks.ts";
 import { type ExistingNeeds, existingProblems } from "./existing/index.ts";
 import { alertmanagerProblems, type AlertmanagerSurroundings, type AlertmanagerWanted } from "./rules/index.ts";
-import type { PresentParts, WantedParts } from "../parts/index.ts";
+import type { PresentParts, WantedParts } from "../catalog/index.ts";
 import { redactionProblems, type RedactionWanted, zipkinProblems, type ZipkinWanted } from "./logs/index.ts";
 import { tlsProblems, type TlsWanted } from "./tls-checks.ts";
 

@@ -1,4 +1,4 @@
-import { mapTexts } from "../texts/index.ts";
+import { mapTexts } from "../util/index.ts";
 
 /** A user's own datasource, with the fields of Grafana's provisioning files. */
 export interface OwnDatasource<Text = unknown> {

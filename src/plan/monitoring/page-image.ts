@@ -1,5 +1,5 @@
 import { type ImageCatalog, imageReference } from "../images/index.ts";
-import { pageImage } from "../parts/index.ts";
+import { pageImage } from "../catalog/index.ts";
 import type { StackKeys } from "../../config/schema/slice.ts";
 
 /** Build settings of an image, as in the stack file. */

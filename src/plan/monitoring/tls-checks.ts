@@ -1,5 +1,5 @@
-import type { Problem } from "../texts/index.ts";
-import { hasServer, proxiedParts, reachedParts, type TlsNeeds, tlsSecretNames } from "../parts/index.ts";
+import type { Problem } from "../util/index.ts";
+import { hasServer, proxiedParts, reachedParts, type TlsNeeds, tlsSecretNames } from "../catalog/index.ts";
 
 interface Entered {
   readonly enabled: boolean;

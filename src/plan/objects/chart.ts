@@ -1,6 +1,6 @@
 import { createdObjects, withRunNames } from "./hooks.ts";
 import { isClusterScoped } from "./kinds.ts";
-import { list, parseYamlStream, withoutKeys } from "../texts/index.ts";
+import { list, parseYamlStream, withoutKeys } from "../util/index.ts";
 
 /** An object as a chart renders it. */
 export interface ChartObject {

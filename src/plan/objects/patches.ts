@@ -1,4 +1,4 @@
-import { didYouMean, glob, type Problem } from "../texts/index.ts";
+import { didYouMean, glob, type Problem } from "../util/index.ts";
 import { type Mapping, plainMappingOf, valueAtPath } from "./merge.ts";
 import { typeProblems } from "./type-problems.ts";
 import { kubernetesTypes } from "./types.ts";

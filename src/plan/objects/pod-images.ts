@@ -1,4 +1,4 @@
-import { listOf } from "../texts/index.ts";
+import { listOf } from "../util/index.ts";
 import { isPlainMapping, type Mapping, plainMappingOf } from "./merge.ts";
 
 const containerLists = ["initContainers", "containers"] as const;

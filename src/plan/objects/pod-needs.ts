@@ -1,4 +1,4 @@
-import { listOf } from "../texts/index.ts";
+import { listOf } from "../util/index.ts";
 import { isPlainMapping, type Mapping, valueAtPath } from "./merge.ts";
 import type { PodChanges } from "./pod.ts";
 import { parseQuantity } from "./quantity.ts";

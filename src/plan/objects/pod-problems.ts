@@ -1,4 +1,4 @@
-import type { Problem } from "../texts/index.ts";
+import type { Problem } from "../util/index.ts";
 import { directive, type Mapping, plainMappingOf, valueAtPath } from "./merge.ts";
 import { shortKeys } from "./short-keys.ts";
 import { typeProblems } from "./type-problems.ts";

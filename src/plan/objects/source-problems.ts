@@ -1,4 +1,4 @@
-import type { Problem } from "../texts/index.ts";
+import type { Problem } from "../util/index.ts";
 import { typeProblems } from "./type-problems.ts";
 
 /** Keys of a service or a job whose values are in Kubernetes' own format. */

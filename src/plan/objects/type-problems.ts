@@ -1,4 +1,4 @@
-import { didYouMean, list, oneProblem, type Problem } from "../texts/index.ts";
+import { didYouMean, list, oneProblem, type Problem } from "../util/index.ts";
 import { directive, fieldOf, identityOf, isPlainMapping, keysOf, type Mapping } from "./merge.ts";
 import { parseQuantity } from "./quantity.ts";
 import { alternativesOf, type Field, fieldsOf } from "./types.ts";

@@ -8,8 +8,8 @@ import {
   rows,
   settingsOf,
   titleOf,
-} from "../parts/index.ts";
-import { scaleOf, type ScaleSettings, sharedClaimOf } from "../workload/index.ts";
+} from "../catalog/index.ts";
+import { scaleOf, type ScaleSettings, sharedClaimOf } from "../services/index.ts";
 import type { ServiceKeys, Slice } from "../../config/schema/slice.ts";
 
 /** Settings of a stack that decide which PersistentVolumeClaims it has. */

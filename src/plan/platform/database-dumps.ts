@@ -1,5 +1,5 @@
 import { type DatabaseEngine, databaseServer, isInDirectory, mountHolding } from "../images/index.ts";
-import { workloadNames } from "../workload/index.ts";
+import { workloadNames } from "../services/index.ts";
 import type { DumpCommands } from "./volume-backup-script.ts";
 import type { BackedUpService, ClaimBackup } from "./volume-backup.ts";
 

@@ -1,5 +1,5 @@
 import { type AppPlace, isAppPlace, type Place, placeOf, type SecuredPods } from "../calls/index.ts";
-import { byKey } from "../texts/index.ts";
+import { byKey } from "../util/index.ts";
 
 /** A generated Secret, as configured. */
 export interface GeneratedSecretSettings {

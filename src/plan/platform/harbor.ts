@@ -1,5 +1,5 @@
 import { hkdfSync } from "node:crypto";
-import { htpasswd } from "../workload/index.ts";
+import { htpasswd } from "../services/index.ts";
 import { type ImageCatalog, imageReference } from "../images/index.ts";
 
 /** Settings that determine the values of Harbor's chart. */

@@ -1,6 +1,6 @@
 import type { ChartObject } from "../objects/index.ts";
-import { type AddressRange, formatAddress, oneProblem, parseRange, type Problem } from "../texts/index.ts";
-import { metallbChart } from "../choices/index.ts";
+import { type AddressRange, formatAddress, oneProblem, parseRange, type Problem } from "../util/index.ts";
+import { metallbChart } from "../enums/index.ts";
 import type { ValueOf } from "../../config/schema/slice.ts";
 import type { loadBalancerSchema } from "../../config/schema/load-balancer.ts";
 

@@ -1,5 +1,5 @@
 import type { Place } from "../calls/index.ts";
-import { claimName, type Problem } from "../texts/index.ts";
+import { claimName, type Problem } from "../util/index.ts";
 import type { Slice, StackKeys } from "../../config/schema/slice.ts";
 
 /** Settings that can require objects outside the stack's own namespaces. */

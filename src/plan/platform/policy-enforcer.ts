@@ -1,4 +1,4 @@
-import { oneProblem, type Problem } from "../texts/index.ts";
+import { oneProblem, type Problem } from "../util/index.ts";
 
 /** Name of the image in data/images.yaml, and of the workload that runs it. */
 export const policyEnforcer = "kube-network-policies";

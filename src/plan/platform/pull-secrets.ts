@@ -1,4 +1,4 @@
-import { byKey } from "../texts/index.ts";
+import { byKey } from "../util/index.ts";
 
 /** Name of the image pull Secret of a namespace. */
 export const pullSecretName = "quorum-pull";

@@ -1,4 +1,4 @@
-import type { Problem } from "../texts/index.ts";
+import type { Problem } from "../util/index.ts";
 import { scheduleProblem } from "../jobs/index.ts";
 
 /** Settings that determine whether the stack's registry can be created. */

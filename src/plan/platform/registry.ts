@@ -1,5 +1,5 @@
 import { stringify } from "yaml";
-import { platformParts } from "../parts/index.ts";
+import { platformParts } from "../catalog/index.ts";
 
 const { pods, port } = platformParts.registry;
 /** Name of the CronJob that restarts the registry; also the label `app` and the ServiceAccount of its pods. */

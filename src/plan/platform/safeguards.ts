@@ -1,8 +1,8 @@
 import { type Additions, objectsOf, podsOf } from "../calls/index.ts";
 import type { ClusterRecord } from "../cluster/index.ts";
 import type { PodChanges } from "../objects/index.ts";
-import { list } from "../texts/index.ts";
-import { planProbes } from "../workload/index.ts";
+import { list } from "../util/index.ts";
+import { planProbes } from "../services/index.ts";
 
 /** Settings of a stack that decide whether its containers have probes. */
 interface ProbeSources {

@@ -1,4 +1,4 @@
-import type { Problem } from "../texts/index.ts";
+import type { Problem } from "../util/index.ts";
 import type { backupSchema } from "../../config/schema/storage.ts";
 import { scheduleTextProblems } from "../jobs/index.ts";
 import type { Slice, ValueOf } from "../../config/schema/slice.ts";

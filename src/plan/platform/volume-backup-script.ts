@@ -1,5 +1,5 @@
 import type { DatabaseEngine } from "../images/index.ts";
-import { lines, shellQuote, shellText } from "../texts/index.ts";
+import { lines, shellQuote, shellText } from "../util/index.ts";
 
 /** Exit code of a run that failed before it changed anything in the volume. */
 export const untouchedExitCode = 10;

@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
-import { drillSchedule } from "../choices/index.ts";
+import { drillSchedule } from "../enums/index.ts";
 import { type AppPlace, placeOf, type PodSecurityLevel, type SecuredPods } from "../calls/index.ts";
 import type { ChartObject } from "../objects/index.ts";
-import { scaleOf, type TolerationSettings } from "../workload/index.ts";
+import { scaleOf, type TolerationSettings } from "../services/index.ts";
 import type { ServiceKeys, Slice } from "../../config/schema/slice.ts";
 import { type DatabaseDump, dumpOf } from "./database-dumps.ts";
 

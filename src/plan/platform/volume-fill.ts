@@ -1,5 +1,5 @@
 import { parseImage, postgresData, postgresHome, postgresNeeds } from "../images/index.ts";
-import { shellText } from "../texts/index.ts";
+import { shellText } from "../util/index.ts";
 import type { ServiceKeys, Slice } from "../../config/schema/slice.ts";
 import { untouchedExitCode, volumeIdFile } from "./volume-backup-script.ts";
 

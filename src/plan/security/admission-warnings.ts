@@ -1,6 +1,6 @@
 import { isTrusted } from "../images/index.ts";
 import type { Slice, StackKeys } from "../../config/schema/slice.ts";
-import { textsIn } from "../texts/index.ts";
+import { textsIn } from "../util/index.ts";
 
 /** Settings that make a stack rely on third-party workloads whose images admission may reject. */
 export interface AdmissionReliance extends Slice<

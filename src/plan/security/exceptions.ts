@@ -1,4 +1,4 @@
-import { careNames } from "../control-plane/care/index.ts";
+import { careNames } from "../control-plane/etcd-jobs/index.ts";
 import { appPlaces, isAppPlace, type Place } from "../calls/index.ts";
 import {
   callsByName,
@@ -9,7 +9,7 @@ import {
   partsWith,
   platformParts,
   rows,
-} from "../parts/index.ts";
+} from "../catalog/index.ts";
 import { lessRestricted, lessRestrictedPlaces } from "./namespaces.ts";
 import { policyEnforcer } from "../platform/index.ts";
 

@@ -1,5 +1,5 @@
 import { isAppPlace, type Place, type PodSecurityLevel } from "../calls/index.ts";
-import { injectionLabels, type MeshMode } from "../parts/index.ts";
+import { injectionLabels, type MeshMode } from "../catalog/index.ts";
 import { namespacesWithVolumes, type WorkloadSources } from "../workloads/index.ts";
 import type { Slice, StackKeys } from "../../config/schema/slice.ts";
 

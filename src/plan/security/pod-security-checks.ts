@@ -1,5 +1,5 @@
 import { placeOf, type SecuredPods } from "../calls/index.ts";
-import { oneProblem, type Problem } from "../texts/index.ts";
+import { oneProblem, type Problem } from "../util/index.ts";
 
 interface SecuredWorkload extends SecuredPods {
   readonly mesh?: boolean | undefined;

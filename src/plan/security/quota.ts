@@ -1,12 +1,12 @@
-import { defaultLimits, serviceSpecOf } from "../additions/index.ts";
+import { defaultLimits, serviceSpecOf } from "../manifests/index.ts";
 import { type AppPlace, inPlace, isAppPlace, objectsOf, type Place } from "../calls/index.ts";
 import { type MonitoringPart, type MonitoringPods, nodePods, ownPods } from "../monitoring/sizing/index.ts";
-import { hasEgressGateway, isMeshed, type MeshMode } from "../parts/index.ts";
-import { type CareControlPlane, careNeeds } from "../control-plane/care/index.ts";
+import { hasEgressGateway, isMeshed, type MeshMode } from "../catalog/index.ts";
+import { type CareControlPlane, careNeeds } from "../control-plane/etcd-jobs/index.ts";
 import type { ContainerNeeds } from "../objects/index.ts";
 import { type StackWorkload, stackWorkloads, type WorkloadSources } from "../workloads/index.ts";
 import type { StackKeys } from "../../config/schema/slice.ts";
-import { present } from "../texts/index.ts";
+import { present } from "../util/index.ts";
 
 /** The ResourceQuota of a namespace. */
 export interface Quota {

@@ -1,4 +1,4 @@
-import type { Problem } from "../texts/index.ts";
+import type { Problem } from "../util/index.ts";
 import { placeOf, type SecuredPods } from "../calls/index.ts";
 import { workloadEntries } from "../workloads/index.ts";
 

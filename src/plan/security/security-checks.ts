@@ -1,7 +1,7 @@
 import { monitoringSecretNames } from "../monitoring/index.ts";
 import { type GeneratedSecretSettings, pullSecretName } from "../platform/index.ts";
 import type { Place } from "../calls/index.ts";
-import { list, oneProblem, type Problem } from "../texts/index.ts";
+import { list, oneProblem, type Problem } from "../util/index.ts";
 import type { Slice, StackKeys } from "../../config/schema/slice.ts";
 import { needOf, type Quota, type QuotaNeeds } from "./quota.ts";
 import { beginsWithHost } from "../images/index.ts";

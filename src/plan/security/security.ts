@@ -1,7 +1,7 @@
 import type { Slice, StackKeys } from "../../config/schema/slice.ts";
 import type { AccessGroups } from "./access-roles.ts";
 import { alwaysExempt } from "./admission.ts";
-import { createdNamespaces } from "../additions/index.ts";
+import { createdNamespaces } from "../manifests/index.ts";
 import { solverRepository } from "../connections/index.ts";
 import {
   controlPlaneImages,
@@ -11,8 +11,8 @@ import {
   isTrusted,
   repositoryOf,
 } from "../images/index.ts";
-import type { CareControlPlane } from "../control-plane/care/index.ts";
-import type { MeshMode } from "../parts/index.ts";
+import type { CareControlPlane } from "../control-plane/etcd-jobs/index.ts";
+import type { MeshMode } from "../catalog/index.ts";
 import { type NamespaceNeeds, planNamespaces, type PlannedNamespace } from "./namespaces.ts";
 import type { Place } from "../calls/index.ts";
 import { deliveryNamespaces, type DeliverySettings } from "../delivery/index.ts";

@@ -1,2 +1,2 @@
-export { type Entrance, entrances, type EntranceSettings, forwarded } from "./entrances.ts";
+export { type Entrance, entrances, type EntranceSettings, forwarded } from "./endpoints.ts";
 export { pageUrls, stackUrls } from "./urls.ts";

@@ -1,8 +1,8 @@
-import { type ExposedPart, exposedParts, type IngressPorts, isServer, serves } from "../parts/index.ts";
+import { type ExposedPart, exposedParts, type IngressPorts, isServer, serves } from "../catalog/index.ts";
 import { victoriaLogsPage } from "../monitoring/logs/index.ts";
 import { hostnamesOf } from "../ingress/index.ts";
 import type { Exposure } from "../features/index.ts";
-import { byKey } from "../texts/index.ts";
+import { byKey } from "../util/index.ts";
 
 /** Settings of a configuration that determine its URLs. */
 export interface UrlSettings {

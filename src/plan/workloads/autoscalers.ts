@@ -1,6 +1,6 @@
 import { type Additions, objectsOf, type Place, placeOf, type SecuredPods } from "../calls/index.ts";
 import { groupOf, type Selector, selects } from "../objects/index.ts";
-import { type OtherAutoscaler, podSelector, type Scale, type ScaleSettings, versionedName } from "../workload/index.ts";
+import { type OtherAutoscaler, podSelector, type Scale, type ScaleSettings, versionedName } from "../services/index.ts";
 
 /** An autoscaler of a manifest or a chart, with the workload that it scales. */
 interface Autoscaler {

@@ -1,7 +1,7 @@
 import { objectsOf, podsOf } from "../calls/index.ts";
 import { databaseOf } from "../images/index.ts";
 import { databaseVolume } from "../platform/index.ts";
-import { list } from "../texts/index.ts";
+import { list } from "../util/index.ts";
 import { stackBackups } from "./claim-backups.ts";
 
 const inconsistent = "files of a running database are no consistent copy, and may restore without some rows";

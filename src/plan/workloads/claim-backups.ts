@@ -9,8 +9,8 @@ import {
 } from "../calls/index.ts";
 import type { ChartObject } from "../objects/index.ts";
 import { type BackedUpService, claimBackup, type VolumeBackupPlan, volumeBackups } from "../platform/index.ts";
-import type { TolerationSettings } from "../workload/index.ts";
-import { type AddedSpec, storageOf } from "./addition-workloads.ts";
+import type { TolerationSettings } from "../services/index.ts";
+import { type AddedSpec, storageOf } from "./manifest-workloads.ts";
 
 /** Every claim that is backed up: those of services, and those of manifests and charts with `backup: true`. */
 export function stackBackups({

@@ -1,6 +1,6 @@
 import { databaseServer, type DatabaseServer, knownImage, type KnownImages, mountHolding } from "../images/index.ts";
 import type { ChartObject } from "../objects/index.ts";
-import { listOf, mapOf, valueAt } from "../texts/index.ts";
+import { listOf, mapOf, valueAt } from "../util/index.ts";
 
 /** A claim as a container mounts it. */
 export interface ClaimMount {

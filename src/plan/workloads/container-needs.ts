@@ -1,6 +1,6 @@
-import { type ContainerLimits, defaultLimits } from "../additions/index.ts";
+import { type ContainerLimits, defaultLimits } from "../manifests/index.ts";
 import { type ContainerNeeds, parseQuantity } from "../objects/index.ts";
-import { mapOf } from "../texts/index.ts";
+import { mapOf } from "../util/index.ts";
 
 /** Requests and limits of a container without its own, by the LimitRange of its namespace. */
 export function defaultNeeds(limits?: ContainerLimits): ContainerNeeds {

@@ -1,7 +1,7 @@
-import type { ContainerLimits } from "../additions/index.ts";
+import type { ContainerLimits } from "../manifests/index.ts";
 import { type ContainerNeeds, type Mapping, parseQuantity } from "../objects/index.ts";
-import type { Scale } from "../workload/index.ts";
-import { isMapping } from "../texts/index.ts";
+import type { Scale } from "../services/index.ts";
+import { isMapping } from "../util/index.ts";
 import { defaultNeeds, needsOfContainer } from "./container-needs.ts";
 
 /** Pods and volumes that an operator creates for a custom resource. */

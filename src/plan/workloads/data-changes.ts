@@ -1,7 +1,7 @@
 import { databaseOf, type KnownImages, parseImage, postgresHome } from "../images/index.ts";
 import type { ChartObject } from "../objects/index.ts";
-import { list, type Problem, valueAt } from "../texts/index.ts";
-import { podVolumeName } from "../workload/index.ts";
+import { list, type Problem, valueAt } from "../util/index.ts";
+import { podVolumeName } from "../services/index.ts";
 import { type ClaimMount, type ClaimUser, claimUsers } from "./claim-users.ts";
 
 /** A change after which a workload would not have its data. */

@@ -7,9 +7,9 @@ import {
   postgresData,
   postgresHome,
 } from "../images/index.ts";
-import { formatProblem, type Problem, textsIn } from "../texts/index.ts";
+import { formatProblem, type Problem, textsIn } from "../util/index.ts";
 import type { ServiceKeys, Slice } from "../../config/schema/slice.ts";
-import { scaleOf, type ScaleSettings } from "../workload/index.ts";
+import { scaleOf, type ScaleSettings } from "../services/index.ts";
 
 type Mapping = Readonly<Record<string, unknown>>;
 

@@ -1,4 +1,4 @@
-import { imagesOfPods } from "../additions/index.ts";
+import { imagesOfPods } from "../manifests/index.ts";
 import { type Additions, objectsOf, podsOf } from "../calls/index.ts";
 import { type Mapping, podImages } from "../objects/index.ts";
 import { workloadEntries } from "./workload-entries.ts";

@@ -1,4 +1,4 @@
-import type { ContainerLimits } from "../additions/index.ts";
+import type { ContainerLimits } from "../manifests/index.ts";
 import { type Additions, type AppPlace, appPlaces, type Place, placeOf, type SecuredPods } from "../calls/index.ts";
 import { containerNeeds, type ContainerNeeds, type PodChanges } from "../objects/index.ts";
 import type { RunTimes } from "../jobs/index.ts";
@@ -10,8 +10,8 @@ import {
   versionedName,
   type VersionSettings,
   workloadsOf,
-} from "../workload/index.ts";
-import { workloadsOfAddition } from "./addition-workloads.ts";
+} from "../services/index.ts";
+import { workloadsOfAddition } from "./manifest-workloads.ts";
 import { autoscalersOf, scaledBy } from "./autoscalers.ts";
 import { stackBackups } from "./claim-backups.ts";
 

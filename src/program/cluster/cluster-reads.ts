@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { parseJson } from "../../plan/texts/index.ts";
+import { parseJson } from "../../plan/util/index.ts";
 import { KubectlClient, KubectlError, resourceName } from "../../system/kubectl.ts";
 import { toolPath } from "../../local/tools.ts";
 import { inTemporaryFolder } from "../../system/files.ts";

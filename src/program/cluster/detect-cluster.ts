@@ -8,7 +8,7 @@ import {
 } from "../../plan/monitoring/scrape/index.ts";
 import { planConnections } from "../../plan/connections/index.ts";
 import { withLayout } from "../../plan/control-plane/balancer/index.ts";
-import { list } from "../../plan/texts/index.ts";
+import { list } from "../../plan/util/index.ts";
 import { isWritten, loadConfig, type StackConfig } from "../load-config.ts";
 import { readPath, withCluster } from "./cluster-reads.ts";
 import { compareRecord } from "./cluster-record.ts";

@@ -2,7 +2,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import type { FoundCluster, ScrapeJob } from "../../plan/monitoring/scrape/index.ts";
 import { change } from "../../../components/platform/managed-labels.ts";
 import type { ReadApiPath } from "./scrape-targets.ts";
-import { parseJson, parseYaml } from "../../plan/texts/index.ts";
+import { parseJson, parseYaml } from "../../plan/util/index.ts";
 
 /** Prometheus' ConfigMap, on which the detected cluster facts are recorded. */
 const configMap = "prometheus-config";

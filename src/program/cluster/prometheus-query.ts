@@ -2,8 +2,8 @@ import { type IncomingMessage, request as plainRequest } from "node:http";
 import { request as secureRequest } from "node:https";
 import { text as textOf } from "node:stream/consumers";
 import { numberOf } from "../../plan/mesh/routes/index.ts";
-import { parts } from "../../plan/parts/index.ts";
-import { parseJson, withoutKubeconfig } from "../../plan/texts/index.ts";
+import { parts } from "../../plan/catalog/index.ts";
+import { parseJson, withoutKubeconfig } from "../../plan/util/index.ts";
 import type { KubectlClient } from "../../system/kubectl.ts";
 import { readObject } from "./cluster-reads.ts";
 

@@ -25,7 +25,7 @@ import {
 import type { InjectionWebhook } from "../../plan/mesh/index.ts";
 import { countOf, signsItself } from "../../plan/monitoring/scrape/index.ts";
 import { type RecordedCluster, recordFormat } from "../../config/record-file.ts";
-import { knownApis } from "../../plan/choices/index.ts";
+import { knownApis } from "../../plan/enums/index.ts";
 import { readClusterId } from "./cluster-identity.ts";
 import { findMonitoring } from "../existing-monitoring.ts";
 import { findIstio } from "./read-istio.ts";

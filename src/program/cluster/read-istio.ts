@@ -7,7 +7,7 @@ import {
   type MeshConfig,
   usesCni,
 } from "../../plan/mesh/index.ts";
-import { parseJson, parseYaml } from "../../plan/texts/index.ts";
+import { parseJson, parseYaml } from "../../plan/util/index.ts";
 import type { ReadApiPath } from "./scrape-targets.ts";
 
 /** Settings from an istiod's ConfigMaps; each is undefined if they do not set it. */

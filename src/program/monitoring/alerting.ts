@@ -8,7 +8,7 @@ import type { StackConfig } from "../load-config.ts";
 import type { StackContext } from "../context.ts";
 import type { Platform } from "../platform.ts";
 import { partArgs } from "./part-args.ts";
-import { mapValues } from "../../plan/texts/index.ts";
+import { mapValues } from "../../plan/util/index.ts";
 
 /** Creates Alertmanager with its receivers. */
 export function makeAlerting(context: StackContext, platform: Platform): void {

@@ -1,4 +1,4 @@
-import { planCertificates } from "../../plan/parts/index.ts";
+import { planCertificates } from "../../plan/catalog/index.ts";
 import { certificate } from "../../../components/platform/certificate.ts";
 import type { StackContext } from "../context.ts";
 import type { Platform } from "../platform.ts";

@@ -2,7 +2,7 @@ import { grafanaDashboards, shippedRunbooks } from "../../../components/monitori
 import { DashboardsPage } from "../../../components/monitoring/dashboards-page.ts";
 import { Grafana } from "../../../components/monitoring/grafana.ts";
 import { withLayout } from "../../plan/control-plane/balancer/index.ts";
-import { insideUrl, pageImage, partPriorityClass, partTls } from "../../plan/parts/index.ts";
+import { insideUrl, pageImage, partPriorityClass, partTls } from "../../plan/catalog/index.ts";
 import { datasourceUids } from "../../plan/monitoring/index.ts";
 import { scrapeJobs, steadyInterval } from "../../plan/monitoring/scrape/index.ts";
 import { seriesPresence } from "../../plan/monitoring/rules/index.ts";
@@ -10,7 +10,7 @@ import { placeOf } from "../../plan/calls/index.ts";
 import { pageUrls } from "../../plan/urls/index.ts";
 import type { StackContext } from "../context.ts";
 import type { Platform } from "../platform.ts";
-import { mapValues } from "../../plan/texts/index.ts";
+import { mapValues } from "../../plan/util/index.ts";
 import { rulesOf } from "./metrics.ts";
 import { partArgs } from "./part-args.ts";
 

@@ -12,7 +12,7 @@ import {
 } from "../../plan/monitoring/existing/index.ts";
 import { planDashboards } from "../../plan/monitoring/index.ts";
 import { ingressBackends, quietRelabelling, seriesPresence } from "../../plan/monitoring/rules/index.ts";
-import { parts } from "../../plan/parts/index.ts";
+import { parts } from "../../plan/catalog/index.ts";
 import { stackWorkloads } from "../../plan/workloads/index.ts";
 import type { StackContext } from "../context.ts";
 import type { Platform } from "../platform.ts";

@@ -5,7 +5,7 @@ import { VictoriaLogs } from "../../../components/monitoring/victoria-logs.ts";
 import { Loki } from "../../../components/monitoring/loki.ts";
 import { logSizing, logSizingProblems, logSizingText, streamsOf } from "../../plan/monitoring/sizing/index.ts";
 import { logStores } from "../../plan/monitoring/logs/index.ts";
-import { partPriorityClass, partTls } from "../../plan/parts/index.ts";
+import { partPriorityClass, partTls } from "../../plan/catalog/index.ts";
 import type { StackContext } from "../context.ts";
 import type { Platform } from "../platform.ts";
 import { partArgs } from "./part-args.ts";

@@ -4,10 +4,10 @@ import { KubeStateMetrics } from "../../../components/monitoring/kube-state-metr
 import { MetricsServer } from "../../../components/monitoring/metrics-server.ts";
 import { NodeExporter } from "../../../components/monitoring/node-exporter.ts";
 import { Prometheus, type PrometheusArgs } from "../../../components/monitoring/prometheus.ts";
-import { careRules } from "../../plan/control-plane/care/index.ts";
+import { careRules } from "../../plan/control-plane/etcd-jobs/index.ts";
 import { withLayout } from "../../plan/control-plane/balancer/index.ts";
 import { jobRules } from "../../plan/jobs/index.ts";
-import { podInjectionLabels } from "../../plan/parts/index.ts";
+import { podInjectionLabels } from "../../plan/catalog/index.ts";
 import {
   alertmanagerTargets,
   credentialFiles,
@@ -21,7 +21,7 @@ import {
 import { prometheusProblems, sizing, sizingText, withSampleLimits } from "../../plan/monitoring/sizing/index.ts";
 import { ingressBackends, quietRelabelling, serviceRules, workloadRules } from "../../plan/monitoring/rules/index.ts";
 import { stackUrls } from "../../plan/urls/index.ts";
-import { podHosts } from "../../plan/workload/index.ts";
+import { podHosts } from "../../plan/services/index.ts";
 import { stackWorkloads } from "../../plan/workloads/index.ts";
 import type { StackContext } from "../context.ts";
 import type { Platform } from "../platform.ts";

@@ -12,7 +12,7 @@ import {
   type ProxiedPart,
   serviceOf,
   signInProxy,
-} from "../../plan/parts/index.ts";
+} from "../../plan/catalog/index.ts";
 import { stackUrls } from "../../plan/urls/index.ts";
 import { sharedCertificates } from "../../plan/ingress/index.ts";
 import { certificate } from "../../../components/platform/certificate.ts";

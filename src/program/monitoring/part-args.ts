@@ -1,4 +1,4 @@
-import { partPriorityClass, parts, partTls, type PartWith } from "../../plan/parts/index.ts";
+import { partPriorityClass, parts, partTls, type PartWith } from "../../plan/catalog/index.ts";
 import type { StackContext } from "../context.ts";
 import type { Platform } from "../platform.ts";
 

@@ -1,9 +1,9 @@
 import { TraceGateway } from "../../../components/monitoring/trace-gateway.ts";
 import { Zipkin } from "../../../components/monitoring/zipkin.ts";
-import { partPriorityClass } from "../../plan/parts/index.ts";
+import { partPriorityClass } from "../../plan/catalog/index.ts";
 import { scrapesGateway } from "../../plan/monitoring/existing/index.ts";
 import { linesOfTrace, type MetricsStore } from "../../plan/monitoring/logs/index.ts";
-import type { ProbeArgs } from "../../plan/workload/index.ts";
+import type { ProbeArgs } from "../../plan/services/index.ts";
 import { stackUrls } from "../../plan/urls/index.ts";
 import type { StackContext } from "../context.ts";
 import type { Platform } from "../platform.ts";

@@ -1,8 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 import { placeOf } from "../../plan/calls/index.ts";
-import { type LiveStatefulSet, podsWithDataProblems, uncountedStatefulSets } from "../../plan/workload/index.ts";
+import { type LiveStatefulSet, podsWithDataProblems, uncountedStatefulSets } from "../../plan/services/index.ts";
 import { autoscalersOfService } from "../../plan/workloads/index.ts";
-import { refuse } from "../../plan/texts/index.ts";
+import { refuse } from "../../plan/util/index.ts";
 import { readObject, withCluster } from "../cluster/cluster-reads.ts";
 import type { StackContext } from "../context.ts";
 import { knownCluster } from "../known-value.ts";

@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { list, refuse } from "../../plan/texts/index.ts";
+import { list, refuse } from "../../plan/util/index.ts";
 import { hasUserNamespaces, rootProblems, rootWorkloads, type RuntimeNode } from "../../plan/security/index.ts";
 import { readAll, withCluster } from "../cluster/cluster-reads.ts";
 import type { StackContext } from "../context.ts";

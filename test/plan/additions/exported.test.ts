@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { readManifests } from "../../../src/plan/additions/manifests.ts";
+import { readManifests } from "../../../src/plan/manifests/manifests.ts";
 
 const server = { uid: "5c1b7f0e", resourceVersion: "812", creationTimestamp: "2026-01-02T03:04:05Z" };
 

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import type { Addition } from "../../../src/plan/calls/addition.ts";
-import { foreignReferenceWarnings } from "../../../src/plan/additions/foreign-references.ts";
+import type { Addition } from "../../../src/plan/calls/manifest-source.ts";
+import { foreignReferenceWarnings } from "../../../src/plan/manifests/foreign-references.ts";
 
 const object = (kind: string, metadata: object, fields: object = {}) => ({
   apiVersion: "v1",

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import type { Addition } from "../../../src/plan/calls/addition.ts";
-import { annotationProblems } from "../../../src/plan/additions/addition-annotations.ts";
+import type { Addition } from "../../../src/plan/calls/manifest-source.ts";
+import { annotationProblems } from "../../../src/plan/manifests/manifest-annotations.ts";
 
 const ingress = (ingressClassName?: string) => ({
   apiVersion: "networking.k8s.io/v1",

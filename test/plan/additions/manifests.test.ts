@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { readManifests } from "../../../src/plan/additions/manifests.ts";
+import { readManifests } from "../../../src/plan/manifests/manifests.ts";
 
 const key = "quorum:manifests.own";
 const read = (text: string) => readManifests(key, [{ path: "k8s/own.yaml", text }], "apps");

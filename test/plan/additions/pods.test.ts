@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { withLimitsAboveRequests } from "../../../src/plan/additions/limits.ts";
-import { settledPods } from "../../../src/plan/additions/addition-pods.ts";
+import { withLimitsAboveRequests } from "../../../src/plan/manifests/limits.ts";
+import { settledPods } from "../../../src/plan/manifests/manifest-pods.ts";
 
 describe("pods of a manifest", () => {
   it("keep all their explicit settings", () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { Addition } from "../../../src/plan/calls/addition.ts";
+import type { Addition } from "../../../src/plan/calls/manifest-source.ts";
 import { additionJobs } from "../../../src/plan/monitoring/scrape/scraping.ts";
 import { planConnections } from "../../../src/plan/connections/connections.ts";
 import { planNetworkPolicies } from "../../../src/plan/connections/network-policies.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { Addition } from "../../../src/plan/calls/addition.ts";
-import { calledServices, entriesOf, servicesOfApiServers } from "../../../src/plan/additions/addition-services.ts";
+import type { Addition } from "../../../src/plan/calls/manifest-source.ts";
+import { calledServices, entriesOf, servicesOfApiServers } from "../../../src/plan/manifests/manifest-services.ts";
 import type { ChartObject } from "../../../src/plan/objects/chart.ts";
 
 const object = (kind: string, name: string, spec: object, namespace = "apps"): ChartObject => ({

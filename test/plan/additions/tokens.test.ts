@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { objectsOf, podsOf } from "../../../src/plan/calls/addition.ts";
-import { readManifests } from "../../../src/plan/additions/manifests.ts";
-import { withAdmittedTokens } from "../../../src/plan/additions/tokens.ts";
+import { objectsOf, podsOf } from "../../../src/plan/calls/manifest-source.ts";
+import { readManifests } from "../../../src/plan/manifests/manifests.ts";
+import { withAdmittedTokens } from "../../../src/plan/manifests/tokens.ts";
 import type { Patches } from "../../../src/plan/objects/patches.ts";
 
 /** The pods of `made` in the stack's namespace apps, alongside other objects. */

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import type { Container } from "../../../src/plan/calls/addition.ts";
-import { readManifests } from "../../../src/plan/additions/manifests.ts";
-import { settled } from "../../../src/plan/additions/settle.ts";
+import type { Container } from "../../../src/plan/calls/manifest-source.ts";
+import { readManifests } from "../../../src/plan/manifests/manifests.ts";
+import { settled } from "../../../src/plan/manifests/settle.ts";
 import type { Patches } from "../../../src/plan/objects/patches.ts";
 import { knownImages } from "../../../src/config/read-known-images.ts";
 

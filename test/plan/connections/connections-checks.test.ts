@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { connectionProblems } from "../../../src/plan/connections/connections-checks.ts";
-import { formatProblem } from "../../../src/plan/texts/problems.ts";
+import { formatProblem } from "../../../src/plan/util/problems.ts";
 import { aJob, anySettings, aService, connectionSettings, namespaces, type Settings } from "./connection-settings.ts";
 
 function problems(more: Partial<Settings>, declared = Object.keys(more.services ?? {})): string[] {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { meshPart, type MeshConnectionNeeds } from "../../../src/plan/connections/mesh-connections.ts";
-import { type Endpoint, isParty } from "../../../src/plan/calls/parties.ts";
+import { type Endpoint, isParty } from "../../../src/plan/calls/peers.ts";
 
 const network = { inside: [], apiServers: ["10.0.0.1"], nodes: ["10.0.0.1"], apiPorts: [6443] };
 const needs: MeshConnectionNeeds = {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { planConnections } from "../../../src/plan/connections/connections.ts";
 import { portOf } from "../../../src/plan/calls/addresses.ts";
-import type { Endpoint } from "../../../src/plan/calls/parties.ts";
+import type { Endpoint } from "../../../src/plan/calls/peers.ts";
 import { everyPart } from "../no-monitoring.ts";
 import { aService, connectionSettings, type Settings } from "./connection-settings.ts";
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import { type Endpoint, isParty } from "../../../src/plan/calls/parties.ts";
+import { type Endpoint, isParty } from "../../../src/plan/calls/peers.ts";
 import { tablePart } from "../../../src/plan/connections/platform-connections.ts";
-import type { PlatformNeeds } from "../../../src/plan/parts/platform-parts.ts";
+import type { PlatformNeeds } from "../../../src/plan/catalog/platform-parts.ts";
 
 const network = { inside: [], apiServers: ["10.0.0.1"], nodes: ["10.0.0.1"], apiPorts: [6443] };
 const name = (one: Endpoint) => (isParty(one) ? one.app : one.kind);

@@ -24,7 +24,7 @@ import { planControlPlane } from "../../../src/plan/control-plane/control-plane.
 import type { StepContext } from "../../../src/plan/control-plane/layout/planned.ts";
 import { renewOperation } from "../../../src/plan/control-plane/operations/renew.ts";
 import { upgradeOperation } from "../../../src/plan/control-plane/operations/upgrade.ts";
-import { lines, prelude } from "../../../src/plan/texts/shell.ts";
+import { lines, prelude } from "../../../src/plan/util/shell.ts";
 import { members } from "./settings.ts";
 
 const haproxy: BalancerSettings = { kind: "haproxy", address: "192.0.2.200", port: 8443 };

@@ -15,7 +15,7 @@ import { machinesOf, replaceOperation, replaceProblems } from "../../../src/plan
 import { renewOperation } from "../../../src/plan/control-plane/operations/renew.ts";
 import { controlPlaneLayout } from "../../../src/plan/control-plane/balancer/balancer-jobs.ts";
 import { openPorts } from "../../../src/plan/control-plane/site.ts";
-import { formatProblem } from "../../../src/plan/texts/problems.ts";
+import { formatProblem } from "../../../src/plan/util/problems.ts";
 import { etcd, haproxy, layout, layouts, ownEvents, redundant } from "./layouts.ts";
 
 const byName = Object.fromEntries(layouts);

@@ -12,8 +12,8 @@ import {
   type EtcdBackupSettings,
   storePort,
   withoutCare,
-} from "../../../src/plan/control-plane/care/care.ts";
-import { careProblems } from "../../../src/plan/control-plane/care/care-checks.ts";
+} from "../../../src/plan/control-plane/etcd-jobs/etcd-jobs.ts";
+import { careProblems } from "../../../src/plan/control-plane/etcd-jobs/etcd-job-checks.ts";
 import type { KubeadmSettings } from "../../../src/plan/control-plane/layout/host-settings.ts";
 import { members, settings } from "./settings.ts";
 

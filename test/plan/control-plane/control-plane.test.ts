@@ -8,8 +8,8 @@ import {
   quorumOf,
   toleranceOf,
 } from "../../../src/plan/control-plane/layout/host-settings.ts";
-import { formatProblem } from "../../../src/plan/texts/problems.ts";
-import { contains, overlap, parseSubnet } from "../../../src/plan/texts/subnet.ts";
+import { formatProblem } from "../../../src/plan/util/problems.ts";
+import { contains, overlap, parseSubnet } from "../../../src/plan/util/subnet.ts";
 import { members, settings } from "./settings.ts";
 
 const problemsOf = (input: KubeadmSettings) => controlPlaneProblems(input).map(formatProblem);

@@ -12,7 +12,7 @@ import {
 import type { EncryptionSettings } from "../../../src/plan/control-plane/layout/hardening-settings.ts";
 import { hostScripts } from "../../../src/plan/control-plane/steps/host-scripts.ts";
 import type { StepContext } from "../../../src/plan/control-plane/layout/planned.ts";
-import { lines, prelude } from "../../../src/plan/texts/shell.ts";
+import { lines, prelude } from "../../../src/plan/util/shell.ts";
 import { FakeHost } from "./fake-host.ts";
 import { members } from "./settings.ts";
 

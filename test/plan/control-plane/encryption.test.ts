@@ -3,7 +3,7 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { planControlPlane } from "../../../src/plan/control-plane/control-plane.ts";
 import { firstReads } from "../../../src/plan/control-plane/hardening/encryption.ts";
 import type { EncryptionSettings } from "../../../src/plan/control-plane/layout/hardening-settings.ts";
-import { lines, prelude } from "../../../src/plan/texts/shell.ts";
+import { lines, prelude } from "../../../src/plan/util/shell.ts";
 import { folder, Member, World } from "./encryption-world.ts";
 import { settings } from "./settings.ts";
 

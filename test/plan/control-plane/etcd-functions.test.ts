@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { planControlPlane } from "../../../src/plan/control-plane/control-plane.ts";
 import { findingsScript, parseFindings } from "../../../src/plan/control-plane/members/host-findings.ts";
-import { mendProblems } from "../../../src/plan/control-plane/operations/mend-member.ts";
+import { mendProblems } from "../../../src/plan/control-plane/operations/repair-member.ts";
 import { etcdFunctions, etcdUtility, spareLine } from "../../../src/plan/control-plane/members/operation.ts";
-import { lines, prelude } from "../../../src/plan/texts/shell.ts";
+import { lines, prelude } from "../../../src/plan/util/shell.ts";
 import { wholeScript } from "../../../src/cli/control-plane/run-operation.ts";
 import { BareHost, etcdctl, type EtcdState } from "./bare-host.ts";
 import { members } from "./settings.ts";

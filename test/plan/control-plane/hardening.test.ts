@@ -16,8 +16,8 @@ import type { HostSettings, KubeadmSettings } from "../../../src/plan/control-pl
 import { joinDocument } from "../../../src/plan/control-plane/hardening/kubeadm-config.ts";
 import { kubeletDocument, reservedLines, reservedText } from "../../../src/plan/control-plane/hardening/kubelet-config.ts";
 import { evictionOf, reservedOf } from "../../../src/plan/control-plane/layout/requirements.ts";
-import { formatProblem } from "../../../src/plan/texts/problems.ts";
-import { prelude } from "../../../src/plan/texts/shell.ts";
+import { formatProblem } from "../../../src/plan/util/problems.ts";
+import { prelude } from "../../../src/plan/util/shell.ts";
 import { FakeHost } from "./fake-host.ts";
 import { members, settings } from "./settings.ts";
 

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { proxyLines, serviceLines } from "../../../src/plan/control-plane/steps/host-services.ts";
 import { planControlPlane } from "../../../src/plan/control-plane/control-plane.ts";
-import { lines, prelude } from "../../../src/plan/texts/shell.ts";
+import { lines, prelude } from "../../../src/plan/util/shell.ts";
 import { FakeHost } from "./fake-host.ts";
 import { settings } from "./settings.ts";
 

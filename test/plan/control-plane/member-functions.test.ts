@@ -16,7 +16,7 @@ import { planControlPlane } from "../../../src/plan/control-plane/control-plane.
 import { etcdManifest } from "../../../src/plan/control-plane/members/etcd-manifest.ts";
 import { etcdStepLines } from "../../../src/plan/control-plane/members/external-etcd.ts";
 import { memberFunctions } from "../../../src/plan/control-plane/members/member-functions.ts";
-import { lines, prelude } from "../../../src/plan/texts/shell.ts";
+import { lines, prelude } from "../../../src/plan/util/shell.ts";
 import { settings } from "./settings.ts";
 
 const input = settings({ goal: "control-plane-redundancy", endpoint: "k8s.example.com:8443" });

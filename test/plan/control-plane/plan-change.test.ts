@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { planControlPlane } from "../../../src/plan/control-plane/control-plane.ts";
 import { formatChange } from "../../../src/plan/control-plane/format-plan.ts";
 import { planChange } from "../../../src/plan/control-plane/plan-change.ts";
-import { formatProblem } from "../../../src/plan/texts/problems.ts";
+import { formatProblem } from "../../../src/plan/util/problems.ts";
 import { members, settings } from "./settings.ts";
 
 const endpoint = "k8s.example.com:6443";

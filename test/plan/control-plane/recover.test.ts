@@ -11,7 +11,7 @@ import {
   wrongClocks,
 } from "../../../src/plan/control-plane/members/host-findings.ts";
 import type { KubeadmSettings } from "../../../src/plan/control-plane/layout/host-settings.ts";
-import { mendOperation, mendProblems } from "../../../src/plan/control-plane/operations/mend-member.ts";
+import { mendOperation, mendProblems } from "../../../src/plan/control-plane/operations/repair-member.ts";
 import { joinedOperation, recoverOperation } from "../../../src/plan/control-plane/operations/recover.ts";
 import { recoverProblems, sourceProblems } from "../../../src/plan/control-plane/operations/recover-problems.ts";
 import {
@@ -22,7 +22,7 @@ import {
 } from "../../../src/plan/control-plane/operations/recovery.ts";
 import { machinesOf } from "../../../src/plan/control-plane/operations/replace.ts";
 import { restoreScript } from "../../../src/plan/control-plane/operations/restore-script.ts";
-import { formatProblem } from "../../../src/plan/texts/problems.ts";
+import { formatProblem } from "../../../src/plan/util/problems.ts";
 import { BareHost } from "./bare-host.ts";
 import { FakeHost } from "./fake-host.ts";
 import { etcd, layout, layouts, ownEvents } from "./layouts.ts";

@@ -4,7 +4,7 @@ import { planControlPlane } from "../../../src/plan/control-plane/control-plane.
 import { controlPlaneProblems } from "../../../src/plan/control-plane/control-plane-checks.ts";
 import type { HostSettings, KubeadmSettings } from "../../../src/plan/control-plane/layout/host-settings.ts";
 import { effectOf } from "../../../src/plan/control-plane/layout/failure-impact.ts";
-import { formatProblem } from "../../../src/plan/texts/problems.ts";
+import { formatProblem } from "../../../src/plan/util/problems.ts";
 import { beyondKubeadm, countParts, placeComponents } from "../../../src/plan/control-plane/layout/topology.ts";
 import { settings } from "./settings.ts";
 

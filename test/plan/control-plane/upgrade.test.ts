@@ -11,7 +11,7 @@ import { planChange } from "../../../src/plan/control-plane/plan-change.ts";
 import { upgradeProblems, versionProblems } from "../../../src/plan/control-plane/operations/upgrade-checks.ts";
 import { upgradeOf, upgradeOperation } from "../../../src/plan/control-plane/operations/upgrade.ts";
 import { compareVersions, parseVersion } from "../../../src/plan/control-plane/layout/kubernetes-versions.ts";
-import { formatProblem } from "../../../src/plan/texts/problems.ts";
+import { formatProblem } from "../../../src/plan/util/problems.ts";
 import { commandsOf } from "../../documents/commands.ts";
 import { BareHost } from "./bare-host.ts";
 import { members, settings } from "./settings.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { jobProblems, longestCallSeconds } from "../../../src/plan/jobs/job-checks.ts";
-import { formatProblem } from "../../../src/plan/texts/problems.ts";
+import { formatProblem } from "../../../src/plan/util/problems.ts";
 import { parseConfig } from "../../../src/config/parse.ts";
 import { completeJob } from "../../../src/config/complete.ts";
 import { jobSchema } from "../../../src/config/schema/jobs.ts";

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { planConnections } from "../../../src/plan/connections/connections.ts";
 import { planNetworkPolicies } from "../../../src/plan/connections/network-policies.ts";
-import { egressPortOf } from "../../../src/plan/parts/mesh-parts.ts";
+import { egressPortOf } from "../../../src/plan/catalog/mesh-parts.ts";
 import { planTraffic, type TrafficNeeds } from "../../../src/plan/mesh/traffic.ts";
 import type { ExternalHost } from "../../../src/plan/mesh/routes/traffic-settings.ts";
 import { connectionSettings } from "../connections/connection-settings.ts";

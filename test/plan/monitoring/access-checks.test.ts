@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { accessProblems, type AccessSurroundings, type AccessWanted } from "../../../src/plan/monitoring/access-checks.ts";
-import { formatProblem } from "../../../src/plan/texts/problems.ts";
+import { formatProblem } from "../../../src/plan/util/problems.ts";
 
 const there = { enabled: true };
 const parts: AccessWanted = {

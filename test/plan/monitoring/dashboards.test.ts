@@ -8,7 +8,7 @@ import {
   shippedDashboards,
 } from "../../../components/monitoring/dashboards.ts";
 import { type DashboardFile, dashboardProblems, planDashboards } from "../../../src/plan/monitoring/dashboards.ts";
-import { formatProblem } from "../../../src/plan/texts/problems.ts";
+import { formatProblem } from "../../../src/plan/util/problems.ts";
 
 const dashboard = (more: object = {}) => ({ uid: "abc", title: "A", panels: [], ...more });
 const file = (name: string, content: object | string, folder = "own"): DashboardFile => ({

@@ -6,7 +6,7 @@ import {
   knownTargets,
   signsItself,
   withFound,
-} from "../../../src/plan/monitoring/scrape/found-cluster.ts";
+} from "../../../src/plan/monitoring/scrape/detected-cluster.ts";
 
 const listed = (count: number) => ({
   metadata: count > 1 ? { remainingItemCount: count - 1 } : {},

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { parts } from "../../../src/plan/parts/monitoring-parts.ts";
+import { parts } from "../../../src/plan/catalog/monitoring-parts.ts";
 import { ownTargetProblems } from "../../../src/plan/monitoring/scrape/own-target-checks.ts";
 import { type OwnTarget, ownTargetConnections, ownTargetJobs } from "../../../src/plan/monitoring/scrape/own-targets.ts";
 import {
@@ -8,7 +8,7 @@ import {
   remoteWriteConfig,
   remoteWriteConnections,
 } from "../../../src/plan/monitoring/scrape/remote-write.ts";
-import { scrapeRights } from "../../../src/plan/monitoring/scrape/scrape-rights.ts";
+import { scrapeRights } from "../../../src/plan/monitoring/scrape/scrape-permissions.ts";
 import { namespaces } from "./scrape-needs.ts";
 
 const usual = {

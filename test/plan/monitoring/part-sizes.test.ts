@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { withSizes } from "../../../src/plan/monitoring/sizing/part-sizes.ts";
-import { parts } from "../../../src/plan/parts/monitoring-parts.ts";
+import { parts } from "../../../src/plan/catalog/monitoring-parts.ts";
 import { prometheusProblems } from "../../../src/plan/monitoring/sizing/prometheus-checks.ts";
 import { withSampleLimits } from "../../../src/plan/monitoring/sizing/sample-limits.ts";
 import { scrapeJobs } from "../../../src/plan/monitoring/scrape/scrape-jobs.ts";

@@ -6,7 +6,7 @@ import {
   scrapedTypes,
   type ScrapeNeeds,
 } from "../../../src/plan/monitoring/scrape/scrape-jobs.ts";
-import { scrapeRights } from "../../../src/plan/monitoring/scrape/scrape-rights.ts";
+import { scrapeRights } from "../../../src/plan/monitoring/scrape/scrape-permissions.ts";
 import { allParts, namespaces, needs } from "./scrape-needs.ts";
 
 const namesOf = (settings: ScrapeNeeds) => scrapeJobs(settings).map(({ job_name }) => job_name);

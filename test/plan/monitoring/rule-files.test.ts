@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { formatProblem } from "../../../src/plan/texts/problems.ts";
+import { formatProblem } from "../../../src/plan/util/problems.ts";
 import { ruleFileProblems, type RuleText } from "../../../src/plan/monitoring/rules/rule-files.ts";
 
 const alert = { alert: "ShopDown", expr: "up == 0", labels: { severity: "warning" } };

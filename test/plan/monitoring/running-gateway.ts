@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parse, stringify } from "yaml";
-import { insideUrl } from "../../../src/plan/parts/inside-url.ts";
+import { insideUrl } from "../../../src/plan/catalog/inside-url.ts";
 import { gatewayConfig, type GatewaySettings } from "../../../src/plan/monitoring/logs/gateway-config.ts";
 import { binaryPath } from "../../../src/local/toolchain/programs.ts";
 import { freePort } from "../../free-port.ts";

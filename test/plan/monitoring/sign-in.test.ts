@@ -5,7 +5,7 @@ import {
   partsWithIngress,
   signInProxyConfig,
   type SignInSettings,
-} from "../../../src/plan/parts/sign-in.ts";
+} from "../../../src/plan/catalog/sign-in.ts";
 
 const signIn: SignInSettings = {
   issuerUrl: "https://id.example.com",

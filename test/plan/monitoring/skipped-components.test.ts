@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import type { Skipped } from "../../../src/plan/features/features.ts";
-import { signInProxyImages } from "../../../src/plan/parts/monitoring-images.ts";
+import { signInProxyImages } from "../../../src/plan/catalog/monitoring-images.ts";
 import { withoutParts } from "../../../src/plan/features/skipped-components.ts";
-import { partNames, rows, titleOf } from "../../../src/plan/parts/monitoring-parts.ts";
+import { partNames, rows, titleOf } from "../../../src/plan/catalog/monitoring-parts.ts";
 import { everyPart } from "../no-monitoring.ts";
 
 const there = { enabled: true };

@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { insideUrl } from "../../../src/plan/parts/inside-url.ts";
+import { insideUrl } from "../../../src/plan/catalog/inside-url.ts";
 import { clusterTlsConfig } from "../../../src/plan/monitoring/rules/alertmanager-tls.ts";
 import { scrapeJobs } from "../../../src/plan/monitoring/scrape/scrape-jobs.ts";
 import { tlsProblems, type TlsWanted } from "../../../src/plan/monitoring/tls-checks.ts";
-import { partTls, planCertificates, type TlsNeeds } from "../../../src/plan/parts/tls.ts";
-import { formatProblem } from "../../../src/plan/texts/problems.ts";
+import { partTls, planCertificates, type TlsNeeds } from "../../../src/plan/catalog/tls.ts";
+import { formatProblem } from "../../../src/plan/util/problems.ts";
 import { stackUrls, type UrlSettings } from "../../../src/plan/urls/urls.ts";
 import { everyPart } from "../no-monitoring.ts";
 import { allParts, namespaces, needs } from "./scrape-needs.ts";

@@ -3,7 +3,7 @@ import { stackSections } from "../../stacks.ts";
 import { describe, expect, it } from "vitest";
 import { ingressBackends, quietRelabelling, workloadRules } from "../../../src/plan/monitoring/rules/index.ts";
 import { stackWorkloads } from "../../../src/plan/workloads/index.ts";
-import { parseYaml } from "../../../src/plan/texts/index.ts";
+import { parseYaml } from "../../../src/plan/util/index.ts";
 
 const metadata = (name: string) => ({ name, namespace: "apps" });
 const pods = (app: string) => ({ metadata: { labels: { app } }, spec: { containers: [{ name: app, image: app }] } });

@@ -6,7 +6,7 @@ import {
   namespaceRules,
   type Rule,
 } from "../../../src/plan/security/access-roles.ts";
-import type { Place } from "../../../src/plan/calls/parties.ts";
+import type { Place } from "../../../src/plan/calls/peers.ts";
 
 /** Every single permission of the rules, as group/resource/verb. */
 function rightsOf(rules: readonly Rule[]): Set<string> {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { mergePod } from "../../../src/plan/objects/pod.ts";
 import { podProblems } from "../../../src/plan/objects/pod-problems.ts";
-import { formatProblem } from "../../../src/plan/texts/problems.ts";
+import { formatProblem } from "../../../src/plan/util/problems.ts";
 
 const resources = { requests: { cpu: "100m", memory: "128Mi" }, limits: { memory: "128Mi" } };
 const securityContext = { privileged: false, readOnlyRootFilesystem: true };

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { decodeText } from "../../../src/plan/texts/bytes.ts";
+import { decodeText } from "../../../src/plan/util/bytes.ts";
 
 const text = "a: 1\nb: Grüezi\n";
 

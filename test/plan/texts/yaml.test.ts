@@ -1,6 +1,6 @@
 import { describe, expect, it, test, vi } from "vitest";
-import { readManifests } from "../../../src/plan/additions/manifests.ts";
-import { parseYaml, parseYamlStream } from "../../../src/plan/texts/yaml.ts";
+import { readManifests } from "../../../src/plan/manifests/manifests.ts";
+import { parseYaml, parseYamlStream } from "../../../src/plan/util/yaml.ts";
 
 test("plain scalars are parsed as by the Go parsers of Pulumi, Kubernetes and Prometheus", () => {
   const text = "mode: 0644\nsame: 0o644\nplain: 10\nword: no\nquoted: '0644'\n";

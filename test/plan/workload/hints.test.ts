@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { serviceHints } from "../../../src/plan/workload/hints.ts";
+import { serviceHints } from "../../../src/plan/services/hints.ts";
 
 const data = (mountPath: string) => ({ volumes: { data: { mountPath } } });
 

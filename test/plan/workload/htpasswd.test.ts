@@ -1,6 +1,6 @@
 import { compareSync } from "bcryptjs";
 import { describe, expect, it } from "vitest";
-import { htpasswd } from "../../../src/plan/workload/htpasswd.ts";
+import { htpasswd } from "../../../src/plan/services/htpasswd.ts";
 
 const linesOf = (text: string) => text.trimEnd().split("\n");
 const hashOf = (line = "") => line.slice(line.indexOf(":") + 1);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { type IngressConfig, ingressProblems } from "../../../src/plan/ingress/ingress-checks.ts";
-import { formatProblem } from "../../../src/plan/texts/problems.ts";
+import { formatProblem } from "../../../src/plan/util/problems.ts";
 
 type Ingress = NonNullable<IngressConfig["services"][string]["ingress"]>;
 const expose = { httpPort: 80, httpsPort: 443 };

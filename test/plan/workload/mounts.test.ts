@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { sourceProblems } from "../../../src/plan/objects/source-problems.ts";
-import { type MountedFolders, mountProblems } from "../../../src/plan/workload/mount-checks.ts";
+import { type MountedFolders, mountProblems } from "../../../src/plan/services/mount-checks.ts";
 
 const key = "quorum:jobs.web";
 const said = (one: MountedFolders, checked = false) =>

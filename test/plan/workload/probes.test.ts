@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { planProbes, type ProbedService } from "../../../src/plan/workload/probes.ts";
+import { planProbes, type ProbedService } from "../../../src/plan/services/probes.ts";
 
 const connect = { tcpSocket: { port: "portapi" } };
 const get = (path: string, more: object = {}) => ({ httpGet: { path, port: "portapi", ...more } });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { resourceWarnings } from "../../../src/plan/workload/resource-warnings.ts";
+import { resourceWarnings } from "../../../src/plan/services/resource-warnings.ts";
 
 const k = "quorum:services.web";
 const raised = (limit: string, is: string, request: string, requested: string) =>

@@ -6,7 +6,7 @@ import {
   scaleOf,
   type ScaleSettings,
   type WorkloadKind,
-} from "../../../src/plan/workload/scaling.ts";
+} from "../../../src/plan/services/scaling.ts";
 
 const volumes = { data: {} };
 

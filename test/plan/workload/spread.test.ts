@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { HostSettings, KubeadmSettings } from "../../../src/plan/control-plane/layout/host-settings.ts";
-import { planSpread, type PodHost, podHosts, zonesHold } from "../../../src/plan/workload/spread.ts";
+import { planSpread, type PodHost, podHosts, zonesHold } from "../../../src/plan/services/spread.ts";
 import { settings } from "../control-plane/settings.ts";
 
 const inZones = (...zones: (string | undefined)[]): PodHost[] => zones.map((zone) => ({ zone }));

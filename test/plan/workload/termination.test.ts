@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { readSettings } from "../../../app/src/settings.ts";
-import { planTermination } from "../../../src/plan/workload/termination.ts";
+import { planTermination } from "../../../src/plan/services/termination.ts";
 
 describe("planTermination", () => {
   it("divides the default 30 seconds", () => {

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { planWorkload, workloadWarnings, type WorkloadSettings } from "../../../src/plan/workload/workload.ts";
+import { planWorkload, workloadWarnings, type WorkloadSettings } from "../../../src/plan/services/workload.ts";
 import {
   type CheckedWorkload,
   workloadProblems,
   type WorkloadSurroundings,
-} from "../../../src/plan/workload/workload-checks.ts";
+} from "../../../src/plan/services/workload-checks.ts";
 
 const volume = (mountPath: string, more: object = {}) => ({ mountPath, storageGiB: 1, ...more });
 const data = { data: volume("/data") };

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import type { Addition } from "../../../src/plan/calls/addition.ts";
+import type { Addition } from "../../../src/plan/calls/manifest-source.ts";
 import { stackWorkloads, type WorkloadSources } from "../../../src/plan/workloads/workloads.ts";
 import { volumeHolders } from "../../../src/plan/workloads/volumes.ts";
 import { namespaces } from "../monitoring/scrape-needs.ts";

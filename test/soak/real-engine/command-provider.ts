@@ -4,7 +4,7 @@ import server from "@pulumi/pulumi/provider/server.js";
 import { type HostAddress, Ssh } from "../../../src/engine/hosts/ssh.ts";
 import { decode } from "../../../src/engine/runtime/registration.ts";
 import { workspace } from "../../../src/engine/stack-file/load-stack.ts";
-import { shellQuote } from "../../../src/plan/texts/index.ts";
+import { shellQuote } from "../../../src/plan/util/index.ts";
 
 /** Replaces Pulumi's command provider if a machine has none: it runs remote commands by SSH, and again if any input has changed. */
 interface Command {

@@ -1,5 +1,5 @@
 import { type Document, isAlias, isMap, isScalar, isSeq, visit } from "yaml";
-import { maxAliasCount, parseYamlDocument, withUnixLines } from "../../../plan/texts/index.ts";
+import { maxAliasCount, parseYamlDocument, withUnixLines } from "../../../plan/util/index.ts";
 
 /** Strings as written, null for empty values, and lists and mappings of them. */
 export type Typed = string | null | readonly Typed[] | { readonly [key: string]: Typed };

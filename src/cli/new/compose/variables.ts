@@ -1,4 +1,4 @@
-import { mapValues } from "../../../plan/texts/index.ts";
+import { mapValues } from "../../../plan/util/index.ts";
 import type { Typed } from "./compose-file.ts";
 
 /** A variable of a Compose file that has no value. */

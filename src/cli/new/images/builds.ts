@@ -2,7 +2,7 @@ import { join } from "node:path/posix";
 import type { ComposeService, ProjectFiles, Tell } from "../app.ts";
 import { isTypedMap, pairsOf, textsOf, type TypedMap } from "../compose/compose-file.ts";
 import { fromStack } from "../compose/compose-paths.ts";
-import { withoutEmptyFields } from "../../../plan/texts/index.ts";
+import { withoutEmptyFields } from "../../../plan/util/index.ts";
 import type { ImageToRead } from "./read-images.ts";
 import { baseOfDockerfile, copiesTo, portOfDockerfile, userInstruction, userOfDockerfile } from "./dockerfile.ts";
 

@@ -1,4 +1,4 @@
-import { userOf } from "../../../plan/workload/index.ts";
+import { userOf } from "../../../plan/services/index.ts";
 import type { ComposeService, Tell } from "../app.ts";
 import { textsOf } from "../compose/compose-file.ts";
 import { isSocket, isWithin, mountsOf } from "../compose/mounts.ts";

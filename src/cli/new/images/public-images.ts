@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { nameInTable } from "../../../plan/images/index.ts";
-import { parseYaml } from "../../../plan/texts/index.ts";
+import { parseYaml } from "../../../plan/util/index.ts";
 import { root } from "../../../system/paths.ts";
 
 /** Values that `new` writes into the stack file for a public image: data/public-images.yaml. */

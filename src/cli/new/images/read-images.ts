@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type ImageName, parseImage } from "../../../plan/images/index.ts";
-import { attempt, count } from "../../../plan/texts/index.ts";
+import { attempt, count } from "../../../plan/util/index.ts";
 import { cacheDir, ensureDir } from "../../../system/paths.ts";
 import { type ConfiguredImage, readImageConfig, readUsers, type UserFiles } from "../../../oci/image-config.ts";
 import { whyUnreachable } from "../../../oci/reach.ts";

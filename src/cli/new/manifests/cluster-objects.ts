@@ -1,4 +1,4 @@
-import { additionProblems, createdNamespaces, referredNamespace } from "../../../plan/additions/index.ts";
+import { additionProblems, createdNamespaces, referredNamespace } from "../../../plan/manifests/index.ts";
 import {
   type Addition,
   type Additions,
@@ -8,7 +8,7 @@ import {
   type PodSecurityLevel,
 } from "../../../plan/calls/index.ts";
 import { type ChartObject, describe } from "../../../plan/objects/index.ts";
-import { formatProblem, list } from "../../../plan/texts/index.ts";
+import { formatProblem, list } from "../../../plan/util/index.ts";
 import { type Config, parseConfig } from "../../../config/parse.ts";
 import { knownImages } from "../../../config/read-known-images.ts";
 import { readAdditions } from "../../../program/read-manifests.ts";

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { join, relative } from "node:path";
-import { attempt, parseYamlStream } from "../../../plan/texts/index.ts";
+import { attempt, parseYamlStream } from "../../../plan/util/index.ts";
 import { readTextFile } from "../../../config/text-file.ts";
 import { isKustomization } from "../../../program/manifest-files.ts";
 

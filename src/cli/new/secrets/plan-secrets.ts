@@ -1,7 +1,7 @@
-import { shellQuote } from "../../../plan/texts/index.ts";
+import { shellQuote } from "../../../plan/util/index.ts";
 import { literal } from "../compose/words.ts";
 import { decideSecrets } from "./decisions.ts";
-import { type Searched, wordEnd } from "./places.ts";
+import { type Searched, wordEnd } from "./spans.ts";
 import { type Reference, withReferences, withVariables } from "./secret-references.ts";
 import { judgeOf, type Told } from "./secret-judge.ts";
 

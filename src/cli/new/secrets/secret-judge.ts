@@ -1,5 +1,5 @@
 import { isForPrograms } from "../images/image-ports.ts";
-import { type FindPlaces, placesIn, type Searched } from "./places.ts";
+import { type FindPlaces, placesIn, type Searched } from "./spans.ts";
 import { isDatabaseVariable, isInitialPassword, isMark, isSecret } from "./secret-names.ts";
 import type { ServiceEnvironment } from "./plan-secrets.ts";
 

@@ -1,4 +1,4 @@
-import { parseJson } from "../../../plan/texts/index.ts";
+import { parseJson } from "../../../plan/util/index.ts";
 
 const secretName =
   /pass(word|wd|phrase)?(?![a-z])|(^|_)(pwd?|salt)$|secret|token|credential|erlang_cookie|(^|_)(api|access|private|encryption|master|app|auth)?_?key$/i;

@@ -1,5 +1,5 @@
 import { literal } from "../compose/words.ts";
-import type { TextRange } from "./places.ts";
+import type { TextRange } from "./spans.ts";
 
 /** A place that gets the value of a variable. */
 export interface Reference extends TextRange {

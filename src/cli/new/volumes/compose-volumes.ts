@@ -1,5 +1,5 @@
 import { postgresData, postgresHome, postgresNeeds } from "../../../plan/images/index.ts";
-import { podVolumeName } from "../../../plan/workload/index.ts";
+import { podVolumeName } from "../../../plan/services/index.ts";
 import type { ComposeService, ProjectFiles, Tell } from "../app.ts";
 import { hasFilesAt, publicImage } from "../images/builds.ts";
 import { dataOf } from "../images/image-ports.ts";

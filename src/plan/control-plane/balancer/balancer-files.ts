@@ -1,6 +1,6 @@
 import type { BalancerHost, BalancerPlan } from "../layout/index.ts";
 import { balancerHealthPort, balancerMetricsPort } from "./balancer.ts";
-import { contentHash, shellText } from "../../texts/index.ts";
+import { contentHash, shellText } from "../../util/index.ts";
 
 /** Placeholder for an interface name that only the host can determine. */
 export const interfacePlaceholder = "@INTERFACE@";

@@ -19,7 +19,7 @@ import {
   kubeconfigPlaceholder,
 } from "./balancer-files.ts";
 import { haproxyManifest, keepalivedManifest, kubeVipManifest } from "./balancer-pods.ts";
-import { lines, prelude, putFile, shellText } from "../../texts/index.ts";
+import { lines, prelude, putFile, shellText } from "../../util/index.ts";
 
 const folder = `${hostFolder}/balancer`;
 /** Seconds for HAProxy or keepalived to load a changed configuration, including the image pull. */

@@ -20,7 +20,7 @@ import {
   parseAddress,
   parseSubnet,
   type Problem,
-} from "../../texts/index.ts";
+} from "../../util/index.ts";
 
 /** Priority of the first host by name. */
 const highestPriority = 101;

@@ -1,7 +1,7 @@
 import { auditFolder, auditPolicy } from "./audit.ts";
 import { authenticationDocument } from "./authentication.ts";
 import type { HardeningSettings } from "../layout/index.ts";
-import { contentHash, putFile } from "../../texts/index.ts";
+import { contentHash, putFile } from "../../util/index.ts";
 import { stringify } from "yaml";
 
 /** Directory on each member with files that its API server reads at startup, in addition to its certificates. */

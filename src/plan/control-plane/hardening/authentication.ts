@@ -1,5 +1,5 @@
 import type { HardeningSettings, IssuerSettings } from "../layout/index.ts";
-import { byKey } from "../../texts/index.ts";
+import { byKey } from "../../util/index.ts";
 
 /** Paths that need no authentication: probes of kubelets and load balancers have no credentials. */
 export const openPaths = ["/livez", "/readyz", "/healthz"];

@@ -8,7 +8,7 @@ import {
   type StepContext,
 } from "../layout/index.ts";
 import { encryptionConfig, encryptionFolder } from "./api-server-files.ts";
-import { lines, prelude, shellText } from "../../texts/index.ts";
+import { lines, prelude, shellText } from "../../util/index.ts";
 
 /** One key per line: its name, which is also stored in every object that it encrypts, and the key in base64. */
 const keys = `${encryptionFolder}/keys`;

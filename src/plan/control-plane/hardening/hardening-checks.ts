@@ -1,6 +1,6 @@
 import { serviceAccountIssuer } from "./authentication.ts";
 import type { KubeadmSettings } from "../layout/index.ts";
-import { oneProblem, type Problem } from "../../texts/index.ts";
+import { oneProblem, type Problem } from "../../util/index.ts";
 
 const root = "quorum:controlPlane";
 

@@ -1,5 +1,5 @@
 import { stringify } from "yaml";
-import { nodePorts } from "../../parts/index.ts";
+import { nodePorts } from "../../catalog/index.ts";
 import { apiServerVolumes } from "./api-server-files.ts";
 import { mirrorRepository } from "../../images/index.ts";
 import {

@@ -1,5 +1,5 @@
 import { type ControlPlanePlan, hostFolder, nodeSeconds, pki, type PlannedHost } from "../layout/index.ts";
-import { lines, parseAddress, putFile, shellText } from "../../texts/index.ts";
+import { lines, parseAddress, putFile, shellText } from "../../util/index.ts";
 
 /** Signs the CSRs of kubelets. It runs on the first host, with the list of all nodes that have joined. */
 const signer = `${hostFolder}/sign-kubelets.sh`;

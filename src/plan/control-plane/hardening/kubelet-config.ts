@@ -9,7 +9,7 @@ import {
   smallMachine,
 } from "../layout/index.ts";
 import { cipherSuites } from "./hardening.ts";
-import { putFile } from "../../texts/index.ts";
+import { putFile } from "../../util/index.ts";
 
 const kind = { apiVersion: "kubelet.config.k8s.io/v1beta1", kind: "KubeletConfiguration" };
 

@@ -1,4 +1,4 @@
-import { byKey } from "../../texts/index.ts";
+import { byKey } from "../../util/index.ts";
 import { quorumOf } from "./host-settings.ts";
 
 /** Control-plane components on one host. */

@@ -1,6 +1,6 @@
 import type { BalancerSettings } from "./balancer-settings.ts";
 import type { HardeningSettings } from "./hardening-settings.ts";
-import { byKey, parseAddress, parseSubnet, part, type Subnet } from "../../texts/index.ts";
+import { byKey, parseAddress, parseSubnet, part, type Subnet } from "../../util/index.ts";
 
 /** A taint, as in Kubernetes. */
 export interface NodeTaint {

@@ -1,6 +1,6 @@
 import type { PlannedHost } from "./planned.ts";
 import { hostFolder } from "./host-paths.ts";
-import { soleRun } from "../../texts/index.ts";
+import { soleRun } from "../../util/index.ts";
 
 /** Seconds to wait for a kubeadm process that kept running after its connection closed. */
 const kubeadmSeconds = 600;

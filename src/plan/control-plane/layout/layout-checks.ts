@@ -2,7 +2,7 @@ import { apiInstances, etcdMembers, etcdModeOf, portStep } from "./etcd-members.
 import { byName, type HostSettings, isNode, type KubeadmSettings } from "./host-settings.ts";
 import { givenEndpoint } from "./given-endpoint.ts";
 import type { Placement } from "./failure-impact.ts";
-import { list, oneProblem, type Problem } from "../../texts/index.ts";
+import { list, oneProblem, type Problem } from "../../util/index.ts";
 
 const key = "quorum:controlPlane";
 

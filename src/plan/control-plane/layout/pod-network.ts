@@ -1,5 +1,5 @@
 import type { PlannedHost } from "./planned.ts";
-import { lines } from "../../texts/index.ts";
+import { lines } from "../../util/index.ts";
 
 /**
  * CNI configuration of plugin `routed`: a point-to-point link for each pod, addresses from the host's own range.

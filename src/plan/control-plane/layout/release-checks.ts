@@ -1,5 +1,5 @@
 import { byName, type KubeadmSettings } from "./host-settings.ts";
-import { oneProblem, parseSubnet, type Problem } from "../../texts/index.ts";
+import { oneProblem, parseSubnet, type Problem } from "../../util/index.ts";
 import { compareVersions, parseVersion } from "./kubernetes-versions.ts";
 
 const key = "quorum:controlPlane";

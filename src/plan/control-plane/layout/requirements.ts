@@ -1,6 +1,6 @@
 import type { HostSettings } from "./host-settings.ts";
 import type { Placement } from "./failure-impact.ts";
-import { oneProblem, type Problem } from "../../texts/index.ts";
+import { oneProblem, type Problem } from "../../util/index.ts";
 
 /** Minimum and recommended resources of a machine. */
 export interface Requirement {

@@ -1,4 +1,4 @@
-import { byKey, sum } from "../../texts/index.ts";
+import { byKey, sum } from "../../util/index.ts";
 import { givenEndpoint } from "./given-endpoint.ts";
 import { byName, type HostSettings, type KubeadmSettings } from "./host-settings.ts";
 import type { Placement } from "./failure-impact.ts";

@@ -1,6 +1,6 @@
 import { type ControlPlanePlan, patchesFolder } from "../layout/index.ts";
 import { toYaml } from "../hardening/index.ts";
-import { putFile } from "../../texts/index.ts";
+import { putFile } from "../../util/index.ts";
 
 const patch = `${patchesFolder}/kube-apiserver0+strategic.yaml`;
 /** Names of the API server's health checks for the etcd of events, its only other etcd. */

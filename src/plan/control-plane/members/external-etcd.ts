@@ -11,7 +11,7 @@ import {
 import { etcdManifest } from "./etcd-manifest.ts";
 import { certificateDocuments, toYaml } from "../hardening/index.ts";
 import { certificatesConfig, memberFunctions, membersFolder } from "./member-functions.ts";
-import { indent, lines, putFile, shellQuote, shellText, withoutKeys } from "../../texts/index.ts";
+import { indent, lines, putFile, shellQuote, shellText, withoutKeys } from "../../util/index.ts";
 
 /** The members on a host that kubeadm does not create. */
 export function generatedMembers(plan: ControlPlanePlan, host: string): EtcdMember[] {

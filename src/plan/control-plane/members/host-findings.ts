@@ -1,6 +1,6 @@
 import { hostFolder } from "../layout/index.ts";
 import { etcdFunctions, etcdUtility } from "./operation.ts";
-import { lines, prelude, shellText } from "../../texts/index.ts";
+import { lines, prelude, shellText } from "../../util/index.ts";
 
 /** Directory on a host with the records of one-time operations. */
 export const recoveries = `${hostFolder}/recoveries`;

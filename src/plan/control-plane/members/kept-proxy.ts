@@ -1,5 +1,5 @@
 import { manifests, type PlannedHost } from "../layout/index.ts";
-import { shellText } from "../../texts/index.ts";
+import { shellText } from "../../util/index.ts";
 
 const manifest = `${manifests}/kube-apiserver.yaml`;
 const proxyVariable = "- name: .*_[Pp][Rr][Oo][Xx][Yy]$";

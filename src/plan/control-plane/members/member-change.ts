@@ -1,5 +1,5 @@
 import { quorumOf } from "../layout/index.ts";
-import { list, type Problem } from "../../texts/index.ts";
+import { list, type Problem } from "../../util/index.ts";
 
 /** One change of an etcd cluster's membership, and what it tolerates. */
 export interface MemberStep {

@@ -1,7 +1,7 @@
 import { hostFolder, nodeSeconds, type PlannedHost } from "../layout/index.ts";
 import { etcdFunctions, spareLine } from "./operation.ts";
 import { staticPodFunctions } from "./static-pods.ts";
-import { shellText } from "../../texts/index.ts";
+import { shellText } from "../../util/index.ts";
 
 /** Directory with manifest templates, and the recorded state of each member. */
 export const membersFolder = `${hostFolder}/members`;

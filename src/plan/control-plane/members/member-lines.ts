@@ -1,4 +1,4 @@
-import { contentHash, shellText } from "../../texts/index.ts";
+import { contentHash, shellText } from "../../util/index.ts";
 import { kubeletDocument, oldFileLines, reservedLines } from "../hardening/index.ts";
 import {
   hostFolder,

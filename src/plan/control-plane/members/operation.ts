@@ -1,6 +1,6 @@
 import { hostFolder } from "../layout/index.ts";
 import { type Standing, standingOf } from "./member-change.ts";
-import { shellText } from "../../texts/index.ts";
+import { shellText } from "../../util/index.ts";
 
 /** One step of an operation on hosts; it can be rerun after an interruption at any point. */
 export interface OperationStep {

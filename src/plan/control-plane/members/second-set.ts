@@ -8,7 +8,7 @@ import {
   type PlannedHost,
 } from "../layout/index.ts";
 import { hasOwnEvents, healthPath } from "./events-probes.ts";
-import { shellQuote, shellText } from "../../texts/index.ts";
+import { shellQuote, shellText } from "../../util/index.ts";
 import { staticPodFunctions } from "./static-pods.ts";
 
 /** A component that kubeadm creates: its static pod, and its kubeconfig if it has one. */

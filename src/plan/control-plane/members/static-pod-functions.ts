@@ -1,4 +1,4 @@
-import { shellText } from "../../texts/index.ts";
+import { shellText } from "../../util/index.ts";
 import { etcdData } from "./host-findings.ts";
 
 /** Seconds for a static pod to stop: an API server lets requests in flight continue for a while. */

@@ -1,5 +1,5 @@
 import { hostFolder, type PlannedHost } from "../layout/index.ts";
-import { shellText } from "../../texts/index.ts";
+import { shellText } from "../../util/index.ts";
 
 /**
  * Shell functions that stop and start static pods of a host: `restore_pods`, to be called first, `swap_pod` and

@@ -7,7 +7,7 @@ import {
   type Standing,
   standingOf,
 } from "../members/index.ts";
-import { lines, list, parseJson, prelude, shellText } from "../../texts/index.ts";
+import { lines, list, parseJson, prelude, shellText } from "../../util/index.ts";
 
 /** A value that was read from a cluster, or the reason why it could not be read. */
 export type Answer<T> = { readonly value: T } | { readonly reason: string };

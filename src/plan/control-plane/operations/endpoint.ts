@@ -19,7 +19,7 @@ import {
 } from "../members/index.ts";
 import { kubeconfigStep } from "../steps/index.ts";
 import type { ClusterState } from "./cluster-state.ts";
-import { indent, lines, prelude, putFile, shellText } from "../../texts/index.ts";
+import { indent, lines, prelude, putFile, shellText } from "../../util/index.ts";
 
 /** Attempts, a second apart, for a new endpoint to respond: API servers read a changed certificate within a minute. */
 const endpointSeconds = 90;

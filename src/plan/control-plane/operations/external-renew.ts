@@ -1,6 +1,6 @@
 import { type ControlPlanePlan, nodeSeconds, onlyRun, pki, type PlannedHost } from "../layout/index.ts";
 import { etcdCertificateLines, generatedMembers, isBeyond, memberFunctions, spareLine } from "../members/index.ts";
-import { lines, prelude } from "../../texts/index.ts";
+import { lines, prelude } from "../../util/index.ts";
 
 /**
  * Lines that renew a host's etcd certificates where kubeadm does not, as it is configured with an external etcd. The

@@ -1,4 +1,4 @@
-import { type PlanFormat, planTable } from "../../texts/index.ts";
+import { type PlanFormat, planTable } from "../../util/index.ts";
 import type { OperationOutline, Standing } from "../members/index.ts";
 
 /**

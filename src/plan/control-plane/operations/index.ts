@@ -23,7 +23,7 @@ export {
 } from "./resize.ts";
 export { type LocalVolume, parseResidents, type Residents, residentsScript } from "./residents.ts";
 export { formatOperation } from "./format-operation.ts";
-export { mendOperation, mendProblems } from "./mend-member.ts";
+export { mendOperation, mendProblems } from "./repair-member.ts";
 export { recoverProblems, sourceProblems } from "./recover-problems.ts";
 export { joinedOperation, recoverOperation } from "./recover.ts";
 export { membersOf, type RecoverySource, survivorOf } from "./recovery.ts";

@@ -4,7 +4,7 @@ import { leavingRecords, type FoundMember, type FoundNode } from "./cluster-stat
 import type { LeavingHost } from "./leaving-hosts.ts";
 import type { LocalVolume } from "./residents.ts";
 import { drainLine } from "./upgrade-scripts.ts";
-import { indent, lines, prelude, shellQuote, shellText } from "../../texts/index.ts";
+import { indent, lines, prelude, shellQuote, shellText } from "../../util/index.ts";
 
 /** Directory for a host's removed manifests, until it is reset. */
 const removed = `${hostFolder}/removed`;

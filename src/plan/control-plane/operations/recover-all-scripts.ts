@@ -2,7 +2,7 @@ import { adminKubeconfig, type ControlPlanePlan, nodeSeconds, onlyRun, type Plan
 import { endSeconds, etcdFunctions, manifests, recoveries, staticPodFunctions } from "../members/index.ts";
 import { forgetSteps, RecoveryScripts } from "./recover-scripts.ts";
 import { restoreScript } from "./restore-script.ts";
-import { lines, prelude } from "../../texts/index.ts";
+import { lines, prelude } from "../../util/index.ts";
 
 /** Members of the main etcd cluster. */
 export const mainOf = ({ etcd }: Pick<ControlPlanePlan, "etcd">) => etcd.filter(({ cluster }) => cluster === "main");

@@ -1,7 +1,7 @@
 import type { PlannedHost } from "../layout/index.ts";
 import { becoming, type HostFindings, type OperationStep, type Standing } from "../members/index.ts";
 import type { Recovery } from "./recovery.ts";
-import { list } from "../../texts/index.ts";
+import { list } from "../../util/index.ts";
 
 /** Members that run, with a quorum or without. */
 export function runningOf(members: readonly HostFindings[]): number {

@@ -3,7 +3,7 @@ import { type ControlPlanePlan, quorumOf, type StepContext } from "../layout/ind
 import type { HostFindings } from "../members/index.ts";
 import { membersOf, type RecoverySource, survivorOf } from "./recovery.ts";
 import { versionProblems } from "./upgrade-checks.ts";
-import { list, type Problem } from "../../texts/index.ts";
+import { list, type Problem } from "../../util/index.ts";
 
 const hostsKey = "quorum:controlPlane.hosts";
 

@@ -16,7 +16,7 @@ import { copyOf, type Recovery, seenRevision } from "./recovery.ts";
 import { kubeletCredentialLines } from "./renew.ts";
 import { machinesOf } from "./replace.ts";
 import { restoreScript } from "./restore-script.ts";
-import { lines, prelude, putFile, shellQuote, shellText } from "../../texts/index.ts";
+import { lines, prelude, putFile, shellQuote, shellText } from "../../util/index.ts";
 
 /** Credentials that make a kubeadm host part of a cluster. */
 const credentials = ["admin", "super-admin", "kubelet", "bootstrap-kubelet", "controller-manager", "scheduler"].map(

@@ -16,7 +16,7 @@ import { notesOf, runningOf, shownSource, stopSteps } from "./recover-notes.ts";
 import { RecoveryScripts } from "./recover-scripts.ts";
 import { copyOf, membersOf, type Recovery } from "./recovery.ts";
 import { machinesOf } from "./replace.ts";
-import { lines, prelude } from "../../texts/index.ts";
+import { lines, prelude } from "../../util/index.ts";
 
 /**
  * Recovers a cluster that has lost its quorum: the remaining control plane is stopped, one file is restored on the

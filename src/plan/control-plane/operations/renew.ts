@@ -26,7 +26,7 @@ import {
   standingOf,
   unchanged,
 } from "../members/index.ts";
-import { indent, lines, prelude, shellText } from "../../texts/index.ts";
+import { indent, lines, prelude, shellText } from "../../util/index.ts";
 
 /**
  * Renews every certificate of the control plane, one host at a time, and restarts the processes that read them only

@@ -6,7 +6,7 @@ import {
   type PlannedHost,
 } from "../layout/index.ts";
 import { becoming, etcdFunctions, type OperationStep, silentEtcd, type Standing } from "../members/index.ts";
-import { lines, prelude } from "../../texts/index.ts";
+import { lines, prelude } from "../../util/index.ts";
 
 /**
  * Steps that remove a dead host's members that kubeadm did not create from their clusters. Each runs on the first host,

@@ -17,7 +17,7 @@ import {
 } from "../members/index.ts";
 import { factsOf, stepsOf } from "../steps/index.ts";
 import { generatedRemovals } from "./replace-members.ts";
-import { indent, lines, list, prelude, type Problem, putFile, shellText } from "../../texts/index.ts";
+import { indent, lines, list, prelude, type Problem, putFile, shellText } from "../../util/index.ts";
 
 /** Reasons why a host cannot be replaced as requested. */
 export function replaceProblems(plan: ControlPlanePlan, name: string): Problem[] {

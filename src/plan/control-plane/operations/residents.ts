@@ -1,5 +1,5 @@
 import { adminKubeconfig } from "../layout/index.ts";
-import { lines, prelude, shellText } from "../../texts/index.ts";
+import { lines, prelude, shellText } from "../../util/index.ts";
 
 /** A PersistentVolume on the disk of a single node. */
 export interface LocalVolume {

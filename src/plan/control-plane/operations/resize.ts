@@ -25,7 +25,7 @@ import { type LeavingHost, leavingHosts, movedHosts, podOf } from "./leaving-hos
 import { leadScript, machinesOf } from "./replace.ts";
 import type { LocalVolume } from "./residents.ts";
 import { saveLines } from "./upgrade-scripts.ts";
-import { lines, list, prelude } from "../../texts/index.ts";
+import { lines, list, prelude } from "../../util/index.ts";
 
 /** Input of a resize. */
 export interface ResizeInput {

@@ -11,7 +11,7 @@ import {
 import { type ClusterState, standingWith } from "./cluster-state.ts";
 import { machinesOf } from "./replace.ts";
 import { drainLine, readyScriptOf } from "./upgrade-scripts.ts";
-import { lines, list, prelude, type Problem, putFile, shellText, suggestion } from "../../texts/index.ts";
+import { lines, list, prelude, type Problem, putFile, shellText, suggestion } from "../../util/index.ts";
 
 /** The hosts to restart, and the script to run on each first. */
 export interface Restart {

@@ -1,7 +1,7 @@
 import { type EtcdMember, onlyRun, type PlannedHost } from "../layout/index.ts";
 import { etcdUtility, recoveries, staticPodFunctions } from "../members/index.ts";
 import { copyOf, type Recovery, seenRevision } from "./recovery.ts";
-import { lines, prelude, shellText } from "../../texts/index.ts";
+import { lines, prelude, shellText } from "../../util/index.ts";
 
 /**
  * The revision bump, so that no watcher sees a revision twice. A snapshot that is older than the last recovery's is

@@ -6,7 +6,7 @@ import {
   type Version,
 } from "../layout/index.ts";
 import { type HostFindings, releaseFolder } from "../members/index.ts";
-import { list, type Problem } from "../../texts/index.ts";
+import { list, type Problem } from "../../util/index.ts";
 
 const versionKey = "quorum:controlPlane.kubernetesVersion";
 const hostsKey = "quorum:controlPlane.hosts";

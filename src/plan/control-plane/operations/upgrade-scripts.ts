@@ -23,7 +23,7 @@ import {
   releaseFolder,
   secondSetLines,
 } from "../members/index.ts";
-import { indent, lines, prelude, shellText } from "../../texts/index.ts";
+import { indent, lines, prelude, shellText } from "../../util/index.ts";
 
 /** Records the version that a host's control plane was last upgraded to. */
 const upgraded = `${hostFolder}/upgraded`;

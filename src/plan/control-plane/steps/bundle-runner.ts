@@ -1,5 +1,5 @@
 import type { HostScript } from "./host-scripts.ts";
-import { shellQuote, shellText } from "../../texts/index.ts";
+import { shellQuote, shellText } from "../../util/index.ts";
 
 export interface NumberedScript extends HostScript {
   /** Its position and its name, such as `03-cp-a-init`. */

@@ -1,5 +1,5 @@
 import { adminKubeconfig, type ControlPlanePlan, type PlannedHost, type StepContext } from "../layout/index.ts";
-import { byKey } from "../../texts/index.ts";
+import { byKey } from "../../util/index.ts";
 import { hostScripts, kubeconfigStep } from "./host-scripts.ts";
 import { isRead, type NumberedScript, runnerScript } from "./bundle-runner.ts";
 

@@ -9,7 +9,7 @@ import {
 import { certificatesScript, endpointLines } from "./init-step.ts";
 import { openTicketScript } from "./join-step.ts";
 import { noNodeLine } from "./joined-role.ts";
-import { indent, lines, prelude, shellText } from "../../texts/index.ts";
+import { indent, lines, prelude, shellText } from "../../util/index.ts";
 
 /**
  * On the first host, before any dedicated etcd host: generates the CAs, one of which signs etcd's certificates. `up`

@@ -1,5 +1,5 @@
 import { hostFolder, type KubeadmSettings, type PlannedHost, type StepContext } from "../layout/index.ts";
-import { lines, putFile } from "../../texts/index.ts";
+import { lines, putFile } from "../../util/index.ts";
 
 const needrestart = "/etc/needrestart/conf.d";
 

@@ -31,7 +31,7 @@ import { noBalancerLines } from "../balancer/index.ts";
 import { proxyLines, serviceLines } from "./host-services.ts";
 import { machineLines } from "./machine-checks.ts";
 import { newcomerLines } from "./newcomer-checks.ts";
-import { byKey, lines, prelude, putFile, shellQuote, shellText } from "../../texts/index.ts";
+import { byKey, lines, prelude, putFile, shellQuote, shellText } from "../../util/index.ts";
 
 /** Seconds to wait for a host's container runtime to start. */
 const runtimeSeconds = 30;

@@ -26,7 +26,7 @@ import {
 import { beginEncryption, firstReads, initDocuments, toYaml } from "../hardening/index.ts";
 import { leftoverLines } from "./joined-role.ts";
 import { resumedChecks } from "./host-steps.ts";
-import { indent, lines, prelude, putFile, shellText } from "../../texts/index.ts";
+import { indent, lines, prelude, putFile, shellText } from "../../util/index.ts";
 
 /** Bootstraps the cluster on the first host, resumes an interrupted bootstrap, or applies changed settings. */
 export function initScript(context: StepContext): string {

@@ -25,7 +25,7 @@ import {
 } from "../members/index.ts";
 import { leftoverLines, roleLines } from "./joined-role.ts";
 import { resumedChecks } from "./host-steps.ts";
-import { indent, lines, prelude, putFile, shellText } from "../../texts/index.ts";
+import { indent, lines, prelude, putFile, shellText } from "../../util/index.ts";
 
 /** On the first host: seals what another host needs to join, to the certificate on stdin. */
 export function ticketScript(context: StepContext, host: PlannedHost): string {

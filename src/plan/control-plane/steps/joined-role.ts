@@ -1,6 +1,6 @@
 import { type ControlPlanePlan, manifests, pki, type PlannedHost } from "../layout/index.ts";
 import { standaloneUnit } from "../members/index.ts";
-import { shellText } from "../../texts/index.ts";
+import { shellText } from "../../util/index.ts";
 
 const roles = { "control-plane": "a control-plane host", worker: "a worker", etcd: "a host of etcd alone" } as const;
 

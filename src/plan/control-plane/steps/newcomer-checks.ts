@@ -1,7 +1,7 @@
 import { foreignDataLines } from "../members/index.ts";
 import { kubeletDocument } from "../hardening/index.ts";
 import { hostFolder, type KubeadmSettings, parseVersion, type PlannedHost, type StepContext } from "../layout/index.ts";
-import { indent, shellText } from "../../texts/index.ts";
+import { indent, shellText } from "../../util/index.ts";
 
 /** CNI plugins that a pod of the network `routed` needs. */
 const plugins = ["ptp", "host-local", "portmap", "loopback"];

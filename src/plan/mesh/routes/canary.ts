@@ -1,6 +1,6 @@
-import { slugOf, versionedName } from "../../workload/index.ts";
+import { slugOf, versionedName } from "../../services/index.ts";
 import { gatewayRouteName } from "./gateway-routes.ts";
-import { grpcFailures } from "../../parts/index.ts";
+import { grpcFailures } from "../../catalog/index.ts";
 import { gatewayApi, networking } from "./mesh-object.ts";
 import { canaryPercent } from "./shares.ts";
 import type { CanarySettings, TrafficService } from "./traffic-settings.ts";

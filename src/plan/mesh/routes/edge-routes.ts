@@ -1,6 +1,6 @@
 import { hostnamesOf } from "../../ingress/index.ts";
 import type { Mapping } from "../../objects/index.ts";
-import { byKey, present } from "../../texts/index.ts";
+import { byKey, present } from "../../util/index.ts";
 import { httpRule, matchesOf } from "./istio-routes.ts";
 import { type MeshObject, networking } from "./mesh-object.ts";
 import { planRoutes, type RouteTable, type Rule } from "./routes.ts";

@@ -1,6 +1,6 @@
 import { hostnamesOf } from "../../ingress/index.ts";
-import { gatewaySelector, ingressGateway } from "../../parts/index.ts";
-import { byKey } from "../../texts/index.ts";
+import { gatewaySelector, ingressGateway } from "../../catalog/index.ts";
+import { byKey } from "../../util/index.ts";
 import { type MeshObject, security } from "./mesh-object.ts";
 import type { EdgeAddress, JwtSettings } from "./traffic-settings.ts";
 

@@ -1,8 +1,8 @@
 import { calleeOf, within } from "../../calls/index.ts";
-import { attempt, claimName, list, oneProblem, parseJson, type Problem, problemsBelow } from "../../texts/index.ts";
+import { attempt, claimName, list, oneProblem, parseJson, type Problem, problemsBelow } from "../../util/index.ts";
 import { calledPort, externalHostName, isReadable, isWildcard } from "./external.ts";
 import { retryProblems } from "./handling-checks.ts";
-import { isMember, isMeshed, type MeshMode } from "../../parts/index.ts";
+import { isMember, isMeshed, type MeshMode } from "../../catalog/index.ts";
 import { type PortUser, sharedPortProblems } from "./mesh-port-checks.ts";
 import type { ExternalHost } from "./traffic-settings.ts";
 import type { TrafficConfig } from "./traffic-config.ts";

@@ -1,4 +1,4 @@
-import { contentHash, formatSubnet, parseSubnet, present, without } from "../../texts/index.ts";
+import { contentHash, formatSubnet, parseSubnet, present, without } from "../../util/index.ts";
 import type { Connection } from "../../calls/index.ts";
 import type { Mapping } from "../../objects/index.ts";
 import { retryPolicy, trafficPolicy } from "./istio-routes.ts";

@@ -1,5 +1,5 @@
-import { oneProblem, present, type Problem } from "../../texts/index.ts";
-import { versionedName } from "../../workload/index.ts";
+import { oneProblem, present, type Problem } from "../../util/index.ts";
+import { versionedName } from "../../services/index.ts";
 import type { Mapping } from "../../objects/index.ts";
 import { gatewayApi, type MeshObject, seconds } from "./mesh-object.ts";
 import type { Match, RouteTable, Rule } from "./routes.ts";

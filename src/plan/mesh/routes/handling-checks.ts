@@ -1,4 +1,4 @@
-import { oneProblem, type Problem } from "../../texts/index.ts";
+import { oneProblem, type Problem } from "../../util/index.ts";
 import type { Handling, RetrySettings, TextMatch } from "./traffic-settings.ts";
 
 /** Exactly one kind of string match must be set. */

@@ -1,6 +1,6 @@
-import { versionedName } from "../../workload/index.ts";
+import { versionedName } from "../../services/index.ts";
 import type { Mapping } from "../../objects/index.ts";
-import { present } from "../../texts/index.ts";
+import { present } from "../../util/index.ts";
 import { type MeshObject, networking, seconds } from "./mesh-object.ts";
 import { type Affinity, hasRules, type Policy, type RouteTable, type Rule } from "./routes.ts";
 import type { ConnectionLimits, Locality, OutlierSettings, RetrySettings, TextMatch } from "./traffic-settings.ts";

@@ -1,5 +1,5 @@
 import { protocolAt, type SpokenPorts } from "../../images/index.ts";
-import { type ClusteredService, portsOf } from "../../workload/index.ts";
+import { type ClusteredService, portsOf } from "../../services/index.ts";
 
 /** Settings of a service that determine the protocols of its ports. */
 export interface SpokenService extends ClusteredService {

@@ -1,4 +1,4 @@
-import { oneProblem, type Problem } from "../../texts/index.ts";
+import { oneProblem, type Problem } from "../../util/index.ts";
 import type { LocalityWeights, RouteSettings } from "./traffic-settings.ts";
 
 const whole = 100;

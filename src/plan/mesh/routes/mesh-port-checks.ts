@@ -1,5 +1,5 @@
 import { anywhere, type Call, calleeOf, type OutboundSettings } from "../../calls/index.ts";
-import { oneProblem, overlap, parseSubnet, type Problem } from "../../texts/index.ts";
+import { oneProblem, overlap, parseSubnet, type Problem } from "../../util/index.ts";
 import { calledPort, isReadable } from "./external.ts";
 import type { ExternalHost } from "./traffic-settings.ts";
 

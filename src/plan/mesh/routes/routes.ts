@@ -1,4 +1,4 @@
-import { servicePortOf, slugOf } from "../../workload/index.ts";
+import { servicePortOf, slugOf } from "../../services/index.ts";
 import { serviceHost } from "../../calls/index.ts";
 import { type Share, sharesOf, whole } from "./shares.ts";
 import type {
@@ -12,7 +12,7 @@ import type {
   TextMatch,
   TrafficService,
 } from "./traffic-settings.ts";
-import { isMember } from "../../parts/index.ts";
+import { isMember } from "../../catalog/index.ts";
 
 /** Pods of one version, as a route refers to them. */
 export interface Subset {

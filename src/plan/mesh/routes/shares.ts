@@ -1,4 +1,4 @@
-import { sum } from "../../texts/index.ts";
+import { sum } from "../../util/index.ts";
 import type { CanarySettings, TrafficService } from "./traffic-settings.ts";
 
 /** A version's share of the requests, in percent. */

@@ -1,8 +1,8 @@
 import { localityProblems } from "./locality-checks.ts";
 import { type Call, calleeOf, isLimited, placeOf, type SecuredPods } from "../../calls/index.ts";
-import { byKey, list, oneProblem, type Problem } from "../../texts/index.ts";
+import { byKey, list, oneProblem, type Problem } from "../../util/index.ts";
 import { gatewayProblems } from "./gateway-routes.ts";
-import { isMember, isMeshed, type MeshMode } from "../../parts/index.ts";
+import { isMember, isMeshed, type MeshMode } from "../../catalog/index.ts";
 import { handlingProblems, textMatchProblems } from "./handling-checks.ts";
 import { givenWeights, whole } from "./shares.ts";
 import type { MatchSettings, RouteSettings, TrafficService } from "./traffic-settings.ts";

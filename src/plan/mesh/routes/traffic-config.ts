@@ -1,10 +1,10 @@
 import { clusterNetwork, type NetworkSettings } from "../../calls/index.ts";
-import type { Problem } from "../../texts/index.ts";
+import type { Problem } from "../../util/index.ts";
 import { workloadEntries } from "../../workloads/index.ts";
 import type { Slice, StackKeys } from "../../../config/schema/slice.ts";
 import { externalProblems } from "./external-checks.ts";
 import { withKnownPorts } from "./known-ports.ts";
-import { isMeshed, type MeshMode } from "../../parts/index.ts";
+import { isMeshed, type MeshMode } from "../../catalog/index.ts";
 import { type CheckedTraffic, trafficProblems, type TrafficSurroundings } from "./traffic-checks.ts";
 import type { ExternalHost, JwtSettings } from "./traffic-settings.ts";
 

@@ -1,5 +1,5 @@
 import type { Call } from "../../calls/index.ts";
-import type { ReachedService } from "../../workload/index.ts";
+import type { ReachedService } from "../../services/index.ts";
 import type { ServiceKeys, Slice, ValueOf } from "../../../config/schema/slice.ts";
 import type { canarySchema, match, routeSchema } from "../../../config/schema/traffic.ts";
 import type { external, jwt } from "../../../config/schema/mesh.ts";

@@ -1,7 +1,7 @@
-import { portsOf, type ProbeArgs } from "../../workload/index.ts";
+import { portsOf, type ProbeArgs } from "../../services/index.ts";
 import type { ServiceKeys, Slice } from "../../../config/schema/slice.ts";
 import { movesPaths } from "./edge-routes.ts";
-import { isMember, isMeshed, type MeshMode } from "../../parts/index.ts";
+import { isMember, isMeshed, type MeshMode } from "../../catalog/index.ts";
 import type {
   ConnectionLimits,
   ExternalHost,

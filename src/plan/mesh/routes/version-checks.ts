@@ -1,6 +1,6 @@
-import { claimName, list, oneProblem, type Problem, suggestion } from "../../texts/index.ts";
-import { hasOutsideService, slugOf, versionedName, workloadNames } from "../../workload/index.ts";
-import { isMeshed } from "../../parts/index.ts";
+import { claimName, list, oneProblem, type Problem, suggestion } from "../../util/index.ts";
+import { hasOutsideService, slugOf, versionedName, workloadNames } from "../../services/index.ts";
+import { isMeshed } from "../../catalog/index.ts";
 import { givenWeights, whole } from "./shares.ts";
 import type { CheckedTraffic, TrafficSurroundings } from "./traffic-checks.ts";
 import type { CanarySettings } from "./traffic-settings.ts";

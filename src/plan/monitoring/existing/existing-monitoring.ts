@@ -1,5 +1,5 @@
 import type { Endpoint, Labels } from "../../calls/index.ts";
-import { parseAddress, type Problem } from "../../texts/index.ts";
+import { parseAddress, type Problem } from "../../util/index.ts";
 import type { ValueOf } from "../../../config/schema/slice.ts";
 import type { existingMonitoring } from "../../../config/schema/existing-monitoring.ts";
 

@@ -1,6 +1,6 @@
 import { additionLabel, type Additions, type Labels, type SecuredPods } from "../../calls/index.ts";
-import { parts, ports } from "../../parts/index.ts";
-import { portsOf } from "../../workload/index.ts";
+import { parts, ports } from "../../catalog/index.ts";
+import { portsOf } from "../../services/index.ts";
 import { scrapedPods, type ScrapedService } from "../scrape/index.ts";
 
 /** The spec of a PodMonitor, with its name and namespace. */

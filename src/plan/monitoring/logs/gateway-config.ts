@@ -1,5 +1,5 @@
 import { stringify } from "yaml";
-import { insideUrl, memoryLimiter, ownMetrics, ports, tlsFiles } from "../../parts/index.ts";
+import { insideUrl, memoryLimiter, ownMetrics, ports, tlsFiles } from "../../catalog/index.ts";
 import { nameSource, readFields } from "./log-fields.ts";
 import { type LogStore, storeExporter } from "./log-stores.ts";
 import { metricsParts, type MetricsStore } from "./gateway-metrics.ts";

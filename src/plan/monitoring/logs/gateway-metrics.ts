@@ -1,4 +1,4 @@
-import { insideUrl, otlpPath, parts, ports, tlsFiles } from "../../parts/index.ts";
+import { insideUrl, otlpPath, parts, ports, tlsFiles } from "../../catalog/index.ts";
 
 /** The destination of metrics, and the paths that do not count as requests. */
 export interface MetricsStore {

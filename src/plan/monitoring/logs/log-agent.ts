@@ -1,5 +1,5 @@
 import { stringify } from "yaml";
-import { memoryLimiter, ownMetrics, ports } from "../../parts/index.ts";
+import { memoryLimiter, ownMetrics, ports } from "../../catalog/index.ts";
 import { keepFields, type LogSource, nameSource, readFields } from "./log-fields.ts";
 import { type LogStore, storeExporter } from "./log-stores.ts";
 import { redactionStatements } from "./redaction.ts";

@@ -1,4 +1,4 @@
-import { insideUrl, tlsFiles } from "../../parts/index.ts";
+import { insideUrl, tlsFiles } from "../../catalog/index.ts";
 import { victoriaLogsHeaders, victoriaLogsWrites } from "./victoria-logs.ts";
 
 /** The log storages; a stack can have both, and each then gets all lines. */

@@ -1,5 +1,5 @@
 import { stringify } from "yaml";
-import { parts, tlsFiles } from "../../parts/index.ts";
+import { parts, tlsFiles } from "../../catalog/index.ts";
 import { streamLabels } from "./log-fields.ts";
 
 /** Configurable settings of Loki. */

@@ -1,4 +1,4 @@
-import type { Problem } from "../../texts/index.ts";
+import type { Problem } from "../../util/index.ts";
 import { matchesEmpty, re2Fault } from "../promql/index.ts";
 
 /** Settings of the monitoring that determine what is redacted from logs and traces. */

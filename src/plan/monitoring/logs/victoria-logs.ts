@@ -1,4 +1,4 @@
-import { tlsFiles } from "../../parts/index.ts";
+import { tlsFiles } from "../../catalog/index.ts";
 
 /** Configurable settings of VictoriaLogs. */
 export interface VictoriaLogsSettings {

@@ -1,6 +1,6 @@
 import type { SyntaxNode } from "@lezer/common";
 import { parser } from "@prometheus-io/lezer-promql";
-import { didYouMean } from "../../texts/index.ts";
+import { didYouMean } from "../../util/index.ts";
 import { functionNames } from "./promql-functions.ts";
 import { type Fault, typeProblems } from "./promql-types.ts";
 

@@ -1,7 +1,7 @@
 import { calledService } from "../../calls/index.ts";
-import { list, oneProblem, type Problem, suggestion } from "../../texts/index.ts";
+import { list, oneProblem, type Problem, suggestion } from "../../util/index.ts";
 import type { Slice, StackKeys } from "../../../config/schema/slice.ts";
-import type { Present } from "../../parts/index.ts";
+import type { Present } from "../../catalog/index.ts";
 import { severities } from "./alertmanager-config.ts";
 
 type Settings = StackKeys["monitoring"]["alertmanager"];

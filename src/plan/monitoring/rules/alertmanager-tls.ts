@@ -1,5 +1,5 @@
 import { stringify } from "yaml";
-import { parts, tlsFiles } from "../../parts/index.ts";
+import { parts, tlsFiles } from "../../catalog/index.ts";
 
 /** File in Alertmanager's directory with the TLS settings between its replicas. */
 export const clusterTlsFile = "cluster-tls.yml";

@@ -1,5 +1,5 @@
 import { stringify } from "yaml";
-import { list, oneProblem, parseYaml, type Problem, suggestion } from "../../texts/index.ts";
+import { list, oneProblem, parseYaml, type Problem, suggestion } from "../../util/index.ts";
 import type { StackKeys } from "../../../config/schema/slice.ts";
 import { watchdog } from "./alertmanager-config.ts";
 import type { RuleText } from "./rule-files.ts";

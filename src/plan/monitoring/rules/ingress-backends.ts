@@ -8,9 +8,9 @@ import {
   type SecuredPods,
 } from "../../calls/index.ts";
 import type { ChartObject } from "../../objects/index.ts";
-import { type ReachedService, servicePortOf } from "../../workload/index.ts";
+import { type ReachedService, servicePortOf } from "../../services/index.ts";
 import type { ServiceKeys, Slice } from "../../../config/schema/slice.ts";
-import { isSelected, ruleBackends, serviceSpecOf } from "../../additions/index.ts";
+import { isSelected, ruleBackends, serviceSpecOf } from "../../manifests/index.ts";
 
 /** A workload behind the ingress controller, by the name that Traefik's metrics have for it. */
 export interface IngressBackend {

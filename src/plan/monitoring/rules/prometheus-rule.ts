@@ -1,5 +1,5 @@
 import { stringify } from "yaml";
-import { attempt, parseYaml } from "../../texts/index.ts";
+import { attempt, parseYaml } from "../../util/index.ts";
 
 interface RuleObject {
   readonly kind?: unknown;

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { claimName, kindOf, oneProblem, parseYaml, type Problem, type UnreadableText } from "../../texts/index.ts";
+import { claimName, kindOf, oneProblem, parseYaml, type Problem, type UnreadableText } from "../../util/index.ts";
 import { expressionProblems } from "../promql/index.ts";
 import { templateFault } from "./rule-templates.ts";
 

@@ -1,4 +1,4 @@
-import { didYouMean } from "../../texts/index.ts";
+import { didYouMean } from "../../util/index.ts";
 
 const keywords = [
   "break",

@@ -1,6 +1,6 @@
 import type { SyntaxNode } from "@lezer/common";
 import { parser } from "@prometheus-io/lezer-promql";
-import { parseYaml } from "../../texts/index.ts";
+import { parseYaml } from "../../util/index.ts";
 import { inJavaScript, re2Fault, unquoted } from "../promql/index.ts";
 
 /** The sources of a stack's series. */

@@ -1,6 +1,6 @@
 import { type Place, placeOf, type SecuredPods } from "../../calls/index.ts";
-import { byKey } from "../../texts/index.ts";
-import { constantRule, constantRuleFile } from "../../parts/index.ts";
+import { byKey } from "../../util/index.ts";
+import { constantRule, constantRuleFile } from "../../catalog/index.ts";
 
 /** Parameters for data/rules/services.yaml: the services that should have targets. */
 export function serviceRules(

@@ -1,4 +1,4 @@
-import type { Problem } from "../../texts/index.ts";
+import type { Problem } from "../../util/index.ts";
 import { type Heard, isHeard } from "./alertmanager-checks.ts";
 
 /** Settings of a stack that determine whether its alerts reach someone. */

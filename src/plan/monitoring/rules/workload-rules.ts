@@ -1,5 +1,5 @@
 import type { StackWorkload } from "../../workloads/index.ts";
-import { constantRule, constantRuleFile } from "../../parts/index.ts";
+import { constantRule, constantRuleFile } from "../../catalog/index.ts";
 import type { IngressBackend } from "./ingress-backends.ts";
 
 /** Kinds with pods that alerts find by the name of their object; CronJobs and backups have rules of their own. */

@@ -1,4 +1,4 @@
-import { coreDnsMetricsPort, nodePorts } from "../../parts/index.ts";
+import { coreDnsMetricsPort, nodePorts } from "../../catalog/index.ts";
 import { balancerJob, eventsJob } from "../../control-plane/balancer/index.ts";
 import type { ControlPlaneLayout, ControlPlaneTarget } from "../../control-plane/layout/index.ts";
 import {

@@ -11,7 +11,7 @@ export {
   named,
   signsItself,
   withFound,
-} from "./found-cluster.ts";
+} from "./detected-cluster.ts";
 export { steadyInterval } from "./intervals.ts";
 export { containerFamilies, kubeletFamilies, machineFamilies, podFamilies } from "./kept-series.ts";
 export { meshCertificates } from "./mesh-jobs.ts";
@@ -22,5 +22,5 @@ export * from "./prometheus.ts";
 export { remoteName, type RemoteWrite, remoteWriteConnections } from "./remote-write.ts";
 export { oneOf, type Relabelling, type ScrapeJob } from "./scrape-job.ts";
 export { expectedJobs, type ScrapedService, scrapeJobs, type ScrapeNeeds } from "./scrape-jobs.ts";
-export { scrapeRights } from "./scrape-rights.ts";
+export { scrapeRights } from "./scrape-permissions.ts";
 export { scrapedPods } from "./scraping.ts";

@@ -1,4 +1,4 @@
-import { grpcFailures } from "../../parts/index.ts";
+import { grpcFailures } from "../../catalog/index.ts";
 
 /**
  * Metrics of the cluster that are kept. They are listed individually, so that neither a new release nor a growing

@@ -8,7 +8,7 @@ import {
   istiod,
   meshPorts,
   proxyStatsPath,
-} from "../../parts/index.ts";
+} from "../../catalog/index.ts";
 import type { Slice, StackKeys } from "../../../config/schema/slice.ts";
 import { cniFamilies, istiodFamilies, proxyFamilies } from "./kept-series.ts";
 import { keep, podJob, type Relabelling, type ScrapeJob, selectedJob } from "./scrape-job.ts";

@@ -1,7 +1,7 @@
 import { type Selector, selects } from "../../objects/index.ts";
 import type { Container, Labels } from "../../calls/index.ts";
-import type { ServiceSpec } from "../../additions/index.ts";
-import { foundTarget } from "./found-cluster.ts";
+import type { ServiceSpec } from "../../manifests/index.ts";
+import { foundTarget } from "./detected-cluster.ts";
 import type { OwnTarget } from "./own-targets.ts";
 
 interface Metadata {

@@ -1,5 +1,5 @@
 import { type Place, placeNamed } from "../../calls/index.ts";
-import type { Problem } from "../../texts/index.ts";
+import type { Problem } from "../../util/index.ts";
 import type { Credentials } from "./scrape-credentials.ts";
 import type { OwnTarget } from "./own-targets.ts";
 import type { RemoteWrite } from "./remote-write.ts";

@@ -1,5 +1,5 @@
 import { stringify } from "yaml";
-import { alertmanagerPeers, constantRule, constantRuleFile, parts, tlsFiles } from "../../parts/index.ts";
+import { alertmanagerPeers, constantRule, constantRuleFile, parts, tlsFiles } from "../../catalog/index.ts";
 import { steadyInterval } from "./intervals.ts";
 import { type RemoteWrite, remoteWriteConfig } from "./remote-write.ts";
 import type { Relabelling, ScrapeJob } from "./scrape-job.ts";

@@ -15,8 +15,8 @@ import {
   stateSelfJob,
   tlsFiles,
   type TlsServer,
-} from "../../parts/index.ts";
-import { type PortedService, portsOf } from "../../workload/index.ts";
+} from "../../catalog/index.ts";
+import { type PortedService, portsOf } from "../../services/index.ts";
 import { clusterJobs, type ClusterNeeds } from "./cluster-jobs.ts";
 import { steadyInterval } from "./intervals.ts";
 import { declaredPorts, meshJobs, meshTls, securePods } from "./mesh-jobs.ts";

@@ -1,4 +1,4 @@
-import type { ServiceSpec } from "../../additions/index.ts";
+import type { ServiceSpec } from "../../manifests/index.ts";
 import { podJob, type ScrapeJob } from "./scrape-job.ts";
 import type { ChartObject } from "../../objects/index.ts";
 import { additionLabel, type Additions, type Labels, objectsOf, podsOf } from "../../calls/index.ts";

@@ -1,4 +1,4 @@
-import { oneProblem, type Problem } from "../../texts/index.ts";
+import { oneProblem, type Problem } from "../../util/index.ts";
 import type { Slice, StackKeys } from "../../../config/schema/slice.ts";
 import { type CountNeeds, nodesOf, podsOfCluster, servingPods } from "./pod-counts.ts";
 

@@ -1,5 +1,5 @@
 import { linesPerDay } from "./log-sizing.ts";
-import { parts } from "../../parts/index.ts";
+import { parts } from "../../catalog/index.ts";
 import { type CountNeeds, nodesOf, podsOfCluster } from "./pod-counts.ts";
 import { sizing, type SizingNeeds } from "./sizing.ts";
 

@@ -1,7 +1,7 @@
 import { type CountedSettings, countParts, type PartCounts } from "../../control-plane/layout/index.ts";
-import { scaleOf, workloadsOf } from "../../workload/index.ts";
+import { scaleOf, workloadsOf } from "../../services/index.ts";
 import { type StackWorkload, stackWorkloads, type WorkloadSources } from "../../workloads/index.ts";
-import { sum } from "../../texts/index.ts";
+import { sum } from "../../util/index.ts";
 import { type MonitoringPods, nodePods, ownPods } from "./pods.ts";
 
 /** Settings of a stack that determine how many pods and hosts it has. */

@@ -7,7 +7,7 @@ import {
   proxyNeeds,
   rows,
   settingsOf,
-} from "../../parts/index.ts";
+} from "../../catalog/index.ts";
 
 /** A monitoring component, and the resource requests of each of its pods. */
 export interface MonitoringPart {

@@ -1,5 +1,5 @@
-import { parts } from "../../parts/index.ts";
-import { type Problem, problemsBelow } from "../../texts/index.ts";
+import { parts } from "../../catalog/index.ts";
+import { type Problem, problemsBelow } from "../../util/index.ts";
 import { sizing, type SizingNeeds } from "./sizing.ts";
 
 const key = "quorum:monitoring.prometheus";

@@ -1,4 +1,4 @@
-import { parts } from "../../parts/index.ts";
+import { parts } from "../../catalog/index.ts";
 import type { ScrapeJob } from "../scrape/index.ts";
 import type { Sizing } from "./sizing.ts";
 

@@ -1,8 +1,8 @@
 import type { Slice, StackKeys } from "../../../config/schema/slice.ts";
-import { sum } from "../../texts/index.ts";
+import { sum } from "../../util/index.ts";
 import { type CountNeeds, nodesOf, partsOf, podsOf, podsOfCluster, podsOfStack, runsPerJob } from "./pod-counts.ts";
 import { type Call, calleeOf } from "../../calls/index.ts";
-import { hasEgressGateway, isMeshed, type MeshMode, type Replicated } from "../../parts/index.ts";
+import { hasEgressGateway, isMeshed, type MeshMode, type Replicated } from "../../catalog/index.ts";
 import type { MonitoringPods } from "./pods.ts";
 import { blockShare, type ScrapeNeeds } from "../scrape/index.ts";
 

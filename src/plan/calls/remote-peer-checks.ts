@@ -1,0 +1,43 @@
+import { isAppPlace } from "./app-namespaces.ts";
+import { oneProblem, type Problem } from "../util/index.ts";
+import { type Call, elsewhereOf, isLimited } from "./calls.ts";
+import { type Place, placeNamed } from "./peers.ts";
+
+/**
+ * Problems in a call to another namespace.
+ *
+ * @returns undefined for a call within the stack's namespaces
+ */
+export function elsewhereProblems(
+  key: string,
+  call: Call,
+  namespaces: Readonly<Partial<Record<Place, string>>>,
+): Problem[] | undefined {
+  const other = elsewhereOf(call);
+  if (other === undefined) return typeof call === "string" ? undefined : strayProblems(key, call);
+  const { namespace, service } = other;
+  const place = placeNamed(namespace, namespaces);
+  const at = typeof call === "string" ? key : `${key}.namespace`;
+  const got = typeof call === "string" ? call : namespace;
+  if (place !== undefined && isAppPlace(place))
+    return oneProblem(
+      at,
+      `is "${got}", but ${namespace} is the namespace of the services; write ${service ?? "the service's name"}`,
+    );
+  if (place !== undefined) {
+    const text = `is "${got}", but that is quorum:namespaces.${place}, which allows only clients that the stack declares; remove it`;
+    return [{ key: at, text }];
+  }
+  if (!isLimited(call)) return [];
+  return [{ key, text: `restricts requests in ${namespace}, but only that namespace can; remove methods and paths` }];
+}
+
+/** @returns undefined if there are no problems */
+function strayProblems(key: string, call: Exclude<Call, string>): Problem[] | undefined {
+  const { service, labels, port } = call;
+  if (service === undefined)
+    return [{ key: `${key}.service`, text: "is missing, so the call has no target; set it, or namespace" }];
+  const stray = Object.entries({ labels, port }).find(([, value]) => value !== undefined);
+  if (stray === undefined) return undefined;
+  return [{ key: `${key}.${stray[0]}`, text: "is set, but only has an effect with namespace; remove it" }];
+}

@@ -1,0 +1,23 @@
+export { careProblems } from "./etcd-job-checks.ts";
+export {
+  type ArchiveStore,
+  type CareControlPlane,
+  careEndpoints,
+  careImages,
+  careNames,
+  careNeeds,
+  careOf,
+  carePart,
+  careResources,
+  careRules,
+  type CareSettings,
+  type CareTask,
+  careTimes,
+  careWarnings,
+  certificateServers,
+  type EtcdBackupSettings,
+  type EtcdMaintenanceSettings,
+  type RestoreDrillSettings,
+  type S3Store,
+  withoutCare,
+} from "./etcd-jobs.ts";

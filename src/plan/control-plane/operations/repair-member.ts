@@ -1,0 +1,151 @@
+import { type ControlPlanePlan, etcdModeOf, nodeSeconds, onlyRun, type PlannedHost } from "../layout/index.ts";
+import {
+  becoming,
+  endSeconds,
+  etcdFunctions,
+  type HostFindings,
+  type Operation,
+  recoveries,
+  recoveryCopies,
+  silentEtcd,
+  standingOf,
+  staticPodFunctions,
+  unchanged,
+} from "../members/index.ts";
+import { lines, list, prelude, type Problem, shellText } from "../../util/index.ts";
+
+const hostsKey = "quorum:controlPlane.hosts";
+
+/** Reasons why a member cannot be repaired as requested. */
+export function mendProblems(plan: ControlPlanePlan, name: string, findings: readonly HostFindings[]): Problem[] {
+  if (!plan.members.includes(name)) {
+    return [
+      {
+        key: "--member",
+        text: `is "${name}", but it must be a host with an etcd member; use ${list(plan.members, "or")}`,
+      },
+    ];
+  }
+  if (etcdModeOf(plan.placements) === "external") {
+    return [
+      {
+        key: "--member",
+        text: `is "${name}", but this command repairs only stacked members, which kubeadm creates on each control-plane host; remove its member and add it again by hand, as docs/runbooks/etcd-member-corrupt.md describes`,
+      },
+    ];
+  }
+  const own = findings.find(({ host }) => host === name);
+  const others = findings.filter(({ host }) => host !== name && plan.members.includes(host));
+  if (own?.unreachable !== undefined) {
+    return [
+      {
+        key: `${hostsKey}.${name}`,
+        text: `cannot be reached by SSH (${own.unreachable}); if its machine is lost, run \`npm run control-plane -- replace ${name}\``,
+      },
+    ];
+  }
+  if (others.length === 0) {
+    return [
+      {
+        key: "--member",
+        text: `is "${name}", which is the only member: there is no other copy of the data; run \`npm run control-plane -- recover\` (--from survivor if its data is readable, otherwise --from FILE)`,
+      },
+    ];
+  }
+  if (!others.some(({ etcd }) => etcd === "answers")) {
+    return [
+      {
+        key: "--member",
+        text: `is "${name}", but the other members (${list(others.map(({ host }) => host))}) have no quorum; run \`npm run control-plane -- recover\``,
+      },
+    ];
+  }
+  return [];
+}
+
+/**
+ * Replaces the data of a running host's member: the member is removed from etcd, its data are moved away, and it
+ * rejoins as a learner that is promoted once it has caught up. The host stays a node, and no step needs its API server.
+ *
+ * @param helper a host whose member responds
+ * @param id names the old data's directory; an interrupted repair keeps its own
+ */
+export function mendOperation(plan: ControlPlanePlan, host: PlannedHost, helper: PlannedHost, id: string): Operation {
+  const voters = plan.members.length;
+  const before = standingOf(voters, voters - 1);
+  const without = standingOf(voters - 1, voters - 1);
+  return {
+    title: `the etcd member of ${host.name} is replaced and copies its data from the others`,
+    standing: before,
+    notes: [
+      `The API server of ${host.name} is down until its member is back; those of the other hosts keep running.`,
+      "Its old data is moved away on the host and never deleted.",
+    ],
+    steps: [
+      {
+        host: host.name,
+        what: "stops its member and moves its data away",
+        script: setAsideScript(host, id),
+        standing: unchanged(before),
+      },
+      {
+        host: helper.name,
+        what: `removes the member ${host.name} and adds it again as a learner, which does not vote`,
+        script: memberScript(host, helper),
+        standing: becoming(before, without),
+      },
+      {
+        host: host.name,
+        what: "starts its member, which copies the data",
+        script: startScript(host),
+        file: { from: { host: helper.name, path: membersFile }, to: membersFile },
+        standing: unchanged(without),
+      },
+      {
+        host: helper.name,
+        what: `promotes the learner ${host.name} to a voter once it has caught up`,
+        script: promoteScript(host, helper),
+        standing: becoming(without, standingOf(voters, voters)),
+      },
+      {
+        host: host.name,
+        what: "records that its member is repaired",
+        script: lines(prelude, etcdFunctions, `rm -f ${mending}`, "standing"),
+        standing: unchanged(standingOf(voters, voters)),
+      },
+    ],
+  };
+}
+
+/** Name of the repair that is in progress on a host. */
+const mending = `${recoveries}/mending`;
+/** File with the member list, in the format of etcd's flag. */
+const membersFile = `${recoveryCopies}/members`;
+
+function setAsideScript(host: PlannedHost, id: string): string {
+  const { name, address } = host;
+  return lines(
+    prelude,
+    staticPodFunctions,
+    etcdFunctions,
+    `mkdir -p ${recoveries}`,
+    onlyRun(host),
+    shellText("hosts/member-set-aside.sh", { host: name, address, id, recoveries, endSeconds }),
+  );
+}
+
+function memberScript({ name: host, address }: PlannedHost, helper: PlannedHost): string {
+  const values = { host, address, members: membersFile, silent: silentEtcd(helper.name) };
+  return lines(prelude, onlyRun(helper), etcdFunctions, shellText("hosts/member-replace.sh", values));
+}
+
+function startScript(host: PlannedHost): string {
+  const { name, address } = host;
+  const values = { host: name, address, recoveries, members: membersFile, nodeSeconds };
+  return lines(prelude, staticPodFunctions, onlyRun(host), shellText("hosts/member-start.sh", values));
+}
+
+function promoteScript({ name: host, address }: PlannedHost, helper: PlannedHost): string {
+  const values = { host, address, nodeSeconds };
+  return lines(prelude, onlyRun(helper), etcdFunctions, shellText("hosts/member-promote.sh", values));
+}

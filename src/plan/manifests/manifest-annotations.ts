@@ -1,0 +1,30 @@
+import { type ChartObject, describe } from "../objects/index.ts";
+import type { Problem } from "../util/index.ts";
+import { ignoredProtection } from "../ingress/index.ts";
+import { type Addition, objectsOf, withIngressClass } from "../calls/index.ts";
+
+/** Settings of a configuration that determine which controller serves an Ingress. */
+export interface ControllerSettings {
+  readonly controller: string;
+  readonly className?: string | undefined;
+}
+
+/** Ingress annotations that protect nothing, because the stack's own Traefik serves the Ingress. */
+export function annotationProblems(addition: Addition, { controller, className }: ControllerSettings): Problem[] {
+  if (controller !== "traefik") return [];
+  const own = className ?? "traefik";
+  return objectsOf(addition)
+    .filter((object) => object.kind === "Ingress" && classOf(withIngressClass(object, own)) === own)
+    .flatMap((object) =>
+      ignoredProtection("annotation", { api: "Ingress", annotations: object.metadata.annotations }).map(
+        ({ key, text }) => ({
+          key: addition.key,
+          text: `has ${describe(object)}, whose ${key.replace(".", " ")} ${text}`,
+        }),
+      ),
+    );
+}
+
+function classOf({ spec }: ChartObject): unknown {
+  return (spec as { readonly ingressClassName?: string } | undefined)?.ingressClassName;
+}

@@ -1,0 +1,143 @@
+import {
+  type Addition,
+  type Additions,
+  appPlaces,
+  type Call,
+  calleeOf,
+  elsewhereOf,
+  isLimited,
+  objectsOf,
+  placeNamed,
+  podsOf,
+  undeclared,
+} from "../calls/index.ts";
+import { type ChartObject, describe, replacementOf } from "../objects/index.ts";
+import { oneProblem, type Problem } from "../util/index.ts";
+import type { Slice, StackKeys } from "../../config/schema/slice.ts";
+import { annotationProblems, type ControllerSettings } from "./manifest-annotations.ts";
+import { createdNamespaces } from "./manifest-namespaces.ts";
+import { calledServices, servicesOf } from "./manifest-services.ts";
+
+interface Caller {
+  readonly calls: readonly Call[];
+}
+
+/** Other stack settings that manifests and charts are checked against. */
+export interface AdditionSurroundings extends Slice<StackKeys, "platform" | "namespaces.*"> {
+  readonly services: Readonly<Record<string, Caller>>;
+  readonly jobs: Readonly<Record<string, Caller>>;
+  readonly mesh: { readonly external: Readonly<Record<string, unknown>> };
+  readonly ingress: ControllerSettings;
+}
+
+/** Kinds that the stack creates for each service, with the service's name. */
+const ofServices = ["ConfigMap", "Deployment", "DaemonSet", "Service", "ServiceAccount", "StatefulSet"];
+
+/**
+ * Problems in the user's own manifests and charts, and in calls to them, which can only be found once they are read.
+ *
+ * @param complete whether all could be read; otherwise a callee may be in a missing one
+ */
+export function additionProblems(
+  additions: Additions,
+  stack: AdditionSurroundings,
+  { complete }: { readonly complete: boolean },
+): Problem[] {
+  const callers: [string, Caller][] = [
+    ...Object.entries(stack.services).map(([name, one]): [string, Caller] => [`quorum:services.${name}`, one]),
+    ...Object.entries(stack.jobs).map(([name, one]): [string, Caller] => [`quorum:jobs.${name}`, one]),
+    ...Object.values(additions).map((one): [string, Caller] => [one.key, one]),
+  ];
+  const own = Object.values(additions).flatMap(({ ownNamespace }) => ownNamespace ?? []);
+  const inside = [...Object.values(stack.namespaces), ...createdNamespaces(additions), ...own];
+  return [
+    ...Object.values(additions).flatMap((one) => ownNamespaceProblems(one, stack)),
+    ...Object.values(additions).flatMap((one) => objectProblems(one, stack, inside)),
+    ...Object.values(additions).flatMap((one) => annotationProblems(one, stack.ingress)),
+    ...(complete ? callers : []).flatMap(([key, { calls }]) =>
+      calls.flatMap((call, index) => callProblems(`${key}.calls.${index}`, call, additions, stack)),
+    ),
+  ];
+}
+
+function ownNamespaceProblems({ key, ownNamespace }: Addition, { namespaces }: AdditionSurroundings): Problem[] {
+  const place = placeNamed(ownNamespace, namespaces);
+  if (place === undefined) return [];
+  const text = `is "${ownNamespace ?? ""}", but that is quorum:namespaces.${place}; choose another one, or remove it`;
+  return [{ key: `${key}.namespace`, text }];
+}
+
+function objectProblems(
+  addition: Addition,
+  { platform, services, jobs, namespaces }: AdditionSurroundings,
+  inside: readonly string[],
+): Problem[] {
+  const { key, clusterWide = false } = addition;
+  const taken = { ...services, ...jobs };
+  const mayBeOutside = platform === "owned" || clusterWide;
+  return objectsOf(addition).flatMap((object): Problem[] => {
+    const { kind, metadata } = object;
+    const own = Object.values(appPlaces).some((place) => metadata.namespace === namespaces[place]);
+    const app = own ? podsOf(object)?.metadata?.labels?.["app"] : undefined;
+    const outside = mayBeOutside ? undefined : placeOutside(object, inside, addition);
+    if (outside !== undefined) return oneProblem(key, `has ${describe(object)}, which is ${outside}`);
+    const replacement = replacementOf(object);
+    if (replacement !== undefined)
+      return oneProblem(
+        key,
+        `has ${describe(object)} of ${object.apiVersion}, which Kubernetes no longer serves; use ${replacement}, whose fields may differ`,
+      );
+    if (kind === "Namespace" && Object.values(namespaces).includes(metadata.name))
+      return [{ key, text: `has ${describe(object)}, which the stack creates itself; remove it` }];
+    if (own && ofServices.includes(kind) && Object.hasOwn(services, metadata.name))
+      return oneProblem(
+        key,
+        `has ${describe(object)}, but quorum:services.${metadata.name} creates an object with that name; rename one of them`,
+      );
+    if (app !== undefined && Object.hasOwn(taken, app))
+      return oneProblem(
+        key,
+        `has ${describe(object)}, whose pods have the label app=${app}, which also selects those of ${Object.hasOwn(services, app) ? "quorum:services" : "quorum:jobs"}.${app}; change one of them`,
+      );
+    return [];
+  });
+}
+
+/** How an object reaches beyond the stack's namespaces, and what to do about it; undefined if it does not. */
+function placeOutside(
+  { kind, metadata }: ChartObject,
+  inside: readonly string[],
+  { namespace: services }: Addition,
+): string | undefined {
+  const { namespace } = metadata;
+  if (kind === "Namespace" || (namespace !== undefined && inside.includes(namespace))) return undefined;
+  const permission = "set clusterWide: true in the entry if the cluster's owner agrees, or remove it";
+  if (namespace === undefined) return `cluster-scoped, but quorum:platform is shared; ${permission}`;
+  const fix = namespace.startsWith("kube-")
+    ? permission
+    : `set namespace: ${namespace === "default" ? services : namespace} in the entry, or clusterWide: true if the cluster's owner agrees`;
+  return `in namespace ${namespace}, which the stack does not create, but quorum:platform is shared; ${fix}`;
+}
+
+function callProblems(key: string, call: Call, additions: Additions, stack: AdditionSurroundings): Problem[] {
+  const callee = calleeOf(call);
+  const [declared, external] = [Object.keys(stack.services), Object.keys(stack.mesh.external)];
+  if (elsewhereOf(call) !== undefined || [...declared, ...external].includes(callee)) return [];
+  const called = calledServices(callee, additions);
+  if (called.length === 0) {
+    const added = Object.entries(additions).flatMap(([name, one]) =>
+      servicesOf(name, one).map((service) => service.name),
+    );
+    return [undeclared(key, callee, callee, { declared, external, added })];
+  }
+  if (isLimited(call))
+    return oneProblem(
+      key,
+      `restricts requests to ${callee}, but that is not in the mesh, and NetworkPolicies cannot do that; write only its name`,
+    );
+  if (called.some(({ selector }) => selector !== undefined)) return [];
+  return oneProblem(
+    key,
+    `is "${callee}", but that Service has no selector, so its pods are unknown; add its endpoints to outbound, or call another Service`,
+  );
+}

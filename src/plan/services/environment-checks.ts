@@ -1,0 +1,97 @@
+import { claimName, didYouMean, list, oneProblem, type Problem } from "../util/index.ts";
+import type { JobKeys, Slice } from "../../config/schema/slice.ts";
+
+type Texts = Readonly<Record<string, string>>;
+
+/** Environment and files of a service or a job. */
+export interface EnvironmentSettings extends Slice<
+  JobKeys,
+  "config?" | "secrets?.env?" | "secrets?.files?" | "secrets?.generated?"
+> {
+  readonly env?: Texts | undefined;
+}
+
+/** quorum:security.generatedSecrets. */
+export type GeneratedSecrets = Readonly<
+  Record<string, { readonly namespace: string; readonly keys: readonly string[] }>
+>;
+
+/** Variables of a service that other keys of it set. */
+export const serviceVariables: Texts = { PORT: "port", ROLE: "role" };
+/** Maximum size of a ConfigMap's or a Secret's content: Kubernetes accepts one mebibyte, including names and quotes. */
+const mostBytes = 1_000_000;
+
+/**
+ * All problems in the environment and the files of a service or a job. No message shows the value of a secret.
+ *
+ * @param reserved variables that other keys set, each with its key
+ */
+export function environmentProblems(
+  key: string,
+  { env = {}, config = {}, secrets = {} }: EnvironmentSettings,
+  known: GeneratedSecrets,
+  reserved: Texts,
+): Problem[] {
+  const { env: secretEnv = {}, files = {}, generated = {} } = secrets;
+  return [
+    ...twiceProblems(key, { env, "secrets.env": secretEnv, "secrets.generated": generated }, reserved),
+    ...Object.entries(generated).flatMap(([variable, reference]) =>
+      referenceProblems(`${key}.secrets.generated.${variable}`, reference, known),
+    ),
+    ...sizeProblems(key, { config, "secrets.env": secretEnv, "secrets.files": files }),
+  ];
+}
+
+function twiceProblems(key: string, places: Readonly<Record<string, Texts>>, reserved: Texts): Problem[] {
+  const taken = new Map<string, string>();
+  return Object.entries(places).flatMap(([place, texts]) =>
+    Object.keys(texts).flatMap((variable): Problem[] => {
+      const at = `${key}.${place}.${variable}`;
+      const setting = reserved[variable];
+      if (setting !== undefined) {
+        return oneProblem(at, `is set, but ${key}.${setting} sets ${variable} of the process; remove it and set that`);
+      }
+      const other = claimName(taken, variable, place);
+      return other === undefined
+        ? []
+        : [{ key: at, text: `is set, but ${key}.${other}.${variable} is too; remove one of them` }];
+    }),
+  );
+}
+
+function referenceProblems(at: string, reference: string, known: GeneratedSecrets): Problem[] {
+  const [secret = "", secretKey = "", ...more] = reference.split("/");
+  const found = Object.hasOwn(known, secret) ? known[secret] : undefined;
+  const names = Object.keys(known);
+  if (found === undefined || more.length > 0) {
+    const near = didYouMean(secret, names);
+    const fix =
+      near !== undefined && near !== secret ? `did you mean ${near}?` : "declare it there or use another as secret/key";
+    return oneProblem(
+      at,
+      `is "${reference}", but it must be secret/key of quorum:security.generatedSecrets (${list(names, "or") || "none yet"}); ${fix}`,
+    );
+  }
+  if (found.namespace !== "apps") {
+    return oneProblem(
+      at,
+      `is "${reference}", but ${secret} is created in the namespace of ${found.namespace}, where services and jobs cannot read it; set quorum:security.generatedSecrets.${secret}.namespace to apps`,
+    );
+  }
+  if (found.keys.includes(secretKey)) return [];
+  return oneProblem(
+    at,
+    `is "${reference}", but ${secret} has the keys ${list(found.keys)}; use one of them as ${secret}/${found.keys[0] ?? "key"} or add ${secretKey || "the key"} there`,
+  );
+}
+
+function sizeProblems(key: string, places: Readonly<Record<string, Texts>>): Problem[] {
+  return Object.entries(places).flatMap(([place, texts]): Problem[] => {
+    const bytes = Object.entries(texts).reduce((sum, [name, text]) => sum + name.length + Buffer.byteLength(text), 0);
+    if (bytes <= mostBytes) return [];
+    return oneProblem(
+      `${key}.${place}`,
+      `has ${bytes} bytes, but Kubernetes stores at most ${mostBytes} in total; put large files in the image or on a volume`,
+    );
+  });
+}

@@ -1,0 +1,30 @@
+import { createHash } from "node:crypto";
+import { encodeBase64, hashSync } from "bcryptjs";
+import { byKey } from "../util/index.ts";
+
+/** 2^8 rounds, some ten milliseconds: the controller computes them for each request. */
+const cost = 8;
+const saltBytes = 16;
+/** bcrypt ignores the rest. */
+export const longestPasswordBytes = 72;
+
+/**
+ * The lines of an htpasswd file, hashed with bcrypt, and deterministic.
+ *
+ * The salt is derived from the place and the user name, so that an unchanged password does not change the Secret. It is
+ * unique for each user and place, which is all that a salt needs to be. It must not be derived from the password, as
+ * that would allow fast guessing.
+ *
+ * @param place distinguishes these users from those with the same name elsewhere
+ */
+export function htpasswd(place: string, users: Readonly<Record<string, string>>): string {
+  const lines = Object.entries(users)
+    .sort(byKey)
+    .map(([user, password]) => `${user}:${hashSync(password, saltOf(`${place}/${user}`))}\n`);
+  return lines.join("");
+}
+
+function saltOf(text: string): string {
+  const bytes = createHash("sha256").update(text).digest().subarray(0, saltBytes);
+  return `$2b$${String(cost).padStart(2, "0")}$${encodeBase64([...bytes], saltBytes)}`;
+}

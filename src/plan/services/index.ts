@@ -1,0 +1,39 @@
+export { type ApiRights, rightsRules } from "./api-permissions.ts";
+export { environmentProblems, type GeneratedSecrets } from "./environment-checks.ts";
+export { serviceHints } from "./hints.ts";
+export { homeOf } from "./home.ts";
+export { htpasswd, longestPasswordBytes } from "./htpasswd.ts";
+export { type MountedFolders, mountProblems } from "./mount-checks.ts";
+export { fileKey, placeFiles } from "./placed-files.ts";
+export { type LiveStatefulSet, podsWithDataProblems, uncountedStatefulSets } from "./pods-with-data.ts";
+export { callsWithoutPort } from "./port-checks.ts";
+export * from "./ports.ts";
+export { commandTimeoutSeconds, hasReadinessProbe, minReadySeconds, planProbes, type ProbeArgs } from "./probes.ts";
+export { answersHttp, appProtocolOf } from "./protocol.ts";
+export { resourceWarnings } from "./resource-warnings.ts";
+export { planResources, type ResourceSettings, serviceResources } from "./resources.ts";
+export {
+  type AutoscaleSettings,
+  hasPeers,
+  type Scale,
+  scaleMetrics,
+  scaleOf,
+  type ScaleSettings,
+  type WorkloadKind,
+} from "./scaling.ts";
+export { planSpread, type PodHost, podHosts, type Spreading } from "./spread.ts";
+export { planTermination } from "./termination.ts";
+export { podTolerations, type TolerationSettings } from "./tolerations.ts";
+export { userOf } from "./user.ts";
+export { podSelector, slugOf, versionedName, type VersionSettings, workloadsOf } from "./versions.ts";
+export { workloadProblems } from "./workload-checks.ts";
+export {
+  type OtherAutoscaler,
+  planWorkload,
+  sharedClaimOf,
+  podVolumeName,
+  type VolumeSettings,
+  workloadNames,
+  type WorkloadPlan,
+  workloadWarnings,
+} from "./workload.ts";

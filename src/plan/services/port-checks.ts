@@ -1,0 +1,76 @@
+import { type Call, calleeOf } from "../calls/index.ts";
+import { claimName, list, oneProblem, type Problem } from "../util/index.ts";
+import type { ServiceKeys, Slice } from "../../config/schema/slice.ts";
+import { type PortedService, portsOf } from "./ports.ts";
+import type { ProbeArgs } from "./probes.ts";
+
+/** Service settings that need a port, and the ports that it has. */
+export interface ListeningService
+  extends
+    PortedService,
+    Slice<ServiceKeys, "servicePort?" | "expose?.{}" | "ingress?.{}" | "route?.{}" | "headless?" | "affinitySeconds?"> {
+  readonly scrape?: boolean | undefined;
+  readonly exposedTo?: readonly string[] | undefined;
+  readonly calledFrom?: readonly object[] | undefined;
+  readonly probes?: ProbeArgs | false | undefined;
+}
+
+interface Caller {
+  readonly call?: string | undefined;
+  readonly calls?: readonly Call[] | undefined;
+}
+
+const needPort = ["expose", "ingress", "route", "servicePort", "affinitySeconds", "exposedTo", "calledFrom"] as const;
+
+/** All settings that would send traffic to a port on which a service does not listen. */
+export function portProblems(name: string, service: ListeningService): Problem[] {
+  const key = `quorum:services.${name}`;
+  const ports = portsOf(service);
+  if (ports.length === 0) {
+    const fix = `set ${key}.port to the one that it listens on, or remove it`;
+    const asked = service.probes === false ? undefined : service.probes;
+    const isAsked = asked !== undefined && asked.command === undefined && typeof asked.port !== "number";
+    return [
+      ...needPort.filter((field) => service[field] !== undefined),
+      ...(service.scrape === true ? ["scrape"] : []),
+      ...(isAsked && (asked.path ?? asked.readinessPath ?? asked.livenessPath ?? asked.grpc) !== undefined
+        ? ["probes"]
+        : []),
+    ].map((field) => ({ key: `${key}.${field}`, text: `is set, but ${name} has no port for it; ${fix}` }));
+  }
+  const taken = new Map<string, string>();
+  const twice = ports.flatMap(({ name: port, port: number, protocol }): Problem[] => {
+    const place = `${number}/${protocol}`;
+    const other = claimName(taken, place, port);
+    if (other === undefined) return [];
+    return [{ key: `${key}.ports.${port}`, text: `is ${place}, but ${other} is too; remove one of them` }];
+  });
+  const asked = service.probes === false ? undefined : service.probes?.port;
+  if (typeof asked !== "string" || ports.some((port) => port.name === asked)) return twice;
+  const names = Object.keys(service.ports ?? {});
+  const known = names.length === 0 ? "it has none; set the number" : `they are ${list(names)}; set it to one of them`;
+  return [
+    ...twice,
+    { key: `${key}.probes.port`, text: `is "${asked}", but it must be a number or a name of ${key}.ports: ${known}` },
+  ];
+}
+
+/** Calls to services without a port. */
+export function callsWithoutPort(
+  key: string,
+  { call, calls = [] }: Caller,
+  services: Readonly<Record<string, PortedService>>,
+): Problem[] {
+  const named = [
+    ...(call === undefined ? [] : [{ at: `${key}.call`, name: call.split("/")[0] ?? "" }]),
+    ...calls.map((one, index) => ({ at: `${key}.calls.${index}`, name: calleeOf(one) })),
+  ];
+  return named.flatMap(({ at, name }): Problem[] => {
+    const callee = Object.hasOwn(services, name) ? services[name] : undefined;
+    if (callee === undefined || portsOf(callee).length > 0 || key === `quorum:services.${name}`) return [];
+    return oneProblem(
+      at,
+      `refers to ${name}, which has no port; set quorum:services.${name}.port to the port that it listens on, or remove it`,
+    );
+  });
+}

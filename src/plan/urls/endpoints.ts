@@ -1,0 +1,119 @@
+import { type Place, placeOf, type SecuredPods } from "../calls/index.ts";
+import { exposedParts, parts, platformParts, serviceOf } from "../catalog/index.ts";
+import { shellQuote } from "../util/index.ts";
+import { pageUrls, type UrlSettings, webApp } from "./urls.ts";
+import { hasOutsideService, portsOf, type ReachedService, servicePortOf, workloadNames } from "../services/index.ts";
+import type { Exposure } from "../features/index.ts";
+
+/** Settings that determine which services and UIs users can open, and how. */
+export interface EntranceSettings extends UrlSettings {
+  readonly services: Readonly<Record<string, UrlSettings["services"][string] & SecuredPods & ReachedService>>;
+  readonly namespaces: Readonly<Record<Place, string>>;
+  readonly controlPlane: UrlSettings["controlPlane"] & {
+    readonly context?: string;
+    readonly kubeconfig?: string | undefined;
+  };
+}
+
+/** A service or a component with a UI, and how users access it. */
+export interface Entrance {
+  /** Its key in the stack's outputs. */
+  readonly name: string;
+  /** Undefined if it is not exposed, or if only its load balancer knows the address. */
+  readonly url: string | undefined;
+  /** Service whose load balancer assigns the address, and the URL at that address. */
+  readonly balanced:
+    | { readonly namespace: string; readonly service: string; readonly urlAt: (host: string) => string | undefined }
+    | undefined;
+  /** Port-forward command for access without an address; undefined for UDP, which kubectl does not forward. */
+  readonly portForward: string | undefined;
+}
+
+interface Opened {
+  readonly name: string;
+  readonly place: Place;
+  /** Service that clients inside the cluster call, and its port. */
+  readonly inside: string;
+  readonly port: number | undefined;
+  /** Service of the load balancer. */
+  readonly outside: string;
+  readonly expose?: Exposure | undefined;
+  readonly ingress?: object | undefined;
+}
+
+/** All services and UIs that users can open. */
+export function entrances(settings: EntranceSettings, stack: string): Entrance[] {
+  const { controlPlane, namespaces } = settings;
+  const urls = pageUrls(settings);
+  const kubectl = kubectlOf(controlPlane, stack);
+  // Local hosts share one address.
+  const local = controlPlane.mode === "kubeadm" && controlPlane.local;
+  return [...openedServices(settings), ...openedParts(settings)].map((one) => {
+    const { name, place, inside, outside, port, expose, ingress } = one;
+    const namespace = namespaces[place];
+    const isBalanced = !local && !ingress && expose !== undefined && !(expose.hostname ?? expose.address);
+    return {
+      name,
+      url: isBalanced ? undefined : urls[name],
+      balanced: isBalanced
+        ? { namespace, service: outside, urlAt: (host: string) => pageUrls(settings, host)[name] }
+        : undefined,
+      portForward:
+        port === undefined ? undefined : `${kubectl} port-forward -n ${namespace} service/${inside} ${forwarded(port)}`,
+    };
+  });
+}
+
+function openedServices({ services }: EntranceSettings): Opened[] {
+  const app = webApp(services);
+  return Object.entries(services).flatMap(([name, service]): Opened[] => {
+    const [main] = portsOf(service);
+    if (main === undefined) return [];
+    return [
+      {
+        name: name === app ? "app" : name,
+        place: placeOf(service),
+        inside: name,
+        outside: hasOutsideService(service) ? workloadNames(name).outside : name,
+        port: main.protocol === "UDP" ? undefined : servicePortOf(service),
+        expose: service.expose,
+        ingress: service.ingress,
+      },
+    ];
+  });
+}
+
+function openedParts({ monitoring, ui, mesh }: EntranceSettings): Opened[] {
+  const { headlamp, kiali } = platformParts;
+  const ofPlatform = [
+    { name: "headlamp", pods: headlamp.pods, usualPort: 80, part: ui.headlamp },
+    ...(mesh === undefined ? [] : [{ name: "kiali", pods: kiali.pods, usualPort: kiali.port, part: mesh.kiali }]),
+  ];
+  return [
+    ...exposedParts.flatMap((name): Opened[] => {
+      const inside = serviceOf(name);
+      const { port, pods } = parts[name];
+      const { enabled, ...part } = monitoring[name];
+      return enabled ? [{ ...part, name, place: pods.place, inside, outside: `${inside}-public`, port }] : [];
+    }),
+    ...ofPlatform.flatMap(({ name, pods: { place, app }, usualPort, part: { enabled, ...part } }): Opened[] =>
+      enabled ? [{ ...part, name, place, inside: app, outside: app, port: part.expose?.port ?? usualPort }] : [],
+    ),
+  ];
+}
+
+function kubectlOf(controlPlane: EntranceSettings["controlPlane"], stack: string): string {
+  const made = controlPlane.mode === "kubeadm" ? `.quorum/${stack}.kubeconfig` : undefined;
+  const { context, kubeconfig = made } = controlPlane;
+  return [
+    "kubectl",
+    ...(kubeconfig === undefined ? [] : ["--kubeconfig", quotedPath(kubeconfig)]),
+    ...(context === undefined ? [] : ["--context", shellQuote(context)]),
+  ].join(" ");
+}
+
+/** A shell only expands an unquoted ~ to the home directory. */
+const quotedPath = (path: string) => (path.startsWith("~/") ? `~/${shellQuote(path.slice(2))}` : shellQuote(path));
+
+/** Ports for kubectl. Below 1024 only root may listen: 80 becomes 8080, and 443 8443. */
+export const forwarded = (port: number): string => (port < 1024 ? `${port + 8000}:${port}` : String(port));
