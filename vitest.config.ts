@@ -44,8 +44,8 @@ class StoryOrder extends BaseSequencer {
 }
 
 const onCluster = {
-  globalSetup: ["test/cluster/setup.ts"],
-  setupFiles: ["test/cluster/tell-cluster.ts"],
+  globalSetup: ["test/e2e/support/setup.ts"],
+  setupFiles: ["test/e2e/support/describe-cluster.ts"],
   fileParallelism: false,
   testTimeout: 180_000,
   hookTimeout: 180_000,

@@ -59,7 +59,7 @@ export const checkSteps: readonly CheckStep[] = [
   {
     name: "lint",
     what: "lint rules, and shell scripts with shellcheck",
-    runs: () => [module("eslint/bin/eslint.js", "."), vitest("test/shell-scripts.test.ts")],
+    runs: () => [module("eslint/bin/eslint.js", "."), vitest("test/tools/shell-scripts.test.ts")],
   },
   {
     name: "wording",
@@ -89,13 +89,13 @@ export const checkSteps: readonly CheckStep[] = [
     name: "workflows",
     what: "GitHub workflows, with actionlint",
     parts: ["actionlint"],
-    runs: () => [vitest("test/workflows.test.ts")],
+    runs: () => [vitest("test/tools/workflows.test.ts")],
   },
   {
     name: "secrets",
     what: "secrets in files and in the Git history, with gitleaks",
     parts: ["gitleaks"],
-    runs: () => [vitest("test/secret-scan.test.ts")],
+    runs: () => [vitest("test/tools/secret-scan.test.ts")],
   },
   {
     name: "dependencies",
@@ -123,7 +123,7 @@ export const checkSteps: readonly CheckStep[] = [
     name: "mesh",
     what: "manifests of dev and prod with a mesh, with istioctl and kube-score",
     parts: ["helm", "istioctl", "kubeconform", "kube-score"],
-    runs: () => [vitest("test/mesh-analysis.test.ts", "test/conformance/mesh.test.ts")],
+    runs: () => [vitest("test/program/conformance/mesh-analysis.test.ts", "test/program/conformance/mesh.test.ts")],
   },
   { name: "unit", what: "unit tests", runs: () => [quorum("test", "unit")] },
 ];

@@ -2,8 +2,8 @@ import { spawn } from "node:child_process";
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { setPriority, tmpdir } from "node:os";
 import { join, relative } from "node:path";
-import { readStart } from "../test/cluster/quorum.ts";
-import { bringUp, prepare, wholeRun } from "../test/cluster/setup.ts";
+import { readStart } from "../test/e2e/support/quorum.ts";
+import { bringUp, prepare, wholeRun } from "../test/e2e/support/setup.ts";
 
 interface Counts {
   passed: number;

@@ -9,8 +9,8 @@ import { gatewayOf } from "../../src/local/hosts.ts";
 import { namespaceFile } from "../../src/local/network.ts";
 import { registryPort } from "../../src/local/local-registry.ts";
 import { binaryPath } from "../../src/local/toolchain/programs.ts";
-import { OwnHosts } from "../cluster/own-hosts.ts";
-import { eventually, succeed } from "../cluster/quorum.ts";
+import { OwnHosts } from "../e2e/support/own-hosts.ts";
+import { eventually, succeed } from "../e2e/support/quorum.ts";
 
 const host = "air-gap-1";
 const hostAddress = "10.210.0.81";

@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { ensureImages } from "../../src/local/local-images.ts";
-import { eventuallyTold, got, hookService, messagesOn } from "../cluster/hook.ts";
-import { OwnStack, type Sections } from "../cluster/own-stack.ts";
-import { eventually, kubectl, pods } from "../cluster/quorum.ts";
+import { eventuallyTold, got, hookService, messagesOn } from "../e2e/support/hook.ts";
+import { OwnStack, type Sections } from "../e2e/support/own-stack.ts";
+import { eventually, kubectl, pods } from "../e2e/support/quorum.ts";
 
 const stack = new OwnStack("alert-pair");
 const port = 9488;

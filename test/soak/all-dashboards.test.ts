@@ -1,7 +1,7 @@
 import { beforeAll, describe, test } from "vitest";
-import { dashboards, expectFilled, isThere, withBrowser } from "../cluster/dashboard-page.ts";
-import { caredForEtcd } from "../cluster/etcd-care.ts";
-import { eventually, query } from "../cluster/quorum.ts";
+import { dashboards, expectFilled, isThere, withBrowser } from "../e2e/support/dashboard-page.ts";
+import { caredForEtcd } from "../e2e/support/etcd-jobs.ts";
+import { eventually, query } from "../e2e/support/quorum.ts";
 
 describe.skipIf(!isThere)("every panel is filled in a browser:", () => {
   beforeAll(async () => {

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { ensureImages, placeOfImage } from "../../src/local/local-images.ts";
-import { eventually, kubectl } from "../cluster/quorum.ts";
+import { eventually, kubectl } from "../e2e/support/quorum.ts";
 import { AnyApp } from "./any-app.ts";
 import { ClusterMonitoring, namespace, prometheusPod } from "./prometheus-operator.ts";
 

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { BackedUpShop } from "../cluster/backed-up-shop.ts";
-import { kubectl } from "../cluster/quorum.ts";
+import { BackedUpShop } from "../e2e/support/backed-up-shop.ts";
+import { kubectl } from "../e2e/support/quorum.ts";
 
 const precious = "the only copy of this value";
 let shop: BackedUpShop;

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { BackedUpShop, setAsideKey } from "../cluster/backed-up-shop.ts";
-import { kubectl } from "../cluster/quorum.ts";
+import { BackedUpShop, setAsideKey } from "../e2e/support/backed-up-shop.ts";
+import { kubectl } from "../e2e/support/quorum.ts";
 
 const precious = "the only copy of this value";
 let shop: BackedUpShop;

@@ -5,9 +5,9 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { parse, stringify } from "yaml";
 import type { KubeObject } from "../../src/engine/runtime/objects.ts";
 import { merge } from "../../src/plan/objects/index.ts";
-import { root, succeed } from "../cluster/quorum.ts";
-import { noMonitoring } from "../cluster/small-sections.ts";
-import { nameOf, podOf, readRender } from "../conformance/rendered.ts";
+import { root, succeed } from "../e2e/support/quorum.ts";
+import { noMonitoring } from "../e2e/support/small-sections.ts";
+import { nameOf, podOf, readRender } from "../program/conformance/rendered.ts";
 import { metallbChart } from "../../src/plan/enums/index.ts";
 import { type LoneApiServer, startApiServer } from "./lone-api-server.ts";
 

@@ -1,7 +1,7 @@
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { afterAll, expect, test } from "vitest";
-import { appUrl, editedDev, pods, quorum, refusal, setPath, succeed } from "../cluster/quorum.ts";
+import { appUrl, editedDev, pods, quorum, refusal, setPath, succeed } from "../e2e/support/quorum.ts";
 
 afterAll(async () => void (await succeed(["up"])));
 

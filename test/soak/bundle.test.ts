@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { runProcess } from "../../src/system/process.ts";
-import { OwnHosts } from "../cluster/own-hosts.ts";
-import { succeed } from "../cluster/quorum.ts";
+import { OwnHosts } from "../e2e/support/own-hosts.ts";
+import { succeed } from "../e2e/support/quorum.ts";
 
 const [first, second] = ["bundle-1", "bundle-2"] as const;
 let own: OwnHosts;

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { behindBalancer } from "../cluster/host-loss.ts";
-import { makeObjects, missingObjects } from "../cluster/many-objects.ts";
-import { OwnHosts } from "../cluster/own-hosts.ts";
+import { behindBalancer } from "../e2e/support/host-loss.ts";
+import { makeObjects, missingObjects } from "../e2e/support/many-objects.ts";
+import { OwnHosts } from "../e2e/support/own-hosts.ts";
 
 const pki = "/etc/kubernetes/pki";
 const objects = 50;

@@ -7,8 +7,8 @@ import { text } from "node:stream/consumers";
 import { partVersion } from "../../src/local/toolchain/parts.ts";
 import { run } from "../../src/system/run.ts";
 import { binaryPath, ensureParts } from "../../src/local/toolchain/programs.ts";
-import { eventually } from "../cluster/quorum.ts";
-import { freePort } from "../free-port.ts";
+import { eventually } from "../e2e/support/quorum.ts";
+import { freePort } from "../support/free-port.ts";
 
 /** Image of the pods that solve ACME challenges: cert-manager's default. */
 export const solverImage = { image: "quay.io/jetstack/cert-manager-acmesolver", tag: partVersion("cert-manager") };

@@ -12,8 +12,8 @@ import { fetchFromCondaForge } from "../../src/local/toolchain/conda-forge.ts";
 import { binaryPath } from "../../src/local/toolchain/programs.ts";
 import { makeLayer, putImage } from "../../src/oci/build-image.ts";
 import { Repository } from "../../src/oci/repository.ts";
-import { eventually, kubectl, root, shell, stateDir, succeed } from "../cluster/quorum.ts";
-import { ensureOfficialImages } from "../official-images/build.ts";
+import { eventually, kubectl, root, shell, stateDir, succeed } from "../e2e/support/quorum.ts";
+import { ensureOfficialImages } from "../support/official-images/build.ts";
 
 const stack = "notes";
 const registry = `localhost:${registryPort}`;

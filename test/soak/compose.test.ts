@@ -5,8 +5,8 @@ import { afterAll, beforeAll, expect, it, vi } from "vitest";
 import { parse, stringify } from "yaml";
 import { newStack } from "../../src/cli/commands/new.ts";
 import { binaryPath } from "../../src/local/toolchain/programs.ts";
-import { eventually, kubeconfig, kubectl, root, succeed } from "../cluster/quorum.ts";
-import { ensureOfficialImages } from "../official-images/build.ts";
+import { eventually, kubeconfig, kubectl, root, succeed } from "../e2e/support/quorum.ts";
+import { ensureOfficialImages } from "../support/official-images/build.ts";
 
 const compose = `services:
   web:

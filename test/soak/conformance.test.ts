@@ -3,12 +3,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { KubeObject } from "../../src/engine/runtime/objects.ts";
-import { kindOf, kubeconform, kubeScore } from "../conformance/checkers.ts";
-import { exemptions, matches, optionalChecks } from "../conformance/exemptions.ts";
-import { nameOf, podOf, readRender } from "../conformance/rendered.ts";
-import { kubernetesVersions } from "../conformance/schemas.ts";
-import { expectAccepted } from "../cluster/random-configs.ts";
-import { editedStack, eventually, kubectl, list, setPath, succeed, tryKubectl } from "../cluster/quorum.ts";
+import { kindOf, kubeconform, kubeScore } from "../program/conformance/checkers.ts";
+import { exemptions, matches, optionalChecks } from "../program/conformance/exemptions.ts";
+import { nameOf, podOf, readRender } from "../program/conformance/rendered.ts";
+import { kubernetesVersions } from "../program/conformance/schemas.ts";
+import { expectAccepted } from "../e2e/support/random-configs.ts";
+import { editedStack, eventually, kubectl, list, setPath, succeed, tryKubectl } from "../e2e/support/quorum.ts";
 
 const nothing = { DOCKER_HOST: "tcp://127.0.0.1:1", KUBECONFIG: "/nonexistent" };
 

@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { clientOf, DatabaseStack, resources } from "../cluster/database-stack.ts";
-import { eventually } from "../cluster/quorum.ts";
-import { type ResticServer, startResticServer } from "../cluster/restic-server.ts";
-import { ensureOfficialImages } from "../official-images/build.ts";
-import { ensureCondaImages } from "../official-images/conda-images.ts";
+import { clientOf, DatabaseStack, resources } from "../e2e/support/database-stack.ts";
+import { eventually } from "../e2e/support/quorum.ts";
+import { type ResticServer, startResticServer } from "../e2e/support/restic-server.ts";
+import { ensureOfficialImages } from "../support/official-images/build.ts";
+import { ensureCondaImages } from "../support/official-images/conda-images.ts";
 
 /** A database with an app that writes two places, so that a dump without a single point in time shows. */
 interface Case {

@@ -1,11 +1,11 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { OwnStack } from "../cluster/own-stack.ts";
-import { kubectl, pods, quorum } from "../cluster/quorum.ts";
-import { fakeProgram, temporaryFolder } from "../engine/programs.ts";
-import { ensureOfficialImages } from "../official-images/build.ts";
-import { inPod } from "../official-images/stories.ts";
+import { OwnStack } from "../e2e/support/own-stack.ts";
+import { kubectl, pods, quorum } from "../e2e/support/quorum.ts";
+import { fakeProgram, temporaryFolder } from "../support/programs.ts";
+import { ensureOfficialImages } from "../support/official-images/build.ts";
+import { inPod } from "../support/official-images/stories.ts";
 
 const stack = new OwnStack("guards");
 const minutes = 60_000;

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { ensureOfficialImages } from "../official-images/build.ts";
-import { expectRestricted, inPod, losePods } from "../official-images/stories.ts";
-import { OwnStack } from "../cluster/own-stack.ts";
+import { ensureOfficialImages } from "../support/official-images/build.ts";
+import { expectRestricted, inPod, losePods } from "../support/official-images/stories.ts";
+import { OwnStack } from "../e2e/support/own-stack.ts";
 
 const stack = new OwnStack("database");
 

@@ -11,9 +11,9 @@ import { preview } from "../../src/engine/direct/direct-preview.ts";
 import type { Session } from "../../src/engine/runtime/session.ts";
 import { up } from "../../src/engine/direct/direct-up.ts";
 import { toolPath } from "../../src/local/tools.ts";
-import { failureOf } from "../engine/programs.ts";
+import { failureOf } from "../support/programs.ts";
 import type { Wanted } from "../engine/fixtures/generic.ts";
-import { kubeconfig as devKubeconfig } from "../cluster/quorum.ts";
+import { kubeconfig as devKubeconfig } from "../e2e/support/quorum.ts";
 
 /** The direct engine against a real API server, in a dedicated stack and namespaces. */
 const kubeconfig = process.env["QUORUM_KUBECONFIG"] ?? devKubeconfig;

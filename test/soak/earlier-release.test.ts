@@ -5,11 +5,11 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { makeIdentity } from "../../components/programs/etcd-care/age.mjs";
 import { runProcess } from "../../src/system/process.ts";
 import { binaryPath } from "../../src/local/toolchain/programs.ts";
-import { emptyData } from "../cluster/broken-etcd.ts";
-import { makeObjects, missingObjects } from "../cluster/many-objects.ts";
-import type { OwnHosts } from "../cluster/own-hosts.ts";
-import { stateDir, succeed } from "../cluster/quorum.ts";
-import { currentVersion, givePrevious, hostsOfPrevious, ofRelease, previousVersion } from "../cluster/release-hosts.ts";
+import { emptyData } from "../e2e/support/broken-etcd.ts";
+import { makeObjects, missingObjects } from "../e2e/support/many-objects.ts";
+import type { OwnHosts } from "../e2e/support/own-hosts.ts";
+import { stateDir, succeed } from "../e2e/support/quorum.ts";
+import { currentVersion, givePrevious, hostsOfPrevious, ofRelease, previousVersion } from "../e2e/support/release-hosts.ts";
 import { checkOutRelease, firstRelease } from "./first-release.ts";
 
 const host = "old-1";

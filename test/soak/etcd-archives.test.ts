@@ -8,9 +8,9 @@ import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { makeIdentity } from "../../components/programs/etcd-care/age.mjs";
 import { secretVariable } from "../../src/engine/stack-file/read-stack.ts";
 import { binaryPath, ensurePart } from "../../src/local/toolchain/programs.ts";
-import { makeObjects, missingObjects } from "../cluster/many-objects.ts";
-import { OwnHosts } from "../cluster/own-hosts.ts";
-import { eventually, quorum, succeed } from "../cluster/quorum.ts";
+import { makeObjects, missingObjects } from "../e2e/support/many-objects.ts";
+import { OwnHosts } from "../e2e/support/own-hosts.ts";
+import { eventually, quorum, succeed } from "../e2e/support/quorum.ts";
 
 /** This machine's address as its local hosts see it: the object store runs there, outside the cluster. */
 const outside = "10.210.0.1";

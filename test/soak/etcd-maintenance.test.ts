@@ -3,7 +3,7 @@ import { createInterface } from "node:readline";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { etcdClient } from "../../components/programs/etcd-care/etcd.mjs";
 import { maintain } from "../../components/programs/etcd-care/maintenance.mjs";
-import { hasEtcd, programs, RealEtcd } from "../components/care/real-etcd.ts";
+import { hasEtcd, programs, RealEtcd } from "../components/programs/etcd-care/real-etcd.ts";
 
 /** Writes keys sequentially through all members as fast as they are accepted, and records failures. */
 class Writer {

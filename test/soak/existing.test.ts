@@ -3,8 +3,8 @@ import { join, relative } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { stringify } from "yaml";
 import { ensureImages } from "../../src/local/local-images.ts";
-import { OwnStack } from "../cluster/own-stack.ts";
-import { eventually, kubectl, list, root, stateDir } from "../cluster/quorum.ts";
+import { OwnStack } from "../e2e/support/own-stack.ts";
+import { eventually, kubectl, list, root, stateDir } from "../e2e/support/quorum.ts";
 
 const stack = new OwnStack("existing");
 const folder = mkdtempSync(join(stateDir, "test-existing-"));

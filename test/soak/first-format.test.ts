@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { parse, stringify } from "yaml";
 import { runProcess } from "../../src/system/process.ts";
-import { OwnStack, type Sections } from "../cluster/own-stack.ts";
-import { eventually, kubectl, list, root } from "../cluster/quorum.ts";
+import { OwnStack, type Sections } from "../e2e/support/own-stack.ts";
+import { eventually, kubectl, list, root } from "../e2e/support/quorum.ts";
 import { checkOutRelease, firstRelease } from "./first-release.ts";
 
 const stack = new OwnStack("first-format");

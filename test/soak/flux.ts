@@ -8,8 +8,8 @@ import { basename, dirname, join } from "node:path";
 import { partFolder } from "../../src/local/toolchain/parts.ts";
 import { binaryPath, ensurePart, goProgram } from "../../src/local/toolchain/programs.ts";
 import { run } from "../../src/system/run.ts";
-import { eventually, kubeconfig, kubectl } from "../cluster/quorum.ts";
-import { freePort } from "../free-port.ts";
+import { eventually, kubeconfig, kubectl } from "../e2e/support/quorum.ts";
+import { freePort } from "../support/free-port.ts";
 
 const namespace = "flux-system";
 const source = "flux-system";

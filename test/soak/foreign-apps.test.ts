@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { ensureImages } from "../../src/local/local-images.ts";
-import { OwnStack } from "../cluster/own-stack.ts";
-import { eventually, kubectl, list, pods } from "../cluster/quorum.ts";
+import { OwnStack } from "../e2e/support/own-stack.ts";
+import { eventually, kubectl, list, pods } from "../e2e/support/quorum.ts";
 
 /** Typical apps that follow none of the sample app's conventions. */
 const stack = new OwnStack("foreign");

@@ -2,8 +2,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { OwnStack, type Sections } from "../cluster/own-stack.ts";
-import { kubectl, objectsOf, pods, quorum, refusal, succeed } from "../cluster/quorum.ts";
+import { OwnStack, type Sections } from "../e2e/support/own-stack.ts";
+import { kubectl, objectsOf, pods, quorum, refusal, succeed } from "../e2e/support/quorum.ts";
 import { Flux } from "./flux.ts";
 
 /** A stack that moves from `up` to Flux and back, with Flux's own kustomize-controller. */

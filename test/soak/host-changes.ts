@@ -3,10 +3,10 @@ import { loadavg } from "node:os";
 import { join } from "node:path";
 import { expect } from "vitest";
 import { servicePid } from "../../src/local/background-service.ts";
-import { failoverMillis, faultsOf, virtualAddress } from "../cluster/host-loss.ts";
-import { killedWhen } from "../cluster/killed.ts";
-import type { OwnHosts } from "../cluster/own-hosts.ts";
-import { eventually, root, succeed } from "../cluster/quorum.ts";
+import { failoverMillis, faultsOf, virtualAddress } from "../e2e/support/host-loss.ts";
+import { killedWhen } from "../e2e/support/killed.ts";
+import type { OwnHosts } from "../e2e/support/own-hosts.ts";
+import { eventually, root, succeed } from "../e2e/support/quorum.ts";
 
 /** Shared helpers for the tests that change hosts. */
 

@@ -5,12 +5,12 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { imageCatalog } from "../../src/config/catalog.ts";
 import { imageReference } from "../../src/plan/images/index.ts";
-import { behindBalancer, virtualAddress } from "../cluster/host-loss.ts";
-import { killedWhen } from "../cluster/killed.ts";
-import { OwnHosts } from "../cluster/own-hosts.ts";
-import { eventually, refusal, stateDir, succeed } from "../cluster/quorum.ts";
-import { type ResticServer, startResticServer } from "../cluster/restic-server.ts";
-import { lonePrometheus } from "../cluster/small-sections.ts";
+import { behindBalancer, virtualAddress } from "../e2e/support/host-loss.ts";
+import { killedWhen } from "../e2e/support/killed.ts";
+import { OwnHosts } from "../e2e/support/own-hosts.ts";
+import { eventually, refusal, stateDir, succeed } from "../e2e/support/quorum.ts";
+import { type ResticServer, startResticServer } from "../e2e/support/restic-server.ts";
+import { lonePrometheus } from "../e2e/support/small-sections.ts";
 import { expectMembers, identityOf, resize, say, underWrites } from "./host-changes.ts";
 
 /** A server of the files on its volume. */

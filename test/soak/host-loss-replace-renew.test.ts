@@ -8,9 +8,9 @@ import {
   loseHost,
   observedEffect,
   plannedEffect,
-} from "../cluster/host-loss.ts";
-import { OwnHosts } from "../cluster/own-hosts.ts";
-import { eventually } from "../cluster/quorum.ts";
+} from "../e2e/support/host-loss.ts";
+import { OwnHosts } from "../e2e/support/own-hosts.ts";
+import { eventually } from "../e2e/support/quorum.ts";
 
 const say = (line: string) => process.stderr.write(`${line}\n`);
 

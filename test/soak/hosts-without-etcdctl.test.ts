@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { breakLog } from "../cluster/broken-etcd.ts";
-import { makeObjects, missingObjects } from "../cluster/many-objects.ts";
-import { OwnHosts } from "../cluster/own-hosts.ts";
+import { breakLog } from "../e2e/support/broken-etcd.ts";
+import { makeObjects, missingObjects } from "../e2e/support/many-objects.ts";
+import { OwnHosts } from "../e2e/support/own-hosts.ts";
 
 /**
  * Hosts as kubeadm's own packages leave them: etcd's binaries are only in its container and image. These tests run in

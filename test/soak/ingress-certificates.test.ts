@@ -7,9 +7,9 @@ import { stringify } from "yaml";
 import { gatewayOf } from "../../src/local/hosts.ts";
 import { ensureImages } from "../../src/local/local-images.ts";
 import { registryPort } from "../../src/local/local-registry.ts";
-import { OwnHosts } from "../cluster/own-hosts.ts";
-import { connectFrom } from "../cluster/pod-network.ts";
-import { eventually, root } from "../cluster/quorum.ts";
+import { OwnHosts } from "../e2e/support/own-hosts.ts";
+import { connectFrom } from "../e2e/support/pod-network.ts";
+import { eventually, root } from "../e2e/support/quorum.ts";
 import { certManagerKinds } from "./cert-manager-kinds.ts";
 import { Certifier, solverImage } from "./certifier.ts";
 

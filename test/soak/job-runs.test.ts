@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { ensureImages } from "../../src/local/local-images.ts";
-import { OwnStack, type Sections } from "../cluster/own-stack.ts";
-import { type Ended, kubectl, list, quorum } from "../cluster/quorum.ts";
+import { OwnStack, type Sections } from "../e2e/support/own-stack.ts";
+import { type Ended, kubectl, list, quorum } from "../e2e/support/quorum.ts";
 
 const stack = new OwnStack("jobs");
 /** Far in the future, so that only the test starts runs. */

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { behindBalancer, faultsOf, holdersOf } from "../cluster/host-loss.ts";
-import { killedWhen } from "../cluster/killed.ts";
-import { OwnHosts } from "../cluster/own-hosts.ts";
-import { eventually } from "../cluster/quorum.ts";
+import { behindBalancer, faultsOf, holdersOf } from "../e2e/support/host-loss.ts";
+import { killedWhen } from "../e2e/support/killed.ts";
+import { OwnHosts } from "../e2e/support/own-hosts.ts";
+import { eventually } from "../e2e/support/quorum.ts";
 
 const say = (line: string) => process.stderr.write(`${line}\n`);
 

@@ -1,6 +1,6 @@
 import { afterAll, describe, expect, test } from "vitest";
-import { killedWhen } from "../cluster/killed.ts";
-import { appUrl, decidedOf, editedDev, pods, setPath, succeed } from "../cluster/quorum.ts";
+import { killedWhen } from "../e2e/support/killed.ts";
+import { appUrl, decidedOf, editedDev, pods, setPath, succeed } from "../e2e/support/quorum.ts";
 
 const kills = 20;
 /** An `up` that finishes before it is killed proves nothing, and is not counted. */

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { firewallOf } from "../cluster/host-firewall.ts";
-import { OwnHosts } from "../cluster/own-hosts.ts";
+import { firewallOf } from "../e2e/support/host-firewall.ts";
+import { OwnHosts } from "../e2e/support/own-hosts.ts";
 
 /** Events in a year of real hosts: firewalls, network restarts, and renewals of kubelet certificates. */
 

@@ -2,9 +2,9 @@ import { describe, expect, it } from "vitest";
 import { planControlPlane } from "../../src/plan/control-plane/control-plane.ts";
 import { effectOf } from "../../src/plan/control-plane/layout/failure-impact.ts";
 import { loadStack } from "../../src/engine/stack-file/load-stack.ts";
-import { type OwnHosts, withOwnHosts } from "../cluster/own-hosts.ts";
-import { eventually } from "../cluster/quorum.ts";
-import { lonePrometheus } from "../cluster/small-sections.ts";
+import { type OwnHosts, withOwnHosts } from "../e2e/support/own-hosts.ts";
+import { eventually } from "../e2e/support/quorum.ts";
+import { lonePrometheus } from "../e2e/support/small-sections.ts";
 
 /** Layouts that kubeadm alone does not support, on real hosts: each behaves as planned when a part of it fails. */
 

@@ -5,8 +5,8 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { binaryPath, ensureParts } from "../../src/local/toolchain/programs.ts";
 import { runProcess } from "../../src/system/process.ts";
-import { eventually } from "../cluster/quorum.ts";
-import { freePort } from "../free-port.ts";
+import { eventually } from "../e2e/support/quorum.ts";
+import { freePort } from "../support/free-port.ts";
 
 export interface LoneApiServer {
   /** @throws with its output if it fails */

@@ -4,12 +4,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { ensureImages } from "../../src/local/local-images.ts";
-import { Members, members } from "../cluster/members.ts";
-import { OwnStack } from "../cluster/own-stack.ts";
-import { eventually, kubectl, succeed, tryKubectl } from "../cluster/quorum.ts";
-import { type ResticServer, startResticServer } from "../cluster/restic-server.ts";
-import { lonePrometheus } from "../cluster/small-sections.ts";
-import { ensureOfficialImages } from "../official-images/build.ts";
+import { Members, members } from "../e2e/support/members.ts";
+import { OwnStack } from "../e2e/support/own-stack.ts";
+import { eventually, kubectl, succeed, tryKubectl } from "../e2e/support/quorum.ts";
+import { type ResticServer, startResticServer } from "../e2e/support/restic-server.ts";
+import { lonePrometheus } from "../e2e/support/small-sections.ts";
+import { ensureOfficialImages } from "../support/official-images/build.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "quorum-members-"));
 const stack = new OwnStack("members");

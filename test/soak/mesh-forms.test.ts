@@ -5,9 +5,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { run } from "../../src/system/run.ts";
 import { goProgram } from "../../src/local/toolchain/programs.ts";
-import { OwnHosts } from "../cluster/own-hosts.ts";
-import { declared, type Map, Msgd, notify, PayChain, paySections, times } from "../cluster/pay-chain.ts";
-import { root } from "../cluster/quorum.ts";
+import { OwnHosts } from "../e2e/support/own-hosts.ts";
+import { declared, type Map, Msgd, notify, PayChain, paySections, times } from "../e2e/support/pay-chain.ts";
+import { root } from "../e2e/support/quorum.ts";
 
 const slowMillis = 1500;
 /** A table that both forms can express: methods, headers, a timeout, weights, and a version that gets a copy of everything. */

@@ -4,9 +4,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { OwnHosts } from "../cluster/own-hosts.ts";
-import { succeed } from "../cluster/quorum.ts";
-import { appImages, lonePrometheus, smallMesh } from "../cluster/small-sections.ts";
+import { OwnHosts } from "../e2e/support/own-hosts.ts";
+import { succeed } from "../e2e/support/quorum.ts";
+import { appImages, lonePrometheus, smallMesh } from "../e2e/support/small-sections.ts";
 
 const host = "meshed-1";
 const app = { image: "app", role: "web", replicas: 1 };

@@ -4,10 +4,10 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { parse, stringify } from "yaml";
 import { binaryPath } from "../../src/local/toolchain/programs.ts";
 import { runProcess } from "../../src/system/process.ts";
-import { commandsOf } from "../documents/commands.ts";
-import { connectionMatrix } from "../cluster/connection-matrix.ts";
-import { times } from "../cluster/pay-chain.ts";
-import { root, stateDir, succeed, type Ended } from "../cluster/quorum.ts";
+import { commandsOf } from "../docs/commands.ts";
+import { connectionMatrix } from "../e2e/support/connection-matrix.ts";
+import { times } from "../e2e/support/pay-chain.ts";
+import { root, stateDir, succeed, type Ended } from "../e2e/support/quorum.ts";
 
 type Map = Readonly<Record<string, unknown>>;
 type Config = Readonly<Record<string, Map>>;

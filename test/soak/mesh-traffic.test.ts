@@ -2,9 +2,9 @@ import { spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { binaryPath } from "../../src/local/toolchain/programs.ts";
-import { OwnHosts } from "../cluster/own-hosts.ts";
-import { declared, Msgd, msgdPort, notify, outside, pay, PayChain, paySections, times } from "../cluster/pay-chain.ts";
-import { eventually } from "../cluster/quorum.ts";
+import { OwnHosts } from "../e2e/support/own-hosts.ts";
+import { declared, Msgd, msgdPort, notify, outside, pay, PayChain, paySections, times } from "../e2e/support/pay-chain.ts";
+import { eventually } from "../e2e/support/quorum.ts";
 
 const host = "mesh-71";
 const refused = /^(error ECONNRESET|error UND_ERR_SOCKET|502 )/;

@@ -6,11 +6,11 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { ensureImages } from "../../src/local/local-images.ts";
 import { binaryPath } from "../../src/local/toolchain/programs.ts";
 import { gatewayOf } from "../../src/local/hosts.ts";
-import { Browser } from "../cluster/browser.ts";
-import { got, hookService } from "../cluster/hook.ts";
-import { type IdentityProvider, signInAt, startProvider } from "../cluster/identity-provider.ts";
-import { OwnStack, type Sections } from "../cluster/own-stack.ts";
-import { eventually, kubeconfig, kubectl, only, pods } from "../cluster/quorum.ts";
+import { Browser } from "../e2e/support/browser.ts";
+import { got, hookService } from "../e2e/support/hook.ts";
+import { type IdentityProvider, signInAt, startProvider } from "../e2e/support/identity-provider.ts";
+import { OwnStack, type Sections } from "../e2e/support/own-stack.ts";
+import { eventually, kubeconfig, kubectl, only, pods } from "../e2e/support/quorum.ts";
 import { Authority, certificatesOf, defineCertificates, forgetCertificates, playIssuer } from "./test-issuer.ts";
 
 const stack = new OwnStack("secure");

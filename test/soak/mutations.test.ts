@@ -3,12 +3,12 @@ import { describe, expect, test } from "vitest";
 import { InputError } from "../../src/plan/util/problems.ts";
 import { parseConfig } from "../../src/config/parse.ts";
 import type { KubeObject } from "../../src/engine/runtime/objects.ts";
-import { kubeconform } from "../conformance/checkers.ts";
-import { kubernetesVersions } from "../conformance/schemas.ts";
-import { type Json, type Mutation, mutate, mutation, neighbours, places } from "../mutation.ts";
-import { objectsOf, runProgram } from "../program-objects.ts";
-import { runnableSections, type Sections } from "../stacks.ts";
-import { wholeConfig } from "../whole-config.ts";
+import { kubeconform } from "../program/conformance/checkers.ts";
+import { kubernetesVersions } from "../program/conformance/schemas.ts";
+import { type Json, type Mutation, mutate, mutation, neighbours, places } from "../support/mutation.ts";
+import { objectsOf, runProgram } from "../support/program-objects.ts";
+import { runnableSections, type Sections } from "../support/stacks.ts";
+import { wholeConfig } from "../support/whole-config.ts";
 
 const runs = 5000;
 const hour = 3_600_000;

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { OwnStack } from "../cluster/own-stack.ts";
-import { connectFrom } from "../cluster/pod-network.ts";
-import { eventually, pods } from "../cluster/quorum.ts";
+import { OwnStack } from "../e2e/support/own-stack.ts";
+import { connectFrom } from "../e2e/support/pod-network.ts";
+import { eventually, pods } from "../e2e/support/quorum.ts";
 
 const stack = new OwnStack("callers");
 const service = {

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import { faultsOf, observedEffect, plannedEffect } from "../cluster/host-loss.ts";
-import { type OwnHosts, withOwnHosts } from "../cluster/own-hosts.ts";
-import { eventually } from "../cluster/quorum.ts";
+import { faultsOf, observedEffect, plannedEffect } from "../e2e/support/host-loss.ts";
+import { type OwnHosts, withOwnHosts } from "../e2e/support/own-hosts.ts";
+import { eventually } from "../e2e/support/quorum.ts";
 
 const say = (line: string) => process.stderr.write(`${line}\n`);
 

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { ensureImages } from "../../src/local/local-images.ts";
-import { OwnStack } from "../cluster/own-stack.ts";
-import { eventually, kubectl, list } from "../cluster/quorum.ts";
+import { OwnStack } from "../e2e/support/own-stack.ts";
+import { eventually, kubectl, list } from "../e2e/support/quorum.ts";
 
 const stack = new OwnStack("levels");
 const node = (script: string) => ["node", "-e", script];

@@ -9,9 +9,9 @@ import { binaryPath } from "../../src/local/toolchain/programs.ts";
 import { runningDocker } from "../../src/local/tools.ts";
 import { run } from "../../src/system/run.ts";
 import { Repository } from "../../src/oci/repository.ts";
-import { eventually } from "../cluster/quorum.ts";
-import { registration } from "../engine/objects.ts";
-import { temporaryWorkspace } from "../engine/programs.ts";
+import { eventually } from "../e2e/support/quorum.ts";
+import { registration } from "../support/objects.ts";
+import { temporaryWorkspace } from "../support/programs.ts";
 
 const registry = "localhost:5082";
 const credentials = { username: "builder", password: "open sesame" };

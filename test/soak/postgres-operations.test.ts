@@ -1,10 +1,10 @@
 import { readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { clientOf, DatabaseStack, pgbenchSums, resources } from "../cluster/database-stack.ts";
-import { eventually, kubectl, list, refusal } from "../cluster/quorum.ts";
-import { type ResticServer, startResticServer } from "../cluster/restic-server.ts";
-import { ensureCondaImages } from "../official-images/conda-images.ts";
+import { clientOf, DatabaseStack, pgbenchSums, resources } from "../e2e/support/database-stack.ts";
+import { eventually, kubectl, list, refusal } from "../e2e/support/quorum.ts";
+import { type ResticServer, startResticServer } from "../e2e/support/restic-server.ts";
+import { ensureCondaImages } from "../support/official-images/conda-images.ts";
 
 const common = {
   gracePeriodSeconds: 10,

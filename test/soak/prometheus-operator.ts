@@ -7,8 +7,8 @@ import { ensureImages, placeOfImage } from "../../src/local/local-images.ts";
 import { partFolder, parts, partVersion } from "../../src/local/toolchain/parts.ts";
 import { binaryPath, ensureParts, goProgram } from "../../src/local/toolchain/programs.ts";
 import { run } from "../../src/system/run.ts";
-import { eventually, kubeconfig, kubectl } from "../cluster/quorum.ts";
-import { freePort } from "../free-port.ts";
+import { eventually, kubeconfig, kubectl } from "../e2e/support/quorum.ts";
+import { freePort } from "../support/free-port.ts";
 
 const part = "prometheus-operator";
 const group = "monitoring.coreos.com";

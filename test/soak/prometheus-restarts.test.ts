@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { editedDev, eventually, kubectl, only, prometheusUrl, query, setPath, succeed } from "../cluster/quorum.ts";
+import { editedDev, eventually, kubectl, only, prometheusUrl, query, setPath, succeed } from "../e2e/support/quorum.ts";
 
 async function scrapeInterval(): Promise<string | undefined> {
   const answer = await fetch(`${prometheusUrl}/api/v1/status/config`);

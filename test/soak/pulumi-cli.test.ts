@@ -6,13 +6,13 @@ import { chooseEngine } from "../../src/engine/choose-engine.ts";
 import { runProcess } from "../../src/system/process.ts";
 import { secretVariable } from "../../src/engine/stack-file/read-stack.ts";
 import { dockerHost } from "../../src/local/tools.ts";
-import { OwnHosts } from "../cluster/own-hosts.ts";
-import { OwnStack, type Sections } from "../cluster/own-stack.ts";
-import { kubectl, stateDir, succeed } from "../cluster/quorum.ts";
+import { OwnHosts } from "../e2e/support/own-hosts.ts";
+import { OwnStack, type Sections } from "../e2e/support/own-stack.ts";
+import { kubectl, stateDir, succeed } from "../e2e/support/quorum.ts";
 
 /**
  * The program with the Pulumi CLI itself and its own providers, if a machine has them. Everything else is tested with
- * the direct engine, and `test/engine/pulumi-cli.test.ts` with a fake CLI.
+ * the direct engine, and `test/engine/pulumi-cli/pulumi-cli.test.ts` with a fake CLI.
  */
 const { pulumi, reason } = chooseEngine(undefined);
 if (pulumi === undefined) console.log(`the story of the Pulumi CLI is skipped: ${reason}`);

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { partVersion } from "../../src/local/toolchain/parts.ts";
-import { OwnStack, type Sections } from "../cluster/own-stack.ts";
-import { kubeconfig, kubectl, objectsOf, succeed } from "../cluster/quorum.ts";
+import { OwnStack, type Sections } from "../e2e/support/own-stack.ts";
+import { kubeconfig, kubectl, objectsOf, succeed } from "../e2e/support/quorum.ts";
 import { RealCli } from "./real-engine/real-cli.ts";
 
 /**

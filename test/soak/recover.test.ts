@@ -2,10 +2,10 @@ import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { breakLog, saveSnapshot } from "../cluster/broken-etcd.ts";
-import { makeObjects, missingObjects } from "../cluster/many-objects.ts";
-import { OwnHosts } from "../cluster/own-hosts.ts";
-import { eventually } from "../cluster/quorum.ts";
+import { breakLog, saveSnapshot } from "../e2e/support/broken-etcd.ts";
+import { makeObjects, missingObjects } from "../e2e/support/many-objects.ts";
+import { OwnHosts } from "../e2e/support/own-hosts.ts";
+import { eventually } from "../e2e/support/quorum.ts";
 
 /** Three hosts that repeatedly lose their quorum. Each test starts with the state that the previous one left. */
 const [a, b, c] = ["f-61", "f-62", "f-63"] as const;

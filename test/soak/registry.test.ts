@@ -6,8 +6,8 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { htpasswd } from "../../src/plan/services/htpasswd.ts";
 import { run } from "../../src/system/run.ts";
-import { OwnStack } from "../cluster/own-stack.ts";
-import { eventually, kubectl, tryKubectl } from "../cluster/quorum.ts";
+import { OwnStack } from "../e2e/support/own-stack.ts";
+import { eventually, kubectl, tryKubectl } from "../e2e/support/quorum.ts";
 
 const stack = new OwnStack("registry");
 const namespace = `${stack.name}-registry`;

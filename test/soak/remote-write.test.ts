@@ -6,8 +6,8 @@ import { isDeepStrictEqual } from "node:util";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { prometheusConfig } from "../../src/plan/monitoring/scrape/prometheus.ts";
 import type { RemoteWrite } from "../../src/plan/monitoring/scrape/remote-write.ts";
-import { eventually } from "../cluster/quorum.ts";
-import { PrometheusProcess } from "../monitoring/prometheus-process.ts";
+import { eventually } from "../e2e/support/quorum.ts";
+import { PrometheusProcess } from "../data/dashboards/prometheus-process.ts";
 
 /** Real servers on this machine: the stack's, with its in-cluster configuration, and two remote write stores. */
 const awayMinutes = 10;

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { OwnHosts } from "../cluster/own-hosts.ts";
+import { OwnHosts } from "../e2e/support/own-hosts.ts";
 import { expectMembers, filesOf, resize, say, underWrites, votersOf } from "./host-changes.ts";
 
 /** Each test starts with the cluster that the previous one left. */

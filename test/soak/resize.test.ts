@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { behindBalancer } from "../cluster/host-loss.ts";
-import { OwnHosts } from "../cluster/own-hosts.ts";
-import { refusal } from "../cluster/quorum.ts";
+import { behindBalancer } from "../e2e/support/host-loss.ts";
+import { OwnHosts } from "../e2e/support/own-hosts.ts";
+import { refusal } from "../e2e/support/quorum.ts";
 import {
   expectMembers,
   expectPlan,

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, expect, test } from "vitest";
 import { Repository } from "../../src/oci/repository.ts";
-import { OwnStack, type Sections } from "../cluster/own-stack.ts";
-import { eventually, kubectl, pods } from "../cluster/quorum.ts";
+import { OwnStack, type Sections } from "../e2e/support/own-stack.ts";
+import { eventually, kubectl, pods } from "../e2e/support/quorum.ts";
 
 const stack = new OwnStack("rollback");
 const port = 9391;

@@ -2,10 +2,10 @@ import { dirname, delimiter } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { runProcess } from "../../src/system/process.ts";
 import { binaryPath } from "../../src/local/toolchain/programs.ts";
-import { faults, type Fault } from "../runbooks/faults.ts";
-import { bounds, namespace, namespaces } from "../runbooks/objects.ts";
-import { readPage, rowFor } from "../runbooks/pages.ts";
-import { eventually, kubeconfig, kubectl, tryKubectl, type Ended } from "../cluster/quorum.ts";
+import { faults, type Fault } from "../docs/runbooks/faults.ts";
+import { bounds, namespace, namespaces } from "../docs/runbooks/objects.ts";
+import { readPage, rowFor } from "../docs/runbooks/pages.ts";
+import { eventually, kubeconfig, kubectl, tryKubectl, type Ended } from "../e2e/support/quorum.ts";
 
 const path = [dirname(binaryPath("kubernetes", "kubectl")), process.env["PATH"]].join(delimiter);
 const firstPod = "$(kubectl get pods -n $NAMESPACE -l app=$APP -o jsonpath='{.items[0].metadata.name}')";

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { parse, stringify } from "yaml";
-import { changes, editedDev, kubeconfig, setPath, succeed } from "../cluster/quorum.ts";
+import { changes, editedDev, kubeconfig, setPath, succeed } from "../e2e/support/quorum.ts";
 
 describe("an existing cluster", () => {
   test("npm start -- --context NAME uses it through the user's kubeconfig, which stays unchanged", async () => {

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { Repository } from "../../src/oci/repository.ts";
 import { readSbom } from "../../src/cli/supply-chain/stack-images.ts";
-import { editedDev, quorum, setPath, succeed } from "../cluster/quorum.ts";
+import { editedDev, quorum, setPath, succeed } from "../e2e/support/quorum.ts";
 
 /** The app's image under a separate name, so that no other test uses what is attached and signed here. */
 const registry = "localhost:5000/supply-chain-story";

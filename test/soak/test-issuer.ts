@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 import { stringify } from "yaml";
-import { kubectl, tryKubectl } from "../cluster/quorum.ts";
+import { kubectl, tryKubectl } from "../e2e/support/quorum.ts";
 import { certManagerKinds } from "./cert-manager-kinds.ts";
 
 const run = promisify(execFile);

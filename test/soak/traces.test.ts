@@ -1,8 +1,8 @@
 import { randomBytes } from "node:crypto";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { OwnStack } from "../cluster/own-stack.ts";
-import { searchLogs } from "../cluster/victoria-logs.ts";
-import { appUrl, eventually, kubectl, pods } from "../cluster/quorum.ts";
+import { OwnStack } from "../e2e/support/own-stack.ts";
+import { searchLogs } from "../e2e/support/victoria-logs.ts";
+import { appUrl, eventually, kubectl, pods } from "../e2e/support/quorum.ts";
 
 const stack = new OwnStack("traces");
 const port = 9486;

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { type Load, load, loadProgram } from "../cluster/constant-load.ts";
-import { OwnStack } from "../cluster/own-stack.ts";
-import { eventually, kubectl, type KubernetesObject, only, pods, tryKubectl } from "../cluster/quorum.ts";
+import { type Load, load, loadProgram } from "../e2e/support/constant-load.ts";
+import { OwnStack } from "../e2e/support/own-stack.ts";
+import { eventually, kubectl, type KubernetesObject, only, pods, tryKubectl } from "../e2e/support/quorum.ts";
 
 const stack = new OwnStack("workload");
 const namespace = stack.apps;

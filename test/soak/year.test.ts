@@ -4,16 +4,16 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { makeIdentity } from "../../components/programs/etcd-care/age.mjs";
-import { etcdContainer } from "../cluster/broken-etcd.ts";
-import { maintainEtcd } from "../cluster/etcd-care.ts";
-import { type FiredAlert, Watcher } from "../cluster/fired-alerts.ts";
-import { behindBalancer, failoverMillis, faultsOf, observedEffect } from "../cluster/host-loss.ts";
-import { firewallOf } from "../cluster/host-firewall.ts";
-import type { OwnHosts } from "../cluster/own-hosts.ts";
-import { eventually, succeed } from "../cluster/quorum.ts";
-import { currentVersion, hostsOfPrevious, ofRelease } from "../cluster/release-hosts.ts";
-import { lonePrometheus } from "../cluster/small-sections.ts";
-import type { ConstantWriter } from "../cluster/writer.ts";
+import { etcdContainer } from "../e2e/support/broken-etcd.ts";
+import { maintainEtcd } from "../e2e/support/etcd-jobs.ts";
+import { type FiredAlert, Watcher } from "../e2e/support/fired-alerts.ts";
+import { behindBalancer, failoverMillis, faultsOf, observedEffect } from "../e2e/support/host-loss.ts";
+import { firewallOf } from "../e2e/support/host-firewall.ts";
+import type { OwnHosts } from "../e2e/support/own-hosts.ts";
+import { eventually, succeed } from "../e2e/support/quorum.ts";
+import { currentVersion, hostsOfPrevious, ofRelease } from "../e2e/support/release-hosts.ts";
+import { lonePrometheus } from "../e2e/support/small-sections.ts";
+import type { ConstantWriter } from "../e2e/support/writer.ts";
 
 const say = (line: string) => process.stderr.write(`${line}\n`);
 

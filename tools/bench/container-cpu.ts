@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync } from "node:fs";
-import type { OwnHosts } from "../../test/cluster/own-hosts.ts";
+import type { OwnHosts } from "../../test/e2e/support/own-hosts.ts";
 
 /** Unit of all times in /proc on Linux, regardless of the kernel's tick rate. */
 const ticksPerSecond = 100;

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { inTemporaryFolder } from "../../src/system/files.ts";
 import { run } from "../../src/system/run.ts";
 import { databaseScript, volumeBackupScript } from "../../src/plan/platform/index.ts";
-import { freePort } from "../../test/free-port.ts";
+import { freePort } from "../../test/support/free-port.ts";
 import { imageCatalog } from "../../src/config/catalog.ts";
 import { type BenchOptions, median, timed } from "./measure.ts";
 import { type Row, spread } from "./table.ts";

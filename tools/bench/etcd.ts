@@ -9,8 +9,8 @@ import { bump, etcdClient, scratchEtcd } from "../../components/programs/etcd-ca
 import { archivesOf, openStore } from "../../components/programs/etcd-care/store.mjs";
 import type { Log } from "../../src/cli/output.ts";
 import { ensurePart } from "../../src/local/toolchain/index.ts";
-import { programs, RealEtcd } from "../../test/components/care/real-etcd.ts";
-import { freePort } from "../../test/free-port.ts";
+import { programs, RealEtcd } from "../../test/components/programs/etcd-care/real-etcd.ts";
+import { freePort } from "../../test/support/free-port.ts";
 import { type BenchOptions, median, timed } from "./measure.ts";
 import { benchDir } from "./bench-paths.ts";
 import { type Row, spread } from "./table.ts";

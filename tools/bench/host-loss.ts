@@ -1,6 +1,6 @@
-import { behindBalancer, faultsOf, holdersOf, loseHost } from "../../test/cluster/host-loss.ts";
-import { type OwnHosts, withOwnHosts } from "../../test/cluster/own-hosts.ts";
-import { eventually } from "../../test/cluster/quorum.ts";
+import { behindBalancer, faultsOf, holdersOf, loseHost } from "../../test/e2e/support/host-loss.ts";
+import { type OwnHosts, withOwnHosts } from "../../test/e2e/support/own-hosts.ts";
+import { eventually } from "../../test/e2e/support/quorum.ts";
 import { row } from "./control-plane.ts";
 import type { Row } from "./table.ts";
 import type { BenchOptions } from "./measure.ts";

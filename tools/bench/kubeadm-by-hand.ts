@@ -4,7 +4,7 @@ import type { StepContext } from "../../src/plan/control-plane/layout/index.ts";
 import { toYaml } from "../../src/plan/control-plane/hardening/index.ts";
 import { loadStack } from "../../src/engine/stack-file/load-stack.ts";
 import { registryPort } from "../../src/local/local-registry.ts";
-import type { OwnHosts } from "../../test/cluster/own-hosts.ts";
+import type { OwnHosts } from "../../test/e2e/support/own-hosts.ts";
 
 /**
  * The baseline: `kubeadm init` and `kubeadm join` as documented, on the same hosts and with no extras: no load balancer, hardening,

@@ -1,4 +1,4 @@
-import type { OwnHosts } from "../../test/cluster/own-hosts.ts";
+import type { OwnHosts } from "../../test/e2e/support/own-hosts.ts";
 
 /** HTTP load that a pod sends to a URL. */
 export interface Load {

@@ -54,7 +54,7 @@ ${compiled.stdout}`);
 
 /** Released modules of `plan/` that are now in another directory, each with the only module of the same name. */
 function movedByName(root: string): Record<string, string> {
-  const file = "test/first-release/modules.json";
+  const file = "test/compat/modules.json";
   const released = Object.keys(parseJson(readFileSync(join(root, file), "utf8"), file) as object);
   const present = globSync("plan/**/*.ts", { cwd: root }).map((path) => path.replaceAll(sep, "/").slice(0, -3));
   const gone = released.filter((path) => path.startsWith("plan/") && !present.includes(path));

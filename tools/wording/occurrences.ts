@@ -40,7 +40,7 @@ const excluded = [
   "docs/components.md",
   "docs/commands.md",
   "data/kubernetes",
-  "test/first-release/names.json",
+  "test/compat/names.json",
   "test/wording",
 ];
 

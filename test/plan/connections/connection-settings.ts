@@ -1,5 +1,5 @@
 import fc from "fast-check";
-import { noMonitoring } from "../no-monitoring.ts";
+import { noMonitoring } from "../../support/no-monitoring.ts";
 import type { ConnectionSettings, JobConnections, ServiceConnections } from "../../../src/plan/connections/connections.ts";
 
 export type Settings = ConnectionSettings & { readonly services: Readonly<Record<string, CheckedService>> };

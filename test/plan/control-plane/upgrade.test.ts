@@ -12,7 +12,7 @@ import { upgradeProblems, versionProblems } from "../../../src/plan/control-plan
 import { upgradeOf, upgradeOperation } from "../../../src/plan/control-plane/operations/upgrade.ts";
 import { compareVersions, parseVersion } from "../../../src/plan/control-plane/layout/kubernetes-versions.ts";
 import { formatProblem } from "../../../src/plan/util/problems.ts";
-import { commandsOf } from "../../documents/commands.ts";
+import { commandsOf } from "../../docs/commands.ts";
 import { BareHost } from "./bare-host.ts";
 import { members, settings } from "./settings.ts";
 

@@ -4,8 +4,8 @@ import { datasourceUids } from "../../../src/plan/monitoring/dashboards.ts";
 import { filledDashboards } from "../../../src/plan/monitoring/filled-dashboards.ts";
 import { parseConfig } from "../../../src/config/parse.ts";
 import { measured } from "../../../src/program/monitoring/dashboards.ts";
-import { formProblems, readDashboards } from "../../monitoring/panels.ts";
-import { stackSections } from "../../stacks.ts";
+import { formProblems, readDashboards } from "../../data/dashboards/panels.ts";
+import { stackSections } from "../../support/stacks.ts";
 
 const files = shippedDashboards();
 const named = (all: readonly { readonly file: string }[]) => all.map(({ file }) => file);

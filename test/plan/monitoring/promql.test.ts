@@ -7,8 +7,8 @@ import { shippedRules } from "../../../components/monitoring/alert-rules.ts";
 import { expressionProblems } from "../../../src/plan/monitoring/promql/promql.ts";
 import { ruleGroups } from "../../../src/plan/monitoring/rules/rule-files.ts";
 import { binaryPath } from "../../../src/local/toolchain/programs.ts";
-import { temporaryFolder } from "../../engine/programs.ts";
-import { metricNames } from "../../monitoring/metric-names.ts";
+import { temporaryFolder } from "../../support/programs.ts";
+import { metricNames } from "../../data/dashboards/metric-names.ts";
 
 const promtool = binaryPath("prometheus", "promtool");
 const told = (expression: string) =>

@@ -10,7 +10,7 @@ import { parse, stringify } from "yaml";
 import { insideUrl } from "../../../src/plan/catalog/inside-url.ts";
 import { gatewayConfig, type GatewaySettings } from "../../../src/plan/monitoring/logs/gateway-config.ts";
 import { binaryPath } from "../../../src/local/toolchain/programs.ts";
-import { freePort } from "../../free-port.ts";
+import { freePort } from "../../support/free-port.ts";
 
 export const collector = binaryPath("opentelemetry-collector", "otelcol-contrib");
 

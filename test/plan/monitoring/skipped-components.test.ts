@@ -3,7 +3,7 @@ import type { Skipped } from "../../../src/plan/features/features.ts";
 import { signInProxyImages } from "../../../src/plan/catalog/monitoring-images.ts";
 import { withoutParts } from "../../../src/plan/features/skipped-components.ts";
 import { partNames, rows, titleOf } from "../../../src/plan/catalog/monitoring-parts.ts";
-import { everyPart } from "../no-monitoring.ts";
+import { everyPart } from "../../support/no-monitoring.ts";
 
 const there = { enabled: true };
 const address = { ingress: { hostname: "x.example.com" } };

@@ -12,9 +12,9 @@ import {
   victoriaLogsKey,
 } from "../../../src/plan/monitoring/logs/victoria-logs.ts";
 import { binaryPath } from "../../../src/local/toolchain/programs.ts";
-import { freePort } from "../../free-port.ts";
+import { freePort } from "../../support/free-port.ts";
 import { collector, RunningGateway } from "./running-gateway.ts";
-import { hangMillis } from "../../hang.ts";
+import { hangMillis } from "../../support/hang.ts";
 
 const settings = { retentionDays: 14, storageGiB: 10 };
 

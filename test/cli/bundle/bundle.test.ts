@@ -1,0 +1,341 @@
+import { createHash } from "node:crypto";
+import { appendFileSync, chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { parse } from "yaml";
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest";
+import { parseConfig } from "../../../src/config/parse.ts";
+import { textEntry } from "../../../src/cli/bundle/oci-layout.ts";
+import { checkedBlob, findImages, type ImageToBundle } from "../../../src/cli/bundle/bundled-images.ts";
+import { bundledManifests, imagesOf } from "../../../src/cli/bundle/bundled-manifests.ts";
+import { atSite, byDigest, referencesIn } from "../../../src/cli/bundle/image-references.ts";
+import { tarOf, tarSize } from "../../../src/cli/bundle/tar.ts";
+import { wantedImages } from "../../../src/cli/bundle/image-sources.ts";
+import { writeTar } from "../../../src/cli/bundle/write-tar.ts";
+import { runProcess } from "../../../src/system/process.ts";
+import { FakeRegistry, user } from "../../support/fake-registry.ts";
+import { runnableSections } from "../../support/stacks.ts";
+
+const root = join(import.meta.dirname, "../../..");
+const site = "quorum-registry.invalid";
+let folder: string;
+beforeEach(() => (folder = mkdtempSync(join(tmpdir(), "air-gap-"))));
+afterEach(() => rmSync(folder, { recursive: true, force: true }));
+
+describe("image references", () => {
+  it("are found once each with path, tag and digest, and prefixes are ignored", () => {
+    const digest = `sha256:${"a".repeat(64)}`;
+    const text = `image: ${site}/quorum/app:dev@${digest}\nimage: "${site}/prom/prometheus:v3"\nprefix: ${site}/\nimage: ${site}/prom/prometheus:v3`;
+    expect(referencesIn([text])).toEqual([
+      { named: `${site}/prom/prometheus:v3`, repository: "prom/prometheus", tag: "v3", digest: undefined },
+      { named: `${site}/quorum/app:dev`, repository: "quorum/app", tag: "dev", digest },
+    ]);
+    const found = `sha256:${"b".repeat(64)}`;
+    expect(byDigest(text, new Map([[`${site}/prom/prometheus:v3`, found]]))).toContain(
+      `"${site}/prom/prometheus:v3@${found}"`,
+    );
+  });
+
+  it("use the air-gapped registry instead of the stack's registry and mirror, and trust it", () => {
+    const images = {
+      registry: "r.example.com/team",
+      mirror: "m.example.com",
+      trusted: ["r.example.com/team", "ghcr.io/x"],
+      builds: { app: { context: "app" } },
+      pull: {},
+    };
+    expect(atSite(images, { app: "sha256:1" })).toEqual({
+      registry: site,
+      mirror: site,
+      trusted: [site, "ghcr.io/x"],
+      builds: { app: { context: "app", digest: "sha256:1" } },
+    });
+  });
+
+  it("are also resolved in a workload with a secret, which must be filled in like a Secret", () => {
+    const workload = (value: string) => `kind: Deployment\nimage: ${site}/a:1\nvalue: "${value}"\n`;
+    const rendered = new Map([
+      ["1.yaml", workload("unset:services.web.env.TOKEN")],
+      ["2.yaml", workload("unset:by the user")],
+    ]);
+    const bundled = bundledManifests(rendered, new Map([[`${site}/a:1`, "sha256:1"]]), ["unset:services"]);
+    expect(bundled.map(({ name }) => name)).toEqual(["secrets/1.yaml", "manifests/2.yaml"]);
+    expect(bundled[0]?.text).toContain("a:1@sha256:1");
+  });
+
+  it("in policies are not bundled", () => {
+    const policy = `kind: ValidatingAdmissionPolicy\nspec: ${site}/harbor:v1\n`;
+    expect(
+      imagesOf(
+        new Map([
+          ["1.yaml", policy],
+          ["2.yaml", `image: ${site}/app:v1`],
+        ]),
+      ).map(({ named }) => named),
+    ).toEqual([`${site}/app:v1`]);
+  });
+});
+
+it("a Secret without a value is written in plain text to a separate directory", () => {
+  const secret = (value: string) =>
+    `kind: Secret\nmetadata: {name: s}\ndata: {key: ${Buffer.from(value).toString("base64")}}\n`;
+  const made = bundledManifests(
+    new Map([
+      ["1.yaml", secret("a unset:backup.password")],
+      ["2.yaml", secret("set")],
+    ]),
+    new Map(),
+  );
+  expect(made.map(({ name }) => name)).toEqual(["secrets/1.yaml", "manifests/2.yaml"]);
+  expect(made[0]?.text).toContain('stringData:\n  key: "a unset:backup.password"');
+});
+
+it("a string that kubectl would parse as another type stays quoted in such a Secret", () => {
+  const stringData = { password: "unset:password", tls: "no" };
+  const secret = JSON.stringify({ apiVersion: "v1", kind: "Secret", metadata: { name: "s" }, stringData });
+  const [made] = bundledManifests(new Map([["1.yaml", secret]]), new Map());
+  expect(parse(made?.text ?? "", { version: "1.1" })).toMatchObject({ stringData });
+});
+
+it("control-plane images match the stack's Kubernetes version, or the version is rejected", () => {
+  const sections = runnableSections("prod");
+  const imagesFor = (kubernetesVersion: string) => {
+    const controlPlane = { ...sections["controlPlane"], kubernetesVersion };
+    return wantedImages(parseConfig({ ...sections, controlPlane }), []).map(({ named }) => named);
+  };
+  expect(imagesFor("1.37.2")).toContain(`${site}/kube-apiserver:v1.37.2`);
+  expect(() => imagesFor("1.36.4")).toThrow(
+    /^quorum:controlPlane\.kubernetesVersion is 1\.36\.4, but data\/images\.yaml has .* of 1\.37\.2; add those that .* prints/,
+  );
+});
+
+describe("images", () => {
+  let registry: FakeRegistry;
+  beforeAll(async () => (registry = await FakeRegistry.start()));
+  afterAll(() => registry.stop());
+  const wanted = (from: string, tag: string, digest?: string): ImageToBundle => ({
+    named: `${site}/${from}:${tag}`,
+    repository: from,
+    tag,
+    digest,
+    host: registry.host,
+    from,
+  });
+  const find = (images: ImageToBundle[], platform = "linux/amd64") => findImages(images, platform);
+
+  it("that are missing are all listed, with the registry that was searched", async () => {
+    registry.image("a", "1", ["layer"]);
+    await expect(find([wanted("a", "1"), wanted("b", "2"), wanted("c", "3")])).rejects.toThrow(
+      `2 of the stack's images are missing; deploy the stack once, which builds or mirrors them, or push them:\n  ${registry.host}/b:2\n  ${registry.host}/c:3`,
+    );
+  });
+
+  it("for several platforms resolve to the requested platform", async () => {
+    const digest = registry.image("many", "amd", ["for amd64"]);
+    registry.manifest("many", "1", "application/vnd.oci.image.index.v1+json", {
+      manifests: [{ digest, size: 1, mediaType: "m", platform: { os: "linux", architecture: "amd64" } }],
+    });
+    const [image] = await find([wanted("many", "1")]);
+    expect(image?.manifest.digest).toBe(digest);
+    await expect(find([wanted("many", "1")], "linux/arm64")).rejects.toThrow(/many:1 does not support linux\/arm64/);
+  });
+
+  it("with a digest mismatch are rejected by name", async () => {
+    registry.image("bad", "1", ["what was pushed"]);
+    const [image] = await find([wanted("bad", "1")]);
+    const [, layer] = image?.blobs ?? [];
+    registry.blobs.set(`bad ${layer?.digest ?? ""}`, Buffer.from("something else!"));
+    const read = async () => {
+      if (image && layer) for await (const chunk of checkedBlob(image, layer)) void chunk;
+    };
+    await expect(read()).rejects.toThrow(
+      new RegExp(`image ${registry.host}/bad:1: wrong checksum: a layer has sha256:`),
+    );
+  });
+
+  it("of an unreachable registry fail with the registry's name", async () => {
+    await expect(findImages([{ ...wanted("a", "1"), host: "127.0.0.1:1" }], "linux/amd64")).rejects.toThrow(
+      /registry 127\.0\.0\.1:1 is unreachable/,
+    );
+  });
+});
+
+describe("an archive", () => {
+  const bytes = async (entries: Parameters<typeof tarOf>[0]) => {
+    const chunks: Uint8Array[] = [];
+    for await (const chunk of tarOf(entries)) chunks.push(chunk);
+    return Buffer.concat(chunks);
+  };
+
+  it("is readable by tar, and reproducible", async () => {
+    const entries = [
+      textEntry("a/b.txt", "text"),
+      textEntry("run.sh", "#!/bin/sh\n", true),
+      textEntry("c", "x".repeat(1024)),
+    ];
+    const [one, two] = [await bytes(entries), await bytes(entries)];
+    expect(one.equals(two)).toBe(true);
+    expect(one.length).toBe(tarSize(entries));
+    writeFileSync(join(folder, "x.tar"), one);
+    const { stdout } = await runProcess("tar", ["-tvf", join(folder, "x.tar")], { env: { TZ: "UTC" } });
+    expect(stdout.replaceAll(/ +/g, " ")).toBe(
+      "-rw-r--r-- 0/0 4 1970-01-01 00:00 a/b.txt\n-rwxr-xr-x 0/0 10 1970-01-01 00:00 run.sh\n-rw-r--r-- 0/0 1024 1970-01-01 00:00 c\n",
+    );
+  });
+
+  it.each([
+    [3, /has more than 3 bytes, but 3/],
+    [9, /has 4 bytes, but 9/],
+  ])("is rejected if a file's size differs from the declared size (%i)", async (size, message) => {
+    await expect(bytes([{ ...textEntry("a", "text"), size }])).rejects.toThrow(message);
+  });
+
+  it("leaves no partial file on failure, and keeps the previous archive", async () => {
+    const file = join(folder, "x.tar");
+    writeFileSync(file, "earlier");
+    await expect(writeTar([{ ...textEntry("a", "text"), size: 9 }], file)).rejects.toThrow(
+      /a has 4 bytes, but 9 were expected/,
+    );
+    expect(readFileSync(file, "utf8")).toBe("earlier");
+    expect((await runProcess("ls", [folder])).stdout).toBe("x.tar\n");
+  });
+
+  it("is not started without enough disk space", async () => {
+    await expect(writeTar([{ ...textEntry("a", ""), size: 8e15 }], join(folder, "x.tar"))).rejects.toThrow(
+      /the disk is full: .* needs \d+ MiB, but \d+ MiB are free; free some space/,
+    );
+  });
+});
+
+describe("install.sh", () => {
+  let registry: FakeRegistry;
+  let bundle: string;
+  const applied = () => readFileSync(join(folder, "applied"), "utf8");
+
+  beforeEach(async () => {
+    registry = await FakeRegistry.start();
+    bundle = join(folder, "bundle");
+    for (const path of ["manifests", "secrets", "images/blobs/sha256", "bin"])
+      mkdirSync(join(bundle, path), { recursive: true });
+    const sha = (text: string) => createHash("sha256").update(text).digest("hex");
+    const layers = ["one layer", "another layer"];
+    const manifest = JSON.stringify({ layers: layers.map((layer) => ({ digest: `sha256:${sha(layer)}` })) });
+    for (const text of [...layers, manifest]) writeFileSync(join(bundle, "images/blobs/sha256", sha(text)), text);
+    const line = (repository: string) =>
+      [
+        repository,
+        "v1",
+        "application/json",
+        `sha256:${sha(manifest)}`,
+        ...layers.map((layer) => `sha256:${sha(layer)}`),
+      ].join(" ");
+    writeFileSync(join(bundle, "images.txt"), `${line("quorum/app")}\n`);
+    writeFileSync(join(bundle, "workloads.txt"), "apps deployment/app\n");
+    writeFileSync(join(bundle, "manifests", "001-namespace.yaml"), "kind: Namespace\n");
+    writeFileSync(join(bundle, "secrets", "002-secret.yaml"), "kind: Secret\n");
+    writeFileSync(join(bundle, "manifests", "003-pod.yaml"), `image: ${site}/quorum/app:v1\n`);
+    writeFileSync(join(bundle, "install.sh"), readFileSync(join(root, "src/cli/bundle/install.sh")));
+    await runProcess(
+      "bash",
+      ["-c", "find manifests images images.txt workloads.txt -type f | sort | xargs sha256sum > checksums.txt"],
+      { cwd: bundle },
+    );
+    const kubectl = `#!/bin/sh\nfor word; do case $word in *.yaml) cat "$word" >> ${folder}/applied; esac; done\necho "$@" >> ${folder}/asked\n`;
+    writeFileSync(join(bundle, "bin", "kubectl"), kubectl);
+    chmodSync(join(bundle, "bin", "kubectl"), 0o755);
+  });
+  afterEach(() => registry.stop());
+
+  const installWith = (input: string, ...args: string[]) =>
+    runProcess("sh", [join(bundle, "install.sh"), ...args], {
+      env: { PATH: `${join(bundle, "bin")}:${process.env["PATH"] ?? ""}` },
+      input,
+    });
+  const install = (...args: string[]) => installWith("", ...args);
+
+  it("pushes missing images, applies manifests in order with the registry's name, and waits", async () => {
+    const target = `${registry.host}/team`;
+    const ended = await install(target, "--http", "--context", "there");
+    expect(ended.stdout + ended.stderr).toMatch(/^image quorum\/app:v1\n[^]*installed\n$/);
+    expect(registry.manifests.get("team/quorum/app v1")).toBeDefined();
+    expect(applied()).toBe(`kind: Namespace\nkind: Secret\nimage: ${target}/quorum/app:v1\n`);
+    const asked = readFileSync(join(folder, "asked"), "utf8");
+    expect(asked).toMatch(/--context there apply --server-side/);
+    expect(asked).toMatch(/--namespace apps rollout status deployment\/app/);
+    const { uploads } = registry;
+    expect((await install(target, "--http")).code).toBe(0);
+    expect(registry.uploads).toBe(uploads);
+  });
+
+  describe.each(["basic", "token"] as const)("with a registry that requires %s authentication", (signIn) => {
+    beforeEach(async () => {
+      registry.stop();
+      registry = await FakeRegistry.start({ signIn });
+      const curl = `#!/bin/sh\necho "$@" >> ${folder}/curled\nPATH='${process.env["PATH"] ?? ""}' exec curl "$@"\n`;
+      writeFileSync(join(bundle, "bin", "curl"), curl, { mode: 0o755 });
+    });
+
+    it.each([
+      ["on standard input", user.username, user.password],
+      ["in its arguments", `${user.username}:${user.password}`, ""],
+    ])("accepts a password %s, and never passes it as a curl argument", async (_, name, input) => {
+      const ended = await installWith(input, registry.host, "--http", "--user", name);
+      expect(ended.stdout + ended.stderr).toMatch(/installed\n$/);
+      expect(registry.manifests.get("quorum/app v1")).toBeDefined();
+      const curled = readFileSync(join(folder, "curled"), "utf8");
+      expect(curled).toContain("/manifests/v1");
+      expect(curled).not.toContain(user.password);
+    });
+
+    it("sends the password verbatim, and reports a missing one", async () => {
+      const password = `a"b\\c $HOME 'd' #`;
+      await installWith(`${password}\n`, registry.host, "--http", "--user", "me");
+      expect(registry.asked[0]).toBe(`GET /v2/ Basic ${Buffer.from(`me:${password}`).toString("base64")}`);
+      expect((await install(registry.host, "--http", "--user", "me")).stderr).toMatch(/me has no password; give it on/);
+    });
+
+    it("reports rejected credentials", async () => {
+      for (const ended of [
+        await install(registry.host, "--http"),
+        await installWith("wrong", registry.host, "--http", "--user", user.username),
+      ]) {
+        expect(ended.code).toBe(1);
+        expect(ended.stderr).toMatch(/install: registry .*; set --user NAME.* and the right password\n$/);
+      }
+      expect(registry.uploads).toBe(0);
+    });
+  });
+
+  it("resumes after a full disk", async () => {
+    registry.room = 1;
+    const stopped = await install(registry.host, "--http");
+    expect(stopped.code).toBe(1);
+    expect(stopped.stderr).toMatch(
+      /install: image quorum\/app: sha256:\w+ was not taken; look whether the registry's disk is full/,
+    );
+    expect(registry.uploads).toBe(1);
+    registry.room = Infinity;
+    expect((await install(registry.host, "--http")).code).toBe(0);
+    expect(registry.uploads).toBe(2);
+  });
+
+  it("rejects a modified file before it pushes anything", async () => {
+    appendFileSync(join(bundle, "manifests", "003-pod.yaml"), "more: of it\n");
+    const ended = await install(registry.host, "--http");
+    expect(ended.code).toBe(1);
+    expect(ended.stdout + ended.stderr).toMatch(/003-pod\.yaml: FAILED[^]*wrong checksum/);
+    expect(registry.uploads).toBe(0);
+  });
+
+  it("rejects secrets without values, and lists their files", async () => {
+    writeFileSync(join(bundle, "secrets", "002-secret.yaml"), "stringData: {key: unset:backup.password}\n");
+    const ended = await install(registry.host, "--http");
+    expect(ended.code).toBe(1);
+    expect(ended.stdout + ended.stderr).toMatch(/secrets\/002-secret\.yaml\n?[^]*secrets without a value/);
+  });
+
+  it("reports missing arguments and an unreachable registry", async () => {
+    expect((await install()).stderr).toMatch(/name the registry/);
+    expect((await install("127.0.0.1:1", "--http")).stderr).toMatch(/registry 127\.0\.0\.1:1 does not answer/);
+  });
+});

@@ -1,0 +1,54 @@
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test, vi } from "vitest";
+import { render } from "../../../src/cli/commands/render.ts";
+import { temporaryFolder } from "../../support/programs.ts";
+
+test.each([
+  ["a secret", "{ image: nginx:1.29, secrets: { env: { API_KEY: { secure: unset } } } }", 1],
+  ["an image that the stack builds", "{ image: shop, port: 8080 }", 1],
+  ["neither, but a string of the user", '{ image: nginx:1.29, config: { a.txt: "unset:services" } }', 0],
+])("render warns against applying its output only if it has placeholders: %s", async (_title, web, objects) => {
+  const folder = temporaryFolder();
+  const file = join(folder, "stack.yaml");
+  writeFileSync(
+    file,
+    `config:
+  quorum:controlPlane: { mode: existing, context: my-eks }
+  quorum:platform: shared
+  quorum:images: { registry: registry.example.com, digests: allowed, builds: { shop: { context: app } } }
+  quorum:services: { web: ${web} }
+`,
+  );
+  const written = { stdout: "", stderr: "" };
+  for (const stream of ["stdout", "stderr"] as const)
+    vi.spyOn(process[stream], "write").mockImplementation((text) => Boolean((written[stream] += String(text))));
+  await render(["--stack", "x", "--config-file", file, "--out", join(folder, "out")]).finally(() =>
+    vi.restoreAllMocks(),
+  );
+  expect(written.stdout).toMatch(/rendered to/);
+  expect(written.stdout).not.toContain("placeholder");
+  const warning = `warning: do not apply these manifests: ${objects} object with placeholders (unset:… or sha256:000…) for secrets or image digests; deploy with npm run up, or render with --for\n`;
+  expect(written.stderr).toBe(objects === 0 ? "" : warning);
+});
+
+test("a render for review has numbered files in one directory, and an index", async () => {
+  const folder = temporaryFolder();
+  const file = join(folder, "stack.yaml");
+  const config = {
+    "quorum:controlPlane": { mode: "existing", context: "my-eks" },
+    "quorum:platform": "shared",
+    "quorum:images": { registry: "registry.example.com" },
+  };
+  writeFileSync(file, JSON.stringify({ config }));
+  vi.spyOn(process.stdout, "write").mockReturnValue(true);
+  await render(["--stack", "x", "--config-file", file, "--out", join(folder, "out")]).finally(() =>
+    vi.restoreAllMocks(),
+  );
+  const [marker = "", ...files] = readdirSync(join(folder, "out")).sort();
+  expect(marker).toBe(".quorum-render");
+  expect(files.slice(0, 2)).toEqual(["001-namespace-apps.yaml", "002-namespace-monitoring.yaml"]);
+  const kept = ["/Namespace||monitoring"];
+  const text = readFileSync(join(folder, "out", marker), "utf8");
+  expect(text).toBe(`${JSON.stringify({ stack: "x", files, protected: kept, retained: kept }, null, 2)}\n`);
+});

@@ -1,0 +1,62 @@
+import { globSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, it } from "vitest";
+import { imagesIn } from "../../../src/cli/images/stack-digests.ts";
+import { stackText } from "../../../src/cli/new/stack-file-text.ts";
+import { root } from "../../../src/system/paths.ts";
+import { publicImages } from "../new/public-images.ts";
+import { temporaryFolder } from "../../support/programs.ts";
+
+interface Manager {
+  readonly managerFilePatterns: readonly [string];
+  readonly matchStrings: readonly [string];
+}
+
+const {
+  customManagers: [{ managerFilePatterns, matchStrings }],
+} = JSON.parse(readFileSync(join(root, "renovate.json"), "utf8")) as { customManagers: [Manager] };
+
+/** Renovate itself does not run here: its patterns are JavaScript's regular expressions, as far as RE2 has them. */
+function expectAllImages(file: string): number {
+  const matches = [...readFileSync(file, "utf8").matchAll(new RegExp(matchStrings[0], "g"))];
+  const found = matches.map(({ groups: { depName, currentValue, currentDigest } = {} }) => ({
+    tagged: `${depName}:${currentValue}`,
+    digest: currentDigest,
+  }));
+  expect(found, file).toEqual(imagesIn(file).map(({ tagged, digest }) => ({ tagged, digest })));
+  return found.length;
+}
+
+it("Renovate reads stack files, and no other file", () => {
+  const pattern = new RegExp(managerFilePatterns[0].slice(1, -1));
+  const files = [
+    "Pulumi.yaml",
+    "Pulumi.prod.yaml",
+    "deploy/Pulumi.eu.prod.yaml",
+    "cluster.prod.yaml",
+    "data/images.yaml",
+  ];
+  expect(files.filter((file) => pattern.test(file))).toEqual(["Pulumi.prod.yaml", "deploy/Pulumi.eu.prod.yaml"]);
+});
+
+it("its pattern uses only syntax that RE2 supports", () => expect(matchStrings[0]).not.toMatch(/\(\?<?[=!]|\\[1-9k]/));
+
+it("it finds the third-party images of the examples, and no built one", () => {
+  const files = globSync(["Pulumi.{dev,kind,mesh,prod}.yaml", "test/engine/new/stacks/*.yaml"], { cwd: root });
+  const counts = files.map((file) => expectAllImages(join(root, file)));
+  expect(Math.max(...counts)).toBeGreaterThan(2);
+});
+
+it.each(["", `@sha256:${"a".repeat(64)}`])(
+  "it finds every public image as new writes it, with the digest %j",
+  (digest) => {
+    const images = [...publicImages().keys(), "registry.example.com:5000/team/app:1.2"].map((image) => image + digest);
+    const services = images.map((image, index) => [
+      `s${index}`,
+      index % 2 === 0 ? { image } : { port: 80, image, env: {} },
+    ]);
+    const file = join(temporaryFolder(), "Pulumi.shop.yaml");
+    writeFileSync(file, stackText([], { services: Object.fromEntries(services) }));
+    expect(expectAllImages(file)).toBe(images.length);
+  },
+);

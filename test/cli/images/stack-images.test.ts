@@ -1,0 +1,53 @@
+import { requiredImages } from "../../../src/plan/features/required-images.ts";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, it, onTestFinished } from "vitest";
+import { stringify } from "yaml";
+import { imageReference } from "../../../src/plan/images/images.ts";
+import { parseImage } from "../../../src/plan/images/parse-image.ts";
+import { bringStackImages } from "../../../src/cli/images/mirror-images.ts";
+import { loadStack } from "../../../src/engine/stack-file/load-stack.ts";
+import { readOptions } from "../../../src/cli/options/options.ts";
+import { FakeRegistry, user } from "../../support/fake-registry.ts";
+import { failureOf, fakeProgram, temporaryFolder } from "../../support/programs.ts";
+
+it("up fills a stack's mirror with the stack's credentials, and fails immediately for unavailable images", async () => {
+  fakeProgram("docker", "exit 1");
+  const [hub, mirror] = [await FakeRegistry.start({ signIn: "basic" }), await FakeRegistry.start()];
+  onTestFinished(() => [hub, mirror].forEach((one) => one.stop()));
+  hub.image("library/postgres", "18", ["a"]);
+
+  const folder = temporaryFolder();
+  const kubeconfig = join(folder, "kubeconfig");
+  writeFileSync(kubeconfig, stringify({ apiVersion: "v1", kind: "Config" }));
+  const image = (name: string) => ({ image: `${hub.host}/library/${name}`, role: "db" });
+  const config = {
+    "quorum:images": { registry: mirror.host, mirror: mirror.host, digests: "allowed", pull: { [hub.host]: user } },
+    "quorum:services": { db: image("postgres:18"), cache: image("redis:8") },
+    "quorum:monitoring": { alertmanager: { unattended: true } },
+    "quorum:controlPlane": { mode: "existing", context: "none", kubeconfig },
+  };
+  const configFile = join(folder, "stack.yaml");
+  writeFileSync(configFile, stringify({ config }));
+  const options = readOptions("up", ["--stack", "images", "--config-file", configFile], ["stack", "config-file"]);
+
+  // The images of the stack's components are already there, so that their registries are not contacted.
+  const read = loadStack("images", { configFile });
+  for (const name of requiredImages(read)) {
+    const { repository = "", tag = "" } = parseImage(imageReference(read.images.catalog, name, mirror.host)) ?? {};
+    mirror.image(repository, tag, [name]);
+  }
+  const said: string[] = [];
+  expect(await failureOf(() => bringStackImages(options, (line) => said.push(line)))).toBe(
+    `image ${hub.host}/library/redis:8 cannot be pulled: registry ${hub.host} does not have it; correct its name, or load it into Docker on this machine, or add an archive of it to quorum:images.archives`,
+  );
+  expect(said).toEqual([expect.stringContaining("library/postgres:18 copied from its registry")]);
+  expect(mirror.manifests.has("library/postgres 18")).toBe(true);
+});
+
+it("a stack with local hosts that targets another cluster has no mirror, so nothing is copied", async () => {
+  const options = readOptions("up", ["--context", "kind"], ["stack", "context"]);
+  const said: string[] = [];
+  await bringStackImages(options, (line) => said.push(line));
+  expect(said).toEqual([]);
+});

@@ -1,0 +1,128 @@
+import { existsSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterEach, expect, it, vi } from "vitest";
+import { parse } from "yaml";
+import { newStack as newFor } from "../../../src/cli/commands/new.ts";
+import { readImages } from "../../../src/cli/new/images/read-images.ts";
+import { workspace } from "../../../src/engine/stack-file/load-stack.ts";
+import { FakeRegistry } from "../../support/fake-registry.ts";
+import { failureOf, fakeProgram, temporaryFolder } from "../../support/programs.ts";
+
+/** Images of other registries are unknown here: no test connects to one. */
+const read: typeof readImages = (wanted, sources) => {
+  const isLocal = wanted.every(({ image }) => image.startsWith("127.0.0.1:"));
+  return isLocal
+    ? readImages(wanted, { ...sources, cache: temporaryFolder() })
+    : Promise.resolve({ facts: new Map(), digests: new Map(), problems: [] });
+};
+const newStack = (argv: string[], findLocal?: Parameters<typeof newFor>[1]) => newFor(argv, findLocal, read);
+
+const stack = `new-${process.pid}`;
+const file = join(workspace.root, `Pulumi.${stack}.yaml`);
+const secrets = join(workspace.stateDir, `secrets.${stack}.yaml`);
+const cluster = ["--context", "kind-x", "--registry", "localhost:5001"];
+
+afterEach(() => {
+  for (const made of [file, secrets]) rmSync(made, { force: true });
+});
+
+const written = () => (parse(readFileSync(file, "utf8")) as { config: Record<string, unknown> }).config;
+
+it("writes the sample app's stack, and never overwrites one", async () => {
+  expect(await newStack([stack, "--from", "app", ...cluster])).toBe(0);
+  expect(written()).toEqual({
+    "quorum:edition": 3,
+    "quorum:controlPlane": { mode: "existing", context: "kind-x" },
+    "quorum:platform": "shared",
+    "quorum:images": { registry: "localhost:5001", builds: { app: { context: "app" } } },
+    "quorum:services": { app: { image: "app", port: 8080, expose: { port: 8080 }, user: "10001" } },
+    "quorum:monitoring": {
+      prometheus: { memoryMiB: 256, storageGiB: 2 },
+      kubeStateMetrics: { enabled: true, memoryMiB: 64 },
+      collector: { gateway: { enabled: true } },
+      alertmanager: { enabled: true },
+      dashboards: { enabled: true },
+    },
+  });
+  const before = readFileSync(file, "utf8");
+  expect(await failureOf(() => newStack([stack, ...cluster]))).toMatch(/already exists, and is not overwritten/);
+  expect(readFileSync(file, "utf8")).toBe(before);
+});
+
+it("uses the current context, or explains where to find one", async () => {
+  fakeProgram("kubectl", 'echo "kind-current"');
+  await newStack([stack, "--from", "app", "--registry", "localhost:5001"]);
+  expect(written()["quorum:controlPlane"]).toEqual({ mode: "existing", context: "kind-current" });
+  rmSync(file);
+  fakeProgram("kubectl", "exit 1");
+  expect(await failureOf(() => newStack([stack, "--from", "app", "--registry", "localhost:5001"]))).toMatch(
+    /add --context NAME/,
+  );
+  expect(existsSync(file)).toBe(false);
+});
+
+it("uses the checkout's local cluster and registry, and reports it", async () => {
+  fakeProgram(
+    "kubectl",
+    '[[ "$*" == "--kubeconfig .quorum/dev.kubeconfig --context admin@dev get"* ]] && echo namespace/apps',
+  );
+  const output = vi.spyOn(process.stdout, "write").mockReturnValue(true);
+  const [registry, kubeconfig] = ["localhost:5000", ".quorum/dev.kubeconfig"];
+  const local = { stack: "dev", context: "admin@dev", kubeconfig, registry, mirror: registry, isLocal: true };
+  await newStack([stack, "--from", "app"], () => Promise.resolve(local));
+  const said = output.mock.calls.join("");
+  output.mockRestore();
+  expect(said).toContain("using the local cluster of stack dev; select another with --context NAME");
+  expect(written()).toMatchObject({
+    "quorum:controlPlane": { mode: "existing", context: "admin@dev", kubeconfig },
+    "quorum:images": { registry, mirror: registry },
+    "quorum:services": { app: { resources: { cpuMillis: 20 } } },
+    "quorum:monitoring": { prometheus: { memoryMiB: 256, storageGiB: 2 }, dashboards: { enabled: true } },
+    "quorum:namespaces": { apps: stack },
+  });
+});
+
+it("gets its own namespaces if other stacks use the default ones", async () => {
+  fakeProgram("kubectl", '[[ "$*" == "--context kind-x get namespaces apps monitoring"* ]] && echo namespace/apps');
+  await newStack([stack, ...cluster]);
+  expect(written()["quorum:namespaces"]).toEqual({ apps: stack, monitoring: `${stack}-monitoring` });
+});
+
+it("requires a registry if an image is built, unless the cluster loads images directly", async () => {
+  expect(await failureOf(() => newStack([stack, "--from", "app", "--context", "x"]))).toMatch(/add --registry HOST/);
+  await newStack([stack, "--from", "app", "--context", "kind-x"]);
+  expect(written()["quorum:images"]).toEqual({ registry: "localhost:5000", builds: { app: { context: "app" } } });
+});
+
+it("for a Compose file, reports what is lost, resolves digests, and writes secrets readable only by their owner", async () => {
+  const registry = await FakeRegistry.start();
+  const folder = temporaryFolder();
+  const compose = join(folder, "compose.yaml");
+  const image = `${registry.host}/team/web:1`;
+  registry.image("team/web", "1", ["a"]);
+  writeFileSync(
+    compose,
+    `services:\n  web:\n    image: ${image}\n    privileged: true\n    environment: [API_TOKEN]\n`,
+  );
+  writeFileSync(join(folder, ".env"), "API_TOKEN=0042 letters\n");
+  const said: string[] = [];
+  const output = vi.spyOn(process.stdout, "write").mockImplementation((text) => said.push(String(text)) > 0);
+  try {
+    await newStack([stack, "--from", compose, ...cluster]);
+  } finally {
+    output.mockRestore();
+    registry.stop();
+  }
+  expect(written()["quorum:services"]).toEqual({
+    web: {
+      image: expect.stringMatching(/web:1@sha256:[0-9a-f]{64}$/),
+      user: "root",
+      podSecurity: "baseline",
+      secrets: { env: { API_TOKEN: { secure: "unset" } } },
+    },
+  });
+  expect(said.join("")).toContain(`${compose}:4: privileged of web is skipped`);
+  expect(said.join("")).not.toContain("0042");
+  expect(parse(readFileSync(secrets, "utf8"))).toEqual({ "services.web.secrets.env.API_TOKEN": "0042 letters" });
+  expect(statSync(secrets).mode & 0o077).toBe(0);
+});

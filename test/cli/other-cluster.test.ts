@@ -1,0 +1,83 @@
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { stringify } from "yaml";
+import { root } from "../../src/system/paths.ts";
+import { runProcess } from "../../src/system/process.ts";
+import { fakeProgram, temporaryFolder } from "../support/programs.ts";
+
+const [recorded, other] = ["11111111-1111-4111-8111-111111111111", "22222222-2222-4222-8222-222222222222"];
+const withId = `format: 2\nid: ${recorded}\n`;
+const has = (uid: string) => `echo '{"metadata": {"uid": "${uid}"}}'`;
+
+/** A stack with this record, whose cluster runs `identity` when it is asked for its ID. */
+function stackWith(record: string, identity: string) {
+  const folder = temporaryFolder();
+  const at = (name: string) => join(folder, name);
+  const config = {
+    "quorum:controlPlane": { mode: "existing", context: "default", kubeconfig: at("kubeconfig") },
+    "quorum:platform": "shared",
+    "quorum:images": { registry: "localhost:5001", digests: "allowed" },
+    "quorum:services": { web: { image: `nginx:1.29@sha256:${"a".repeat(64)}` } },
+  };
+  writeFileSync(at("stack.yaml"), stringify({ config }));
+  writeFileSync(at("cluster.shop.yaml"), record);
+  writeFileSync(at("calls"), "");
+  fakeProgram("pulumi", `echo pulumi >>${at("calls")}; exit 1`);
+  fakeProgram(
+    "kubectl",
+    `case "$*" in
+  *"config view"*) echo '{}';;
+  *"--raw /api/v1/namespaces/kube-system "*) ${identity};;
+  *"--raw /version"*) echo '{"gitVersion": "v1.36.2"}';;
+  *) echo "$*" >>${at("calls")}; echo "Error from server (Forbidden): asked" >&2; exit 1;;
+esac`,
+  );
+  const run = async (line: string) => {
+    const words = [...line.split(" "), "--stack", "shop", "--config-file", at("stack.yaml")];
+    // Without quorum's own kubectl.
+    const env = { XDG_CACHE_HOME: folder };
+    const { stdout, stderr } = await runProcess(process.execPath, [join(root, "src/cli/main.ts"), ...words], { env });
+    return `${stdout}${stderr}`;
+  };
+  return { run, read: (name: string) => readFileSync(at(name), "utf8") };
+}
+
+test.each([
+  ...["up", "preview", "down"].flatMap((name) => [`${name} --engine direct`, `${name} --engine cli`]),
+  ...[
+    "start",
+    "dev",
+    "plan",
+    "job run nightly",
+    "backup list",
+    "fill web/data - --yes",
+    "secret rotate web/key",
+    "ui token",
+  ],
+  ...["handover flux", "handover quorum"],
+])("%s stops before any other request if the context is of another cluster", async (line) => {
+  const { run, read } = stackWith(withId, has(other));
+  expect(await run(line)).toContain(
+    `cluster.shop.yaml has id ${recorded}, but the cluster of context "default" has ${other}, so nothing was changed`,
+  );
+  expect(read("calls")).toBe("");
+});
+
+test.each([
+  ["the recorded cluster", withId, has(recorded), ""],
+  ["a record of format 1, which has no ID", "format: 1\n", has(other), ""],
+  ["an account that cannot read the ID", withId, "echo Forbidden >&2; exit 1", "of cluster.shop.yaml is not checked"],
+])("a command continues with %s", async (_title, record, identity, warning) => {
+  const output = await stackWith(record, identity).run("job run nightly");
+  expect(output).not.toContain("nothing was changed");
+  expect(output).toContain(warning);
+});
+
+test("inspect records a cluster that was created again, without the facts of the old one", async () => {
+  const { run, read } = stackWith(`${withId}nodes: 9\n`, has(other));
+  expect(await run("inspect")).toContain("this is another cluster than the recorded one");
+  expect(read("cluster.shop.yaml")).toContain(`format: 2\nid: ${other}\n`);
+  expect(read("cluster.shop.yaml")).not.toContain("nodes");
+  expect(await run("job run nightly")).not.toContain("nothing was changed");
+});

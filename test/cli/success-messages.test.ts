@@ -1,0 +1,28 @@
+import { createHash } from "node:crypto";
+import { readdirSync, writeFileSync } from "node:fs";
+import { expect, test, vi } from "vitest";
+import type { Kubectl } from "../../src/engine/kubernetes/kubectl.ts";
+import { fetchArchive } from "../../src/cli/backup/etcd-backup.ts";
+import { loadStack } from "../../src/engine/stack-file/load-stack.ts";
+import { temporaryFolder } from "../support/programs.ts";
+
+test("backup fetch keeps no archive that differs from the stored one", async () => {
+  const sha256 = createHash("sha256").update("whole").digest("hex");
+  const pod = { metadata: { name: "p" }, status: { containerStatuses: [{ state: { running: {} } }] } };
+  const cronJob = { metadata: {}, spec: { jobTemplate: { spec: { template: { spec: { containers: [] } } } } } };
+  const fetch = (content: string, to: string) => {
+    const kubectl = {
+      call: ([, kind]: string[]) => Promise.resolve(JSON.stringify(kind === "pods" ? { items: [pod] } : cronJob)),
+      save: (args: string[], file: string) =>
+        Promise.resolve(
+          writeFileSync(file, args.includes("a.tar") ? content : JSON.stringify({ archive: { sha256 } })),
+        ),
+    } as unknown as Kubectl;
+    return fetchArchive({ config: loadStack("prod"), kubectl, options: { timeoutSeconds: 1 } }, "a.tar", to);
+  };
+  const folder = temporaryFolder();
+  await expect(fetch("who", folder)).rejects.toThrow("a.tar does not have the checksum with which it was stored");
+  expect(readdirSync(folder)).toEqual(["a.tar.json"]);
+  const output = vi.spyOn(process.stdout, "write").mockReturnValue(true);
+  expect(await fetch("whole", folder).finally(() => output.mockRestore())).toBe(0);
+});

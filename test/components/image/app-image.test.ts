@@ -1,0 +1,121 @@
+import { join } from "node:path";
+import { secret } from "@pulumi/pulumi";
+import { describe, expect, it } from "vitest";
+import { AppImage, type AppImageArgs } from "../../../components/image/app-image.ts";
+import { AppImages } from "../../../components/image/app-images.ts";
+import { contentTag } from "../../../components/image/context-hash.ts";
+import { unknown } from "../../../src/engine/runtime/registration.ts";
+import { record } from "../../support/recorder.ts";
+
+const args: AppImageArgs = { repository: "localhost:5000/quorum/app", tag: "dev", context: "app" };
+const digest = `sha256:${"b".repeat(64)}`;
+const make = (more: Partial<AppImageArgs> = {}, preview = false) =>
+  record(() => ({ reference: new AppImage("app", { ...args, ...more }).reference }), { preview });
+
+describe("AppImage", () => {
+  it("builds and pushes, but not in a preview", async () => {
+    const { inputs, parent } = (await make({ args: { BASE: "node:24" }, network: "host", target: "run" })).get(
+      "app-image",
+    );
+    expect(inputs).toEqual({
+      imageName: "localhost:5000/quorum/app:dev",
+      buildOnPreview: false,
+      skipPush: false,
+      build: {
+        context: "app",
+        dockerfile: "app/Dockerfile",
+        platform: "linux/amd64",
+        args: { BASE: "node:24" },
+        network: "host",
+        target: "run",
+      },
+    });
+    expect(parent).toMatch(/quorum:image:AppImage::app$/);
+  });
+
+  it("is referenced by tag and digest", async () => {
+    expect((await make()).outputs["reference"]).toBe(`localhost:5000/quorum/app:dev@sha256:${"a".repeat(64)}`);
+  });
+
+  it("is unknown in a preview, which builds nothing", async () => {
+    const recording = await make({}, true);
+    expect(recording.ofType("Image").map((image) => image.name)).toContain("app-image");
+    expect([undefined, unknown]).toContain(recording.outputs["reference"]);
+  });
+
+  it.each([true, false])("is not built when its digest is given (preview %s)", async (preview) => {
+    const recording = await make({ digest }, preview);
+    expect(recording.ofType("docker:index/image:Image")).toEqual([]);
+    expect(recording.outputs["reference"]).toBe(`localhost:5000/quorum/app:dev@${digest}`);
+  });
+
+  describe("for nodes that load images from the local Docker", () => {
+    const context = join(import.meta.dirname, "../../../app");
+    const kind = (image: string) => ["kind", "load", "docker-image", image, "--name", "shop"] as const;
+    const nodes = { load: kind, ids: ["a"] };
+    const given = { ANSWER: secret("42") };
+
+    it("is built without a push, and loaded by the cluster tool under a content-based tag", async () => {
+      const recording = await make({ context, args: given, nodes });
+      const reference = String(recording.outputs["reference"]);
+      expect(reference).toMatch(/^localhost:5000\/quorum\/app:ctx-[0-9a-f]{40}$/);
+      expect(recording.secretOutputs).toEqual([]);
+      expect(recording.get("app-image").inputs).toMatchObject({ imageName: reference, skipPush: true });
+      expect(recording.get("app-load").inputs).toMatchObject({
+        interpreter: ["kind", "load", "docker-image", reference, "--name"],
+        create: "shop",
+        triggers: [reference, "a"],
+      });
+      const engines = {
+        context,
+        dockerfile: join(context, "Dockerfile"),
+        platform: "linux/amd64",
+        args: { ANSWER: "42" },
+      };
+      expect(reference).toBe(`${args.repository}:${contentTag(engines, ["ANSWER"], args.repository)}`);
+    });
+
+    it("needs no load command if the nodes share Docker's images", async () => {
+      const recording = await make({ context, nodes: { load: undefined, ids: [] } });
+      expect(recording.outputs["reference"]).toMatch(/:ctx-/);
+      expect(recording.ofType("Command")).toEqual([]);
+    });
+  });
+
+  it("keeps the registry's password secret", async () => {
+    const { inputs, secretPaths } = (
+      await make({ credentials: { username: "robot", password: secret("hunter2") } })
+    ).get("app-image");
+    expect(inputs["registry"]).toEqual({ server: "localhost:5000", username: "robot", password: "hunter2" });
+    expect(secretPaths).toContainEqual(["registry", "password"]);
+  });
+});
+
+describe("AppImages", () => {
+  const images = () =>
+    new AppImages("images", {
+      builds: {
+        shop: { context: "shop", args: { EXTRA: "1" } },
+        app: { context: "app", args: { BASE: `own:1@${digest}` } },
+      },
+      repository: "localhost:5000/quorum",
+      tag: "dev",
+      base: "node:24",
+    });
+
+  it("passes every build a base image, which the build can override", async () => {
+    const recording = await record(() => ({ first: images().first }));
+    const argsOf = (name: string) => (recording.get(name).inputs["build"] as { args: unknown }).args;
+    expect([argsOf("shop-image"), argsOf("app-image")]).toEqual([
+      { BASE: "node:24", BASE_NAME: "node:24", BASE_DIGEST: "", EXTRA: "1" },
+      { BASE: `own:1@${digest}`, BASE_NAME: "own:1", BASE_DIGEST: digest },
+    ]);
+    expect(recording.outputs["first"]).toMatch(/^localhost:5000\/quorum\/app:dev@/);
+  });
+
+  it("throws for an image that is not built", async () => {
+    await record(() => {
+      expect(() => images().reference("none")).toThrow('there is no image "none"');
+    });
+  });
+});

@@ -1,0 +1,17 @@
+import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
+import { join, relative } from "node:path";
+import { expect, it } from "vitest";
+import { projectFiles, projectText } from "../../../components/monitoring/project-files.ts";
+import { temporaryFolder } from "../../support/programs.ts";
+
+const project = join(import.meta.dirname, "../../..");
+
+it("a glob follows symlinks, and skips directories", () => {
+  const folder = temporaryFolder();
+  for (const made of ["rules", "rules/folder.yaml", "shared"]) mkdirSync(join(folder, made));
+  writeFileSync(join(folder, "rules/one.yaml"), "\uFEFF1");
+  writeFileSync(join(folder, "shared/two.yaml"), "2");
+  symlinkSync("../shared/two.yaml", join(folder, "rules/two.yaml"));
+  symlinkSync("../shared/none.yaml", join(folder, "rules/gone.yaml"));
+  expect(projectFiles(relative(project, join(folder, "rules/*.yaml"))).map(projectText)).toEqual(["1", "2"]);
+});

@@ -1,0 +1,236 @@
+import { once } from "node:events";
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { join } from "node:path";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { runProcess } from "../../../src/system/process.ts";
+import {
+  databaseScript,
+  type DumpCommands,
+  newVolumeExitCode,
+  untouchedExitCode,
+  volumeBackupScript,
+} from "../../../src/plan/platform/index.ts";
+import { temporaryFolder } from "../../support/programs.ts";
+import { hasRestic, resticFolder } from "../../support/real-restic.ts";
+
+type Variables = Readonly<Record<string, string>>;
+
+const released = (release: string) => join(import.meta.dirname, "../../fixtures/volume-backups", release);
+
+/**
+ * The script with the real restic, on directories of this machine.
+ *
+ * @param parts what the repository starts with. @default a key, which is quicker to derive than that of a new repository
+ */
+function openRepository(release = "8f6fe22a", parts = ["config", "keys"]) {
+  const folder = temporaryFolder();
+  const at = (...path: string[]) => join(folder, ...path);
+  writeFileSync(at("script.sh"), volumeBackupScript);
+  writeFileSync(at("password"), "correct horse battery staple");
+  for (const name of ["tmp", "volume"]) mkdirSync(at(name));
+  for (const part of parts) cpSync(join(released(release), part), at("prod.db-data", part), { recursive: true });
+  const env = {
+    PATH: `${resticFolder}:${process.env["PATH"] ?? ""}`,
+    RESTIC_REPOSITORY: at("prod.db-data"),
+    RESTIC_PASSWORD_FILE: at("password"),
+    REPORT_PATH: at("report"),
+    TMPDIR: at("tmp"),
+    VOLUME_PATH: at("volume"),
+    WRITABLE_PATH: at("volume"),
+    OPEN_SECONDS: "1000",
+    ...{ HOST_TAG: "db-data", VOLUME_TAG: "db/data", SNAPSHOT: "latest", OVERWRITE: "no", CHECK_PERCENT: "0" },
+    ...{ KEEP_LAST: "1", KEEP_DAILY: "0", KEEP_WEEKLY: "0", KEEP_MONTHLY: "0" },
+  };
+  const run = async (MODE: string, more: Variables = {}, ...step: string[]) => {
+    const { code, stdout, stderr } = await runProcess("sh", [at("script.sh"), ...step], {
+      env: { ...env, MODE, ...more },
+    });
+    return { code, said: stdout + stderr };
+  };
+  const succeed = async (...words: Parameters<typeof run>) => {
+    const { code, said } = await run(...words);
+    expect(code, said).toBe(0);
+    return said;
+  };
+  const restic = (...words: string[]) => runProcess(join(resticFolder, "restic"), words, { env, cwd: at("volume") });
+  return {
+    at,
+    run,
+    succeed,
+    restic,
+    write: (text: string) => writeFileSync(at("volume", "orders"), text),
+    read: () => readFileSync(at("volume", "orders"), "utf8"),
+    replaceVolume: () => {
+      rmSync(at("volume"), { recursive: true });
+      mkdirSync(at("volume"));
+    },
+    snapshots: () => readdirSync(at("prod.db-data", "snapshots")).sort(),
+    database: (commands: Partial<DumpCommands>): Variables => {
+      writeFileSync(at("database.sh"), databaseScript({ dump: ["false"], load: ["false"], ...commands }));
+      return { DATABASE: "custom", DATABASE_SCRIPT: at("database.sh") };
+    },
+  };
+}
+
+// `npm test` installs restic from conda-forge; without a client of that, there is none.
+describe.skipIf(!hasRestic())("the backup script", () => {
+  it("does not let a new volume replace the backups of the old one, until it is restored", async () => {
+    const { run, succeed, write, read, replaceVolume, snapshots } = openRepository();
+    write("the only copy");
+    await succeed("backup");
+    const before = snapshots();
+    replaceVolume();
+    expect((await run("backup")).code).toBe(newVolumeExitCode);
+    write("what a database creates at its first start");
+    const refused = await run("backup");
+    expect(refused.said).toMatch(/this volume is new, but db\/data has backups.*restore db\/data.*--replace/);
+    expect(refused.code).toBe(newVolumeExitCode);
+    expect(snapshots()).toEqual(before);
+
+    expect((await run("restore")).code).toBe(untouchedExitCode);
+    await succeed("restore", { OVERWRITE: "yes" });
+    expect(read()).toBe("the only copy");
+    expect(await succeed("backup")).toContain("saved the files");
+  });
+
+  it("keeps the last backup of a volume that --replace gives up, and those of the last two days", async () => {
+    const { succeed, restic, write, replaceVolume, at } = openRepository();
+    write("old");
+    const tags = ["--host", "db-data", "--tag", "old-name/data,format=2,volume=old"];
+    for (const day of ["01", "02"]) await restic("backup", ...tags, "--time", `2020-01-${day} 00:00:00`, ".");
+    replaceVolume();
+    write("new");
+    await succeed("backup", { REPLACE: "yes" });
+    await succeed("backup");
+    const left = JSON.parse((await restic("snapshots", "--json")).stdout) as { time: string; tags: string[] }[];
+    const id = readFileSync(at("volume", ".quorum-volume-id"), "utf8").trim();
+    const own = ["db/data", "format=2", `volume=${id}`];
+    expect(left.map((one) => one.tags)).toEqual([
+      ["old-name/data", "format=2", "volume=old", "previous-volume"],
+      own,
+      own,
+    ]);
+    expect(left[0]?.time).toMatch(/^2020-01-02/);
+  });
+
+  it.each([
+    ["fails half way", ["sh", "-c", "echo half; exit 1"]],
+    ["is killed", ["sh", "-c", "echo half; kill -9 $$"]],
+    ["is empty", ["true"]],
+  ])("saves no dump that %s", async (_, dump) => {
+    const { run, succeed, write, at, database } = openRepository();
+    write("files of the server");
+    await succeed("backup", database({ dump: ["echo", "it's $(whole)"] }));
+    expect((await run("backup", database({ dump }))).code).toBe(1);
+    const loads = { ...database({ load: ["tee", at("loaded")] }), OVERWRITE: "yes" };
+    await succeed("restore", loads);
+    await succeed("restore", loads, "load_database");
+    expect(readFileSync(at("loaded"), "utf8")).toBe("it's $(whole)\n");
+  });
+
+  it("fails a restore whose dump is cut, although the client takes it, and backs up nothing until it is complete", async () => {
+    const { run, succeed, write, at, database } = openRepository();
+    write("files of the server");
+    const variables = database({ dump: ["head", "-c", "100000", "/dev/urandom"], load: ["wc", "-c"] });
+    await succeed("backup", variables);
+    const packs = readdirSync(at("prod.db-data", "data"), { recursive: true, withFileTypes: true }).filter((one) =>
+      one.isFile(),
+    );
+    const largest = packs
+      .map((one) => join(one.parentPath, one.name))
+      .find((file) => readFileSync(file).length > 100_000);
+    await succeed("restore", { ...variables, OVERWRITE: "yes" });
+    rmSync(largest ?? "");
+    expect(await run("restore", variables, "load_database")).toMatchObject({
+      code: 1,
+      said: expect.stringContaining("was not loaded"),
+    });
+    expect((await run("backup", variables)).said).toContain("a restore of this volume is incomplete");
+    // Not as untouched, with which the command would start the service.
+    expect((await run("restore", { ...variables, SNAPSHOT: "0000" })).code).toBe(1);
+  });
+
+  it("saves each set of generated Secrets once, and prints no value", async () => {
+    const { succeed, write, at, snapshots } = openRepository();
+    write("rows");
+    mkdirSync(at("secrets", "app"), { recursive: true });
+    writeFileSync(at("secrets", "app", "key"), "hush");
+    const variables = { SECRETS_PATH: at("secrets") };
+    const said = [await succeed("backup", variables), await succeed("backup", variables)];
+    expect(snapshots()).toHaveLength(3);
+    writeFileSync(at("secrets", "app", "key"), "regenerated");
+    said.push(await succeed("restore", { ...variables, OVERWRITE: "yes" }));
+    expect(said.join()).not.toMatch(/hush|aHVzaA/);
+    const { repository, secrets } = JSON.parse(readFileSync(at("report"), "utf8")) as Variables;
+    expect(await succeed("hold", {}, "secrets", repository ?? "", secrets ?? "")).toBe("app/key aHVzaA==\n");
+  });
+
+  it("restores from another repository, and continues the volume's own backups", async () => {
+    const { run, succeed, write, read, at, replaceVolume } = openRepository();
+    write("of production");
+    await succeed("backup");
+    replaceVolume();
+    write("of staging");
+    const staging = { RESTIC_REPOSITORY: at("staging.data-db-0"), OVERWRITE: "yes" };
+    await succeed("backup", staging);
+    expect(await run("restore", { ...staging, SOURCES: "prd.db-data" })).toMatchObject({ code: untouchedExitCode });
+    expect(read()).toBe("of staging");
+    await succeed("restore", { ...staging, SOURCES: "prod.data-db-0 prod.db-data" });
+    expect(read()).toBe("of production");
+    await succeed("backup", staging);
+  });
+
+  it("fails if it cannot read the volume, which is not the same as an empty one", async () => {
+    const { run, at } = openRepository();
+    expect(await run("backup", { VOLUME_PATH: at("missing") })).toMatchObject({
+      code: untouchedExitCode,
+      said: expect.stringContaining("the volume cannot be read"),
+    });
+  });
+
+  it("gives up on a store that keeps failing", async () => {
+    const server = createServer((_, response) => response.writeHead(500).end()).listen(0, "127.0.0.1");
+    onTestFinished(() => void server.close());
+    await once(server, "listening");
+    const RESTIC_REPOSITORY = `rest:http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
+    const { code, said } = await openRepository().run("backup", { RESTIC_REPOSITORY, OPEN_SECONDS: "2" });
+    expect(said).toContain("the repository could not be opened within 2 s");
+    expect(code).toBe(untouchedExitCode);
+  });
+
+  it("refuses a snapshot of a later format", async () => {
+    const { run, restic, write } = openRepository();
+    write("later");
+    await restic("backup", "--host", "db-data", "--tag", "db/data,format=3", ".");
+    const { code, said } = await run("restore", { OVERWRITE: "yes" });
+    expect(said).toContain("the snapshot has format 3, but this release reads up to 2");
+    expect(code).toBe(untouchedExitCode);
+  });
+
+  describe.each(["c3725c9", "ff2fb6a", "8f6fe22a"])("with a repository of %s", (release) => {
+    const openReleased = () => openRepository(release, ["."]);
+
+    it("restores its snapshot, and continues it", async () => {
+      const { succeed, read, at } = openReleased();
+      await succeed("restore");
+      expect(read()).toBe(`written by ${release}\n`);
+      expect(readFileSync(at("volume", "folder", "nested"), "utf8")).toBe("nested\n");
+      await succeed("backup");
+    });
+
+    it("tells its own volume from a new one, by the age of a file or of the claim", async () => {
+      const { run, succeed, write, at, replaceVolume } = openReleased();
+      write("what the program creates at its first start");
+      expect((await run("backup")).code).toBe(newVolumeExitCode);
+      expect((await run("backup", { CLAIM_CREATED: "2999-01-01T00:00:00Z" })).code).toBe(newVolumeExitCode);
+      expect(existsSync(at("volume", ".quorum-volume-id"))).toBe(false);
+      await succeed("identify", { CLAIM_CREATED: "2020-01-01T00:00:00Z" });
+      replaceVolume();
+      write("an old file");
+      utimesSync(at("volume", "orders"), 0, 0);
+      await succeed("backup");
+    });
+  });
+});

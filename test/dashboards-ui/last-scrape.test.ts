@@ -1,0 +1,41 @@
+import { execFileSync } from "node:child_process";
+import { existsSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, test } from "vitest";
+import { stringify } from "yaml";
+import { binaryPath } from "../../src/local/toolchain/programs.ts";
+import { asOfScrape, lastScrape } from "../../src/dashboards-ui/src/last-scrape.ts";
+import { temporaryFolder } from "../support/programs.ts";
+
+const promtool = binaryPath("prometheus", "promtool");
+const metric = "kube_deployment_spec_replicas";
+
+/** Scrapes every 17 s, so not at the steps of a subquery: `old` is deleted after 17 s, and those from 68 s to 408 s fail. */
+const series = [
+  { series: `${metric}{deployment="web", instance="a"}`, values: "1 1 1 2 stale _x20 3 stale" },
+  { series: `${metric}{deployment="old", instance="a"}`, values: "1 1 stale" },
+  { series: `${metric}{deployment="web", instance="b"}`, values: "_x25 3 3" },
+];
+
+// Skipped until the local run has built promtool: building it takes minutes, and unit tests take seconds.
+describe.skipIf(!existsSync(promtool))("the overview's workloads", () => {
+  test.each([
+    ["are those of the last scrape", 18, 17, { web: 1, old: 1 }],
+    ["do not include one that was just deleted", 34, 34, { web: 1 }],
+    ["stay after a failed scrape, without the deleted one", 70, 51, { web: 2 }],
+    ["stay for five minutes", 360, 51, { web: 2 }],
+    ["are unknown after that", 380, undefined, {}],
+    ["count once if two instances report them", 426, 425, { web: 3 }],
+  ])("%s", (_, now, scraped, replicas) => {
+    const at = (expr: string, exp_samples: readonly object[]) => ({ expr, eval_time: `${now}s`, exp_samples });
+    const listed = Object.entries(replicas).map(([name, value]) => ({ labels: `{deployment="${name}"}`, value }));
+    const promql_expr_test =
+      scraped === undefined
+        ? [at(lastScrape, [])]
+        : [at(lastScrape, [{ labels: "{}", value: scraped }]), at(asOfScrape(metric, scraped), listed)];
+    const tests = [{ interval: "17s", input_series: series, promql_expr_test }];
+    const file = join(temporaryFolder(), "workloads.test.yaml");
+    writeFileSync(file, stringify({ evaluation_interval: "1s", tests }));
+    expect(execFileSync(promtool, ["test", "rules", file], { encoding: "utf8" })).toContain("SUCCESS");
+  });
+});

@@ -1,0 +1,36 @@
+import { existsSync, globSync, readFileSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
+import { expect, it } from "vitest";
+import { parsePage } from "./runbooks/pages.ts";
+
+const root = join(import.meta.dirname, "../..");
+const find = (...patterns: string[]) => globSync(patterns, { cwd: root }).sort();
+
+/** Whether a link's target file and heading exist, relative to a directory. */
+function leadsSomewhere(folder: string, link: string): boolean {
+  const [name = "", anchor] = link.split("#");
+  const file = join(root, folder, name);
+  if (!existsSync(file)) return false;
+  return anchor === undefined || parsePage(name, readFileSync(file, "utf8")).anchors.includes(anchor);
+}
+
+// The runbooks themselves are read by test/docs/runbooks/pages.test.ts.
+it.each(find("README.md", "{app,bench}/README.md", "docs/*.md", "docs/runbooks/README.md"))(
+  "%s has no broken links",
+  (page) => {
+    const text = readFileSync(join(root, page), "utf8");
+    const links = [...text.matchAll(/\]\(([^)\s]+)\)/g)].map(([, link = ""]) =>
+      link.replace(/^#/, `${basename(page)}#`),
+    );
+    expect(links.filter((link) => !link.startsWith("http") && !leadsSomewhere(dirname(page), link))).toEqual([]);
+  },
+);
+
+it("messages refer only to existing pages and headings", () => {
+  const sources = find("*.ts", "{components,config,engine,local,plan,policy,stack}/**/*.ts", "data/**/*.yaml");
+  const named = sources.flatMap((file) =>
+    [...readFileSync(join(root, file), "utf8").matchAll(/\bdocs\/[\w/-]+\.md(#[\w-]+)?/g)].map(([link]) => link),
+  );
+  expect(named.length).toBeGreaterThan(10);
+  expect([...new Set(named)].filter((link) => !leadsSomewhere(".", link))).toEqual([]);
+});

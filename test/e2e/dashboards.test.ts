@@ -1,0 +1,109 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { describe, expect, test } from "vitest";
+import {
+  address,
+  dashboards,
+  expectFilled,
+  isThere,
+  panels,
+  type SeenPanel,
+  size,
+  withBrowser,
+} from "./support/dashboard-page.ts";
+import { eventually } from "./support/quorum.ts";
+
+describe.skipIf(!isThere)("dashboards in a browser:", () => {
+  const browser = withBrowser();
+
+  test("the home page describes the stack, and links to the dashboards", async () => {
+    const page = await browser().open(address, size);
+    await page.settled(60);
+    const words = await page.read<string>("document.body.innerText");
+    for (const expected of ["Stack dev", "apps/metricsdemo", "http://localhost:9376"])
+      expect(words).toContain(expected);
+    for (const { title } of dashboards) expect(words).toContain(title);
+    expect(page.errors).toEqual([]);
+    await page.close();
+  });
+
+  // test/soak/all-dashboards.test.ts opens the others; queries.test.ts runs the queries of all.
+  test("every panel of a dashboard is filled", () => expectFilled(browser(), "quorum-workloads"));
+
+  test("the home page shows the sample app's requests, and links to the logs of a single workload", async () => {
+    const page = await browser().open(address, size);
+    await page.settled(60);
+    expect(await page.read<string>("document.body.innerText")).toMatch(
+      /% errors\s+apps\/metricsdemo\s+[\d.]+ per second/,
+    );
+    const logs = `[...document.querySelectorAll("a")].filter(({ innerText }) => innerText.trim() === "Logs").map(({ href }) => decodeURIComponent(href))`;
+    await expect
+      .poll(() => page.read<string[]>(logs), { timeout: 60_000, interval: 500 })
+      .toContainEqual(expect.stringMatching(/pod=~"metricsdemo-\[/));
+    await page.close();
+  });
+
+  test("a phone gets a menu of dashboards, whose links keep the variables", async () => {
+    const page = await browser().open(`${address}d/quorum-pods?var-namespace=apps&start=30m&refresh=0s`, {
+      width: 390,
+      height: 844,
+    });
+    await page.settled(120);
+    const shown = `[...document.querySelectorAll("nav a")].filter((link) => link.checkVisibility()).map((link) => link.innerText.trim())`;
+    expect(await page.read<string[]>(shown)).toEqual([]);
+    await page.read(`document.querySelector("[aria-label=Menu]").click()`);
+    await eventually(
+      "the menu is open",
+      10,
+      async () => (await page.read<string[]>(shown)).includes("Workloads") || undefined,
+    );
+    await page.read(
+      `[...document.querySelectorAll("nav a")].find(({ innerText }) => innerText.trim() === "Workloads").click()`,
+    );
+    await page.settled(120);
+    const place = await page.read<string>("location.pathname + location.search");
+    expect(place).toContain("/d/quorum-workloads?");
+    expect(place).toContain("var-namespace=apps");
+    expect(await page.read<number>("document.documentElement.scrollWidth")).toBe(390);
+    await page.close();
+  });
+
+  test("the query field completes names", async () => {
+    const page = await browser().open(`${address}ask`, size);
+    await page.settled(60);
+    const offered = `document.querySelector(".cm-tooltip-autocomplete")?.innerText ?? ""`;
+    // The editor only offers names after a keystroke, and on a busy machine it may not have had them at the last one.
+    await eventually("names are offered", 60, async () => {
+      await page.read(`document.querySelector(".cm-content").focus(); document.execCommand("selectAll")`);
+      for (const letter of "kube_node_inf") await page.read(`document.execCommand("insertText", false, "${letter}")`);
+      await page.settled(60);
+      await sleep(2000);
+      return (await page.read<string>(offered)).includes("kube_node_info") || undefined;
+    });
+    await page.close();
+  });
+
+  test("a failed query is retried", async () => {
+    // Without automatic refresh, which would fill the panels too.
+    const page = await browser().open(`${address}?refresh=0s`, size);
+    await page.settled(60);
+    const breaks = `const ask = window.fetch;
+      window.broken = new Set();
+      window.fetch = (...what) => {
+        const key = JSON.stringify([String(what[0]), String(what[1]?.body)]);
+        if (!key.includes("/prometheus/") || window.broken.has(key)) return ask(...what);
+        window.broken.add(key);
+        return Promise.reject(new TypeError("Failed to fetch"));
+      };
+      [...document.querySelectorAll("a")].find(({ innerText }) => innerText.trim() === "Cluster").click()`;
+    await page.read(`(() => { ${breaks} })()`);
+    // The page is idle while it waits to retry, so only its panels show when it is done.
+    const unfilled = async () => {
+      const seen = await page.read<SeenPanel[]>(panels);
+      return seen.length > 5 ? seen.filter(({ isFilled }) => !isFilled) : undefined;
+    };
+    await expect.poll(unfilled, { timeout: 120_000, interval: 500 }).toEqual([]);
+    expect(await page.read<string>("location.search")).toContain("refresh=0s");
+    expect(await page.read<number>("window.broken.size")).toBeGreaterThan(5);
+    await page.close();
+  });
+});

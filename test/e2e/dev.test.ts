@@ -1,0 +1,39 @@
+import { spawn } from "node:child_process";
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, expect, test } from "vitest";
+import { appUrl, editedDev, eventually, root, setPath, succeed } from "./support/quorum.ts";
+
+const copy = mkdtempSync(join(tmpdir(), "quorum-app-"));
+
+afterAll(async () => {
+  rmSync(copy, { recursive: true });
+  await succeed(["up"]);
+}, 300_000);
+
+test("npm run dev deploys a changed line automatically, survives a failed build, and exits on Ctrl-C", async () => {
+  cpSync(join(root, "app"), copy, { recursive: true, filter: (path) => !path.includes("node_modules") });
+  const edited = editedDev("dev", (config) => setPath(config, ["quorum:images", "builds", "app", "context"], copy));
+  const child = spawn("node", [join(root, "engine", "launch.js"), "dev", "--config-file", edited], { cwd: root });
+  let said = "";
+  for (const stream of [child.stdout, child.stderr]) stream.on("data", (text: Buffer) => (said += text.toString()));
+  const ended = new Promise((resolve) => child.on("exit", resolve));
+  const hears = (words: RegExp) => eventually(String(words), 300, () => Promise.resolve(words.exec(said) ?? undefined));
+  const page = async () => (await fetch(appUrl)).text();
+  try {
+    await hears(/watching .*quorum-app/);
+    const file = join(copy, "src", "index-page.ts");
+    const code = readFileSync(file, "utf8");
+    const marked = (mark: string) => writeFileSync(file, code.replace("<title>", `<title>${mark} `));
+    writeFileSync(file, "this is no code (");
+    await hears(/building .* failed[^]*waiting for the next change/);
+    marked("changed");
+    const [line] = await hears(/metricsdemo.*: the change is running after [\d.]+ s/);
+    console.log(line);
+    await eventually("the changed page", 30, async () => (await page()).includes("<title>changed ") || undefined);
+  } finally {
+    child.kill("SIGINT");
+  }
+  expect(await ended, said).toBe(0);
+}, 900_000);

@@ -1,0 +1,147 @@
+import { readdirSync } from "node:fs";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { parse } from "yaml";
+import { shippedRules } from "../../components/monitoring/alert-rules.ts";
+import { shippedDashboards } from "../../components/monitoring/dashboards.ts";
+import { steadyInterval } from "../../src/plan/monitoring/scrape/intervals.ts";
+import { ruleGroups } from "../../src/plan/monitoring/rules/rule-files.ts";
+import { eventSeries, writtenParts } from "../data/dashboards/absent-parts.ts";
+import { filledIn, type Panel, readDashboards } from "../data/dashboards/panels.ts";
+import { Proof, rulesOn, type Sources } from "../data/dashboards/proof.ts";
+import { PrometheusApi } from "../data/dashboards/prometheus-api.ts";
+import { ScratchPrometheus } from "../data/dashboards/scratch-prometheus.ts";
+import { namesIn, readSeries, seriesIn, withPodsOfToday } from "../data/dashboards/series-files.ts";
+import { caredForEtcd } from "./support/etcd-jobs.ts";
+import { devHere } from "./support/left-out.ts";
+import { appUrl, eventually, kubectl, prometheusUrl } from "./support/quorum.ts";
+import { searchLogs } from "./support/victoria-logs.ts";
+
+const config = devHere();
+const absent = writtenParts.filter((part) => part.reason(config) !== undefined);
+const dashboards = readDashboards(shippedDashboards());
+const surroundings = {
+  scrapeIntervalSeconds: steadyInterval(config.monitoring.prometheus.scrapeIntervalSeconds),
+};
+const live = new PrometheusApi(prometheusUrl);
+
+let pages: Record<string, string>;
+let inForce: Awaited<ReturnType<PrometheusApi["rules"]>>;
+const started: ScratchPrometheus[] = [];
+let sources: Sources;
+let deadline: number;
+
+beforeAll(async () => {
+  await caredForEtcd();
+  const pods = await live.labels('group by (namespace, pod) (container_memory_working_set_bytes{job="cadvisor"})');
+  const running = pods.map(({ namespace = "", pod = "" }) => ({ namespace, pod }));
+  pages = Object.fromEntries(absent.map(({ name }) => [name, withPodsOfToday(readSeries(name), running)]));
+  inForce = await live.rules();
+  const recorded = inForce.flatMap(({ record, expr, labels }) =>
+    record === undefined ? [] : [{ record, expr, labels }],
+  );
+  const touched = (texts: readonly string[]) => rulesOn(texts.flatMap(namesIn), recorded);
+  const rules = touched(Object.values(pages));
+  const { data } = (await (await fetch(`${prometheusUrl}/api/v1/status/config`)).json()) as { data: { yaml: string } };
+  const externalLabels = (parse(data.yaml) as { global: { external_labels: Record<string, string> } }).global
+    .external_labels;
+  const written = await ScratchPrometheus.start({ pages, rules, reads: [live], externalLabels });
+  started.push(written);
+  const event = readSeries(eventSeries);
+  const reads = [live, written.api];
+  const events = await ScratchPrometheus.start({ pages: { event }, rules: touched([event]), reads, externalLabels });
+  started.push(events);
+  sources = { live, written: written.api, events: events.api };
+  deadline = performance.now() + 120_000;
+});
+
+/** Problems that persist for a while: in a new stack, a rule has to wait for the first samples of another. */
+async function problems(ask: (proof: Proof) => Promise<string[]>): Promise<string[]> {
+  for (;;) {
+    const found = await ask(new Proof(sources, surroundings));
+    if (found.length === 0 || performance.now() > deadline) return found;
+    await sleep(5000);
+  }
+}
+
+afterAll(async () => {
+  for (const each of started) await each.stop();
+});
+
+describe("the fixture series of absent components", () => {
+  it("state their source, and belong to a listed component", () => {
+    const files = readdirSync(join(import.meta.dirname, "../data/dashboards/series"));
+    const listed = [...writtenParts.map(({ name }) => name), eventSeries];
+    expect(files.sort()).toEqual(listed.map((name) => `${name}.prom`).sort());
+    for (const name of listed) expect(readSeries(name), name).toMatch(/^# \w.{30}/);
+  });
+
+  it("do not exist in the live Prometheus", async () => {
+    const there = await Promise.all(
+      Object.values(pages)
+        .flatMap(seriesIn)
+        .map(async (series) => ((await live.has(series)) ? [series] : [])),
+    );
+    expect(there.flat()).toEqual([]);
+  });
+});
+
+describe("no panel is empty:", () => {
+  it.each(dashboards.map((each) => [each.title, each] as const))("%s", async (_title, dashboard) => {
+    expect(await problems((proof) => proof.dashboard(dashboard))).toEqual([]);
+  });
+});
+
+describe("each rule", () => {
+  it("of data/rules is loaded", () => {
+    const wanted = shippedRules()
+      .files.flatMap(ruleGroups)
+      .flatMap((group) => group.rules.map((rule) => ("alert" in rule ? rule.alert : rule.record)));
+    const names = inForce.map(({ alert, record }) => alert ?? record);
+    expect(wanted.filter((name) => !names.includes(name))).toEqual([]);
+  });
+
+  it("refers to existing series", async () => {
+    const wrong = async (proof: Proof) =>
+      Promise.all(
+        inForce.map(async ({ alert, record, expr }) => {
+          const problem = await proof.rule(expr);
+          return problem === undefined ? [] : [`${alert ?? record} ${problem}`];
+        }),
+      );
+    expect(await problems(async (proof) => (await wrong(proof)).flat())).toEqual([]);
+  });
+});
+
+/** How many spans Zipkin has of a trace. */
+async function spansOf(trace: string): Promise<number> {
+  const path = `/api/v1/namespaces/${config.namespaces.monitoring}/services/zipkin:9411/proxy/api/v2/trace/${trace}`;
+  return (JSON.parse(await kubectl(["get", "--raw", path])) as unknown[]).length;
+}
+
+// Log panels are not tested: they query Loki, which stack dev does not have.
+describe("no trace panel is empty:", () => {
+  const panels = dashboards.flatMap((dashboard) =>
+    dashboard.panels
+      .filter(({ datasource }) => datasource.uid === "zipkin")
+      .map((panel) => [`${dashboard.title}, ${panel.title}`, panel] as const),
+  );
+  let trace = "";
+
+  beforeAll(async () => {
+    // A fresh trace: Zipkin no longer has those from before its last restart.
+    trace = (await fetch(`${appUrl}/api/job/run/wakeUp`)).headers.get("x-trace-id") ?? "";
+    expect(trace).toMatch(/^[0-9a-f]{32}$/);
+    await eventually("a trace is in the logs and in Zipkin", 30, async () =>
+      (await spansOf(trace)) > 0 && (await searchLogs(`trace_id:${trace}`)).length > 0 ? true : undefined,
+    );
+  });
+
+  it.each(panels)("%s", async (_title, { targets }: Panel) => {
+    for (const { expr, query } of targets) {
+      const id = filledIn(expr ?? query ?? "", { trace }, surroundings);
+      expect(await spansOf(id), id).toBeGreaterThan(0);
+    }
+  });
+});

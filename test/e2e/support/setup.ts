@@ -1,0 +1,103 @@
+import { existsSync, globSync, readFileSync, writeFileSync } from "node:fs";
+import { delimiter, join } from "node:path";
+import { loadStack } from "../../../src/engine/stack-file/load-stack.ts";
+import { chooseRelease, compileVariable } from "../../../src/local/choose-release.ts";
+import { madeHosts, hostState } from "../../../src/local/hosts.ts";
+import { ensureImages, ensureLayers, imagesToBuild, partsOf } from "../../../src/local/local-images.ts";
+import { localNeeds } from "../../../src/local/needs.ts";
+import { findBrowser } from "../../../tools/docs/browser.ts";
+import { ensureCheckers, ensurePackages, findProgram, install } from "../../../src/local/packages.ts";
+import { fetchFromCondaForge } from "../../../src/local/toolchain/conda-forge.ts";
+import { ensureParts, fetchPart, hostParts } from "../../../src/local/toolchain/programs.ts";
+import { cacheDir, ensureDir, stateDir } from "../../../src/system/paths.ts";
+import { ensureEnvoy } from "../../support/real-envoy.ts";
+import { ensureRestic } from "../../support/real-restic.ts";
+import { ensureOfficialImages } from "../../support/official-images/build.ts";
+import { kubernetesVersions, schemaLocation } from "../../program/conformance/schemas.ts";
+import { quorum, startRecord, type StartRecord } from "./quorum.ts";
+
+/** Set for the projects of a run that deploys stack dev itself. */
+export const wholeRun = "QUORUM_TEST_WHOLE_RUN";
+
+const say = (text: string) => process.stderr.write(text);
+const sayLine = (line: string) => say(`${line}\n`);
+
+async function installAll(): Promise<void> {
+  await ensurePackages(sayLine);
+  await ensureCheckers(sayLine);
+  // For tests that open web pages.
+  await install(() => (findBrowser() === undefined ? ["chromium"] : []), sayLine);
+}
+
+/** The latest Helm 3 of conda-forge. */
+const packagedHelm = "3.19.0";
+
+/** Uses a helm that needs no compiling, as users do: quorum's own, the machine's, or conda-forge's, which is added to the PATH. */
+async function findsHelm(): Promise<boolean> {
+  if ((await fetchPart("helm", sayLine)) || findProgram("helm") !== undefined) return true;
+  const folder = ensureDir(join(cacheDir, "tools", `helm-v${packagedHelm}`));
+  if (!existsSync(join(folder, "helm"))) {
+    if ((await fetchFromCondaForge(["kubernetes-helm"], packagedHelm, ["helm"], folder)) !== undefined) return false;
+    sayLine(`helm v${packagedHelm} downloaded from conda-forge`);
+  }
+  process.env["PATH"] = `${folder}${delimiter}${process.env["PATH"] ?? ""}`;
+  return true;
+}
+
+/**
+ * Builds every binary of the run: a first build exceeds a test's timeout, and a cluster that waits for the compiler
+ * takes CPU time from it.
+ */
+export async function prepare(): Promise<void> {
+  await chooseRelease(sayLine);
+  const compiles = process.env[compileVariable] === "1";
+  const { images } = localNeeds(loadStack("dev"), "dev");
+  const parts = new Set([
+    ...hostParts,
+    // Unit tests check generated files with these.
+    ...(["opentelemetry-collector", "prometheus", "alertmanager", "victoria-logs"] as const),
+    ...partsOf(await imagesToBuild(images)),
+    ...(compiles || !(await findsHelm()) ? (["helm"] as const) : []),
+    ...(["cyclonus", "gitleaks", "kube-score", "kubeconform", "actionlint"] as const),
+  ]);
+  // Compiling needs none of the packages.
+  await Promise.all([
+    installAll()
+      .then(() => ensureLayers(images, sayLine))
+      .then(fetchForChecks),
+    ensureParts([...parts], sayLine),
+  ]);
+  // Like Kubernetes, it is only compiled on request, as CI does: that takes three minutes.
+  if (compiles) await ensureParts(["istioctl"], sayLine);
+  else if (!(await fetchPart("istioctl", sayLine)))
+    sayLine("istioctl cannot be downloaded, so its tests are skipped; to compile it: npm run check -- mesh");
+}
+
+async function fetchForChecks(): Promise<void> {
+  // Without it, the tests that need it are skipped, like others whose binaries are missing.
+  await ensureEnvoy().catch((error: unknown) => sayLine(`no Envoy for the unit tests: ${(error as Error).message}`));
+  await ensureRestic(sayLine);
+  for (const version of kubernetesVersions) await schemaLocation(version);
+}
+
+/** Deploys stack dev with the README's command, once for the whole run, and builds additional images for the tests. */
+export async function bringUp(): Promise<void> {
+  // The tests' own stacks keep their records, but the cluster may have been created again.
+  for (const name of globSync("cluster.*.yaml", { cwd: stateDir })) {
+    const file = join(stateDir, name);
+    writeFileSync(file, readFileSync(file, "utf8").replace(/^id: .*\n/m, ""));
+  }
+  const wasRunning = madeHosts().some((name) => hostState(name) === "running");
+  const started = await quorum(["start"], {}, say);
+  writeFileSync(startRecord, JSON.stringify({ started, wasRunning } satisfies StartRecord));
+  if (started.code !== 0) throw new Error(`npm start ended with ${started.code}\n${started.stdout}\n${started.stderr}`);
+  await ensureImages(["restic", "perl", "node", "haproxy", "keepalived"], sayLine);
+  await ensureOfficialImages(["postgres"], sayLine);
+}
+
+/** If vitest runs this project alone, the stack has not been deployed yet. */
+export default async function setup(): Promise<void> {
+  if (process.env[wholeRun] === "1") return;
+  await prepare();
+  await bringUp();
+}

@@ -1,0 +1,185 @@
+import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
+import { plainHome } from "../../../src/engine/inventory/stack-home.ts";
+import { carryOut } from "../../../src/engine/direct/apply.ts";
+import { planChanges } from "../../../src/engine/direct/changes.ts";
+import { KubectlError } from "../../../src/engine/kubernetes/kubectl.ts";
+import type { Lease } from "../../../src/engine/inventory/lease.ts";
+import { type DesiredObject, identityOf, keyOf, type KubeObject } from "../../../src/engine/runtime/objects.ts";
+import { planWaves } from "../../../src/engine/runtime/waves.ts";
+import { FakeCluster } from "../../support/fake-kubectl.ts";
+import { desired, object } from "../../support/objects.ts";
+
+beforeEach(() =>
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "setInterval", "clearInterval", "performance", "Date"] }),
+);
+afterEach(() => vi.useRealTimers());
+
+const metadata = { labels: { "quorum.dev/stack": "dev" } };
+const migration = object("Job", "migrate-1", {
+  apiVersion: "batch/v1",
+  namespace: "apps",
+  metadata,
+  spec: { ttlSecondsAfterFinished: 60 },
+});
+const web = object("Deployment", "web", {
+  apiVersion: "apps/v1",
+  namespace: "apps",
+  metadata,
+  spec: { replicas: 1, selector: { matchLabels: { app: "web" } } },
+});
+const badPod = object("Pod", "web-1", {
+  namespace: "apps",
+  metadata: { labels: { app: "web" } },
+  status: { containerStatuses: [{ name: "web", ready: false, state: { waiting: { reason: "ImagePullBackOff" } } }] },
+});
+const settings = object("ConfigMap", "settings", { namespace: "apps", metadata });
+const isJob = ({ kind }: KubeObject) => kind === "Job";
+
+/** A cluster where Jobs succeed after a second, and are deleted a minute later. */
+function clusterWithJobs(objects: readonly KubeObject[] = []): FakeCluster {
+  const cluster = new FakeCluster(objects);
+  cluster.onWrite = (write) => {
+    cluster.put(...write.objects);
+    for (const job of write.objects.filter(isJob)) {
+      const status = { conditions: [{ type: "Complete", status: "True" }] };
+      setTimeout(() => cluster.put({ ...job, status }), 1000);
+      setTimeout(() => cluster.objects.delete(keyOf(identityOf(job))), 61_000);
+    }
+  };
+  return cluster;
+}
+
+/** The outcome of an `up` after some seconds. */
+async function up(
+  cluster: FakeCluster,
+  wanted: readonly DesiredObject[],
+  seconds: number,
+  applied?: () => Promise<void>,
+) {
+  const { kubectl } = cluster;
+  const waves = planWaves(wanted);
+  const plan = await planChanges(kubectl, plainHome("dev"), waves);
+  const said: string[] = [];
+  const lease = { assertHeld: () => undefined } as unknown as Lease;
+  const log = (line: string) => said.push(line);
+  const told = { kubectl, lease, home: plainHome("dev"), timeoutSeconds: 300, log, applied };
+  const ended = carryOut(plan, waves, {}, told).then(
+    () => "done",
+    (error: unknown) => (error as Error).message,
+  );
+  await vi.advanceTimersByTimeAsync(seconds * 1000);
+  return { said, ended, message: await Promise.race([ended, Promise.resolve("still at it")]) };
+}
+
+describe("a Job that deletes itself", () => {
+  test("is not rerun by the next up once it has succeeded, even if this up fails later", async () => {
+    const cluster = clusterWithJobs([badPod]);
+    const wanted = [desired(migration), desired(web)];
+    expect((await up(cluster, wanted, 50)).message).toMatch(/^apps\/v1 Deployment apps\/web does not become ready/);
+    await vi.advanceTimersByTimeAsync(60_000);
+    const { changes } = await planChanges(cluster.kubectl, plainHome("dev"), planWaves(wanted));
+    expect(changes.find(({ object: each }) => isJob(each))).toMatchObject({ action: "same", ended: true });
+  });
+
+  test("can disappear before everything else is ready, whether or not other objects depend on it", async () => {
+    const cluster = clusterWithJobs();
+    setTimeout(
+      () =>
+        cluster.put({
+          ...web,
+          status: { observedGeneration: 1, replicas: 1, updatedReplicas: 1, availableReplicas: 1 },
+        }),
+      100_000,
+    );
+    const database = desired(web);
+    const wanted = [desired(migration), database, desired(settings, { dependencies: [database.urn] })];
+    expect((await up(cluster, wanted, 120)).message).toBe("done");
+  });
+});
+
+test("the callback runs as soon as everything is applied, and up returns when everything is ready", async () => {
+  const cluster = new FakeCluster([]);
+  cluster.onWrite = ({ objects }) => cluster.put(...objects);
+  const status = { conditions: [{ type: "Complete", status: "True" }] };
+  setTimeout(() => cluster.put({ ...migration, status }), 30_000);
+  const applied = vi.fn(() => Promise.resolve());
+  const { message, ended } = await up(cluster, [desired(migration), desired(settings)], 10, applied);
+  expect(applied).toHaveBeenCalledOnce();
+  expect(message).toBe("still at it");
+  await vi.advanceTimersByTimeAsync(25_000);
+  await expect(ended).resolves.toBe("done");
+});
+
+test.each([
+  'Error from server (InternalError): Internal error occurred: failed calling webhook "v.example.com": dial tcp 10.96.12.7:443: connect: connection refused',
+  'Error from server: conversion webhook for example.com/v1, Kind=Thing failed: Post "https://c.svc:443/": context deadline exceeded',
+])("an apply is retried until the admission webhook responds: %s", async (line) => {
+  const cluster = new FakeCluster([]);
+  let refusals = 0;
+  cluster.onWrite = ({ objects }) => {
+    if (objects.some(({ metadata: { name } }) => name === "settings") && refusals++ < 3) throw new KubectlError([line]);
+  };
+  const { said, message } = await up(cluster, [desired(settings)], 10);
+  expect(message).toBe("done");
+  expect(said).toEqual([`trying again: ${line}`]);
+});
+
+test("a terminating object is re-created after its deletion, with everything in its namespace", async () => {
+  const namespace = object("Namespace", "apps", { metadata });
+  const leaving = { ...namespace, metadata: { ...namespace.metadata, deletionTimestamp: "2026-01-01T00:00:00Z" } };
+  const cluster = clusterWithJobs([leaving, settings]);
+  setTimeout(() => cluster.objects.clear(), 10_000);
+  const wanted = [desired(namespace), desired(settings)];
+  const { said, message } = await up(cluster, wanted, 5);
+  expect(message).toBe("still at it");
+  expect(said).toEqual(["waiting for deletion: v1 Namespace apps, v1 ConfigMap apps/settings"]);
+  await vi.advanceTimersByTimeAsync(10_000);
+  for (const { object } of wanted) expect(cluster.objects.has(keyOf(identityOf(object)))).toBe(true);
+});
+
+describe("a StatefulSet that was removed from the program", () => {
+  const store = (whenDeleted: string) =>
+    object("StatefulSet", "loki", {
+      apiVersion: "apps/v1",
+      namespace: "monitoring",
+      metadata,
+      spec: {
+        replicas: 1,
+        persistentVolumeClaimRetentionPolicy: { whenDeleted, whenScaled: "Retain" },
+        volumeClaimTemplates: [{ metadata: { name: "data" } }],
+      },
+    });
+  const claim = object("PersistentVolumeClaim", "data-loki-0", {
+    namespace: "monitoring",
+    metadata: { ownerReferences: [{ kind: "StatefulSet", name: "loki" }] },
+  });
+
+  /** A cluster whose controller releases a claim a second after the StatefulSet is set to retain it. */
+  function clusterWith(whenDeleted: string) {
+    const cluster = new FakeCluster([store(whenDeleted), claim]);
+    const removed: string[] = [];
+    const { kubectl } = cluster;
+    const remove = (identities: readonly { name: string }[]) => {
+      const owned = cluster.objects.get(keyOf(identityOf(claim)))?.metadata["ownerReferences"] !== undefined;
+      removed.push(...identities.map(({ name }) => name), ...(owned ? ["its claim"] : []));
+      return Promise.resolve();
+    };
+    Object.defineProperty(cluster, "kubectl", { value: Object.assign(kubectl, { remove }) });
+    cluster.onWrite = ({ args = [] }) => {
+      if (args[0] !== "patch" || !args.join(" ").includes('"whenDeleted":"Retain"')) return;
+      const free = { ...claim, metadata: { name: "data-loki-0", namespace: "monitoring" } };
+      setTimeout(() => cluster.put(free), 1000);
+    };
+    return { cluster, removed };
+  }
+
+  test("keeps its claims, and reports them", async () => {
+    const { cluster, removed } = clusterWith("Delete");
+    const { said, message } = await up(cluster, [desired(settings)], 10);
+    expect(message).toBe("done");
+    expect(removed).toEqual(["loki"]);
+    expect(said.filter((line) => line.startsWith("!"))).toEqual([
+      "! claim data-loki-0 in monitoring is kept with its data; kubectl delete pvc -n monitoring data-loki-0 deletes both",
+    ]);
+  });
+});

@@ -1,0 +1,37 @@
+import { rmSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { down } from "../../../src/engine/direct/direct-down.ts";
+import { preview } from "../../../src/engine/direct/direct-preview.ts";
+import { evaluate, type Session } from "../../../src/engine/runtime/session.ts";
+import { fakeProgram, temporaryFolder, temporaryWorkspace } from "../../support/programs.ts";
+
+test("preview and down query the cluster even if its kubeconfig step is pending, as after control-plane renew", async () => {
+  const host = temporaryFolder();
+  fakeProgram("ssh", `sed 's#/var/lib/quorum#${host}#g' | bash -s`);
+  const emptyCluster = fakeProgram("kubectl", "cat >/dev/null");
+  const said: string[] = [];
+  const session: Session = {
+    workspace: temporaryWorkspace(),
+    config: { project: "quorum", stack: "dev", values: {}, secretKeys: [] },
+    program: join(import.meta.dirname, "../fixtures/own-cluster.ts"),
+    tools: {
+      kubectl: () => Promise.resolve(emptyCluster),
+      docker: () => Promise.reject(new Error("no image is built here")),
+    },
+    timeoutSeconds: 1,
+    log: (line) => said.push(line),
+  };
+  await evaluate(session, "up");
+  rmSync(join(host, "steps/kubeconfig.sha256"));
+
+  said.length = 0;
+  await preview(session, false);
+  await down(session);
+  expect(said).toEqual([
+    "~ host step kubeconfig on 192.0.2.1  (up runs it)",
+    "+ v1 ConfigMap default/settings",
+    "1 to be created, 0 to be changed, 0 to be deleted, 0 unchanged",
+    "nothing to delete: the cluster has no object of this stack",
+  ]);
+});

@@ -1,0 +1,64 @@
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { preview, up } from "../../../src/engine/direct/index.ts";
+import type { Session } from "../../../src/engine/runtime/session.ts";
+import { readStack } from "../../../src/engine/stack-file/read-stack.ts";
+import { failureOf, fakeProgram, temporaryWorkspace } from "../../support/programs.ts";
+
+const stackFile = `config:
+  quorum:context: kind
+  quorum:objects:
+    - { apiVersion: v1, kind: ConfigMap, metadata: { name: c, namespace: default, labels: { licence: { secure: unset } } } }
+`;
+
+/** What a command prints if the API server answers the apply of the ConfigMap with this text. */
+async function printed(secret: string, said: string, command: (session: Session) => Promise<unknown>) {
+  const workspace = temporaryWorkspace({ "Pulumi.yaml": "name: quorum\n", "Pulumi.dev.yaml": stackFile });
+  const file = join(workspace.stateDir, "said");
+  writeFileSync(file, said);
+  const kubectl = fakeProgram(
+    "kubectl",
+    `input=$(cat)
+case "$*" in
+  *" create "*) echo "$input";;
+  *" apply "*) if [[ "$input" == *licence* ]]; then cat ${file} >&2; exit 1; fi;;
+  *) echo '{"items": []}';;
+esac`,
+  );
+  const env = { QUORUM_SECRET_OBJECTS_0_METADATA_LABELS_LICENCE: secret };
+  const lines: string[] = [];
+  const failure = await failureOf(() =>
+    command({
+      workspace,
+      config: readStack(workspace, { stack: "dev", env }),
+      program: join(import.meta.dirname, "../fixtures/generic.ts"),
+      tools: { kubectl: () => Promise.resolve(kubectl), docker: () => Promise.reject(new Error("no Docker here")) },
+      timeoutSeconds: 0,
+      log: (line) => lines.push(line),
+    }),
+  );
+  return [...lines, failure].join("\n");
+}
+
+const invalid = (value: string) => `The ConfigMap "c" is invalid: metadata.labels: Invalid value: ${value}: too long`;
+
+test("a preview prints no rejected secret", async () => {
+  expect(await printed("zq1 value!", invalid('"zq1 value!"'), (session) => preview(session, false))).toContain(
+    'v1 ConfigMap default/c: metadata.labels: Invalid value: "[secret]": too long',
+  );
+});
+
+test.each([
+  ["with quotes", 'zq2"\\x', invalid('"zq2\\"\\\\x"')],
+  ["in Go's JSON", "zq3<&>", invalid('["zq3\\u003c\\u0026\\u003e"]')],
+  ["that is short", "zq", invalid('"zq"')],
+  ["that is longer than a message", "zq4".repeat(300), invalid(`"${"zq4".repeat(300)}"`)],
+  ["of several lines", "zq5-first\n  zq5-second", "Error from server: no: zq5-first\n  zq5-second"],
+  ["that a webhook repeats", "zq6!", 'Error from server (Forbidden): admission webhook "w" denied the request: zq6!'],
+  ["in a warning", "zq7!", "Warning: zq7! is deprecated\nError from server: no"],
+])("up prints no secret %s", async (_title, secret, said) => {
+  const output = await printed(secret, said, up);
+  expect(output).toContain("[secret]");
+  expect(output).not.toContain("zq");
+});

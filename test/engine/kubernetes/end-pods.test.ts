@@ -1,0 +1,47 @@
+import { expect, test } from "vitest";
+import { endingAtOnce } from "../../../src/engine/kubernetes/end-pods.ts";
+import type { DesiredObject } from "../../../src/engine/runtime/objects.ts";
+import { LiveImages } from "../../../src/engine/images/live-images.ts";
+import type { Evaluation, Session } from "../../../src/engine/runtime/session.ts";
+import { FakeCluster } from "../../support/fake-kubectl.ts";
+import { object } from "../../support/objects.ts";
+
+const image = `localhost:5000/q/app:dev@sha256:${"a".repeat(64)}`;
+const container = { name: "c", image, lifecycle: { preStop: { sleep: { seconds: 5 } } } };
+const workload = (kind: string, fields = {}, containers: object[] = [container]) =>
+  object(kind, "web", { apiVersion: "apps/v1", spec: { ...fields, template: { spec: { containers } } } });
+const quick = { terminationGracePeriodSeconds: 1, containers: [{ name: "c", image }] };
+
+test.each([
+  ["a StatefulSet", workload("StatefulSet"), quick],
+  ["a Deployment that recreates its pods", workload("Deployment", { strategy: { type: "Recreate" } }), quick],
+  ["a rolling Deployment, to which browsers stay connected", workload("Deployment"), quick],
+  [
+    "a database that is not built here",
+    workload("StatefulSet", {}, [{ name: "db", image: "postgres:18" }]),
+    { containers: [{ name: "db", image: "postgres:18" }] },
+  ],
+])("during development, old pods of %s terminate quickly", (_, before, pod) => {
+  const [after] = endingAtOnce([{ object: before } as DesiredObject], [{ reference: image }]);
+  expect((after?.object["spec"] as { template: object }).template).toEqual({ spec: pod });
+});
+
+test("during development, a new pod without probes counts at once", () => {
+  const worker = { object: workload("Deployment", { minReadySeconds: 10 }) } as DesiredObject;
+  expect(endingAtOnce([worker], [{ reference: image }])[0]?.object["spec"]).not.toHaveProperty("minReadySeconds");
+});
+
+test("during development, a container that exits after its rollout is reported", async () => {
+  const spec = { selector: { matchLabels: { app: "worker" } } };
+  const worker = object("Deployment", "worker", { apiVersion: "apps/v1", namespace: "apps", spec });
+  const cluster = new FakeCluster([]);
+  const evaluation = { resources: [], images: [], objects: [{ object: worker }] } as unknown as Evaluation;
+  const live = new LiveImages({} as Session, evaluation, cluster.kubectl);
+  expect(await live.findCrashes()).toEqual([]);
+  const state = { terminated: { exitCode: 3, finishedAt: new Date().toISOString() } };
+  const status = { containerStatuses: [{ name: "c", state }] };
+  cluster.put(object("Pod", "worker-1", { namespace: "apps", metadata: { labels: { app: "worker" } }, status }));
+  expect(await live.findCrashes()).toEqual([
+    "worker: container c of pod worker-1 has exited with code 3; see kubectl logs --previous -n apps deployment/worker",
+  ]);
+});

@@ -1,0 +1,416 @@
+import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
+import { type Kubectl, KubectlError } from "../../../src/engine/kubernetes/kubectl.ts";
+import { Lease } from "../../../src/engine/inventory/lease.ts";
+import type { KubeObject, ObjectIdentity } from "../../../src/engine/runtime/objects.ts";
+import { waitUntilReady } from "../../../src/engine/kubernetes/wait.ts";
+import { object } from "../../support/objects.ts";
+
+beforeEach(() =>
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "setInterval", "clearInterval", "performance", "Date"] }),
+);
+afterEach(() => vi.useRealTimers());
+
+describe("waiting for objects", () => {
+  const web = (available: number) =>
+    object("Deployment", "web", {
+      apiVersion: "apps/v1",
+      namespace: "apps",
+      spec: { replicas: 2, selector: { matchLabels: { app: "web" } } },
+      status: { replicas: 2, updatedReplicas: 2, availableReplicas: available },
+    });
+  const pod = (status: Record<string, unknown>) =>
+    object("Pod", "web-1", { namespace: "apps", metadata: { labels: { app: "web" } }, status });
+
+  /** A cluster whose state is a function of the seconds that have passed. */
+  function wait(
+    state: (seconds: number) => { objects: KubeObject[]; pods?: KubeObject[]; events?: object[] | Error },
+    wanted: KubeObject[],
+    timeoutSeconds = 300,
+  ) {
+    const began = performance.now();
+    const now = () => state((performance.now() - began) / 1000);
+    const said: string[] = [];
+    const kubectl = {
+      get: async (asked: readonly ObjectIdentity[]) => {
+        await Promise.resolve();
+        return now().objects.filter(({ kind, metadata }) =>
+          asked.some((each) => each.kind === kind && each.name === metadata.name),
+        );
+      },
+      call: (args: readonly string[]) => {
+        if (args[1] === "pods") return Promise.resolve(JSON.stringify({ items: now().pods ?? [] }));
+        if (args.includes("reason=FailedCreate")) {
+          const { events = [] } = now();
+          return events instanceof Error ? Promise.reject(events) : Promise.resolve(JSON.stringify({ items: events }));
+        }
+        if (args[1] === "events") {
+          const event = {
+            involvedObject: { namespace: "apps", name: "web-1" },
+            message: "probe failed",
+            lastTimestamp: "1",
+          };
+          return Promise.resolve(JSON.stringify({ items: [event] }));
+        }
+        return Promise.resolve(
+          JSON.stringify({ items: [{ metadata: { name: "late" }, volumeBindingMode: "WaitForFirstConsumer" }] }),
+        );
+      },
+    } as unknown as Kubectl;
+    const ended = waitUntilReady(wanted, { kubectl, log: (line) => said.push(line), timeoutSeconds }).then(
+      () => "ready",
+      (error: unknown) => (error as Error).message,
+    );
+    return { said, ended };
+  }
+
+  const after = async (milliseconds: number, { ended }: { ended: Promise<string> }) => {
+    await vi.advanceTimersByTimeAsync(milliseconds);
+    return Promise.race([ended, Promise.resolve("still waiting")]);
+  };
+
+  test("ends when all are ready, and prints what it waits for only when that changes", async () => {
+    const run = wait(
+      (seconds) => ({ objects: [web(seconds < 5 ? 0 : seconds < 9 ? 1 : 2), object("ConfigMap", "c")] }),
+      [web(0), object("ConfigMap", "c")],
+    );
+    expect(await after(7000, run)).toBe("still waiting");
+    expect(await after(5000, run)).toBe("ready");
+    expect(run.said).toEqual([
+      "waiting for apps/v1 Deployment apps/web: 0 of 2 replicas available",
+      "waiting for apps/v1 Deployment apps/web: 1 of 2 replicas available",
+    ]);
+  });
+
+  test("names three of many, and counts the others", async () => {
+    const others = ["a", "b", "c", "d", "e"].map((name) => ({ ...web(0), metadata: { name, namespace: "apps" } }));
+    const run = wait((seconds) => ({ objects: seconds < 5 ? others : [] }), others);
+    await after(2000, run);
+    const one = (name: string) => `apps/v1 Deployment apps/${name}: 0 of 2 replicas available`;
+    expect(run.said).toEqual([`waiting for ${one("a")}; ${one("b")}; ${one("c")}; and 2 more`]);
+    await after(10_000, run);
+  });
+
+  test("returns immediately if there is nothing to wait for", async () => {
+    expect(
+      await after(
+        0,
+        wait(() => ({ objects: [] }), [object("ConfigMap", "c")]),
+      ),
+    ).toBe("ready");
+  });
+
+  test("does not wait for a claim whose StorageClass binds late", async () => {
+    const claim = object("PersistentVolumeClaim", "c", {
+      namespace: "apps",
+      spec: { storageClassName: "late" },
+      status: { phase: "Pending" },
+    });
+    expect(
+      await after(
+        0,
+        wait(() => ({ objects: [claim] }), [claim]),
+      ),
+    ).toBe("ready");
+  });
+
+  test("fails early for a pod that is stuck for 30 s, with name, reason and fix", async () => {
+    const waiting = { reason: "ImagePullBackOff", message: "not found" };
+    const stuck = pod({ containerStatuses: [{ name: "c", image: "i:1", ready: false, state: { waiting } }] });
+    const run = wait(() => ({ objects: [web(0)], pods: [stuck] }), [web(0)]);
+    expect(await after(30_000, run)).toBe("still waiting");
+    expect(await after(12_000, run)).toMatch(
+      /^apps\/v1 Deployment apps\/web does not become ready; for 3\d s, pod apps\/web-1, container c: ImagePullBackOff \(image i:1; not found\); push the image/,
+    );
+  });
+
+  test("fails at the first check for an image that does not exist", async () => {
+    const waiting = { reason: "ErrImagePull", message: 'failed to resolve reference "i:1": i:1: not found' };
+    const missing = pod({ containerStatuses: [{ name: "c", image: "i:1", ready: false, state: { waiting } }] });
+    const run = wait(() => ({ objects: [web(0)], pods: [missing] }), [web(0)]);
+    expect(await after(6000, run)).toMatch(/apps\/web does not become ready; pod apps\/web-1, .*; push the image/);
+  });
+
+  test("a process that ignores SIGTERM is reported once, with the fix", async () => {
+    const replaced = { ...web(0), spec: { ...(web(0)["spec"] as object), strategy: { type: "Recreate" } } };
+    const old = pod({});
+    const ending = { ...old, metadata: { ...old.metadata, uid: "1", deletionTimestamp: "2026-01-01T00:00:30Z" } };
+    const run = wait((seconds) => ({ objects: [replaced], pods: seconds < 30 ? [ending] : [] }), [replaced]);
+    await after(32_000, run);
+    expect(run.said.filter((line) => line.includes("SIGTERM"))).toEqual([
+      expect.stringMatching(/^apps\/v1 Deployment apps\/web waits for pod web-1, .* shareProcessNamespace: true/),
+    ]);
+  });
+
+  describe("pods that cannot be created", () => {
+    const event = (kind: string, name: string, count: number, message: string) => ({
+      metadata: { uid: name, name },
+      involvedObject: { kind, namespace: "apps", name },
+      count,
+      message,
+    });
+    const denial = "pods \"web-5d4f-\" is forbidden: ValidatingAdmissionPolicy 'images' denied request: not trusted";
+    const exceeded = 'pods "web-5d4f-" is forbidden: exceeded quota: apps';
+
+    test.each([
+      { who: "a Deployment", object: web(0), kind: "ReplicaSet", name: "web-5d4f" },
+      {
+        who: "a StatefulSet",
+        object: { ...web(0), kind: "StatefulSet", status: { replicas: 0 } },
+        kind: "StatefulSet",
+        name: "web",
+      },
+    ])("fail within seconds if admission denies them to $who", async ({ object: workload, kind, name }) => {
+      const events = (seconds: number) => [event(kind, name, Math.ceil(seconds), denial)];
+      const run = wait((seconds) => ({ objects: [workload], events: events(seconds) }), [workload]);
+      expect(await after(12_000, run)).toContain(`apps/web cannot create its pods: ${denial}`);
+    });
+
+    test("are awaited if a quota might free up, or the denial is from an earlier run", async () => {
+      const full = wait(
+        (seconds) => ({ objects: [web(0)], events: [event("ReplicaSet", "web-5d4f", seconds, exceeded)] }),
+        [web(0)],
+      );
+      expect(await after(60_000, full)).toBe("still waiting");
+      const old = wait(() => ({ objects: [web(0)], events: [event("ReplicaSet", "web-5d4f", 9, denial)] }), [web(0)]);
+      expect(await after(60_000, old)).toBe("still waiting");
+    });
+  });
+
+  test("needs no permission to list events", async () => {
+    const events = new KubectlError(['events is forbidden: User "ci" cannot list resource "events"']);
+    const waiting = wait((seconds) => ({ objects: [web(seconds < 30 ? 0 : 2)], events }), [web(0)]);
+    expect(await after(25_000, waiting)).toBe("still waiting");
+    expect(await after(10_000, waiting)).toBe("ready");
+  });
+
+  describe("a pod that exits until its database is up", () => {
+    const db = (ready: number) =>
+      object("StatefulSet", "db", {
+        apiVersion: "apps/v1",
+        namespace: "apps",
+        spec: { replicas: 1, selector: { matchLabels: { app: "db" } } },
+        status: { replicas: 1, updatedReplicas: 1, readyReplicas: ready, availableReplicas: ready },
+      });
+    const crashing = (restartCount: number) => {
+      const state = { waiting: { reason: "CrashLoopBackOff" } };
+      return pod({ containerStatuses: [{ name: "c", ready: false, restartCount, state }] });
+    };
+    const state = (restarts: (seconds: number) => number) => (seconds: number) => ({
+      objects: [web(seconds < 130 ? 0 : 2), db(seconds < 60 ? 0 : 1)],
+      pods: [crashing(restarts(seconds))],
+    });
+
+    test("is awaited, including its next start after that", async () => {
+      const run = wait(
+        state((seconds) => (seconds < 40 ? 2 : 3)),
+        [web(0), db(0)],
+      );
+      expect(await after(125_000, run)).toBe("still waiting");
+      expect(await after(10_000, run)).toBe("ready");
+    });
+
+    test("fails if it exits again although the database is up", async () => {
+      const run = wait(
+        state((seconds) => (seconds < 90 ? 3 : 4)),
+        [web(0), db(0)],
+      );
+      expect(await after(88_000, run)).toBe("still waiting");
+      expect(await after(10_000, run)).toContain("apps/web does not become ready");
+    });
+  });
+
+  describe("a process that crashes a few seconds after each start", () => {
+    const other = (available: number) => ({ ...web(available), metadata: { name: "other", namespace: "other" } });
+    const time = (secondsAgo: number) => new Date(Date.now() - secondsAgo * 1000).toISOString();
+    const restarted = (secondsAgo: number) => {
+      const lastState = { terminated: { exitCode: 1, finishedAt: time(secondsAgo) } };
+      const state = { running: { startedAt: time(secondsAgo) } };
+      return pod({ containerStatuses: [{ name: "c", ready: true, restartCount: 1, state, lastState }] });
+    };
+    const backingOff = pod({
+      containerStatuses: [{ name: "c", ready: false, state: { waiting: { reason: "CrashLoopBackOff" } } }],
+    });
+
+    test("is stuck, although it is ready while it runs", async () => {
+      const run = wait(
+        (seconds) => ({ objects: [web(0)], pods: [seconds % 20 < 6 ? restarted(seconds % 20) : backingOff] }),
+        [web(0)],
+      );
+      expect(await after(55_000, run)).toMatch(/apps\/web does not become ready; for \d+ s, .*CrashLoopBackOff/);
+    });
+
+    test("fails the wait if it was ready before the others", async () => {
+      const run = wait(
+        (seconds) => ({ objects: [web(seconds < 4 ? 2 : 0), other(seconds < 8 ? 0 : 2)], pods: [backingOff] }),
+        [web(0), other(0)],
+      );
+      expect(await after(60_000, run)).toContain("apps/web does not become ready");
+    });
+
+    test("must stay up for a while if it is ready again at the end", async () => {
+      const run = wait(
+        (seconds) => ({ objects: [web(2), other(seconds < 8 ? 0 : 2)], pods: [restarted(seconds - 6)] }),
+        [web(0), other(0)],
+      );
+      expect(await after(14_000, run)).toBe("still waiting");
+      expect(run.said.at(-1)).toContain("apps/web: container c of pod web-1 has exited with code 1");
+      expect(await after(5000, run)).toBe("ready");
+    });
+
+    test("costs no time if that was before it became ready", async () => {
+      const run = wait(
+        (seconds) => ({ objects: [web(2), other(seconds < 3 ? 0 : 2)], pods: [restarted(seconds + 3)] }),
+        [web(0), other(0)],
+      );
+      expect(await after(3000, run)).toBe("ready");
+    });
+
+    test("does not make a StatefulSet ready", async () => {
+      const status = { replicas: 2, updatedReplicas: 2, readyReplicas: 2, availableReplicas: 0 };
+      const set = { ...web(0), kind: "StatefulSet", spec: { replicas: 2, minReadySeconds: 10 }, status };
+      expect(
+        await after(
+          20_000,
+          wait(() => ({ objects: [set] }), [set]),
+        ),
+      ).toBe("still waiting");
+    });
+  });
+
+  describe("an unschedulable pod", () => {
+    const message = "0/3 nodes are available: 3 Insufficient cpu";
+    const scheduled = { type: "PodScheduled", status: "False", reason: "Unschedulable", message };
+    const pods = [pod({ conditions: [scheduled] })];
+    const why = `(pod apps/web-1 cannot be scheduled: ${message}; reduce its requests, or add a node)`;
+
+    test("is awaited, since a node might be added; the reason is printed after 30 s", async () => {
+      const run = wait((seconds) => ({ objects: [web(seconds < 170 ? 0 : 2)], pods }), [web(0)]);
+      expect(await after(165_000, run)).toBe("still waiting");
+      expect(run.said).toEqual([
+        "waiting for apps/v1 Deployment apps/web: 0 of 2 replicas available",
+        `waiting for apps/v1 Deployment apps/web: 0 of 2 replicas available ${why}`,
+      ]);
+      expect(await after(10_000, run)).toBe("ready");
+    });
+
+    test("is reported on timeout, and when its Deployment's deadline passes", async () => {
+      expect(
+        await after(
+          65_000,
+          wait(() => ({ objects: [web(0)], pods }), [web(0)], 60),
+        ),
+      ).toContain(`apps/v1 Deployment apps/web: 0 of 2 replicas available ${why}`);
+      const conditions = [{ type: "Progressing", status: "False", reason: "ProgressDeadlineExceeded" }];
+      const late = { ...web(0), status: { ...(web(0)["status"] as object), conditions } };
+      expect(
+        await after(
+          65_000,
+          wait(() => ({ objects: [late], pods }), [late]),
+        ),
+      ).toContain(`apps/v1 Deployment apps/web does not become ready: no progress for 600 s ${why}`);
+    });
+  });
+
+  test("on timeout, every unready object is reported with its last warning", async () => {
+    const run = wait(() => ({ objects: [web(1)] }), [web(1)], 20);
+    expect(await after(25_000, run)).toBe(
+      "not ready after 20 s; fix the cause, or increase --timeout, and run up again:\n  apps/v1 Deployment apps/web: 1 of 2 replicas available; last warning: probe failed",
+    );
+  });
+
+  test("an object that is deleted during the wait is reported", async () => {
+    const run = wait((seconds) => ({ objects: seconds < 3 ? [web(0)] : [] }), [web(0)]);
+    expect(await after(5000, run)).toBe("apps/v1 Deployment apps/web was deleted in the meantime; run up again");
+  });
+});
+
+describe("a held Lease", () => {
+  interface Held {
+    readonly metadata: { readonly resourceVersion?: string };
+    readonly spec: object;
+  }
+  const refused = (text: string) => new KubectlError([`Error from server ${text}`]);
+
+  /**
+   * A fake API server with one Lease. A renewal can fail before it is written, and its response can be late or lost.
+   */
+  function server(renewal: { refuse?: () => Error | undefined; answer?: () => Promise<void> } = {}) {
+    const calls: string[] = [];
+    let held: Held = { metadata: {}, spec: {} };
+    const keep = (lease: Held) => {
+      const resourceVersion = String(Number(held.metadata.resourceVersion ?? 0) + 1);
+      held = { ...lease, metadata: { ...lease.metadata, resourceVersion } };
+      return JSON.stringify(held);
+    };
+    const kubectl = {
+      call: async ([verb = ""]: readonly string[], { input = "" }: { input?: string } = {}) => {
+        calls.push(verb);
+        if (verb === "get") return Promise.resolve(JSON.stringify(held));
+        if (verb === "delete") return "{}";
+        const lease = JSON.parse(input) as Held;
+        if (verb === "create") return keep(lease);
+        const refusal = renewal.refuse?.();
+        if (refusal !== undefined) throw refusal;
+        if (lease.metadata.resourceVersion !== held.metadata.resourceVersion)
+          throw refused("(Conflict): the object has been modified");
+        const answer = keep(lease);
+        await renewal.answer?.();
+        return answer;
+      },
+    } as unknown as Kubectl;
+    const takeOver = () => keep({ ...held, spec: { ...held.spec, holderIdentity: "elsewhere/1/me" } });
+    return { kubectl, calls, takeOver };
+  }
+
+  test("is renewed during the run, and released at its end", async () => {
+    const { kubectl, calls } = server();
+    const lease = await Lease.acquire(kubectl, "dev");
+    await vi.advanceTimersByTimeAsync(25_000);
+    lease.assertHeld();
+    await lease.release();
+    await vi.advanceTimersByTimeAsync(25_000);
+    expect(calls).toEqual(["create", "replace", "replace", "delete"]);
+  });
+
+  test("that another run has taken stops this run, which then does not touch it", async () => {
+    const { kubectl, calls, takeOver } = server();
+    const lease = await Lease.acquire(kubectl, "dev");
+    takeOver();
+    await vi.advanceTimersByTimeAsync(11_000);
+    expect(() => lease.assertHeld()).toThrow(
+      /this run lost the Lease of stack dev .*check whether another run is active/,
+    );
+    await lease.release();
+    expect(calls).not.toContain("delete");
+  });
+
+  test("is not lost to overlapping renewals if one takes longer than the renewal interval", async () => {
+    const { kubectl, calls } = server({ answer: () => new Promise((resolve) => setTimeout(resolve, 12_000)) });
+    const lease = await Lease.acquire(kubectl, "dev");
+    await vi.advanceTimersByTimeAsync(65_000);
+    lease.assertHeld();
+    expect(calls).toEqual(["create", "replace", "replace", "replace"]);
+  });
+
+  test("is not lost if the response to a renewal is lost", async () => {
+    let renewals = 0;
+    const lost = () => (renewals++ === 0 ? Promise.reject(new Error("context deadline exceeded")) : Promise.resolve());
+    const { kubectl, calls } = server({ answer: lost });
+    const lease = await Lease.acquire(kubectl, "dev");
+    // Without waiting for the next interval: a Lease that was not renewed for this long is about to expire.
+    await vi.advanceTimersByTimeAsync(12_000);
+    expect(calls).toEqual(["create", "replace", "replace", "get", "replace"]);
+    await vi.advanceTimersByTimeAsync(33_000);
+    lease.assertHeld();
+    expect(calls.slice(5)).toEqual(["replace", "replace", "replace"]);
+  });
+
+  test("survives a brief API server outage, but not one longer than its duration", async () => {
+    const { kubectl } = server({ refuse: () => new Error("Unable to connect to the server") });
+    const lease = await Lease.acquire(kubectl, "dev");
+    await vi.advanceTimersByTimeAsync(21_000);
+    lease.assertHeld();
+    await vi.advanceTimersByTimeAsync(20_000);
+    expect(() => lease.assertHeld()).toThrow(/lost the Lease/);
+  });
+});

@@ -1,0 +1,58 @@
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { expect, test } from "vitest";
+import { openPulumi } from "../../../src/engine/pulumi-cli/pulumi-cli.ts";
+import { fakeProgram, loginTo, temporaryWorkspace } from "../../support/programs.ts";
+
+/** A user is logged in; `stacks` are the stacks in that backend. */
+async function openOn(stacks: string, looksOnly: boolean, { fullName = "dev", token = "none" } = {}) {
+  const workspace = temporaryWorkspace({
+    "Pulumi.yaml": "name: quorum\nruntime: nodejs\n",
+    "Pulumi.dev.yaml": `config: { quorum:images: { registry: r }, quorum:token: ${token} }\n`,
+  });
+  loginTo("https://api.pulumi.com");
+  const calls = join(workspace.stateDir, "calls");
+  const program = fakeProgram(
+    "pulumi",
+    `echo "$PULUMI_BACKEND_URL|$*" >>${calls}
+case "$1 $2" in
+  "stack --show-name") [ "$4" = "${stacks}" ] || { echo "error: no stack named '$4' found" >&2; exit 6; };;
+esac`,
+  );
+  const lines: string[] = [];
+  const cli = await openPulumi({
+    ...{ program, workspace, stack: { stack: "dev" }, fullName, looksOnly },
+    session: () => Promise.reject(new Error("nothing is asked of the direct engine")),
+    log: (line) => lines.push(line),
+  });
+  return { cli, lines, workspace, calls: () => readFileSync(calls, "utf8").trim().split("\n") };
+}
+
+test("a preview creates no stack in the user's backend: it uses a temporary local one", async () => {
+  const { cli, lines, workspace, calls } = await openOn("other", true, { token: "{ secure: unset }" });
+  const folder = join(workspace.stateDir, "preview");
+  const here = pathToFileURL(join(folder, "state")).href;
+  expect(existsSync(folder)).toBe(true);
+  await cli.preview(false);
+  expect(calls()).toEqual([
+    "|stack --show-name --stack dev --non-interactive",
+    `${here}|stack init dev --no-select --non-interactive`,
+    // A preview does not show it, so it is not required yet.
+    `${here}|config set --secret --path quorum:token --stack dev --non-interactive`,
+    `${here}|preview --stack dev --non-interactive`,
+  ]);
+  expect(lines).toEqual(["your Pulumi backend has no stack dev yet, so all of it is new; up creates it there"]);
+  expect(existsSync(folder)).toBe(false);
+});
+
+test("a stack that exists in the backend is previewed there, by its full name", async () => {
+  const { cli, calls } = await openOn("acme/shop/dev", true, { fullName: "acme/shop/dev" });
+  await cli.preview(true);
+  expect(calls().slice(1)).toEqual(["|preview --json --stack acme/shop/dev --non-interactive"]);
+});
+
+test("up creates the stack in the backend", async () => {
+  const { calls } = await openOn("other", false, { fullName: "acme/shop/dev" });
+  expect(calls()).toEqual(["|stack init acme/shop/dev --no-select --non-interactive"]);
+});

@@ -1,0 +1,777 @@
+import { spawnSync } from "node:child_process";
+import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { describe, expect, test } from "vitest";
+import { withRecord } from "../../../src/config/record-file.ts";
+import { ranBy } from "../../../src/config/runner.ts";
+import type { Workspace } from "../../../src/system/files.ts";
+import { parse } from "yaml";
+import type { PushedImage } from "../../../src/engine/images/image.ts";
+import { type DataLoss, lossLines } from "../../../src/engine/inventory/data-loss.ts";
+import { makeImportFile, withProgramInputs } from "../../../src/engine/pulumi-cli/import-file.ts";
+import { openPulumi } from "../../../src/engine/pulumi-cli/pulumi-cli.ts";
+import { fileBackendUrl, findBackend } from "../../../src/engine/pulumi-cli/backend.ts";
+import { preparePulumiProject } from "../../../src/engine/pulumi-cli/pulumi-project.ts";
+import { readPulumiState, withSshKey, withUndoneSteps } from "../../../src/engine/pulumi-cli/pulumi-state.ts";
+import { type Registration, unknown } from "../../../src/engine/runtime/registration.ts";
+import { readTarget } from "../../../src/engine/targets.ts";
+import { kubernetes, object, registration } from "../../support/objects.ts";
+import { failureOf, fakeProgram, loginTo, temporaryWorkspace } from "../../support/programs.ts";
+
+const files = {
+  "Pulumi.yaml": "name: quorum\nruntime:\n  name: nodejs\n  options: {typescript: false}\nmain: index.ts\n",
+  "Pulumi.dev.yaml": "config:\n  quorum:images: {registry: r}\n  quorum:token: {secure: x}\n",
+};
+const secret = { QUORUM_SECRET_TOKEN: "hush" };
+
+/** The values that its program gets in addition to the stack's. */
+const asRun = ({ root }: Workspace, values: object) =>
+  ranBy("cli", withRecord({ ...values }, join(root, "cluster.dev.yaml")));
+
+describe("where the Pulumi CLI runs", () => {
+  test("without the user's own backend, in a separate directory, with local state and a passphrase that is generated once", () => {
+    const workspace = temporaryWorkspace(files);
+    const env = secret;
+    const project = preparePulumiProject(workspace, { stack: "dev", env }, "own", env);
+    expect(project.folder).toBe(join(workspace.stateDir, "pulumi"));
+    expect(project.env["PULUMI_BACKEND_URL"]).toBe(pathToFileURL(join(workspace.stateDir, "state")).href);
+    const passphrase = project.env["PULUMI_CONFIG_PASSPHRASE_FILE"] ?? "";
+    expect(statSync(passphrase).mode & 0o777).toBe(0o600);
+    const first = readFileSync(passphrase, "utf8");
+    expect(first.length).toBeGreaterThan(32);
+    preparePulumiProject(workspace, { stack: "dev", env }, "own", env);
+    expect(readFileSync(passphrase, "utf8")).toBe(first);
+    expect(parse(readFileSync(join(project.folder, "Pulumi.yaml"), "utf8"))).toMatchObject({
+      name: "quorum",
+      main: join(workspace.root, "index.ts"),
+    });
+    expect(project.secrets).toEqual([{ path: "quorum:token", value: "hush" }]);
+    expect(readFileSync(join(project.folder, "Pulumi.dev.yaml"), "utf8")).not.toContain("hush");
+  });
+
+  test("the copy quotes strings that the CLI would parse as dates or numbers", () => {
+    const values = { since: "2026-01-01", size: "1_000", tls: "no" };
+    const workspace = temporaryWorkspace({
+      ...files,
+      "Pulumi.dev.yaml": JSON.stringify({ config: { "quorum:x": values } }),
+    });
+    const { folder } = preparePulumiProject(workspace, { stack: "dev" }, "own", {});
+    const text = readFileSync(join(folder, "Pulumi.dev.yaml"), "utf8");
+    expect(parse(text, { version: "1.1" })).toMatchObject({ config: { "quorum:x": values } });
+  });
+
+  test("only the locks of killed runs are removed", () => {
+    const workspace = temporaryWorkspace(files);
+    const env = secret;
+    const locks = join(workspace.stateDir, "state/.pulumi/locks/organization/quorum/dev");
+    mkdirSync(locks, { recursive: true });
+    const { pid: ended } = spawnSync(process.execPath, ["--version"]);
+    for (const [name, pid] of Object.entries({ ended, running: process.pid })) {
+      writeFileSync(join(locks, `${name}.json`), JSON.stringify({ pid }));
+      writeFileSync(join(locks, `${name}.json.attrs`), "{}");
+    }
+    preparePulumiProject(workspace, { stack: "dev", env }, "own", env);
+    expect(readdirSync(locks)).toEqual(["running.json", "running.json.attrs"]);
+  });
+
+  test("the salt that the CLI wrote into the copy is kept, and the user's file is unchanged", () => {
+    const workspace = temporaryWorkspace(files);
+    const env = { PULUMI_CONFIG_PASSPHRASE: "p", ...secret };
+    const { folder, env: variables } = preparePulumiProject(workspace, { stack: "dev", env }, "own", env);
+    expect(variables).not.toHaveProperty("PULUMI_CONFIG_PASSPHRASE_FILE");
+    writeFileSync(join(folder, "Pulumi.dev.yaml"), "encryptionsalt: s\nconfig: {}\n");
+    preparePulumiProject(workspace, { stack: "dev", env }, "own", env);
+    expect(parse(readFileSync(join(folder, "Pulumi.dev.yaml"), "utf8"))).toEqual({
+      encryptionsalt: "s",
+      config: asRun(workspace, { "quorum:images": { registry: "r" } }),
+    });
+    expect(readFileSync(join(workspace.root, "Pulumi.dev.yaml"), "utf8")).toBe(files["Pulumi.dev.yaml"]);
+  });
+
+  test("in the checkout with the user's backend; in a copy if the command line overrides the stack", () => {
+    const workspace = temporaryWorkspace({
+      ...files,
+      "Pulumi.dev.yaml": "encryptionsalt: s\nconfig:\n  quorum:token: {secure: v1:x}\n",
+    });
+    expect(preparePulumiProject(workspace, { stack: "dev" }, "user", {})).toEqual({
+      folder: workspace.root,
+      env: {},
+      secrets: [],
+    });
+    const { folder, env: variables } = preparePulumiProject(workspace, { stack: "dev", context: "kind" }, "user", {});
+    expect(variables).toEqual({});
+    expect(parse(readFileSync(join(folder, "Pulumi.dev.yaml"), "utf8"))).toEqual({
+      encryptionsalt: "s",
+      config: asRun(workspace, {
+        "quorum:token": { secure: "v1:x" },
+        "quorum:controlPlane": { mode: "existing", context: "kind" },
+      }),
+    });
+    expect(existsSync(join(workspace.stateDir, "state"))).toBe(false);
+  });
+
+  test("values that Pulumi Cloud encrypted stay encrypted in a copy, although the file has no key; unset ones are required", () => {
+    const cloud = "AAABAFkE2w1LZ8uTqv0b8sQ3kq3C1mP5+6H7dQ==";
+    const workspace = temporaryWorkspace({
+      ...files,
+      "Pulumi.dev.yaml": `config:\n  quorum:token: {secure: ${cloud}}\n  quorum:other: {secure: unset}\n`,
+    });
+    const options = { stack: "dev", context: "kind", env: { QUORUM_SECRET_OTHER: "hush" } };
+    const { folder, secrets } = preparePulumiProject(workspace, options, "user", {});
+    expect(parse(readFileSync(join(folder, "Pulumi.dev.yaml"), "utf8"))).toMatchObject({
+      config: { "quorum:token": { secure: cloud } },
+    });
+    expect(secrets).toEqual([{ path: "quorum:other", value: "hush" }]);
+  });
+
+  test("a renamed project gets the overrides where the program reads them", () => {
+    const workspace = temporaryWorkspace({ ...files, "Pulumi.yaml": "name: shop\nruntime: nodejs\n" });
+    const { folder } = preparePulumiProject(workspace, { stack: "dev", context: "kind", env: secret }, "own", {});
+    expect(parse(readFileSync(join(folder, "Pulumi.dev.yaml"), "utf8"))).toMatchObject({
+      config: { "quorum:controlPlane": { mode: "existing", context: "kind" } },
+    });
+  });
+
+  test("lists each secret to set if only the CLI stores them", () => {
+    const stack = `config:
+  quorum:token: { secure: unset }
+  quorum:services: { web: { secrets: { files: { "a.key": { secure: unset } }, env: { SET: { secure: v1:x } } } } }
+  quorum:controlPlane: { ssh: { privateKey: { secure: unset } } }
+`;
+    const workspace = temporaryWorkspace({ ...files, "Pulumi.dev.yaml": stack });
+    expect(() => preparePulumiProject(workspace, { stack: "dev" }, "user", {})).toThrow(
+      `secrets of stack dev are { secure: unset } in Pulumi.dev.yaml, but the Pulumi CLI needs each encrypted; run:
+  pulumi config set --secret --path 'quorum:token' --stack dev
+  pulumi config set --secret --path 'quorum:services.web.secrets.files["a.key"]' --stack dev
+  pulumi config set --secret --path 'quorum:controlPlane.ssh.privateKey' --stack dev`,
+    );
+    writeFileSync(join(workspace.root, "Pulumi.dev.yaml"), `encryptionsalt: s\n${stack}`);
+    // Another cluster does not need the hosts' SSH key.
+    const elsewhere = () => preparePulumiProject(workspace, { stack: "dev", context: "kind" }, "user", {});
+    expect(elsewhere).toThrow(/quorum:token/);
+    expect(elsewhere).not.toThrow(/privateKey/);
+  });
+});
+
+describe("where the state is stored", () => {
+  const ask = (more: Record<string, string>, env: Record<string, string> = {}) => {
+    const workspace = temporaryWorkspace({ ...files, ...more });
+    const paths = Object.entries(env).map(([name, value]) => [name, value.replace("~", workspace.root)] as const);
+    return findBackend(workspace, { HOME: workspace.root, ...Object.fromEntries(paths) });
+  };
+  const login = '{"current": "https://api.pulumi.com"}';
+
+  test.each<[string, "user" | "own", Parameters<typeof ask>]>([
+    ["the environment names a backend", "user", [{}, { PULUMI_BACKEND_URL: "s3://b" }]],
+    ["there is an access token", "user", [{}, { PULUMI_ACCESS_TOKEN: "t" }]],
+    ["the project names a backend", "user", [{ "Pulumi.yaml": 'name: quorum\nbackend: {url: "s3://b"}\n' }]],
+    ["a user is logged in", "user", [{ ".pulumi/credentials.json": login }]],
+    ["that login is in PULUMI_HOME", "user", [{ "p/credentials.json": login }, { PULUMI_HOME: "~/p" }]],
+    ["it is in its own directory", "user", [{ "c/credentials.json": login }, { PULUMI_CREDENTIALS_PATH: "~/c" }]],
+    ["no one is logged in", "own", [{}, { AI_AGENT: "1" }]],
+    ["the user has logged out", "own", [{ ".pulumi/credentials.json": '{"accounts": {}}' }]],
+    ["CI passes empty variables", "own", [{}, { PULUMI_ACCESS_TOKEN: "", PULUMI_BACKEND_URL: "" }]],
+  ])("when %s", (_title, backend, asked) => expect(ask(...asked)).toBe(backend));
+
+  test("is undecided if the login is unreadable, since a local state would be invisible to others", () => {
+    expect(() => ask({ ".pulumi/credentials.json": "{" })).toThrow(
+      /credentials\.json cannot be read, so the location of the stack's state is unknown; run pulumi login/,
+    );
+  });
+
+  test("is a URL that the CLI understands on Windows too", () => {
+    expect(fileBackendUrl("C:\\shop\\.quorum\\state", true)).toBe("file://C:/shop/.quorum/state");
+    expect(fileBackendUrl("/shop/state", false)).toBe("file:///shop/state");
+  });
+});
+
+describe("the CLI's state", () => {
+  const sig = { "4dabf18193072939515e22adb298388d": "1b47061264138c4ac30d75fd1eb44270" };
+  const stackResource = { urn: "urn:pulumi:dev::quorum::pulumi:pulumi:Stack::quorum-dev", type: "pulumi:pulumi:Stack" };
+  const provider = (inputs: object) => ({
+    urn: "urn:pulumi:dev::quorum::pulumi:providers:kubernetes::cluster",
+    type: "pulumi:providers:kubernetes",
+    inputs,
+  });
+  const exported = (...resources: object[]) => JSON.stringify({ version: 3, deployment: { resources } });
+
+  test.each([
+    [
+      "nothing",
+      JSON.stringify({ deployment: {} }),
+      { isEmpty: true, isStale: false, kubeconfig: undefined, context: undefined, images: [] },
+    ],
+    [
+      "only the stack",
+      exported(stackResource),
+      { isEmpty: true, isStale: false, kubeconfig: undefined, context: undefined, images: [] },
+    ],
+    [
+      "a secret kubeconfig",
+      exported(stackResource, provider({ kubeconfig: { ...sig, plaintext: '"the kubeconfig"' } })),
+      { isEmpty: false, isStale: false, kubeconfig: "the kubeconfig", context: undefined, images: [] },
+    ],
+    [
+      "a context",
+      exported(stackResource, provider({ context: "kind", kubeconfig: "" })),
+      { isEmpty: false, isStale: false, kubeconfig: undefined, context: "kind", images: [] },
+    ],
+    [
+      "an interrupted run",
+      JSON.stringify({ deployment: { resources: [provider({ context: "kind" })], pending_operations: [{}] } }),
+      { isEmpty: false, isStale: true, kubeconfig: undefined, context: "kind", images: [] },
+    ],
+  ])("with %s", (_title, text, expected) => expect(readPulumiState(text)).toEqual(expected));
+
+  test("gets the user's own SSH key in the steps of the control plane, and keeps it secret", () => {
+    const step = (privateKey: string, parent = "urn:pulumi:dev::quorum::quorum:control-plane:ControlPlane::cp") => {
+      const login = { host: "a", privateKey, proxy: { host: "jump", privateKey } };
+      const inputs = { create: "true", connection: { ...sig, plaintext: JSON.stringify(login) } };
+      return { urn: "urn:step", type: "command:remote:Command", parent, inputs, outputs: { ...inputs, stdout: "x" } };
+    };
+    const foreign = step("theirs", stackResource.urn);
+    const changed = JSON.stringify(withSshKey(exported(step("earlier"), foreign), "mine"));
+    expect(changed).toBe(exported(step("mine"), foreign));
+    expect(withSshKey(changed, "mine")).toBeUndefined();
+  });
+
+  describe("after an operation on the hosts", () => {
+    const parent = "urn:pulumi:dev::quorum::quorum:control-plane:ControlPlane::control-plane";
+    const step = (name: string) => ({
+      urn: `urn:pulumi:dev::quorum::quorum:control-plane:ControlPlane$command:remote:Command::control-plane-${name}`,
+      type: "command:remote:Command",
+      parent,
+      inputs: { create: `make ${name}`, update: `change ${name}` },
+      outputs: { create: `make ${name}`, update: `change ${name}`, stdout: "said" },
+    });
+    const full = [stackResource, step("b-join"), step("a-b-join"), step("b-node"), provider({ context: "kind" })];
+    const resourcesOf = (state: object | undefined) =>
+      (state as { deployment: { resources: ReturnType<typeof step>[] } }).deployment.resources;
+
+    test("has a changed script only for invalidated steps, so that the next run updates them", () => {
+      const resources = resourcesOf(withUndoneSteps(exported(...full), ["b-join", "b-node", "kubeconfig"]));
+      const changed = resources.filter((resource, index) => JSON.stringify(resource) !== JSON.stringify(full[index]));
+      expect(changed.map(({ urn }) => urn.split("::").at(-1))).toEqual([
+        "control-plane-b-join",
+        "control-plane-b-node",
+      ]);
+      for (const { inputs, outputs } of changed) {
+        expect(inputs.update).not.toMatch(/^change/);
+        // A changed trigger or a removed step would replace it, as if on a new machine.
+        expect({ ...inputs, update: "" }).toEqual({ create: inputs.create, update: "" });
+        expect(outputs).toEqual({ ...inputs, stdout: "said" });
+      }
+    });
+
+    test("still needs a refresh after an interrupted run, which an import alone would forget", () => {
+      const ended = JSON.stringify({ deployment: { resources: full, pending_operations: [{}] } });
+      const once = withUndoneSteps(ended, ["b-join"]);
+      const imported = exported(...resourcesOf(once));
+      expect(readPulumiState(imported).isStale).toBe(true);
+      expect(readPulumiState(exported(...resourcesOf(withUndoneSteps(imported, ["b-join"])))).isStale).toBe(true);
+      expect(readPulumiState(exported(...full)).isStale).toBe(false);
+    });
+
+    test("needs a refresh once the cluster was restored to an earlier time", () => {
+      expect(
+        readPulumiState(exported(...resourcesOf(withUndoneSteps(exported(...full), ["b-join"], true)))).isStale,
+      ).toBe(true);
+      expect(readPulumiState(exported(...resourcesOf(withUndoneSteps(exported(...full), ["b-join"])))).isStale).toBe(
+        false,
+      );
+    });
+
+    test("is unchanged if it has none of the steps", () => {
+      expect(withUndoneSteps(exported(stackResource), ["b-join"])).toBeUndefined();
+      expect(withUndoneSteps("{}", ["b-join"])).toBeUndefined();
+    });
+  });
+});
+
+describe("the import file", () => {
+  const stackResource = registration({
+    urn: "urn:pulumi:dev::quorum::pulumi:pulumi:Stack::quorum-dev",
+    type: "pulumi:pulumi:Stack",
+    name: "quorum-dev",
+    custom: false,
+  });
+  const outer = registration({
+    urn: "urn:outer",
+    type: "quorum:a:Outer",
+    name: "outer",
+    custom: false,
+    parent: stackResource.urn,
+  });
+  const inner = registration({
+    urn: "urn:inner",
+    type: "quorum:b:Inner",
+    name: "inner",
+    custom: false,
+    parent: outer.urn,
+  });
+  const provider = registration({
+    urn: "urn:provider",
+    type: "pulumi:providers:kubernetes",
+    name: "cluster",
+    inputs: { kubeconfig: "the kubeconfig", enableServerSideApply: "true" },
+    secretPaths: [["kubeconfig"]],
+    version: "4.34.2",
+  });
+  const web = kubernetes(object("Service", "web", { namespace: "apps" }), {
+    urn: "urn:web",
+    parent: inner.urn,
+    provider: "urn:provider::direct",
+    version: "4.34.2",
+  });
+  const space = kubernetes(object("Namespace", "apps"), {
+    urn: "urn:space",
+    parent: stackResource.urn,
+    provider: "urn:provider::direct",
+  });
+  const resources = [stackResource, outer, inner, provider, web, space];
+
+  test("has the objects with their ids, parents and provider, and every parent before its children", () => {
+    const file = makeImportFile(resources, [
+      { urn: "urn:web", id: "apps/web" },
+      { urn: "urn:space", id: "apps" },
+    ]);
+    expect(file.nameTable).toEqual({ "provider-0": "urn:provider" });
+    expect(file.resources).toEqual([
+      { type: "quorum:a:Outer", name: "urn:outer", logicalName: "outer", component: true },
+      { type: "quorum:b:Inner", name: "urn:inner", logicalName: "inner", parent: "urn:outer", component: true },
+      {
+        type: "kubernetes:v1:Service",
+        name: "urn:web",
+        logicalName: "web",
+        parent: "urn:inner",
+        id: "apps/web",
+        provider: "provider-0",
+        version: "4.34.2",
+      },
+      { type: "kubernetes:v1:Namespace", name: "urn:space", logicalName: "apps", id: "apps", provider: "provider-0" },
+    ]);
+  });
+
+  test("keeps the provider's secrets secret", () => {
+    const { providerInputs } = makeImportFile(resources, [{ urn: "urn:web", id: "apps/web" }]);
+    expect(providerInputs).toEqual({
+      "provider-0": {
+        kubeconfig: {
+          "4dabf18193072939515e22adb298388d": "1b47061264138c4ac30d75fd1eb44270",
+          plaintext: '"the kubeconfig"',
+        },
+        enableServerSideApply: "true",
+        version: "4.34.2",
+      },
+    });
+  });
+
+  test("omits objects that the cluster does not have, and parents of only those", () => {
+    const file = makeImportFile(resources, [{ urn: "urn:space", id: "apps" }]);
+    expect(file.resources.map(({ logicalName }) => logicalName)).toEqual(["apps"]);
+  });
+});
+
+describe("up with the Pulumi CLI", () => {
+  const sig = { "4dabf18193072939515e22adb298388d": "1b47061264138c4ac30d75fd1eb44270" };
+  const full = JSON.stringify({
+    deployment: {
+      resources: [
+        { urn: "u", type: "kubernetes:core/v1:ConfigMap" },
+        {
+          urn: "p",
+          type: "pulumi:providers:kubernetes",
+          inputs: { kubeconfig: { ...sig, plaintext: '"apiVersion: v1\\nkind: Config\\n"' } },
+        },
+      ],
+    },
+  });
+
+  /** A fake pulumi that records its calls and responds from files, and a fake kubectl with the given objects. */
+  async function openOn(options: {
+    exports: string[];
+    live: object[];
+    /** The program's objects. @default two ConfigMaps */
+    objects?: object[];
+    importFails?: boolean;
+    /** Whether the cluster accepts the state's kubeconfig before the first `up`. @default true */
+    kubeconfigWorks?: boolean;
+    /** The cluster's objects after a failed `up`, until something is replaced. */
+    liveAfterFailure?: object[];
+    /** Steps of a preview, which are passed to the prompt about losses. @default there is no prompt */
+    steps?: object[];
+    /** Whether the callback for pushed images fails. @default false */
+    pushFails?: boolean;
+  }) {
+    const workspace = temporaryWorkspace({ ...files, "Pulumi.dev.yaml": "config:\n  quorum:token: {secure: x}\n" });
+    loginTo(undefined);
+    options.exports.forEach((text, index) => writeFileSync(join(workspace.stateDir, `export-${index}`), text));
+    const pulumi = fakeProgram(
+      "pulumi",
+      `cd ${workspace.stateDir}
+# Questions that change nothing are not noted.
+case "$1 $2" in
+  "config --json") echo '{}'; exit;;
+esac
+echo "$*|$PULUMI_K8S_UPSERT_EXISTING_OBJECTS" >>calls
+case "$1 $2" in
+  "stack init") echo "error: stack 'dev' already exists" >&2; exit 255;;
+  "config set") cat >secret;;
+  "stack export") n=$(cat exported 2>/dev/null || echo 0); echo $((n + 1)) >exported; cat export-$n;;
+  "preview --json") echo '${JSON.stringify({ steps: options.steps })}';;
+  "stack output") echo '{"urls": {"app": "u"}}';;
+  "up --yes") ${options.liveAfterFailure === undefined ? "true" : "touch failed; exit 255"};;
+  "stack import") cp "$4" new-state;;
+  "import --file") cp "$3" imported; ${options.importFails === true ? "echo 'error: no such provider' >&2; exit 1" : "true"};;
+esac`,
+    );
+    const kubectl = fakeProgram(
+      "kubectl",
+      `cd ${workspace.stateDir}
+echo "$*" >>kubectl
+${options.kubeconfigWorks === false ? 'grep -q "^up " calls || { echo "error: You must be logged in to the server (Unauthorized)" >&2; exit 1; }' : ""}
+case "$*" in *" replace "*) cat >replaced; rm failed;; *" events "*) echo '{"items": []}'; exit;; *) input=$(cat);; esac
+if [[ "$input" == *quorum-inventory* && "$input" != *apps* ]]; then echo '${listOf(options.live.filter((one) => one === inventory))}'; exit; fi
+if [ -e failed ]; then echo '${listOf(options.liveAfterFailure ?? [])}'; else echo '${listOf(options.live)}'; fi`,
+    );
+    const lines: string[] = [];
+    const pushed: PushedImage[] = [];
+    const session = {
+      workspace,
+      config: {
+        project: "quorum",
+        stack: "dev",
+        values: { "quorum:context": "kind", "quorum:objects": JSON.stringify(options.objects ?? wanted) },
+        secretKeys: [],
+      },
+      program: join(import.meta.dirname, "../fixtures/generic.ts"),
+      tools: { kubectl: () => Promise.resolve(kubectl), docker: () => Promise.reject(new Error("no Docker here")) },
+      timeoutSeconds: 1,
+      log: (line: string) => lines.push(line),
+    };
+    const settings = {
+      program: pulumi,
+      workspace,
+      stack: { stack: "dev", env: secret },
+      session: () => Promise.resolve(session),
+      pushed: (image: PushedImage) => {
+        pushed.push(image);
+        return options.pushFails === true ? Promise.reject(new Error("registry r answered 403")) : Promise.resolve();
+      },
+      log: session.log,
+    };
+    const asked: (readonly DataLoss[])[] = [];
+    const agree = (losses: readonly DataLoss[]) => (asked.push(losses), Promise.reject(new Error("no")));
+    const cli = await openPulumi({ ...settings, ...(options.steps !== undefined && { agree }) });
+    const read = (name: string) => readFileSync(join(workspace.stateDir, name), "utf8");
+    return { cli, asked, lines, pushed, read, calls: () => read("calls").trim().split("\n"), workspace };
+  }
+
+  const listOf = (items: object[]) => JSON.stringify({ kind: "List", items });
+  const wanted = [
+    { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "here", namespace: "apps" } },
+    { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "new", namespace: "apps" } },
+  ];
+  const inventory = object("ConfigMap", "quorum-inventory-dev", {
+    namespace: "quorum-system",
+    data: { "objects.json": "[]" },
+  });
+  const here = object("ConfigMap", "here", { namespace: "apps", metadata: { labels: { "quorum.dev/stack": "dev" } } });
+
+  test("creates the stack, sets its secrets without showing them, and stores the kubeconfig", async () => {
+    const { cli, calls, read, workspace } = await openOn({ exports: [full, full], live: [] });
+    expect(await cli.up()).toEqual({ urls: { app: "u" } });
+    expect(calls()).toEqual([
+      "stack init dev --no-select --non-interactive|",
+      "config set --secret --path quorum:token --stack dev --non-interactive|",
+      "stack export --show-secrets --stack dev --non-interactive|",
+      "up --yes --skip-preview --stack dev --non-interactive|",
+      "stack export --show-secrets --stack dev --non-interactive|",
+      "stack output --json --stack dev --non-interactive|",
+    ]);
+    expect(read("secret")).toBe("hush");
+    expect(read("dev.kubeconfig")).toBe("apiVersion: v1\nkind: Config\n");
+    expect(statSync(join(workspace.stateDir, "dev.kubeconfig")).mode & 0o777).toBe(0o600);
+  });
+
+  test.each([
+    ["an earlier", full],
+    ["no", JSON.stringify({ deployment: {} })],
+  ])("fails after the CLI's success if a workload is not available, with %s state", async (_title, first) => {
+    const worker = object("Deployment", "worker", {
+      apiVersion: "apps/v1",
+      namespace: "apps",
+      metadata: { labels: { "quorum.dev/stack": "dev" } },
+      status: { replicas: 1, updatedReplicas: 1, readyReplicas: 1 },
+    });
+    const { cli } = await openOn({ exports: [first, full], live: [worker] });
+    expect(await failureOf(() => cli.up())).toContain("apps/worker: 0 of 1 replicas available");
+  });
+
+  test("changes only what --target selects, by URN", async () => {
+    const { cli, calls } = await openOn({ exports: [full, full], live: [] });
+    const given = "urn:pulumi:dev::quorum::a:b:C::**";
+    await cli.up([readTarget("ConfigMap/n*"), readTarget(given)]);
+    const urn = "urn:pulumi:dev::quorum::kubernetes:v1:ConfigMap::configmap-new";
+    expect(calls()).toContain(
+      `up --yes --skip-preview --target ${given} --target ${urn} --stack dev --non-interactive|`,
+    );
+    expect(await failureOf(() => cli.up([readTarget("ConfigMap/none")]))).toMatch(/the stack has no such object/);
+  });
+
+  test("prompts before deleting data, and changes nothing without a yes", async () => {
+    const inputs = { apiVersion: "v1", kind: "PersistentVolumeClaim" };
+    const oldState = { type: "kubernetes:core/v1:PersistentVolumeClaim", id: "apps/old", inputs };
+    const old = object("PersistentVolumeClaim", "old", { namespace: "apps", spec: { volumeName: "v" } });
+    const steps = [{ op: "delete-replaced", oldState }];
+    const { cli, asked, calls } = await openOn({ exports: [full], live: [old], steps });
+    expect(await failureOf(() => cli.up())).toBe("no");
+    expect(asked.map(lossLines)).toEqual([["  v1 PersistentVolumeClaim apps/old: a volume"]]);
+    expect(calls().filter((call) => call.startsWith("up "))).toEqual([]);
+  });
+
+  test("adopts a stack from the direct engine only as a whole", async () => {
+    const { cli, calls } = await openOn({ exports: [full], live: [inventory, here] });
+    expect(await failureOf(() => cli.up([readTarget("ConfigMap/here")]))).toMatch(/run up once without --target$/);
+    expect(calls().filter((call) => call.startsWith("up "))).toEqual([]);
+  });
+
+  test("reports the images that the stack has built, with the user who pushed them", async () => {
+    const digest = `sha256:${"a".repeat(64)}`;
+    const image = {
+      urn: "i",
+      type: "docker:index/image:Image",
+      inputs: {
+        imageName: "localhost:1/quorum/app:dev",
+        build: { context: "app" },
+        registry: { server: "localhost:1", username: "me", password: { ...sig, plaintext: '"hush"' } },
+      },
+      outputs: { repoDigest: `localhost:1/quorum/app@${digest}` },
+    };
+    const built = JSON.stringify({ deployment: { resources: [image] } });
+    expect(readPulumiState(built).images[0]?.credentials).toEqual({ username: "me", password: "hush" });
+    const { cli, pushed, workspace } = await openOn({ exports: [full, built], live: [] });
+    await cli.up();
+    const context = join(workspace.root, "app");
+    expect(pushed).toEqual([expect.objectContaining({ name: "localhost:1/quorum/app", digest, context })]);
+    const failing = await openOn({ exports: [full, built], live: [], pushFails: true });
+    await expect(failing.cli.up()).rejects.toThrow(
+      "the stack is deployed, but its image localhost:1/quorum/app has no SBOM or signature: registry r answered 403",
+    );
+  });
+
+  test("imports the direct engine's objects into an empty state, and then deletes its inventory", async () => {
+    const { cli, calls, read, lines, workspace } = await openOn({
+      exports: ["{}", full, full],
+      live: [inventory, here],
+    });
+    await cli.up();
+    expect(calls().some((line) => line.startsWith("stack import --file"))).toBe(true);
+    expect(lines[0]).toMatch(/the direct engine created this stack: importing 1 resource/);
+    const imported = JSON.parse(read("imported")) as { resources: { logicalName: string; id?: string }[] };
+    expect(imported.resources.map(({ logicalName, id }) => [logicalName, id])).toEqual([
+      ["configmap-here", "apps/here"],
+    ]);
+    expect(calls().find((line) => line.startsWith("import"))).toMatch(
+      /--yes --skip-preview --protect=false --generate-code=false --stack dev/,
+    );
+    expect(calls().filter((line) => line.startsWith("up"))).toEqual([
+      "up --yes --skip-preview --stack dev --non-interactive|true",
+      // So that the state has no trace of the adoption, which the next preview would show as a change.
+      "up --yes --skip-preview --stack dev --non-interactive|",
+    ]);
+    expect(read("kubectl")).toMatch(/--kubeconfig .*dev\.kubeconfig .*delete -f -/);
+    expect(existsSync(join(workspace.stateDir, "dev.import.json"))).toBe(false);
+  });
+
+  test("continues if the import fails: the objects are adopted individually", async () => {
+    const { cli, calls, lines } = await openOn({ exports: ["{}", full], live: [inventory, here], importFails: true });
+    await cli.up();
+    expect(lines.join("\n")).toContain("the import failed (error: no such provider)");
+    expect(calls().some((line) => line.startsWith("up ") && line.endsWith("|true"))).toBe(true);
+  });
+
+  describe("after an earlier deployment of the stack", () => {
+    const kept = (name: string) => ({
+      apiVersion: "v1",
+      kind: "ConfigMap",
+      metadata: { name, namespace: "apps" },
+      options: { retainOnDelete: true },
+    });
+    const of = (stack: string, name: string) =>
+      object("ConfigMap", name, { namespace: "apps", metadata: { labels: { "quorum.dev/stack": stack } } });
+
+    test("imports only the objects that it left behind", async () => {
+      const { cli, calls, read, lines } = await openOn({
+        exports: ["{}", full, full],
+        objects: [...wanted, kept("left"), kept("taken")],
+        live: [of("dev", "left"), of("other", "taken"), of("dev", "here")],
+      });
+      await cli.up();
+      const imported = JSON.parse(read("imported")) as { resources: { logicalName: string }[] };
+      expect(imported.resources.map(({ logicalName }) => logicalName)).toEqual(["configmap-left"]);
+      expect(lines[0]).toMatch(/1 object of the stack remained in the cluster when it was deleted: importing/);
+      // Objects that someone else created are not adopted.
+      expect(calls().find((line) => line.startsWith("up"))).toBe(
+        "up --yes --skip-preview --stack dev --non-interactive|",
+      );
+    });
+
+    test("imports nothing if it left nothing", async () => {
+      const { cli, calls } = await openOn({ exports: ["{}", full, full], objects: [kept("left")], live: [] });
+      await cli.up();
+      expect(calls().some((line) => line.startsWith("import"))).toBe(false);
+    });
+  });
+
+  test("refreshes a state that is older than the direct engine's last run", async () => {
+    const { cli, calls } = await openOn({ exports: [full, full], live: [inventory] });
+    await cli.up();
+    expect(calls().find((line) => line.startsWith("up"))).toBe(
+      "up --yes --skip-preview --refresh --stack dev --non-interactive|true",
+    );
+  });
+
+  test("rolls back an opted-in workload when up fails, and also reports up's failure", async () => {
+    const web = (image: string, ready: number) =>
+      object("Deployment", "web", {
+        apiVersion: "apps/v1",
+        namespace: "apps",
+        metadata: { labels: { "quorum.dev/stack": "dev" }, annotations: { "quorum.dev/rollback": "true" } },
+        spec: { replicas: 1, template: { spec: { containers: [{ image }] } } },
+        status: { replicas: 1, updatedReplicas: 1, availableReplicas: ready },
+        // The fake returns it for every query, including the one for events.
+        involvedObject: {},
+      });
+    const { cli, read, lines } = await openOn({
+      exports: [full],
+      live: [web("i:good", 1)],
+      liveAfterFailure: [web("i:bad", 0)],
+    });
+    await expect(cli.up()).rejects.toThrow(
+      /^pulumi up exited with code 255[^]*0 of 1 replicas available[^]*apps\/web was rolled back to its last working revision \(image i:good\)/,
+    );
+    expect(lines.at(-1)).toMatch(/apps\/web back to its last working revision/);
+    expect(read("kubectl")).toMatch(/replace --validate=ignore --field-manager=pulumi-kubernetes -o json -f -/);
+    const { items } = JSON.parse(read("replaced")) as { items: { spec: object }[] };
+    expect(items.map(({ spec }) => spec)).toEqual([
+      { replicas: 1, template: { spec: { containers: [{ image: "i:good" }] } } },
+    ]);
+  });
+
+  test("refreshes an interrupted run's state after up if the stored kubeconfig no longer works", async () => {
+    const ended = JSON.stringify({
+      deployment: { ...(JSON.parse(full) as { deployment: object }).deployment, pending_operations: [{}] },
+    });
+    const ups = async (kubeconfigWorks: boolean) => {
+      const { cli, calls } = await openOn({ exports: [ended, full], live: [], kubeconfigWorks });
+      await cli.up();
+      return calls().filter((line) => line.startsWith("up"));
+    };
+    const plain = "up --yes --skip-preview --stack dev --non-interactive|";
+    const refreshing = "up --yes --skip-preview --refresh --stack dev --non-interactive|";
+    expect(await ups(true)).toEqual([refreshing]);
+    expect(await ups(false)).toEqual([plain, refreshing]);
+  });
+
+  test("invalidates control-plane steps, so that the next up runs them", async () => {
+    const name = "control-plane";
+    const parent = `urn:pulumi:dev::quorum::quorum:control-plane:ControlPlane::${name}`;
+    const urn = `urn:pulumi:dev::quorum::quorum:control-plane:ControlPlane$command:remote:Command::${name}-h2-join`;
+    const step = { urn, type: "command:remote:Command", parent, inputs: { update: "join" } };
+    const state = JSON.stringify({ version: 3, deployment: { resources: [step] } });
+    const { cli, calls, read, workspace } = await openOn({ exports: [state, full], live: [] });
+    await cli.forget(["h2-join"], false);
+    expect(calls().slice(2)).toEqual([
+      "stack export --stack dev --non-interactive|",
+      expect.stringMatching(/^stack import --file \S+ --stack dev --non-interactive\|$/),
+    ]);
+    const { version, deployment } = JSON.parse(read("new-state")) as {
+      version: number;
+      deployment: { resources: object[] };
+    };
+    expect([version, deployment.resources.length]).toEqual([3, 1]);
+    expect(read("new-state")).not.toContain('"join"');
+    expect(existsSync(join(workspace.stateDir, "dev.state.json"))).toBe(false);
+    await cli.forget(["h2-join"], false);
+    expect(calls().filter((line) => line.startsWith("stack import"))).toHaveLength(1);
+  });
+
+  test("removes the objects from its state, and keeps host steps, providers and a backup", async () => {
+    const [object, step] = ["urn:a::kubernetes:core/v1:ConfigMap::a", "urn:a::command:remote:Command::b"];
+    const resources = [
+      { urn: object, type: "kubernetes:core/v1:ConfigMap" },
+      { urn: "p", type: "pulumi:providers:kubernetes" },
+      {
+        urn: step,
+        type: "command:remote:Command",
+        dependencies: [object, "p"],
+        propertyDependencies: { create: [object], update: null },
+      },
+    ];
+    const state = JSON.stringify({ version: 3, deployment: { resources } });
+    const { cli, calls, read } = await openOn({ exports: [state, full], live: [] });
+    await cli.release();
+    const { deployment } = JSON.parse(read("new-state")) as { deployment: { resources: object[] } };
+    expect(deployment.resources).toEqual([
+      { urn: "p", type: "pulumi:providers:kubernetes" },
+      {
+        urn: step,
+        type: "command:remote:Command",
+        dependencies: ["p"],
+        propertyDependencies: { create: [], update: [] },
+      },
+    ]);
+    expect(read("dev.state-before-handover.json")).toBe(state);
+    expect(calls().some((line) => /^(up|destroy) /.test(line))).toBe(false);
+  });
+
+  test("down keeps protected resources; preview can print JSON", async () => {
+    const { cli, calls } = await openOn({ exports: [], live: [] });
+    await cli.preview(true);
+    await cli.down();
+    expect(calls().slice(2)).toEqual([
+      "preview --json --stack dev --non-interactive|",
+      "destroy --yes --skip-preview --exclude-protected --stack dev --non-interactive|",
+    ]);
+  });
+});
+
+describe("the state after an import", () => {
+  const exportedWith = (noted: Record<string, object>) =>
+    JSON.stringify({
+      version: 3,
+      deployment: {
+        manifest: {},
+        resources: Object.entries(noted).map(([urn, inputs]) => ({ urn, inputs, outputs: { __inputs: inputs, a: 1 } })),
+      },
+    });
+  const inputsAfter = (noted: object, wanted: Partial<Registration>) => {
+    const state = withProgramInputs(exportedWith({ "urn:a": noted }), [registration({ urn: "urn:a", ...wanted })]);
+    const { deployment } = state as { deployment: { resources: { inputs: unknown; outputs: unknown }[] } };
+    const [resource] = deployment.resources;
+    expect(resource?.outputs).toEqual({ __inputs: resource?.inputs, a: 1 });
+    return resource?.inputs;
+  };
+
+  test("has the program's inputs, so that server defaults do not show as changes", () => {
+    const inputs = { spec: { ports: [{ port: 80 }] } };
+    expect(inputsAfter({ spec: { clusterIP: "10.96.0.9", ports: [{ port: 80 }] } }, { inputs })).toEqual(inputs);
+    const exported = exportedWith({ "urn:a": { spec: 1 } });
+    expect(withProgramInputs(exported, [registration({ urn: "urn:b", inputs })])).toEqual(JSON.parse(exported));
+  });
+
+  test("keeps the imported values for secrets and unknowns", () => {
+    const container = { image: "app@sha256:1", env: [{ name: "A", value: "hush" }], imagePullPolicy: "Always" };
+    const wanted = { containers: [{ image: unknown, env: [{ name: "A", value: "other" }] }] };
+    const secretPaths = [["containers", "0", "env", "0", "value"]];
+    expect(inputsAfter({ containers: [container], dnsPolicy: "Default" }, { inputs: wanted, secretPaths })).toEqual({
+      containers: [{ image: "app@sha256:1", env: [{ name: "A", value: "hush" }] }],
+    });
+    // Omitting the type would replace the Secret.
+    const data = { sealed: "text" };
+    const secret = { inputs: { kind: "Secret", stringData: { a: "b" } }, secretPaths: [["stringData"]] };
+    expect(inputsAfter({ kind: "Secret", data, type: "Opaque" }, secret)).toEqual({ kind: "Secret", data });
+  });
+});

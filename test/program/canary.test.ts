@@ -1,0 +1,50 @@
+import { execFileSync } from "node:child_process";
+import { existsSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { stringify } from "yaml";
+import { figureQueries, figuresOf, judge, judgedCanaries } from "../../src/plan/mesh/routes/canary.ts";
+import { binaryPath } from "../../src/local/toolchain/programs.ts";
+import { temporaryFolder } from "../support/programs.ts";
+import { aCanary, aService } from "../plan/mesh/settings.ts";
+
+const promtool = binaryPath("prometheus", "promtool");
+const versions = { "v0.1": { weight: 100 }, "v0.2": {} };
+const [canary] = judgedCanaries({ pricing: aService({ versions, canary: aCanary({ at: 2 }) }) });
+
+const series = (version: string, more: string, each: number) => ({
+  series: `istio_requests_total{reporter="destination", destination_service_namespace="apps", destination_service_name="pricing", destination_version="${version}", ${more}}`,
+  values: `0+${each}x20`,
+});
+const answered = (status: number) => `response_code="200", grpc_response_status="${status}"`;
+
+// Skipped until the local run has built promtool: building it takes minutes, and unit tests take seconds.
+describe.skipIf(!existsSync(promtool))("a canary whose gRPC calls fail with HTTP status 200", () => {
+  it("counts as failing, excluding client errors, and the step is rejected", () => {
+    if (canary === undefined) throw new Error("there is no canary");
+    const expected = (which: "new" | "old", errors: number) => {
+      const queries = figureQueries(canary, "apps", "istio", which);
+      return [
+        { expr: queries.requests, eval_time: "10m", exp_samples: [{ labels: "{}", value: 500 }] },
+        { expr: queries.errors, eval_time: "10m", exp_samples: [{ labels: "{}", value: errors }] },
+      ];
+    };
+    const tests = {
+      interval: "1m",
+      input_series: [
+        series("v0.2", answered(0), 80),
+        series("v0.2", answered(14), 15),
+        series("v0.2", 'response_code="503", grpc_response_status="14"', 5),
+        series("v0.1", answered(0), 90),
+        series("v0.1", answered(5), 9),
+        series("v0.1", answered(13), 1),
+      ],
+      promql_expr_test: [...expected("new", 100), ...expected("old", 5)],
+    };
+    const file = join(temporaryFolder(), "canary.test.yaml");
+    writeFileSync(file, stringify({ evaluation_interval: "1m", tests: [tests] }));
+    expect(execFileSync(promtool, ["test", "rules", file], { encoding: "utf8" })).toContain("SUCCESS");
+    const found = { new: figuresOf(500, 100, 0.1), old: figuresOf(500, 5, 0.1) };
+    expect(judge(canary, 10, found).allowed).toBe(false);
+  });
+});

@@ -1,0 +1,56 @@
+import { existsSync } from "node:fs";
+import { createServer } from "node:http";
+import { beforeAll, describe, expect, it, vi } from "vitest";
+import { listen, startTraefik, told, traefik } from "../../support/real-traefik.ts";
+import { hangMillis } from "../../support/hang.ts";
+
+const host = "a.example.com";
+
+/** The path settings of each service on the hostname, by service name. */
+const paths: Record<string, { readonly path: string; readonly rewritePath?: string }> = {
+  all: { path: "/" },
+  api: { path: "/api", rewritePath: "/" },
+  socket: { path: "/api/ws" },
+  dotted: { path: "/api/v1.2/", rewritePath: "/new" },
+  below: { path: "/api/v1.2/a" },
+};
+
+/** Responds with its service name and the path that it receives. */
+const serviceCalled = (name: string) => listen(createServer(({ url }, answer) => answer.end(`${name} ${url ?? ""}`)));
+
+// `npm run test:soak` builds Traefik, which takes minutes the first time; unit tests take seconds, and skip this if it
+// is not built.
+describe.skipIf(!existsSync(traefik))("requests through Traefik, to services whose paths overlap", () => {
+  let port = 0;
+
+  beforeAll(async () => {
+    const services = Object.fromEntries(
+      Object.entries(paths).map(([name, one]) => [
+        name,
+        { port: 80, ingress: { hostname: host, api: "Ingress" as const, ...one } },
+      ]),
+    );
+    const pods = await Promise.all(Object.keys(paths).map(async (name) => [name, [await serviceCalled(name)]]));
+    ({ httpPort: port } = await startTraefik({ services, pods: Object.fromEntries(pods) }));
+    await vi.waitFor(async () => expect(await told(port, host, "/")).toBe("all /"), {
+      timeout: hangMillis,
+      interval: 200,
+    });
+  });
+
+  it.each([
+    ["/shop", "all /shop"],
+    ["/apis", "all /apis"],
+    ["/api", "api /"],
+    ["/api/users?a=1", "api /users?a=1"],
+    ["/api/ws", "socket /api/ws"],
+    ["/api/ws/7", "socket /api/ws/7"],
+    ["/api/wsx", "api /wsx"],
+    ["/api/v1.2", "dotted /new/"],
+    ["/api/v1.2/b", "dotted /new/b"],
+    ["/api/v1x2/b", "api /v1x2/b"],
+    ["/api/v1.2/a/b", "below /api/v1.2/a/b"],
+  ])("%s reaches %s", async (path, answer) => {
+    expect(await told(port, host, path)).toBe(answer);
+  });
+});

@@ -1,0 +1,25 @@
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, it } from "vitest";
+import { temporaryFolder } from "../support/programs.ts";
+import { runProgram } from "../support/program-objects.ts";
+import { runnableSections } from "../support/stacks.ts";
+
+/** The inputs of each resource, without those whose changes the Pulumi CLI ignores. */
+async function comparedInputs(key: string, setting: "privateKey" | "privateKeyFile"): Promise<string[]> {
+  const file = join(temporaryFolder(), "key");
+  writeFileSync(file, key);
+  const dev = runnableSections("dev");
+  const ssh = { [setting]: setting === "privateKey" ? key : file };
+  const { resources } = await runProgram({ ...dev, controlPlane: { ...dev["controlPlane"], ssh } });
+  return resources.map(({ inputs, ignoreChanges }) =>
+    JSON.stringify(inputs, (field, value: unknown) =>
+      ignoreChanges.includes(`connection.${field}`) ? undefined : value,
+    ),
+  );
+}
+
+it("another user's key file changes no resource, unlike a new key of the stack itself", async () => {
+  expect(await comparedInputs("OURS", "privateKeyFile")).toEqual(await comparedInputs("THEIRS", "privateKeyFile"));
+  expect(await comparedInputs("OLD", "privateKey")).not.toEqual(await comparedInputs("NEW", "privateKey"));
+});

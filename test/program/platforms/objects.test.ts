@@ -1,0 +1,79 @@
+import { expect, it } from "vitest";
+import { parseConfig } from "../../../src/config/parse.ts";
+import type { KubeObject } from "../../../src/engine/runtime/objects.ts";
+import { hasHelm } from "../../support/helm.ts";
+import { podsOf } from "../../../src/plan/calls/index.ts";
+import { classlessClaims, safeguardWarnings } from "../../../src/plan/platform/index.ts";
+import { objectsOf, runProgram } from "../../support/program-objects.ts";
+import type { Sections } from "../../support/stacks.ts";
+import { recordOf, sheetOf, stack } from "./sheets.ts";
+
+/** Istio's charts are rendered by helm. */
+const withHelm = it.skipIf(!hasHelm);
+
+async function objectsOn(platform: string, more: Sections = {}): Promise<KubeObject[]> {
+  const cluster = { file: "cluster.dev.yaml", record: await recordOf(sheetOf(platform)) };
+  return objectsOf(await runProgram({ ...stack, ...more }, { preview: true, cluster }));
+}
+
+const namespacesOf = (objects: readonly KubeObject[]) =>
+  [...new Set(objects.map(({ metadata }) => metadata.namespace))].sort();
+
+withHelm("on GKE, each namespace with critical pods has a quota for them", async () => {
+  const objects = await objectsOn("gke-standard-calico", {
+    mesh: { mode: "install" },
+    storage: { provisioner: "local-path" },
+  });
+  const critical = objects.filter((object) => JSON.stringify(object).includes("system-node-critical"));
+  const quotas = critical.filter(({ kind }) => kind === "ResourceQuota");
+  expect(namespacesOf(quotas)).toEqual(["istio-cni", "local-path-storage", "monitoring-agents"]);
+  expect(namespacesOf(critical)).toEqual(namespacesOf(quotas));
+});
+
+withHelm("on OpenShift, Istio's network plugin is one of Multus", async () => {
+  const objects = await objectsOn("openshift", { mesh: { mode: "install" } });
+  const config = objects.find(({ kind, metadata }) => kind === "ConfigMap" && metadata.name === "istio-cni-config");
+  expect(config?.["data"]).toMatchObject({ CHAINED_CNI_PLUGIN: "false" });
+  expect(objects.map(({ kind }) => kind)).toContain("NetworkAttachmentDefinition");
+});
+
+it("on AKS Automatic, every container has both probes, or a warning names its key", async () => {
+  const containers = (await objectsOn("aks-automatic"))
+    .filter(({ kind }) => kind !== "Job")
+    .flatMap((object) => podsOf(object)?.spec?.containers ?? []);
+  expect(containers.length).toBeGreaterThan(10);
+  expect(containers.filter((one) => !("readinessProbe" in one && "livenessProbe" in one))).toEqual([]);
+  const warned = async (platform: string, services: object) =>
+    safeguardWarnings(parseConfig({ ...stack, services }, { cluster: await recordOf(sheetOf(platform)) }));
+  const services = {
+    silent: { image: "nginx:1.29", probes: false },
+    web: { image: "nginx:1.29", pod: { containers: [{ name: "beside", image: "busybox:1.37" }] } },
+  };
+  expect(await warned("aks-automatic", stack.services)).toEqual([]);
+  expect(await warned("aks-automatic", services)).toEqual([
+    expect.stringMatching(/: quorum:services\.silent \(.*\) and quorum:services\.web\.pod\.containers$/),
+  ]);
+  expect(await warned("aks-cilium", services)).toEqual([]);
+});
+
+it("the claims that are looked up in a record are those of the stack's objects", async () => {
+  const ledger = { ...stack.services.db, kind: "StatefulSet" };
+  const more = {
+    services: { ...stack.services, ledger },
+    monitoring: { ...stack.monitoring, victoriaLogs: { enabled: true } },
+  };
+  const made = (await objectsOn("kind", more)).flatMap(({ kind, metadata: { namespace = "", name }, spec }) => {
+    const { volumeClaimTemplates = [] } = (spec ?? {}) as { volumeClaimTemplates?: KubeObject[] };
+    const names =
+      kind === "PersistentVolumeClaim"
+        ? [name]
+        : volumeClaimTemplates.map(({ metadata }) => `${metadata.name}-${name}-0`);
+    return names.map((claim) => `${namespace}/${claim}`);
+  });
+  expect(made.length).toBeGreaterThan(5);
+  expect(
+    classlessClaims(parseConfig({ ...stack, ...more }))
+      .flatMap(({ claims }) => claims)
+      .sort(),
+  ).toEqual(made.sort());
+});

@@ -1,0 +1,64 @@
+import { runtime } from "@pulumi/pulumi";
+import { expect, it, vi } from "vitest";
+import { collectObjects } from "../../../src/engine/runtime/objects.ts";
+import { withoutKeys } from "../../../src/plan/util/index.ts";
+import { record } from "../../support/recorder.ts";
+
+const cluster = vi.hoisted(() => ({ objects: [] as object[] }));
+// Modules cached by an earlier test file would query a cluster.
+vi.resetModules();
+vi.doMock("../../../src/program/cluster/cluster-reads.ts", () => ({
+  withCluster: (_cluster: unknown, use: (kubectl: object) => unknown) => use({}),
+  readObject: () => Promise.resolve(undefined),
+  readAll: () => Promise.resolve(cluster.objects),
+}));
+vi.doMock("../../../src/program/plain-pulumi.ts", () => ({
+  prepareByHand: () => {
+    runtime.setAllConfig(withoutKeys(runtime.allConfig(), "quorum-run:by"), ["quorum:services"]);
+  },
+}));
+
+let runs = 0;
+/** The program as Pulumi's own `up` runs it; what it creates is in the cluster afterwards. */
+async function pulumiUp(services: object): Promise<void> {
+  const config = {
+    platform: "shared",
+    controlPlane: { mode: "existing", context: "none" },
+    images: { registry: "registry.example.com", digests: "allowed" },
+    monitoring: { prometheus: { enabled: false } },
+    services,
+  };
+  const { resources } = await record(() => import(/* @vite-ignore */ `../../../index.ts?hand=${++runs}`), {
+    stack: "dev",
+    config,
+  });
+  cluster.objects = collectObjects(resources, "dev").map(({ object }) =>
+    object.kind === "PersistentVolumeClaim" ? { ...object, spec: { volumeName: "v" } } : object,
+  );
+}
+
+const data = { mountPath: "/var/lib/postgresql/data", storageGiB: 1 };
+const db = { image: "postgres:14", env: { PGDATA: `${data.mountPath}/main` }, volumes: { data } };
+
+it.each<[object, string]>([
+  [{ db: { ...db, image: "postgres:15" } }, "keep that major version"],
+  [{ db: { ...db, env: {} } }, "the data are in /main of the claim apps/db-data"],
+  [{ db: { ...db, kind: "StatefulSet" } }, "set claimName: db-data"],
+  [
+    { postgres: { ...db, volumes: { data: { ...data, claimName: "db-data" } } } },
+    "Deployment apps/db must stop before",
+  ],
+])("Pulumi's own up refuses a change that loses data: %#", async (after, message) => {
+  cluster.objects = [];
+  await pulumiUp({ db });
+  await expect(pulumiUp(after)).rejects.toThrow(message);
+});
+
+it.each([db, { ...db, env: {}, container: { env: [{ name: "PGDATA", value: db.env.PGDATA }] } }])(
+  "Pulumi's own up accepts a new minor version: %#",
+  async (before) => {
+    cluster.objects = [];
+    await pulumiUp({ db: before });
+    await pulumiUp({ db: { ...before, image: "postgres:14.9" } });
+  },
+);

@@ -1,0 +1,18 @@
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { imageCatalog } from "../../src/config/catalog.ts";
+import { fetchFromCondaForge } from "../../src/local/toolchain/index.ts";
+import { cacheDir, ensureDir } from "../../src/system/paths.ts";
+
+const version = imageCatalog()["restic"]?.tag ?? "";
+
+/** Directory with restic in the version that stacks run; it may not exist yet. */
+export const resticFolder = join(cacheDir, "tools", `restic-v${version}`);
+
+export const hasRestic = (): boolean => existsSync(join(resticFolder, "restic"));
+
+export async function ensureRestic(log: (line: string) => void): Promise<void> {
+  if (hasRestic()) return;
+  const missing = await fetchFromCondaForge(["restic"], version, ["restic"], ensureDir(resticFolder));
+  if (missing !== undefined) log(`no restic, so the tests of the backup script are skipped: ${missing}`);
+}

@@ -1,0 +1,31 @@
+import { vi } from "vitest";
+import { collectObjects, type DesiredObject } from "../../src/engine/runtime/objects.ts";
+import type { Registration } from "../../src/engine/runtime/registration.ts";
+import { runProgram } from "./program-objects.ts";
+import type { Sections } from "./stacks.ts";
+
+/** The sections of a small stack on an existing cluster, as in the README. */
+export const shopSections = (sections: object): Sections =>
+  ({
+    platform: "shared",
+    controlPlane: { mode: "existing", context: "none" },
+    images: { registry: "registry.example.com", digests: "allowed" },
+    ...sections,
+  }) as unknown as Sections;
+
+interface Shop {
+  readonly resources: readonly Registration[];
+  readonly objects: readonly DesiredObject[];
+  readonly warnings: string;
+}
+
+/** What a preview of that stack creates and warns of. */
+export async function previewShop(sections: object): Promise<Shop> {
+  const warn = vi.spyOn(console, "warn").mockImplementation(() => undefined);
+  try {
+    const { resources } = await runProgram(shopSections(sections), { preview: true });
+    return { resources, objects: collectObjects(resources, "dev"), warnings: warn.mock.calls.flat().join("\n") };
+  } finally {
+    warn.mockRestore();
+  }
+}

@@ -1,0 +1,76 @@
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { summarize } from "../../../tools/bench/measure.ts";
+import { growthRows, prepare, proveSame, renderModel } from "../../../tools/bench/render.ts";
+import { measureUsual } from "../../../tools/bench/run-benchmarks.ts";
+import { generateServices } from "../../../tools/bench/generated-services.ts";
+import { formatReport } from "../../../tools/bench/table.ts";
+import { toolPath } from "../../../src/local/tools.ts";
+import { temporaryFolder } from "../../support/programs.ts";
+
+describe("the render and delivery benchmarks", () => {
+  // On a cluster, as in the delivery benchmark, the services are of a different kind.
+  it.each([
+    ["a render", undefined, "Deployment"],
+    ["a delivery", { kubeconfig: "/nowhere", context: "bench" }, "DaemonSet"],
+  ])("require every tool of %s to create the same objects", async (_, cluster, kind) => {
+    const peers = {
+      helm: { path: await toolPath("helm"), version: "" },
+      cdk8s: { missing: "not installed" },
+      first: { missing: "" },
+    };
+    const folder = join(temporaryFolder(), "bench");
+    const { proofs } = await prepare(folder, generateServices(2), await renderModel(cluster), peers, cluster);
+    expect([...proofs.keys()]).toEqual(["quorum render", "bare loop over the SDK (floor)", "helm template"]);
+    const objects = await proveSame(proofs);
+    expect(objects.filter((object) => object.kind === kind)).toHaveLength(2);
+    const made = (some: typeof objects) => () => Promise.resolve(some);
+    const fewer = new Map([
+      ["quorum render", made(objects)] as const,
+      ["helm template", made(objects.slice(1))] as const,
+    ]);
+    await expect(proveSame(fewer)).rejects.toThrow(/^helm template made .*, but quorum renders .*the same objects$/);
+  });
+
+  it("report the cost of each additional service between sizes", () => {
+    const taken = (seconds: number) =>
+      summarize([{ seconds, inProcessSeconds: undefined, peakMiB: undefined, cpuSeconds: undefined }]);
+    const sizes = [10, 100, 1000].map(
+      (size) =>
+        [
+          size,
+          new Map([
+            ["ours", taken(1 + size / 100)],
+            ["theirs", taken(size / 50)],
+          ]),
+        ] as const,
+    );
+    const rows = growthRows(new Map(sizes), "ours", "each further");
+    expect(
+      rows.map(({ measurement, seconds, ratio }) => [measurement, seconds?.toFixed(3), ratio?.toFixed(3)]),
+    ).toEqual([
+      ["each further: ours", "0.010", "1.000"],
+      ["each further: theirs", "0.020", "2.000"],
+    ]);
+  });
+
+  it("list failures, and measurements skipped without the local cluster", async () => {
+    const row = (measurement: string) => ({ measurement });
+    const parts = {
+      render: () => Promise.resolve({ rows: [row("renders")], peers: {} }),
+      delivery: () => Promise.resolve([row("deliveries")]),
+      cluster: () => Promise.resolve([row("an up")]),
+    };
+    const tableOf = async (problem?: string) => formatReport((await measureUsual(problem, parts)).rows);
+    expect(await tableOf("the local cluster does not run; npm start brings it up")).toMatch(
+      /renders [^]*\n\| diff, apply and up on the local cluster .* left out: the local cluster does not run; npm start brings it up/,
+    );
+    const whole = await tableOf();
+    expect(whole).toMatch(/renders [^]*deliveries [^]*an up /);
+    expect(whole).not.toContain("left out");
+    const delivery = () => Promise.reject(new Error("refused"));
+    const { rows, failed } = await measureUsual(undefined, { ...parts, delivery });
+    expect(failed).toBe(true);
+    expect(formatReport(rows)).toMatch(/renders [^]*deliveries .* failed [^]*an up [^]*- deliveries: refused/);
+  });
+});

@@ -1,0 +1,41 @@
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { buildLibrary } from "../../../tools/package/build-library.ts";
+import { run } from "../../../src/system/run.ts";
+
+export const root = join(import.meta.dirname, "../../..");
+
+export const readJson = <Value>(...path: string[]) => JSON.parse(readFileSync(join(...path), "utf8")) as Value;
+
+/** A directory with the examples and the packed library, whose dependencies are those of this checkout. */
+export interface Installed {
+  readonly folder: string;
+  /** The package's directory. */
+  readonly library: string;
+  readonly remove: () => void;
+}
+
+interface Manifest {
+  readonly dependencies: Readonly<Record<string, string>>;
+  readonly peerDependencies: Readonly<Record<string, string>>;
+}
+
+export async function installLibrary(): Promise<Installed> {
+  const folder = mkdtempSync(join(tmpdir(), "library-"));
+  const dist = join(folder, "dist");
+  await buildLibrary(root, dist);
+  const archive = await run("npm", ["pack", dist, "--pack-destination", folder, "--offline", "--silent"], {
+    cwd: folder,
+  });
+  cpSync(join(root, "examples"), folder, { recursive: true });
+  const library = join(folder, "node_modules", "quorum");
+  mkdirSync(library, { recursive: true });
+  await run("tar", ["-xzf", join(folder, archive.trim()), "-C", library, "--strip-components=1"]);
+  const { dependencies, peerDependencies } = readJson<Manifest>(library, "package.json");
+  for (const name of Object.keys({ ...dependencies, ...peerDependencies })) {
+    mkdirSync(dirname(join(folder, "node_modules", name)), { recursive: true });
+    symlinkSync(join(root, "node_modules", name), join(folder, "node_modules", name));
+  }
+  return { folder, library, remove: () => rmSync(folder, { recursive: true, force: true }) };
+}

@@ -1,0 +1,141 @@
+import { cpSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { parse } from "yaml";
+import { render } from "../../../src/engine/runtime/render-program.ts";
+import { runProcess } from "../../../src/system/process.ts";
+import { record } from "../../support/recorder.ts";
+import { type Installed, installLibrary, readJson, root } from "./installed.ts";
+
+const tsc = join(root, "node_modules/typescript/bin/tsc");
+let installed: Installed;
+beforeAll(async () => {
+  installed = await installLibrary();
+});
+afterAll(() => installed.remove());
+
+type Versions = Readonly<Record<string, string>>;
+interface Manifest {
+  readonly dependencies: Versions;
+  readonly peerDependencies: Versions;
+  readonly devDependencies: Versions;
+}
+const compile = (...args: string[]) => runProcess(process.execPath, [tsc, ...args], { cwd: installed.folder });
+
+it("has compiled modules and their data, in a few megabytes", () => {
+  const { library } = installed;
+  expect(readdirSync(library).sort()).toEqual([
+    "LICENSE",
+    "README.md",
+    "components",
+    "config",
+    "data",
+    "package.json",
+    "plan",
+  ]);
+  const files = readdirSync(library, { recursive: true, withFileTypes: true }).filter((file) => file.isFile());
+  expect(files.filter(({ name }) => name.endsWith(".ts") && !name.endsWith(".d.ts"))).toEqual([]);
+  const bytes = files.reduce((sum, { parentPath, name }) => sum + statSync(join(parentPath, name)).size, 0);
+  expect(bytes).toBeLessThan(10 * 2 ** 20);
+});
+
+it("accepts the peer and example versions that are tested here", () => {
+  const { peerDependencies, devDependencies } = readJson<Manifest>(root, "package.json");
+  for (const [name, range] of Object.entries(peerDependencies)) expect(range).toBe(`^${devDependencies[name] ?? ""}`);
+  const { dependencies } = readJson<Manifest>(root, "examples/package.json");
+  for (const [name, version] of Object.entries(dependencies)) expect(version).toBe(devDependencies[name]);
+});
+
+describe("programs of earlier releases", () => {
+  it("find every export in the same module", async () => {
+    const modules = readJson<Readonly<Record<string, readonly string[]>>>(root, "test/compat/modules.json");
+    const lines = Object.entries(modules).map(([module, names], number) => {
+      const unique = names.map((name) => `${name} as ${name}_${number}`);
+      return `export { ${unique.join(", ")} } from "quorum/${module}";\n`;
+    });
+    writeFileSync(join(installed.folder, "exports.ts"), lines.join(""));
+    const options = ["--target", "es2024", "--module", "nodenext", "--strict", "--skipLibCheck"];
+    const { stdout } = await compile("exports.ts", "--ignoreConfig", ...options);
+    expect(stdout).toBe("");
+    const run = await runProcess(process.execPath, ["exports.js"], { cwd: installed.folder });
+    expect(run).toMatchObject({ code: 0, stderr: "" });
+  });
+
+  it("compile, and create the same objects", async () => {
+    const shop = join(installed.folder, "first-release");
+    cpSync(join(import.meta.dirname, "../../compat/first-release"), shop, { recursive: true });
+    const { stdout } = await compile("-p", "first-release", "--skipLibCheck");
+    expect(stdout).toBe("");
+    const out = join(installed.folder, "out");
+    const config = { project: "shop", stack: "test", values: {}, secretKeys: [] };
+    await render({ config, program: join(shop, "index.js"), log: () => undefined }, out);
+    const objects = readdirSync(out)
+      .filter((name) => name.endsWith(".yaml"))
+      .map((name) => parse(readFileSync(join(out, name), "utf8")) as { kind: string; metadata: { name: string } });
+    const names = objects.map(({ kind, metadata }) => `${kind} ${metadata.name}`);
+    expect(names).toEqual(
+      expect.arrayContaining([
+        "Namespace shop",
+        "Deployment shop",
+        "HorizontalPodAutoscaler shop",
+        "StatefulSet cache",
+        "CronJob stock",
+      ]),
+    );
+    expect(objects.find(({ kind, metadata }) => kind === "ConfigMap" && metadata.name === "notes")).toMatchObject({
+      data: { topology: "3 members: quorum 2, 1 may fail" },
+    });
+    // A cache does not serve HTTP: it is ready when it accepts connections.
+    expect(JSON.stringify(objects.find(({ kind }) => kind === "StatefulSet"))).toMatch(/tcpSocket(?!.*httpGet)/);
+  });
+});
+
+describe("examples", () => {
+  it("compile with strict settings", async () => {
+    expect((await compile("-p", ".", "--skipLibCheck")).stdout).toBe("");
+  });
+
+  it.each([
+    ["service", ["hello-deployment", "hello-service"]],
+    ["shop", ["database-stateful-set", "shop-deployment", "connections-apps-service-database", "prometheus"]],
+    ["control-plane", ["lab-cp-a-init", "lab-cp-c-join", "apps"]],
+  ])("%s creates its resources", async (name, expected) => {
+    const program = join(installed.folder, name, "index.ts");
+    const config = { password: "p", sshKey: "k" };
+    const made = await record(() => import(/* @vite-ignore */ program), { config });
+    expect(made.resources.map((one) => one.name)).toEqual(expect.arrayContaining(expected));
+  });
+});
+
+it("reports misspelled fields of pods, and accepts outputs", async () => {
+  const program = `import * as pulumi from "@pulumi/pulumi";
+import { ScheduledJob, ServiceIngress, Workload } from "quorum";
+const text = pulumi.output("a");
+const size = pulumi.output(2);
+const base = { namespace: text, image: text, port: 80 };
+new Workload("a", {
+  ...base,
+  hostname: text,
+  labels: { team: text },
+  annotations: { role: text },
+  serviceAccount: { name: text, annotations: { role: text } },
+  args: [text],
+  placement: { nodeSelector: { pool: text } },
+  resources: { memoryMiB: size },
+  volumes: { data: { mountPath: "/data", storageGiB: size, className: text } },
+  expose: { port: 80, annotations: { certificate: text }, address: text },
+  pod: { nodeSelector: null, containers: [{ name: "b", $patch: "delete" }], hostAliases: [{ ip: text }] },
+  container: { env: [{ name: "A", value: text }] },
+});
+new ServiceIngress("b", { ...base, serviceName: text, hostname: [text], path: "/", api: "Ingress", tls: { issuer: text } });
+new ScheduledJob("c", { ...base, schedule: text, timeZone: text });
+// @ts-expect-error: the field is nodeSelector
+new Workload("d", { ...base, pod: { nodeSelectr: { a: "b" } } });
+// @ts-expect-error: tolerations are a list
+new Workload("e", { ...base, pod: { tolerations: "all" } });
+// @ts-expect-error: the field is env
+new Workload("f", { ...base, container: { enviroment: [] } });
+`;
+  writeFileSync(join(installed.folder, "service", "index.ts"), program);
+  expect((await compile("-p", ".", "--skipLibCheck")).stdout).toBe("");
+});

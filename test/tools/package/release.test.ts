@@ -1,0 +1,57 @@
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { makeRelease, planRelease } from "../../../tools/package/release.ts";
+import { buildVersion } from "../../../tools/package/version.ts";
+import { run } from "../../../src/system/run.ts";
+import { temporaryFolder } from "../../support/programs.ts";
+
+const author = ["-c", "user.name=Test", "-c", "user.email=test@example.com"];
+
+async function repository() {
+  const root = temporaryFolder();
+  const git = (...args: string[]) => run("git", [...author, ...args], { cwd: root });
+  const commit = (message: string) => git("commit", "--quiet", "--allow-empty", "--message", message);
+  await git("init", "--quiet");
+  for (const [name, value] of [author[1], author[3]].map((one = "") => one.split("=")))
+    await git("config", name ?? "", value ?? "");
+  const manifest = { name: "quorum", version: "0.1.0" };
+  writeFileSync(join(root, "package.json"), JSON.stringify(manifest, null, 2));
+  writeFileSync(join(root, "package-lock.json"), JSON.stringify({ ...manifest, packages: { "": manifest } }, null, 2));
+  await git("add", ".");
+  await commit("chore: begin");
+  return { root, git, commit };
+}
+
+test("a release bumps the version according to its commits, and its tag has the notes", async () => {
+  const { root, git, commit } = await repository();
+  await commit("fix(mesh): log only failed requests");
+  await commit("feat(library): accept outputs");
+  await commit("docs: describe releases");
+  const first = await planRelease(root);
+  expect(first.version).toBe("0.2.0");
+  await makeRelease(root, first);
+  expect(await git("tag", "--list", "--format=%(contents)", "v0.2.0")).toBe(
+    "v0.2.0\n\n## Features\n\n- library: accept outputs\n\n## Fixes\n\n- mesh: log only failed requests\n\n",
+  );
+  for (const file of ["package.json", "package-lock.json"])
+    expect(readFileSync(join(root, file), "utf8")).not.toContain("0.1.0");
+  expect(await git("status", "--porcelain")).toBe("");
+
+  await commit("fix: keep the order");
+  expect(await planRelease(root)).toEqual({ version: "0.2.1", notes: "## Fixes\n\n- keep the order\n" });
+});
+
+test("a package that is built between releases sorts after the last release and before the next", async () => {
+  const { root, commit } = await repository();
+  await makeRelease(root, { version: "0.2.0", notes: "" });
+  expect(await buildVersion(root, "0.2.0")).toBe("0.2.0");
+  await commit("feat: more");
+  expect(await buildVersion(root, "0.2.0")).toMatch(/^0\.2\.1-dev\.\d{14}$/);
+});
+
+test("a release is rejected with uncommitted changes", async () => {
+  const { root } = await repository();
+  writeFileSync(join(root, "package.json"), "{}");
+  await expect(makeRelease(root, { version: "0.2.0", notes: "" })).rejects.toThrow("there are uncommitted changes");
+});

@@ -1,0 +1,26 @@
+import { globSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { shellText } from "../../src/plan/util/shell.ts";
+import { findProgram } from "../../src/local/packages.ts";
+import { runProcess } from "../../src/system/process.ts";
+
+const root = join(import.meta.dirname, "../..");
+const shellcheck = findProgram("shellcheck");
+if (shellcheck === undefined)
+  console.log("shellcheck is not installed, so it does not check the shell scripts: apt-get install shellcheck");
+
+test.skipIf(shellcheck === undefined)("shellcheck has no warning about any shell script", async () => {
+  const folders = ["components/programs/**/*.sh", "engine/**/*.sh", "local/host/*", ".github/scripts/*"];
+  const files = folders.flatMap((folder) => globSync(folder, { cwd: root }));
+  const args = ["--severity=warning", "--format=gcc", ...files];
+  const { code, stdout, stderr } = await runProcess(shellcheck ?? "", args, { cwd: root });
+  expect(`${stdout}${stderr}`).toBe("");
+  expect(code).toBe(0);
+});
+
+test("a host script reports a missing value", () => {
+  expect(() => shellText("hosts/static-pods.sh", { host: "a" })).toThrow(
+    "hosts/static-pods.sh needs a value for @held@",
+  );
+});

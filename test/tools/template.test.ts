@@ -1,0 +1,51 @@
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, expect, it, onTestFinished } from "vitest";
+import { parse, stringify } from "yaml";
+import { runProcess } from "../../src/system/process.ts";
+import { FakeRegistry } from "../support/fake-registry.ts";
+
+const root = join(import.meta.dirname, "../..");
+const folder = mkdtempSync(join(tmpdir(), "template-"));
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+/** Files that are never committed, or that the program does not need. */
+const left = ["node_modules", ".git", ".quorum", "coverage", "dist", "test", "docs", "bench"];
+
+/** Copies like `pulumi new`: files unchanged, Pulumi.yaml with the requested name and without its template section. */
+function copyAs(name: string): void {
+  for (const entry of readdirSync(root).filter((one) => !left.includes(one)))
+    cpSync(join(root, entry), join(folder, entry), { recursive: true });
+  const { template, ...project } = parse(readFileSync(join(root, "Pulumi.yaml"), "utf8")) as Record<string, unknown>;
+  expect(template).toMatchObject({
+    description: expect.any(String),
+    quickstart: expect.stringContaining("npm run new"),
+  });
+  writeFileSync(join(folder, "Pulumi.yaml"), stringify({ ...project, name, description: "Our shop" }));
+  symlinkSync(join(root, "node_modules"), join(folder, "node_modules"));
+}
+
+it("a project of another name, made from this one as a template, renders, checks and bundles its stacks", async () => {
+  copyAs("shop");
+  const registry = await FakeRegistry.start();
+  onTestFinished(() => registry.stop());
+  registry.image("team/quorum/app", "test", ["a layer"]);
+  const config = {
+    "quorum:images": { registry: `${registry.host}/team`, digests: "allowed", builds: { app: { context: "app" } } },
+    "quorum:services": { web: { image: "app", port: 8080 } },
+    "quorum:monitoring": { prometheus: { enabled: false } },
+    "quorum:controlPlane": { mode: "existing", context: "my-cluster" },
+  };
+  writeFileSync(join(folder, "Pulumi.test.yaml"), stringify({ config }));
+  const out = join(folder, "rendered");
+  const run = async (...args: string[]) => {
+    const ended = await runProcess(process.execPath, ["src/cli/main.ts", ...args, "--stack", "test"], { cwd: folder });
+    return ended.stderr + ended.stdout;
+  };
+  expect(await run("render", "--out", out)).toContain("objects rendered to");
+  expect(await run("policy")).toContain("0 violations");
+  expect(await run("bundle", "--out", join(folder, "test.tar"))).toMatch(/1 image\b/);
+  const [deployment] = readdirSync(out).filter((name) => name.endsWith("deployment-apps-web.yaml"));
+  expect(readFileSync(join(out, deployment ?? ""), "utf8")).toContain(`${registry.host}/team/quorum/app`);
+});
