@@ -8,7 +8,7 @@ const quotingParsers = [
   {
     selector:
       "CallExpression[callee.object.name='JSON'][callee.property.name='parse'], ImportDeclaration[source.value='yaml'] > ImportSpecifier[imported.name=/^parse/]",
-    message: "Read with parseJson or parseYaml of plan/texts: their errors never quote the input.",
+    message: "Read with parseJson or parseYaml of src/plan/util: their errors never quote the input.",
   },
 ];
 
@@ -22,7 +22,7 @@ const outsideComponents = [
   },
   {
     selector: "NewExpression[callee.property.name='Config'], NewExpression[callee.name='Config']",
-    message: "Only config.ts reads the configuration: take the value as an argument.",
+    message: "Only src/program/load-config.ts reads the configuration: take the value as an argument.",
   },
   {
     selector:
@@ -52,12 +52,14 @@ const outsidePlans = [
   },
 ];
 
-/** Pages whose packages are installed, which type-aware rules need. `npm run check -- pages` installs them. */
-const pages = ["dashboards"].filter((page) => existsSync(join(import.meta.dirname, "pages", page, "node_modules")));
+/** Type-aware rules need the page's packages, which `npm run check -- pages` installs. */
+const page = existsSync(join(import.meta.dirname, "src/dashboards-ui/node_modules"))
+  ? ["src/dashboards-ui/src/**/*.tsx"]
+  : [];
 
 export default defineConfig(
   globalIgnores([
-    "test/library/first-release/",
+    "test/compat/first-release/",
     "node_modules/",
     "**/node_modules/",
     "**/dist/",
@@ -72,7 +74,7 @@ export default defineConfig(
   },
   {
     ignores: ["examples/**"],
-    files: ["**/*.ts", ...pages.map((page) => `pages/${page}/src/**/*.tsx`)],
+    files: ["**/*.ts", ...page],
     extends: [tseslint.configs.recommendedTypeChecked],
     languageOptions: { parserOptions: { projectService: true, tsconfigRootDir: import.meta.dirname } },
     linterOptions: { reportUnusedDisableDirectives: "error" },
@@ -100,7 +102,8 @@ export default defineConfig(
     },
   },
   {
-    files: ["config", "engine", "local", "machine", "oci", "stack"].map((folder) => `${folder}/**/*.ts`),
+    files: ["src/**/*.ts"],
+    ignores: ["src/dashboards-ui/**"],
     rules: { "no-restricted-syntax": ["error", ...quotingParsers] },
   },
   {
@@ -111,7 +114,7 @@ export default defineConfig(
     },
   },
   {
-    files: ["plan/**/*.ts"],
+    files: ["src/plan/**/*.ts"],
     rules: {
       "no-restricted-imports": ["error", { patterns: [environmentModules, ...outsidePlans] }],
       "no-restricted-syntax": [
@@ -121,5 +124,5 @@ export default defineConfig(
       ],
     },
   },
-  { files: ["plan/texts/*.ts"], rules: { "no-restricted-syntax": "off" } },
+  { files: ["src/plan/util/*.ts"], rules: { "no-restricted-syntax": "off" } },
 );

@@ -1,7 +1,7 @@
 import { defineConfig } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
 
-const storyFiles = (...names: string[]) => names.map((name) => `test/cluster/${name}.test.ts`);
+const storyFiles = (...names: string[]) => names.map((name) => `test/e2e/${name}.test.ts`);
 
 /** End-to-end tests of stack dev's services, from a user's perspective. They restart pods, but do not change the stack. */
 const appStories = storyFiles("start", "jobs", "app");
@@ -15,8 +15,8 @@ const partStories = storyFiles("security", "logs", "queries", "dashboards", "otl
 
 /** Unit tests that mostly wait for real processes: they run first, while the clusters need the CPUs. */
 const waitingTests = [
-  "components/care/care",
-  "monitoring/proof",
+  "components/programs/etcd-care/etcd-care",
+  "data/dashboards/proof",
   "plan/monitoring/log-agent",
   ...["encryption", "host-steps", "member-functions"].map((name) => `plan/control-plane/${name}`),
 ].map((name) => `test/${name}.test.ts`);
@@ -27,7 +27,7 @@ const waitingTests = [
  */
 const loadedByNode = process.argv.includes("--coverage")
   ? []
-  : ["components", "config", "local", "machine", "oci", "plan", "policy"].map(
+  : ["components", "policy", "src/(config|local|oci|plan|system)"].map(
       (folder) => new RegExp(`^${import.meta.dirname.replaceAll(/[^\w/]/g, ".")}/${folder}/`),
     );
 
@@ -61,7 +61,7 @@ export default defineConfig({
     // Hide the program's messages to users, which each of thousands of runs would repeat.
     onConsoleLog: (text) => !/^(info|warning): \[runtime\]/.test(text),
     coverage: {
-      include: ["components/**/*.ts", "plan/**/*.ts", "stack/**/*.ts", "config.ts", "config/**/*.ts"],
+      include: ["components/**/*.ts", "src/{config,plan,program}/**/*.ts"],
       reporter: ["text"],
     },
     projects: [
@@ -69,7 +69,7 @@ export default defineConfig({
         test: {
           name: "unit",
           include: ["test/**/*.test.ts", "app/test/**/*.test.ts"],
-          exclude: ["test/cluster/**", "test/soak/**"],
+          exclude: ["test/e2e/**", "test/soak/**"],
           env: { QUORUM_NOTHING_BUILT: "1" },
           // A worker reuses its loaded modules for all of its files, which saves a quarter of the CPU time.
           isolate: false,
@@ -83,7 +83,7 @@ export default defineConfig({
       {
         test: {
           name: "parts",
-          include: ["test/cluster/*.test.ts"],
+          include: ["test/e2e/*.test.ts"],
           exclude: [...appStories, ...changeStories, ...lastStory],
           ...onCluster,
         },
@@ -94,7 +94,7 @@ export default defineConfig({
       {
         test: {
           name: "hosts",
-          include: ["test/cluster/hosts/*.test.ts"],
+          include: ["test/e2e/hosts/*.test.ts"],
           ...onCluster,
           hookTimeout: 600_000,
         },

@@ -1,7 +1,7 @@
 version: 2
 updates:
   - package-ecosystem: npm
-    directories: [/, /app, /bench, /pages/dashboards]
+    directories: [/, /app, /bench, /src/dashboards-ui]
     schedule: { interval: weekly }
     groups:
       pulumi: { patterns: ["@pulumi/*"] }
@@ -16,5 +16,5 @@ updates:
     directory: /
     schedule: { interval: weekly }
   - package-ecosystem: docker
-    directories: [/app, /pages/dashboards]
+    directories: [/app, /src/dashboards-ui]
     schedule: { interval: weekly }

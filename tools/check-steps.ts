@@ -22,13 +22,13 @@ export interface CheckRun {
 
 const node = (...args: string[]): CheckRun => ({ program: process.execPath, args });
 const module = (path: string, ...args: string[]) => node(join(root, "node_modules", path), ...args);
-const quorum = (...args: string[]) => node(join(root, "engine", "cli.ts"), ...args);
+const quorum = (...args: string[]) => node(join(root, "src/cli/main.ts"), ...args);
 const vitest = (...args: string[]) => module("vitest/vitest.mjs", "run", "--project", "unit", ...args);
 const stacks = ["dev", "prod"];
-const dashboards = join(root, "pages", "dashboards");
+const dashboards = join(root, "src/dashboards-ui");
 
 /** Directories with a lock file: the program, the sample app, the benchmarks' dependencies, and the dashboards page. */
-export const lockedFolders = [".", "app", "bench", "pages/dashboards"];
+export const lockedFolders = [".", "app", "tools/bench", "src/dashboards-ui"];
 
 /**
  * Requests the registry's security advisories for a directory's lock file. Exits with 1 if there is one, or if the
@@ -64,7 +64,7 @@ export const checkSteps: readonly CheckStep[] = [
   {
     name: "wording",
     what: "non-standard terms, listed in tools/wording/words.tsv",
-    runs: () => [node(join(root, "test", "wording", "check.ts"))],
+    runs: () => [node(join(root, "tools/wording/check.ts"))],
   },
   {
     name: "types",
@@ -82,7 +82,7 @@ export const checkSteps: readonly CheckStep[] = [
     runs: () => [
       { program: "npm", args: ["ci", "--ignore-scripts", "--no-audit", "--no-fund"], cwd: dashboards },
       { ...module("typescript/bin/tsc", "--noEmit"), cwd: dashboards },
-      module("eslint/bin/eslint.js", "pages"),
+      module("eslint/bin/eslint.js", "src/dashboards-ui"),
     ],
   },
   {
@@ -111,13 +111,13 @@ export const checkSteps: readonly CheckStep[] = [
     name: "rules",
     what: "tests of the alerts, with promtool",
     parts: ["prometheus"],
-    runs: () => [vitest("test/rules/")],
+    runs: () => [vitest("test/data/rules/")],
   },
   {
     name: "schemas",
     what: "manifests of dev and prod against the schemas of each Kubernetes release, with kubeconform",
     parts: ["kubeconform"],
-    runs: () => [vitest("test/conformance/")],
+    runs: () => [vitest("test/program/conformance/")],
   },
   {
     name: "mesh",
@@ -125,7 +125,7 @@ export const checkSteps: readonly CheckStep[] = [
     parts: ["helm", "istioctl", "kubeconform", "kube-score"],
     runs: () => [vitest("test/program/conformance/mesh-analysis.test.ts", "test/program/conformance/mesh.test.ts")],
   },
-  { name: "unit", what: "unit tests", runs: () => [quorum("test", "unit")] },
+  { name: "unit", what: "unit tests", runs: () => [node(join(root, "tools/main.ts"), "test", "unit")] },
 ];
 
 /** Runs one step, with its output on this terminal. @returns the worst exit code */

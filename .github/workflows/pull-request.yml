@@ -37,7 +37,7 @@ jobs:
       - uses: actions/cache@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
         with:
           path: ~/.cache/quorum
-          key: parts-${{ runner.os }}-${{ hashFiles('local/toolchain/*/**') }}
+          key: parts-${{ runner.os }}-${{ hashFiles('src/local/toolchain/*/**') }}
       # The steps of `npm run check`, each by its name: tools/check-steps.ts says what they are.
       - name: Format
         if: ${{ !cancelled() }}

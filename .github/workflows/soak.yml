@@ -36,6 +36,6 @@ jobs:
       - uses: actions/cache@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
         with:
           path: ~/.cache/quorum
-          key: parts-${{ runner.os }}-${{ hashFiles('local/toolchain/*/**') }}
+          key: parts-${{ runner.os }}-${{ hashFiles('src/local/toolchain/*/**') }}
       - name: Soak tests
         run: sudo --preserve-env=HOME env "PATH=$PATH" npm run test:soak

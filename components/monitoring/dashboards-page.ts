@@ -28,7 +28,7 @@ import { tlsVolume } from "./tls-files.ts";
 export interface DashboardsPageArgs {
   /** Namespace of its pod, which must exist. */
   readonly namespace: pulumi.Input<string>;
-  /** Image built from pages/dashboards. */
+  /** Image built from src/dashboards-ui. */
   readonly image: pulumi.Input<string>;
   /** Dashboards in Grafana's format, already checked. Changes are shown within two minutes, without a restart. */
   readonly dashboards: readonly DashboardFile[];

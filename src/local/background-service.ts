@@ -17,7 +17,7 @@ import { processBeginning, processLives } from "../system/lock.ts";
 import { lastLines } from "../system/process.ts";
 import { readJsonFile } from "../system/files.ts";
 
-/** A background process of `local/` that outlives the command that started it. */
+/** A background process of the local cluster that outlives the command that started it. */
 export interface BackgroundService {
   readonly name: string;
   readonly command: string;

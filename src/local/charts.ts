@@ -9,7 +9,7 @@ let found: Promise<string> | undefined;
 
 /**
  * Directory with Istio's charts from its Go module: downloaded once through the Go module proxy or its mirror, and verified against
- * `local/toolchain/istio/go.sum`.
+ * `src/local/toolchain/istio/go.sum`.
  *
  * @throws if the module is missing and Go is not available to download it
  */

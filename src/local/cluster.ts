@@ -134,7 +134,7 @@ export async function startLoadBalancer(
   const started = await startService({
     name: balancerOf(target.stack),
     command: process.execPath,
-    args: [join(root, "local", "load-balancer.ts"), target.kubeconfig, ...target.addresses],
+    args: [join(root, "src/local/load-balancer.ts"), target.kubeconfig, ...target.addresses],
     ready: () => Promise.resolve(true),
   });
   if (started) log("started the load balancer for the cluster's loopback ports");

@@ -126,8 +126,8 @@ function writeHostFiles(host: LocalHost, hosts: readonly LocalHost[], network: H
     chmodSync(target, 0o755);
     writeFileSync(stamp, binaryPath(part, binary));
   }
-  cpSync(join(root, "local", "host", "systemctl"), join(bin, "systemctl"));
-  cpSync(join(root, "local", "host", "boot.sh"), join(hostDir(host.name), "boot.sh"));
+  cpSync(join(root, "src/local/host/systemctl"), join(bin, "systemctl"));
+  cpSync(join(root, "src/local/host/boot.sh"), join(hostDir(host.name), "boot.sh"));
 }
 
 function answers(address: string, port: number): Promise<boolean> {

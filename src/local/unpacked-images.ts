@@ -65,7 +65,7 @@ async function keepOnly(containerd: string, names: readonly string[]): Promise<b
   return inTemporaryFolder(join(tmpdir(), "quorum-images-"), async (state) => {
     const logFile = join(ensureDir(join(cacheDir, "logs")), "unpacked.log");
     const input = names.map((name) => `${name}\n`).join("");
-    const script = join(root, "local", "host", "keep-images.sh");
+    const script = join(root, "src/local/host/keep-images.sh");
     return (await tryRun("/bin/bash", [script, containerd, state], { input, logFile })).code === 0;
   });
 }

@@ -1,13 +1,12 @@
 import { createHash } from "node:crypto";
 import { mkdirSync, rmdirSync } from "node:fs";
 import { homedir, tmpdir } from "node:os";
-import { dirname, join } from "node:path";
-import { fileURLToPath } from "node:url";
+import { join } from "node:path";
 
 /** The checkout's root. */
-export const root = join(dirname(fileURLToPath(import.meta.url)), "..");
+export const root = join(import.meta.dirname, "../..");
 
-/** State of this checkout's local cluster; `reset` removes the files that `local/` put there. */
+/** State of this checkout's local cluster; `reset` removes the files that `src/local/` put there. */
 export const stateDir = join(root, ".quorum");
 
 /** Build cache shared by all checkouts: binaries, root file systems, the registry's images. Keyed by content. */

@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { commands } from "../../src/cli/command-table.ts";
+import { allCommands as commands } from "../../tools/command-table.ts";
 import { chooseEngine, describeEngine } from "../../src/engine/choose-engine.ts";
 import { describeFailure, ExitError, exitCodeOf, Interrupted } from "../../src/system/errors.ts";
 import { helpOf } from "../../src/cli/options/help.ts";

@@ -8,8 +8,9 @@ import { temporaryFolder } from "../support/programs.ts";
 function checkout(program: string): string {
   const folder = realpathSync(temporaryFolder());
   const bin = join(folder, "node_modules/node/bin");
-  for (const made of [join(folder, "engine"), bin]) mkdirSync(made, { recursive: true });
-  copyFileSync(join(import.meta.dirname, "../../src/cli/launch.js"), join(folder, "src/cli/launch.js"));
+  for (const made of [join(folder, "src/cli"), bin]) mkdirSync(made, { recursive: true });
+  for (const file of ["src/cli/launch.js", "src/cli/launcher.js"])
+    copyFileSync(join(import.meta.dirname, "../..", file), join(folder, file));
   writeFileSync(join(folder, "package.json"), '{ "type": "module" }');
   writeFileSync(join(folder, "package-lock.json"), "{}");
   utimesSync(join(folder, "package-lock.json"), 1, 1);

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { checkSteps } from "../../tools/check-steps.ts";
-import { commands } from "../../src/cli/command-table.ts";
+import { allCommands as commands } from "../../tools/command-table.ts";
 import type { JsonSchema } from "../../tools/docs/stack-schema.ts";
 import { optionTable } from "../../src/cli/options/option-table.ts";
 import { componentNames, type Names, stackFileNames } from "./names.ts";

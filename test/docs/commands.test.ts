@@ -56,7 +56,7 @@ describe("commands that need no cluster run as documented", () => {
 
   it.each(cheap)("runs %s", async (line) => {
     rmSync(join(folder, "out"), { recursive: true, force: true });
-    const ended = await runProcess(process.execPath, [join(root, "engine", "cli.ts"), ...words(line)], { cwd: root });
+    const ended = await runProcess(process.execPath, [join(root, "src/cli/main.ts"), ...words(line)], { cwd: root });
     expect(ended.stderr + ended.stdout).not.toMatch(/^quorum: /m);
     expect(ended.code).toBe(0);
     if (/--(out|bundle) /.test(line)) expect(readdirSync(join(folder, "out")).length).toBeGreaterThan(3);

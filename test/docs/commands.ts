@@ -72,7 +72,7 @@ export const proofs: readonly Proof[] = [
   {
     // The test uses stack dev.
     command: /^npm run dev -- --stack shop$/,
-    by: { "test/e2e/dev.test.ts": /"launch\.js"\), "dev", "--config-file"/ },
+    by: { "test/e2e/dev.test.ts": /launch\.js"\), "dev", "--config-file"/ },
   },
   { command: /^npm run down$/, by: { "test/e2e/down.test.ts": /succeed\(\["down"\]\)/ } },
   { command: /^npm run local -- reset$/, by: { "test/e2e/reset.test.ts": /\["local", "reset"\]/ } },
@@ -163,7 +163,8 @@ export const proofs: readonly Proof[] = [
     command: /^npm run control-plane -- renew --stack prod$/,
     by: {
       "test/soak/kills-of-host-steps.test.ts": /own\.operate\("renew"\)/,
-      "test/e2e/support/own-hosts.ts": /"--stack", this\.name[^]*\["control-plane", \.\.\.words, \.\.\.this\.flags\(\)\]/,
+      "test/e2e/support/own-hosts.ts":
+        /"--stack", this\.name[^]*\["control-plane", \.\.\.words, \.\.\.this\.flags\(\)\]/,
     },
   },
   {
@@ -177,7 +178,8 @@ export const proofs: readonly Proof[] = [
     command: /^npm run control-plane -- resize( --volumes abandon)? --stack prod( --show)?$/,
     by: {
       "test/soak/host-life.test.ts": /\("resize", "--show"\)[^]*resize\(own, \{ words: \["--volumes", "abandon"/,
-      "test/e2e/support/own-hosts.ts": /"--stack", this\.name[^]*\["control-plane", \.\.\.words, \.\.\.this\.flags\(\)\]/,
+      "test/e2e/support/own-hosts.ts":
+        /"--stack", this\.name[^]*\["control-plane", \.\.\.words, \.\.\.this\.flags\(\)\]/,
     },
   },
   {

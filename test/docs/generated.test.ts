@@ -85,7 +85,7 @@ describe("the stack file schema", () => {
 
   it("documents every key", () => {
     const silent = Object.entries(sections).flatMap(([name, section]) => silentKeys(section, name));
-    expect(silent, "describe each in config/schema, then run npm run docs").toEqual([]);
+    expect(silent, "describe each in src/config/schema, then run npm run docs").toEqual([]);
   });
 
   it("repeats nothing in a key's description", () => {

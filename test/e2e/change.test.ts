@@ -6,7 +6,19 @@ import { stringify } from "yaml";
 import { policyExitCode } from "../../src/engine/stack-file/enforce-policy.ts";
 import { askingCluster, shownCommands } from "../docs/commands.ts";
 import { OwnStack } from "./support/own-stack.ts";
-import { changes, decidedOf, editedDev, kubectl, list, pods, quorum, root, setPath, shell, succeed } from "./support/quorum.ts";
+import {
+  changes,
+  decidedOf,
+  editedDev,
+  kubectl,
+  list,
+  pods,
+  quorum,
+  root,
+  setPath,
+  shell,
+  succeed,
+} from "./support/quorum.ts";
 
 async function catalog(): Promise<string[]> {
   const { repositories } = (await (await fetch("http://localhost:5000/v2/_catalog")).json()) as {

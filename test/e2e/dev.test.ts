@@ -15,7 +15,7 @@ afterAll(async () => {
 test("npm run dev deploys a changed line automatically, survives a failed build, and exits on Ctrl-C", async () => {
   cpSync(join(root, "app"), copy, { recursive: true, filter: (path) => !path.includes("node_modules") });
   const edited = editedDev("dev", (config) => setPath(config, ["quorum:images", "builds", "app", "context"], copy));
-  const child = spawn("node", [join(root, "engine", "launch.js"), "dev", "--config-file", edited], { cwd: root });
+  const child = spawn("node", [join(root, "src/cli/launch.js"), "dev", "--config-file", edited], { cwd: root });
   let said = "";
   for (const stream of [child.stdout, child.stderr]) stream.on("data", (text: Buffer) => (said += text.toString()));
   const ended = new Promise((resolve) => child.on("exit", resolve));

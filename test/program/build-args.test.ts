@@ -28,7 +28,7 @@ test.each([
 });
 
 test("the sample, the page of dashboards and a Dockerfile that names no base get Node from the mirror", async () => {
-  for (const context of ["app", join("pages", "dashboards"), contextOf("ARG BASE\nFROM ${BASE}\n")])
+  for (const context of ["app", "src/dashboards-ui", contextOf("ARG BASE\nFROM ${BASE}\n")])
     expect(await argsOf(context)).toMatchObject({ BASE: node, BASE_NAME: node });
 });
 

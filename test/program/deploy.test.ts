@@ -115,7 +115,7 @@ describe("the outputs", () => {
     const sections = runnableSections("dev");
     const builds = {
       ...Object.fromEntries(names.map((name) => [name, { context: "app" }])),
-      "quorum-dashboards": { context: "pages/dashboards" },
+      "quorum-dashboards": { context: "src/dashboards-ui" },
     };
     const images = { ...sections["images"], builds, unavailable: ["grafana"] };
     const { outputs, resources } = await runProgram({ ...sections, images, services: {}, jobs: {} });

@@ -9,7 +9,13 @@ import { emptyData } from "../e2e/support/broken-etcd.ts";
 import { makeObjects, missingObjects } from "../e2e/support/many-objects.ts";
 import type { OwnHosts } from "../e2e/support/own-hosts.ts";
 import { stateDir, succeed } from "../e2e/support/quorum.ts";
-import { currentVersion, givePrevious, hostsOfPrevious, ofRelease, previousVersion } from "../e2e/support/release-hosts.ts";
+import {
+  currentVersion,
+  givePrevious,
+  hostsOfPrevious,
+  ofRelease,
+  previousVersion,
+} from "../e2e/support/release-hosts.ts";
 import { checkOutRelease, firstRelease } from "./first-release.ts";
 
 const host = "old-1";

@@ -51,7 +51,7 @@ let balancer: ChildProcess | undefined;
 
 beforeAll(async () => {
   own = await OwnHosts.make({ name: "certified", hosts: { [host]: address }, enforcePolicies: true });
-  const program = join(root, "local", "load-balancer.ts");
+  const program = join(root, "src/local/load-balancer.ts");
   balancer = spawn(process.execPath, [program, own.kubeconfig, address], { stdio: "ignore" });
   await own.up();
   // An air-gapped environment has a mirror of the registries that its images are from.

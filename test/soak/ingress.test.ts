@@ -62,7 +62,7 @@ async function certificate(service: keyof typeof names): Promise<void> {
 }
 
 beforeAll(async () => {
-  const part = join(root, "local", "toolchain", "traefik");
+  const part = join(root, "src/local/toolchain/traefik");
   const module = await run(goProgram(), ["mod", "download", "-json", "sigs.k8s.io/gateway-api"], { cwd: part });
   const { Dir } = JSON.parse(module) as { Dir: string };
   definitions = kinds.flatMap((kind) => [

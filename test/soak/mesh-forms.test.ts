@@ -56,7 +56,7 @@ afterAll(async () => {
 
 /** Installs the Gateway API CRDs, from the module that Istio is built with. */
 async function addGatewayKinds(): Promise<void> {
-  const part = join(root, "local", "toolchain", "traefik");
+  const part = join(root, "src/local/toolchain/traefik");
   const module = await run(goProgram(), ["mod", "download", "-json", "sigs.k8s.io/gateway-api"], { cwd: part });
   const { Dir } = JSON.parse(module) as { Dir: string };
   const folder = join(Dir, "config/crd/standard");
@@ -137,7 +137,7 @@ const missing = ({ there, named }: Subsets) => named.filter((name) => !there.inc
  * targets must exist.
  */
 async function upKilledWhen(reached: (found: Subsets) => boolean): Promise<boolean> {
-  const child = spawn("node", [join(root, "engine", "launch.js"), "up", ...own.flags()], {
+  const child = spawn("node", [join(root, "src/cli/launch.js"), "up", ...own.flags()], {
     cwd: root,
     detached: true,
     stdio: "ignore",

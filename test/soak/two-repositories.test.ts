@@ -15,7 +15,7 @@ const uids = async () => (await pods()).map(({ uid }) => uid).sort();
 let before: string[];
 
 async function inFork(...args: string[]): Promise<string> {
-  const ended = await runProcess("node", [join(fork, "engine", "launch.js"), ...args], { cwd: fork });
+  const ended = await runProcess("node", [join(fork, "src/cli/launch.js"), ...args], { cwd: fork });
   if (ended.code !== 0) throw new Error(`${args.join(" ")} ended with ${ended.code}\n${ended.stdout}\n${ended.stderr}`);
   return ended.stdout;
 }

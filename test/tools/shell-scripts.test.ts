@@ -11,7 +11,7 @@ if (shellcheck === undefined)
   console.log("shellcheck is not installed, so it does not check the shell scripts: apt-get install shellcheck");
 
 test.skipIf(shellcheck === undefined)("shellcheck has no warning about any shell script", async () => {
-  const folders = ["components/programs/**/*.sh", "engine/**/*.sh", "local/host/*", ".github/scripts/*"];
+  const folders = ["components/programs/**/*.sh", "src/cli/**/*.sh", "src/local/host/*", ".github/scripts/*"];
   const files = folders.flatMap((folder) => globSync(folder, { cwd: root }));
   const args = ["--severity=warning", "--format=gcc", ...files];
   const { code, stdout, stderr } = await runProcess(shellcheck ?? "", args, { cwd: root });

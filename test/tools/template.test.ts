@@ -11,7 +11,7 @@ const folder = mkdtempSync(join(tmpdir(), "template-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 /** Files that are never committed, or that the program does not need. */
-const left = ["node_modules", ".git", ".quorum", "coverage", "dist", "test", "docs", "bench"];
+const left = ["node_modules", ".git", ".quorum", "coverage", "dist", "test", "docs", "tools"];
 
 /** Copies like `pulumi new`: files unchanged, Pulumi.yaml with the requested name and without its template section. */
 function copyAs(name: string): void {

@@ -6,4 +6,4 @@ export { root };
 /** Generated files and results of the benchmarks; ignored by Git and kept by `local reset`. */
 export const benchDir = join(stateDir, "bench");
 
-export const launcher = join(root, "engine", "launch.js");
+export const launcher = join(root, "src/cli/launch.js");

@@ -51,7 +51,8 @@ export async function renderDev(commit?: string): Promise<Manifest[]> {
   Object.assign(document.config["quorum:monitoring"] ?? {}, { grafana: { enabled: false } });
   const [file, out] = [`${work}.yaml`, join(work, "rendered")];
   writeFileSync(file, stringify(document));
-  const args = [join(checkout, "engine", "cli.ts"), "render", "--stack", stack, "--config-file", file, "--out", out];
+  const cli = join(checkout, commit === undefined ? "src/cli/main.ts" : "engine/cli.ts");
+  const args = [cli, "render", "--stack", stack, "--config-file", file, "--out", out];
   await runCommand({ file: process.execPath, args });
   const names = readdirSync(out).filter((name) => name.endsWith(".yaml"));
   return names.map((name) => parse(readFileSync(join(out, name), "utf8")) as Manifest);

@@ -45,7 +45,7 @@ const preload = pathToFileURL(join(import.meta.dirname, "report-process.js")).hr
 
 /** A command of this checkout, as `npm run` starts it. */
 export function quorum(...args: readonly string[]): MeasuredCommand {
-  return { file: process.execPath, args: [launcher, ...args], worker: "cli.ts" };
+  return { file: process.execPath, args: [launcher, ...args], worker: "main.ts" };
 }
 
 /** Duration of some work in seconds. */

@@ -4,7 +4,13 @@ import { createServer, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { imageCatalog } from "../../src/config/parse.ts";
-import { partDir, type ToolchainPartName, parts, partVersion, publishedFiles } from "../../src/local/toolchain/index.ts";
+import {
+  partDir,
+  type ToolchainPartName,
+  parts,
+  partVersion,
+  publishedFiles,
+} from "../../src/local/toolchain/index.ts";
 import { registryFolder, taggedDigest } from "../../src/local/local-registry.ts";
 import { ensureDir } from "../../src/system/paths.ts";
 import { run } from "../../src/system/run.ts";

@@ -1,5 +1,6 @@
 import { mkdirSync } from "node:fs";
 import { list } from "../../src/plan/util/index.ts";
+import { maintainerCommands } from "../command-table.ts";
 import { readWords } from "../../src/cli/options/options.ts";
 import { benchCluster, clusterProblem, leftOutRow, refuseWithoutCluster } from "./local-cluster-times.ts";
 import type { BenchOptions } from "./measure.ts";
@@ -70,7 +71,7 @@ interface Wanted {
 }
 
 function readArguments(argv: string[]): Wanted & { readonly part: string | undefined } {
-  const { words, options } = readWords("bench", argv);
+  const { words, options } = readWords("bench", argv, maintainerCommands.bench.options);
   const { cold = false, published = false, rounds, most } = options;
   const [part, ...rest] = words;
   if (rest.length > 0) throw new Error(`bench takes one part, but got ${words.join(" ")}; ${usage}`);

@@ -3,10 +3,11 @@ import { root } from "../../src/system/paths.ts";
 import { run } from "../../src/system/run.ts";
 import { readOptions } from "../../src/cli/options/options.ts";
 import { say } from "../../src/cli/output.ts";
+import { maintainerCommands } from "../command-table.ts";
 
 /** `npm run build`: components/ as a package in dist/. */
 export async function build(argv: string[]): Promise<number> {
-  const { name } = readOptions("build", argv);
+  const { name } = readOptions("build", argv, maintainerCommands.build.options);
   const { buildLibrary } = await import("../package/build-library.ts");
   await buildLibrary(root, join(root, "dist"), { name });
   say("components/ is compiled to dist/; npm pack ./dist packs it into one file");
@@ -15,7 +16,7 @@ export async function build(argv: string[]): Promise<number> {
 
 /** `npm run release`: raises the version, commits and tags it, and packs the library; with `--show` it only prints the notes. */
 export async function release(argv: string[]): Promise<number> {
-  const { show, name } = readOptions("release", argv);
+  const { show, name } = readOptions("release", argv, maintainerCommands.release.options);
   const { makeRelease, planRelease } = await import("../package/release.ts");
   const planned = await planRelease(root);
   say(`# ${planned.version}\n\n${planned.notes}`);

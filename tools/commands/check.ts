@@ -36,7 +36,7 @@ async function showVersions(): Promise<number> {
     say(`${name.padEnd(26)}${version.padEnd(12)}${newest.padEnd(12)}${held ?? ""}`.trimEnd());
   const free = behind.filter(({ held }) => held === undefined);
   say(
-    `${count(free.length, "part")} of local/toolchain can be upgraded to the latest release, ${behind.length - free.length} are pinned; change their versions in data/images.yaml too`,
+    `${count(free.length, "part")} of src/local/toolchain can be upgraded to the latest release, ${behind.length - free.length} are pinned; change their versions in data/images.yaml too`,
   );
   return 0;
 }

@@ -3,10 +3,11 @@ import { join } from "node:path";
 import { root } from "../../src/system/paths.ts";
 import { readOptions } from "../../src/cli/options/options.ts";
 import { say } from "../../src/cli/output.ts";
+import { maintainerCommands } from "../command-table.ts";
 
 /** `npm run docs`: generates the documentation of the schema and the docstrings; with `--check` it only reports what is out of date. */
 export async function docs(argv: string[]): Promise<number> {
-  const { check } = readOptions("docs", argv);
+  const { check } = readOptions("docs", argv, maintainerCommands.docs.options);
   const { madeFiles } = await import("../docs/generated-files.ts");
   const files = await madeFiles(root);
   const stale = files.filter(({ path, text }) => current(path) !== text);

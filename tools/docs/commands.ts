@@ -1,4 +1,4 @@
-import { commands } from "../../src/cli/command-table.ts";
+import { allCommands } from "../command-table.ts";
 import { helpOf, typed } from "../../src/cli/options/help.ts";
 
 const introduction = `# Commands
@@ -16,7 +16,7 @@ Generated from \`--help\` by \`npm run docs\`.
 
 /** docs/commands.md: each command with its options. */
 export function commandsPage(): string {
-  const sections = Object.entries(commands).map(
+  const sections = Object.entries(allCommands).map(
     ([name, command]) => `## ${typed(name, "")}\n\n\`\`\`text\n${helpOf(name, command)}\n\`\`\`\n`,
   );
   return [introduction, ...sections].join("\n");

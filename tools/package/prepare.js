@@ -8,6 +8,6 @@ const root = join(import.meta.dirname, "..", "..");
 if (process.env.npm_package_resolved !== undefined) {
   const pinned = join(root, "node_modules", "node", "bin", "node");
   const node = existsSync(pinned) ? pinned : process.execPath;
-  const { status } = spawnSync(node, [join(root, "engine", "cli.ts"), "build"], { cwd: root, stdio: "inherit" });
+  const { status } = spawnSync(node, [join(root, "tools/main.ts"), "build"], { cwd: root, stdio: "inherit" });
   process.exit(status ?? 1);
 }

@@ -41,7 +41,8 @@ const excluded = [
   "docs/commands.md",
   "data/kubernetes",
   "test/compat/names.json",
-  "test/wording",
+  "tools/wording",
+  "test/tools/wording",
 ];
 
 const matches = (pattern: string) => `\\b(?:${pattern})(?![\\w-])`;
@@ -102,7 +103,7 @@ export function kindOf(file: string, line: string, at: number): Kind | undefined
   if (start === undefined || !/\s/.test(line.slice(start + 1).split(line[start] ?? "")[0] ?? "")) return undefined;
   if (/^test\/|\.test\./.test(file))
     return /\b(it|test|describe)\b[^"'`]*\(["'`]|^\s*\]?\)\(["'`]/.test(before) ? "titles" : "tests";
-  return file === "src/cli/command-table.ts" && /^\s*summary: "/.test(line) ? "titles" : "messages";
+  return file.endsWith("/command-table.ts") && /^\s*summary: "/.test(line) ? "titles" : "messages";
 }
 
 /** Every place of these words in the files that Git tracks. A phrase that is broken across two lines is not found. */

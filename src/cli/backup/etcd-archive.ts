@@ -2,7 +2,11 @@ import { createHash } from "node:crypto";
 import { createReadStream, existsSync, mkdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { basename } from "node:path";
 import { type Identities, readIdentities } from "../../../components/programs/etcd-care/age.mjs";
-import { type ArchiveMetadata, type StoredFile, unpackArchive } from "../../../components/programs/etcd-care/archive.mjs";
+import {
+  type ArchiveMetadata,
+  type StoredFile,
+  unpackArchive,
+} from "../../../components/programs/etcd-care/archive.mjs";
 import type { ArchiveSource } from "../../../components/programs/etcd-care/drill.mjs";
 import { ExitError } from "../../system/errors.ts";
 import { readJsonFile } from "../../system/files.ts";

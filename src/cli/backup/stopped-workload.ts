@@ -4,7 +4,13 @@ import { getMany, getOne } from "../../engine/kubernetes/read-objects.ts";
 import { say } from "../output.ts";
 import type { KubeObject } from "../../engine/runtime/objects.ts";
 import { pause } from "../../system/process.ts";
-import { annotationsOf, type LivePodSpec, type LivePodTemplate, specOf, statusOf } from "../../engine/kubernetes/live-fields.ts";
+import {
+  annotationsOf,
+  type LivePodSpec,
+  type LivePodTemplate,
+  specOf,
+  statusOf,
+} from "../../engine/kubernetes/live-fields.ts";
 import { findHome } from "../../engine/inventory/find-home.ts";
 import { Lease } from "../../engine/inventory/lease.ts";
 

@@ -6,6 +6,9 @@ import { lastLines, runProcess } from "../../system/process.ts";
 import { inTemporaryFolder } from "../../system/files.ts";
 import { run, runGit } from "../../system/run.ts";
 
+/** The entry of the commands, today and in earlier releases. */
+const launchers = ["src/cli/launch.js", "engine/launch.js"];
+
 /** A revision's files in a separate directory. */
 export interface Checkout {
   /** The project's directory in them. */
@@ -94,9 +97,9 @@ export async function renderCheckout(
     log,
   }: { readonly root: string; readonly stack: string; readonly out: string; readonly log: (line: string) => void },
 ): Promise<void> {
-  const launcher = join(folder, "engine", "launch.js");
+  const launcher = launchers.map((path) => join(folder, path)).find(existsSync);
   const short = commit.slice(0, 10);
-  if (!existsSync(launcher))
+  if (launcher === undefined)
     throw new Error(
       `--base is ${short}, but that commit has no \`npm run render\`; use a later one, or set --base-dir`,
     );

@@ -8,7 +8,12 @@ import { findLabelled, liveEntry, needsTransfer, replaceAll, transferFields } fr
 import { deliveredBy, isMarker } from "../../engine/inventory/delivered.ts";
 import { findHome } from "../../engine/inventory/find-home.ts";
 import { isOurs, type StackHome } from "../../engine/inventory/stack-home.ts";
-import { inventoryIdentity, inventoryObject, readInventory, systemNamespaceObject } from "../../engine/inventory/inventory.ts";
+import {
+  inventoryIdentity,
+  inventoryObject,
+  readInventory,
+  systemNamespaceObject,
+} from "../../engine/inventory/inventory.ts";
 import { Lease } from "../../engine/inventory/lease.ts";
 import { removeSystemNamespace } from "../../engine/inventory/system-namespace.ts";
 import type { Options } from "../options/options.ts";

@@ -1,8 +1,8 @@
-import { type Command, commands } from "../command-table.ts";
+import type { Command } from "../command-table.ts";
 import { optionLine } from "./option-table.ts";
 
 /** All commands with their summaries. */
-export function listOfCommands(): string {
+export function listOfCommands(commands: Readonly<Record<string, Command>>): string {
   return columns(Object.entries(commands).map(([name, { summary }]) => [name, summary]));
 }
 

@@ -5,18 +5,7 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 import { root } from "../../system/paths.ts";
 
 /** quorum's own modules, except for index.ts: none creates resources when it is imported. */
-const ownModules = [
-  "components/",
-  "config/",
-  "config.ts",
-  "engine/",
-  "local/",
-  "machine/",
-  "oci/",
-  "plan/",
-  "policy/",
-  "stack/",
-].map((name) => pathToFileURL(join(root, name)).href);
+const ownModules = ["components/", "policy/", "src/"].map((name) => pathToFileURL(join(root, name)).href);
 
 const isOfProgram = (url: string): boolean =>
   url.startsWith("file:") && !url.includes("/node_modules/") && !ownModules.some((own) => url.startsWith(own));

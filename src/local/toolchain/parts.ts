@@ -6,7 +6,7 @@ import type { ModulePatch } from "./module-patch.ts";
 import { root } from "../../system/paths.ts";
 
 /**
- * A component is a Go module under `local/toolchain/<part>/`: its go.mod pins the release and its dependencies.
+ * A component is a Go module under `src/local/toolchain/<part>/`: its go.mod pins the release and its dependencies.
  *
  * For Kubernetes these are the dependencies of the release. Other components use the dependencies that they share
  * with Kubernetes (its libraries, gRPC, protobuf, golang.org/x) in the versions of `src/local/toolchain/kubernetes/go.mod`, so
@@ -18,7 +18,7 @@ export interface ToolchainPart {
   readonly module: string;
   /** Why it does not follow the latest release: to be checked at the next update. */
   readonly held?: string;
-  /** Its directory under `local/toolchain/`, which components of one release share. @default the component's name */
+  /** Its directory under `src/local/toolchain/`, which components of one release share. @default the component's name */
   readonly folder?: string;
   /** Binary name → package. */
   readonly binaries: Record<string, string>;
@@ -436,7 +436,7 @@ export const isPackaged = (name: ToolchainPartName, packaged = runsPackaged()): 
  */
 export const partFolder = (name: ToolchainPartName, packaged = runsPackaged()) => {
   const { folder = name }: ToolchainPart = parts[name];
-  return join(root, "local", "toolchain", isPackaged(name, packaged) ? "packaged" : folder);
+  return join(root, "src/local/toolchain", isPackaged(name, packaged) ? "packaged" : folder);
 };
 
 /** The component's version, read from its go.mod. */

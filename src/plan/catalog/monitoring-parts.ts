@@ -130,7 +130,7 @@ const collector = { cpuMillis: 50, memoryMiB: 160 } as const;
  * The monitoring's components, one row each. Images, quotas, certificates, ports, scrape jobs and NetworkPolicies are generated from it.
  *
  * To add one: a row here, its settings under the same name in src/config/schema/monitoring.ts, its component in components/monitoring/ and
- * the line in stack/monitoring/ that creates it. docs/contributing.md has an example.
+ * the line in src/program/monitoring/ that creates it. docs/contributing.md has an example.
  */
 export const parts = {
   prometheus: {

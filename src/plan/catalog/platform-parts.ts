@@ -50,7 +50,7 @@ const whereExposed = (settings: { readonly expose?: object | undefined } | undef
 
 /**
  * Platform components with user or client access that are not part of the monitoring, one row each. Images, ports,
- * connections and scrape jobs are generated from it; other connections of a component are in plan/connections/.
+ * connections and scrape jobs are generated from it; other connections of a component are in src/plan/connections/.
  */
 export const platformParts = {
   traefik: {

@@ -1,4 +1,11 @@
-import { type MonitoringImages, type PartName, type Present, settingsOf, titleOf, withParts } from "../catalog/index.ts";
+import {
+  type MonitoringImages,
+  type PartName,
+  type Present,
+  settingsOf,
+  titleOf,
+  withParts,
+} from "../catalog/index.ts";
 import type { PlatformName } from "../enums/index.ts";
 import type { Skipped } from "./features.ts";
 

@@ -13,7 +13,7 @@ export interface SiteStack {
   readonly skipped: readonly { readonly name: string; readonly reason: string }[];
 }
 
-/** The data that the dashboards page loads first; pages/dashboards/src/site.tsx has the same type. */
+/** The data that the dashboards page loads first; src/dashboards-ui/src/site.tsx has the same type. */
 export interface Site {
   readonly scrapeIntervalSeconds: number;
   readonly stack: SiteStack;

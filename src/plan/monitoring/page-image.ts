@@ -11,6 +11,10 @@ interface Images<One extends Build> {
   readonly mirror?: string | undefined;
 }
 
+const pageContext = "src/dashboards-ui";
+/** The page's directory in earlier releases, which stack files may name. */
+const earlierContext = /^(\.\/)?pages\/dashboards\/?$/;
+
 /** Build argument with the package registry, for environments that use another one. */
 const packagesArg = "NPM_CONFIG_REGISTRY";
 
@@ -27,12 +31,13 @@ export function withPageImage<One extends Build>({
   const { network, platform = "linux/amd64", credentials, args = {} } = other ?? {};
   const packages = args[packagesArg];
   const own = builds[pageImage] ?? {
-    context: "pages/dashboards",
+    context: pageContext,
     platform,
     args: packages === undefined ? {} : { [packagesArg]: packages },
     ...(network !== undefined && { network }),
     ...(credentials !== undefined && { credentials }),
   };
   const server = imageReference(catalog, "caddy", mirror);
-  return { ...builds, [pageImage]: { ...own, args: { SERVER: server, ...own.args } } };
+  const context = own.context.replace(earlierContext, pageContext);
+  return { ...builds, [pageImage]: { ...own, context, args: { SERVER: server, ...own.args } } };
 }

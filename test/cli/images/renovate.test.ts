@@ -42,7 +42,7 @@ it("Renovate reads stack files, and no other file", () => {
 it("its pattern uses only syntax that RE2 supports", () => expect(matchStrings[0]).not.toMatch(/\(\?<?[=!]|\\[1-9k]/));
 
 it("it finds the third-party images of the examples, and no built one", () => {
-  const files = globSync(["Pulumi.{dev,kind,mesh,prod}.yaml", "test/engine/new/stacks/*.yaml"], { cwd: root });
+  const files = globSync(["Pulumi.{dev,kind,mesh,prod}.yaml", "test/cli/new/stacks/*.yaml"], { cwd: root });
   const counts = files.map((file) => expectAllImages(join(root, file)));
   expect(Math.max(...counts)).toBeGreaterThan(2);
 });

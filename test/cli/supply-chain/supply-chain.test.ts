@@ -274,7 +274,7 @@ it("verify says what it has not checked, instead of ending silently", async () =
     write.mockRestore();
     return [code, ...lines];
   };
-  expect(await said({ shop: { context: "bench/apps/go" } })).toEqual([
+  expect(await said({ shop: { context: "tools/bench/apps/go" } })).toEqual([
     0,
     `${image}: SBOM not checked, as its build context has no package-lock.json`,
     `${image}: signature not checked, as quorum:security.signatures is not set`,

@@ -110,14 +110,14 @@ describe("a stack", () => {
     const digest = `sha256:${"1".repeat(64)}`;
     const built = { app: { context: "app", digest } };
     expect(hasPage(images({ unavailable: ["grafana"], builds: built }))).toBe(false);
-    const page = { context: "pages/dashboards", digest };
+    const page = { context: "src/dashboards-ui", digest };
     expect(hasPage(images({ unavailable: ["grafana"], builds: { ...built, "quorum-dashboards": page } }))).toBe(true);
   });
 
   it("builds the page like its other images", () => {
     const { builds } = parsed(images({ unavailable: ["grafana"] })).images;
     expect(builds["quorum-dashboards"]).toEqual({
-      context: "pages/dashboards",
+      context: "src/dashboards-ui",
       network: "host",
       platform: "linux/amd64",
       args: { SERVER: expect.stringMatching(/^localhost:5000\/library\/caddy:/) },

@@ -58,7 +58,7 @@ const options: ts.CompilerOptions = {
 
 /** Everything in dashboards that Grafana's types do not allow, by file and panel. */
 export function schemaProblems(files: readonly Pick<DashboardFile, "file" | "text">[]): string[] {
-  const virtual = join(root, "test/monitoring/dashboards-as-types.ts");
+  const virtual = join(root, "test/data/dashboards/dashboards-as-types.ts");
   const declared = files.map(({ text }, index) => `const dashboard${index}: Dashboard = ${text.trim()};\n`);
   const starts = declared.map((_, index) => types.length + declared.slice(0, index).join("").length);
   const source = types + declared.join("");

@@ -8,7 +8,10 @@ import { text } from "node:stream/consumers";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { stringify } from "yaml";
 import { alertmanagerConfig } from "../../../src/plan/monitoring/rules/alertmanager-config.ts";
-import { alertmanagerCredentials, credentialsFolder } from "../../../src/plan/monitoring/rules/alertmanager-credentials.ts";
+import {
+  alertmanagerCredentials,
+  credentialsFolder,
+} from "../../../src/plan/monitoring/rules/alertmanager-credentials.ts";
 import { prometheusConfig } from "../../../src/plan/monitoring/scrape/prometheus.ts";
 import { binaryPath } from "../../../src/local/toolchain/programs.ts";
 import type { Message } from "../../e2e/support/hook.ts";

@@ -10,7 +10,7 @@ import { root } from "./quorum.ts";
  * @returns whether it was killed; false if it exited first
  */
 export async function killedWhen(args: readonly string[], when: RegExp, moment = 400): Promise<boolean> {
-  const child = spawn("node", [join(root, "engine", "launch.js"), ...args], {
+  const child = spawn("node", [join(root, "src/cli/launch.js"), ...args], {
     cwd: root,
     detached: true,
     stdio: ["ignore", "pipe", "pipe"],

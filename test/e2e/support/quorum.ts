@@ -37,7 +37,7 @@ export async function quorum(
   show: (text: string) => void = () => undefined,
 ): Promise<Ended> {
   const began = performance.now();
-  const launcher = join(root, "engine", "launch.js");
+  const launcher = join(root, "src/cli/launch.js");
   const ended = await runProcess("node", [launcher, ...args], { cwd: root, env, onStdout: show, onStderr: show });
   return { ...ended, seconds: (performance.now() - began) / 1000 };
 }

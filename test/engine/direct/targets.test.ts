@@ -3,7 +3,12 @@ import { describe, expect, test } from "vitest";
 import { carryOut } from "../../../src/engine/direct/apply.ts";
 import { planChanges } from "../../../src/engine/direct/changes.ts";
 import { plainHome } from "../../../src/engine/inventory/stack-home.ts";
-import { entriesOf, inventoryIdentity, inventoryObject, readInventory } from "../../../src/engine/inventory/inventory.ts";
+import {
+  entriesOf,
+  inventoryIdentity,
+  inventoryObject,
+  readInventory,
+} from "../../../src/engine/inventory/inventory.ts";
 import type { Lease } from "../../../src/engine/inventory/lease.ts";
 import { lookAhead } from "../../../src/engine/direct/look-ahead.ts";
 import { identityOf, keyOf, type KubeObject } from "../../../src/engine/runtime/objects.ts";

@@ -6,7 +6,12 @@ import { managedLabels } from "../../../components/platform/managed-labels.ts";
 import { planChanges } from "../../../src/engine/direct/changes.ts";
 import { findHome, type StackClaim } from "../../../src/engine/inventory/find-home.ts";
 import { plainHome, type StackHome } from "../../../src/engine/inventory/stack-home.ts";
-import { entriesOf, inventoryIdentity, inventoryObject, readInventory } from "../../../src/engine/inventory/inventory.ts";
+import {
+  entriesOf,
+  inventoryIdentity,
+  inventoryObject,
+  readInventory,
+} from "../../../src/engine/inventory/inventory.ts";
 import { describe as nameOf, type KubeObject } from "../../../src/engine/runtime/objects.ts";
 import { renderMarker } from "../../../src/engine/runtime/render-program.ts";
 import { planWaves } from "../../../src/engine/runtime/waves.ts";

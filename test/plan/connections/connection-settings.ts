@@ -1,6 +1,10 @@
 import fc from "fast-check";
 import { noMonitoring } from "../../support/no-monitoring.ts";
-import type { ConnectionSettings, JobConnections, ServiceConnections } from "../../../src/plan/connections/connections.ts";
+import type {
+  ConnectionSettings,
+  JobConnections,
+  ServiceConnections,
+} from "../../../src/plan/connections/connections.ts";
 
 export type Settings = ConnectionSettings & { readonly services: Readonly<Record<string, CheckedService>> };
 type CheckedService = ServiceConnections & { readonly kind: "Deployment" | "StatefulSet" | "DaemonSet" };

@@ -1,7 +1,12 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { compareCluster } from "../../../src/plan/control-plane/cluster-differences.ts";
-import { clusterLines, clusterNews, planBeside, reportCluster } from "../../../src/plan/control-plane/cluster-report.ts";
+import {
+  clusterLines,
+  clusterNews,
+  planBeside,
+  reportCluster,
+} from "../../../src/plan/control-plane/cluster-report.ts";
 import type { ClusterState } from "../../../src/plan/control-plane/operations/cluster-state.ts";
 import { planControlPlane } from "../../../src/plan/control-plane/control-plane.ts";
 import type { KubeadmSettings } from "../../../src/plan/control-plane/layout/host-settings.ts";

@@ -14,7 +14,11 @@ import { apiServerFlags, etcdFlags } from "../../../src/plan/control-plane/harde
 import type { IssuerSettings } from "../../../src/plan/control-plane/layout/hardening-settings.ts";
 import type { HostSettings, KubeadmSettings } from "../../../src/plan/control-plane/layout/host-settings.ts";
 import { joinDocument } from "../../../src/plan/control-plane/hardening/kubeadm-config.ts";
-import { kubeletDocument, reservedLines, reservedText } from "../../../src/plan/control-plane/hardening/kubelet-config.ts";
+import {
+  kubeletDocument,
+  reservedLines,
+  reservedText,
+} from "../../../src/plan/control-plane/hardening/kubelet-config.ts";
 import { evictionOf, reservedOf } from "../../../src/plan/control-plane/layout/requirements.ts";
 import { formatProblem } from "../../../src/plan/util/problems.ts";
 import { prelude } from "../../../src/plan/util/shell.ts";

@@ -1,6 +1,10 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { type MemberChange, planMemberChange, standingOf } from "../../../src/plan/control-plane/members/member-change.ts";
+import {
+  type MemberChange,
+  planMemberChange,
+  standingOf,
+} from "../../../src/plan/control-plane/members/member-change.ts";
 import { formatProblem } from "../../../src/plan/util/problems.ts";
 
 const show = (change: MemberChange) =>

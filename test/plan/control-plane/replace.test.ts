@@ -1,7 +1,11 @@
 import { rmSync } from "node:fs";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { planControlPlane } from "../../../src/plan/control-plane/control-plane.ts";
-import { findingsScript, parseFindings, unreachableHost } from "../../../src/plan/control-plane/members/host-findings.ts";
+import {
+  findingsScript,
+  parseFindings,
+  unreachableHost,
+} from "../../../src/plan/control-plane/members/host-findings.ts";
 import { isBeingLetIn, replaceOperation } from "../../../src/plan/control-plane/operations/replace.ts";
 import { FakeHost } from "./fake-host.ts";
 import { members } from "./settings.ts";

@@ -3,7 +3,13 @@ import { join } from "node:path";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { readSchedule } from "../../../src/plan/jobs/cron.ts";
-import { largestGapSeconds, nextRuns, scheduleProblem, showRun, timeZoneProblem } from "../../../src/plan/jobs/schedule.ts";
+import {
+  largestGapSeconds,
+  nextRuns,
+  scheduleProblem,
+  showRun,
+  timeZoneProblem,
+} from "../../../src/plan/jobs/schedule.ts";
 
 /**
  * Results of Kubernetes' own schedule parser. Its wrong results are omitted: in Lord Howe, whose clocks shift by half

@@ -1,5 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { accessProblems, type AccessSurroundings, type AccessWanted } from "../../../src/plan/monitoring/access-checks.ts";
+import {
+  accessProblems,
+  type AccessSurroundings,
+  type AccessWanted,
+} from "../../../src/plan/monitoring/access-checks.ts";
 import { formatProblem } from "../../../src/plan/util/problems.ts";
 
 const there = { enabled: true };

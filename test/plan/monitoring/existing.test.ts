@@ -1,5 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { dashboardLabels, existingPrometheus, type LivePrometheus } from "../../../src/plan/monitoring/existing/index.ts";
+import {
+  dashboardLabels,
+  existingPrometheus,
+  type LivePrometheus,
+} from "../../../src/plan/monitoring/existing/index.ts";
 
 const all = { podMonitorNamespaceSelector: {}, ruleNamespaceSelector: {} };
 const live = (name: string, spec: LivePrometheus["spec"] = {}) => ({

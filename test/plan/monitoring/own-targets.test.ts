@@ -1,7 +1,11 @@
 import { describe, expect, it } from "vitest";
 import { parts } from "../../../src/plan/catalog/monitoring-parts.ts";
 import { ownTargetProblems } from "../../../src/plan/monitoring/scrape/own-target-checks.ts";
-import { type OwnTarget, ownTargetConnections, ownTargetJobs } from "../../../src/plan/monitoring/scrape/own-targets.ts";
+import {
+  type OwnTarget,
+  ownTargetConnections,
+  ownTargetJobs,
+} from "../../../src/plan/monitoring/scrape/own-targets.ts";
 import {
   remoteName,
   type RemoteWrite,

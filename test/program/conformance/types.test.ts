@@ -14,7 +14,9 @@ it.skipIf(findProgram("go") === undefined)(
   "data/kubernetes matches its generator's output",
   async () => {
     for (const [name, text] of Object.entries(await kubernetesFiles()))
-      expect(readFileSync(join(import.meta.dirname, "../../../data/kubernetes", name), "utf8") === text, name).toBe(true);
+      expect(readFileSync(join(import.meta.dirname, "../../../data/kubernetes", name), "utf8") === text, name).toBe(
+        true,
+      );
   },
   600_000,
 );

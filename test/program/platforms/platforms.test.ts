@@ -1,7 +1,12 @@
 import { describe, expect, it } from "vitest";
 import { type Config, parseConfig } from "../../../src/config/parse.ts";
 import { clusterWarnings } from "../../../src/plan/cluster/index.ts";
-import { type Peer, planConnections, planNetworkPolicies, type PolicySpec } from "../../../src/plan/connections/index.ts";
+import {
+  type Peer,
+  planConnections,
+  planNetworkPolicies,
+  type PolicySpec,
+} from "../../../src/plan/connections/index.ts";
 import type { InputError } from "../../../src/plan/util/index.ts";
 import { type Platform, recordOf, sheets, stack } from "./sheets.ts";
 

@@ -12,15 +12,7 @@ import {
 } from "../layout/index.ts";
 import { healthPath } from "../members/index.ts";
 import { type ImageCatalog, imageReference } from "../../images/index.ts";
-import {
-  contains,
-  formatSubnet,
-  list,
-  oneProblem,
-  parseAddress,
-  parseSubnet,
-  type Problem,
-} from "../../util/index.ts";
+import { contains, formatSubnet, list, oneProblem, parseAddress, parseSubnet, type Problem } from "../../util/index.ts";
 
 /** Priority of the first host by name. */
 const highestPriority = 101;

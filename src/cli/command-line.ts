@@ -1,0 +1,75 @@
+import type { Command } from "./command-table.ts";
+import { describeFailure, exitCodeOf } from "../system/errors.ts";
+import { helpOf, listOfCommands, typed } from "./options/help.ts";
+import { refuseKeptByNpm } from "./options/kept-by-npm.ts";
+import { withLines } from "../config/stack-lines.ts";
+import { didYouMean } from "../plan/util/index.ts";
+import { interrupt } from "../system/process.ts";
+// Removes its environment variable before any child process starts.
+import "./options/typed-path.ts";
+
+type Commands = Readonly<Record<string, Command>>;
+
+async function dispatch(commands: Commands, [name, ...argv]: string[]): Promise<number> {
+  const isHelp = name !== undefined && ["--help", "-h", "help"].includes(name);
+  if (isHelp && argv[0] !== undefined) return dispatch(commands, [argv[0], "--help"]);
+  if (isHelp) return print(listOfCommands(commands));
+  if (name === undefined) throw new Error(`no command; the commands are:\n${listOfCommands(commands)}`);
+  const command = Object.hasOwn(commands, name) ? commands[name] : undefined;
+  if (command === undefined) {
+    const near = didYouMean(name, Object.keys(commands));
+    const fix = near === undefined ? `there are:\n${listOfCommands(commands)}` : `did you mean ${typed(near, "")}?`;
+    throw new Error(`"${name}" is not a command; ${fix}`);
+  }
+  if (argv.includes("--help") || argv.includes("-h")) return print(helpOf(name, command));
+  refuseKeptByNpm(name, command, argv);
+  return (await command.load())(argv);
+}
+
+function print(text: string): number {
+  process.stdout.write(`${text}\n`);
+  return 0;
+}
+
+/** The reader of the output may exit early, as in `| head`: the command continues. */
+function ignoreClosedPipes(): void {
+  for (const stream of [process.stdout, process.stderr])
+    stream.on("error", (error: NodeJS.ErrnoException) => {
+      if (error.code !== "EPIPE") throw error;
+    });
+}
+
+/** A terminal sends Ctrl-C to both the launcher and this process, and the launcher forwards it: signals within this time count as one. */
+const sameSignalMilliseconds = 1000;
+
+function listenForSignals(): void {
+  let first: number | undefined;
+  const listener = () => {
+    const now = performance.now();
+    first ??= now;
+    if (now - first > sameSignalMilliseconds) process.exit(130);
+    interrupt();
+  };
+  for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) process.on(signal, listener);
+}
+
+/** Node's exit code for an unsettled top-level await. */
+const unsettledAwait = 13;
+
+/** Runs the command that the process's arguments name, and sets the exit code. */
+export async function runCommandLine(commands: Commands): Promise<void> {
+  listenForSignals();
+  ignoreClosedPipes();
+  process.once("exit", (code) => {
+    if (code === unsettledAwait)
+      process.stderr.write(
+        "quorum: the stack's program waits for a value that is never resolved; check for a resource that depends on itself\n",
+      );
+  });
+  try {
+    process.exitCode = await dispatch(commands, process.argv.slice(2));
+  } catch (error) {
+    process.stderr.write(`quorum: ${describeFailure(withLines(error), process.env["QUORUM_DEBUG"] === "1")}\n`);
+    process.exitCode = exitCodeOf(error);
+  }
+}

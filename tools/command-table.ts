@@ -1,0 +1,58 @@
+import { type Command, commands } from "../src/cli/command-table.ts";
+
+/** The commands of those who work on quorum itself. */
+export const maintainerCommands = {
+  test: {
+    summary: "run the tests",
+    words: ["[all|unit|cluster|soak] [FILE… and whatever else vitest takes]"],
+    options: [],
+    load: async () => (await import("./run-tests.ts")).main,
+  },
+  bench: {
+    summary: "run the benchmarks",
+    words: [
+      "[render|delivery|cluster|control-plane|host-loss|etcd|database|mesh|monitoring|idle|nodes|start|dev|library]",
+    ],
+    options: ["rounds", "most", "cold", "published"],
+    load: async () => (await import("./bench/run-benchmarks.ts")).main,
+  },
+  check: {
+    summary: "run the pull request checks",
+    words: ["[STEP…]", "versions"],
+    options: ["list"],
+    load: async () => (await import("./commands/check.ts")).check,
+  },
+  docs: {
+    summary: "regenerate the reference docs and the editor schema",
+    options: ["check"],
+    load: async () => (await import("./commands/docs.ts")).docs,
+  },
+  build: {
+    summary: "build components/ as an npm package in dist/",
+    options: ["name"],
+    load: async () => (await import("./commands/build.ts")).build,
+  },
+  release: {
+    summary: "raise the version, commit and tag it with notes from the commits, and pack the library",
+    options: ["show", "name"],
+    load: async () => (await import("./commands/build.ts")).release,
+  },
+  screenshots: {
+    summary: "take the README's screenshots of stack dev",
+    options: [],
+    load: async () => (await import("./commands/screenshots.ts")).screenshots,
+  },
+  lint: {
+    summary: "check formatting, lint rules and types",
+    options: [],
+    load: async () => (await import("./commands/lint.ts")).lint,
+  },
+  format: {
+    summary: "format all files",
+    options: [],
+    load: async () => (await import("./commands/lint.ts")).format,
+  },
+} as const satisfies Readonly<Record<string, Command>>;
+
+/** Every `npm run` command of a checkout. */
+export const allCommands: Readonly<Record<string, Command>> = { ...commands, ...maintainerCommands };
