@@ -7,7 +7,7 @@ const root = join(import.meta.dirname, "../..");
 test("the SDK's function serialization is loaded on first use, and works", () => {
   const program = `
     import { createRequire } from "node:module";
-    await import("./engine/sdk-parts.ts");
+    await import("./src/cli/lazy-sdk.ts");
     const { runtime } = await import("@pulumi/pulumi");
     const { cache } = createRequire(process.cwd() + "/");
     const loaded = () => ["@npmcli/arborist", "typescript"].map((name) => Object.keys(cache).some((file) => file.includes("/" + name + "/")));

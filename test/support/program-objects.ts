@@ -30,7 +30,7 @@ vi.doMock("../../src/program/cluster/cluster-reads.ts", () => ({
  * thousands of runs possible.
  */
 export async function runProgram(sections: Sections, options: Omit<RecordOptions, "config"> = {}): Promise<Recording> {
-  const program = `../index.ts?run=${++runs}`;
+  const program = `../../index.ts?run=${++runs}`;
   return record(() => import(/* @vite-ignore */ program), { stack: "dev", ...options, config: sections });
 }
 

@@ -9,10 +9,10 @@ export type Sections = Record<string, Record<string, unknown>>;
 const unset = "unset:secret";
 
 const files = {
-  dev: "../Pulumi.dev.yaml",
-  prod: "../Pulumi.prod.yaml",
-  mesh: "../Pulumi.mesh.yaml",
-  everything: "fixtures/everything.yaml",
+  dev: "../../Pulumi.dev.yaml",
+  prod: "../../Pulumi.prod.yaml",
+  mesh: "../../Pulumi.mesh.yaml",
+  everything: "../fixtures/everything.yaml",
 };
 
 /**

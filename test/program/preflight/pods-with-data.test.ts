@@ -65,7 +65,7 @@ describe("a StatefulSet with volumes and no replica count", () => {
       Object.entries(sectionsWith({ volumes })).map(([name, value]) => [`quorum:${name}`, JSON.stringify(value)]),
     );
     const config = { project: "quorum", stack: "dev", values, secretKeys: [] };
-    const program = new URL("../index.ts", import.meta.url).pathname;
+    const program = new URL("../../../index.ts", import.meta.url).pathname;
     const objects = await renderObjects({ config, program, log: () => undefined });
     expect(objects.map(({ key }) => key).join("\n")).toContain("StatefulSet");
     expect(cluster.asked).toEqual([]);
