@@ -88,7 +88,7 @@ function yamlKind(file: string, line: string, at: number): Kind | undefined {
 }
 
 /** @returns undefined for identifiers, keys and expressions */
-export function kindOf(file: string, line: string, at: number): Kind | undefined {
+function kindOf(file: string, line: string, at: number): Kind | undefined {
   if (file.endsWith(".md")) return /^#+ /.test(line) ? "titles" : "docs";
   if (file.endsWith(".json")) {
     if (/^\s*"title":/.test(line)) return "titles";
