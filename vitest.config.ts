@@ -43,6 +43,18 @@ class StoryOrder extends BaseSequencer {
   }
 }
 
+const integrationTests = ["test/**/*.integration.test.ts", "app/test/**/*.integration.test.ts"];
+
+const withoutCluster = {
+  env: { QUORUM_NOTHING_BUILT: "1" },
+  // A worker reuses its loaded modules for all of its files, which saves a quarter of the CPU time.
+  isolate: false,
+  server: { deps: { external: loadedByNode } },
+  // These tests get the CPU time that the clusters leave, a tenth on a slow machine: the timeout only ends hanging tests.
+  testTimeout: 1_200_000,
+  hookTimeout: 1_200_000,
+};
+
 const onCluster = {
   globalSetup: ["test/e2e/support/setup.ts"],
   setupFiles: ["test/e2e/support/describe-cluster.ts"],
@@ -69,16 +81,12 @@ export default defineConfig({
         test: {
           name: "unit",
           include: ["test/**/*.test.ts", "app/test/**/*.test.ts"],
-          exclude: ["test/e2e/**", "test/soak/**"],
-          env: { QUORUM_NOTHING_BUILT: "1" },
-          // A worker reuses its loaded modules for all of its files, which saves a quarter of the CPU time.
-          isolate: false,
-          server: { deps: { external: loadedByNode } },
-          // These tests get the CPU time that the clusters leave, a tenth on a slow machine: the timeout only ends hanging tests.
-          testTimeout: 1_200_000,
-          hookTimeout: 1_200_000,
+          exclude: ["test/e2e/**", "test/soak/**", ...integrationTests],
+          ...withoutCluster,
         },
       },
+      // Tests that need root, a built or installed program, or many processes, but no cluster.
+      { test: { name: "integration", include: integrationTests, ...withoutCluster } },
       { test: { name: "apps", include: appStories, ...onCluster } },
       {
         test: {

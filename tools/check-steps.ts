@@ -23,7 +23,8 @@ export interface CheckRun {
 const node = (...args: string[]): CheckRun => ({ program: process.execPath, args });
 const module = (path: string, ...args: string[]) => node(join(root, "node_modules", path), ...args);
 const quorum = (...args: string[]) => node(join(root, "src/cli/main.ts"), ...args);
-const vitest = (...args: string[]) => module("vitest/vitest.mjs", "run", "--project", "unit", ...args);
+const vitest = (...args: string[]) =>
+  module("vitest/vitest.mjs", "run", "--project", "unit", "--project", "integration", ...args);
 const stacks = ["dev", "prod"];
 const dashboards = join(root, "src/dashboards-ui");
 
@@ -40,15 +41,8 @@ export const auditIn = (cwd: string): CheckRun => ({
   cwd,
 });
 
-/** Checks a tree with the checkout's directory layout against the rules of .dependency-cruiser.js. */
-export const structureIn = (cwd: string): CheckRun => {
-  const rules = join(root, ".dependency-cruiser.js");
-  const apart = "^(\\.quorum|app|data|examples|test)/|(^|/)(node_modules|dist)/";
-  return {
-    ...module("dependency-cruiser/bin/dependency-cruiser.mjs", "--config", rules, "--exclude", apart, "."),
-    cwd,
-  };
-};
+/** What the rules of .dependency-cruiser.js do not apply to. */
+const notCruised = "^(\\.quorum|app|data|examples|test)/|(^|/)(node_modules|dist)/";
 
 export const checkSteps: readonly CheckStep[] = [
   {
@@ -74,7 +68,16 @@ export const checkSteps: readonly CheckStep[] = [
   {
     name: "structure",
     what: "imports between directories, and circular ones, with dependency-cruiser",
-    runs: () => [structureIn(root)],
+    runs: () => [
+      module(
+        "dependency-cruiser/bin/dependency-cruiser.mjs",
+        "--config",
+        ".dependency-cruiser.js",
+        "--exclude",
+        notCruised,
+        ".",
+      ),
+    ],
   },
   {
     name: "pages",
@@ -126,6 +129,11 @@ export const checkSteps: readonly CheckStep[] = [
     runs: () => [vitest("test/program/conformance/mesh-analysis.test.ts", "test/program/conformance/mesh.test.ts")],
   },
   { name: "unit", what: "unit tests", runs: () => [node(join(root, "tools/main.ts"), "test", "unit")] },
+  {
+    name: "integration",
+    what: "integration tests; those whose program is missing are skipped",
+    runs: () => [node(join(root, "tools/main.ts"), "test", "integration")],
+  },
 ];
 
 /** Runs one step, with its output on this terminal. @returns the worst exit code */

@@ -3,8 +3,8 @@ import { type Command, commands } from "../src/cli/command-table.ts";
 /** The commands of those who work on quorum itself. */
 export const maintainerCommands = {
   test: {
-    summary: "run the tests",
-    words: ["[all|unit|cluster|soak] [FILE… and whatever else vitest takes]"],
+    summary: "run the unit tests, or another suite",
+    words: ["[unit|integration|cluster|e2e|all|soak] [FILE… and whatever else vitest takes]"],
     options: [],
     load: async () => (await import("./run-tests.ts")).main,
   },

@@ -11,7 +11,7 @@ interface Counts {
   skipped: number;
 }
 
-export interface Report {
+interface Report {
   readonly success: boolean;
   readonly testResults: readonly {
     readonly name: string;
@@ -46,7 +46,7 @@ const listed = 10;
  * A line for each failed test and each file that did not load, with the first line of the reason; one line for the
  * whole run if it failed with an error outside its tests.
  */
-export function failures(project: string, code: number, { success, numPassedTests, testResults }: Report): string[] {
+function failures(project: string, code: number, { success, numPassedTests, testResults }: Report): string[] {
   const lines = testResults.flatMap(({ name, status, message, assertionResults }) => {
     const failed = assertionResults
       .filter((test) => test.status === "failed")
@@ -90,7 +90,7 @@ async function runProject(
   ];
   const began = Date.now();
   const code = await new Promise<number>((resolve, reject) => {
-    const said: Buffer[] = [];
+    const buffered: Buffer[] = [];
     const output = beside ? "pipe" : "inherit";
     const covered = extra.includes("--coverage");
     const env = {
@@ -99,7 +99,7 @@ async function runProject(
       // V8's coverage is less precise for code from the compile cache.
       ...(covered ? { NODE_DISABLE_COMPILE_CACHE: "1" } : {}),
     };
-    // Requests to clusters have timeouts; unit tests use only the CPU time that the clusters leave.
+    // Requests to clusters have timeouts; other tests use only the CPU time that the clusters leave.
     const child = spawn(process.execPath, args, {
       cwd: root,
       env,
@@ -107,12 +107,12 @@ async function runProject(
       detached: beside,
     });
     if (beside && child.pid !== undefined) giveWay(child.pid);
-    for (const stream of [child.stdout, child.stderr]) stream?.on("data", (part: Buffer) => said.push(part));
+    for (const stream of [child.stdout, child.stderr]) stream?.on("data", (part: Buffer) => buffered.push(part));
     const pass = (signal: NodeJS.Signals) => child.kill(signal);
     process.once("SIGINT", pass).once("SIGTERM", pass);
     child.once("error", reject);
     child.once("close", (exitCode) => {
-      process.stdout.write(Buffer.concat(said));
+      process.stdout.write(Buffer.concat(buffered));
       resolve(exitCode ?? 1);
     });
   });
@@ -153,24 +153,39 @@ function slowest(taken: readonly Taken[]): string {
   return longest.map(({ what, millis }) => `${(millis / 1000).toFixed(1).padStart(7)} s  ${what}`).join("\n");
 }
 
-/**
- * Projects that need clusters. They run one at a time: on two cores a second cluster starves the pods of the first, and a browser
- * aborts its requests when a new host adds a network interface. Unit tests use the time in which they wait.
- */
-const onClusters = {
-  cluster: { first: ["apps", "parts", "changes", "hosts"], last: ["end"] },
-  soak: { first: ["soak"], last: [] },
-} as const;
+/** The vitest projects of one way to run the tests. */
+interface Suite {
+  /**
+   * They run one at a time: on two cores a second cluster starves the pods of the first, and a browser aborts its requests when a
+   * new host adds a network interface.
+   */
+  readonly onClusters: readonly string[];
+  /** They use the time in which the others wait. */
+  readonly withoutCluster: readonly string[];
+  /** Removes the local hosts. */
+  readonly last?: string;
+}
 
-/**
- * `npm test`: all short tests; `npm test unit`: tests that need neither root nor a cluster; `npm test soak`: the long
- * ones.
- */
+const stories = { onClusters: ["apps", "parts", "changes", "hosts"], last: "end" };
+
+const suites: Readonly<Record<string, Suite>> = {
+  unit: { onClusters: [], withoutCluster: ["unit"] },
+  integration: { onClusters: [], withoutCluster: ["integration"] },
+  cluster: { ...stories, withoutCluster: [] },
+  e2e: { ...stories, withoutCluster: ["integration"] },
+  all: { ...stories, withoutCluster: ["integration", "unit"] },
+  soak: { onClusters: ["soak"], withoutCluster: [] },
+};
+
+/** `npm test -- [SUITE] [arguments of vitest]`; without a suite, the unit tests. */
 export async function main(argv: string[]): Promise<number> {
-  const [which = "all", ...rest] = argv;
-  const known = ["all", "unit", ...Object.keys(onClusters)];
-  if (!known.includes(which))
-    throw new Error(`test is asked for "${which}", but it knows ${known.join(", ")}; name one of them or none`);
+  const namesSuite = /^\w+$/.test(argv[0] ?? "");
+  const [name = "", ...rest] = namesSuite ? argv : ["unit", ...argv];
+  const suite = suites[name];
+  if (suite === undefined)
+    throw new Error(
+      `test is asked for "${name}", but it knows ${Object.keys(suites).join(", ")}; name one of them or none`,
+    );
   // Hundreds of Go processes live for a second here: more memory is cheaper than garbage collection, a quarter of their
   // work.
   process.env["GOGC"] ??= "400";
@@ -178,9 +193,9 @@ export async function main(argv: string[]): Promise<number> {
   const total: Counts = { passed: 0, failed: 0, skipped: 0 };
   const taken: Taken[] = [];
   const failed: string[] = [];
-  // Coverage is for developers; it slows the run, so the full run omits it.
-  const extra = which === "unit" && rest.length === 0 ? ["--coverage"] : rest;
-  const live = async (project: string, beside: boolean) => {
+  // Coverage slows the run, so only `npm run test:unit` has it.
+  const extra = namesSuite && name === "unit" && rest.length === 0 ? ["--coverage"] : rest;
+  const run = async (project: string, beside: boolean) => {
     const counts = await runProject(project, folder, extra, beside);
     for (const key of ["passed", "failed", "skipped"] as const) total[key] += counts[key];
     taken.push(...counts.taken);
@@ -191,22 +206,21 @@ export async function main(argv: string[]): Promise<number> {
     await work();
     taken.push({ what, millis: performance.now() - began });
   };
-  const liveOnClusters = async (projects: readonly string[]) => {
-    for (const project of projects) await live(project, false);
+  const runInOrder = async (projects: readonly string[], beside: boolean) => {
+    for (const project of projects) await run(project, beside);
   };
   try {
-    if (which === "unit") await live("unit", false);
+    if (suite.onClusters.length === 0) await runInOrder(suite.withoutCluster, false);
     else {
-      // This comes first, since some unit tests check generated files with binaries that are built for the cluster
+      // This comes first, since integration tests check generated files with binaries that are built for the cluster
       // (kubeadm, promtool).
       await timed("building programs", prepare);
-      // Without the unit tests: a first start leaves no CPU time for them.
+      // Alone: a first start leaves no CPU time for tests.
       await timed("npm start", bringUp);
-      const clusters = onClusters[which === "soak" ? "soak" : "cluster"];
-      await allEnded([liveOnClusters(clusters.first), ...(which === "all" ? [live("unit", true)] : [])]);
-      // Unit tests run services in the directory that the last end-to-end tests remove.
+      await allEnded([runInOrder(suite.onClusters, false), runInOrder(suite.withoutCluster, true)]);
+      // Integration tests run services in the directory that the last project removes.
       // Hosts that ran before the tests are kept: that project would skip its only test, and so count as failed.
-      if (!readStart().wasRunning) for (const project of clusters.last) await live(project, false);
+      if (suite.last !== undefined && !readStart().wasRunning) await run(suite.last, false);
     }
   } catch (error) {
     total.failed++;

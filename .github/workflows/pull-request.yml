@@ -81,6 +81,9 @@ jobs:
       - name: Unit tests
         if: ${{ !cancelled() }}
         run: npm run check -- unit
+      - name: Integration tests
+        if: ${{ !cancelled() }}
+        run: npm run check -- integration
 
   # Without any credential, so for forks too: the difference of what is rendered, for the job's page; and the render itself,
   # from which the workflow "Pull request comment" writes its comment with the code of the main branch.
