@@ -3,13 +3,13 @@ import { type Entrance, entrances } from "../plan/urls/index.ts";
 import { runnerOf } from "../config/runner.ts";
 import { type BalancedService, balancerAddress } from "./cluster/balancer-address.ts";
 import { readPath, type StackCluster, withCluster } from "./cluster/cluster-reads.ts";
-import type { StackContext } from "./context.ts";
+import type { StackContext, StackImages } from "./context.ts";
 
 /** The Services that the program creates. */
 export class CreatedServices {
   readonly #all: { readonly name: unknown; readonly resource: pulumi.Resource }[] = [];
 
-  readonly note: pulumi.ResourceTransformation = ({ type, resource, props }) => {
+  readonly collect: pulumi.ResourceTransformation = ({ type, resource, props }) => {
     const { metadata } = props as { readonly metadata?: { readonly name?: unknown } };
     if (type === "kubernetes:core/v1:Service") this.#all.push({ name: metadata?.name, resource });
     return undefined;
@@ -26,15 +26,32 @@ export class CreatedServices {
 /** Not in the SDK's published types: represents a value that is only known during `up`. */
 const { unknown } = pulumi as unknown as { readonly unknown: undefined };
 
-type Texts = Record<string, pulumi.Input<string | undefined>>;
+type OutputMap = Record<string, pulumi.Input<string | undefined>>;
 
-/** Stack outputs with the external URLs, and with commands to access components that have none. */
-export function stackEntrances(
-  context: StackContext,
-  services: CreatedServices,
-): { readonly urls: Texts; readonly portForward: Texts } {
-  const urls: Texts = {};
-  const portForward: Texts = {};
+export interface StackOutputs {
+  /** External URLs, by component or service. */
+  readonly urls: OutputMap;
+  /** Commands to access components without a URL. */
+  readonly portForward: OutputMap;
+  /** The user's builds, by name. */
+  readonly images: StackImages["builds"];
+  /** The first of them by name. Null if there is none: the SDK warns about an undefined output. */
+  readonly image: pulumi.Output<string> | null;
+  readonly controlPlane: StackContext["controlPlane"];
+  /** What was not deployed, as an image was unavailable. */
+  readonly skipped: StackContext["config"]["skipped"];
+}
+
+export function stackOutputs(context: StackContext, services: CreatedServices): StackOutputs {
+  const { config, controlPlane } = context;
+  const images = context.images.builds;
+  const image = images[Object.keys(images).sort()[0] ?? ""] ?? null;
+  return { ...endpointOutputs(context, services), images, image, controlPlane, skipped: config.skipped };
+}
+
+function endpointOutputs(context: StackContext, services: CreatedServices): Pick<StackOutputs, "urls" | "portForward"> {
+  const urls: OutputMap = {};
+  const portForward: OutputMap = {};
   for (const entrance of entrances(context.config, context.stack)) {
     const { name, url, balanced } = entrance;
     if (url !== undefined) urls[name] = url;

@@ -1,4 +1,4 @@
-import * as pulumi from "@pulumi/pulumi";
+import type * as pulumi from "@pulumi/pulumi";
 import { MeshPolicies } from "../../components/mesh/mesh-policies.ts";
 import { MeshRoutes } from "../../components/mesh/mesh-routes.ts";
 import { leaveOutOfMesh, leavePastProxy } from "../../components/mesh/outside-mesh.ts";
@@ -18,16 +18,15 @@ export interface Traffic {
   readonly makeRoutes: (workloads: ReadonlyMap<string, pulumi.Resource>) => Promise<void>;
 }
 
-/** Disables sidecar injection for pods in the services' namespace that are not part of the mesh. Must run before any object is created. */
-export function keepOutOfMesh({ config, connections }: StackContext): void {
-  if (!isMeshed(config.mesh)) return;
+/** Disables sidecar injection for pods in the services' namespace that are not part of the mesh. */
+export function keepOutOfMesh({ config, connections }: StackContext): pulumi.ResourceTransformation[] {
+  if (!isMeshed(config.mesh)) return [];
   const outside = connections.parties.filter((party) => party.place === "apps" && !hasProxy(party, config));
   // Existing clusters have Jobs whose pods got this label along with those of the services' namespace, and a Job's pod template is
   // immutable.
   const generators = Object.values(config.security.generatedSecrets).some(({ namespace }) => namespace === "apps");
   const names = [...outside.map(({ app }) => app), ...(generators ? [generatorName] : [])];
-  pulumi.runtime.registerStackTransformation(leaveOutOfMesh(new Set(names)));
-  pulumi.runtime.registerStackTransformation(leavePastProxy(tracePorts(connections, config)));
+  return [leaveOutOfMesh(new Set(names)), leavePastProxy(tracePorts(connections, config))];
 }
 
 /** Creates the stack's traffic policies, if it has a mesh. */

@@ -31,7 +31,7 @@ const today: Record<string, () => Names> = {
       ]),
     ),
   }),
-  outputs: () => ({ "index.ts": [...read("index.ts").matchAll(/^export const (\w+)/gm)].map(([, name = ""]) => name) }),
+  outputs: () => ({ "index.ts": /^export const \{ (.*) \}/m.exec(read("index.ts"))?.[1]?.split(", ") ?? [] }),
 };
 
 /** Each member's values by name, merged across alternative forms. */

@@ -13,7 +13,7 @@ import { isWritten, loadConfig, type StackConfig } from "../load-config.ts";
 import { readPath, withCluster } from "./cluster-reads.ts";
 import { compareRecord } from "./cluster-record.ts";
 import type { StackContext } from "../context.ts";
-import { readFound, recordFound } from "./detected-annotation.ts";
+import { readFound } from "./detected-annotation.ts";
 import { knownCluster } from "../known-value.ts";
 import { findPrograms, findTargets, monitoredNamespaces, type ReadApiPath } from "./scrape-targets.ts";
 
@@ -37,11 +37,10 @@ export async function withFoundCluster(context: StackContext): Promise<StackCont
     await compareRecord(read, config.cluster, context);
     return context;
   }
-  const found = await findCluster(read, config);
-  pulumi.runtime.registerStackTransformation(recordFound(found));
+  const detected = await findCluster(read, config);
   const { additions } = config;
-  const all: StackConfig = { ...loadConfig(found), ...(additions && { additions }), images: config.images };
-  return { ...context, config: all, connections: planConnections(withLayout(all)) };
+  const all: StackConfig = { ...loadConfig(detected), ...(additions && { additions }), images: config.images };
+  return { ...context, detected, config: all, connections: planConnections(withLayout(all)) };
 }
 
 /** Local hosts need no detection, unless the stack uses ServiceMonitors of other namespaces. */

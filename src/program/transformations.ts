@@ -1,0 +1,40 @@
+import type * as pulumi from "@pulumi/pulumi";
+import { assignUsers } from "../../components/platform/assigned-users.ts";
+import { labelObjects } from "../../components/platform/managed-labels.ts";
+import { pullWithSecret } from "../../components/platform/pull-secrets.ts";
+import { useBuiltImages } from "./built-images.ts";
+import { markRecorded } from "./cluster/cluster-record.ts";
+import { recordFound } from "./cluster/detected-annotation.ts";
+import type { StackContext } from "./context.ts";
+import { hideTexts } from "./mark-secrets.ts";
+import type { CreatedServices } from "./outputs.ts";
+import type { ObjectPatches } from "./patches.ts";
+import { keepOutOfMesh } from "./traffic.ts";
+
+interface TransformationInputs {
+  readonly services: CreatedServices;
+  readonly patches: ObjectPatches;
+  readonly secrets: readonly string[];
+}
+
+/** Everything that changes a Kubernetes object after its component has declared it, in order. */
+export function objectTransformations(
+  context: StackContext,
+  { services, patches, secrets }: TransformationInputs,
+): pulumi.ResourceTransformation[] {
+  const { stack, config, detected } = context;
+  return [
+    services.collect,
+    // Before the labels, so that no patch can remove those that the stack finds its objects with.
+    patches.transform,
+    labelObjects(stack, config.owner),
+    config.cluster !== undefined && markRecorded(),
+    config.cluster?.platform === "openshift" && assignUsers(),
+    Object.keys(config.images.pull).length > 0 && pullWithSecret(),
+    detected !== undefined && recordFound(detected),
+    ...keepOutOfMesh(context),
+    useBuiltImages(context),
+    // Last, as the others read plain strings.
+    hideTexts(secrets, (type) => type.startsWith("kubernetes:")),
+  ].filter((transformation) => transformation !== false);
+}

@@ -1,0 +1,37 @@
+import * as pulumi from "@pulumi/pulumi";
+import { foreignReferenceWarnings } from "../plan/manifests/index.ts";
+import { clusterWarnings } from "../plan/cluster/index.ts";
+import { hostKeyWarnings } from "../plan/control-plane/layout/index.ts";
+import { policyEnforcerWarnings, safeguardWarnings } from "../plan/platform/index.ts";
+import { formatProblem } from "../plan/util/index.ts";
+import { trafficWarnings } from "../plan/mesh/routes/index.ts";
+import { alertSilence, backupSilence } from "../plan/monitoring/rules/index.ts";
+import { admissionWarnings } from "../plan/security/index.ts";
+import { serviceHints, workloadWarnings } from "../plan/services/index.ts";
+import { ignoredReplicaWarnings } from "../plan/workloads/index.ts";
+import { ignoredAnnotationWarnings, ingressHints } from "../plan/ingress/index.ts";
+import { runnerOf } from "../config/runner.ts";
+import type { StackConfig } from "./load-config.ts";
+
+/** Logs the settings that are valid, but probably unintended. */
+export function logWarnings(config: StackConfig): void {
+  const warnings = [
+    ...config.warnings,
+    ...config.plainSecrets.map(formatProblem),
+    ...[alertSilence(config), backupSilence(config)].filter((one) => one !== undefined).map(formatProblem),
+    ...workloadWarnings(config),
+    ...ignoredReplicaWarnings(config),
+    ...trafficWarnings(config),
+    ...ignoredAnnotationWarnings(config),
+    ...admissionWarnings(config),
+    ...foreignReferenceWarnings(config),
+    ...clusterWarnings(config),
+    ...safeguardWarnings(config),
+    ...policyEnforcerWarnings(config.controlPlane),
+    // The direct engine records host keys automatically.
+    ...(runnerOf(pulumi.runtime.allConfig()) === "direct" ? [] : hostKeyWarnings(config.controlPlane)),
+  ];
+  for (const warning of warnings) void pulumi.log.warn(warning);
+  const hints = [...serviceHints(config.services, Object.keys(config.images.builds)), ...ingressHints(config)];
+  for (const hint of hints) void pulumi.log.info(hint);
+}
