@@ -1,7 +1,4 @@
-/**
- * The components, for use in other Pulumi programs. Their logic is in `plan/`: pure functions, each a module of the
- * package, such as `quorum/plan/control-plane/topology`.
- */
+/** The components, for use in other Pulumi programs: the package's API. */
 export { type ArchiveStoreParts, ArchiveVolume, type ArchiveVolumeArgs } from "./control-plane/archive-store.ts";
 export {
   type BastionArgs,

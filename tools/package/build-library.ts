@@ -1,10 +1,10 @@
-import { cpSync, existsSync, globSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { builtinModules } from "node:module";
-import { basename, dirname, join, relative, sep } from "node:path";
+import { dirname, join } from "node:path";
 import ts from "typescript";
 import { list, parseJson } from "../../src/plan/util/index.ts";
 import { runProcess } from "../../src/system/process.ts";
-import { movedModules } from "./moved-modules.ts";
+import { writeReleasedModules } from "./released-modules.ts";
 import { buildVersion } from "./version.ts";
 
 type Versions = Readonly<Record<string, string>>;
@@ -25,7 +25,7 @@ export interface BuildOptions {
 }
 
 /**
- * Compiles `components/` and `plan/` into a package, as Node does not strip types below `node_modules`.
+ * Compiles `components/` and `src/plan/` into a package, as Node does not strip types below `node_modules`.
  *
  * Data files that components load are next to them, as in the checkout. The package's dependencies and exports are those
  * of the checkout's package.json: npm reads them there when it installs the package from Git.
@@ -43,59 +43,16 @@ export async function buildLibrary(root: string, out: string, options: BuildOpti
 ${compiled.stdout}`);
   for (const file of globSync("components/**/*.{mjs,d.mts,sh}", { cwd: root })) copy(root, out, file);
   for (const path of ["data", "LICENSE"]) copy(root, out, path);
-  // Types of `plan/` are derived from the schema, whose code the package never runs.
-  for (const file of globSync("config/**/*.js", { cwd: out })) rmSync(join(out, file));
-  placeMovedModules(out, { ...movedByName(root), ...movedModules });
+  // Types of `src/plan/` are derived from the schema, whose code the package never runs.
+  for (const file of globSync("src/config/**/*.js", { cwd: out })) rmSync(join(out, file));
+  // The compiler does not rewrite import extensions in declarations.
+  for (const file of globSync("**/*.d.ts", { cwd: out }).map((path) => join(out, path)))
+    writeFileSync(file, readFileSync(file, "utf8").replaceAll(/((?:from|import|import\()\s*"\.[^"]*)\.ts"/g, '$1.js"'));
+  writeReleasedModules(root, out);
   const source = parseJson(readFileSync(join(root, "package.json"), "utf8"), "package.json") as Package;
   const manifest = manifestOf({ ...source, version: await buildVersion(root, source.version) }, out, options);
   writeFileSync(join(out, "package.json"), `${JSON.stringify(manifest, null, 2)}\n`);
   writeFileSync(join(out, "README.md"), readme(manifest.name));
-}
-
-/** Released modules of `plan/` that are now in another directory, each with the only module of the same name. */
-function movedByName(root: string): Record<string, string> {
-  const file = "test/compat/modules.json";
-  const released = Object.keys(parseJson(readFileSync(join(root, file), "utf8"), file) as object);
-  const present = globSync("plan/**/*.ts", { cwd: root }).map((path) => path.replaceAll(sep, "/").slice(0, -3));
-  const gone = released.filter((path) => path.startsWith("plan/") && !present.includes(path));
-  const found = gone.flatMap((path) => {
-    const [now, other] = present.filter((one) => basename(one) === basename(path));
-    if (other !== undefined && !Object.hasOwn(movedModules, path))
-      throw new Error(`the released module ${path} could be ${now} or ${other}; add its line to moved-modules.ts`);
-    return now === undefined ? [] : [[path, now] as const];
-  });
-  return Object.fromEntries(found);
-}
-
-const endings = [".js", ".d.ts"];
-
-/**
- * Adds a module for each path that had other exports in an earlier release. If the path still has a module, that one gets
- * another name, which the package's own modules import.
- */
-function placeMovedModules(out: string, moved: typeof movedModules): void {
-  const renamed = Object.keys(moved).filter((path) => existsSync(join(out, `${path}.js`)));
-  const nameOf = (path: string) => (renamed.includes(path) ? `${path}.own` : path);
-  for (const path of renamed)
-    for (const ending of endings) renameSync(join(out, `${path}${ending}`), join(out, `${nameOf(path)}${ending}`));
-  for (const file of globSync("{components,config,plan}/**/*.{js,d.ts}", { cwd: out })) {
-    const text = readFileSync(join(out, file), "utf8");
-    // The compiler does not rewrite import extensions in declarations.
-    const changed = text.replaceAll(
-      /((?:from|import|import\()\s*")(\.[^"]*)\.[jt]s"/g,
-      (_, start: string, to: string) => {
-        const isRenamed = renamed.includes(join(dirname(file), to));
-        return `${start}${to}${isRenamed ? ".own" : ""}.js"`;
-      },
-    );
-    if (changed !== text) writeFileSync(join(out, file), changed);
-  }
-  for (const [path, now] of Object.entries(moved)) {
-    const exported = [now].flat().map((module) => `./${relative(dirname(path), nameOf(module))}.js`);
-    mkdirSync(join(out, dirname(path)), { recursive: true });
-    for (const ending of endings)
-      writeFileSync(join(out, `${path}${ending}`), exported.map((module) => `export * from "${module}";\n`).join(""));
-  }
 }
 
 function copy(root: string, out: string, path: string): void {
@@ -107,7 +64,7 @@ function copy(root: string, out: string, path: string): void {
 /** Packages that the compiled files import. */
 export function importedPackages(out: string): string[] {
   const found = new Set<string>();
-  for (const file of globSync("{components,config,plan}/**/*.{js,mjs,d.ts}", { cwd: out })) {
+  for (const file of globSync("{components,src}/**/*.{js,mjs,d.ts}", { cwd: out })) {
     const text = readFileSync(join(out, file), "utf8");
     for (const { fileName: name } of ts.preProcessFile(text).importedFiles) {
       if (name.startsWith(".")) continue;
@@ -152,5 +109,5 @@ Components of Kubernetes stacks for Pulumi programs in TypeScript or JavaScript:
 
     import { Workload } from "${name}";
 
-Compiled from the project's \`components/\` and \`plan/\`; its docs/library.md says how to use them.
+Compiled from the project's \`components/\` and \`src/plan/\`; its docs/library.md says how to use them.
 `;

@@ -28,10 +28,10 @@ it("has compiled modules and their data, in a few megabytes", () => {
     "LICENSE",
     "README.md",
     "components",
-    "config",
     "data",
+    "exports",
     "package.json",
-    "plan",
+    "src",
   ]);
   const files = readdirSync(library, { recursive: true, withFileTypes: true }).filter((file) => file.isFile());
   expect(files.filter(({ name }) => name.endsWith(".ts") && !name.endsWith(".d.ts"))).toEqual([]);
