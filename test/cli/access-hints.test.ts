@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { parseConfig } from "../../src/config/parse.ts";
 import { accessHints, withBalancedUrls } from "../../src/cli/access-hints.ts";
 import { FakeCluster } from "../support/fake-kubectl.ts";
-import { object } from "../support/objects.ts";
+import { object } from "../support/engine-objects.ts";
 
 test("an exposed service without an address is listed with the command to access it", async () => {
   const service = { image: "registry.example.com/web:1", port: 3000 };

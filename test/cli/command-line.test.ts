@@ -10,7 +10,7 @@ import { refuseKeptByNpm } from "../../src/cli/options/kept-by-npm.ts";
 import type { OptionName } from "../../src/cli/options/option-table.ts";
 import { readOptions, readWords } from "../../src/cli/options/options.ts";
 import { readVerb } from "../../src/cli/options/verbs.ts";
-import { failureOf, temporaryFolder } from "../support/programs.ts";
+import { failureOf, temporaryFolder } from "../support/temporary-files.ts";
 
 const all: OptionName[] = ["stack", "config-file", "context", "engine", "out", "json", "timeout"];
 

@@ -2,7 +2,7 @@ import { copyFileSync, mkdirSync, realpathSync, rmSync, symlinkSync, utimesSync,
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { runProcess } from "../../src/system/process.ts";
-import { temporaryFolder } from "../support/programs.ts";
+import { temporaryFolder } from "../support/temporary-files.ts";
 
 /** A checkout whose command line is the given program. */
 function checkout(program: string): string {

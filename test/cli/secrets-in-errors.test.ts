@@ -15,7 +15,7 @@ import { KubectlClient } from "../../src/system/kubectl.ts";
 import { readPulumiState } from "../../src/engine/pulumi-cli/pulumi-state.ts";
 import { dockerCredentials } from "../../src/oci/credentials.ts";
 import { readStack } from "../../src/engine/stack-file/read-stack.ts";
-import { fakeProgram, temporaryFolder, temporaryWorkspace } from "../support/programs.ts";
+import { fakeProgram, temporaryFolder, temporaryWorkspace } from "../support/temporary-files.ts";
 
 const secret = "kWqZtRvXyPbN";
 const project = "name: quorum\n";

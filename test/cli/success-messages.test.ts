@@ -4,7 +4,7 @@ import { expect, test, vi } from "vitest";
 import type { Kubectl } from "../../src/engine/kubernetes/kubectl.ts";
 import { fetchArchive } from "../../src/cli/backup/etcd-backup.ts";
 import { loadStack } from "../../src/engine/stack-file/load-stack.ts";
-import { temporaryFolder } from "../support/programs.ts";
+import { temporaryFolder } from "../support/temporary-files.ts";
 
 test("backup fetch keeps no archive that differs from the stored one", async () => {
   const sha256 = createHash("sha256").update("whole").digest("hex");

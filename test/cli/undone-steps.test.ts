@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { stringify } from "yaml";
 import { stateDir } from "../../src/system/paths.ts";
-import { fakeProgram, temporaryFolder } from "../support/programs.ts";
+import { fakeProgram, temporaryFolder } from "../support/temporary-files.ts";
 
 test("the steps that an operation invalidates are marked in the Pulumi CLI's state before any SSH login", () => {
   const folder = temporaryFolder();

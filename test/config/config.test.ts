@@ -5,9 +5,9 @@ import { planControlPlane } from "../../src/plan/control-plane/control-plane.ts"
 import { parseConfig } from "../../src/config/parse.ts";
 import { localCatalog } from "../../src/local/local-kubernetes.ts";
 import { InputError } from "../../src/plan/util/problems.ts";
-import { usualSettings } from "../support/no-monitoring.ts";
+import { usualSettings } from "../support/monitoring-settings.ts";
 import { record } from "../support/recorder.ts";
-import { runnableSections, stackSections } from "../support/stacks.ts";
+import { runnableSections, stackSections } from "../support/stack-sections.ts";
 
 type Raw = Record<string, unknown>;
 

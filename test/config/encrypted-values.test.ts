@@ -5,10 +5,10 @@ import { InputError, type Problem } from "../../src/plan/util/problems.ts";
 import type { ValuePath } from "../../src/config/encrypted.ts";
 import { parseConfig } from "../../src/config/parse.ts";
 import type { Registration } from "../../src/engine/runtime/registration.ts";
-import { nothingWatches } from "../support/no-monitoring.ts";
-import { objectsOf, runProgram } from "../support/program-objects.ts";
+import { nothingWatches } from "../support/monitoring-settings.ts";
+import { objectsOf, runProgram } from "../support/run-program.ts";
 import type { RecordOptions } from "../support/recorder.ts";
-import { runnableSections, type Sections } from "../support/stacks.ts";
+import { runnableSections, type Sections } from "../support/stack-sections.ts";
 import { wholeConfig } from "../support/whole-config.ts";
 
 interface Schema {

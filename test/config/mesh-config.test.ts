@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { InputError } from "../../src/plan/util/problems.ts";
 import { parseConfig } from "../../src/config/parse.ts";
-import { runnableSections, type Sections } from "../support/stacks.ts";
+import { runnableSections, type Sections } from "../support/stack-sections.ts";
 
 const base = runnableSections("dev");
 const half = { "v0.1": { weight: 50 }, "v0.2": { weight: 50 } };

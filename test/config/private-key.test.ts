@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { openSshKey } from "../../src/config/private-key.ts";
-import { temporaryFolder } from "../support/programs.ts";
+import { temporaryFolder } from "../support/temporary-files.ts";
 
 function keyPair(passphrase: string, ...more: string[]): { readonly own: string; readonly shown: string } {
   const file = join(temporaryFolder(), "id");

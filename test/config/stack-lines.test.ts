@@ -4,7 +4,7 @@ import { expect, it } from "vitest";
 import { InputError } from "../../src/plan/util/index.ts";
 import { readStackFile } from "../../src/config/stack-file.ts";
 import { withLines } from "../../src/config/stack-lines.ts";
-import { temporaryFolder } from "../support/programs.ts";
+import { temporaryFolder } from "../support/temporary-files.ts";
 
 const text = `config:
   quorum:images: { registry: localhost:5000 }

@@ -5,7 +5,7 @@ import { describe, expect, test } from "vitest";
 import { stringify } from "yaml";
 import { binaryPath } from "../../src/local/toolchain/programs.ts";
 import { asOfScrape, lastScrape } from "../../src/dashboards-ui/src/last-scrape.ts";
-import { temporaryFolder } from "../support/programs.ts";
+import { temporaryFolder } from "../support/temporary-files.ts";
 
 const promtool = binaryPath("prometheus", "promtool");
 const metric = "kube_deployment_spec_replicas";

@@ -6,9 +6,9 @@ import { text } from "node:stream/consumers";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { healthPath, pagesServerConfig } from "../../src/plan/catalog/pages-server.ts";
 import { binaryPath } from "../../src/local/toolchain/programs.ts";
-import { temporaryFolder } from "../support/programs.ts";
+import { temporaryFolder } from "../support/temporary-files.ts";
 import { freePort } from "../support/free-port.ts";
-import { hangMillis } from "../support/hang.ts";
+import { hangMillis } from "../support/hang-timeout.ts";
 
 interface Route {
   readonly match?: readonly { readonly path?: readonly string[]; readonly method?: readonly string[] }[];

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { parse } from "yaml";
-import { objectsOf, runProgram } from "../support/program-objects.ts";
+import { objectsOf, runProgram } from "../support/run-program.ts";
 
 const examples = ["README.md", "docs/your-app.md"].flatMap((page) => {
   const text = readFileSync(join(import.meta.dirname, "../..", page), "utf8");

@@ -2,7 +2,7 @@ import { afterAll, describe, expect, test } from "vitest";
 import { shippedDashboards } from "../../components/monitoring/dashboards.ts";
 import { filledDashboards } from "../../src/plan/monitoring/filled-dashboards.ts";
 import { readDashboards } from "../data/dashboards/panels.ts";
-import { leftOut } from "./support/left-out.ts";
+import { leftOut } from "./support/skipped-components.ts";
 import { shownCommands } from "../docs/commands.ts";
 import { eventually, kubectl, only, root, shell, succeed } from "./support/quorum.ts";
 

@@ -14,7 +14,7 @@ import { PrometheusApi } from "../data/dashboards/prometheus-api.ts";
 import { ScratchPrometheus } from "../data/dashboards/scratch-prometheus.ts";
 import { namesIn, readSeries, seriesIn, withPodsOfToday } from "../data/dashboards/series-files.ts";
 import { caredForEtcd } from "./support/etcd-jobs.ts";
-import { devHere } from "./support/left-out.ts";
+import { devHere } from "./support/skipped-components.ts";
 import { appUrl, eventually, kubectl, prometheusUrl } from "./support/quorum.ts";
 import { searchLogs } from "./support/victoria-logs.ts";
 

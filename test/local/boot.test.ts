@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { findProgram } from "../../src/local/packages.ts";
-import { hasNamespaces, isolated } from "./namespaces.ts";
+import { hasNamespaces, isolated } from "../support/linux-namespaces.ts";
 
 const canBoot = hasNamespaces && findProgram("sshd") !== undefined && existsSync("/usr/lib/cni");
 

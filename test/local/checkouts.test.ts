@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from "vitest";
 import { removeCgroups } from "../../src/local/cgroups.ts";
-import { checkouts, hasNamespaces, isolated, module } from "./namespaces.ts";
+import { checkouts, hasNamespaces, isolated, module } from "../support/linux-namespaces.ts";
 
 /** Both checkouts give their first host this name. Cgroups are the only machine-wide state here. */
 const host = `test-${process.pid}`;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { checkouts, hasNamespaces, isolated, module } from "./namespaces.ts";
+import { checkouts, hasNamespaces, isolated, module } from "../support/linux-namespaces.ts";
 
 /** A root file system with one file that has distinctive content. */
 const programs = `

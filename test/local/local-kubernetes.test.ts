@@ -11,8 +11,8 @@ import { fetchFromCondaForge } from "../../src/local/toolchain/conda-forge.ts";
 import { localCatalog, localRelease, onLocalRelease } from "../../src/local/local-kubernetes.ts";
 import { partVersion } from "../../src/local/toolchain/parts.ts";
 import { pageImage } from "../../src/plan/catalog/index.ts";
-import { stackSections } from "../support/stacks.ts";
-import { fakeProgram, temporaryFolder } from "../support/programs.ts";
+import { stackSections } from "../support/stack-sections.ts";
+import { fakeProgram, temporaryFolder } from "../support/temporary-files.ts";
 
 test("binaries are extracted from conda-forge packages, and nothing else is kept", async () => {
   const words = join(temporaryFolder(), "words");

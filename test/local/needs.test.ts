@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { parseConfig } from "../../src/config/parse.ts";
 import { localNeeds } from "../../src/local/needs.ts";
-import { runnableSections } from "../support/stacks.ts";
+import { runnableSections } from "../support/stack-sections.ts";
 
 const dev = runnableSections("dev");
 const portsOf = (more: Record<string, unknown> = {}) =>

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { checkouts, hasNamespaces, isolated, module } from "./namespaces.ts";
+import { checkouts, hasNamespaces, isolated, module } from "../support/linux-namespaces.ts";
 
 /** Creates a host's network and a registry for it, and then runs the rest. */
 const withHost = (rest: string) =>

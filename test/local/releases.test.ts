@@ -6,7 +6,7 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { ReleaseSites } from "../../src/local/toolchain/releases.ts";
-import { temporaryFolder } from "../support/programs.ts";
+import { temporaryFolder } from "../support/temporary-files.ts";
 
 const platform = `${process.platform}/${process.arch === "x64" ? "amd64" : process.arch}`;
 const [os, arch] = platform.split("/");

@@ -16,7 +16,7 @@ import {
   stopService,
   type BackgroundService,
 } from "../../src/local/background-service.ts";
-import { hangMillis } from "../support/hang.ts";
+import { hangMillis } from "../support/hang-timeout.ts";
 
 const name = `test-${process.pid}`;
 const shell = (script: string, ready: () => Promise<boolean> = () => Promise.resolve(true)): BackgroundService => ({

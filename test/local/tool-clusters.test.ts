@@ -4,8 +4,8 @@ import { describe, expect, test } from "vitest";
 import { contentName } from "../../src/plan/images/images.ts";
 import { ImageMaker } from "../../src/engine/images/image.ts";
 import { type KubeconfigView, loadImage, pullsFrom, toolCluster } from "../../src/local/tool-clusters.ts";
-import { registration } from "../support/objects.ts";
-import { failureOf, fakeProgram, temporaryWorkspace } from "../support/programs.ts";
+import { registration } from "../support/engine-objects.ts";
+import { failureOf, fakeProgram, temporaryWorkspace } from "../support/temporary-files.ts";
 
 /**
  * The tools' kubeconfig entries: kind, k3d and Docker Desktop use distinctive names, minikube adds its name to the

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { checkouts, hasNamespaces, isolated, module } from "./namespaces.ts";
+import { checkouts, hasNamespaces, isolated, module } from "../support/linux-namespaces.ts";
 
 it.skipIf(!hasNamespaces)("a new host links the images that others have unpacked, and writes its own metadata", () => {
   const said = isolated(

@@ -8,7 +8,7 @@ import { parseReference, registryUrl } from "../../src/oci/reference.ts";
 import { manifestType, Repository } from "../../src/oci/repository.ts";
 import { attach } from "../../src/cli/supply-chain/attach.ts";
 import { FakeRegistry, identityToken, user } from "../support/fake-registry.ts";
-import { failureOf, fakeProgram, temporaryFolder } from "../support/programs.ts";
+import { failureOf, fakeProgram, temporaryFolder } from "../support/temporary-files.ts";
 
 describe("an image's name", () => {
   test.each([

@@ -12,8 +12,8 @@ import { policyMarkdown, policySummary, policyText, violationLine } from "../../
 import type { PolicyFacts, PolicyObject } from "../../policy/rule-types.ts";
 import { enforce } from "../../src/engine/stack-file/enforce-policy.ts";
 import { ExitError } from "../../src/system/errors.ts";
-import { objectsOf, runProgram } from "../support/program-objects.ts";
-import { runnableSections, stackSections } from "../support/stacks.ts";
+import { objectsOf, runProgram } from "../support/run-program.ts";
+import { runnableSections, stackSections } from "../support/stack-sections.ts";
 import { container, deployment, facts, object } from "./objects.ts";
 
 const today = "2026-11-23";

@@ -7,7 +7,7 @@ import { runtime } from "@pulumi/pulumi";
 import empty from "google-protobuf/google/protobuf/empty_pb.js";
 import struct, { type JavaScriptValue } from "google-protobuf/google/protobuf/struct_pb.js";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { stackSections } from "../support/stacks.ts";
+import { stackSections } from "../support/stack-sections.ts";
 import { ruleNames } from "../../src/plan/enums/index.ts";
 import { deployment, workload } from "./objects.ts";
 

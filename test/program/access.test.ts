@@ -1,8 +1,8 @@
 import { beforeAll, describe, expect, it } from "vitest";
 import { parseConfig } from "../../src/config/parse.ts";
-import { runProgram } from "../support/program-objects.ts";
+import { runProgram } from "../support/run-program.ts";
 import type { Recording } from "../support/recorder.ts";
-import { runnableSections, type Sections } from "../support/stacks.ts";
+import { runnableSections, type Sections } from "../support/stack-sections.ts";
 
 const prod = runnableSections("prod");
 const { monitoring = {} } = prod;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { KubeObject } from "../../src/engine/runtime/objects.ts";
-import { objectsOf, runProgram } from "../support/program-objects.ts";
-import { runnableSections, type Sections } from "../support/stacks.ts";
+import { objectsOf, runProgram } from "../support/run-program.ts";
+import { runnableSections, type Sections } from "../support/stack-sections.ts";
 
 const sectionsOf = (services: object, more: Sections = {}): Sections => ({
   images: { registry: "registry.example.com/team", digests: "allowed", trusted: ["docker.io", "ghcr.io"] },

@@ -3,9 +3,9 @@ import { expect, test } from "vitest";
 import { imageCatalog } from "../../src/config/catalog.ts";
 import { imageReference } from "../../src/plan/images/index.ts";
 import { runGit } from "../../src/system/run.ts";
-import { temporaryWorkspace } from "../support/programs.ts";
-import { runProgram } from "../support/program-objects.ts";
-import { runnableSections } from "../support/stacks.ts";
+import { temporaryWorkspace } from "../support/temporary-files.ts";
+import { runProgram } from "../support/run-program.ts";
+import { runnableSections } from "../support/stack-sections.ts";
 
 const node = imageReference(imageCatalog(), "node", "localhost:5000");
 

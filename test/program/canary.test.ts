@@ -5,7 +5,7 @@ import { describe, expect, it } from "vitest";
 import { stringify } from "yaml";
 import { figureQueries, figuresOf, judge, judgedCanaries } from "../../src/plan/mesh/routes/canary.ts";
 import { binaryPath } from "../../src/local/toolchain/programs.ts";
-import { temporaryFolder } from "../support/programs.ts";
+import { temporaryFolder } from "../support/temporary-files.ts";
 import { aCanary, aService } from "../plan/mesh/settings.ts";
 
 const promtool = binaryPath("prometheus", "promtool");

@@ -5,10 +5,10 @@ import { parseConfig } from "../../src/config/parse.ts";
 import type { Registration } from "../../src/engine/runtime/registration.ts";
 import { analyse, cyclonus, type Question } from "../support/cyclonus.ts";
 import type { Point } from "../plan/connections/policy-evaluator.ts";
-import { runProgram } from "../support/program-objects.ts";
+import { runProgram } from "../support/run-program.ts";
 import type { Recording } from "../support/recorder.ts";
-import { nothingWatches } from "../support/no-monitoring.ts";
-import { runnableSections, type Sections } from "../support/stacks.ts";
+import { nothingWatches } from "../support/monitoring-settings.ts";
+import { runnableSections, type Sections } from "../support/stack-sections.ts";
 
 const service = (more: object) => ({ image: "app", role: "web", scrape: false, ...more });
 const partner = "198.51.100.9";

@@ -6,7 +6,7 @@ import { type VolumeBackupPlan, volumeBackups } from "../../src/plan/platform/in
 import { backupNotes } from "../../src/plan/workloads/index.ts";
 import { checkPolicy } from "../../policy/check-policy.ts";
 import { policyFacts } from "../../policy/policy-facts.ts";
-import { objectsOf, runProgram } from "../support/program-objects.ts";
+import { objectsOf, runProgram } from "../support/run-program.ts";
 import { shopSections } from "../support/shop-stack.ts";
 
 /* eslint-disable @typescript-eslint/no-explicit-any -- objects of many kinds */

@@ -9,7 +9,7 @@ import { planWaves } from "../../src/engine/runtime/waves.ts";
 import { judge } from "../../src/engine/stack-file/enforce-policy.ts";
 import { root } from "../../src/system/paths.ts";
 import { policyText } from "../../policy/format.ts";
-import { temporaryFolder } from "../support/programs.ts";
+import { temporaryFolder } from "../support/temporary-files.ts";
 import { previewShop, shopSections } from "../support/shop-stack.ts";
 
 const image = "registry.example.com/api:1.0.0";

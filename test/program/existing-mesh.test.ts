@@ -2,7 +2,7 @@ import { afterEach, expect, it, vi } from "vitest";
 import { parseConfig } from "../../src/config/parse.ts";
 import type { StackContext } from "../../src/program/context.ts";
 import { record } from "../support/recorder.ts";
-import { stackSections } from "../support/stacks.ts";
+import { stackSections } from "../support/stack-sections.ts";
 
 const cluster = vi.hoisted((): { objects: Record<string, object>; forbidden: boolean } => ({
   objects: {},

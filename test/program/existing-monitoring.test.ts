@@ -7,9 +7,9 @@ import { parseConfig } from "../../src/config/parse.ts";
 import { binaryPath } from "../../src/local/toolchain/programs.ts";
 import { findMonitoring } from "../../src/program/existing-monitoring.ts";
 import type { ReadApiPath } from "../../src/program/cluster/scrape-targets.ts";
-import { temporaryFolder } from "../support/programs.ts";
-import { objectsOf, runProgram } from "../support/program-objects.ts";
-import type { Sections } from "../support/stacks.ts";
+import { temporaryFolder } from "../support/temporary-files.ts";
+import { objectsOf, runProgram } from "../support/run-program.ts";
+import type { Sections } from "../support/stack-sections.ts";
 
 const prometheus = { namespace: "observe", name: "main", labels: { release: "kps" } };
 const service = { image: "example.com/shop:1", port: 8000 };

@@ -7,10 +7,10 @@ import { describe, expect, it } from "vitest";
 import { hasHelm } from "../support/helm.ts";
 import type { PolicySpec } from "../../src/plan/connections/network-policies.ts";
 import { passes, type Point, type Policy } from "../plan/connections/policy-evaluator.ts";
-import { nothingWatches } from "../support/no-monitoring.ts";
-import { runProgram } from "../support/program-objects.ts";
+import { nothingWatches } from "../support/monitoring-settings.ts";
+import { runProgram } from "../support/run-program.ts";
 import type { Recording } from "../support/recorder.ts";
-import { runnableSections, type Sections } from "../support/stacks.ts";
+import { runnableSections, type Sections } from "../support/stack-sections.ts";
 
 const service = (more: object) => ({ image: "app", role: "web", scrape: false, ...more });
 const base: Sections = {

@@ -1,8 +1,8 @@
 import { beforeAll, describe, expect, it } from "vitest";
 import { parseConfig } from "../../src/config/parse.ts";
 import type { KubeObject } from "../../src/engine/runtime/objects.ts";
-import { objectsOf, runProgram } from "../support/program-objects.ts";
-import { runnableSections } from "../support/stacks.ts";
+import { objectsOf, runProgram } from "../support/run-program.ts";
+import { runnableSections } from "../support/stack-sections.ts";
 
 interface Port {
   readonly port: number;

@@ -2,9 +2,9 @@ import { parse } from "yaml";
 import { beforeAll, describe, expect, test } from "vitest";
 import { planWaves } from "../../src/engine/runtime/waves.ts";
 import { collectObjects, type KubeObject } from "../../src/engine/runtime/objects.ts";
-import { runProgram } from "../support/program-objects.ts";
+import { runProgram } from "../support/run-program.ts";
 import type { Recording } from "../support/recorder.ts";
-import { runnableSections } from "../support/stacks.ts";
+import { runnableSections } from "../support/stack-sections.ts";
 import { wholeConfig } from "../support/whole-config.ts";
 
 /* eslint-disable @typescript-eslint/no-explicit-any -- objects have no types of their own here */

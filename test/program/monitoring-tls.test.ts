@@ -1,8 +1,8 @@
 import { beforeAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import type { KubeObject } from "../../src/engine/runtime/objects.ts";
-import { objectsOf, runProgram } from "../support/program-objects.ts";
-import { runnableSections } from "../support/stacks.ts";
+import { objectsOf, runProgram } from "../support/run-program.ts";
+import { runnableSections } from "../support/stack-sections.ts";
 
 /* eslint-disable @typescript-eslint/no-explicit-any -- objects have no types of their own */
 

@@ -3,10 +3,10 @@ import { dirname, join, relative } from "node:path";
 import { tmpdir } from "node:os";
 import { afterAll, describe, expect, it } from "vitest";
 import { root } from "../../src/system/paths.ts";
-import { nothingWatches } from "../support/no-monitoring.ts";
-import { runProgram } from "../support/program-objects.ts";
+import { nothingWatches } from "../support/monitoring-settings.ts";
+import { runProgram } from "../support/run-program.ts";
 import type { Recording } from "../support/recorder.ts";
-import { runnableSections, type Sections } from "../support/stacks.ts";
+import { runnableSections, type Sections } from "../support/stack-sections.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "manifests-"));
 afterAll(() => rmSync(folder, { recursive: true }));

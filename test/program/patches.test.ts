@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { parseConfig } from "../../src/config/parse.ts";
-import { objectsOf, runProgram } from "../support/program-objects.ts";
+import { objectsOf, runProgram } from "../support/run-program.ts";
 
 type Fields = Record<string, unknown>;
 

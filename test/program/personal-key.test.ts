@@ -1,9 +1,9 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { temporaryFolder } from "../support/programs.ts";
-import { runProgram } from "../support/program-objects.ts";
-import { runnableSections } from "../support/stacks.ts";
+import { temporaryFolder } from "../support/temporary-files.ts";
+import { runProgram } from "../support/run-program.ts";
+import { runnableSections } from "../support/stack-sections.ts";
 
 /** The inputs of each resource, without those whose changes the Pulumi CLI ignores. */
 async function comparedInputs(key: string, setting: "privateKey" | "privateKeyFile"): Promise<string[]> {

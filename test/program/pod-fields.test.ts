@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { collectObjects } from "../../src/engine/runtime/objects.ts";
 import { parseConfig } from "../../src/config/parse.ts";
-import { objectsOf, runProgram } from "../support/program-objects.ts";
-import type { Sections } from "../support/stacks.ts";
+import { objectsOf, runProgram } from "../support/run-program.ts";
+import type { Sections } from "../support/stack-sections.ts";
 
 type Fields = Record<string, unknown>;
 

@@ -4,8 +4,8 @@ import type { KubeObject } from "../../src/engine/runtime/objects.ts";
 import { checkPolicy, type PolicyReport, refusals } from "../../policy/check-policy.ts";
 import { violationLine } from "../../policy/format.ts";
 import { policyFacts } from "../../policy/policy-facts.ts";
-import { objectsOf, runProgram } from "../support/program-objects.ts";
-import type { Sections } from "../support/stacks.ts";
+import { objectsOf, runProgram } from "../support/run-program.ts";
+import type { Sections } from "../support/stack-sections.ts";
 
 const image = "ghcr.io/example/agent:1.0.0";
 /** A node agent: it reads its host's files. */

@@ -2,8 +2,8 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { KubeObject } from "../../src/engine/runtime/objects.ts";
 import { validConfig } from "../support/arbitrary-config.ts";
-import { objectsOf, runProgram } from "../support/program-objects.ts";
-import { runnableSections } from "../support/stacks.ts";
+import { objectsOf, runProgram } from "../support/run-program.ts";
+import { runnableSections } from "../support/stack-sections.ts";
 
 type Labels = Readonly<Record<string, string>>;
 interface Spec {

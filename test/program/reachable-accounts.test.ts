@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
 import type { KubeObject } from "../../src/engine/runtime/objects.ts";
 import { meshedSections } from "../support/meshed-stack.ts";
-import { objectsOf, runProgram } from "../support/program-objects.ts";
-import { runnableSections, type Sections } from "../support/stacks.ts";
+import { objectsOf, runProgram } from "../support/run-program.ts";
+import { runnableSections, type Sections } from "../support/stack-sections.ts";
 import { wholeConfig } from "../support/whole-config.ts";
 
 interface Rule {

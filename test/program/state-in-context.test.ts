@@ -2,9 +2,9 @@ import { symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { stateInContext } from "../../src/program/state-in-context.ts";
-import { temporaryFolder, temporaryWorkspace } from "../support/programs.ts";
-import { runProgram } from "../support/program-objects.ts";
-import { runnableSections } from "../support/stacks.ts";
+import { temporaryFolder, temporaryWorkspace } from "../support/temporary-files.ts";
+import { runProgram } from "../support/run-program.ts";
+import { runnableSections } from "../support/stack-sections.ts";
 
 const ignoring = (text: string) => ({ ".dockerignore": `/.quorum\n${text}` });
 

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { objectsOf, runProgram } from "../support/program-objects.ts";
-import type { Sections } from "../support/stacks.ts";
+import { objectsOf, runProgram } from "../support/run-program.ts";
+import type { Sections } from "../support/stack-sections.ts";
 
 const image = "ghcr.io/example/shop:1.0.0";
 const sectionsOf = (service: object): Sections => ({

@@ -1,5 +1,5 @@
 import { test } from "vitest";
-import { expectAccepted, expectMutatedAccepted } from "../e2e/support/random-configs.ts";
+import { expectAccepted, expectMutatedAccepted } from "./support/random-configs.ts";
 
 const run = Date.now().toString(36).slice(-5);
 

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { ensureImages } from "../../src/local/local-images.ts";
-import { eventuallyTold, got, hookService, messagesOn } from "../e2e/support/hook.ts";
+import { eventuallyTold, got, hookService, messagesOn } from "../support/webhook-receiver.ts";
 import { OwnStack, type Sections } from "../e2e/support/own-stack.ts";
 import { eventually, kubectl, pods } from "../e2e/support/quorum.ts";
 

@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { ensureImages } from "../../src/local/local-images.ts";
-import { eventuallyTold, got, hookService, messagesOn } from "../e2e/support/hook.ts";
+import { eventuallyTold, got, hookService, messagesOn } from "../support/webhook-receiver.ts";
 import { OwnStack, type Sections } from "../e2e/support/own-stack.ts";
 import { eventually, kubectl, only } from "../e2e/support/quorum.ts";
-import { Traffic } from "../e2e/support/traffic.ts";
+import { Traffic } from "./support/traffic.ts";
 
 const stack = new OwnStack("alerts");
 const port = 9487;

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { ensureImages, placeOfImage } from "../../src/local/local-images.ts";
 import { eventually, kubectl } from "../e2e/support/quorum.ts";
-import { AnyApp } from "./any-app.ts";
-import { ClusterMonitoring, namespace, prometheusPod } from "./prometheus-operator.ts";
+import { AnyApp } from "./support/any-app.ts";
+import { ClusterMonitoring, namespace, prometheusPod } from "./support/prometheus-operator.ts";
 
 /** With its own Prometheus, and with the cluster's. Both mostly wait, so they run side by side. */
 const [own, observed] = [new AnyApp("any-app"), new AnyApp("observed-app")];

@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { BackedUpShop } from "../e2e/support/backed-up-shop.ts";
+import { BackedUpShop } from "./support/backed-up-shop.ts";
 import { kubectl } from "../e2e/support/quorum.ts";
 
 const precious = "the only copy of this value";

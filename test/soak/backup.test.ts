@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { BackedUpShop, setAsideKey } from "../e2e/support/backed-up-shop.ts";
+import { BackedUpShop, setAsideKey } from "./support/backed-up-shop.ts";
 import { kubectl } from "../e2e/support/quorum.ts";
 
 const precious = "the only copy of this value";

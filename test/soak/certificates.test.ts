@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { behindBalancer } from "../e2e/support/host-loss.ts";
-import { makeObjects, missingObjects } from "../e2e/support/many-objects.ts";
+import { makeObjects, missingObjects } from "./support/many-objects.ts";
 import { OwnHosts } from "../e2e/support/own-hosts.ts";
 
 const pki = "/etc/kubernetes/pki";

@@ -13,7 +13,7 @@ import { binaryPath } from "../../src/local/toolchain/programs.ts";
 import { makeLayer, putImage } from "../../src/oci/build-image.ts";
 import { Repository } from "../../src/oci/repository.ts";
 import { eventually, kubectl, root, shell, stateDir, succeed } from "../e2e/support/quorum.ts";
-import { ensureOfficialImages } from "../support/official-images/build.ts";
+import { ensureOfficialImages } from "../e2e/support/official-images/build.ts";
 
 const stack = "notes";
 const registry = `localhost:${registryPort}`;
@@ -77,7 +77,7 @@ beforeAll(async () => {
   const node = `${registry}/library/node:${tags.find((tag) => /^\d/.test(tag)) ?? ""}`;
   mkdirSync(join(folder, "app"));
   writeFileSync(join(folder, "compose.yaml"), compose);
-  writeFileSync(join(folder, "app/app.js"), readFileSync(join(import.meta.dirname, "compose-app.cjs")));
+  writeFileSync(join(folder, "app/app.js"), readFileSync(join(import.meta.dirname, "support/compose-app.cjs")));
   writeFileSync(join(folder, "app/Dockerfile"), `FROM ${node}\nCOPY app.js /srv/\nUSER 1000\n`);
   const until = (command: string) => `until ${command}; do sleep 1; done`;
   await Promise.all([

@@ -6,7 +6,7 @@ import { parse, stringify } from "yaml";
 import { newStack } from "../../src/cli/commands/new.ts";
 import { binaryPath } from "../../src/local/toolchain/programs.ts";
 import { eventually, kubeconfig, kubectl, root, succeed } from "../e2e/support/quorum.ts";
-import { ensureOfficialImages } from "../support/official-images/build.ts";
+import { ensureOfficialImages } from "../e2e/support/official-images/build.ts";
 
 const compose = `services:
   web:

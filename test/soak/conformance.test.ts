@@ -7,7 +7,7 @@ import { kindOf, kubeconform, kubeScore } from "../program/conformance/checkers.
 import { exemptions, matches, optionalChecks } from "../program/conformance/exemptions.ts";
 import { nameOf, podOf, readRender } from "../program/conformance/rendered.ts";
 import { kubernetesVersions } from "../program/conformance/schemas.ts";
-import { expectAccepted } from "../e2e/support/random-configs.ts";
+import { expectAccepted } from "./support/random-configs.ts";
 import { editedStack, eventually, kubectl, list, setPath, succeed, tryKubectl } from "../e2e/support/quorum.ts";
 
 const nothing = { DOCKER_HOST: "tcp://127.0.0.1:1", KUBECONFIG: "/nonexistent" };

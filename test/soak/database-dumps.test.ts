@@ -2,8 +2,8 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { clientOf, DatabaseStack, resources } from "../e2e/support/database-stack.ts";
 import { eventually } from "../e2e/support/quorum.ts";
 import { type ResticServer, startResticServer } from "../e2e/support/restic-server.ts";
-import { ensureOfficialImages } from "../support/official-images/build.ts";
-import { ensureCondaImages } from "../support/official-images/conda-images.ts";
+import { ensureOfficialImages } from "../e2e/support/official-images/build.ts";
+import { ensureCondaImages } from "../e2e/support/official-images/conda-images.ts";
 
 /** A database with an app that writes two places, so that a dump without a single point in time shows. */
 interface Case {

@@ -3,9 +3,9 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { OwnStack } from "../e2e/support/own-stack.ts";
 import { kubectl, pods, quorum } from "../e2e/support/quorum.ts";
-import { fakeProgram, temporaryFolder } from "../support/programs.ts";
-import { ensureOfficialImages } from "../support/official-images/build.ts";
-import { inPod } from "../support/official-images/stories.ts";
+import { fakeProgram, temporaryFolder } from "../support/temporary-files.ts";
+import { ensureOfficialImages } from "../e2e/support/official-images/build.ts";
+import { inPod } from "../e2e/support/official-images/in-pod.ts";
 
 const stack = new OwnStack("guards");
 const minutes = 60_000;

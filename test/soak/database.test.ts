@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { ensureOfficialImages } from "../support/official-images/build.ts";
-import { expectRestricted, inPod, losePods } from "../support/official-images/stories.ts";
+import { ensureOfficialImages } from "../e2e/support/official-images/build.ts";
+import { expectRestricted, inPod, losePods } from "../e2e/support/official-images/in-pod.ts";
 import { OwnStack } from "../e2e/support/own-stack.ts";
 
 const stack = new OwnStack("database");

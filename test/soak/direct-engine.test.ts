@@ -11,7 +11,7 @@ import { preview } from "../../src/engine/direct/direct-preview.ts";
 import type { Session } from "../../src/engine/runtime/session.ts";
 import { up } from "../../src/engine/direct/direct-up.ts";
 import { toolPath } from "../../src/local/tools.ts";
-import { failureOf } from "../support/programs.ts";
+import { failureOf } from "../support/temporary-files.ts";
 import type { Wanted } from "../engine/fixtures/generic.ts";
 import { kubeconfig as devKubeconfig } from "../e2e/support/quorum.ts";
 

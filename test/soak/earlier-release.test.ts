@@ -5,8 +5,8 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { makeIdentity } from "../../components/programs/etcd-care/age.mjs";
 import { runProcess } from "../../src/system/process.ts";
 import { binaryPath } from "../../src/local/toolchain/programs.ts";
-import { emptyData } from "../e2e/support/broken-etcd.ts";
-import { makeObjects, missingObjects } from "../e2e/support/many-objects.ts";
+import { emptyData } from "./support/broken-etcd.ts";
+import { makeObjects, missingObjects } from "./support/many-objects.ts";
 import type { OwnHosts } from "../e2e/support/own-hosts.ts";
 import { stateDir, succeed } from "../e2e/support/quorum.ts";
 import {
@@ -15,8 +15,8 @@ import {
   hostsOfPrevious,
   ofRelease,
   previousVersion,
-} from "../e2e/support/release-hosts.ts";
-import { checkOutRelease, firstRelease } from "./first-release.ts";
+} from "./support/release-hosts.ts";
+import { checkOutRelease, firstRelease } from "./support/first-release.ts";
 
 const host = "old-1";
 const { identity, recipient } = makeIdentity();

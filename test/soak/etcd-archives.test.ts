@@ -8,7 +8,7 @@ import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { makeIdentity } from "../../components/programs/etcd-care/age.mjs";
 import { secretVariable } from "../../src/engine/stack-file/read-stack.ts";
 import { binaryPath, ensurePart } from "../../src/local/toolchain/programs.ts";
-import { makeObjects, missingObjects } from "../e2e/support/many-objects.ts";
+import { makeObjects, missingObjects } from "./support/many-objects.ts";
 import { OwnHosts } from "../e2e/support/own-hosts.ts";
 import { eventually, quorum, succeed } from "../e2e/support/quorum.ts";
 

@@ -6,7 +6,7 @@ import { parse, stringify } from "yaml";
 import { runProcess } from "../../src/system/process.ts";
 import { OwnStack, type Sections } from "../e2e/support/own-stack.ts";
 import { eventually, kubectl, list, root } from "../e2e/support/quorum.ts";
-import { checkOutRelease, firstRelease } from "./first-release.ts";
+import { checkOutRelease, firstRelease } from "./support/first-release.ts";
 
 const stack = new OwnStack("first-format");
 const port = 9481;

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { OwnStack, type Sections } from "../e2e/support/own-stack.ts";
 import { kubectl, objectsOf, pods, quorum, refusal, succeed } from "../e2e/support/quorum.ts";
-import { Flux } from "./flux.ts";
+import { Flux } from "./support/flux.ts";
 
 /** A stack that moves from `up` to Flux and back, with Flux's own kustomize-controller. */
 const stack = new OwnStack("gitops");

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { OwnHosts } from "../e2e/support/own-hosts.ts";
-import { startIssuer, type TokenIssuer } from "../e2e/support/token-issuer.ts";
+import { startIssuer, type TokenIssuer } from "./support/token-issuer.ts";
 import { type CisCheck, cisRows, flagFault, kubeletFault } from "../plan/control-plane/cis-table.ts";
 
 const host = "hard-1";

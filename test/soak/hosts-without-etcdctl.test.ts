@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { breakLog } from "../e2e/support/broken-etcd.ts";
-import { makeObjects, missingObjects } from "../e2e/support/many-objects.ts";
+import { breakLog } from "./support/broken-etcd.ts";
+import { makeObjects, missingObjects } from "./support/many-objects.ts";
 import { OwnHosts } from "../e2e/support/own-hosts.ts";
 
 /**

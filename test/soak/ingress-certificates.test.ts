@@ -10,8 +10,8 @@ import { registryPort } from "../../src/local/local-registry.ts";
 import { OwnHosts } from "../e2e/support/own-hosts.ts";
 import { connectFrom } from "../e2e/support/pod-network.ts";
 import { eventually, root } from "../e2e/support/quorum.ts";
-import { certManagerKinds } from "./cert-manager-kinds.ts";
-import { Certifier, solverImage } from "./certifier.ts";
+import { certManagerKinds } from "./support/cert-manager-kinds.ts";
+import { Certifier, solverImage } from "./support/certifier.ts";
 
 const host = "certified-1";
 const address = "10.210.0.82";

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { behindBalancer, faultsOf, holdersOf } from "../e2e/support/host-loss.ts";
-import { killedWhen } from "../e2e/support/killed.ts";
+import { killedWhen } from "../e2e/support/kill-command.ts";
 import { OwnHosts } from "../e2e/support/own-hosts.ts";
 import { eventually } from "../e2e/support/quorum.ts";
 

@@ -1,5 +1,5 @@
 import { afterAll, describe, expect, test } from "vitest";
-import { killedWhen } from "../e2e/support/killed.ts";
+import { killedWhen } from "../e2e/support/kill-command.ts";
 import { appUrl, decidedOf, editedDev, pods, setPath, succeed } from "../e2e/support/quorum.ts";
 
 const kills = 20;

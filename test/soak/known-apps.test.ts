@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { OwnStack } from "../e2e/support/own-stack.ts";
 import { eventually } from "../e2e/support/quorum.ts";
-import { ensureOfficialImages } from "../support/official-images/build.ts";
-import { expectRestricted, inPod, losePods } from "../support/official-images/stories.ts";
+import { ensureOfficialImages } from "../e2e/support/official-images/build.ts";
+import { expectRestricted, inPod, losePods } from "../e2e/support/official-images/in-pod.ts";
 
 const stack = new OwnStack("known");
 const members = [0, 1, 2].map((ordinal) => `rabbit@broker-${ordinal}.broker-peers`);

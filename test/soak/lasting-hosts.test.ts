@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { firewallOf } from "../e2e/support/host-firewall.ts";
+import { firewallOf } from "./support/host-firewall.ts";
 import { OwnHosts } from "../e2e/support/own-hosts.ts";
 
 /** Events in a year of real hosts: firewalls, network restarts, and renewals of kubelet certificates. */

@@ -4,7 +4,7 @@ import { effectOf } from "../../src/plan/control-plane/layout/failure-impact.ts"
 import { loadStack } from "../../src/engine/stack-file/load-stack.ts";
 import { type OwnHosts, withOwnHosts } from "../e2e/support/own-hosts.ts";
 import { eventually } from "../e2e/support/quorum.ts";
-import { lonePrometheus } from "../e2e/support/small-sections.ts";
+import { lonePrometheus } from "./support/small-sections.ts";
 
 /** Layouts that kubeadm alone does not support, on real hosts: each behaves as planned when a part of it fails. */
 

@@ -5,10 +5,10 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { run } from "../../src/system/run.ts";
-import { askShortly, type Edge, holdRequests, longServices, names } from "../e2e/support/long-requests.ts";
+import { askShortly, type Edge, holdRequests, longServices, names } from "./support/long-requests.ts";
 import { OwnHosts } from "../e2e/support/own-hosts.ts";
 import { eventually } from "../e2e/support/quorum.ts";
-import { noMonitoring, smallMesh } from "../e2e/support/small-sections.ts";
+import { noMonitoring, smallMesh } from "./support/small-sections.ts";
 
 /** How long each request is held open. */
 const seconds = 600;

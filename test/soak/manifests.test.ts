@@ -8,8 +8,8 @@ import { Members, members } from "../e2e/support/members.ts";
 import { OwnStack } from "../e2e/support/own-stack.ts";
 import { eventually, kubectl, succeed, tryKubectl } from "../e2e/support/quorum.ts";
 import { type ResticServer, startResticServer } from "../e2e/support/restic-server.ts";
-import { lonePrometheus } from "../e2e/support/small-sections.ts";
-import { ensureOfficialImages } from "../support/official-images/build.ts";
+import { lonePrometheus } from "./support/small-sections.ts";
+import { ensureOfficialImages } from "../e2e/support/official-images/build.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "quorum-members-"));
 const stack = new OwnStack("members");

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { createServer as createTlsServer } from "node:tls";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { OwnHosts } from "../e2e/support/own-hosts.ts";
-import { appImages, noMonitoring, smallMesh } from "../e2e/support/small-sections.ts";
+import { appImages, noMonitoring, smallMesh } from "./support/small-sections.ts";
 
 const host = "egress-74";
 /** This machine's address as its local hosts see it: outside the mesh and the cluster. */

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { OwnHosts } from "../e2e/support/own-hosts.ts";
-import { declared, type Map, Msgd, notify, pay, PayChain, paySections, times } from "../e2e/support/pay-chain.ts";
+import { declared, type Map, Msgd, notify, pay, PayChain, paySections, times } from "./support/pay-chain.ts";
 
 const bad = { FAIL_PERCENT: "100", DELAY_MILLIS: "200" };
 const slowMillis = 1500;

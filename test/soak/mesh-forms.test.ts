@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { run } from "../../src/system/run.ts";
 import { goProgram } from "../../src/local/toolchain/programs.ts";
 import { OwnHosts } from "../e2e/support/own-hosts.ts";
-import { declared, type Map, Msgd, notify, PayChain, paySections, times } from "../e2e/support/pay-chain.ts";
+import { declared, type Map, Msgd, notify, PayChain, paySections, times } from "./support/pay-chain.ts";
 import { root } from "../e2e/support/quorum.ts";
 
 const slowMillis = 1500;

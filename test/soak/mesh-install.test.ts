@@ -6,7 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { OwnHosts } from "../e2e/support/own-hosts.ts";
 import { succeed } from "../e2e/support/quorum.ts";
-import { appImages, lonePrometheus, smallMesh } from "../e2e/support/small-sections.ts";
+import { appImages, lonePrometheus, smallMesh } from "./support/small-sections.ts";
 
 const host = "meshed-1";
 const app = { image: "app", role: "web", replicas: 1 };

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { OwnHosts } from "../e2e/support/own-hosts.ts";
-import { declared, Msgd, notify, pay, PayChain, paySections } from "../e2e/support/pay-chain.ts";
+import { declared, Msgd, notify, pay, PayChain, paySections } from "./support/pay-chain.ts";
 
 const host = "mesh-1";
 const monitoring = { prometheus: { enabled: false }, collector: { agent: { enabled: false } } };

@@ -6,7 +6,7 @@ import { binaryPath } from "../../src/local/toolchain/programs.ts";
 import { runProcess } from "../../src/system/process.ts";
 import { commandsOf } from "../docs/commands.ts";
 import { connectionMatrix } from "../e2e/support/connection-matrix.ts";
-import { times } from "../e2e/support/pay-chain.ts";
+import { times } from "./support/pay-chain.ts";
 import { root, stateDir, succeed, type Ended } from "../e2e/support/quorum.ts";
 
 type Map = Readonly<Record<string, unknown>>;

@@ -13,7 +13,7 @@ import {
   PayChain,
   paySections,
   times,
-} from "../e2e/support/pay-chain.ts";
+} from "./support/pay-chain.ts";
 import { eventually } from "../e2e/support/quorum.ts";
 
 const host = "mesh-71";

@@ -6,12 +6,12 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { ensureImages } from "../../src/local/local-images.ts";
 import { binaryPath } from "../../src/local/toolchain/programs.ts";
 import { gatewayOf } from "../../src/local/hosts.ts";
-import { Browser } from "../e2e/support/browser.ts";
-import { got, hookService } from "../e2e/support/hook.ts";
-import { type IdentityProvider, signInAt, startProvider } from "../e2e/support/identity-provider.ts";
+import { Browser } from "./support/browser.ts";
+import { got, hookService } from "../support/webhook-receiver.ts";
+import { type IdentityProvider, signInAt, startProvider } from "./support/identity-provider.ts";
 import { OwnStack, type Sections } from "../e2e/support/own-stack.ts";
 import { eventually, kubeconfig, kubectl, only, pods } from "../e2e/support/quorum.ts";
-import { Authority, certificatesOf, defineCertificates, forgetCertificates, playIssuer } from "./test-issuer.ts";
+import { Authority, certificatesOf, defineCertificates, forgetCertificates, playIssuer } from "./support/test-issuer.ts";
 
 const stack = new OwnStack("secure");
 const [hookPort, shopPort] = [9489, 9490];

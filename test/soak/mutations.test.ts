@@ -5,9 +5,9 @@ import { parseConfig } from "../../src/config/parse.ts";
 import type { KubeObject } from "../../src/engine/runtime/objects.ts";
 import { kubeconform } from "../program/conformance/checkers.ts";
 import { kubernetesVersions } from "../program/conformance/schemas.ts";
-import { type Json, type Mutation, mutate, mutation, neighbours, places } from "../support/mutation.ts";
-import { objectsOf, runProgram } from "../support/program-objects.ts";
-import { runnableSections, type Sections } from "../support/stacks.ts";
+import { type Json, type Mutation, mutate, mutation, neighbours, places } from "./support/config-mutations.ts";
+import { objectsOf, runProgram } from "../support/run-program.ts";
+import { runnableSections, type Sections } from "../support/stack-sections.ts";
 import { wholeConfig } from "../support/whole-config.ts";
 
 const runs = 5000;

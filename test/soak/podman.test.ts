@@ -10,8 +10,8 @@ import { runningDocker } from "../../src/local/tools.ts";
 import { run } from "../../src/system/run.ts";
 import { Repository } from "../../src/oci/repository.ts";
 import { eventually } from "../e2e/support/quorum.ts";
-import { registration } from "../support/objects.ts";
-import { temporaryWorkspace } from "../support/programs.ts";
+import { registration } from "../support/engine-objects.ts";
+import { temporaryWorkspace } from "../support/temporary-files.ts";
 
 const registry = "localhost:5082";
 const credentials = { username: "builder", password: "open sesame" };

@@ -4,7 +4,7 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import { clientOf, DatabaseStack, pgbenchSums, resources } from "../e2e/support/database-stack.ts";
 import { eventually, kubectl, list, refusal } from "../e2e/support/quorum.ts";
 import { type ResticServer, startResticServer } from "../e2e/support/restic-server.ts";
-import { ensureCondaImages } from "../support/official-images/conda-images.ts";
+import { ensureCondaImages } from "../e2e/support/official-images/conda-images.ts";
 
 const common = {
   gracePeriodSeconds: 10,

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { partVersion } from "../../src/local/toolchain/parts.ts";
 import { OwnStack, type Sections } from "../e2e/support/own-stack.ts";
 import { kubeconfig, kubectl, objectsOf, succeed } from "../e2e/support/quorum.ts";
-import { RealCli } from "./real-engine/real-cli.ts";
+import { RealCli } from "./support/real-engine/real-cli.ts";
 
 /**
  * A stack with Pulumi's real engine and its own commands: previewed, deployed, refreshed, changed, destroyed, and

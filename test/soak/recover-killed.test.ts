@@ -2,9 +2,9 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { breakLog, saveSnapshot, stateOf } from "../e2e/support/broken-etcd.ts";
-import { killedWhen } from "../e2e/support/killed.ts";
-import { makeObjects, missingObjects } from "../e2e/support/many-objects.ts";
+import { breakLog, saveSnapshot, stateOf } from "./support/broken-etcd.ts";
+import { killedWhen } from "../e2e/support/kill-command.ts";
+import { makeObjects, missingObjects } from "./support/many-objects.ts";
 import { OwnHosts } from "../e2e/support/own-hosts.ts";
 
 /** One host whose recovery is interrupted at each of its steps. */

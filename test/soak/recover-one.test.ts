@@ -2,8 +2,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
-import { breakLog, emptyData, saveSnapshot } from "../e2e/support/broken-etcd.ts";
-import { makeObjects, missingObjects } from "../e2e/support/many-objects.ts";
+import { breakLog, emptyData, saveSnapshot } from "./support/broken-etcd.ts";
+import { makeObjects, missingObjects } from "./support/many-objects.ts";
 import { OwnHosts } from "../e2e/support/own-hosts.ts";
 
 /** One host that loses its data in every way. Each test starts with the state that the previous one left. */

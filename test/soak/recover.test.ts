@@ -2,8 +2,8 @@ import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { breakLog, saveSnapshot } from "../e2e/support/broken-etcd.ts";
-import { makeObjects, missingObjects } from "../e2e/support/many-objects.ts";
+import { breakLog, saveSnapshot } from "./support/broken-etcd.ts";
+import { makeObjects, missingObjects } from "./support/many-objects.ts";
 import { OwnHosts } from "../e2e/support/own-hosts.ts";
 import { eventually } from "../e2e/support/quorum.ts";
 

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { OwnHosts } from "../e2e/support/own-hosts.ts";
-import { expectMembers, filesOf, resize, say, underWrites, votersOf } from "./host-changes.ts";
+import { expectMembers, filesOf, resize, say, underWrites, votersOf } from "./support/host-changes.ts";
 
 /** Each test starts with the cluster that the previous one left. */
 describe("etcd and an etcd for events on hosts of their own", () => {

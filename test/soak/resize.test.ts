@@ -12,7 +12,7 @@ import {
   say,
   underWrites,
   votersOf,
-} from "./host-changes.ts";
+} from "./support/host-changes.ts";
 
 /** Each test starts with the cluster that the previous one left. */
 describe("a control plane that grows from one host to five, and shrinks to one", () => {

@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { it } from "vitest";
 import { binaryPath } from "../../src/local/toolchain/programs.ts";
-import { failedScrapeTests } from "../data/rules/failed-scrape.ts";
+import { failedScrapeTests } from "./support/rules/failed-scrape.ts";
 import { folderOfRules, testFiles } from "../data/rules/configured-rules.ts";
 
 it.each(testFiles)("each alert of %s keeps firing while a scrape fails", (file) => {

@@ -6,9 +6,9 @@ import { stringify } from "yaml";
 import { alertRules } from "../../components/monitoring/alert-rules.ts";
 import { scrapeRules } from "../../src/plan/monitoring/scrape/prometheus.ts";
 import { binaryPath } from "../../src/local/toolchain/programs.ts";
-import { temporaryFolder } from "../support/programs.ts";
-import { type Platform, platforms } from "../data/rules/platforms.ts";
-import type { Series } from "../data/rules/platform-series.ts";
+import { temporaryFolder } from "../support/temporary-files.ts";
+import { type Platform, platforms } from "./support/rules/platforms.ts";
+import type { Series } from "./support/rules/platform-series.ts";
 
 const promtool = binaryPath("prometheus", "promtool");
 const ownJobs = ["kube-state-metrics", "prometheus"];

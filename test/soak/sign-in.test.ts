@@ -2,8 +2,8 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { gatewayOf } from "../../src/local/hosts.ts";
 import { binaryPath } from "../../src/local/toolchain/programs.ts";
-import { Browser } from "../e2e/support/browser.ts";
-import { type IdentityProvider, signInAt, startProvider } from "../e2e/support/identity-provider.ts";
+import { Browser } from "./support/browser.ts";
+import { type IdentityProvider, signInAt, startProvider } from "./support/identity-provider.ts";
 import { OwnStack } from "../e2e/support/own-stack.ts";
 import { kubeconfig, kubectl } from "../e2e/support/quorum.ts";
 

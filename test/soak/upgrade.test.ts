@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { killedWhen } from "../e2e/support/killed.ts";
+import { killedWhen } from "../e2e/support/kill-command.ts";
 import type { OwnHosts } from "../e2e/support/own-hosts.ts";
-import { currentVersion, hostsOfPrevious, ofRelease, previousVersion } from "../e2e/support/release-hosts.ts";
+import { currentVersion, hostsOfPrevious, ofRelease, previousVersion } from "./support/release-hosts.ts";
 
 const kubelets = async (own: OwnHosts) =>
   (await own.kubectl(["get", "nodes", "--output", "jsonpath={.items[*].status.nodeInfo.kubeletVersion}"])).split(" ");

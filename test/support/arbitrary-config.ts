@@ -1,5 +1,5 @@
 import fc from "fast-check";
-import type { Sections } from "./stacks.ts";
+import type { Sections } from "./stack-sections.ts";
 
 type Fields = Record<string, unknown>;
 

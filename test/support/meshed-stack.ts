@@ -1,6 +1,6 @@
 import type { KubeObject } from "../../src/engine/runtime/objects.ts";
-import { objectsOf, runProgram } from "./program-objects.ts";
-import { runnableSections, type Sections } from "./stacks.ts";
+import { objectsOf, runProgram } from "./run-program.ts";
+import { runnableSections, type Sections } from "./stack-sections.ts";
 
 /**
  * Traffic of every kind: weighted versions, a call with paths, locality weights, an external host, and an edge

@@ -1,8 +1,8 @@
 import { vi } from "vitest";
 import { collectObjects, type DesiredObject } from "../../src/engine/runtime/objects.ts";
 import type { Registration } from "../../src/engine/runtime/registration.ts";
-import { runProgram } from "./program-objects.ts";
-import type { Sections } from "./stacks.ts";
+import { runProgram } from "./run-program.ts";
+import type { Sections } from "./stack-sections.ts";
 
 /** The sections of a small stack on an existing cluster, as in the README. */
 export const shopSections = (sections: object): Sections =>

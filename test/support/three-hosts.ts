@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseConfig } from "../../src/config/parse.ts";
-import { temporaryFolder } from "./programs.ts";
+import { temporaryFolder } from "./temporary-files.ts";
 
 /** The control plane of a stack with the hosts a, b and c behind a virtual IP address. */
 export function threeHosts(ssh: { readonly port?: number } = {}) {

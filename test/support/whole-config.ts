@@ -1,4 +1,4 @@
-import type { Sections } from "./stacks.ts";
+import type { Sections } from "./stack-sections.ts";
 
 const pem = (what: string) => `-----BEGIN ${what}-----\nQUJD\n-----END ${what}-----\n`;
 const quota = { pods: 400, cpuMillis: 900_000, memoryMiB: 900_000, storageGiB: 9000, loadBalancers: 9 };

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import { runProcess } from "../../src/system/process.ts";
 import { madeOnce, twoAtATime } from "../../src/system/concurrency.ts";
-import { temporaryFolder } from "../support/programs.ts";
+import { temporaryFolder } from "../support/temporary-files.ts";
 
 const turn = () => new Promise<void>((resolve) => setImmediate(resolve));
 

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { parseEnv } from "node:util";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { runProcess } from "../../src/system/process.ts";
-import { fakeProgram, temporaryFolder } from "../support/programs.ts";
+import { fakeProgram, temporaryFolder } from "../support/temporary-files.ts";
 
 /**
  * The scripts that the workflows run, tested with fakes for the programs that talk to GitHub, Pulumi and the cluster.

@@ -1,6 +1,6 @@
 import { rmSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { checkOutRelease, firstRelease } from "../../test/soak/first-release.ts";
+import { checkOutRelease, firstRelease } from "../../test/soak/support/first-release.ts";
 import type { MeasuredCommand } from "./measure.ts";
 import { benchDir } from "./bench-paths.ts";
 import type { FoundTool } from "./peer-tools.ts";

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse, stringify } from "yaml";
-import { checkOutRelease } from "../../test/soak/first-release.ts";
+import { checkOutRelease } from "../../test/soak/support/first-release.ts";
 import { runCommand } from "./measure.ts";
 import { type Cluster, namespace as monitoring, readStackDocument, stack } from "./monitoring-cluster.ts";
 import { benchDir, root } from "./bench-paths.ts";

@@ -2,7 +2,7 @@ import { planConnections, planNetworkPolicies } from "../../src/plan/connections
 import { istioRoutes } from "../../src/plan/mesh/routes/index.ts";
 import { planTraffic } from "../../src/plan/mesh/index.ts";
 import { parseConfig } from "../../src/config/parse.ts";
-import { stackSections } from "../../test/support/stacks.ts";
+import { stackSections } from "../../test/support/stack-sections.ts";
 import type { Row } from "./table.ts";
 
 const size = 1000;

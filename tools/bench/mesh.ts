@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { refuseForeignBridge } from "../../src/local/network.ts";
 import { type OwnHosts, withOwnHosts } from "../../test/e2e/support/own-hosts.ts";
-import { declared, Msgd, pay, PayChain, paySections, times } from "../../test/e2e/support/pay-chain.ts";
+import { declared, Msgd, pay, PayChain, paySections, times } from "../../test/soak/support/pay-chain.ts";
 import { mapValues } from "../../src/plan/util/index.ts";
 import type { Log } from "../../src/cli/output.ts";
 import { containersOf, cpuSeconds } from "./container-cpu.ts";

@@ -5,7 +5,7 @@ import { newPasswords, postgresFolder, postgresRelease, volumeIdFile } from "../
 import { shellText } from "../../../src/plan/util/index.ts";
 import { runProcess } from "../../../src/system/process.ts";
 import { openFillSource } from "../../../src/cli/backup/fill-source.ts";
-import { failureOf, fakeProgram, temporaryFolder } from "../../support/programs.ts";
+import { failureOf, fakeProgram, temporaryFolder } from "../../support/temporary-files.ts";
 
 describe("the script that fills a volume", () => {
   let data: string;

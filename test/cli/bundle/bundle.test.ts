@@ -14,7 +14,7 @@ import { wantedImages } from "../../../src/cli/bundle/image-sources.ts";
 import { writeTar } from "../../../src/cli/bundle/write-tar.ts";
 import { runProcess } from "../../../src/system/process.ts";
 import { FakeRegistry, user } from "../../support/fake-registry.ts";
-import { runnableSections } from "../../support/stacks.ts";
+import { runnableSections } from "../../support/stack-sections.ts";
 
 const root = join(import.meta.dirname, "../../..");
 const site = "quorum-registry.invalid";

@@ -8,10 +8,10 @@ import { diff } from "../../../src/cli/commands/diff.ts";
 import { runProcess } from "../../../src/system/process.ts";
 import { parseConfig } from "../../../src/config/parse.ts";
 import { compareBuilds } from "../../../src/cli/diff/build-facts.ts";
-import { stackSections } from "../../support/stacks.ts";
+import { stackSections } from "../../support/stack-sections.ts";
 import { linkOutside, renderCheckout, withRevision } from "../../../src/cli/diff/base.ts";
 import { readRendered } from "../../../src/cli/diff/rendered.ts";
-import { failureOf, temporaryFolder } from "../../support/programs.ts";
+import { failureOf, temporaryFolder } from "../../support/temporary-files.ts";
 
 const root = join(import.meta.dirname, "../../..");
 const quorum = (...args: string[]) =>

@@ -8,7 +8,7 @@ import { stringify } from "yaml";
 import { completeArchive } from "../../../src/cli/backup/complete-archive.ts";
 import { root } from "../../../src/system/paths.ts";
 import { runProcess } from "../../../src/system/process.ts";
-import { fakeProgram, temporaryFolder } from "../../support/programs.ts";
+import { fakeProgram, temporaryFolder } from "../../support/temporary-files.ts";
 
 /** An archive of the files that a script creates. */
 const archiveOf = (script: string, flags = "") =>

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test, vi } from "vitest";
 import { render } from "../../../src/cli/commands/render.ts";
-import { temporaryFolder } from "../../support/programs.ts";
+import { temporaryFolder } from "../../support/temporary-files.ts";
 
 test.each([
   ["a secret", "{ image: nginx:1.29, secrets: { env: { API_KEY: { secure: unset } } } }", 1],

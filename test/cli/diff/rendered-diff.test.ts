@@ -8,7 +8,7 @@ import { controlPlaneReport } from "../../../src/cli/diff/control-plane-report.t
 import { code, commentLimit, type DiffReport, diffMarkdown, plain } from "../../../src/cli/diff/markdown.ts";
 import { emptyRender, type Rendered } from "../../../src/cli/diff/rendered.ts";
 import { alertFacts, imageFacts, policyFacts, routeFacts } from "../../../src/cli/diff/topics.ts";
-import { stackSections } from "../../support/stacks.ts";
+import { stackSections } from "../../support/stack-sections.ts";
 
 type Fields = Record<string, unknown>;
 

@@ -7,7 +7,7 @@ import { readOptions } from "../../../src/cli/options/options.ts";
 import { loadStack } from "../../../src/engine/stack-file/load-stack.ts";
 import { FakeRegistry, user } from "../../support/fake-registry.ts";
 import { freePort } from "../../support/free-port.ts";
-import { temporaryFolder } from "../../support/programs.ts";
+import { temporaryFolder } from "../../support/temporary-files.ts";
 
 let hub: FakeRegistry;
 let file: string;

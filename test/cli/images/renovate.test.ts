@@ -5,7 +5,7 @@ import { imagesIn } from "../../../src/cli/images/stack-digests.ts";
 import { stackText } from "../../../src/cli/new/stack-file-text.ts";
 import { root } from "../../../src/system/paths.ts";
 import { publicImages } from "../new/public-images.ts";
-import { temporaryFolder } from "../../support/programs.ts";
+import { temporaryFolder } from "../../support/temporary-files.ts";
 
 interface Manager {
   readonly managerFilePatterns: readonly [string];

@@ -2,8 +2,8 @@ import { appendFileSync, mkdirSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { watchFolders } from "../../../src/cli/images/watch-directories.ts";
-import { temporaryFolder, temporaryWorkspace } from "../../support/programs.ts";
-import { hangMillis } from "../../support/hang.ts";
+import { temporaryFolder, temporaryWorkspace } from "../../support/temporary-files.ts";
+import { hangMillis } from "../../support/hang-timeout.ts";
 
 test("each change in a watched directory is reported, however often an editor replaces the file", async () => {
   const folder = temporaryFolder();

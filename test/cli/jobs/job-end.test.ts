@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { Kubectl } from "../../../src/engine/kubernetes/kubectl.ts";
 import { waitForJob } from "../../../src/cli/jobs/job-end.ts";
-import { object } from "../../support/objects.ts";
+import { object } from "../../support/engine-objects.ts";
 
 const name = "restore-data-shop-0";
 const job = object("Job", name, { namespace: "apps" });

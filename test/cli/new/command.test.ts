@@ -6,7 +6,7 @@ import { newStack as newFor } from "../../../src/cli/commands/new.ts";
 import { readImages } from "../../../src/cli/new/images/read-images.ts";
 import { workspace } from "../../../src/engine/stack-file/load-stack.ts";
 import { FakeRegistry } from "../../support/fake-registry.ts";
-import { failureOf, fakeProgram, temporaryFolder } from "../../support/programs.ts";
+import { failureOf, fakeProgram, temporaryFolder } from "../../support/temporary-files.ts";
 
 /** Images of other registries are unknown here: no test connects to one. */
 const read: typeof readImages = (wanted, sources) => {

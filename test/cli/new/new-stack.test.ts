@@ -5,7 +5,7 @@ import { withDigests } from "../../../src/cli/new/digests.ts";
 import { appOf, withCluster } from "../../../src/cli/new/new-stack.ts";
 import { openSource } from "../../../src/cli/new/sources.ts";
 import { stackText } from "../../../src/cli/new/stack-file-text.ts";
-import { temporaryFolder } from "../../support/programs.ts";
+import { temporaryFolder } from "../../support/temporary-files.ts";
 
 const digest = `sha256:${"a".repeat(64)}`;
 

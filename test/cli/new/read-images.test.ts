@@ -3,7 +3,7 @@ import { imageFacts, userNumber } from "../../../src/cli/new/images/image-facts.
 import { readImages } from "../../../src/cli/new/images/read-images.ts";
 import { Repository } from "../../../src/oci/repository.ts";
 import { FakeRegistry } from "../../support/fake-registry.ts";
-import { temporaryFolder } from "../../support/programs.ts";
+import { temporaryFolder } from "../../support/temporary-files.ts";
 import { publicImages, putImage } from "./public-images.ts";
 
 let registry: FakeRegistry;

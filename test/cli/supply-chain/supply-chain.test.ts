@@ -12,9 +12,9 @@ import { makeSbom, readDpkgStatus, sbomType, systemParts } from "../../../src/cl
 import { signatureProblem, signatureTag, signImage } from "../../../src/cli/supply-chain/signature.ts";
 import { attachTo, isDocumented, readSbom, refuseUnsigned } from "../../../src/cli/supply-chain/stack-images.ts";
 import { parseConfig } from "../../../src/config/parse.ts";
-import { runnableSections } from "../../support/stacks.ts";
+import { runnableSections } from "../../support/stack-sections.ts";
 import { FakeRegistry } from "../../support/fake-registry.ts";
-import { temporaryFolder } from "../../support/programs.ts";
+import { temporaryFolder } from "../../support/temporary-files.ts";
 import { tarEntries } from "../../../src/oci/tar-entries.ts";
 
 const status = `Package: libc6\nSource: glibc (2.36-9)\nStatus: install ok installed\nArchitecture: amd64\nVersion: 2.36-9+deb12u10\nDescription: C\n more\n\nPackage: gone\nStatus: deinstall ok config-files\nVersion: 1\n`;

@@ -5,8 +5,8 @@ import { shippedDashboards, shippedRunbooks } from "../../../components/monitori
 import { DashboardsPage, type DashboardsPageArgs } from "../../../components/monitoring/dashboards-page.ts";
 import { parseConfig } from "../../../src/config/parse.ts";
 import { record } from "../../support/recorder.ts";
-import { runProgram } from "../../support/program-objects.ts";
-import { runnableSections, type Sections } from "../../support/stacks.ts";
+import { runProgram } from "../../support/run-program.ts";
+import { runnableSections, type Sections } from "../../support/stack-sections.ts";
 
 /* eslint-disable @typescript-eslint/no-explicit-any -- recorded inputs have no types of their own */
 

@@ -3,7 +3,7 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { afterEach, describe, expect, it } from "vitest";
 import { runProcess } from "../../../src/system/process.ts";
-import { hangMillis } from "../../support/hang.ts";
+import { hangMillis } from "../../support/hang-timeout.ts";
 
 const script = join(import.meta.dirname, "../../../components/programs/call.mjs");
 const servers: Server[] = [];

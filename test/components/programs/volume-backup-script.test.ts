@@ -12,7 +12,7 @@ import {
   untouchedExitCode,
   volumeBackupScript,
 } from "../../../src/plan/platform/index.ts";
-import { temporaryFolder } from "../../support/programs.ts";
+import { temporaryFolder } from "../../support/temporary-files.ts";
 import { hasRestic, resticFolder } from "../../support/real-restic.ts";
 
 type Variables = Readonly<Record<string, string>>;

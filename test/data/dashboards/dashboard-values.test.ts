@@ -5,7 +5,7 @@ import { describe, expect, it } from "vitest";
 import { stringify } from "yaml";
 import { shippedDashboards } from "../../../components/monitoring/dashboards.ts";
 import { binaryPath } from "../../../src/local/toolchain/programs.ts";
-import { temporaryFolder } from "../../support/programs.ts";
+import { temporaryFolder } from "../../support/temporary-files.ts";
 import { readDashboards } from "./panels.ts";
 
 const promtool = binaryPath("prometheus", "promtool");

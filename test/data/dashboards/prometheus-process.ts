@@ -7,7 +7,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { binaryPath } from "../../../src/local/toolchain/programs.ts";
 import { freePort } from "../../support/free-port.ts";
 import { PrometheusApi } from "./prometheus-api.ts";
-import { hangMillis } from "../../support/hang.ts";
+import { hangMillis } from "../../support/hang-timeout.ts";
 
 export const prometheusBinary = binaryPath("prometheus", "prometheus");
 

@@ -7,7 +7,7 @@ import { prometheusBinary } from "./prometheus-process.ts";
 import { ScratchPrometheus } from "./scratch-prometheus.ts";
 import { pageAfter, withPodsOfToday } from "./series-files.ts";
 import { selectors } from "./selectors.ts";
-import { hangMillis } from "../../support/hang.ts";
+import { hangMillis } from "../../support/hang-timeout.ts";
 
 function panel(title: string, ...expressions: string[]): Panel {
   return {

@@ -5,9 +5,9 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { stringify } from "yaml";
-import { temporaryFolder } from "../../support/programs.ts";
+import { temporaryFolder } from "../../support/temporary-files.ts";
 import { prometheusBinary, PrometheusProcess } from "./prometheus-process.ts";
-import { hangMillis } from "../../support/hang.ts";
+import { hangMillis } from "../../support/hang-timeout.ts";
 
 // A cluster rotates pod tokens every hour, and rejects the old one.
 it.skipIf(!existsSync(prometheusBinary))("a running Prometheus sends each rotated token to its targets", async () => {

@@ -6,7 +6,7 @@ import { stringify } from "yaml";
 import type { PrometheusApi } from "./prometheus-api.ts";
 import { PrometheusProcess } from "./prometheus-process.ts";
 import { pageAfter } from "./series-files.ts";
-import { hangMillis } from "../../support/hang.ts";
+import { hangMillis } from "../../support/hang-timeout.ts";
 
 export interface RecordingRule {
   readonly record: string;

@@ -14,11 +14,11 @@ import {
 } from "../../../src/plan/monitoring/rules/alertmanager-credentials.ts";
 import { prometheusConfig } from "../../../src/plan/monitoring/scrape/prometheus.ts";
 import { binaryPath } from "../../../src/local/toolchain/programs.ts";
-import type { Message } from "../../e2e/support/hook.ts";
-import { temporaryFolder } from "../../support/programs.ts";
+import type { Message } from "../../support/webhook-receiver.ts";
+import { temporaryFolder } from "../../support/temporary-files.ts";
 import { freePort } from "../../support/free-port.ts";
 import { prometheusBinary, PrometheusProcess } from "./prometheus-process.ts";
-import { hangMillis } from "../../support/hang.ts";
+import { hangMillis } from "../../support/hang-timeout.ts";
 
 const alertmanagerBinary = binaryPath("alertmanager", "alertmanager");
 const areBuilt = [prometheusBinary, alertmanagerBinary].every((binary) => existsSync(binary));

@@ -5,7 +5,7 @@ import { careRules } from "../../../src/plan/control-plane/etcd-jobs/etcd-jobs.t
 import { jobRules } from "../../../src/plan/jobs/job-rules.ts";
 import { scrapeRules } from "../../../src/plan/monitoring/scrape/prometheus.ts";
 import { volumeBackupTimes } from "../../../src/plan/platform/volume-backup.ts";
-import { temporaryFolder } from "../../support/programs.ts";
+import { temporaryFolder } from "../../support/temporary-files.ts";
 
 export const times = { timeZone: "Etc/UTC", startingDeadlineSeconds: 200, activeDeadlineSeconds: 600 };
 /** The jobs and backups that the YAML tests in this directory use. */

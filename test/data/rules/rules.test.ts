@@ -8,7 +8,7 @@ import { jobRules, maxAgeSeconds } from "../../../src/plan/jobs/job-rules.ts";
 import { ruleFileProblems, ruleGroups } from "../../../src/plan/monitoring/rules/rule-files.ts";
 import { binaryPath } from "../../../src/local/toolchain/programs.ts";
 import { parseConfig } from "../../../src/config/parse.ts";
-import { stackSections } from "../../support/stacks.ts";
+import { stackSections } from "../../support/stack-sections.ts";
 import { configured, folderOfRules, testFiles, times } from "./configured-rules.ts";
 
 const root = join(import.meta.dirname, "../../..");

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { behindBalancer, failoverMillis, faultsOf, holdersOf, loseHost, virtualAddress } from "../support/host-loss.ts";
-import { killedWhen } from "../support/killed.ts";
+import { killedWhen } from "../support/kill-command.ts";
 import { OwnHosts } from "../support/own-hosts.ts";
 import { eventually, succeed } from "../support/quorum.ts";
 

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect } from "vitest";
 import { Browser } from "../../../tools/docs/browser.ts";
 import type { Site } from "../../../src/plan/monitoring/dashboards-site.ts";
-import { devHere } from "./left-out.ts";
+import { devHere } from "./skipped-components.ts";
 
 export const address = "http://localhost:3001/dashboards/";
 /** Tall enough for all panels of the longest dashboard, since a panel sends no query until it is visible. */

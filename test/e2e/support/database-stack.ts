@@ -1,4 +1,4 @@
-import { inPod } from "../../support/official-images/stories.ts";
+import { inPod } from "./official-images/in-pod.ts";
 import { OwnStack, type Sections } from "./own-stack.ts";
 import { type Ended, kubectl, quorum, succeed } from "./quorum.ts";
 import type { ResticServer } from "./restic-server.ts";

@@ -12,7 +12,7 @@ import { ensureParts, fetchPart, hostParts } from "../../../src/local/toolchain/
 import { cacheDir, ensureDir, stateDir } from "../../../src/system/paths.ts";
 import { ensureEnvoy } from "../../support/real-envoy.ts";
 import { ensureRestic } from "../../support/real-restic.ts";
-import { ensureOfficialImages } from "../../support/official-images/build.ts";
+import { ensureOfficialImages } from "./official-images/build.ts";
 import { kubernetesVersions, schemaLocation } from "../../program/conformance/schemas.ts";
 import { quorum, startRecord, type StartRecord } from "./quorum.ts";
 

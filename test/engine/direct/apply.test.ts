@@ -7,7 +7,7 @@ import type { Lease } from "../../../src/engine/inventory/lease.ts";
 import { type DesiredObject, identityOf, keyOf, type KubeObject } from "../../../src/engine/runtime/objects.ts";
 import { planWaves } from "../../../src/engine/runtime/waves.ts";
 import { FakeCluster } from "../../support/fake-kubectl.ts";
-import { desired, object } from "../../support/objects.ts";
+import { desired, object } from "../../support/engine-objects.ts";
 
 beforeEach(() =>
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "setInterval", "clearInterval", "performance", "Date"] }),

@@ -6,7 +6,7 @@ import type { KubeObject } from "../../../src/engine/runtime/objects.ts";
 import { unknown } from "../../../src/engine/runtime/registration.ts";
 import { planWaves } from "../../../src/engine/runtime/waves.ts";
 import { FakeCluster } from "../../support/fake-kubectl.ts";
-import { desired, object } from "../../support/objects.ts";
+import { desired, object } from "../../support/engine-objects.ts";
 
 const labels = { "quorum.dev/stack": "dev" };
 const secret = (password: unknown) =>

@@ -7,7 +7,7 @@ import { rememberEnded } from "../../../src/engine/direct/one-off.ts";
 import { unknown } from "../../../src/engine/runtime/registration.ts";
 import { planWaves } from "../../../src/engine/runtime/waves.ts";
 import { FakeCluster } from "../../support/fake-kubectl.ts";
-import { desired, kubernetes, object } from "../../support/objects.ts";
+import { desired, kubernetes, object } from "../../support/engine-objects.ts";
 
 function job(
   name: string,

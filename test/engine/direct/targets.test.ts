@@ -16,8 +16,8 @@ import { objectLines } from "../../../src/engine/direct/report.ts";
 import { planWaves } from "../../../src/engine/runtime/waves.ts";
 import { readTarget } from "../../../src/engine/targets.ts";
 import { FakeCluster } from "../../support/fake-kubectl.ts";
-import { desired, object } from "../../support/objects.ts";
-import { failureOf, fakeProgram, temporaryFolder, temporaryWorkspace } from "../../support/programs.ts";
+import { desired, object } from "../../support/engine-objects.ts";
+import { failureOf, fakeProgram, temporaryFolder, temporaryWorkspace } from "../../support/temporary-files.ts";
 
 const home = plainHome("dev");
 const metadata = { labels: { "quorum.dev/stack": "dev" } };

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { hasNamespaces, isolated, module } from "../../local/namespaces.ts";
+import { hasNamespaces, isolated, module } from "../../support/linux-namespaces.ts";
 
 const sshd = "/usr/sbin/sshd";
 const ssh = join(import.meta.dirname, "../../../src/engine/hosts/ssh.ts");

@@ -5,8 +5,8 @@ import type { Workspace } from "../../../src/system/files.ts";
 import { HostStepMaker, type HostStepSettings } from "../../../src/engine/hosts/host-step.ts";
 import { type Registration, unknown } from "../../../src/engine/runtime/registration.ts";
 import { Ssh } from "../../../src/engine/hosts/ssh.ts";
-import { registration } from "../../support/objects.ts";
-import { failureOf, fakeProgram, temporaryFolder, temporaryWorkspace } from "../../support/programs.ts";
+import { registration } from "../../support/engine-objects.ts";
+import { failureOf, fakeProgram, temporaryFolder, temporaryWorkspace } from "../../support/temporary-files.ts";
 
 /** A host that is a directory: the fake ssh runs scripts locally, with the host's directory instead of /var/lib/quorum. */
 function host(script = ""): { folder: string; calls: () => string[] } {

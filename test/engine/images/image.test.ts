@@ -7,8 +7,8 @@ import type { Workspace } from "../../../src/system/files.ts";
 import { contextHash } from "../../../components/image/context-hash.ts";
 import { ImageMaker } from "../../../src/engine/images/image.ts";
 import { type Registration, unknown } from "../../../src/engine/runtime/registration.ts";
-import { registration } from "../../support/objects.ts";
-import { failureOf, fakeProgram, temporaryFolder, temporaryWorkspace } from "../../support/programs.ts";
+import { registration } from "../../support/engine-objects.ts";
+import { failureOf, fakeProgram, temporaryFolder, temporaryWorkspace } from "../../support/temporary-files.ts";
 
 const digest = `sha256:${"a".repeat(64)}`;
 

@@ -25,8 +25,8 @@ import type { KubeObject } from "../../../src/engine/runtime/objects.ts";
 import { readRefusals, refusalError } from "../../../src/engine/kubernetes/rejections.ts";
 import { planWaves } from "../../../src/engine/runtime/waves.ts";
 import { machineToken, runIdentity } from "../../../src/system/lock.ts";
-import { desired, object } from "../../support/objects.ts";
-import { failureOf } from "../../support/programs.ts";
+import { desired, object } from "../../support/engine-objects.ts";
+import { failureOf } from "../../support/temporary-files.ts";
 
 const entry = (kind: string, name: string, more: Partial<InventoryEntry> = {}): InventoryEntry => ({
   apiVersion: "v1",

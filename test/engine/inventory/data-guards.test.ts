@@ -8,7 +8,7 @@ import { planWaves } from "../../../src/engine/runtime/waves.ts";
 import { usedClaims } from "../../../src/plan/workloads/index.ts";
 import { previewShop } from "../../support/shop-stack.ts";
 import { FakeCluster } from "../../support/fake-kubectl.ts";
-import { object } from "../../support/objects.ts";
+import { object } from "../../support/engine-objects.ts";
 
 const home = plainHome("dev");
 const at = (mountPath: string, more: object = {}) => ({ mountPath, storageGiB: 2, ...more });

@@ -7,7 +7,7 @@ import { identityOf, type KubeObject } from "../../../src/engine/runtime/objects
 import { planWaves } from "../../../src/engine/runtime/waves.ts";
 import { lossesOfDestroy, lossesOfPreview } from "../../../src/engine/pulumi-cli/pulumi-losses.ts";
 import { FakeCluster } from "../../support/fake-kubectl.ts";
-import { desired, object } from "../../support/objects.ts";
+import { desired, object } from "../../support/engine-objects.ts";
 
 const labels = { "quorum.dev/stack": "dev" };
 const metadata = { labels };

@@ -19,8 +19,8 @@ import { readRendered } from "../../../src/cli/diff/rendered.ts";
 import { newOwner, writeOwner } from "../../../src/engine/stack-file/owner.ts";
 import { readStack } from "../../../src/engine/stack-file/read-stack.ts";
 import { FakeCluster } from "../../support/fake-kubectl.ts";
-import { desired, object } from "../../support/objects.ts";
-import { failureOf, temporaryFolder } from "../../support/programs.ts";
+import { desired, object } from "../../support/engine-objects.ts";
+import { failureOf, temporaryFolder } from "../../support/temporary-files.ts";
 
 const service = (name: string, owner?: string, namespace = "apps") =>
   object("Service", name, { namespace, metadata: { labels: managedLabels("dev", owner) } });

@@ -8,7 +8,7 @@ import {
   waitOrGoBack,
 } from "../../../src/engine/inventory/rollback.ts";
 import { FakeCluster } from "../../support/fake-kubectl.ts";
-import { desired, object } from "../../support/objects.ts";
+import { desired, object } from "../../support/engine-objects.ts";
 
 beforeEach(() =>
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "setInterval", "clearInterval", "performance", "Date"] }),

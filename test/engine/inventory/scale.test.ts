@@ -7,7 +7,7 @@ import type { KubeObject } from "../../../src/engine/runtime/objects.ts";
 import { claimsReplicas, leavesReplicas, releaseReplicas } from "../../../src/engine/inventory/scale.ts";
 import { planWaves } from "../../../src/engine/runtime/waves.ts";
 import { FakeCluster } from "../../support/fake-kubectl.ts";
-import { desired, object } from "../../support/objects.ts";
+import { desired, object } from "../../support/engine-objects.ts";
 
 const ours = { manager: "quorum", operation: "Apply" };
 const theirs = { manager: "kube-controller-manager", operation: "Update", subresource: "scale" };

@@ -4,8 +4,8 @@ import { expect, test } from "vitest";
 import { Kubectl } from "../../../src/engine/kubernetes/kubectl.ts";
 import { identityOf } from "../../../src/engine/runtime/objects.ts";
 import { RecentAnswers } from "../../../src/engine/kubernetes/caching-kubectl.ts";
-import { object } from "../../support/objects.ts";
-import { failureOf, fakeProgram, temporaryFolder } from "../../support/programs.ts";
+import { object } from "../../support/engine-objects.ts";
+import { failureOf, fakeProgram, temporaryFolder } from "../../support/temporary-files.ts";
 
 const inventory = (resourceVersion: string) =>
   object("ConfigMap", "inventory", { namespace: "quorum-system", metadata: { resourceVersion } });

@@ -4,7 +4,7 @@ import type { DesiredObject } from "../../../src/engine/runtime/objects.ts";
 import { LiveImages } from "../../../src/engine/images/live-images.ts";
 import type { Evaluation, Session } from "../../../src/engine/runtime/session.ts";
 import { FakeCluster } from "../../support/fake-kubectl.ts";
-import { object } from "../../support/objects.ts";
+import { object } from "../../support/engine-objects.ts";
 
 const image = `localhost:5000/q/app:dev@sha256:${"a".repeat(64)}`;
 const container = { name: "c", image, lifecycle: { preStop: { sleep: { seconds: 5 } } } };

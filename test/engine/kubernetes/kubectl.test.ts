@@ -6,8 +6,8 @@ import { findCluster } from "../../../src/engine/kubernetes/cluster-access.ts";
 import { type KubectlTarget, Kubectl, KubectlError, LiveObjects } from "../../../src/engine/kubernetes/kubectl.ts";
 import { takeLock } from "../../../src/system/lock.ts";
 import { unknown } from "../../../src/engine/runtime/registration.ts";
-import { kubernetes, object, registration } from "../../support/objects.ts";
-import { failureOf, fakeProgram, temporaryFolder, temporaryWorkspace } from "../../support/programs.ts";
+import { kubernetes, object, registration } from "../../support/engine-objects.ts";
+import { failureOf, fakeProgram, temporaryFolder, temporaryWorkspace } from "../../support/temporary-files.ts";
 
 /** A fake kubectl that records its calls and input, and then runs a script. */
 function kubectl(script: string, access: KubectlTarget = { context: "ctx" }) {

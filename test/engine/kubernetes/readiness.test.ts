@@ -3,8 +3,8 @@ import type { KubeObject } from "../../../src/engine/runtime/objects.ts";
 import { hasReadiness, readinessOf } from "../../../src/engine/kubernetes/readiness.ts";
 import { closedFolder, podsOf, TroubleClock, troublesOf } from "../../../src/engine/kubernetes/stuck-pods.ts";
 import { pendingOf } from "../../../src/engine/kubernetes/wait.ts";
-import { failureOf } from "../../support/programs.ts";
-import { object } from "../../support/objects.ts";
+import { failureOf } from "../../support/temporary-files.ts";
+import { object } from "../../support/engine-objects.ts";
 
 type Fields = Record<string, unknown>;
 const thing = (kind: string, spec: Fields, status: Fields, metadata: Fields = {}) =>

@@ -9,8 +9,8 @@ import { Lease } from "../../../src/engine/inventory/lease.ts";
 import { waitOrGoBack } from "../../../src/engine/inventory/rollback.ts";
 import { identityOf, type KubeObject } from "../../../src/engine/runtime/objects.ts";
 import { toolPath } from "../../../src/local/tools.ts";
-import { object } from "../../support/objects.ts";
-import { failureOf, fakeProgram, temporaryFolder } from "../../support/programs.ts";
+import { object } from "../../support/engine-objects.ts";
+import { failureOf, fakeProgram, temporaryFolder } from "../../support/temporary-files.ts";
 
 type Fault = (response: ServerResponse) => void;
 

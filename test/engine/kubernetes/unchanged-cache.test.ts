@@ -7,8 +7,8 @@ import { KnownSame } from "../../../src/engine/kubernetes/unchanged-cache.ts";
 import type { KubeObject } from "../../../src/engine/runtime/objects.ts";
 import { planWaves } from "../../../src/engine/runtime/waves.ts";
 import { FakeCluster } from "../../support/fake-kubectl.ts";
-import { desired, object } from "../../support/objects.ts";
-import { temporaryFolder } from "../../support/programs.ts";
+import { desired, object } from "../../support/engine-objects.ts";
+import { temporaryFolder } from "../../support/temporary-files.ts";
 
 const labels = { "quorum.dev/stack": "dev" };
 const managedFields = [{ manager: "quorum", operation: "Apply", time: "2026-01-01T00:00:00Z", fieldsV1: {} }];

@@ -3,7 +3,7 @@ import { type Kubectl, KubectlError } from "../../../src/engine/kubernetes/kubec
 import { Lease } from "../../../src/engine/inventory/lease.ts";
 import type { KubeObject, ObjectIdentity } from "../../../src/engine/runtime/objects.ts";
 import { waitUntilReady } from "../../../src/engine/kubernetes/wait.ts";
-import { object } from "../../support/objects.ts";
+import { object } from "../../support/engine-objects.ts";
 
 beforeEach(() =>
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "setInterval", "clearInterval", "performance", "Date"] }),

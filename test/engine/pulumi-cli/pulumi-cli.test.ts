@@ -16,8 +16,8 @@ import { preparePulumiProject } from "../../../src/engine/pulumi-cli/pulumi-proj
 import { readPulumiState, withSshKey, withUndoneSteps } from "../../../src/engine/pulumi-cli/pulumi-state.ts";
 import { type Registration, unknown } from "../../../src/engine/runtime/registration.ts";
 import { readTarget } from "../../../src/engine/targets.ts";
-import { kubernetes, object, registration } from "../../support/objects.ts";
-import { failureOf, fakeProgram, loginTo, temporaryWorkspace } from "../../support/programs.ts";
+import { kubernetes, object, registration } from "../../support/engine-objects.ts";
+import { failureOf, fakeProgram, loginTo, temporaryWorkspace } from "../../support/temporary-files.ts";
 
 const files = {
   "Pulumi.yaml": "name: quorum\nruntime:\n  name: nodejs\n  options: {typescript: false}\nmain: index.ts\n",

@@ -6,7 +6,7 @@ import { judge } from "../../../src/engine/stack-file/enforce-policy.ts";
 import { loadStack } from "../../../src/engine/stack-file/load-stack.ts";
 import { root } from "../../../src/system/paths.ts";
 import { runProcess } from "../../../src/system/process.ts";
-import { temporaryWorkspace } from "../../support/programs.ts";
+import { temporaryWorkspace } from "../../support/temporary-files.ts";
 
 const project = (main?: string) => ({ "Pulumi.yaml": JSON.stringify({ name: "quorum", main }) });
 

@@ -5,7 +5,7 @@ import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
 import { toManifest } from "../../../src/engine/runtime/manifest.ts";
 import { render } from "../../../src/engine/runtime/render-program.ts";
-import { failureOf, temporaryFolder } from "../../support/programs.ts";
+import { failureOf, temporaryFolder } from "../../support/temporary-files.ts";
 
 describe("a manifest", () => {
   test("is conventionally formatted YAML", () => {

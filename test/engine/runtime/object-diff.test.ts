@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import { diffObjects, showChange } from "../../../src/engine/runtime/object-diff.ts";
 import { keepLive, parsePath, showPath } from "../../../src/engine/runtime/field-path.ts";
 import { unknown } from "../../../src/engine/runtime/registration.ts";
-import { object } from "../../support/objects.ts";
+import { object } from "../../support/engine-objects.ts";
 
 const lines = (
   from: Record<string, unknown>,

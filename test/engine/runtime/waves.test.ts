@@ -3,8 +3,8 @@ import { describe, expect, test } from "vitest";
 import { collectObjects, type DesiredObject } from "../../../src/engine/runtime/objects.ts";
 import { unknown } from "../../../src/engine/runtime/registration.ts";
 import { planWaves } from "../../../src/engine/runtime/waves.ts";
-import { desired, kubernetes, object, registration } from "../../support/objects.ts";
-import { failureOf } from "../../support/programs.ts";
+import { desired, kubernetes, object, registration } from "../../support/engine-objects.ts";
+import { failureOf } from "../../support/temporary-files.ts";
 
 const names = (objects: readonly DesiredObject[]) =>
   objects.map(({ object: { kind, metadata } }) => `${kind} ${metadata.name}`);

@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { readStack } from "../../../src/engine/stack-file/read-stack.ts";
-import { failureOf, fakeProgram, loginTo, temporaryWorkspace } from "../../support/programs.ts";
+import { failureOf, fakeProgram, loginTo, temporaryWorkspace } from "../../support/temporary-files.ts";
 
 const file =
   "environment: [acme/base]\nconfig:\n  quorum:services: { web: { port: 1, secrets: { env: { T: { secure: v1:x } } } } }\n";

@@ -1,5 +1,5 @@
 import fc from "fast-check";
-import { noMonitoring } from "../../support/no-monitoring.ts";
+import { noMonitoring } from "../../support/monitoring-settings.ts";
 import type {
   ConnectionSettings,
   JobConnections,

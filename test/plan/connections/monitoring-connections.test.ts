@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { planConnections } from "../../../src/plan/connections/connections.ts";
 import { portOf } from "../../../src/plan/calls/addresses.ts";
 import type { Endpoint } from "../../../src/plan/calls/peers.ts";
-import { everyPart } from "../../support/no-monitoring.ts";
+import { everyPart } from "../../support/monitoring-settings.ts";
 import { aService, connectionSettings, type Settings } from "./connection-settings.ts";
 
 const on = { enabled: true };

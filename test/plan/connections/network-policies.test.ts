@@ -11,7 +11,7 @@ import {
   outboundSubnets,
   type Settings,
 } from "./connection-settings.ts";
-import { noMonitoring } from "../../support/no-monitoring.ts";
+import { noMonitoring } from "../../support/monitoring-settings.ts";
 import { allows, passes, type Packet, type Point, type Policy } from "./policy-evaluator.ts";
 
 const planned = (settings: Settings) => planNetworkPolicies(planConnections(settings), namespaces);

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { planControlPlane } from "../../../src/plan/control-plane/control-plane.ts";
 import { networkFile } from "../../../src/plan/control-plane/layout/pod-network.ts";
-import { hasNamespaces, isolated } from "../../local/namespaces.ts";
+import { hasNamespaces, isolated } from "../../support/linux-namespaces.ts";
 import { members } from "./settings.ts";
 
 const { first, hosts } = planControlPlane(members(3));

@@ -15,7 +15,7 @@ import {
 } from "../../../src/plan/delivery/index.ts";
 import { hasHelm, helm } from "../../support/helm.ts";
 import { runProcess } from "../../../src/system/process.ts";
-import { temporaryFolder } from "../../support/programs.ts";
+import { temporaryFolder } from "../../support/temporary-files.ts";
 
 const object = (apiVersion: string, kind: string, name: string, namespace?: string): DeliveredObject => ({
   apiVersion,

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { stackUrls } from "../../../src/plan/urls/urls.ts";
 import { parseConfig } from "../../../src/config/parse.ts";
-import { runnableSections, type Sections } from "../../support/stacks.ts";
+import { runnableSections, type Sections } from "../../support/stack-sections.ts";
 
 function dev(more: Sections, unavailable: readonly string[] = []) {
   const sections = runnableSections("dev");

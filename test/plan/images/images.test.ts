@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { parseConfig, imageCatalog } from "../../../src/config/parse.ts";
 import { controlPlaneImages, digestOf, imageReference, mirrorRepository } from "../../../src/plan/images/images.ts";
 import { recipes } from "../../../src/local/image-recipes.ts";
-import { stackSections } from "../../support/stacks.ts";
+import { stackSections } from "../../support/stack-sections.ts";
 
 const catalog = imageCatalog();
 

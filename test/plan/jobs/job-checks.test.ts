@@ -4,7 +4,7 @@ import { formatProblem } from "../../../src/plan/util/problems.ts";
 import { parseConfig } from "../../../src/config/parse.ts";
 import { completeJob } from "../../../src/config/complete.ts";
 import { jobSchema } from "../../../src/config/schema/jobs.ts";
-import { stackSections } from "../../support/stacks.ts";
+import { stackSections } from "../../support/stack-sections.ts";
 
 const sources = {
   builds: ["app"],

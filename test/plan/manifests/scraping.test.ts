@@ -6,7 +6,7 @@ import { planNetworkPolicies } from "../../../src/plan/connections/network-polic
 import type { ChartObject } from "../../../src/plan/objects/chart.ts";
 import { connectionSettings, namespaces } from "../connections/connection-settings.ts";
 import { type Point, passes } from "../connections/policy-evaluator.ts";
-import { noMonitoring } from "../../support/no-monitoring.ts";
+import { noMonitoring } from "../../support/monitoring-settings.ts";
 
 const asks = (more: object = {}) => ({ "prometheus.io/scrape": "true", ...more });
 const labels = { app: "cache" };

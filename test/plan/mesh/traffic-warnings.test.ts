@@ -3,7 +3,7 @@ import { istioRoutes } from "../../../src/plan/mesh/routes/istio-routes.ts";
 import { planRoutes } from "../../../src/plan/mesh/routes/routes.ts";
 import { trafficWarnings } from "../../../src/plan/mesh/routes/traffic-warnings.ts";
 import { parseConfig } from "../../../src/config/parse.ts";
-import { runnableSections, type Sections } from "../../support/stacks.ts";
+import { runnableSections, type Sections } from "../../support/stack-sections.ts";
 
 const configOf = (svcb: object, more: Sections = {}) =>
   parseConfig({

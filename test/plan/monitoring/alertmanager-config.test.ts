@@ -19,7 +19,7 @@ import {
 import { alertmanagerCredentials } from "../../../src/plan/monitoring/rules/alertmanager-credentials.ts";
 import { ruleGroups } from "../../../src/plan/monitoring/rules/rule-files.ts";
 import { binaryPath } from "../../../src/local/toolchain/programs.ts";
-import { temporaryFolder } from "../../support/programs.ts";
+import { temporaryFolder } from "../../support/temporary-files.ts";
 
 const amtool = binaryPath("alertmanager", "amtool");
 const messages = join(import.meta.dirname, "../../../data/alertmanager/messages.tmpl");

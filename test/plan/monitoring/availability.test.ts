@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from "vitest";
 import { availabilityWarnings, type AvailabilityWanted } from "../../../src/plan/monitoring/rules/availability.ts";
-import { runProgram } from "../../support/program-objects.ts";
-import { runnableSections } from "../../support/stacks.ts";
+import { runProgram } from "../../support/run-program.ts";
+import { runnableSections } from "../../support/stack-sections.ts";
 
 const single: AvailabilityWanted = {
   prometheus: { enabled: true, replicas: 1 },

@@ -5,7 +5,7 @@ import { filledDashboards } from "../../../src/plan/monitoring/filled-dashboards
 import { parseConfig } from "../../../src/config/parse.ts";
 import { measured } from "../../../src/program/monitoring/dashboards.ts";
 import { formProblems, readDashboards } from "../../data/dashboards/panels.ts";
-import { stackSections } from "../../support/stacks.ts";
+import { stackSections } from "../../support/stack-sections.ts";
 
 const files = shippedDashboards();
 const named = (all: readonly { readonly file: string }[]) => all.map(({ file }) => file);

@@ -4,9 +4,9 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { parse } from "yaml";
 import { gatewayConfig, type GatewaySettings } from "../../../src/plan/monitoring/logs/gateway-config.ts";
-import { temporaryFolder } from "../../support/programs.ts";
+import { temporaryFolder } from "../../support/temporary-files.ts";
 import { collector, RunningGateway } from "./running-gateway.ts";
-import { hangMillis } from "../../support/hang.ts";
+import { hangMillis } from "../../support/hang-timeout.ts";
 
 const all: GatewaySettings = { zipkin: true, loki: true, samplePercent: 100, redact: [], memoryMiB: 200 };
 interface Config {

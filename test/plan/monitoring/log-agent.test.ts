@@ -5,10 +5,10 @@ import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { parse } from "yaml";
 import { agentConfig, agentState, eventsConfig } from "../../../src/plan/monitoring/logs/log-agent.ts";
 import { redactionProblems } from "../../../src/plan/monitoring/logs/redaction-checks.ts";
-import { temporaryFolder } from "../../support/programs.ts";
+import { temporaryFolder } from "../../support/temporary-files.ts";
 import { redactedLines } from "./redacted-lines.ts";
 import { collector, criLine, RunningAgent } from "./running-agent.ts";
-import { hangMillis } from "../../support/hang.ts";
+import { hangMillis } from "../../support/hang-timeout.ts";
 
 const settings = { namespace: "watch", memoryMiB: 200, redact: ["cust-[0-9]{8}"] };
 interface Config {

@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { collector, criLine, RunningAgent } from "./running-agent.ts";
-import { hangMillis } from "../../support/hang.ts";
+import { hangMillis } from "../../support/hang-timeout.ts";
 
 const escapes: Readonly<Record<string, string>> = { n: "\n", t: "\t", e: "\u001b", "\\": "\\" };
 

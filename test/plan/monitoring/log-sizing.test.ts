@@ -7,7 +7,7 @@ import {
   logSizingText,
 } from "../../../src/plan/monitoring/sizing/log-sizing.ts";
 import { parseConfig } from "../../../src/config/parse.ts";
-import { runnableSections } from "../../support/stacks.ts";
+import { runnableSections } from "../../support/stack-sections.ts";
 import { needs } from "./scrape-needs.ts";
 
 const loki = { enabled: true, retentionDays: 14, storageGiB: 10, cpuMillis: 100, memoryMiB: 512 };

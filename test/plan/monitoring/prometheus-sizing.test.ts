@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { prometheusProblems } from "../../../src/plan/monitoring/sizing/prometheus-checks.ts";
 import { estimatedSeries, sizeOf, sizing, sizingText } from "../../../src/plan/monitoring/sizing/sizing.ts";
 import { parseConfig } from "../../../src/config/parse.ts";
-import { runnableSections } from "../../support/stacks.ts";
+import { runnableSections } from "../../support/stack-sections.ts";
 import { allParts, needs, resources } from "./scrape-needs.ts";
 
 const storage = { retentionDays: 15, storageGiB: 10, scrapeIntervalSeconds: 15, memoryMiB: 512 };

@@ -13,9 +13,9 @@ import {
 import { meshCertificates } from "../../../src/plan/monitoring/scrape/mesh-jobs.ts";
 import { scrapeJobs } from "../../../src/plan/monitoring/scrape/scrape-jobs.ts";
 import { binaryPath } from "../../../src/local/toolchain/programs.ts";
-import { temporaryFolder } from "../../support/programs.ts";
-import { objectsOf, runProgram } from "../../support/program-objects.ts";
-import { runnableSections } from "../../support/stacks.ts";
+import { temporaryFolder } from "../../support/temporary-files.ts";
+import { objectsOf, runProgram } from "../../support/run-program.ts";
+import { runnableSections } from "../../support/stack-sections.ts";
 import { allParts, needs } from "./scrape-needs.ts";
 
 const settings = (more: Partial<PrometheusSettings> = {}): PrometheusSettings => ({

@@ -7,7 +7,7 @@ import { shippedRules } from "../../../components/monitoring/alert-rules.ts";
 import { expressionProblems } from "../../../src/plan/monitoring/promql/promql.ts";
 import { ruleGroups } from "../../../src/plan/monitoring/rules/rule-files.ts";
 import { binaryPath } from "../../../src/local/toolchain/programs.ts";
-import { temporaryFolder } from "../../support/programs.ts";
+import { temporaryFolder } from "../../support/temporary-files.ts";
 import { metricNames } from "../../data/dashboards/metric-names.ts";
 
 const promtool = binaryPath("prometheus", "promtool");

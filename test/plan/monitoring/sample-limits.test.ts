@@ -4,8 +4,8 @@ import { prometheusProblems } from "../../../src/plan/monitoring/sizing/promethe
 import { withSampleLimits } from "../../../src/plan/monitoring/sizing/sample-limits.ts";
 import { scrapeJobs } from "../../../src/plan/monitoring/scrape/scrape-jobs.ts";
 import { sizing } from "../../../src/plan/monitoring/sizing/sizing.ts";
-import { objectsOf, runProgram } from "../../support/program-objects.ts";
-import { runnableSections } from "../../support/stacks.ts";
+import { objectsOf, runProgram } from "../../support/run-program.ts";
+import { runnableSections } from "../../support/stack-sections.ts";
 import { needs } from "./scrape-needs.ts";
 
 const samplesPerTarget = 20_000;

@@ -3,7 +3,7 @@ import type { SizingNeeds } from "../../../src/plan/monitoring/sizing/sizing.ts"
 
 type Needs = ScrapeNeeds & SizingNeeds;
 
-import { everyPart } from "../../support/no-monitoring.ts";
+import { everyPart } from "../../support/monitoring-settings.ts";
 
 export const resources = { cpuMillis: 100, memoryMiB: 128, ephemeralMiB: 256 };
 const part = { enabled: false, cpuMillis: 0, memoryMiB: 0 };

@@ -7,7 +7,7 @@ import { tlsProblems, type TlsWanted } from "../../../src/plan/monitoring/tls-ch
 import { partTls, planCertificates, type TlsNeeds } from "../../../src/plan/catalog/tls.ts";
 import { formatProblem } from "../../../src/plan/util/problems.ts";
 import { stackUrls, type UrlSettings } from "../../../src/plan/urls/urls.ts";
-import { everyPart } from "../../support/no-monitoring.ts";
+import { everyPart } from "../../support/monitoring-settings.ts";
 import { allParts, namespaces, needs } from "./scrape-needs.ts";
 
 const off = { enabled: false };

@@ -14,7 +14,7 @@ import {
 import { binaryPath } from "../../../src/local/toolchain/programs.ts";
 import { freePort } from "../../support/free-port.ts";
 import { collector, RunningGateway } from "./running-gateway.ts";
-import { hangMillis } from "../../support/hang.ts";
+import { hangMillis } from "../../support/hang-timeout.ts";
 
 const settings = { retentionDays: 14, storageGiB: 10 };
 

@@ -1,5 +1,5 @@
 import { parseConfig } from "../../../src/config/parse.ts";
-import { stackSections } from "../../support/stacks.ts";
+import { stackSections } from "../../support/stack-sections.ts";
 import { describe, expect, it } from "vitest";
 import { ingressBackends, quietRelabelling, workloadRules } from "../../../src/plan/monitoring/rules/index.ts";
 import { stackWorkloads } from "../../../src/plan/workloads/index.ts";

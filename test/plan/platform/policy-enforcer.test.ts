@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { bringsPolicyEnforcer, policyEnforcerWarnings } from "../../../src/plan/platform/policy-enforcer.ts";
 import { parseConfig } from "../../../src/config/parse.ts";
-import { runnableSections } from "../../support/stacks.ts";
+import { runnableSections } from "../../support/stack-sections.ts";
 
 const withNetwork = (stack: "dev" | "prod", network: object, unavailable: readonly string[] = [], edition = 2) => {
   const { controlPlane, images, ...rest } = runnableSections(stack);

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { containerRange, needOf, quotaOf, type QuotaNeeds } from "../../../src/plan/security/quota.ts";
 import { namespaces } from "../monitoring/scrape-needs.ts";
-import { noMonitoring } from "../../support/no-monitoring.ts";
+import { noMonitoring } from "../../support/monitoring-settings.ts";
 
 type Service = QuotaNeeds["services"][string];
 

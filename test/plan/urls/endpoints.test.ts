@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { entrances, type EntranceSettings } from "../../../src/plan/urls/endpoints.ts";
-import { noMonitoring } from "../../support/no-monitoring.ts";
+import { noMonitoring } from "../../support/monitoring-settings.ts";
 
 const existing = { mode: "existing", context: "lab" } as const;
 const hosts = { a: { address: "192.0.2.11" } };

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { pageUrls, stackUrls, type UrlSettings } from "../../../src/plan/urls/urls.ts";
-import { noMonitoring } from "../../support/no-monitoring.ts";
+import { noMonitoring } from "../../support/monitoring-settings.ts";
 
 const off = noMonitoring;
 const rest = {

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterAll, afterEach, beforeEach, expect, it, vi } from "vitest";
 import { type RecordedCluster, readRecord } from "../../../src/config/record-file.ts";
 import { record } from "../../support/recorder.ts";
-import { runnableSections } from "../../support/stacks.ts";
+import { runnableSections } from "../../support/stack-sections.ts";
 
 const cluster = vi.hoisted(() => ({ answers: {}, failing: [] as string[] }));
 vi.mock("../../../src/program/cluster/cluster-reads.ts", () => ({

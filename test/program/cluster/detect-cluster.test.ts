@@ -2,7 +2,7 @@ import { afterEach, describe, expect, it, vi } from "vitest";
 import { parse, stringify } from "yaml";
 import { unknown } from "../../../src/engine/runtime/registration.ts";
 import { record } from "../../support/recorder.ts";
-import { runnableSections } from "../../support/stacks.ts";
+import { runnableSections } from "../../support/stack-sections.ts";
 
 const cluster = vi.hoisted(() => ({ answers: {}, failure: "", failing: "", asked: [] as string[] }));
 vi.mock("../../../src/program/cluster/cluster-reads.ts", () => ({

@@ -7,7 +7,7 @@ import { run } from "../../../src/system/run.ts";
 import { goProgram } from "../../../src/local/toolchain/programs.ts";
 import { findProgram } from "../../../src/local/packages.ts";
 import type { KubeObject } from "../../../src/engine/runtime/objects.ts";
-import { temporaryFolder } from "../../support/programs.ts";
+import { temporaryFolder } from "../../support/temporary-files.ts";
 import { kubeconform } from "./checkers.ts";
 import { kubernetesVersions } from "./schemas.ts";
 

@@ -8,7 +8,7 @@ import { appProtocolOf } from "../../../src/plan/services/protocol.ts";
 import type { IngressesArgs } from "../../../components/workload/ingresses.ts";
 import { serviceArgs } from "../../../components/workload/service.ts";
 import { ask, listen, namespace, startTraefik, told, traefik } from "../../support/real-traefik.ts";
-import { hangMillis } from "../../support/hang.ts";
+import { hangMillis } from "../../support/hang-timeout.ts";
 
 type Services = IngressesArgs["services"];
 type Ingress = NonNullable<Services[string]["ingress"]>;

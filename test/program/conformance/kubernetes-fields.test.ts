@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { findProgram } from "../../../src/local/packages.ts";
-import { objectsOf, runProgram } from "../../support/program-objects.ts";
+import { objectsOf, runProgram } from "../../support/run-program.ts";
 import { kubeconform } from "./checkers.ts";
 import { kubernetesVersions } from "./schemas.ts";
 

@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { runProcess } from "../../../src/system/process.ts";
 import { findProgram } from "../../../src/local/packages.ts";
-import { temporaryFolder } from "../../support/programs.ts";
+import { temporaryFolder } from "../../support/temporary-files.ts";
 import { kubeconform } from "./checkers.ts";
 import { readRender } from "./rendered.ts";
 import { kubernetesVersions } from "./schemas.ts";

@@ -9,7 +9,7 @@ import { rootPolicies } from "../../../src/plan/mesh/root-policies.ts";
 import { freePort } from "../../support/free-port.ts";
 import { envoy } from "../../support/real-envoy.ts";
 import { ask, listen } from "../../support/real-traefik.ts";
-import { hangMillis } from "../../support/hang.ts";
+import { hangMillis } from "../../support/hang-timeout.ts";
 
 const callee = "outbound|80||pricing.apps.svc.cluster.local";
 const extension = (name: string, type: string, more: object = {}) => ({

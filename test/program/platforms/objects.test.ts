@@ -4,8 +4,8 @@ import type { KubeObject } from "../../../src/engine/runtime/objects.ts";
 import { hasHelm } from "../../support/helm.ts";
 import { podsOf } from "../../../src/plan/calls/index.ts";
 import { classlessClaims, safeguardWarnings } from "../../../src/plan/platform/index.ts";
-import { objectsOf, runProgram } from "../../support/program-objects.ts";
-import type { Sections } from "../../support/stacks.ts";
+import { objectsOf, runProgram } from "../../support/run-program.ts";
+import type { Sections } from "../../support/stack-sections.ts";
 import { recordOf, sheetOf, stack } from "./sheets.ts";
 
 /** Istio's charts are rendered by helm. */

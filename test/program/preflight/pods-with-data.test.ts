@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { renderObjects } from "../../../src/engine/runtime/render-program.ts";
 import { record } from "../../support/recorder.ts";
-import { runnableSections } from "../../support/stacks.ts";
+import { runnableSections } from "../../support/stack-sections.ts";
 
 const cluster = vi.hoisted(() => ({ pods: undefined as number | undefined, failure: "", asked: [] as string[] }));
 vi.mock("../../../src/program/cluster/cluster-reads.ts", () => ({

@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from "vitest";
 import { record } from "../../support/recorder.ts";
-import { runnableSections } from "../../support/stacks.ts";
+import { runnableSections } from "../../support/stack-sections.ts";
 
 const cluster = vi.hoisted(() => ({ asked: [] as string[] }));
 vi.mock("../../../src/program/cluster/cluster-reads.ts", () => ({

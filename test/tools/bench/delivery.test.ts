@@ -6,7 +6,7 @@ import { measureUsual } from "../../../tools/bench/run-benchmarks.ts";
 import { generateServices } from "../../../tools/bench/generated-services.ts";
 import { formatReport } from "../../../tools/bench/table.ts";
 import { toolPath } from "../../../src/local/tools.ts";
-import { temporaryFolder } from "../../support/programs.ts";
+import { temporaryFolder } from "../../support/temporary-files.ts";
 
 describe("the render and delivery benchmarks", () => {
   // On a cluster, as in the delivery benchmark, the services are of a different kind.

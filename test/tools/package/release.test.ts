@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { makeRelease, planRelease } from "../../../tools/package/release.ts";
 import { buildVersion } from "../../../tools/package/version.ts";
 import { run } from "../../../src/system/run.ts";
-import { temporaryFolder } from "../../support/programs.ts";
+import { temporaryFolder } from "../../support/temporary-files.ts";
 
 const author = ["-c", "user.name=Test", "-c", "user.email=test@example.com"];
 

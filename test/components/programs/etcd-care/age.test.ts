@@ -13,7 +13,7 @@ import {
   makeIdentity,
   readIdentities,
 } from "../../../../components/programs/etcd-care/age.mjs";
-import { temporaryFolder } from "../../../support/programs.ts";
+import { temporaryFolder } from "../../../support/temporary-files.ts";
 
 const chunk = 64 * 1024;
 /** Sizes around the chunk boundaries. */

@@ -26,7 +26,7 @@ import { bump, etcdClient, type MemberStatus, scratchEtcd } from "../../../../co
 import { lentPrograms } from "../../../../components/programs/etcd-care/programs.mjs";
 import { archivesOf, openStore } from "../../../../components/programs/etcd-care/store.mjs";
 import { archiveSource, openArchive } from "../../../../src/cli/backup/etcd-archive.ts";
-import { temporaryFolder } from "../../../support/programs.ts";
+import { temporaryFolder } from "../../../support/temporary-files.ts";
 import { freePort } from "../../../support/free-port.ts";
 import { hasEtcd, programs, RealEtcd } from "./real-etcd.ts";
 

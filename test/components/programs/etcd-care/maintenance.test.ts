@@ -8,7 +8,7 @@ import {
   maintenanceFigures,
   needsDefrag,
 } from "../../../../components/programs/etcd-care/maintenance.mjs";
-import { temporaryFolder } from "../../../support/programs.ts";
+import { temporaryFolder } from "../../../support/temporary-files.ts";
 
 const mebibyte = 1024 * 1024;
 const rule = { quotaPercent: 80, freeMiB: 200 };

@@ -7,7 +7,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { EtcdPrograms } from "../../../../components/programs/etcd-care/etcd.mjs";
 import { binaryPath } from "../../../../src/local/toolchain/programs.ts";
 import { freePort } from "../../../support/free-port.ts";
-import { hangMillis } from "../../../support/hang.ts";
+import { hangMillis } from "../../../support/hang-timeout.ts";
 
 export const programs: EtcdPrograms = {
   etcd: binaryPath("etcd", "etcd"),

@@ -5,7 +5,7 @@ import fc from "fast-check";
 import { describe, expect, it, vi } from "vitest";
 import { archivesOf, nameOf, openStore, surplus } from "../../../../components/programs/etcd-care/store.mjs";
 import { fileSum } from "../../../../components/programs/etcd-care/programs.mjs";
-import { temporaryFolder } from "../../../support/programs.ts";
+import { temporaryFolder } from "../../../support/temporary-files.ts";
 
 const day = 86_400_000;
 const now = new Date("2026-11-23T12:00:00Z");

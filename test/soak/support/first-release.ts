@@ -1,0 +1,15 @@
+import { execFileSync } from "node:child_process";
+import { mkdirSync, symlinkSync } from "node:fs";
+import { join } from "node:path";
+import { root } from "../../e2e/support/quorum.ts";
+
+/** The release whose stacks, data and archives every later release can open. */
+export const firstRelease = "c3725c9";
+
+/** The files of a release, with the packages of this checkout. */
+export function checkOutRelease(folder: string, commit = firstRelease): void {
+  mkdirSync(folder, { recursive: true });
+  const files = execFileSync("git", ["archive", commit], { cwd: root, maxBuffer: 1 << 30 });
+  execFileSync("tar", ["-x", "-C", folder], { input: files });
+  symlinkSync(join(root, "node_modules"), join(folder, "node_modules"));
+}
