@@ -10,7 +10,9 @@ import { refuseKeptByNpm } from "../../src/cli/options/kept-by-npm.ts";
 import type { OptionName } from "../../src/cli/options/option-table.ts";
 import { readOptions, readWords } from "../../src/cli/options/options.ts";
 import { readVerb } from "../../src/cli/options/verbs.ts";
-import { failureOf, temporaryFolder } from "../support/temporary-files.ts";
+import { failureOf } from "../support/failure.ts";
+import { temporaryFolder } from "../support/temporary-files.ts";
+import { root } from "../../src/system/paths.ts";
 
 const all: OptionName[] = ["stack", "config-file", "context", "engine", "out", "json", "timeout"];
 
@@ -193,7 +195,7 @@ describe("options that npm consumes", () => {
 });
 
 describe("the command line", () => {
-  const cli = join(import.meta.dirname, "../../src/cli/main.ts");
+  const cli = join(root, "src/cli/main.ts");
   const runWith = (env: Readonly<Record<string, string>>, ...args: string[]) =>
     spawnSync(process.execPath, [cli, ...args], {
       encoding: "utf8",

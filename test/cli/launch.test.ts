@@ -3,14 +3,14 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { runProcess } from "../../src/system/process.ts";
 import { temporaryFolder } from "../support/temporary-files.ts";
+import { root } from "../../src/system/paths.ts";
 
 /** A checkout whose command line is the given program. */
 function checkout(program: string): string {
   const folder = realpathSync(temporaryFolder());
   const bin = join(folder, "node_modules/node/bin");
   for (const made of [join(folder, "src/cli"), bin]) mkdirSync(made, { recursive: true });
-  for (const file of ["src/cli/launch.js", "src/cli/launcher.js"])
-    copyFileSync(join(import.meta.dirname, "../..", file), join(folder, file));
+  for (const file of ["src/cli/launch.js", "src/cli/launcher.js"]) copyFileSync(join(root, file), join(folder, file));
   writeFileSync(join(folder, "package.json"), '{ "type": "module" }');
   writeFileSync(join(folder, "package-lock.json"), "{}");
   utimesSync(join(folder, "package-lock.json"), 1, 1);

@@ -1,8 +1,6 @@
 import { execFileSync } from "node:child_process";
-import { join } from "node:path";
 import { expect, test } from "vitest";
-
-const root = join(import.meta.dirname, "../..");
+import { root } from "../../src/system/paths.ts";
 
 test("the SDK's function serialization is loaded on first use, and works", () => {
   const program = `

@@ -4,7 +4,8 @@ import { expect, test } from "vitest";
 import { stringify } from "yaml";
 import { root } from "../../src/system/paths.ts";
 import { runProcess } from "../../src/system/process.ts";
-import { fakeProgram, temporaryFolder } from "../support/temporary-files.ts";
+import { fakeProgram } from "../support/fake-program.ts";
+import { temporaryFolder } from "../support/temporary-files.ts";
 
 const [recorded, other] = ["11111111-1111-4111-8111-111111111111", "22222222-2222-4222-8222-222222222222"];
 const withId = `format: 2\nid: ${recorded}\n`;

@@ -15,7 +15,8 @@ import { KubectlClient } from "../../src/system/kubectl.ts";
 import { readPulumiState } from "../../src/engine/pulumi-cli/pulumi-state.ts";
 import { dockerCredentials } from "../../src/oci/credentials.ts";
 import { readStack } from "../../src/engine/stack-file/read-stack.ts";
-import { fakeProgram, temporaryFolder, temporaryWorkspace } from "../support/temporary-files.ts";
+import { fakeProgram } from "../support/fake-program.ts";
+import { temporaryFolder, temporaryWorkspace } from "../support/temporary-files.ts";
 
 const secret = "kWqZtRvXyPbN";
 const project = "name: quorum\n";

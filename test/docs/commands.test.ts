@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { runProcess } from "../../src/system/process.ts";
 import { commandsOf, proofs, shownCommands } from "./commands.ts";
+import { root } from "../../src/system/paths.ts";
 
-const root = join(import.meta.dirname, "../..");
 const shown = shownCommands(root);
 
 it("commands are extracted from code fences, without comments", () => {

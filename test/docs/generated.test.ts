@@ -10,8 +10,8 @@ import { descriptionOf, type JsonSchema, stackSchema } from "../../tools/docs/st
 import { between } from "../../tools/docs/configuration.ts";
 import { madeFiles } from "../../tools/docs/generated-files.ts";
 import { silentMembers } from "../../tools/docs/component-reference.ts";
+import { root } from "../../src/system/paths.ts";
 
-const root = join(import.meta.dirname, "../..");
 const schema = stackSchema();
 /** zod's own JSON schema reader: an independent check of what the schema accepts. */
 const reader = z.fromJSONSchema(schema as Parameters<typeof z.fromJSONSchema>[0]);

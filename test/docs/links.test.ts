@@ -2,8 +2,8 @@ import { existsSync, globSync, readFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { expect, it } from "vitest";
 import { parsePage } from "./runbooks/pages.ts";
+import { root } from "../../src/system/paths.ts";
 
-const root = join(import.meta.dirname, "../..");
 const find = (...patterns: string[]) => globSync(patterns, { cwd: root }).sort();
 
 /** Whether a link's target file and heading exist, relative to a directory. */

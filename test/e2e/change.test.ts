@@ -14,11 +14,11 @@ import {
   list,
   pods,
   quorum,
-  root,
   setPath,
   shell,
   succeed,
 } from "./support/quorum.ts";
+import { root } from "../../src/system/paths.ts";
 
 async function catalog(): Promise<string[]> {
   const { repositories } = (await (await fetch("http://localhost:5000/v2/_catalog")).json()) as {

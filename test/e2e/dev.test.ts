@@ -3,7 +3,8 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:f
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { appUrl, editedDev, eventually, root, setPath, succeed } from "./support/quorum.ts";
+import { appUrl, editedDev, eventually, setPath, succeed } from "./support/quorum.ts";
+import { root } from "../../src/system/paths.ts";
 
 const copy = mkdtempSync(join(tmpdir(), "quorum-app-"));
 

@@ -5,7 +5,8 @@ import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { parse, stringify } from "yaml";
 import { runProcess } from "../../src/system/process.ts";
-import { editedDev, kubeconfig, quorum, refusal, root, setPath } from "./support/quorum.ts";
+import { editedDev, kubeconfig, quorum, refusal, setPath } from "./support/quorum.ts";
+import { root } from "../../src/system/paths.ts";
 
 /** A build context with only this Dockerfile. */
 function appWith(dockerfile: string): string {

@@ -4,7 +4,8 @@ import { filledDashboards } from "../../src/plan/monitoring/filled-dashboards.ts
 import { readDashboards } from "../data/dashboards/panels.ts";
 import { leftOut } from "./support/skipped-components.ts";
 import { shownCommands } from "../docs/commands.ts";
-import { eventually, kubectl, only, root, shell, succeed } from "./support/quorum.ts";
+import { eventually, kubectl, only, shell, succeed } from "./support/quorum.ts";
+import { root } from "../../src/system/paths.ts";
 
 const url = "http://localhost:3000";
 /** A path that each datasource's own API responds to. */

@@ -17,6 +17,7 @@ import { caredForEtcd } from "./support/etcd-jobs.ts";
 import { devHere } from "./support/skipped-components.ts";
 import { appUrl, eventually, kubectl, prometheusUrl } from "./support/quorum.ts";
 import { searchLogs } from "./support/victoria-logs.ts";
+import { root } from "../../src/system/paths.ts";
 
 const config = devHere();
 const absent = writtenParts.filter((part) => part.reason(config) !== undefined);
@@ -71,7 +72,7 @@ afterAll(async () => {
 
 describe("the fixture series of absent components", () => {
   it("state their source, and belong to a listed component", () => {
-    const files = readdirSync(join(import.meta.dirname, "../data/dashboards/series"));
+    const files = readdirSync(join(root, "test/data/dashboards/series"));
     const listed = [...writtenParts.map(({ name }) => name), eventSeries];
     expect(files.sort()).toEqual(listed.map((name) => `${name}.prom`).sort());
     for (const name of listed) expect(readSeries(name), name).toMatch(/^# \w.{30}/);

@@ -1,9 +1,9 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { cacheDir } from "../../src/system/paths.ts";
+import { cacheDir, stateDir } from "../../src/system/paths.ts";
 import { runProcess } from "../../src/system/process.ts";
-import { readStart, stateDir, succeed } from "./support/quorum.ts";
+import { readStart, succeed } from "./support/quorum.ts";
 
 const output = async (command: string, ...args: string[]) => (await runProcess(command, args)).stdout;
 

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { findProgram } from "../../src/local/packages.ts";
 import { hasNamespaces, isolated } from "../support/linux-namespaces.ts";
+import { root } from "../../src/system/paths.ts";
 
 const canBoot = hasNamespaces && findProgram("sshd") !== undefined && existsSync("/usr/lib/cni");
 
@@ -19,7 +20,7 @@ function onHost(command: string, { checkout = "/media", password = "*", env = {}
   const quoted = `'${command.replaceAll("'", "'\\''")}'`;
   const script = `
     # This checkout may lie there itself.
-    exec 9<${join(import.meta.dirname, "../../src/local/host/boot.sh")}
+    exec 9<${join(root, "src/local/host/boot.sh")}
     mount -t tmpfs tmpfs ${checkout}
     state=${checkout}/host quorum=${checkout}/host/etc-upper/quorum
     cp -a /etc ${checkout}/etc

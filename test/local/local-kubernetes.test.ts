@@ -12,7 +12,8 @@ import { localCatalog, localRelease, onLocalRelease } from "../../src/local/loca
 import { partVersion } from "../../src/local/toolchain/parts.ts";
 import { pageImage } from "../../src/plan/catalog/index.ts";
 import { stackSections } from "../support/stack-sections.ts";
-import { fakeProgram, temporaryFolder } from "../support/temporary-files.ts";
+import { fakeProgram } from "../support/fake-program.ts";
+import { temporaryFolder } from "../support/temporary-files.ts";
 
 test("binaries are extracted from conda-forge packages, and nothing else is kept", async () => {
   const words = join(temporaryFolder(), "words");

@@ -2,7 +2,9 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { install, missingPackages } from "../../src/local/packages.ts";
-import { failureOf, fakeProgram, temporaryFolder } from "../support/temporary-files.ts";
+import { failureOf } from "../support/failure.ts";
+import { fakeProgram } from "../support/fake-program.ts";
+import { temporaryFolder } from "../support/temporary-files.ts";
 
 /** Fake apt and systemd of a machine without an OpenSSH server. They record their calls. */
 function machine({ removes = "", installs = "true" } = {}) {

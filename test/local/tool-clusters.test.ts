@@ -5,7 +5,9 @@ import { contentName } from "../../src/plan/images/images.ts";
 import { ImageMaker } from "../../src/engine/images/image.ts";
 import { type KubeconfigView, loadImage, pullsFrom, toolCluster } from "../../src/local/tool-clusters.ts";
 import { registration } from "../support/engine-objects.ts";
-import { failureOf, fakeProgram, temporaryWorkspace } from "../support/temporary-files.ts";
+import { failureOf } from "../support/failure.ts";
+import { fakeProgram } from "../support/fake-program.ts";
+import { temporaryWorkspace } from "../support/temporary-files.ts";
 
 /**
  * The tools' kubeconfig entries: kind, k3d and Docker Desktop use distinctive names, minikube adds its name to the

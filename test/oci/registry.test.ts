@@ -8,7 +8,9 @@ import { parseReference, registryUrl } from "../../src/oci/reference.ts";
 import { manifestType, Repository } from "../../src/oci/repository.ts";
 import { attach } from "../../src/cli/supply-chain/attach.ts";
 import { FakeRegistry, identityToken, user } from "../support/fake-registry.ts";
-import { failureOf, fakeProgram, temporaryFolder } from "../support/temporary-files.ts";
+import { failureOf } from "../support/failure.ts";
+import { fakeProgram } from "../support/fake-program.ts";
+import { temporaryFolder } from "../support/temporary-files.ts";
 
 describe("an image's name", () => {
   test.each([

@@ -10,8 +10,8 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { stackSections } from "../support/stack-sections.ts";
 import { ruleNames } from "../../src/plan/enums/index.ts";
 import { deployment, workload } from "./objects.ts";
+import { root } from "../../src/system/paths.ts";
 
-const root = join(import.meta.dirname, "../..");
 const folder = join(root, "policy");
 let server: ChildProcess;
 let client: InstanceType<typeof analyzerRpc.AnalyzerClient>;

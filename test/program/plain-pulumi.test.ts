@@ -3,7 +3,9 @@ import { beforeEach, expect, test, vi } from "vitest";
 import { encryptedOf } from "../../src/config/encrypted.ts";
 import { serviceState } from "../../src/local/background-service.ts";
 import { prepareByHand } from "../../src/program/plain-pulumi.ts";
-import { failureOf, fakeProgram, temporaryWorkspace } from "../support/temporary-files.ts";
+import { failureOf } from "../support/failure.ts";
+import { fakeProgram } from "../support/fake-program.ts";
+import { temporaryWorkspace } from "../support/temporary-files.ts";
 import { FakeRegistry } from "../support/fake-registry.ts";
 
 /** Plain `pulumi up`: no quorum command has prepared the stack. */

@@ -5,11 +5,12 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { parse, stringify } from "yaml";
 import type { KubeObject } from "../../src/engine/runtime/objects.ts";
 import { merge } from "../../src/plan/objects/index.ts";
-import { root, succeed } from "../e2e/support/quorum.ts";
+import { succeed } from "../e2e/support/quorum.ts";
 import { noMonitoring } from "./support/small-sections.ts";
 import { nameOf, podOf, readRender } from "../program/conformance/rendered.ts";
 import { metallbChart } from "../../src/plan/enums/index.ts";
 import { type LoneApiServer, startApiServer } from "./support/lone-api-server.ts";
+import { root } from "../../src/system/paths.ts";
 
 /** A directory with the charts as `helm pull` names them. They are in no package registry, so the tests are skipped without it. */
 const charts = process.env["QUORUM_TEST_CHARTS"];

@@ -12,8 +12,9 @@ import { fetchFromCondaForge } from "../../src/local/toolchain/conda-forge.ts";
 import { binaryPath } from "../../src/local/toolchain/programs.ts";
 import { makeLayer, putImage } from "../../src/oci/build-image.ts";
 import { Repository } from "../../src/oci/repository.ts";
-import { eventually, kubectl, root, shell, stateDir, succeed } from "../e2e/support/quorum.ts";
+import { eventually, kubectl, shell, succeed } from "../e2e/support/quorum.ts";
 import { ensureOfficialImages } from "../e2e/support/official-images/build.ts";
+import { root, stateDir } from "../../src/system/paths.ts";
 
 const stack = "notes";
 const registry = `localhost:${registryPort}`;

@@ -5,8 +5,9 @@ import { afterAll, beforeAll, expect, it, vi } from "vitest";
 import { parse, stringify } from "yaml";
 import { newStack } from "../../src/cli/commands/new.ts";
 import { binaryPath } from "../../src/local/toolchain/programs.ts";
-import { eventually, kubeconfig, kubectl, root, succeed } from "../e2e/support/quorum.ts";
+import { eventually, kubeconfig, kubectl, succeed } from "../e2e/support/quorum.ts";
 import { ensureOfficialImages } from "../e2e/support/official-images/build.ts";
+import { root } from "../../src/system/paths.ts";
 
 const compose = `services:
   web:

@@ -3,7 +3,8 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { OwnStack } from "../e2e/support/own-stack.ts";
 import { kubectl, pods, quorum } from "../e2e/support/quorum.ts";
-import { fakeProgram, temporaryFolder } from "../support/temporary-files.ts";
+import { fakeProgram } from "../support/fake-program.ts";
+import { temporaryFolder } from "../support/temporary-files.ts";
 import { ensureOfficialImages } from "../e2e/support/official-images/build.ts";
 import { inPod } from "../e2e/support/official-images/in-pod.ts";
 

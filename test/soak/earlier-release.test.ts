@@ -8,15 +8,10 @@ import { binaryPath } from "../../src/local/toolchain/programs.ts";
 import { emptyData } from "./support/broken-etcd.ts";
 import { makeObjects, missingObjects } from "./support/many-objects.ts";
 import type { OwnHosts } from "../e2e/support/own-hosts.ts";
-import { stateDir, succeed } from "../e2e/support/quorum.ts";
-import {
-  currentVersion,
-  givePrevious,
-  hostsOfPrevious,
-  ofRelease,
-  previousVersion,
-} from "./support/release-hosts.ts";
+import { succeed } from "../e2e/support/quorum.ts";
+import { currentVersion, givePrevious, hostsOfPrevious, ofRelease, previousVersion } from "./support/release-hosts.ts";
 import { checkOutRelease, firstRelease } from "./support/first-release.ts";
+import { stateDir } from "../../src/system/paths.ts";
 
 const host = "old-1";
 const { identity, recipient } = makeIdentity();

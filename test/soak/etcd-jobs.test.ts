@@ -3,7 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { maintainEtcd } from "../e2e/support/etcd-jobs.ts";
-import { eventually, query, quorum, stateDir, succeed } from "../e2e/support/quorum.ts";
+import { eventually, query, quorum, succeed } from "../e2e/support/quorum.ts";
+import { stateDir } from "../../src/system/paths.ts";
 
 /** The archive directory of stack dev's host, as this machine sees it. */
 const store = join(stateDir, "hosts/local-1/var-lib/quorum/etcd-archives");

@@ -4,7 +4,8 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { stringify } from "yaml";
 import { ensureImages } from "../../src/local/local-images.ts";
 import { OwnStack } from "../e2e/support/own-stack.ts";
-import { eventually, kubectl, list, root, stateDir } from "../e2e/support/quorum.ts";
+import { eventually, kubectl, list } from "../e2e/support/quorum.ts";
+import { root, stateDir } from "../../src/system/paths.ts";
 
 const stack = new OwnStack("existing");
 const folder = mkdtempSync(join(stateDir, "test-existing-"));

@@ -5,8 +5,9 @@ import { afterAll, expect, test } from "vitest";
 import { parse, stringify } from "yaml";
 import { runProcess } from "../../src/system/process.ts";
 import { OwnStack, type Sections } from "../e2e/support/own-stack.ts";
-import { eventually, kubectl, list, root } from "../e2e/support/quorum.ts";
+import { eventually, kubectl, list } from "../e2e/support/quorum.ts";
 import { checkOutRelease, firstRelease } from "./support/first-release.ts";
+import { root } from "../../src/system/paths.ts";
 
 const stack = new OwnStack("first-format");
 const port = 9481;

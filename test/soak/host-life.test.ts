@@ -8,10 +8,11 @@ import { imageReference } from "../../src/plan/images/index.ts";
 import { behindBalancer, virtualAddress } from "../e2e/support/host-loss.ts";
 import { killedWhen } from "../e2e/support/kill-command.ts";
 import { OwnHosts } from "../e2e/support/own-hosts.ts";
-import { eventually, refusal, stateDir, succeed } from "../e2e/support/quorum.ts";
+import { eventually, refusal, succeed } from "../e2e/support/quorum.ts";
 import { type ResticServer, startResticServer } from "../e2e/support/restic-server.ts";
 import { lonePrometheus } from "./support/small-sections.ts";
 import { expectMembers, identityOf, resize, say, underWrites } from "./support/host-changes.ts";
+import { stateDir } from "../../src/system/paths.ts";
 
 /** A server of the files on its volume. */
 const withVolume = {

@@ -9,9 +9,10 @@ import { ensureImages } from "../../src/local/local-images.ts";
 import { registryPort } from "../../src/local/local-registry.ts";
 import { OwnHosts } from "../e2e/support/own-hosts.ts";
 import { connectFrom } from "../e2e/support/pod-network.ts";
-import { eventually, root } from "../e2e/support/quorum.ts";
+import { eventually } from "../e2e/support/quorum.ts";
 import { certManagerKinds } from "./support/cert-manager-kinds.ts";
 import { Certifier, solverImage } from "./support/certifier.ts";
+import { root } from "../../src/system/paths.ts";
 
 const host = "certified-1";
 const address = "10.210.0.82";

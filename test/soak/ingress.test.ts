@@ -7,7 +7,8 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { ensureImages } from "../../src/local/local-images.ts";
 import { run } from "../../src/system/run.ts";
 import { goProgram } from "../../src/local/toolchain/programs.ts";
-import { editedDev, eventually, kubectl, root, setPath, succeed, tryKubectl } from "../e2e/support/quorum.ts";
+import { editedDev, eventually, kubectl, setPath, succeed, tryKubectl } from "../e2e/support/quorum.ts";
+import { root } from "../../src/system/paths.ts";
 
 const httpPort = 8081;
 const httpsPort = 443;

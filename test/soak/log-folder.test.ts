@@ -7,7 +7,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, expect, test } from "vitest";
 import { runProcess } from "../../src/system/process.ts";
 import { binaryPath } from "../../src/local/toolchain/programs.ts";
-import { root } from "../e2e/support/quorum.ts";
+import { root } from "../../src/system/paths.ts";
 
 /** A directory at the path of etcd's next log file, on a standalone etcd: it shows only once 64 MB of log are full. */
 const folder = mkdtempSync(join(tmpdir(), "quorum-log-folder-test-"));

@@ -7,7 +7,7 @@ import { run } from "../../src/system/run.ts";
 import { goProgram } from "../../src/local/toolchain/programs.ts";
 import { OwnHosts } from "../e2e/support/own-hosts.ts";
 import { declared, type Map, Msgd, notify, PayChain, paySections, times } from "./support/pay-chain.ts";
-import { root } from "../e2e/support/quorum.ts";
+import { root } from "../../src/system/paths.ts";
 
 const slowMillis = 1500;
 /** A table that both forms can express: methods, headers, a timeout, weights, and a version that gets a copy of everything. */

@@ -7,7 +7,8 @@ import { runProcess } from "../../src/system/process.ts";
 import { commandsOf } from "../docs/commands.ts";
 import { connectionMatrix } from "../e2e/support/connection-matrix.ts";
 import { times } from "./support/pay-chain.ts";
-import { root, stateDir, succeed, type Ended } from "../e2e/support/quorum.ts";
+import { succeed, type Ended } from "../e2e/support/quorum.ts";
+import { root, stateDir } from "../../src/system/paths.ts";
 
 type Map = Readonly<Record<string, unknown>>;
 type Config = Readonly<Record<string, Map>>;

@@ -3,17 +3,7 @@ import { randomBytes } from "node:crypto";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { binaryPath } from "../../src/local/toolchain/programs.ts";
 import { OwnHosts } from "../e2e/support/own-hosts.ts";
-import {
-  declared,
-  Msgd,
-  msgdPort,
-  notify,
-  outside,
-  pay,
-  PayChain,
-  paySections,
-  times,
-} from "./support/pay-chain.ts";
+import { declared, Msgd, msgdPort, notify, outside, pay, PayChain, paySections, times } from "./support/pay-chain.ts";
 import { eventually } from "../e2e/support/quorum.ts";
 
 const host = "mesh-71";

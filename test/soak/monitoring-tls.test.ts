@@ -11,7 +11,13 @@ import { got, hookService } from "../support/webhook-receiver.ts";
 import { type IdentityProvider, signInAt, startProvider } from "./support/identity-provider.ts";
 import { OwnStack, type Sections } from "../e2e/support/own-stack.ts";
 import { eventually, kubeconfig, kubectl, only, pods } from "../e2e/support/quorum.ts";
-import { Authority, certificatesOf, defineCertificates, forgetCertificates, playIssuer } from "./support/test-issuer.ts";
+import {
+  Authority,
+  certificatesOf,
+  defineCertificates,
+  forgetCertificates,
+  playIssuer,
+} from "./support/test-issuer.ts";
 
 const stack = new OwnStack("secure");
 const [hookPort, shopPort] = [9489, 9490];

@@ -5,7 +5,8 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import { parse, parseDocument } from "yaml";
 import { runProcess } from "../../src/system/process.ts";
 import { binaryPath } from "../../src/local/toolchain/programs.ts";
-import { eventually, quorum, root } from "../e2e/support/quorum.ts";
+import { eventually, quorum } from "../e2e/support/quorum.ts";
+import { root } from "../../src/system/paths.ts";
 
 /**
  * The first steps of a new user, in a separate clone. They need the only local cluster of this machine, so this

@@ -7,7 +7,8 @@ import { parse, parseDocument, stringify } from "yaml";
 import { binaryPath } from "../../src/local/toolchain/programs.ts";
 import { dockerHost, toolPath } from "../../src/local/tools.ts";
 import { run } from "../../src/system/run.ts";
-import { eventually, kubeconfig, kubectl, root } from "../e2e/support/quorum.ts";
+import { eventually, kubeconfig, kubectl } from "../e2e/support/quorum.ts";
+import { root } from "../../src/system/paths.ts";
 
 /**
  * A laptop: an account without root, with Docker and a kind cluster. The test runs the README's commands for your own

@@ -8,7 +8,8 @@ import { secretVariable } from "../../src/engine/stack-file/read-stack.ts";
 import { dockerHost } from "../../src/local/tools.ts";
 import { OwnHosts } from "../e2e/support/own-hosts.ts";
 import { OwnStack, type Sections } from "../e2e/support/own-stack.ts";
-import { kubectl, stateDir, succeed } from "../e2e/support/quorum.ts";
+import { kubectl, succeed } from "../e2e/support/quorum.ts";
+import { stateDir } from "../../src/system/paths.ts";
 
 /**
  * The program with the Pulumi CLI itself and its own providers, if a machine has them. Everything else is tested with

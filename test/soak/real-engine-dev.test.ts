@@ -3,9 +3,10 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { run } from "../../src/system/run.ts";
 import { OwnHosts } from "../e2e/support/own-hosts.ts";
-import { kubectl, stateDir, succeed } from "../e2e/support/quorum.ts";
+import { kubectl, succeed } from "../e2e/support/quorum.ts";
 import { stackSections } from "../support/stack-sections.ts";
 import { RealCli } from "./support/real-engine/real-cli.ts";
+import { stateDir } from "../../src/system/paths.ts";
 
 /** The stack file of dev with Pulumi's real engine, on a host of its own. It runs the images that stack dev has built. */
 const host = "real-1";

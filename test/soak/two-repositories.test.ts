@@ -5,7 +5,8 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { stringify } from "yaml";
 import { runProcess } from "../../src/system/process.ts";
 import { OwnStack } from "../e2e/support/own-stack.ts";
-import { kubectl, pods, root, succeed } from "../e2e/support/quorum.ts";
+import { kubectl, pods, succeed } from "../e2e/support/quorum.ts";
+import { root } from "../../src/system/paths.ts";
 
 /** Files of a checkout that are not copied: they are generated, or belong to a running stack. */
 const notCopied = /^(\.git|\.quorum|node_modules|app\/node_modules|coverage|dist)$/;

@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
+import { root } from "../../src/system/paths.ts";
 
-const root = join(import.meta.dirname, "../..");
 const flags = ["--mount", "--uts", "--net", "--pid", "--fork", "--kill-child", "--mount-proc"];
 
 /** Whether this user can create namespaces on this machine. */

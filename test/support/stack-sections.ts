@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse } from "yaml";
 import { everythingWatches } from "./monitoring-settings.ts";
+import { root } from "../../src/system/paths.ts";
 
 export type Sections = Record<string, Record<string, unknown>>;
 
@@ -9,10 +10,10 @@ export type Sections = Record<string, Record<string, unknown>>;
 const unset = "unset:secret";
 
 const files = {
-  dev: "../../Pulumi.dev.yaml",
-  prod: "../../Pulumi.prod.yaml",
-  mesh: "../../Pulumi.mesh.yaml",
-  everything: "../fixtures/everything.yaml",
+  dev: "Pulumi.dev.yaml",
+  prod: "Pulumi.prod.yaml",
+  mesh: "Pulumi.mesh.yaml",
+  everything: "test/fixtures/everything.yaml",
 };
 
 /**
@@ -20,7 +21,7 @@ const files = {
  * every component.
  */
 export function stackSections(stack: keyof typeof files): Sections {
-  const file = join(import.meta.dirname, files[stack]);
+  const file = join(root, files[stack]);
   const { config } = parse(readFileSync(file, "utf8")) as { config: Record<string, Record<string, unknown>> };
   const rendered = JSON.stringify(config).replaceAll(/\{"secure":"[^"]*"\}/g, JSON.stringify(unset));
   const entries = Object.entries(JSON.parse(rendered) as Sections);

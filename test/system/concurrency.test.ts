@@ -4,6 +4,7 @@ import { expect, it } from "vitest";
 import { runProcess } from "../../src/system/process.ts";
 import { madeOnce, twoAtATime } from "../../src/system/concurrency.ts";
 import { temporaryFolder } from "../support/temporary-files.ts";
+import { root } from "../../src/system/paths.ts";
 
 const turn = () => new Promise<void>((resolve) => setImmediate(resolve));
 
@@ -47,7 +48,7 @@ it("a process waits for a build that another process has started", async () => {
   const folder = temporaryFolder();
   const code = `
     import { appendFileSync } from "node:fs";
-    import { oneAtATime } from "${join(import.meta.dirname, "../../src/system/lock.ts")}";
+    import { oneAtATime } from "${join(root, "src/system/lock.ts")}";
     await oneAtATime("${folder}/lock", async () => {
       appendFileSync("${folder}/log", "begins ");
       await new Promise((resolve) => setTimeout(resolve, 300));
@@ -63,7 +64,7 @@ it("a lock has one holder, however often processes compete for it, also after it
   writeFileSync(join(folder, "dev.lock"), JSON.stringify({ pid: process.pid, began: "an earlier process" }));
   const code = `
     import { rmSync, writeFileSync } from "node:fs";
-    import { takeLock } from "${join(import.meta.dirname, "../../src/system/lock.ts")}";
+    import { takeLock } from "${join(root, "src/system/lock.ts")}";
     for (let held = 0; held < 2000; ) {
       try {
         using lock = takeLock({ stateDir: "${folder}" }, "dev");

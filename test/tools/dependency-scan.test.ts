@@ -8,8 +8,8 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { auditIn, checkSteps, lockedFolders } from "../../tools/check-steps.ts";
 import { runProcess } from "../../src/system/process.ts";
 import { tryRun } from "../../src/system/run.ts";
+import { root } from "../../src/system/paths.ts";
 
-const root = join(import.meta.dirname, "../..");
 const folder = mkdtempSync(join(tmpdir(), "quorum-audit-"));
 /** The advisory's severity; undefined if the registry serves no advisories, like some mirrors. */
 let severity: string | undefined;

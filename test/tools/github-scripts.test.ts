@@ -5,12 +5,14 @@ import { join } from "node:path";
 import { parseEnv } from "node:util";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { runProcess } from "../../src/system/process.ts";
-import { fakeProgram, temporaryFolder } from "../support/temporary-files.ts";
+import { fakeProgram } from "../support/fake-program.ts";
+import { temporaryFolder } from "../support/temporary-files.ts";
+import { root } from "../../src/system/paths.ts";
 
 /**
  * The scripts that the workflows run, tested with fakes for the programs that talk to GitHub, Pulumi and the cluster.
  */
-const scripts = join(import.meta.dirname, "../../.github/scripts");
+const scripts = join(root, ".github/scripts");
 const digest = `sha256:${"a".repeat(64)}`;
 
 interface Ran {

@@ -4,8 +4,8 @@ import { dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { run } from "../../src/system/run.ts";
 import { binaryPath, ensurePart } from "../../src/local/toolchain/programs.ts";
+import { root } from "../../src/system/paths.ts";
 
-const root = join(import.meta.dirname, "../..");
 const configFile = join(root, ".gitleaks.toml");
 const work = mkdtempSync(join(tmpdir(), "quorum-secrets-"));
 

@@ -1,11 +1,10 @@
 import { globSync } from "node:fs";
-import { join } from "node:path";
 import { expect, test } from "vitest";
 import { shellText } from "../../src/plan/util/shell.ts";
 import { findProgram } from "../../src/local/packages.ts";
 import { runProcess } from "../../src/system/process.ts";
+import { root } from "../../src/system/paths.ts";
 
-const root = join(import.meta.dirname, "../..");
 const shellcheck = findProgram("shellcheck");
 if (shellcheck === undefined)
   console.log("shellcheck is not installed, so it does not check the shell scripts: apt-get install shellcheck");

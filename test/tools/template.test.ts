@@ -5,8 +5,8 @@ import { afterAll, expect, it, onTestFinished } from "vitest";
 import { parse, stringify } from "yaml";
 import { runProcess } from "../../src/system/process.ts";
 import { FakeRegistry } from "../support/fake-registry.ts";
+import { root } from "../../src/system/paths.ts";
 
-const root = join(import.meta.dirname, "../..");
 const folder = mkdtempSync(join(tmpdir(), "template-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 

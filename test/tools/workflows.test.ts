@@ -6,8 +6,8 @@ import { checkSteps } from "../../tools/check-steps.ts";
 import { runProcess } from "../../src/system/process.ts";
 import { findProgram } from "../../src/local/packages.ts";
 import { binaryPath, ensurePart } from "../../src/local/toolchain/programs.ts";
+import { root } from "../../src/system/paths.ts";
 
-const root = join(import.meta.dirname, "../..");
 const folder = join(root, ".github/workflows");
 
 interface Step {

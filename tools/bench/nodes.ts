@@ -8,12 +8,13 @@ import { refuseForeignBridge } from "../../src/local/network.ts";
 import { registryPort } from "../../src/local/local-registry.ts";
 import { binaryPath } from "../../src/local/toolchain/index.ts";
 import { type OwnHosts, withOwnHosts } from "../../test/e2e/support/own-hosts.ts";
-import { stateDir, succeed } from "../../test/e2e/support/quorum.ts";
+import { succeed } from "../../test/e2e/support/quorum.ts";
 import { beginByHand } from "./kubeadm-by-hand.ts";
 import type { BenchOptions } from "./measure.ts";
 import { Cluster, namespace as monitoring } from "./monitoring-cluster.ts";
 import { namespace as load, podsPerNode, SimulatedNodes } from "./simulated-nodes.ts";
 import { formatReport, type Row } from "./table.ts";
+import { stateDir } from "../../src/system/paths.ts";
 
 const sizes = [10, 50];
 /** Time until rates reflect only the new cluster size. */

@@ -5,7 +5,9 @@ import { newPasswords, postgresFolder, postgresRelease, volumeIdFile } from "../
 import { shellText } from "../../../src/plan/util/index.ts";
 import { runProcess } from "../../../src/system/process.ts";
 import { openFillSource } from "../../../src/cli/backup/fill-source.ts";
-import { failureOf, fakeProgram, temporaryFolder } from "../../support/temporary-files.ts";
+import { failureOf } from "../../support/failure.ts";
+import { fakeProgram } from "../../support/fake-program.ts";
+import { temporaryFolder } from "../../support/temporary-files.ts";
 
 describe("the script that fills a volume", () => {
   let data: string;

@@ -15,8 +15,8 @@ import { writeTar } from "../../../src/cli/bundle/write-tar.ts";
 import { runProcess } from "../../../src/system/process.ts";
 import { FakeRegistry, user } from "../../support/fake-registry.ts";
 import { runnableSections } from "../../support/stack-sections.ts";
+import { root } from "../../../src/system/paths.ts";
 
-const root = join(import.meta.dirname, "../../..");
 const site = "quorum-registry.invalid";
 let folder: string;
 beforeEach(() => (folder = mkdtempSync(join(tmpdir(), "air-gap-"))));

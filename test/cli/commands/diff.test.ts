@@ -11,9 +11,10 @@ import { compareBuilds } from "../../../src/cli/diff/build-facts.ts";
 import { stackSections } from "../../support/stack-sections.ts";
 import { linkOutside, renderCheckout, withRevision } from "../../../src/cli/diff/base.ts";
 import { readRendered } from "../../../src/cli/diff/rendered.ts";
-import { failureOf, temporaryFolder } from "../../support/temporary-files.ts";
+import { failureOf } from "../../support/failure.ts";
+import { temporaryFolder } from "../../support/temporary-files.ts";
+import { root } from "../../../src/system/paths.ts";
 
-const root = join(import.meta.dirname, "../../..");
 const quorum = (...args: string[]) =>
   runProcess(process.execPath, [join(root, "src/cli/main.ts"), ...args], { cwd: root });
 const leftOver = () => readdirSync(tmpdir()).filter((name) => name.startsWith("quorum-diff-"));

@@ -8,7 +8,8 @@ import { stringify } from "yaml";
 import { completeArchive } from "../../../src/cli/backup/complete-archive.ts";
 import { root } from "../../../src/system/paths.ts";
 import { runProcess } from "../../../src/system/process.ts";
-import { fakeProgram, temporaryFolder } from "../../support/temporary-files.ts";
+import { fakeProgram } from "../../support/fake-program.ts";
+import { temporaryFolder } from "../../support/temporary-files.ts";
 
 /** An archive of the files that a script creates. */
 const archiveOf = (script: string, flags = "") =>

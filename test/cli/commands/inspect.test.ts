@@ -3,7 +3,8 @@ import { join } from "node:path";
 import { expect, it, vi } from "vitest";
 import { stringify } from "yaml";
 import { inspect } from "../../../src/cli/commands/inspect.ts";
-import { failureOf, temporaryFolder } from "../../support/temporary-files.ts";
+import { failureOf } from "../../support/failure.ts";
+import { temporaryFolder } from "../../support/temporary-files.ts";
 
 const cluster = vi.hoisted(() => ({ answers: {} }));
 vi.mock("../../../src/program/cluster/cluster-reads.ts", () => ({

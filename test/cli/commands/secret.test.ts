@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { listSecrets, rotateSecret, type SecretRun, usesSecret } from "../../../src/cli/backup/generated-secrets.ts";
-import { failureOf } from "../../support/temporary-files.ts";
+import { failureOf } from "../../support/failure.ts";
 
 const pods = (spec: object) => ({ template: { spec } });
 const ready = { observedGeneration: 1, updatedReplicas: 1, replicas: 1, availableReplicas: 1 };

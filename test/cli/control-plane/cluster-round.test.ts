@@ -2,7 +2,9 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { beginRound } from "../../../src/cli/control-plane/cluster-round.ts";
-import { failureOf, fakeProgram, temporaryFolder, temporaryWorkspace } from "../../support/temporary-files.ts";
+import { failureOf } from "../../support/failure.ts";
+import { fakeProgram } from "../../support/fake-program.ts";
+import { temporaryFolder, temporaryWorkspace } from "../../support/temporary-files.ts";
 import { threeHosts } from "../../support/three-hosts.ts";
 
 const member = (name: string, last: number) => [

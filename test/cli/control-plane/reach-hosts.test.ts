@@ -1,6 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { refuseUnreachableHosts } from "../../../src/cli/control-plane/reach-hosts.ts";
-import { failureOf, fakeProgram, temporaryWorkspace } from "../../support/temporary-files.ts";
+import { failureOf } from "../../support/failure.ts";
+import { fakeProgram } from "../../support/fake-program.ts";
+import { temporaryWorkspace } from "../../support/temporary-files.ts";
 import { threeHosts } from "../../support/three-hosts.ts";
 
 /** A fake ssh that connects to every host except the listed ones. */

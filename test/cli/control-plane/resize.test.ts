@@ -3,7 +3,9 @@ import type { OperationContext } from "../../../src/cli/control-plane/operation-
 import { resize } from "../../../src/cli/control-plane/resize.ts";
 import { readWords } from "../../../src/cli/options/options.ts";
 import { planControlPlane } from "../../../src/plan/control-plane/control-plane.ts";
-import { failureOf, fakeProgram, temporaryWorkspace } from "../../support/temporary-files.ts";
+import { failureOf } from "../../support/failure.ts";
+import { fakeProgram } from "../../support/fake-program.ts";
+import { temporaryWorkspace } from "../../support/temporary-files.ts";
 import { threeHosts } from "../../support/three-hosts.ts";
 
 const control = '{"node-role.kubernetes.io/control-plane":""}';

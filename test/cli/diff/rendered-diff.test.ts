@@ -1,4 +1,3 @@
-import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { parseConfig } from "../../../src/config/parse.ts";
 import { identityOf, keyOf, type KubeObject } from "../../../src/engine/runtime/objects.ts";
@@ -9,6 +8,7 @@ import { code, commentLimit, type DiffReport, diffMarkdown, plain } from "../../
 import { emptyRender, type Rendered } from "../../../src/cli/diff/rendered.ts";
 import { alertFacts, imageFacts, policyFacts, routeFacts } from "../../../src/cli/diff/topics.ts";
 import { stackSections } from "../../support/stack-sections.ts";
+import { root } from "../../../src/system/paths.ts";
 
 type Fields = Record<string, unknown>;
 
@@ -493,7 +493,6 @@ describe("widened access", () => {
 });
 
 test("a built image reports whether its sources change", () => {
-  const root = join(import.meta.dirname, "../../..");
   const dev = parseConfig(stackSections("dev")).images.builds;
   expect(buildFacts(dev, dev, { base: root, head: root })).toEqual([]);
   expect(buildFacts({}, dev, { base: root, head: root })).toEqual([

@@ -2,7 +2,9 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test, vi } from "vitest";
 import { render } from "../../../src/cli/commands/render.ts";
-import { fakeProgram, failureOf, temporaryFolder } from "../../support/temporary-files.ts";
+import { failureOf } from "../../support/failure.ts";
+import { fakeProgram } from "../../support/fake-program.ts";
+import { temporaryFolder } from "../../support/temporary-files.ts";
 
 /** Fakes for the tools, which are not installed here: they only record their input and their calls. */
 const age = "age12wc448f72t2gd7aa25uf4favq55k8mjfqktag7vr6hurkdytns0q8acxnh";

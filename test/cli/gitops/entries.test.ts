@@ -3,7 +3,7 @@ import { refuseEntries } from "../../../src/cli/gitops/entries.ts";
 import { deliveredBy } from "../../../src/engine/inventory/delivered.ts";
 import { findWorkload } from "../../../src/cli/backup/stopped-workload.ts";
 import type { KubeObject } from "../../../src/engine/runtime/objects.ts";
-import { failureOf } from "../../support/temporary-files.ts";
+import { failureOf } from "../../support/failure.ts";
 
 /** A Deployment as a tool leaves it, and a cluster with the entry objects of these tools. */
 const deployment = (metadata: object): KubeObject => ({

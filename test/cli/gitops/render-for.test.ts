@@ -6,7 +6,8 @@ import { render } from "../../../src/cli/commands/render.ts";
 import { readRendered } from "../../../src/cli/diff/rendered.ts";
 import { runGit } from "../../../src/system/run.ts";
 import { FakeRegistry } from "../../support/fake-registry.ts";
-import { failureOf, temporaryFolder } from "../../support/temporary-files.ts";
+import { failureOf } from "../../support/failure.ts";
+import { temporaryFolder } from "../../support/temporary-files.ts";
 
 const digest = `sha256:${"a".repeat(64)}`;
 const serverSideDiff = { "argocd.argoproj.io/compare-options": "ServerSideDiff=true" };
@@ -354,9 +355,7 @@ test.each([
 
 test("a directory that an earlier release has written is read, and updated", async () => {
   const stack = stackOf(small);
-  const earlier = JSON.parse(
-    readFileSync(join(import.meta.dirname, "layout-2.json"), "utf8"),
-  ) as object;
+  const earlier = JSON.parse(readFileSync(join(import.meta.dirname, "layout-2.json"), "utf8")) as object;
   for (const [path, text] of Object.entries(earlier)) {
     mkdirSync(dirname(join(stack.out, path)), { recursive: true });
     writeFileSync(join(stack.out, path), String(text));

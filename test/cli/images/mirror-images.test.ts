@@ -6,7 +6,8 @@ import { tarOf } from "../../../src/cli/bundle/tar.ts";
 import { bringImages, type RegistryContext, type ImageToPull } from "../../../src/oci/mirror.ts";
 import { ImagesHere } from "../../../src/local/image-sources.ts";
 import { FakeRegistry, user } from "../../support/fake-registry.ts";
-import { fakeProgram, temporaryFolder } from "../../support/temporary-files.ts";
+import { fakeProgram } from "../../support/fake-program.ts";
+import { temporaryFolder } from "../../support/temporary-files.ts";
 
 const registry = async (settings?: Parameters<typeof FakeRegistry.start>[0]) => {
   const started = await FakeRegistry.start(settings);

@@ -9,7 +9,9 @@ import { bringStackImages } from "../../../src/cli/images/mirror-images.ts";
 import { loadStack } from "../../../src/engine/stack-file/load-stack.ts";
 import { readOptions } from "../../../src/cli/options/options.ts";
 import { FakeRegistry, user } from "../../support/fake-registry.ts";
-import { failureOf, fakeProgram, temporaryFolder } from "../../support/temporary-files.ts";
+import { failureOf } from "../../support/failure.ts";
+import { fakeProgram } from "../../support/fake-program.ts";
+import { temporaryFolder } from "../../support/temporary-files.ts";
 
 it("up fills a stack's mirror with the stack's credentials, and fails immediately for unavailable images", async () => {
   fakeProgram("docker", "exit 1");

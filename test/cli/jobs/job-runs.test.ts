@@ -7,7 +7,7 @@ import type { Kubectl } from "../../../src/engine/kubernetes/kubectl.ts";
 import type { KubeObject } from "../../../src/engine/runtime/objects.ts";
 import { type JobRun, listJobs, runJob, runName } from "../../../src/cli/jobs/job-runs.ts";
 import { object } from "../../support/engine-objects.ts";
-import { failureOf } from "../../support/temporary-files.ts";
+import { failureOf } from "../../support/failure.ts";
 
 const now = new Date("2026-11-23T00:20:30Z");
 const namespaces = completeNamespaces(namespacesSchema.parse({}));

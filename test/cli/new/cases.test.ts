@@ -8,7 +8,8 @@ import { readImages } from "../../../src/cli/new/images/read-images.ts";
 import { workspace } from "../../../src/engine/stack-file/load-stack.ts";
 import { Repository } from "../../../src/oci/repository.ts";
 import { FakeRegistry } from "../../support/fake-registry.ts";
-import { fakeProgram, temporaryFolder } from "../../support/temporary-files.ts";
+import { fakeProgram } from "../../support/fake-program.ts";
+import { temporaryFolder } from "../../support/temporary-files.ts";
 import { lostOf, objectsIn, type Rendered } from "./lost.ts";
 import { likePublic, publicImages, putImage, type TestImage } from "./public-images.ts";
 

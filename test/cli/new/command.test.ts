@@ -6,7 +6,9 @@ import { newStack as newFor } from "../../../src/cli/commands/new.ts";
 import { readImages } from "../../../src/cli/new/images/read-images.ts";
 import { workspace } from "../../../src/engine/stack-file/load-stack.ts";
 import { FakeRegistry } from "../../support/fake-registry.ts";
-import { failureOf, fakeProgram, temporaryFolder } from "../../support/temporary-files.ts";
+import { failureOf } from "../../support/failure.ts";
+import { fakeProgram } from "../../support/fake-program.ts";
+import { temporaryFolder } from "../../support/temporary-files.ts";
 
 /** Images of other registries are unknown here: no test connects to one. */
 const read: typeof readImages = (wanted, sources) => {

@@ -2,7 +2,7 @@ import { PassThrough } from "node:stream";
 import { expect, test, vi } from "vitest";
 import { agreement, askFor } from "../../../src/cli/options/agreement.ts";
 import { ask } from "../../../src/cli/options/ask.ts";
-import { failureOf } from "../../support/temporary-files.ts";
+import { failureOf } from "../../support/failure.ts";
 
 const loss = (name: string) => ({
   object: { apiVersion: "v1", kind: "PersistentVolumeClaim", namespace: "apps", name },

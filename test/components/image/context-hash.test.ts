@@ -3,7 +3,8 @@ import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { contextHash } from "../../../components/image/context-hash.ts";
 import { parseDockerIgnore } from "../../../src/plan/util/docker-ignore.ts";
-import { failureOf, temporaryFolder } from "../../support/temporary-files.ts";
+import { failureOf } from "../../support/failure.ts";
+import { temporaryFolder } from "../../support/temporary-files.ts";
 
 describe(".dockerignore", () => {
   test.each<[string, string, boolean]>([

@@ -3,8 +3,8 @@ import { join, relative } from "node:path";
 import { expect, it } from "vitest";
 import { projectFiles, projectText } from "../../../components/monitoring/project-files.ts";
 import { temporaryFolder } from "../../support/temporary-files.ts";
+import { root } from "../../../src/system/paths.ts";
 
-const project = join(import.meta.dirname, "../../..");
 
 it("a glob follows symlinks, and skips directories", () => {
   const folder = temporaryFolder();
@@ -13,5 +13,5 @@ it("a glob follows symlinks, and skips directories", () => {
   writeFileSync(join(folder, "shared/two.yaml"), "2");
   symlinkSync("../shared/two.yaml", join(folder, "rules/two.yaml"));
   symlinkSync("../shared/none.yaml", join(folder, "rules/gone.yaml"));
-  expect(projectFiles(relative(project, join(folder, "rules/*.yaml"))).map(projectText)).toEqual(["1", "2"]);
+  expect(projectFiles(relative(root, join(folder, "rules/*.yaml"))).map(projectText)).toEqual(["1", "2"]);
 });

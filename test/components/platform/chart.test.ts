@@ -5,8 +5,9 @@ import { describe, expect, it } from "vitest";
 import { Chart } from "../../../components/platform/chart.ts";
 import { hasHelm, helm } from "../../support/helm.ts";
 import { record } from "../../support/recorder.ts";
+import { root } from "../../../src/system/paths.ts";
 
-const chart = join(import.meta.dirname, "../../fixtures/chart");
+const chart = join(root, "test/fixtures/chart");
 const make = (values: Record<string, unknown>, preview = false) =>
   record(() => void new Chart("example", { helm, chart, namespace: "tools", values }), { preview });
 

@@ -14,10 +14,11 @@ import {
 } from "../../../src/plan/platform/index.ts";
 import { temporaryFolder } from "../../support/temporary-files.ts";
 import { hasRestic, resticFolder } from "../../support/real-restic.ts";
+import { root } from "../../../src/system/paths.ts";
 
 type Variables = Readonly<Record<string, string>>;
 
-const released = (release: string) => join(import.meta.dirname, "../../fixtures/volume-backups", release);
+const released = (release: string) => join(root, "test/fixtures/volume-backups", release);
 
 /**
  * The script with the real restic, on directories of this machine.

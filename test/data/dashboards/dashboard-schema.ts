@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import ts from "typescript";
 import type { DashboardFile } from "../../../src/plan/monitoring/dashboards.ts";
+import { root } from "../../../src/system/paths.ts";
 
 /**
  * Dashboards according to the types of Grafana's foundation SDK, adapted to JSON: an enum is its values, and an unknown
@@ -45,7 +46,6 @@ interface Row extends Omit<Json<dashboard.RowPanel>, "panels"> { panels: AnyPane
 interface Dashboard extends Omit<Json<dashboard.Dashboard>, "panels"> { panels: (AnyPanel | Row)[] }
 `;
 
-const root = join(import.meta.dirname, "../../..");
 const options: ts.CompilerOptions = {
   strict: true,
   noEmit: true,

@@ -10,8 +10,8 @@ import { binaryPath } from "../../../src/local/toolchain/programs.ts";
 import { parseConfig } from "../../../src/config/parse.ts";
 import { stackSections } from "../../support/stack-sections.ts";
 import { configured, folderOfRules, testFiles, times } from "./configured-rules.ts";
+import { root } from "../../../src/system/paths.ts";
 
-const root = join(import.meta.dirname, "../../..");
 const promtool = binaryPath("prometheus", "promtool");
 interface RuleTests {
   readonly tests: {

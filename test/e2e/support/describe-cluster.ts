@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { beforeEach } from "vitest";
 import { binaryPath } from "../../../src/local/toolchain/programs.ts";
 import { lastLines, runProcess } from "../../../src/system/process.ts";
-import { stateDir } from "./quorum.ts";
+import { stateDir } from "../../../src/system/paths.ts";
 
 const warnings = [
   ...["get", "events", "--all-namespaces", "--field-selector", "type=Warning", "--sort-by", ".lastTimestamp"],

@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 import { join } from "node:path";
-import { root } from "./quorum.ts";
+import { root } from "../../../src/system/paths.ts";
 
 /**
  * Runs one of the README's commands until it prints that a step starts, waits a moment, and kills it with all its child

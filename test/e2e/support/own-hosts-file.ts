@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse, stringify } from "yaml";
 import { type LocalHost, madeHosts } from "../../../src/local/hosts.ts";
-import { root, stateDir } from "./quorum.ts";
+import { root, stateDir } from "../../../src/system/paths.ts";
 
 type Map = Readonly<Record<string, unknown>>;
 

@@ -7,8 +7,9 @@ import { ensureLocal } from "../../../src/local/cluster.ts";
 import { gatewayOf, type LocalHost, removeHost, sshKeyFile, startHost, stopHost } from "../../../src/local/hosts.ts";
 import { binaryPath } from "../../../src/local/toolchain/programs.ts";
 import { hostsOf, type OwnHostsOptions, refuseTakenAddresses, serviceSubnetOf, stackText } from "./own-hosts-file.ts";
-import { type Ended, quorum, stateDir, succeed } from "./quorum.ts";
+import { type Ended, quorum, succeed } from "./quorum.ts";
 import { ConstantWriter, type WriterOptions } from "./writer.ts";
+import { stateDir } from "../../../src/system/paths.ts";
 
 export type { OwnHostsOptions } from "./own-hosts-file.ts";
 

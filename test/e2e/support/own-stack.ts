@@ -2,7 +2,8 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse, stringify } from "yaml";
 import type { EngineName } from "../../../src/engine/choose-engine.ts";
-import { type Ended, kubeconfig, root, stateDir, succeed, quorum } from "./quorum.ts";
+import { type Ended, kubeconfig, succeed, quorum } from "./quorum.ts";
+import { root, stateDir } from "../../../src/system/paths.ts";
 
 export type Sections = Readonly<Record<string, unknown>>;
 

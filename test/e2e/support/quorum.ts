@@ -5,9 +5,8 @@ import { expect } from "vitest";
 import { parse, stringify } from "yaml";
 import { binaryPath } from "../../../src/local/toolchain/programs.ts";
 import { runProcess } from "../../../src/system/process.ts";
+import { stateDir, root } from "../../../src/system/paths.ts";
 
-export const root = join(import.meta.dirname, "../../..");
-export const stateDir = join(root, ".quorum");
 export const kubeconfig = join(stateDir, "dev.kubeconfig");
 /** The output of `npm start` at the start of the run, for the tests that read it. */
 export const startRecord = join(stateDir, "test-start.json");

@@ -4,7 +4,8 @@ import { expect, test } from "vitest";
 import { down } from "../../../src/engine/direct/direct-down.ts";
 import { preview } from "../../../src/engine/direct/direct-preview.ts";
 import { evaluate, type Session } from "../../../src/engine/runtime/session.ts";
-import { fakeProgram, temporaryFolder, temporaryWorkspace } from "../../support/temporary-files.ts";
+import { fakeProgram } from "../../support/fake-program.ts";
+import { temporaryFolder, temporaryWorkspace } from "../../support/temporary-files.ts";
 
 test("preview and down query the cluster even if its kubeconfig step is pending, as after control-plane renew", async () => {
   const host = temporaryFolder();

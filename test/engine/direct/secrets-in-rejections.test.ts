@@ -4,7 +4,9 @@ import { expect, test } from "vitest";
 import { preview, up } from "../../../src/engine/direct/index.ts";
 import type { Session } from "../../../src/engine/runtime/session.ts";
 import { readStack } from "../../../src/engine/stack-file/read-stack.ts";
-import { failureOf, fakeProgram, temporaryWorkspace } from "../../support/temporary-files.ts";
+import { failureOf } from "../../support/failure.ts";
+import { fakeProgram } from "../../support/fake-program.ts";
+import { temporaryWorkspace } from "../../support/temporary-files.ts";
 
 const stackFile = `config:
   quorum:context: kind

@@ -17,7 +17,9 @@ import { planWaves } from "../../../src/engine/runtime/waves.ts";
 import { readTarget } from "../../../src/engine/targets.ts";
 import { FakeCluster } from "../../support/fake-kubectl.ts";
 import { desired, object } from "../../support/engine-objects.ts";
-import { failureOf, fakeProgram, temporaryFolder, temporaryWorkspace } from "../../support/temporary-files.ts";
+import { failureOf } from "../../support/failure.ts";
+import { fakeProgram } from "../../support/fake-program.ts";
+import { temporaryFolder, temporaryWorkspace } from "../../support/temporary-files.ts";
 
 const home = plainHome("dev");
 const metadata = { labels: { "quorum.dev/stack": "dev" } };

@@ -2,9 +2,10 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { hasNamespaces, isolated, module } from "../../support/linux-namespaces.ts";
+import { root } from "../../../src/system/paths.ts";
 
 const sshd = "/usr/sbin/sshd";
-const ssh = join(import.meta.dirname, "../../../src/engine/hosts/ssh.ts");
+const ssh = join(root, "src/engine/hosts/ssh.ts");
 
 /** Two sshd in an isolated namespace. A fake sudo only prints its caller, since not every machine has sudo. */
 const servers = `mount -t tmpfs tmpfs /run; mkdir /run/sshd; cd /media

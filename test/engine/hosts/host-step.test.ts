@@ -6,7 +6,9 @@ import { HostStepMaker, type HostStepSettings } from "../../../src/engine/hosts/
 import { type Registration, unknown } from "../../../src/engine/runtime/registration.ts";
 import { Ssh } from "../../../src/engine/hosts/ssh.ts";
 import { registration } from "../../support/engine-objects.ts";
-import { failureOf, fakeProgram, temporaryFolder, temporaryWorkspace } from "../../support/temporary-files.ts";
+import { failureOf } from "../../support/failure.ts";
+import { fakeProgram } from "../../support/fake-program.ts";
+import { temporaryFolder, temporaryWorkspace } from "../../support/temporary-files.ts";
 
 /** A host that is a directory: the fake ssh runs scripts locally, with the host's directory instead of /var/lib/quorum. */
 function host(script = ""): { folder: string; calls: () => string[] } {

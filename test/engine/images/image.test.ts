@@ -8,7 +8,9 @@ import { contextHash } from "../../../components/image/context-hash.ts";
 import { ImageMaker } from "../../../src/engine/images/image.ts";
 import { type Registration, unknown } from "../../../src/engine/runtime/registration.ts";
 import { registration } from "../../support/engine-objects.ts";
-import { failureOf, fakeProgram, temporaryFolder, temporaryWorkspace } from "../../support/temporary-files.ts";
+import { failureOf } from "../../support/failure.ts";
+import { fakeProgram } from "../../support/fake-program.ts";
+import { temporaryFolder, temporaryWorkspace } from "../../support/temporary-files.ts";
 
 const digest = `sha256:${"a".repeat(64)}`;
 

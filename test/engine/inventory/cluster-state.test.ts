@@ -26,7 +26,7 @@ import { readRefusals, refusalError } from "../../../src/engine/kubernetes/rejec
 import { planWaves } from "../../../src/engine/runtime/waves.ts";
 import { machineToken, runIdentity } from "../../../src/system/lock.ts";
 import { desired, object } from "../../support/engine-objects.ts";
-import { failureOf } from "../../support/temporary-files.ts";
+import { failureOf } from "../../support/failure.ts";
 
 const entry = (kind: string, name: string, more: Partial<InventoryEntry> = {}): InventoryEntry => ({
   apiVersion: "v1",

@@ -20,7 +20,8 @@ import { newOwner, writeOwner } from "../../../src/engine/stack-file/owner.ts";
 import { readStack } from "../../../src/engine/stack-file/read-stack.ts";
 import { FakeCluster } from "../../support/fake-kubectl.ts";
 import { desired, object } from "../../support/engine-objects.ts";
-import { failureOf, temporaryFolder } from "../../support/temporary-files.ts";
+import { failureOf } from "../../support/failure.ts";
+import { temporaryFolder } from "../../support/temporary-files.ts";
 
 const service = (name: string, owner?: string, namespace = "apps") =>
   object("Service", name, { namespace, metadata: { labels: managedLabels("dev", owner) } });

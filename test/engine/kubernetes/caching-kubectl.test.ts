@@ -5,7 +5,9 @@ import { Kubectl } from "../../../src/engine/kubernetes/kubectl.ts";
 import { identityOf } from "../../../src/engine/runtime/objects.ts";
 import { RecentAnswers } from "../../../src/engine/kubernetes/caching-kubectl.ts";
 import { object } from "../../support/engine-objects.ts";
-import { failureOf, fakeProgram, temporaryFolder } from "../../support/temporary-files.ts";
+import { failureOf } from "../../support/failure.ts";
+import { fakeProgram } from "../../support/fake-program.ts";
+import { temporaryFolder } from "../../support/temporary-files.ts";
 
 const inventory = (resourceVersion: string) =>
   object("ConfigMap", "inventory", { namespace: "quorum-system", metadata: { resourceVersion } });

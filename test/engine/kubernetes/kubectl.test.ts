@@ -7,7 +7,9 @@ import { type KubectlTarget, Kubectl, KubectlError, LiveObjects } from "../../..
 import { takeLock } from "../../../src/system/lock.ts";
 import { unknown } from "../../../src/engine/runtime/registration.ts";
 import { kubernetes, object, registration } from "../../support/engine-objects.ts";
-import { failureOf, fakeProgram, temporaryFolder, temporaryWorkspace } from "../../support/temporary-files.ts";
+import { failureOf } from "../../support/failure.ts";
+import { fakeProgram } from "../../support/fake-program.ts";
+import { temporaryFolder, temporaryWorkspace } from "../../support/temporary-files.ts";
 
 /** A fake kubectl that records its calls and input, and then runs a script. */
 function kubectl(script: string, access: KubectlTarget = { context: "ctx" }) {

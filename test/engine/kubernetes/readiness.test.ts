@@ -3,7 +3,7 @@ import type { KubeObject } from "../../../src/engine/runtime/objects.ts";
 import { hasReadiness, readinessOf } from "../../../src/engine/kubernetes/readiness.ts";
 import { closedFolder, podsOf, TroubleClock, troublesOf } from "../../../src/engine/kubernetes/stuck-pods.ts";
 import { pendingOf } from "../../../src/engine/kubernetes/wait.ts";
-import { failureOf } from "../../support/temporary-files.ts";
+import { failureOf } from "../../support/failure.ts";
 import { object } from "../../support/engine-objects.ts";
 
 type Fields = Record<string, unknown>;

@@ -10,7 +10,9 @@ import { waitOrGoBack } from "../../../src/engine/inventory/rollback.ts";
 import { identityOf, type KubeObject } from "../../../src/engine/runtime/objects.ts";
 import { toolPath } from "../../../src/local/tools.ts";
 import { object } from "../../support/engine-objects.ts";
-import { failureOf, fakeProgram, temporaryFolder } from "../../support/temporary-files.ts";
+import { failureOf } from "../../support/failure.ts";
+import { fakeProgram } from "../../support/fake-program.ts";
+import { temporaryFolder } from "../../support/temporary-files.ts";
 
 type Fault = (response: ServerResponse) => void;
 

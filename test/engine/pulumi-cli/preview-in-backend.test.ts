@@ -3,7 +3,9 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { expect, test } from "vitest";
 import { openPulumi } from "../../../src/engine/pulumi-cli/pulumi-cli.ts";
-import { fakeProgram, loginTo, temporaryWorkspace } from "../../support/temporary-files.ts";
+import { fakeProgram } from "../../support/fake-program.ts";
+import { loginTo } from "../../support/pulumi-login.ts";
+import { temporaryWorkspace } from "../../support/temporary-files.ts";
 
 /** A user is logged in; `stacks` are the stacks in that backend. */
 async function openOn(stacks: string, looksOnly: boolean, { fullName = "dev", token = "none" } = {}) {

@@ -17,7 +17,10 @@ import { readPulumiState, withSshKey, withUndoneSteps } from "../../../src/engin
 import { type Registration, unknown } from "../../../src/engine/runtime/registration.ts";
 import { readTarget } from "../../../src/engine/targets.ts";
 import { kubernetes, object, registration } from "../../support/engine-objects.ts";
-import { failureOf, fakeProgram, loginTo, temporaryWorkspace } from "../../support/temporary-files.ts";
+import { failureOf } from "../../support/failure.ts";
+import { fakeProgram } from "../../support/fake-program.ts";
+import { loginTo } from "../../support/pulumi-login.ts";
+import { temporaryWorkspace } from "../../support/temporary-files.ts";
 
 const files = {
   "Pulumi.yaml": "name: quorum\nruntime:\n  name: nodejs\n  options: {typescript: false}\nmain: index.ts\n",

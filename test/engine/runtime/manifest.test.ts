@@ -5,7 +5,8 @@ import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
 import { toManifest } from "../../../src/engine/runtime/manifest.ts";
 import { render } from "../../../src/engine/runtime/render-program.ts";
-import { failureOf, temporaryFolder } from "../../support/temporary-files.ts";
+import { failureOf } from "../../support/failure.ts";
+import { temporaryFolder } from "../../support/temporary-files.ts";
 
 describe("a manifest", () => {
   test("is conventionally formatted YAML", () => {

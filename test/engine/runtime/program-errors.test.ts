@@ -3,7 +3,7 @@ import { afterEach, describe, expect, test } from "vitest";
 import { DirectMonitor } from "../../../src/engine/runtime/monitor.ts";
 import { runProgram } from "../../../src/engine/runtime/run-program.ts";
 import { runProcess } from "../../../src/system/process.ts";
-import { failureOf } from "../../support/temporary-files.ts";
+import { failureOf } from "../../support/failure.ts";
 
 const program = join(import.meta.dirname, "../fixtures/faulty.ts");
 const makers = {

@@ -4,7 +4,8 @@ import { expect, test } from "vitest";
 import { parse } from "yaml";
 import { render } from "../../../src/engine/runtime/render-program.ts";
 import { evaluate } from "../../../src/engine/runtime/session.ts";
-import { failureOf, temporaryFolder, temporaryWorkspace } from "../../support/temporary-files.ts";
+import { failureOf } from "../../support/failure.ts";
+import { temporaryFolder, temporaryWorkspace } from "../../support/temporary-files.ts";
 
 const program = join(import.meta.dirname, "../fixtures/mixed.ts");
 const config = { project: "quorum", stack: "dev", values: {}, secretKeys: [] };

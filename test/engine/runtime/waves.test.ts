@@ -4,7 +4,7 @@ import { collectObjects, type DesiredObject } from "../../../src/engine/runtime/
 import { unknown } from "../../../src/engine/runtime/registration.ts";
 import { planWaves } from "../../../src/engine/runtime/waves.ts";
 import { desired, kubernetes, object, registration } from "../../support/engine-objects.ts";
-import { failureOf } from "../../support/temporary-files.ts";
+import { failureOf } from "../../support/failure.ts";
 
 const names = (objects: readonly DesiredObject[]) =>
   objects.map(({ object: { kind, metadata } }) => `${kind} ${metadata.name}`);

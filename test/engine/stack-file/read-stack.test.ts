@@ -3,7 +3,8 @@ import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { withRecord } from "../../../src/config/record-file.ts";
 import { readCliStack, readStack, secretVariable } from "../../../src/engine/stack-file/read-stack.ts";
-import { failureOf, temporaryWorkspace } from "../../support/temporary-files.ts";
+import { failureOf } from "../../support/failure.ts";
+import { temporaryWorkspace } from "../../support/temporary-files.ts";
 
 const project = "name: quorum\nconfig:\n  quorum:color:\n    default: red\n";
 

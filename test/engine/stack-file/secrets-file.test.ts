@@ -4,7 +4,8 @@ import fc from "fast-check";
 import { stringify } from "yaml";
 import { describe, expect, test } from "vitest";
 import { readStack } from "../../../src/engine/stack-file/read-stack.ts";
-import { failureOf, temporaryWorkspace } from "../../support/temporary-files.ts";
+import { failureOf } from "../../support/failure.ts";
+import { temporaryWorkspace } from "../../support/temporary-files.ts";
 
 /** A stack with the secret `pin`, and a file for it. */
 function withSecretsFile(content: string) {

@@ -3,7 +3,10 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { readStack } from "../../../src/engine/stack-file/read-stack.ts";
-import { failureOf, fakeProgram, loginTo, temporaryWorkspace } from "../../support/temporary-files.ts";
+import { failureOf } from "../../support/failure.ts";
+import { fakeProgram } from "../../support/fake-program.ts";
+import { loginTo } from "../../support/pulumi-login.ts";
+import { temporaryWorkspace } from "../../support/temporary-files.ts";
 
 const file =
   "environment: [acme/base]\nconfig:\n  quorum:services: { web: { port: 1, secrets: { env: { T: { secure: v1:x } } } } }\n";

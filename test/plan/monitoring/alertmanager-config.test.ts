@@ -20,9 +20,10 @@ import { alertmanagerCredentials } from "../../../src/plan/monitoring/rules/aler
 import { ruleGroups } from "../../../src/plan/monitoring/rules/rule-files.ts";
 import { binaryPath } from "../../../src/local/toolchain/programs.ts";
 import { temporaryFolder } from "../../support/temporary-files.ts";
+import { root } from "../../../src/system/paths.ts";
 
 const amtool = binaryPath("alertmanager", "amtool");
-const messages = join(import.meta.dirname, "../../../data/alertmanager/messages.tmpl");
+const messages = join(root, "data/alertmanager/messages.tmpl");
 
 const usual: AlertmanagerSettings = {
   receivers: {},

@@ -9,6 +9,7 @@ import { ruleGroups } from "../../../src/plan/monitoring/rules/rule-files.ts";
 import { binaryPath } from "../../../src/local/toolchain/programs.ts";
 import { temporaryFolder } from "../../support/temporary-files.ts";
 import { metricNames } from "../../data/dashboards/metric-names.ts";
+import { root } from "../../../src/system/paths.ts";
 
 const promtool = binaryPath("prometheus", "promtool");
 const told = (expression: string) =>
@@ -125,7 +126,7 @@ describe("an expression", () => {
 
 describe("the grammar", () => {
   it("matches the stack's Prometheus (3.N is 0.3NN there), or is at most one minor version behind", () => {
-    const { dependencies } = JSON.parse(readFileSync(join(import.meta.dirname, "../../../package.json"), "utf8"));
+    const { dependencies } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
     const minor = Number(/^v3\.(\d+)\.\d+$/.exec(imageCatalog()["prometheus"]?.tag ?? "")?.[1]);
     // npm has no release for 3.16 yet; its only addition is a function behind a flag that the stack does not set.
     const known = Number(/^0\.3(\d\d)\.\d+$/.exec(dependencies["@prometheus-io/lezer-promql"])?.[1]);

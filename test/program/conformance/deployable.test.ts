@@ -10,8 +10,8 @@ import type { KubeObject } from "../../../src/engine/runtime/objects.ts";
 import { temporaryFolder } from "../../support/temporary-files.ts";
 import { kubeconform } from "./checkers.ts";
 import { kubernetesVersions } from "./schemas.ts";
+import { root } from "../../../src/system/paths.ts";
 
-const root = join(import.meta.dirname, "../../..");
 type Config = Record<string, Record<string, unknown>>;
 
 /** The shipped stack file with what a user sets before a deployment: the digest of the image, and how secrets are delivered. */

@@ -6,8 +6,7 @@ import { temporaryFolder } from "../../support/temporary-files.ts";
 import { kubeconform } from "./checkers.ts";
 import { readRender } from "./rendered.ts";
 import { kubernetesVersions } from "./schemas.ts";
-
-const root = join(import.meta.dirname, "../../..");
+import { root } from "../../../src/system/paths.ts";
 
 /** The checker and the schemas are built from Go modules. */
 describe.skipIf(findProgram("go") === undefined)("the manifests of", () => {

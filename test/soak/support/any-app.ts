@@ -6,7 +6,8 @@ import { expect } from "vitest";
 import { parse, stringify } from "yaml";
 import { placeOfImage } from "../../../src/local/local-images.ts";
 import { binaryPath } from "../../../src/local/toolchain/programs.ts";
-import { eventually, kubeconfig, kubectl, root, succeed } from "../../e2e/support/quorum.ts";
+import { eventually, kubeconfig, kubectl, succeed } from "../../e2e/support/quorum.ts";
+import { root } from "../../../src/system/paths.ts";
 
 type Section = Readonly<Record<string, unknown>>;
 

@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { mkdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
-import { root } from "../../e2e/support/quorum.ts";
+import { root } from "../../../src/system/paths.ts";
 
 /** The release whose stacks, data and archives every later release can open. */
 export const firstRelease = "c3725c9";

@@ -6,7 +6,8 @@ import { servicePid } from "../../../src/local/background-service.ts";
 import { failoverMillis, faultsOf, virtualAddress } from "../../e2e/support/host-loss.ts";
 import { killedWhen } from "../../e2e/support/kill-command.ts";
 import type { OwnHosts } from "../../e2e/support/own-hosts.ts";
-import { eventually, root, succeed } from "../../e2e/support/quorum.ts";
+import { eventually, succeed } from "../../e2e/support/quorum.ts";
+import { root } from "../../../src/system/paths.ts";
 
 /** Shared helpers for the tests that change hosts. */
 

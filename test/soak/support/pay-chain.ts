@@ -2,8 +2,9 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
 import type { OwnHosts } from "../../e2e/support/own-hosts.ts";
-import { eventually, root } from "../../e2e/support/quorum.ts";
+import { eventually } from "../../e2e/support/quorum.ts";
 import { appImages, lonePrometheus, smallMesh } from "./small-sections.ts";
+import { root } from "../../../src/system/paths.ts";
 
 /** This machine's address as its local hosts see it: msgd runs there, outside the mesh and the cluster. */
 export const outside = "10.210.0.1";

@@ -5,7 +5,7 @@ import { ensurePrevious, previousVersion, releasePrograms } from "../../../src/l
 import { registryPort } from "../../../src/local/local-registry.ts";
 import { partVersion } from "../../../src/local/toolchain/parts.ts";
 import { OwnHosts, type OwnHostsOptions } from "../../e2e/support/own-hosts.ts";
-import { stateDir } from "../../e2e/support/quorum.ts";
+import { stateDir } from "../../../src/system/paths.ts";
 
 /** The version of local hosts, and the target of an upgrade. */
 export const currentVersion = partVersion("kubernetes").slice(1);

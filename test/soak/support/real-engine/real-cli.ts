@@ -6,7 +6,7 @@ import { createInterface } from "node:readline";
 import { findProgram } from "../../../../src/local/packages.ts";
 import { binaryPath, ensurePart } from "../../../../src/local/toolchain/programs.ts";
 import { type ProcessResult, runProcess } from "../../../../src/system/process.ts";
-import { stateDir } from "../../../e2e/support/quorum.ts";
+import { stateDir } from "../../../../src/system/paths.ts";
 
 /** Providers that this directory has a replacement for. */
 type ProviderName = "kubernetes" | "command";
