@@ -69,22 +69,22 @@ export function checkPolicy(
   const warnings = [...plainSecrets, ...(alertSilence === undefined ? [] : [alertSilence])].map(formatProblem);
   for (const { name, check } of rules) {
     const level = levelOf(name, settings, input.facts);
-    const asked = exceptions.filter(({ exception, ended }) => exception.rule === name && !ended);
+    const requested = exceptions.filter(({ exception, ended }) => exception.rule === name && !ended);
     for (const found of withoutInherited(check(input), input)) {
       const key = found.key ?? userKey(found, input.facts);
-      const one = { ...found, ...(key !== undefined && { key }) };
+      const item = { ...found, ...(key !== undefined && { key }) };
       // A component's exception does not cover fields that the user adds to it, which have a key.
       const exception =
         found.refused === true
           ? undefined
-          : asked.find((each) => each.matches(one) && (!each.exception.own || one.key === undefined));
+          : requested.find((each) => each.matches(item) && (!each.exception.own || item.key === undefined));
       if (exception === undefined)
         violations.push({
-          ...one,
+          ...item,
           rule: name,
           level: found.refused === true ? "mandatory" : found.isAdvisory === true ? "advisory" : level,
         });
-      else exception.passed.push(one);
+      else exception.passed.push(item);
     }
   }
   return {
@@ -108,7 +108,7 @@ function withoutInherited(findings: readonly Finding[], { resources, facts }: Po
     const workload = (kind: string) => nameOf({ ...object, kind, metadata: { ...object.metadata, name: service } });
     return found.has(workload("Deployment")) || found.has(workload("StatefulSet")) ? [nameOf(object)] : [];
   });
-  return findings.filter((one) => !inheriting.includes(one.object) || userKey(one, facts) !== undefined);
+  return findings.filter((finding) => !inheriting.includes(finding.object) || userKey(finding, facts) !== undefined);
 }
 
 /** The enforcement level of a rule in a stack. */
@@ -128,9 +128,9 @@ export function refusals({ violations }: PolicyReport): Violation[] {
 /** If an object's namespace is not known yet, only the rest of its name is matched. */
 function matcher({ object, field }: PolicyException): (finding: Finding & Pick<Violation, "key">) => boolean {
   const ofObject = glob(object);
-  const anywhere = glob(object.replace(/ [^/]+\//, ` ${unknownNamespace}/`));
+  const anyAddress = glob(object.replace(/ [^/]+\//, ` ${unknownNamespace}/`));
   const ofField = field === undefined ? undefined : glob(field);
-  return (one) =>
-    (ofObject.test(one.object) || anywhere.test(one.object)) &&
-    (ofField === undefined || ofField.test(one.field) || (one.key !== undefined && ofField.test(one.key)));
+  return (item) =>
+    (ofObject.test(item.object) || anyAddress.test(item.object)) &&
+    (ofField === undefined || ofField.test(item.field) || (item.key !== undefined && ofField.test(item.key)));
 }

@@ -22,10 +22,11 @@ export function violationLine({ rule, object, field, key = field, text }: Violat
 
 /** The report for a terminal. */
 export function policyText(report: PolicyReport): string {
-  const lines = report.violations.map((one) => `  ${one.level.padEnd(9)}  ${violationLine(one)}`);
-  const warnings = (report.warnings ?? []).map((one) => `  warning    ${one}`);
+  const lines = report.violations.map((violation) => `  ${violation.level.padEnd(9)}  ${violationLine(violation)}`);
+  const warnings = (report.warnings ?? []).map((warning) => `  warning    ${warning}`);
   const exceptions = report.exceptions.map(
-    (one) => `  exception  ${one.rule}: ${aboutException(one)}: ${stateOf(one)}: ${one.reason}`,
+    (exception) =>
+      `  exception  ${exception.rule}: ${aboutException(exception)}: ${stateOf(exception)}: ${exception.reason}`,
   );
   return [policySummary(report), ...lines, ...warnings, ...exceptions].join("\n");
 }
@@ -37,13 +38,15 @@ export function policyMarkdown(report: PolicyReport): string {
   const found = violations.map(({ rule, level, object, field, key = field, text }) =>
     row(level, rule, object, `${key === "" ? "" : `\`${key}\` `}${text}`),
   );
-  const passed = exceptions.map((one) => row(one.rule, aboutException(one), stateOf(one), one.reason));
+  const passed = exceptions.map((exception) =>
+    row(exception.rule, aboutException(exception), stateOf(exception), exception.reason),
+  );
   return [
     `### Policy of stack ${stack}`,
     "",
     policySummary(report),
     ...(found.length === 0 ? [] : ["", "| level | rule | object | finding |", "| --- | --- | --- | --- |", ...found]),
-    ...(warnings.length === 0 ? [] : ["", ...warnings.map((one) => `- warning: ${one}`)]),
+    ...(warnings.length === 0 ? [] : ["", ...warnings.map((warning) => `- warning: ${warning}`)]),
     ...(passed.length === 0
       ? []
       : ["", "| exception from | object | findings | reason |", "| --- | --- | --- | --- |", ...passed]),

@@ -4,8 +4,8 @@ import type { Finding, PolicyInput, PolicyObject, PolicyResource } from "./rule-
 export type Fields = Readonly<Record<string, unknown>>;
 
 /** A container, and its path in the object. */
-export interface ContainerPlace {
-  readonly pod: PodPlace;
+export interface ContainerAtPath {
+  readonly pod: PodAtPath;
   readonly container: Fields;
   /** Path of the container in its object, such as `spec.template.spec.containers.web`. */
   readonly path: string;
@@ -14,7 +14,7 @@ export interface ContainerPlace {
 }
 
 /** The pods that an object creates. */
-export interface PodPlace {
+export interface PodAtPath {
   readonly object: PolicyObject;
   /** Whether the object is one of `quorum:manifests` or `quorum:charts`. */
   readonly isAdded: boolean;
@@ -59,9 +59,9 @@ const templatePaths: Readonly<Record<string, readonly string[]>> = {
   Job: ["spec", "template"],
   CronJob: ["spec", "jobTemplate", "spec", "template"],
 };
-const endsByItself = new Set(["Pod", "Job", "CronJob"]);
+const runsToCompletion = new Set(["Pod", "Job", "CronJob"]);
 
-export function podsOf(input: PolicyInput): PodPlace[] {
+export function podsOf(input: PolicyInput): PodAtPath[] {
   return input.resources.flatMap(({ object, isAdded = false }: PolicyResource) => {
     const path = templatePaths[object.kind];
     if (path === undefined) return [];
@@ -73,13 +73,13 @@ export function podsOf(input: PolicyInput): PodPlace[] {
         spec: mapOf(at(template, "spec")),
         labels: mapOf(at(template, "metadata", "labels")),
         path: [...path, "spec"].join("."),
-        serves: !endsByItself.has(object.kind),
+        serves: !runsToCompletion.has(object.kind),
       },
     ];
   });
 }
 
-export function containersOf(pod: PodPlace): ContainerPlace[] {
+export function containersOf(pod: PodAtPath): ContainerAtPath[] {
   const read = (field: "initContainers" | "containers") =>
     listOf(pod.spec[field]).map((value) => {
       const container = mapOf(value);
@@ -91,7 +91,7 @@ export function containersOf(pod: PodPlace): ContainerPlace[] {
 }
 
 /** The containers of all pods. */
-export const allContainers = (input: PolicyInput): ContainerPlace[] => podsOf(input).flatMap(containersOf);
+export const allContainers = (input: PolicyInput): ContainerAtPath[] => podsOf(input).flatMap(containersOf);
 
 export function finding(object: PolicyObject, field: string, text: string): Finding {
   return { object: nameOf(object), field, text };

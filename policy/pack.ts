@@ -26,7 +26,7 @@ function facts(): PolicyFacts {
   return (known ??= policyFacts(parseConfig(raw, { secretSections: Object.keys(raw) }), stack));
 }
 
-function judge(rule: StackRule, resources: readonly PolicyResource[], report: (text: string) => void): void {
+function evaluateRule(rule: StackRule, resources: readonly PolicyResource[], report: (text: string) => void): void {
   const today = new Date().toISOString().slice(0, 10);
   const { violations } = checkPolicy({ facts: facts(), resources }, settings, today, [rule]);
   // A policy of the CLI has one level for all that it reports.
@@ -43,7 +43,7 @@ const policies: Policies = rules.map((rule) => {
       ...common,
       validateResource: (resource: Parameters<typeof readObject>[0], report: ReportViolation) => {
         const read = readObject(resource);
-        if (read !== undefined) judge(rule, [read], (text) => report(text));
+        if (read !== undefined) evaluateRule(rule, [read], (text) => report(text));
       },
     };
   }
@@ -51,7 +51,7 @@ const policies: Policies = rules.map((rule) => {
     ...common,
     validateStack: ({ resources }, report: ReportViolation) => {
       const read = resources.flatMap((resource) => readObject(resource) ?? []);
-      judge(rule, read, (text) => report(text));
+      evaluateRule(rule, read, (text) => report(text));
     },
   };
 });

@@ -1,6 +1,6 @@
 import { etcdMembers } from "../src/plan/control-plane/layout/index.ts";
 import { imageReference } from "../src/plan/images/index.ts";
-import { placeOf } from "../src/plan/calls/index.ts";
+import { namespaceRoleOf } from "../src/plan/calls/index.ts";
 import { ownExceptions } from "../src/plan/security/index.ts";
 import { alertSilence, backupSilence } from "../src/plan/monitoring/rules/index.ts";
 import type { Service } from "../src/config/complete.ts";
@@ -12,7 +12,7 @@ import type { GivenFields } from "./user-keys.ts";
 /** The facts about a configuration that the rules use. */
 export function policyFacts(config: Config, stack: string): PolicyFacts {
   const { controlPlane, images, backup, services, jobs, manifests, charts, patches } = config;
-  const care = controlPlane.mode === "kubeadm" ? controlPlane.etcd : undefined;
+  const etcdJobs = controlPlane.mode === "kubeadm" ? controlPlane.etcd : undefined;
   const local = controlPlane.mode === "kubeadm" && controlPlane.local;
   return {
     stack,
@@ -22,8 +22,8 @@ export function policyFacts(config: Config, stack: string): PolicyFacts {
     trustsNamed: images.trustsNamed,
     pinnedTags: Object.keys(images.catalog).map((name) => imageReference(images.catalog, name, images.mirror)),
     etcd: membersOf(controlPlane),
-    etcdBackup: care?.backup && { ...care.backup, encrypted: care.backup.recipients.length > 0 },
-    restoreDrill: care?.drill.enabled ?? false,
+    etcdBackup: etcdJobs?.backup && { ...etcdJobs.backup, encrypted: etcdJobs.backup.recipients.length > 0 },
+    restoreDrill: etcdJobs?.drill.enabled ?? false,
     volumeBackup: backup,
     unsavedVolumes: unsavedVolumes(config),
     addedEntries: Object.entries({ manifests, charts }).flatMap(([section, all]) =>
@@ -45,9 +45,9 @@ export function policyFacts(config: Config, stack: string): PolicyFacts {
 
 function unsavedVolumes({ services, jobs, withoutBackup }: Config): PolicyFacts["unsavedVolumes"] {
   return Object.entries({ services, jobs }).flatMap(([section, all]) =>
-    Object.entries<Pick<Service, "volumes">>(all).flatMap(([name, one]) => {
+    Object.entries<Pick<Service, "volumes">>(all).flatMap(([name, item]) => {
       const key = `quorum:${section}.${name}.volumes`;
-      const volumes = Object.entries(one.volumes).flatMap(([volume, { backup }]) =>
+      const volumes = Object.entries(item.volumes).flatMap(([volume, { backup }]) =>
         backup === false && !withoutBackup.includes(`${key}.${volume}`) ? [volume] : [],
       );
       return volumes.length === 0 ? [] : [{ key, volumes, isJob: section === "jobs" }];
@@ -63,7 +63,7 @@ function givenFields(
   return Object.entries(all).map(([name, { pod, container, mounts, podSecurity }]) => ({
     key: `quorum:${section}.${name}`,
     name,
-    namespace: namespaces[placeOf({ podSecurity })],
+    namespace: namespaces[namespaceRoleOf({ podSecurity })],
     podSecurity,
     pod,
     container,

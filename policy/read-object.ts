@@ -2,7 +2,7 @@ import { unknownNamespace } from "./object-fields.ts";
 import type { PolicyObject, PolicyResource } from "./rule-types.ts";
 
 /** Fields of a resource that the CLI passes to a policy pack. */
-export interface ToldResource {
+export interface PackResource {
   readonly type: string;
   readonly name: string;
   readonly urn: string;
@@ -14,7 +14,7 @@ export interface ToldResource {
 const unknown = Symbol("known only after up");
 
 /** The Kubernetes object of a resource; undefined for other resources. */
-export function readObject({ type, name, urn, props, opts }: ToldResource): PolicyResource | undefined {
+export function readObject({ type, name, urn, props, opts }: PackResource): PolicyResource | undefined {
   if (!type.startsWith("kubernetes:") || type.startsWith("kubernetes:helm.sh/")) return undefined;
   const fields = plain(props) as Record<string, unknown>;
   const { apiVersion, kind, metadata } = fields;
@@ -24,11 +24,11 @@ export function readObject({ type, name, urn, props, opts }: ToldResource): Poli
   const named = { ...given, ...place, name: typeof given["name"] === "string" ? given["name"] : name };
   const object = { ...fields, apiVersion, kind, metadata: named } as PolicyObject;
   // The CLI reports whether a resource is protected, not whether it is retained: a stack's data is both.
-  return { object, kept: opts.protect, isAdded: isAdded(urn), name };
+  return { object, kept: opts.protect, isAdded: isFromManifest(urn), name };
 }
 
 /** Whether a resource is an object of `quorum:manifests` or `quorum:charts`: their component is in its URN. */
-export function isAdded(urn: string): boolean {
+export function isFromManifest(urn: string): boolean {
   return urn.includes("::quorum:platform:Manifests$");
 }
 

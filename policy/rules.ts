@@ -1,5 +1,5 @@
 import { noWildcardAccess } from "./rules/access.ts";
-import { backups, oddEtcd, protectedData } from "./rules/etcd-jobs.ts";
+import { backups, oddEtcdMembers, protectedData } from "./rules/etcd-jobs.ts";
 import { pinnedImages, trustedRegistries } from "./rules/images.ts";
 import { closedEgress, defaultDeny } from "./rules/network-rules.ts";
 import { weights } from "./rules/routes.ts";
@@ -18,7 +18,7 @@ export const rules: readonly StackRule[] = [
   noWildcardAccess,
   noPlainSecrets,
   budgets,
-  oddEtcd,
+  oddEtcdMembers,
   backups,
   weights,
   defaultDeny,

@@ -27,7 +27,7 @@ export function userKey({ object, field }: Finding, { given, patches }: PolicyFa
   if (!podPath.test(field)) return undefined;
   const name = object.slice(object.lastIndexOf("/") + 1);
   const [own] = given
-    .filter((one) => name === one.name || name.startsWith(`${one.name}-`))
+    .filter((item) => name === item.name || name.startsWith(`${item.name}-`))
     .sort((a, b) => b.name.length - a.name.length);
   if (own === undefined) return undefined;
   const inPod = field.replace(podPath, "");

@@ -45,15 +45,15 @@ export const monitoringPorts = {
 
 /** Default settings of the monitoring's components. */
 export const partDefaults = {
-  prometheus: parts.prometheus.usual,
-  alertmanager: parts.alertmanager.usual,
-  grafana: parts.grafana.usual,
-  loki: parts.loki.usual,
-  gateway: parts.gateway.usual,
-  logCollector: parts.logAgent.usual,
-  zipkin: parts.zipkin.usual,
-  kubeStateMetrics: parts.kubeStateMetrics.usual,
-  nodeExporter: parts.nodeExporter.usual,
+  prometheus: parts.prometheus.defaults,
+  alertmanager: parts.alertmanager.defaults,
+  grafana: parts.grafana.defaults,
+  loki: parts.loki.defaults,
+  gateway: parts.gateway.defaults,
+  logCollector: parts.logAgent.defaults,
+  zipkin: parts.zipkin.defaults,
+  kubeStateMetrics: parts.kubeStateMetrics.defaults,
+  nodeExporter: parts.nodeExporter.defaults,
 } as const;
 
 /** Images of each component of the monitoring, by its name in messages. */

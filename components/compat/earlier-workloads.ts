@@ -1,15 +1,15 @@
 import {
-  type Addition,
-  type Additions,
-  type AppPlace,
-  type Place,
-  placeOf,
+  type ManifestSource,
+  type ManifestSources,
+  type AppNamespaceRole,
+  type NamespaceRole,
+  namespaceRoleOf,
   type SecuredPods,
 } from "../../src/plan/calls/index.ts";
 import { namedImages } from "../../src/plan/features/index.ts";
-import type { ImagePlaces, NamedImage } from "../../src/plan/images/index.ts";
+import type { ImageContext, NamedImage } from "../../src/plan/images/index.ts";
 import type { RunTimes } from "../../src/plan/jobs/index.ts";
-import type { ContainerNeeds } from "../../src/plan/objects/index.ts";
+import type { ContainerRequests } from "../../src/plan/objects/index.ts";
 import {
   type BackedUpService,
   type GeneratedSecretSettings,
@@ -17,8 +17,8 @@ import {
   volumeBackups,
   volumeBackupTimes,
 } from "../../src/plan/platform/index.ts";
-import { needOf, type Quota, type QuotaNeeds, rootWorkloads } from "../../src/plan/security/index.ts";
-import { workloadsOfAddition } from "../../src/plan/workloads/index.ts";
+import { needOf, type Quota, type QuotaInputs, rootWorkloads } from "../../src/plan/security/index.ts";
+import { manifestWorkloads } from "../../src/plan/workloads/index.ts";
 
 /** Settings of a job that determine its alerts. */
 export type WatchedJob = SecuredPods & Omit<RunTimes, "schedule"> & { readonly schedule?: string | undefined };
@@ -33,20 +33,20 @@ export interface BackupSchedules {
 export function backupRuns({
   backup,
   services,
-}: BackupSchedules): (RunTimes & { readonly cronJob: string; readonly place: AppPlace })[] {
+}: BackupSchedules): (RunTimes & { readonly cronJob: string; readonly place: AppNamespaceRole })[] {
   if (backup === undefined) return [];
   const times = { schedule: backup.schedule, timeZone: backup.timeZone, ...volumeBackupTimes };
   return volumeBackups(services).map(({ job, place }) => ({ cronJob: job, place, ...times }));
 }
 
 /** Places with generated Secrets. */
-export function generatorPlaces(settings: Readonly<Record<string, GeneratedSecretSettings>>): Place[] {
+export function generatorPlaces(settings: Readonly<Record<string, GeneratedSecretSettings>>): NamespaceRole[] {
   return planGeneratedSecrets(settings).map(({ place }) => place);
 }
 
 /** Requests and limits of each container of a manifest or a chart. */
-export function containersOf(addition: Addition): ContainerNeeds[] {
-  return workloadsOfAddition(addition, () => undefined).flatMap(({ containers }) => containers);
+export function containersOf(addition: ManifestSource): ContainerRequests[] {
+  return manifestWorkloads(addition, () => undefined).flatMap(({ containers }) => containers);
 }
 
 /**
@@ -54,16 +54,16 @@ export function containersOf(addition: Addition): ContainerNeeds[] {
  *
  * @param nodes hosts that a DaemonSet has a pod on
  */
-export function needOfAddition(addition: Addition, nodes: number): Quota {
+export function needOfAddition(addition: ManifestSource, nodes: number): Quota {
   // The other settings only matter for other pods.
-  const place = placeOf(addition);
+  const place = namespaceRoleOf(addition);
   const namespaces = { [place]: addition.namespace };
-  const needs = { namespaces, services: {}, jobs: {}, additions: { addition } } as unknown as QuotaNeeds;
+  const needs = { namespaces, services: {}, jobs: {}, additions: { addition } } as unknown as QuotaInputs;
   return needOf(place, needs, nodes);
 }
 
 /** The images that manifests and charts refer to. */
-export function additionImages(additions: Additions, places: ImagePlaces): NamedImage[] {
+export function additionImages(additions: ManifestSources, places: ImageContext): NamedImage[] {
   return namedImages({ additions }, places);
 }
 

@@ -6,7 +6,7 @@
 export { type ArchiveStoreParts, ArchiveVolume, type ArchiveVolumeArgs } from "../control-plane/archive-store.ts";
 
 // control-plane/care-job
-export { careFolder, careJob, type CareJob, type CareJobArgs, carePaths } from "../control-plane/etcd-job.ts";
+export { etcdJobDirectory as careFolder, createEtcdJob as careJob, type EtcdJob as CareJob, type EtcdJobArgs as CareJobArgs, etcdJobPaths as carePaths } from "../control-plane/etcd-job.ts";
 
 // control-plane/control-plane
 export { type BastionArgs, type ClusterAccess, ControlPlane, type ControlPlaneArgs, type ControlPlaneSummary, type ExistingControlPlaneArgs, type KubeadmControlPlaneArgs, type SshArgs } from "../control-plane/control-plane.ts";
@@ -55,7 +55,7 @@ export { type BuildInputs, contentTag, contextHash } from "../image/context-hash
 export { ignoreRules } from "../image/ignore-rules.ts";
 
 // jobs/job-template
-export { callScript, type JobArgs, type JobParts, jobSpec, makeJobParts, podsOf } from "../jobs/job-template.ts";
+export { callScript, type JobArgs, type JobParts, jobSpec, createJobParts as makeJobParts, podsOf } from "../jobs/job-template.ts";
 
 // jobs/jobs
 export { Jobs, type JobsArgs, type JobSettings } from "../jobs/jobs.ts";
@@ -88,7 +88,7 @@ export { MeshPolicies, type MeshPoliciesArgs } from "../mesh/mesh-policies.ts";
 export { MeshRoutes, type MeshRoutesArgs } from "../mesh/mesh-routes.ts";
 
 // mesh/outside-mesh
-export { leaveOutOfMesh, leavePastProxy } from "../mesh/outside-mesh.ts";
+export { excludeFromMesh as leaveOutOfMesh, bypassProxy as leavePastProxy } from "../mesh/outside-mesh.ts";
 
 // monitoring/alert-rules
 export { alertRules, ownSeverities, ruleProblems, shippedRules } from "../monitoring/alert-rules.ts";
@@ -127,7 +127,7 @@ export { KubeStateMetrics, type KubeStateMetricsArgs } from "../monitoring/kube-
 export { LogAgent, type LogAgentArgs } from "../monitoring/log-agent.ts";
 
 // monitoring/log-collector
-export { collectorPod, collectorSettings, type LogCollectorArgs, readingAccount } from "../monitoring/log-collector.ts";
+export { collectorPod, collectorSettings, type LogCollectorArgs, collectorAccount as readingAccount } from "../monitoring/log-collector.ts";
 
 // monitoring/log-store
 export { logStore } from "../monitoring/log-store.ts";
@@ -169,19 +169,19 @@ export { VictoriaLogs, type VictoriaLogsArgs } from "../monitoring/victoria-logs
 export { Zipkin, type ZipkinArgs } from "../monitoring/zipkin.ts";
 
 // plan/additions/addition plan/calls/addition plan/calls/index
-export { type Addition, additionLabel, type Additions, type AdditionSettings, type Container, type Labels, objectsOf, podsOf as podsOf$2, type PodTemplate, withContainers, withIngressClass, withPods } from "../../src/plan/calls/manifest-source.ts";
+export { type ManifestSource as Addition, manifestLabel as additionLabel, type ManifestSources as Additions, type ManifestSourceSettings as AdditionSettings, type Container, type Labels, objectsOf, podsOf as podsOf$2, type PodTemplate, withContainers, withIngressClass, withPods } from "../../src/plan/calls/manifest-source.ts";
 
 // plan/additions/addition-annotations
 export { annotationProblems, type ControllerSettings } from "../../src/plan/manifests/manifest-annotations.ts";
 
 // plan/additions/addition-checks plan/additions/checks
-export type { AdditionSurroundings } from "../../src/plan/manifests/manifest-checks.ts";
+export type { ManifestContext as AdditionSurroundings } from "../../src/plan/manifests/manifest-checks.ts";
 
 // plan/additions/addition-checks plan/additions/checks plan/additions/index
-export { additionProblems } from "../../src/plan/manifests/manifest-checks.ts";
+export { manifestProblems as additionProblems } from "../../src/plan/manifests/manifest-checks.ts";
 
 // plan/additions/addition-images plan/additions/images
-export { placedImages, withPullSecret } from "../../src/plan/manifests/manifest-images.ts";
+export { withResolvedImages as placedImages, withPullSecret } from "../../src/plan/manifests/manifest-images.ts";
 
 // plan/additions/addition-images plan/additions/images plan/additions/index
 export { imagesOfPods, mentionedRepositories } from "../../src/plan/manifests/manifest-images.ts";
@@ -199,10 +199,10 @@ export { settledPods } from "../../src/plan/manifests/manifest-pods.ts";
 export { withLabels } from "../../src/plan/manifests/manifest-pods.ts";
 
 // plan/additions/addition-services plan/additions/index plan/additions/services
-export { type AddedService, calledObjects, calledServices, entriesOf, isSelected, ruleBackends, servicesOf, servicesOfApiServers, type ServiceSpec, serviceSpecOf } from "../../src/plan/manifests/manifest-services.ts";
+export { type ManifestService as AddedService, calledObjects, calledServices, entriesOf, isSelected, ruleBackends, servicesOf, servicesOfApiServers, type ServiceSpec, serviceSpecOf } from "../../src/plan/manifests/manifest-services.ts";
 
 // plan/additions/addition-services plan/additions/services
-export { type AddedPort, calledByApiServers, type Entry } from "../../src/plan/manifests/manifest-services.ts";
+export { type ManifestPort as AddedPort, calledByApiServers, type Entry } from "../../src/plan/manifests/manifest-services.ts";
 
 // plan/additions/exported
 export { withoutServerFields } from "../../src/plan/manifests/exported.ts";
@@ -229,16 +229,16 @@ export { withAdmittedTokens } from "../../src/plan/manifests/tokens.ts";
 export { withLimitsAboveRequests } from "../../src/plan/manifests/limits.ts";
 
 // plan/additions/needs plan/workloads/addition-workloads
-export { type AddedSpec, storageOf } from "../../src/plan/workloads/manifest-workloads.ts";
+export { type ManifestSpec as AddedSpec, storageOf } from "../../src/plan/workloads/manifest-workloads.ts";
 
 // plan/additions/needs plan/workloads/addition-workloads plan/workloads/index
-export { workloadsOfAddition } from "../../src/plan/workloads/manifest-workloads.ts";
+export { manifestWorkloads as workloadsOfAddition } from "../../src/plan/workloads/manifest-workloads.ts";
 
 // plan/additions/scraping plan/monitoring/scrape/index plan/monitoring/scrape/scraping
 export { scrapedPods } from "../../src/plan/monitoring/scrape/scraping.ts";
 
 // plan/additions/scraping plan/monitoring/scrape/scraping
-export { additionJobs, type ScrapedPods } from "../../src/plan/monitoring/scrape/scraping.ts";
+export { manifestJobs as additionJobs, type ScrapedPods } from "../../src/plan/monitoring/scrape/scraping.ts";
 
 // plan/additions/settle
 export type { Setting } from "../../src/plan/manifests/settle.ts";
@@ -250,34 +250,34 @@ export { accountOf } from "../../src/plan/manifests/tokens.ts";
 export { userFields, withKnownUsers } from "../../src/plan/manifests/users.ts";
 
 // plan/calls/addresses plan/calls/index plan/connections/addresses plan/connections/monitoring-connections
-export { anywhere, anywhereAt, portOf, toAddress, toUrl } from "../../src/plan/calls/addresses.ts";
+export { anyAddress as anywhere, anyAddressAt as anywhereAt, portOf, toAddress, toUrl } from "../../src/plan/calls/addresses.ts";
 
 // plan/calls/api-server plan/calls/index plan/connections/api-server
 export { callsApiServer } from "../../src/plan/calls/api-server.ts";
 
 // plan/calls/app-places plan/calls/index plan/platform/app-places plan/platform/namespaces
-export { type AppPlace, appPlaces, inPlace, isAppPlace, placeOf, type PodSecurityLevel, type SecuredPods } from "../../src/plan/calls/app-namespaces.ts";
+export { type AppNamespaceRole as AppPlace, appNamespaceRoles as appPlaces, inNamespaceRole as inPlace, isAppNamespaceRole as isAppPlace, namespaceRoleOf as placeOf, type PodSecurityLevel, type SecuredPods } from "../../src/plan/calls/app-namespaces.ts";
 
 // plan/calls/call-checks plan/calls/index plan/connections/call-checks
 export { callProblems, undeclared } from "../../src/plan/calls/call-checks.ts";
 
 // plan/calls/calls plan/calls/index plan/connections/calls plan/connections/connections
-export { askedOf, type Call, calledService, calleeOf, type Elsewhere, elsewhereOf, isLimited } from "../../src/plan/calls/calls.ts";
+export { allowedRequestsOf as askedOf, type Call, calledService, calleeOf, type RemotePeer as Elsewhere, remotePeerOf as elsewhereOf, isLimited } from "../../src/plan/calls/calls.ts";
 
 // plan/calls/calls plan/connections/calls plan/connections/connections
-export type { Asked, CallSettings } from "../../src/plan/calls/calls.ts";
+export type { AllowedRequests as Asked, CallSettings } from "../../src/plan/calls/calls.ts";
 
 // plan/calls/cluster-network plan/calls/index plan/connections/cluster-network
 export { clusterNetwork, type ClusterNetwork, type NetworkSettings, within } from "../../src/plan/calls/cluster-network.ts";
 
 // plan/calls/elsewhere-checks plan/connections/elsewhere-checks
-export { elsewhereProblems } from "../../src/plan/calls/remote-peer-checks.ts";
+export { remotePeerProblems as elsewhereProblems } from "../../src/plan/calls/remote-peer-checks.ts";
 
 // plan/calls/index plan/calls/names plan/mesh/names
 export { clusterDomain, type ClusterDomainParts, serviceHost } from "../../src/plan/calls/names.ts";
 
 // plan/calls/index plan/calls/parties plan/connections/parties
-export { addition, type Connection, type DnsPods, type Endpoint, type Graph, isParty, job, joinGraphs, nobody, outboundOf, type OutboundSettings, outside, part, type Party, type Place, placeNamed, podLabels, sameParty, service, tcp } from "../../src/plan/calls/peers.ts";
+export { manifestPeer as addition, type Connection, type DnsPods, type Endpoint, type Graph, isPeer as isParty, job, joinGraphs, emptyGraph as nobody, outboundOf, type OutboundSettings, outside, part, type Peer as Party, type NamespaceRole as Place, roleOfNamespace as placeNamed, podLabels, samePeer as sameParty, service, tcp } from "../../src/plan/calls/peers.ts";
 
 // plan/choices/cluster-kinds plan/choices/index
 export { knownApis, type PlatformName, platforms, type PolicyEnforcerName, policyEnforcers } from "../../src/plan/enums/cluster-kinds.ts";
@@ -313,7 +313,7 @@ export { dnsServers } from "../../src/plan/cluster/dns.ts";
 export { apiPortsOf, ciliumSettings, classesOf, enforcerOf, hasDockerLogs, minorVersion } from "../../src/plan/cluster/facts.ts";
 
 // plan/cluster/index plan/cluster/platforms
-export { cniFoldersOf, istioProfileOf, limitsCriticalPods, nodePools, platformOf } from "../../src/plan/cluster/platforms.ts";
+export { cniDirectoriesOf as cniFoldersOf, istioProfileOf, limitsCriticalPods, nodePools, platformOf } from "../../src/plan/cluster/platforms.ts";
 
 // plan/cluster/index plan/cluster/record
 export type { ClusterRecord, RecordedIstio } from "../../src/plan/cluster/record.ts";
@@ -328,19 +328,19 @@ export type { PlatformSigns } from "../../src/plan/cluster/platforms.ts";
 export type { CiliumSettings, Classes, DnsServers } from "../../src/plan/cluster/record.ts";
 
 // plan/cluster/recorded-mesh
-export { ciliumWarnings, type MeshNeeds, meshProblems } from "../../src/plan/cluster/recorded-mesh.ts";
+export { ciliumWarnings, type MeshInputs as MeshNeeds, meshProblems } from "../../src/plan/cluster/recorded-mesh.ts";
 
 // plan/connections/addition-connections
-export { additionParts } from "../../src/plan/connections/manifest-connections.ts";
+export { manifestGraphs as additionParts } from "../../src/plan/connections/manifest-connections.ts";
 
 // plan/connections/call-connections
 export { type Callees, callsOf } from "../../src/plan/connections/call-connections.ts";
 
 // plan/connections/challenge-connections
-export { type Certified, type ChallengeNeeds, challengePart } from "../../src/plan/connections/challenge-connections.ts";
+export { type Certified, type ChallengeInputs as ChallengeNeeds, challengeGraph as challengePart } from "../../src/plan/connections/challenge-connections.ts";
 
 // plan/connections/challenge-connections plan/connections/index
-export { challengedPlaces, solverRepository } from "../../src/plan/connections/challenge-connections.ts";
+export { challengeNamespaceRoles as challengedPlaces, solverRepository } from "../../src/plan/connections/challenge-connections.ts";
 
 // plan/connections/client-connections
 export { type Client, clientConnections, clientProblems } from "../../src/plan/connections/client-connections.ts";
@@ -352,28 +352,28 @@ export { type ConnectionSettings, dnsOf, exposedTo, type JobConnections, type Se
 export { connectionIndex, type ConnectionPlan, planConnections } from "../../src/plan/connections/connections.ts";
 
 // plan/connections/connections-checks
-export type { ConnectionSurroundings } from "../../src/plan/connections/connections-checks.ts";
+export type { ConnectionContext as ConnectionSurroundings } from "../../src/plan/connections/connections-checks.ts";
 
 // plan/connections/connections-checks plan/connections/index
 export { connectionProblems } from "../../src/plan/connections/connections-checks.ts";
 
 // plan/connections/datasource-connections
-export { datasourceConnections, type DatasourceNeeds } from "../../src/plan/connections/datasource-connections.ts";
+export { datasourceConnections, type DatasourceInputs as DatasourceNeeds } from "../../src/plan/connections/datasource-connections.ts";
 
 // plan/connections/external-connections
-export { externalConnections, type ExternalHosts, type ExternalPlace, gatewayToExternal } from "../../src/plan/connections/external-connections.ts";
+export { externalConnections, type ExternalHosts, type ExternalLocation as ExternalPlace, gatewayToExternal } from "../../src/plan/connections/external-connections.ts";
 
 // plan/connections/index plan/connections/monitoring-connections
 export { receiverPorts } from "../../src/plan/connections/monitoring-connections.ts";
 
 // plan/connections/index plan/connections/network-policies
-export { type Peer, type PlannedPolicy, planNetworkPolicies, type PolicySpec } from "../../src/plan/connections/network-policies.ts";
+export { type PolicyPeer as Peer, type PlannedPolicy, planNetworkPolicies, type PolicySpec } from "../../src/plan/connections/network-policies.ts";
 
 // plan/connections/index plan/connections/platform-connections plan/connections/platform-parts
 export { platformConnections } from "../../src/plan/connections/platform-connections.ts";
 
 // plan/connections/index plan/connections/refused-calls
-export { callsElsewhere, type IngressPolicy, refusalOf } from "../../src/plan/connections/refused-calls.ts";
+export { remoteCalls as callsElsewhere, type IngressPolicy, refusalOf } from "../../src/plan/connections/refused-calls.ts";
 
 // plan/connections/index plan/connections/searches
 export { searchesOf } from "../../src/plan/connections/searches.ts";
@@ -382,10 +382,10 @@ export { searchesOf } from "../../src/plan/connections/searches.ts";
 export { type ConnectablePods, connectPods, type OtherPods, type PodConnections } from "../../src/plan/connections/workload-connections.ts";
 
 // plan/connections/mesh-connections
-export { type MeshConnectionNeeds, meshPart } from "../../src/plan/connections/mesh-connections.ts";
+export { type MeshConnectionInputs as MeshConnectionNeeds, meshGraph as meshPart } from "../../src/plan/connections/mesh-connections.ts";
 
 // plan/connections/monitoring-connections
-export { type MonitoringConnections, type MonitoringNeeds, monitoringPart } from "../../src/plan/connections/monitoring-connections.ts";
+export { type MonitoringConnections, type MonitoringInputs as MonitoringNeeds, monitoringGraph as monitoringPart } from "../../src/plan/connections/monitoring-connections.ts";
 
 // plan/connections/monitoring-parts plan/monitoring/parts plan/parts/index plan/parts/monitoring-parts plan/platform/exceptions
 export { callsByName, type ExceptedRule, type PartName, parts, partsWith, type PartWith, ports, rows, serviceOf, stateSelfJob, titleOf } from "../../src/plan/catalog/monitoring-parts.ts";
@@ -394,25 +394,25 @@ export { callsByName, type ExceptedRule, type PartName, parts, partsWith, type P
 export { partNames } from "../../src/plan/catalog/monitoring-parts.ts";
 
 // plan/connections/monitoring-parts plan/monitoring/sign-in plan/parts/index plan/parts/sign-in
-export { cookieSecret, type ExposedPart, exposedParts, grafanaRole, partsBehindSignIn, partsWithIngress, type ProxiedNeeds, type ProxiedPart, proxiedParts, proxyNeeds, proxyPaths, type ProxySettings, type ReachedPart, reachedParts, signInProxyConfig, type SignInSettings } from "../../src/plan/catalog/sign-in.ts";
+export { cookieSecret, type ExposedPart, exposedParts, grafanaRole, partsBehindSignIn, partsWithIngress, type ProxiedInputs as ProxiedNeeds, type ProxiedPart, proxiedParts, proxyNeeds, proxyPaths, type ProxySettings, type ReachedPart, reachedParts, signInProxyConfig, type SignInSettings } from "../../src/plan/catalog/sign-in.ts";
 
 // plan/connections/monitoring-parts plan/parts/index plan/parts/scraped-parts
-export { alertmanagerPeers, coreDnsMetricsPort, nodePorts, type ScrapedNeeds, type ScrapedPart, scrapedParts, signInProxy } from "../../src/plan/catalog/scraped-parts.ts";
+export { alertmanagerPeers, coreDnsMetricsPort, nodePorts, type ScrapedInputs as ScrapedNeeds, type ScrapedPart, scrapedParts, signInProxy } from "../../src/plan/catalog/scraped-parts.ts";
 
 // plan/connections/platform-connections plan/connections/platform-parts
-export { controllerOf, type PlatformSettings, tablePart } from "../../src/plan/connections/platform-connections.ts";
+export { controllerOf, type PlatformSettings, catalogGraph as tablePart } from "../../src/plan/connections/platform-connections.ts";
 
 // plan/connections/refused-calls
-export type { CallElsewhere } from "../../src/plan/connections/refused-calls.ts";
+export type { RemoteCall as CallElsewhere } from "../../src/plan/connections/refused-calls.ts";
 
 // plan/control-plane/api-server-files plan/control-plane/hardening/api-server-files
-export { apiServerFolder, apiServerVolumes, auditPolicyFile, authenticationFile, encryptionConfig } from "../../src/plan/control-plane/hardening/api-server-files.ts";
+export { apiServerDirectory as apiServerFolder, apiServerVolumes, auditPolicyFile, authenticationFile, encryptionConfig } from "../../src/plan/control-plane/hardening/api-server-files.ts";
 
 // plan/control-plane/api-server-files plan/control-plane/hardening/api-server-files plan/control-plane/hardening/index
-export { encryptionFolder, memberFileLines, oldFileLines, type Volume } from "../../src/plan/control-plane/hardening/api-server-files.ts";
+export { encryptionDirectory as encryptionFolder, memberFileLines, oldFileLines, type Volume } from "../../src/plan/control-plane/hardening/api-server-files.ts";
 
 // plan/control-plane/audit plan/control-plane/hardening/audit
-export { auditFolder, auditPolicy } from "../../src/plan/control-plane/hardening/audit.ts";
+export { auditDirectory as auditFolder, auditPolicy } from "../../src/plan/control-plane/hardening/audit.ts";
 
 // plan/control-plane/authentication plan/control-plane/hardening/authentication
 export { authenticationDocument, openPaths, serviceAccountIssuer } from "../../src/plan/control-plane/hardening/authentication.ts";
@@ -457,22 +457,22 @@ export { type BundleFile, bundleFiles, bundleMarker, bundleMemory } from "../../
 export { isRead, type NumberedScript, runnerScript } from "../../src/plan/control-plane/steps/bundle-runner.ts";
 
 // plan/control-plane/care plan/control-plane/care/care
-export { careParty, storePort, workMiB } from "../../src/plan/control-plane/etcd-jobs/etcd-jobs.ts";
+export { etcdJobPeer as careParty, storePort, scratchMiB as workMiB } from "../../src/plan/control-plane/etcd-jobs/etcd-jobs.ts";
 
 // plan/control-plane/care plan/control-plane/care/care plan/control-plane/care/index
-export { type ArchiveStore, type CareControlPlane, careEndpoints, careImages, careNames, careNeeds, careOf, carePart, careResources, careRules, type CareSettings, type CareTask, careTimes, careWarnings, certificateServers, type EtcdBackupSettings, type EtcdMaintenanceSettings, type RestoreDrillSettings, type S3Store, withoutCare } from "../../src/plan/control-plane/etcd-jobs/etcd-jobs.ts";
+export { type ArchiveStore, type EtcdJobControlPlane as CareControlPlane, etcdJobEndpoints as careEndpoints, etcdJobImages as careImages, etcdJobNames as careNames, etcdJobRequests as careNeeds, etcdJobsOf as careOf, etcdJobGraph as carePart, etcdJobResources as careResources, etcdJobRules as careRules, type EtcdJobSettings as CareSettings, type EtcdJobName as CareTask, etcdJobTimes as careTimes, etcdJobWarnings as careWarnings, certificateServers, type EtcdBackupSettings, type EtcdMaintenanceSettings, type RestoreDrillSettings, type S3Store, withoutEtcdJobs as withoutCare } from "../../src/plan/control-plane/etcd-jobs/etcd-jobs.ts";
 
 // plan/control-plane/care-checks plan/control-plane/care/care-checks
-export type { CheckedCare } from "../../src/plan/control-plane/etcd-jobs/etcd-job-checks.ts";
+export type { CheckedEtcdJobs as CheckedCare } from "../../src/plan/control-plane/etcd-jobs/etcd-job-checks.ts";
 
 // plan/control-plane/care-checks plan/control-plane/care/care-checks plan/control-plane/care/index
-export { careProblems } from "../../src/plan/control-plane/etcd-jobs/etcd-job-checks.ts";
+export { etcdJobProblems as careProblems } from "../../src/plan/control-plane/etcd-jobs/etcd-job-checks.ts";
 
 // plan/control-plane/cluster-differences
 export { compareCluster, differenceLines, fixedSettings, type HostDifference } from "../../src/plan/control-plane/cluster-differences.ts";
 
 // plan/control-plane/cluster-report plan/control-plane/index
-export { clusterLines, clusterNews, type ClusterReport, planBeside, reportCluster } from "../../src/plan/control-plane/cluster-report.ts";
+export { clusterLines, driftLines as clusterNews, type ControlPlaneDrift as ClusterReport, planWithLiveMembers as planBeside, controlPlaneDrift as reportCluster } from "../../src/plan/control-plane/cluster-report.ts";
 
 // plan/control-plane/control-plane plan/control-plane/hardening-summary plan/control-plane/host-steps plan/control-plane/layout/index plan/control-plane/layout/planned plan/control-plane/scrape-targets plan/control-plane/site plan/control-plane/targets
 export type { Certificate, ControlPlaneLayout, ControlPlanePlan, ControlPlaneTarget, Hardening, PlannedHost, PlannedStep, StepContext } from "../../src/plan/control-plane/layout/planned.ts";
@@ -484,7 +484,7 @@ export { planControlPlane } from "../../src/plan/control-plane/control-plane.ts"
 export { controlPlaneProblems } from "../../src/plan/control-plane/control-plane-checks.ts";
 
 // plan/control-plane/encryption plan/control-plane/hardening/encryption plan/control-plane/hardening/index
-export { beginEncryption, encryptScript, firstReads, memberReads, sealEncryption, settleScript } from "../../src/plan/control-plane/hardening/encryption.ts";
+export { startEncryption as beginEncryption, encryptScript, firstReads, memberReads, sealEncryption, settleScript } from "../../src/plan/control-plane/hardening/encryption.ts";
 
 // plan/control-plane/endpoint-problems plan/control-plane/index
 export { endpointProblems } from "../../src/plan/control-plane/endpoint-problems.ts";
@@ -496,7 +496,7 @@ export { authoritiesScript, etcdHostScript, etcdTicketScript } from "../../src/p
 export { etcdManifest, placeholders } from "../../src/plan/control-plane/members/etcd-manifest.ts";
 
 // plan/control-plane/etcd-members plan/control-plane/host-paths plan/control-plane/host-steps plan/control-plane/kubeadm-config plan/control-plane/layout/host-paths plan/control-plane/layout/index
-export { adminKubeconfig, criSocket, discoveryFile, hostFolder, manifests, patchesFolder, pki, rereadKubeconfig, sealCertificate, sealKey, sshAnnotation } from "../../src/plan/control-plane/layout/host-paths.ts";
+export { adminKubeconfig, criSocket, discoveryFile, hostDirectory as hostFolder, manifests, patchesDirectory as patchesFolder, pki, rereadKubeconfig, sealCertificate, sealKey, sshAnnotation } from "../../src/plan/control-plane/layout/host-paths.ts";
 
 // plan/control-plane/etcd-members plan/control-plane/layout/etcd-members
 export { firstPorts, portStep } from "../../src/plan/control-plane/layout/etcd-members.ts";
@@ -508,16 +508,16 @@ export { type ApiInstance, apiInstances, type EtcdCluster, type EtcdMember, etcd
 export { eventsProbeLines, hasOwnEvents, healthPath } from "../../src/plan/control-plane/members/events-probes.ts";
 
 // plan/control-plane/existing-cluster plan/control-plane/index
-export { type EtcdAnswer, type ExistingCluster, existingReport, type ExistingRow } from "../../src/plan/control-plane/existing-cluster.ts";
+export { type EtcdResponse as EtcdAnswer, type ExistingCluster, existingReport, type ExistingRow } from "../../src/plan/control-plane/existing-cluster.ts";
 
 // plan/control-plane/existing-cluster plan/control-plane/operations/cluster-state
-export { type FoundHost, type LeavingRecord, leavingRecords } from "../../src/plan/control-plane/operations/cluster-state.ts";
+export { type LiveHost as FoundHost, type LeavingRecord, leavingRecords } from "../../src/plan/control-plane/operations/cluster-state.ts";
 
 // plan/control-plane/existing-cluster plan/control-plane/operations/cluster-state plan/control-plane/operations/index
-export { type Answer, clusterScript, type ClusterState, type FoundMember, type FoundNode, parseCluster, standingWith, votersOf } from "../../src/plan/control-plane/operations/cluster-state.ts";
+export { type QueryResult as Answer, clusterScript, type ControlPlaneStatus as ClusterState, type LiveMember as FoundMember, type LiveNode as FoundNode, parseControlPlaneStatus as parseCluster, healthWith as standingWith, votersOf } from "../../src/plan/control-plane/operations/cluster-state.ts";
 
 // plan/control-plane/external-etcd plan/control-plane/members/external-etcd plan/control-plane/members/index
-export { etcdCertificateLines, etcdDefinitions, etcdStepLines, generatedMembers, isBeyond, standaloneKubeletLines, standaloneUnit } from "../../src/plan/control-plane/members/external-etcd.ts";
+export { etcdCertificateLines, etcdDefinitions, etcdStepLines, generatedMembers, needsOwnEtcdSetup as isBeyond, standaloneKubeletLines, standaloneUnit } from "../../src/plan/control-plane/members/external-etcd.ts";
 
 // plan/control-plane/external-renew plan/control-plane/operations/external-renew
 export { memberRestartLines, renewEtcdCertificates, renewEtcdHostScript, restartLines } from "../../src/plan/control-plane/operations/external-renew.ts";
@@ -568,7 +568,7 @@ export { asksForServing, kernelSettings, kubeletDocument, kubeletPatch, protects
 export { reservedText } from "../../src/plan/control-plane/hardening/kubelet-config.ts";
 
 // plan/control-plane/host-findings plan/control-plane/members/host-findings plan/control-plane/members/index
-export { etcdData, findingsScript, type HostFindings, manifests as manifests$2, membershipText, parseFindings, recoveries, recoveryCopies, releaseFolder, unreachableHost, wrongClocks } from "../../src/plan/control-plane/members/host-findings.ts";
+export { etcdData, findingsScript, type HostFindings, manifests as manifests$2, membershipText, parseFindings, recoveries, recoveryCopies, releaseDirectory as releaseFolder, unreachableHost, wrongClocks } from "../../src/plan/control-plane/members/host-findings.ts";
 
 // plan/control-plane/host-scripts plan/control-plane/steps/host-scripts
 export type { HostScript } from "../../src/plan/control-plane/steps/host-scripts.ts";
@@ -577,7 +577,7 @@ export type { HostScript } from "../../src/plan/control-plane/steps/host-scripts
 export { hostScripts, kubeconfigStep, stepsOf } from "../../src/plan/control-plane/steps/host-scripts.ts";
 
 // plan/control-plane/host-steps plan/control-plane/host-waits plan/control-plane/layout/host-waits plan/control-plane/layout/index
-export { nodeSeconds, onlyRun } from "../../src/plan/control-plane/layout/host-waits.ts";
+export { nodeSeconds, waitForKubeadmLines as onlyRun } from "../../src/plan/control-plane/layout/host-waits.ts";
 
 // plan/control-plane/host-steps plan/control-plane/steps/host-steps
 export { prepareScript, resumedChecks } from "../../src/plan/control-plane/steps/host-steps.ts";
@@ -634,28 +634,28 @@ export { releaseProblems } from "../../src/plan/control-plane/layout/release-che
 export { cpuSteps, evictionOf, memorySteps, type Requirement, requirementProblems, requirementsOf, reservedOf, smallMachine } from "../../src/plan/control-plane/layout/requirements.ts";
 
 // plan/control-plane/layout/index plan/control-plane/layout/topology plan/control-plane/topology
-export { beyondKubeadm, type CountedSettings, countParts, firstHostOf, type PartCounts, placeComponents } from "../../src/plan/control-plane/layout/topology.ts";
+export { beyondKubeadm, type CountedSettings, countParts, firstHostOf, type PartCounts, assignComponents as placeComponents } from "../../src/plan/control-plane/layout/topology.ts";
 
 // plan/control-plane/layout/release-checks plan/control-plane/release-checks
-export { mostHosts } from "../../src/plan/control-plane/layout/release-checks.ts";
+export { maxHosts as mostHosts } from "../../src/plan/control-plane/layout/release-checks.ts";
 
 // plan/control-plane/machine-checks plan/control-plane/steps/machine-checks
 export { machineLines } from "../../src/plan/control-plane/steps/machine-checks.ts";
 
 // plan/control-plane/member-change plan/control-plane/members/index plan/control-plane/members/member-change
-export { type MemberChange, type MemberStep, planMemberChange, type Standing, standingOf } from "../../src/plan/control-plane/members/member-change.ts";
+export { type MemberChange, type MemberStep, planMemberChange, type EtcdHealth as Standing, healthOf as standingOf } from "../../src/plan/control-plane/members/member-change.ts";
 
 // plan/control-plane/member-functions plan/control-plane/members/index plan/control-plane/members/member-functions
 export { certificatesConfig, memberFunctions } from "../../src/plan/control-plane/members/member-functions.ts";
 
 // plan/control-plane/member-functions plan/control-plane/members/member-functions
-export { membersFolder } from "../../src/plan/control-plane/members/member-functions.ts";
+export { membersDirectory as membersFolder } from "../../src/plan/control-plane/members/member-functions.ts";
 
 // plan/control-plane/member-lines plan/control-plane/members/index plan/control-plane/members/member-lines
 export { kubeletScript, memberLines, servingCertificateLines } from "../../src/plan/control-plane/members/member-lines.ts";
 
 // plan/control-plane/members/etcd-data plan/control-plane/members/index
-export { firstRunLine, foreignDataLines, ignoring } from "../../src/plan/control-plane/members/etcd-data.ts";
+export { firstRunLine, foreignDataLines, ignorePreflightFlag as ignoring } from "../../src/plan/control-plane/members/etcd-data.ts";
 
 // plan/control-plane/members/index
 export { staticPodFunctions as podFunctionsOf } from "../../src/plan/control-plane/members/static-pods.ts";
@@ -664,7 +664,7 @@ export { staticPodFunctions as podFunctionsOf } from "../../src/plan/control-pla
 export { keepProxy, proxyNote } from "../../src/plan/control-plane/members/kept-proxy.ts";
 
 // plan/control-plane/members/index plan/control-plane/members/operation plan/control-plane/operation
-export { becoming, etcdClientPort, etcdFunctions, etcdUtility, hostStep, type Operation, type OperationOutline, type OperationStep, restarting, silentEtcd, spareLine, type StepStanding, unchanged } from "../../src/plan/control-plane/members/operation.ts";
+export { healthChange as becoming, etcdClientPort, etcdFunctions, etcdUtility, hostStep, type Operation, type OperationOutline, type OperationStep, restarting, silentEtcd, spareLine, type StepHealth as StepStanding, unchanged } from "../../src/plan/control-plane/members/operation.ts";
 
 // plan/control-plane/members/index plan/control-plane/members/second-set plan/control-plane/second-set
 export { apiEndpointLines, secondSetLines } from "../../src/plan/control-plane/members/second-set.ts";
@@ -679,7 +679,7 @@ export { etcdPeerPort, type StepFile } from "../../src/plan/control-plane/member
 export { staticPodFunctions as staticPodFunctions$2 } from "../../src/plan/control-plane/members/static-pods.ts";
 
 // plan/control-plane/mend-member plan/control-plane/operations/index plan/control-plane/operations/mend-member
-export { mendOperation, mendProblems } from "../../src/plan/control-plane/operations/repair-member.ts";
+export { repairOperation as mendOperation, repairProblems as mendProblems } from "../../src/plan/control-plane/operations/repair-member.ts";
 
 // plan/control-plane/operations/endpoint plan/control-plane/operations/index
 export { endpointHost, endpointOperation, previousEndpoint } from "../../src/plan/control-plane/operations/endpoint.ts";
@@ -700,10 +700,10 @@ export { membersOf, type RecoverySource, survivorOf } from "../../src/plan/contr
 export { renewOperation } from "../../src/plan/control-plane/operations/renew.ts";
 
 // plan/control-plane/operations/index plan/control-plane/operations/replace plan/control-plane/replace
-export { isBeingLetIn, machinesOf, replaceOperation, replaceProblems } from "../../src/plan/control-plane/operations/replace.ts";
+export { isJoining as isBeingLetIn, machinesOf, replaceOperation, replaceProblems } from "../../src/plan/control-plane/operations/replace.ts";
 
 // plan/control-plane/operations/index plan/control-plane/operations/residents
-export { type LocalVolume, parseResidents, type Residents, residentsScript } from "../../src/plan/control-plane/operations/residents.ts";
+export { type LocalVolume, parseDrainBlockers as parseResidents, type DrainBlockers as Residents, drainBlockersScript as residentsScript } from "../../src/plan/control-plane/operations/residents.ts";
 
 // plan/control-plane/operations/index plan/control-plane/operations/resize
 export { afterUp, joiningHosts, losesTolerance, otherAddresses, promotedWorkers, resizeAfter, resizeBefore, type ResizeInput, upOutline } from "../../src/plan/control-plane/operations/resize.ts";
@@ -766,13 +766,13 @@ export { textOf } from "../../src/plan/control-plane/operations/upgrade-checks.t
 export { drainLine, drainScript, kubeletScript as kubeletScript$2, membersScript, readyScript, readyScriptOf, saveLines, saveScript, settleScript as settleScript$2, upgradeScript } from "../../src/plan/control-plane/operations/upgrade-scripts.ts";
 
 // plan/control-plane/plan-change
-export { asFound, type ChangeStep, type PlanChange } from "../../src/plan/control-plane/plan-change.ts";
+export { statusOfPlan as asFound, type ChangeStep, type PlanChange } from "../../src/plan/control-plane/plan-change.ts";
 
 // plan/control-plane/plan-warnings
 export { warningsOf } from "../../src/plan/control-plane/plan-warnings.ts";
 
 // plan/control-plane/site
-export { certificates, type Keepsake, keepsakes } from "../../src/plan/control-plane/site.ts";
+export { certificates, type RecoveryItem as Keepsake, recoveryItems as keepsakes } from "../../src/plan/control-plane/site.ts";
 
 // plan/control-plane/steps/host-services
 export { proxyLines, serviceLines } from "../../src/plan/control-plane/steps/host-services.ts";
@@ -793,7 +793,7 @@ export { type OrderedStep, orderSteps } from "../../src/plan/control-plane/steps
 export { planTable } from "../../src/plan/util/plan-table.ts";
 
 // plan/delivery/annotations
-export { type Care, ignoredFields } from "../../src/plan/delivery/annotations.ts";
+export { type DeliveryOptions as Care, ignoredFields } from "../../src/plan/delivery/annotations.ts";
 export { isNeededFirst } from "../../src/plan/delivery/sync-waves.ts";
 
 // plan/delivery/annotations plan/delivery/index
@@ -848,16 +848,16 @@ export { type Exposure, serviceProblems } from "../../src/plan/features/service-
 export { skippedJobs, skippedServices } from "../../src/plan/features/skipped-services.ts";
 
 // plan/features/named-images plan/images/named-images
-export type { NamingParts, TrustNeeds } from "../../src/plan/features/named-images.ts";
+export type { NamingParts, TrustInputs as TrustNeeds } from "../../src/plan/features/named-images.ts";
 
 // plan/features/platform-images plan/images/images plan/images/platform-images
 export { harborImages, istioImages, platformImages } from "../../src/plan/features/platform-images.ts";
 
 // plan/features/required-images plan/images/images plan/images/required-images
-export { type ImageNeeds, imagesOfService, jobImage, type JobImages, serviceImage } from "../../src/plan/features/required-images.ts";
+export { type ImageInputs as ImageNeeds, imagesOfService, jobImage, type JobImages, serviceImage } from "../../src/plan/features/required-images.ts";
 
 // plan/features/service-checks plan/workload/services
-export type { ServiceSettings, ServiceSurroundings } from "../../src/plan/features/service-checks.ts";
+export type { ServiceSettings, ServiceContext as ServiceSurroundings } from "../../src/plan/features/service-checks.ts";
 
 // plan/features/skipped-components plan/monitoring/left-out-parts
 export { withoutCalls, withoutParts } from "../../src/plan/features/skipped-components.ts";
@@ -872,7 +872,7 @@ export { glob } from "../../src/plan/util/glob.ts";
 export { contentHash, secretHash } from "../../src/plan/util/hash.ts";
 
 // plan/images/image-names plan/images/index plan/images/named-images
-export { buildNamed, imageNameProblem, type ImagePlaces, type ImageSources, type NamedImage, thirdPartyImage } from "../../src/plan/images/image-names.ts";
+export { buildNamed, imageNameProblem, type ImageContext as ImagePlaces, type ImageSources, type NamedImage, thirdPartyImage } from "../../src/plan/images/image-names.ts";
 
 // plan/images/images
 export { digestOf } from "../../src/plan/images/images.ts";
@@ -884,23 +884,23 @@ export { builtReference, type CatalogImage, catalogRelease, contentName, control
 export { imagesByKey, type ImageSections, type ServiceImages, workloadImages } from "../../src/plan/workloads/workload-images.ts";
 
 // plan/images/index plan/images/known-images
-export { imageInNeedOfUser, type ImageInNeedOfUser, knownImage, type KnownImage, type KnownImages, nameInTable, protocolAt, type SpokenPorts } from "../../src/plan/images/known-images.ts";
+export { imageInNeedOfUser, type ImageInNeedOfUser, knownImage, type KnownImage, type KnownImages, nameInTable, protocolAt, type PortProtocols as SpokenPorts } from "../../src/plan/images/known-images.ts";
 
 // plan/images/index plan/images/parse-image
 export { fullName, type ImageName, parseImage, zeroDigest } from "../../src/plan/images/parse-image.ts";
 
 // plan/images/index plan/images/postgres-data
 export { postgresData, postgresHome } from "../../src/plan/images/databases.ts";
-export { postgresNeeds } from "../../src/plan/images/postgres-data.ts";
+export { postgresRequirements as postgresNeeds } from "../../src/plan/images/postgres-data.ts";
 
 // plan/images/index plan/images/trusted-images
-export { beginsWithHost, hasDigest, isTrusted, repositoryOf, trustedReferences } from "../../src/plan/images/trusted-images.ts";
+export { startsWithHost as beginsWithHost, hasDigest, isTrusted, repositoryOf, trustedReferences } from "../../src/plan/images/trusted-images.ts";
 
 // plan/images/trusted-images
 export type { TrustedReferences } from "../../src/plan/images/trusted-images.ts";
 
 // plan/ingress/index plan/ingress/ingress plan/workload/ingress
-export { affinityAnnotations, askedName, basicAuthAnnotations, gatewayIssuer, gatewayListeners, hasPatterns, hostnamesOf, httpListener, httpsListener, ingressPath, type IngressPath, type IngressServices, type IngressSettings, issuerAnnotations, type Listener, patternHosts, protocolAnnotations, routesOf, type SharedCertificate, sharedCertificates, tlsSecretName, usualGraceSeconds } from "../../src/plan/ingress/ingress.ts";
+export { affinityAnnotations, requestedHostname as askedName, basicAuthAnnotations, gatewayIssuer, gatewayListeners, hasPatterns, hostnamesOf, httpListener, httpsListener, ingressPath, type IngressPath, type IngressServices, type IngressSettings, issuerAnnotations, type Listener, patternHosts, protocolAnnotations, routesOf, type SharedCertificate, sharedCertificates, tlsSecretName, defaultGraceSeconds as usualGraceSeconds } from "../../src/plan/ingress/ingress.ts";
 
 // plan/ingress/index plan/ingress/ingress-annotations plan/workload/ingress-annotations
 export { skipAwait } from "../../src/plan/ingress/ingress-annotations.ts";
@@ -946,7 +946,7 @@ export { nextRuns, scheduleProblem, showRun, timeZoneProblem } from "../../src/p
 export { calleesOf, jobsBefore, type StartedJob, startOrder } from "../../src/plan/jobs/start-order.ts";
 
 // plan/jobs/job-checks
-export { type CheckedJob, type GivenKeys, type JobSurroundings, longestCallSeconds, longestPauseSeconds } from "../../src/plan/jobs/job-checks.ts";
+export { type CheckedJob, type GivenKeys, type JobContext as JobSurroundings, longestCallSeconds, longestPauseSeconds } from "../../src/plan/jobs/job-checks.ts";
 
 // plan/jobs/job-rules
 export { type WatchedCronJob, type WatchedOneOffJob, type WatchedWorkload, watchRules } from "../../src/plan/jobs/job-rules.ts";
@@ -958,10 +958,10 @@ export { largestGapSeconds } from "../../src/plan/jobs/schedule.ts";
 export { clusterScopedGroups, groupOf, isBuiltIn, isClusterScoped, type ObjectIdentity } from "../../src/plan/objects/kinds.ts";
 
 // plan/mesh/authorization
-export { type AuthorizationNeeds, planAuthorization, principalOf } from "../../src/plan/mesh/authorization.ts";
+export { type AuthorizationInputs as AuthorizationNeeds, planAuthorization, principalOf } from "../../src/plan/mesh/authorization.ts";
 
 // plan/mesh/canary plan/mesh/routes/canary plan/mesh/routes/index
-export { type Canary, figureQueries, type FigureQueries, type Figures, figuresOf, judge, judgedCanaries, livePercent, type MetricSource, needsJudging, numberOf, type Verdict, wayOut } from "../../src/plan/mesh/routes/canary.ts";
+export { type Canary, metricQueries as figureQueries, type MetricQueries as FigureQueries, type CanaryMetrics as Figures, metricsOf as figuresOf, evaluateCanary as judge, analyzedCanaries as judgedCanaries, livePercent, type MetricSource, needsAnalysis as needsJudging, numberOf, type Verdict, canaryFix as wayOut } from "../../src/plan/mesh/routes/canary.ts";
 
 // plan/mesh/edge
 export type { EdgeCertificate, GatewayServer } from "../../src/plan/mesh/edge.ts";
@@ -979,10 +979,10 @@ export { type EdgeGateway as EdgeGateway$2, edgeRoutes } from "../../src/plan/me
 export { edgeTokens } from "../../src/plan/mesh/routes/edge-tokens.ts";
 
 // plan/mesh/egress
-export { egressGateObjects, type EgressNeeds, egressObjects } from "../../src/plan/mesh/egress.ts";
+export { egressGateObjects, type EgressInputs as EgressNeeds, egressObjects } from "../../src/plan/mesh/egress.ts";
 
 // plan/mesh/existing-mesh plan/mesh/index
-export { type ExistingMeshNeeds, existingMeshProblems, existingMeshWarnings, type FoundMesh, type InjectionWebhook, injectors, type MeshConfig, neededKinds, type NeededKinds, revisionEnding } from "../../src/plan/mesh/existing-mesh.ts";
+export { type ExistingMeshInputs as ExistingMeshNeeds, existingMeshProblems, existingMeshWarnings, type DetectedMesh as FoundMesh, type InjectionWebhook, injectors, type MeshConfig, neededKinds, type NeededKinds, revisionEnding } from "../../src/plan/mesh/existing-mesh.ts";
 
 // plan/mesh/existing-mesh plan/objects/index plan/objects/selector
 export { type Selector, selects } from "../../src/plan/objects/selector.ts";
@@ -994,7 +994,7 @@ export { isWildcard, type OutboundEntry } from "../../src/plan/mesh/routes/exter
 export { calledPort, entryOf, externalHostName, externalObjects, isReadable, outboundEntry, rulesOf } from "../../src/plan/mesh/routes/external.ts";
 
 // plan/mesh/external-checks plan/mesh/routes/external-checks
-export { externalProblems, type ExternalSurroundings } from "../../src/plan/mesh/routes/external-checks.ts";
+export { externalProblems, type ExternalContext as ExternalSurroundings } from "../../src/plan/mesh/routes/external-checks.ts";
 
 // plan/mesh/gateway-routes plan/mesh/routes/gateway-routes
 export { gatewayProblems, gatewayRouteName, mayMeet } from "../../src/plan/mesh/routes/gateway-routes.ts";
@@ -1039,10 +1039,10 @@ export { planTraffic, type TrafficPlan } from "../../src/plan/mesh/traffic.ts";
 export type { SidecarMode } from "../../src/plan/mesh/injected-pods.ts";
 
 // plan/mesh/installation-checks
-export type { InstallationNeeds } from "../../src/plan/mesh/installation-checks.ts";
+export type { InstallationInputs as InstallationNeeds } from "../../src/plan/mesh/installation-checks.ts";
 
 // plan/mesh/istio-routes plan/mesh/routes/index plan/mesh/routes/istio-routes
-export { istioRoutes, type IstioRoutes, neverArrived, retryPolicy } from "../../src/plan/mesh/routes/istio-routes.ts";
+export { istioRoutes, type IstioRoutes, connectRetries as neverArrived, retryPolicy } from "../../src/plan/mesh/routes/istio-routes.ts";
 
 // plan/mesh/istio-routes plan/mesh/routes/istio-routes
 export { httpRule, matchesOf, textMatch, trafficPolicy } from "../../src/plan/mesh/routes/istio-routes.ts";
@@ -1054,16 +1054,16 @@ export { providers } from "../../src/plan/mesh/istio-values.ts";
 export { covers, localityProblems } from "../../src/plan/mesh/routes/locality-checks.ts";
 
 // plan/mesh/members
-export { hasIdentity, type MembershipNeeds } from "../../src/plan/mesh/members.ts";
+export { hasIdentity, type MembershipInputs as MembershipNeeds } from "../../src/plan/mesh/members.ts";
 
 // plan/mesh/mesh-object plan/mesh/routes/index plan/mesh/routes/mesh-object
 export { gatewayApi, type MeshObject, networking, seconds, security } from "../../src/plan/mesh/routes/mesh-object.ts";
 
 // plan/mesh/mesh-object plan/texts/index plan/texts/values
-export { attempt, compareText, isMapping as isMapping$2, listOf, mapOf, mapTexts, mapValues, present, textsIn, valueAt, withoutEmptyFields, withoutKeys } from "../../src/plan/util/values.ts";
+export { attempt, compareText, isMapping as isMapping$2, listOf, mapOf, mapStrings as mapTexts, mapValues, present, stringsIn as textsIn, valueAt, withoutEmptyFields, withoutKeys } from "../../src/plan/util/values.ts";
 
 // plan/mesh/mesh-parts plan/mesh/traffic-settings plan/parts/index plan/parts/mesh-parts
-export { cniAgent, drainFor, edgeGatewayName, egressGateway, egressPortOf, gatewaySelector, hasEgressGateway, ingressGateway, injectionLabels, isMember, isMeshed, istiod, type MeshMode, meshPorts, podInjectionLabels, proxyStatsPath, usualDrainSeconds } from "../../src/plan/catalog/mesh-parts.ts";
+export { cniAgent, drainFor, edgeGatewayName, egressGateway, egressPortOf, gatewaySelector, hasEgressGateway, ingressGateway, injectionLabels, isMember, isMeshed, istiod, type MeshMode, meshPorts, podInjectionLabels, proxyStatsPath, defaultDrainSeconds as usualDrainSeconds } from "../../src/plan/catalog/mesh-parts.ts";
 
 // plan/mesh/port-checks plan/mesh/routes/mesh-port-checks
 export { type PortUser, sharedPortProblems } from "../../src/plan/mesh/routes/mesh-port-checks.ts";
@@ -1096,13 +1096,13 @@ export type { ExternalHost, JwtSettings, TrafficService } from "../../src/plan/m
 export { trafficWarnings } from "../../src/plan/mesh/routes/traffic-warnings.ts";
 
 // plan/mesh/routes/known-ports
-export type { SpokenService } from "../../src/plan/mesh/routes/known-ports.ts";
+export type { ServiceWithProtocols as SpokenService } from "../../src/plan/mesh/routes/known-ports.ts";
 
 // plan/mesh/routes/shares plan/mesh/shares
-export { givenWeights, type Share, sharesOf, whole } from "../../src/plan/mesh/routes/shares.ts";
+export { givenWeights, type Share, sharesOf, totalWeight as whole } from "../../src/plan/mesh/routes/shares.ts";
 
 // plan/mesh/routes/traffic-checks plan/mesh/traffic-checks
-export { type CheckedTraffic, trafficProblems, type TrafficSurroundings } from "../../src/plan/mesh/routes/traffic-checks.ts";
+export { type CheckedTraffic, trafficProblems, type TrafficContext as TrafficSurroundings } from "../../src/plan/mesh/routes/traffic-checks.ts";
 
 // plan/mesh/routes/traffic-config plan/mesh/traffic-config
 export type { TrafficConfig } from "../../src/plan/mesh/routes/traffic-config.ts";
@@ -1111,16 +1111,16 @@ export type { TrafficConfig } from "../../src/plan/mesh/routes/traffic-config.ts
 export type { CanarySettings, ConnectionLimits, EdgeAddress, FaultSettings, Handling, Locality, LocalityWeights, MatchSettings, OutlierSettings, RetrySettings, RouteSettings, TextMatch } from "../../src/plan/mesh/routes/traffic-settings.ts";
 
 // plan/mesh/routes/traffic-warnings plan/mesh/traffic-warnings
-export type { TrafficWishes } from "../../src/plan/mesh/routes/traffic-warnings.ts";
+export type { TrafficRequests as TrafficWishes } from "../../src/plan/mesh/routes/traffic-warnings.ts";
 
 // plan/mesh/routes/version-checks plan/mesh/version-checks
 export { canaryProblems, unknownVersion, versionNameProblems, versionProblems as versionProblems$2 } from "../../src/plan/mesh/routes/version-checks.ts";
 
 // plan/mesh/sidecars
-export { planOutbound, planSidecars, type SidecarNeeds } from "../../src/plan/mesh/sidecars.ts";
+export { planOutbound, planSidecars, type SidecarInputs as SidecarNeeds } from "../../src/plan/mesh/sidecars.ts";
 
 // plan/mesh/traffic
-export type { TrafficNeeds } from "../../src/plan/mesh/traffic.ts";
+export type { TrafficInputs as TrafficNeeds } from "../../src/plan/mesh/traffic.ts";
 
 // plan/mesh/traffic-settings plan/workload/index plan/workload/ports
 export { type ClusteredService, type ExposedPort, hasOutsideService, mainPortName, type NamedPort, peerPortsOf, type PortedService, type PortSettings, portsOf, type Protocol, type ReachedService, servicePortOf, type Transport, withExposedPorts } from "../../src/plan/services/ports.ts";
@@ -1129,13 +1129,13 @@ export { type ClusteredService, type ExposedPort, hasOutsideService, mainPortNam
 export { firstUnprivilegedPort } from "../../src/plan/services/ports.ts";
 
 // plan/monitoring/access-checks
-export { accessProblems, type AccessSurroundings, type AccessWanted } from "../../src/plan/monitoring/access-checks.ts";
+export { accessProblems, type AccessContext as AccessSurroundings, type AccessOptions as AccessWanted } from "../../src/plan/monitoring/access-checks.ts";
 
 // plan/monitoring/addresses plan/parts/index plan/parts/inside-url
 export { insideUrl } from "../../src/plan/catalog/inside-url.ts";
 
 // plan/monitoring/alertmanager-checks plan/monitoring/rules/alertmanager-checks plan/monitoring/rules/index
-export { alertmanagerProblems, type AlertmanagerSurroundings, type AlertmanagerWanted, alertmanagerWarnings } from "../../src/plan/monitoring/rules/alertmanager-checks.ts";
+export { alertmanagerProblems, type AlertmanagerContext as AlertmanagerSurroundings, type AlertmanagerOptions as AlertmanagerWanted, alertmanagerWarnings } from "../../src/plan/monitoring/rules/alertmanager-checks.ts";
 
 // plan/monitoring/alertmanager-config plan/monitoring/rules/alertmanager-config
 export { type AlertmanagerSettings, consequences, severities, type Severity, watchdog } from "../../src/plan/monitoring/rules/alertmanager-config.ts";
@@ -1147,19 +1147,19 @@ export { alertmanagerConfig, alertmanagerFiles, linkTemplates, type MessageLinks
 export { clusterTlsConfig, clusterTlsFile } from "../../src/plan/monitoring/rules/alertmanager-tls.ts";
 
 // plan/monitoring/availability plan/monitoring/rules/availability
-export type { AvailabilityWanted } from "../../src/plan/monitoring/rules/availability.ts";
+export type { AvailabilityOptions as AvailabilityWanted } from "../../src/plan/monitoring/rules/availability.ts";
 
 // plan/monitoring/availability plan/monitoring/rules/availability plan/monitoring/rules/index
 export { availabilityWarnings } from "../../src/plan/monitoring/rules/availability.ts";
 
 // plan/monitoring/cluster-jobs plan/monitoring/scrape/cluster-jobs
-export { clusterJobs, type ClusterNeeds } from "../../src/plan/monitoring/scrape/cluster-jobs.ts";
+export { clusterJobs, type ClusterInputs as ClusterNeeds } from "../../src/plan/monitoring/scrape/cluster-jobs.ts";
 
 // plan/monitoring/collector plan/parts/collector plan/parts/index
 export { collectorConfigFile, collectorMemory, memoryLimiter, ownMetrics } from "../../src/plan/catalog/collector.ts";
 
 // plan/monitoring/credentials plan/monitoring/scrape/index plan/monitoring/scrape/scrape-credentials
-export { credentialFiles, credentialsFolder } from "../../src/plan/monitoring/scrape/scrape-credentials.ts";
+export { credentialFiles, credentialsDirectory as credentialsFolder } from "../../src/plan/monitoring/scrape/scrape-credentials.ts";
 
 // plan/monitoring/credentials plan/monitoring/scrape/scrape-credentials
 export { credentialFields, type Credentials } from "../../src/plan/monitoring/scrape/scrape-credentials.ts";
@@ -1180,7 +1180,7 @@ export { planSite, type SiteLinks, type SiteStack } from "../../src/plan/monitor
 export type { Site } from "../../src/plan/monitoring/dashboards-site.ts";
 
 // plan/monitoring/existing/existing-monitoring plan/monitoring/existing/index
-export { agentLabels, type ExistingMonitoring, type ExistingNeeds, existingProblems, existingScraper, scrapeAnnotations, scrapesGateway } from "../../src/plan/monitoring/existing/existing-monitoring.ts";
+export { agentLabels, type ExistingMonitoring, type ExistingInputs as ExistingNeeds, existingProblems, existingScraper, scrapeAnnotations, scrapesGateway } from "../../src/plan/monitoring/existing/existing-monitoring.ts";
 
 // plan/monitoring/existing/existing-prometheus
 export type { OperatorPrometheus } from "../../src/plan/monitoring/existing/existing-prometheus.ts";
@@ -1207,10 +1207,10 @@ export { expectedTargets } from "../../src/plan/monitoring/scrape/expected-targe
 export { type DashboardSources, filledDashboards } from "../../src/plan/monitoring/filled-dashboards.ts";
 
 // plan/monitoring/found-cluster plan/monitoring/scrape/found-cluster
-export { foundTarget } from "../../src/plan/monitoring/scrape/detected-cluster.ts";
+export { detectedTarget as foundTarget } from "../../src/plan/monitoring/scrape/detected-cluster.ts";
 
 // plan/monitoring/found-cluster plan/monitoring/scrape/found-cluster plan/monitoring/scrape/index
-export { type CountedList, countOf, type FoundCluster, type FoundPod, knownPrograms, knownTargets, type KubeletAnswer, named, signsItself, withFound } from "../../src/plan/monitoring/scrape/detected-cluster.ts";
+export { type CountedList, countOf, type DetectedCluster as FoundCluster, type DetectedPod as FoundPod, knownPrograms, knownTargets, type KubeletConfigz as KubeletAnswer, named, isSelfSigned as signsItself, withDetected as withFound } from "../../src/plan/monitoring/scrape/detected-cluster.ts";
 
 // plan/monitoring/gateway-config plan/monitoring/logs/gateway-config
 export type { GatewaySettings } from "../../src/plan/monitoring/logs/gateway-config.ts";
@@ -1234,7 +1234,7 @@ export { monitoringSecretNames, monitoringSecrets } from "../../src/plan/monitor
 export { monitoringProblems } from "../../src/plan/monitoring/monitoring-checks.ts";
 
 // plan/monitoring/index plan/monitoring/node-exporter
-export { figuresFolder, figuresMount, nodeExporterFlags, rootMount } from "../../src/plan/monitoring/node-exporter.ts";
+export { textfileDirectory as figuresFolder, textfileMount as figuresMount, nodeExporterFlags, rootMount } from "../../src/plan/monitoring/node-exporter.ts";
 
 // plan/monitoring/index plan/monitoring/own-datasources
 export { datasourceAddress, datasourceSecrets, datasourceUid, type OwnDatasource } from "../../src/plan/monitoring/own-datasources.ts";
@@ -1249,7 +1249,7 @@ export { steadyInterval } from "../../src/plan/monitoring/scrape/intervals.ts";
 export { containerFamilies, kubeletFamilies, machineFamilies, podFamilies } from "../../src/plan/monitoring/scrape/kept-series.ts";
 
 // plan/monitoring/kept-series plan/monitoring/scrape/kept-series
-export { apiServerFamilies, apiServerLeftOutBuckets, balancerFamilies, cniFamilies, controllerManagerFamilies, etcdLeftOut, istiodFamilies, kubeProxyFamilies, proxyFamilies, schedulerFamilies } from "../../src/plan/monitoring/scrape/kept-series.ts";
+export { apiServerFamilies, apiServerDroppedBuckets as apiServerLeftOutBuckets, balancerFamilies, cniFamilies, controllerManagerFamilies, etcdDropped as etcdLeftOut, istiodFamilies, kubeProxyFamilies, proxyFamilies, schedulerFamilies } from "../../src/plan/monitoring/scrape/kept-series.ts";
 
 // plan/monitoring/log-agent plan/monitoring/logs/index plan/monitoring/logs/log-agent
 export { agentConfig, agentSince, agentState, eventsConfig, hostLogs } from "../../src/plan/monitoring/logs/log-agent.ts";
@@ -1267,7 +1267,7 @@ export { keepFields, type LogSource, nameSource, readFields } from "../../src/pl
 export { logSizing, logSizingProblems, logSizingText, streamsOf } from "../../src/plan/monitoring/sizing/log-sizing.ts";
 
 // plan/monitoring/log-sizing plan/monitoring/sizing/log-sizing
-export { linesPerDay, type LogNeeds, type LogSizing, type LogStorage } from "../../src/plan/monitoring/sizing/log-sizing.ts";
+export { linesPerDay, type LogInputs as LogNeeds, type LogSizing, type LogStorage } from "../../src/plan/monitoring/sizing/log-sizing.ts";
 
 // plan/monitoring/log-stores plan/monitoring/logs/index plan/monitoring/logs/log-stores
 export { type LogStore, logStores } from "../../src/plan/monitoring/logs/log-stores.ts";
@@ -1285,7 +1285,7 @@ export { gatewayPodVariable, type MetricsStore } from "../../src/plan/monitoring
 export { lokiConfig, lokiData, type LokiSettings } from "../../src/plan/monitoring/logs/loki.ts";
 
 // plan/monitoring/logs/index plan/monitoring/logs/redaction-checks plan/monitoring/redaction-checks
-export { redactionProblems, type RedactionWanted } from "../../src/plan/monitoring/logs/redaction-checks.ts";
+export { redactionProblems, type RedactionOptions as RedactionWanted } from "../../src/plan/monitoring/logs/redaction-checks.ts";
 
 // plan/monitoring/logs/index plan/monitoring/logs/victoria-logs plan/monitoring/victoria-logs
 export { linesOfTrace, victoriaLogsData, victoriaLogsFlags, victoriaLogsKey, victoriaLogsPage } from "../../src/plan/monitoring/logs/victoria-logs.ts";
@@ -1294,7 +1294,7 @@ export { linesOfTrace, victoriaLogsData, victoriaLogsFlags, victoriaLogsKey, vic
 export { type ElasticsearchSettings, zipkinEnvironment } from "../../src/plan/monitoring/logs/zipkin.ts";
 
 // plan/monitoring/logs/index plan/monitoring/logs/zipkin-checks plan/monitoring/zipkin-checks
-export { zipkinProblems, type ZipkinWanted } from "../../src/plan/monitoring/logs/zipkin-checks.ts";
+export { zipkinProblems, type ZipkinOptions as ZipkinWanted } from "../../src/plan/monitoring/logs/zipkin-checks.ts";
 
 // plan/monitoring/logs/log-levels
 export { readLevel, removeColours } from "../../src/plan/monitoring/logs/log-levels.ts";
@@ -1303,7 +1303,7 @@ export { readLevel, removeColours } from "../../src/plan/monitoring/logs/log-lev
 export type { LogObjectStore } from "../../src/plan/monitoring/logs/loki.ts";
 
 // plan/monitoring/logs/redaction plan/monitoring/redaction
-export { literal, quoted, redacted, redactionStatements, secretKeys, secretTexts } from "../../src/plan/monitoring/logs/redaction.ts";
+export { literal, quoted, redacted, redactionStatements, secretKeys, secretStrings as secretTexts } from "../../src/plan/monitoring/logs/redaction.ts";
 
 // plan/monitoring/logs/victoria-logs plan/monitoring/victoria-logs
 export { victoriaLogsHeaders, type VictoriaLogsSettings, victoriaLogsWrites } from "../../src/plan/monitoring/logs/victoria-logs.ts";
@@ -1315,10 +1315,10 @@ export { heapMiB, memoryFor, spansIn, type ZipkinSettings } from "../../src/plan
 export { meshCertificates } from "../../src/plan/monitoring/scrape/mesh-jobs.ts";
 
 // plan/monitoring/mesh-jobs plan/monitoring/scrape/mesh-jobs
-export { declaredPorts, type MeshJobNeeds, meshJobs, meshTls, securePods } from "../../src/plan/monitoring/scrape/mesh-jobs.ts";
+export { declaredPorts, type MeshJobInputs as MeshJobNeeds, meshJobs, meshTls, securePods } from "../../src/plan/monitoring/scrape/mesh-jobs.ts";
 
 // plan/monitoring/monitoring-checks
-export type { MonitoringSurroundings } from "../../src/plan/monitoring/monitoring-checks.ts";
+export type { MonitoringContext as MonitoringSurroundings } from "../../src/plan/monitoring/monitoring-checks.ts";
 
 // plan/monitoring/monitors plan/monitoring/scrape/index plan/monitoring/scrape/monitors
 export { followMonitors, type Monitor, type MonitoredPod, type MonitoredService } from "../../src/plan/monitoring/scrape/monitors.ts";
@@ -1333,7 +1333,7 @@ export { type DatasourceAddress, datasourceFile, provisionedDatasources } from "
 export { ownTargetProblems } from "../../src/plan/monitoring/scrape/own-target-checks.ts";
 
 // plan/monitoring/own-target-checks plan/monitoring/scrape/own-target-checks
-export type { TargetSurroundings } from "../../src/plan/monitoring/scrape/own-target-checks.ts";
+export type { TargetContext as TargetSurroundings } from "../../src/plan/monitoring/scrape/own-target-checks.ts";
 
 // plan/monitoring/own-targets plan/monitoring/scrape/index plan/monitoring/scrape/own-targets
 export { type OwnTarget, ownTargetConnections } from "../../src/plan/monitoring/scrape/own-targets.ts";
@@ -1348,19 +1348,19 @@ export { healthPath as healthPath$2, pageImage, pagesPaths, pagesServerConfig } 
 export type { PagesServerSettings } from "../../src/plan/catalog/pages-server.ts";
 
 // plan/monitoring/panel-places
-export { type Placed, withoutGaps } from "../../src/plan/monitoring/panel-positions.ts";
+export { type Positioned as Placed, withoutGaps } from "../../src/plan/monitoring/panel-positions.ts";
 
 // plan/monitoring/part-sizes plan/monitoring/sizing/index plan/monitoring/sizing/part-sizes
 export { withSizes } from "../../src/plan/monitoring/sizing/part-sizes.ts";
 
 // plan/monitoring/part-sizes plan/monitoring/sizing/part-sizes
-export type { PartSizeNeeds } from "../../src/plan/monitoring/sizing/part-sizes.ts";
+export type { PartSizeInputs as PartSizeNeeds } from "../../src/plan/monitoring/sizing/part-sizes.ts";
 
 // plan/monitoring/parts plan/monitoring/present-parts plan/parts/index plan/parts/present-parts
-export { keyOf, otlpPath, type PartSettings, type PartsSurroundings, partsWithVolume, type Present, presentParts, type PresentParts, receivesOtlp, type Replicated, settingsOf, type WantedParts, withParts } from "../../src/plan/catalog/present-parts.ts";
+export { keyOf, otlpPath, type PartSettings, type PartsContext as PartsSurroundings, partsWithVolume, type Present, presentParts, type PresentParts, receivesOtlp, type Replicated, settingsOf, type RequestedParts as WantedParts, withParts } from "../../src/plan/catalog/present-parts.ts";
 
 // plan/monitoring/pod-counts plan/monitoring/sizing/pod-counts
-export { type CountNeeds, nodesOf, partsOf, podsOf as podsOf$3, podsOfCluster, podsOfStack, runsPerJob, servingPods } from "../../src/plan/monitoring/sizing/pod-counts.ts";
+export { type CountInputs as CountNeeds, nodesOf, partsOf, podsOf as podsOf$3, podsOfCluster, podsOfStack, runsPerJob, servingPods } from "../../src/plan/monitoring/sizing/pod-counts.ts";
 
 // plan/monitoring/pod-counts plan/texts/collections plan/texts/index
 export { byKey, claimName, sum } from "../../src/plan/util/collections.ts";
@@ -1390,13 +1390,13 @@ export { functionNames, type Kind, type Parameters, parametersOf, resultOf } fro
 export { unquoted } from "../../src/plan/monitoring/promql/promql-strings.ts";
 
 // plan/monitoring/promql-strings plan/monitoring/promql/promql-strings
-export { stringFault } from "../../src/plan/monitoring/promql/promql-strings.ts";
+export { stringError as stringFault } from "../../src/plan/monitoring/promql/promql-strings.ts";
 
 // plan/monitoring/promql-types plan/monitoring/promql/promql-types
-export { type Fault, typeProblems } from "../../src/plan/monitoring/promql/promql-types.ts";
+export { type PromqlError as Fault, typeProblems } from "../../src/plan/monitoring/promql/promql-types.ts";
 
 // plan/monitoring/promql/index plan/monitoring/promql/re2 plan/monitoring/re2
-export { inJavaScript, matchesEmpty, re2Fault } from "../../src/plan/monitoring/promql/re2.ts";
+export { inJavaScript, matchesEmpty, re2Error as re2Fault } from "../../src/plan/monitoring/promql/re2.ts";
 
 // plan/monitoring/remote-write plan/monitoring/scrape/index plan/monitoring/scrape/remote-write
 export { remoteName, type RemoteWrite, remoteWriteConnections } from "../../src/plan/monitoring/scrape/remote-write.ts";
@@ -1411,13 +1411,13 @@ export { ruleFileProblems, ruleGroups, type RuleText } from "../../src/plan/moni
 export type { Rule as Rule$2, RuleGroup } from "../../src/plan/monitoring/rules/rule-files.ts";
 
 // plan/monitoring/rule-templates plan/monitoring/rules/rule-templates
-export { templateFault } from "../../src/plan/monitoring/rules/rule-templates.ts";
+export { templateError as templateFault } from "../../src/plan/monitoring/rules/rule-templates.ts";
 
 // plan/monitoring/rules/alertmanager-credentials
 export { credentialPath, deadMansSwitch } from "../../src/plan/monitoring/rules/alertmanager-credentials.ts";
 
 // plan/monitoring/rules/alertmanager-credentials plan/monitoring/rules/index
-export { alertmanagerCredentials, credentialsFolder as credentialsFolder$2 } from "../../src/plan/monitoring/rules/alertmanager-credentials.ts";
+export { alertmanagerCredentials, credentialsDirectory as credentialsFolder$2 } from "../../src/plan/monitoring/rules/alertmanager-credentials.ts";
 
 // plan/monitoring/rules/index plan/monitoring/rules/ingress-backends
 export { ingressBackends } from "../../src/plan/monitoring/rules/ingress-backends.ts";
@@ -1438,7 +1438,7 @@ export { workloadRules } from "../../src/plan/monitoring/rules/workload-rules.ts
 export type { IngressBackend, RoutedStack } from "../../src/plan/monitoring/rules/ingress-backends.ts";
 
 // plan/monitoring/rules/series-presence plan/monitoring/series-presence
-export type { SeriesMakers } from "../../src/plan/monitoring/rules/series-presence.ts";
+export type { SeriesSources as SeriesMakers } from "../../src/plan/monitoring/rules/series-presence.ts";
 
 // plan/monitoring/rules/thresholds plan/monitoring/thresholds
 export { withThreshold } from "../../src/plan/monitoring/rules/thresholds.ts";
@@ -1450,34 +1450,34 @@ export { withSampleLimits } from "../../src/plan/monitoring/sizing/sample-limits
 export { oneOf, type Relabelling, type ScrapeJob } from "../../src/plan/monitoring/scrape/scrape-job.ts";
 
 // plan/monitoring/scrape-job plan/monitoring/scrape/scrape-job
-export { accountFolder, accountToken, type Discovery, keep, labelled, leaveOut, podJob, podLabels as podLabels$2, selectedJob } from "../../src/plan/monitoring/scrape/scrape-job.ts";
+export { accountDirectory as accountFolder, accountToken, type Discovery, keep, labelled, dropMetrics as leaveOut, podJob, podLabels as podLabels$2, selectedJob } from "../../src/plan/monitoring/scrape/scrape-job.ts";
 
 // plan/monitoring/scrape-jobs plan/monitoring/scrape/index plan/monitoring/scrape/scrape-jobs
-export { expectedJobs, type ScrapedService, scrapeJobs, type ScrapeNeeds } from "../../src/plan/monitoring/scrape/scrape-jobs.ts";
+export { expectedJobs, type ScrapedService, scrapeJobs, type ScrapeInputs as ScrapeNeeds } from "../../src/plan/monitoring/scrape/scrape-jobs.ts";
 
 // plan/monitoring/scrape-jobs plan/monitoring/scrape/scrape-jobs
 export { scrapedTypes } from "../../src/plan/monitoring/scrape/scrape-jobs.ts";
 
 // plan/monitoring/scrape-rights plan/monitoring/scrape/index plan/monitoring/scrape/scrape-rights
-export { scrapeRights } from "../../src/plan/monitoring/scrape/scrape-permissions.ts";
+export { scrapePermissions as scrapeRights } from "../../src/plan/monitoring/scrape/scrape-permissions.ts";
 
 // plan/monitoring/scrape-rights plan/monitoring/scrape/scrape-rights
-export type { RightsRule, ScrapeRights } from "../../src/plan/monitoring/scrape/scrape-permissions.ts";
+export type { PermissionRule as RightsRule, ScrapePermissions as ScrapeRights } from "../../src/plan/monitoring/scrape/scrape-permissions.ts";
 
 // plan/monitoring/sizing plan/monitoring/sizing/index plan/monitoring/sizing/sizing
 export { sizeOf, sizing, sizingText } from "../../src/plan/monitoring/sizing/sizing.ts";
 
 // plan/monitoring/sizing plan/monitoring/sizing/sizing
-export { estimatedSeries, type Sizing, type SizingNeeds, type StorageSettings } from "../../src/plan/monitoring/sizing/sizing.ts";
+export { estimatedSeries, type Sizing, type SizingInputs as SizingNeeds, type StorageSettings } from "../../src/plan/monitoring/sizing/sizing.ts";
 
 // plan/monitoring/tls plan/parts/index plan/parts/tls
-export { authoritySecret, clientConfig, clientConfigFile, hasServer, isServer, partTls, type PartTls, planCertificates, serverName, serves, tlsFiles, tlsFolder, type TlsNeeds, tlsSecretNames, type TlsServer, webConfig, webConfigFile, webConfigFolder } from "../../src/plan/catalog/tls.ts";
+export { authoritySecret, clientConfig, clientConfigFile, hasServer, isServer, partTls, type PartTls, planCertificates, serverName, serves, tlsFiles, tlsDirectory as tlsFolder, type TlsInputs as TlsNeeds, tlsSecretNames, type TlsServer, webConfig, webConfigFile, webConfigDirectory as webConfigFolder } from "../../src/plan/catalog/tls.ts";
 
 // plan/monitoring/tls plan/parts/tls
-export { isThere, type PlannedCertificate, type TlsClient } from "../../src/plan/catalog/tls.ts";
+export { hasTlsServer as isThere, type PlannedCertificate, type TlsClient } from "../../src/plan/catalog/tls.ts";
 
 // plan/monitoring/tls-checks
-export { tlsProblems, type TlsWanted } from "../../src/plan/monitoring/tls-checks.ts";
+export { tlsProblems, type TlsOptions as TlsWanted } from "../../src/plan/monitoring/tls-checks.ts";
 
 // plan/objects/chart plan/objects/index plan/platform/chart
 export { arranged, type ChartObject, type ChartPlan, describe, isClusterScopedBy, planChart, resourceName, resourceType, twinsOf } from "../../src/plan/objects/chart.ts";
@@ -1492,7 +1492,7 @@ export { hookPhases, runsOnlyOnce } from "../../src/plan/objects/hooks.ts";
 export { type ChangeLater, directive, isPlainMapping, type Mapping, merge } from "../../src/plan/objects/merge.ts";
 
 // plan/objects/index plan/objects/misplaced-field plan/pod/misplaced-field
-export { placeOfField } from "../../src/plan/objects/misplaced-field.ts";
+export { suggestedFieldPath as placeOfField } from "../../src/plan/objects/misplaced-field.ts";
 
 // plan/objects/index plan/objects/patches plan/patches/patches
 export { isFor, mayBeFor, objectProblems, type PatchedObject, type Patches, patchProblems, setsField, titleOf as titleOf$2, unmetProblem } from "../../src/plan/objects/patches.ts";
@@ -1504,7 +1504,7 @@ export { type MergedPod, mergePod, type PodChanges } from "../../src/plan/object
 export { podImages, withImages } from "../../src/plan/objects/pod-images.ts";
 
 // plan/objects/index plan/objects/pod-needs plan/pod/pod-needs
-export { containerNeeds, type ContainerNeeds } from "../../src/plan/objects/pod-needs.ts";
+export { containerRequests as containerNeeds, type ContainerRequests as ContainerNeeds } from "../../src/plan/objects/pod-needs.ts";
 
 // plan/objects/index plan/objects/pod-problems plan/pod/pod-problems
 export { podProblems } from "../../src/plan/objects/pod-problems.ts";
@@ -1549,7 +1549,7 @@ export { alternativesOf, isDecidedByType } from "../../src/plan/objects/types.ts
 export { constantRule, constantRuleFile } from "../../src/plan/catalog/constant-rules.ts";
 
 // plan/parts/index plan/parts/platform-parts plan/platform/parts plan/workload/ingress
-export { type IngressPorts, type PlatformNeeds, platformParts as platformParts$2, type PlatformRow } from "../../src/plan/catalog/platform-parts.ts";
+export { type IngressPorts, type PlatformInputs as PlatformNeeds, platformParts as platformParts$2, type PlatformRow } from "../../src/plan/catalog/platform-parts.ts";
 
 // plan/parts/index plan/parts/priorities plan/platform/priorities
 export { partPriorityClass, type Priority, priorityClasses, priorityClassName, priorityClassOf } from "../../src/plan/catalog/priorities.ts";
@@ -1564,7 +1564,7 @@ export { type AccessGroups, type AccessRole, accessRoles, clusterRules, groupsOf
 export { type AdmissionPolicySpec, alwaysExempt } from "../../src/plan/security/admission.ts";
 
 // plan/platform/admission plan/security/admission plan/security/index
-export { type AdmissionNeeds, admissionPolicies, type AdmissionPolicyPlan, clusterWideName } from "../../src/plan/security/admission.ts";
+export { type AdmissionInputs as AdmissionNeeds, admissionPolicies, type AdmissionPolicyPlan, clusterWideName } from "../../src/plan/security/admission.ts";
 
 // plan/platform/admission-warnings plan/security/admission-warnings
 export type { AdmissionReliance } from "../../src/plan/security/admission-warnings.ts";
@@ -1579,7 +1579,7 @@ export { classlessClaims } from "../../src/plan/platform/claims.ts";
 export { viewerAccount } from "../../src/plan/platform/cluster-ui.ts";
 
 // plan/platform/exceptions plan/security/exceptions
-export type { ExceptionNeeds, OwnException } from "../../src/plan/security/exceptions.ts";
+export type { ExceptionInputs as ExceptionNeeds, OwnException } from "../../src/plan/security/exceptions.ts";
 
 // plan/platform/exceptions plan/security/exceptions plan/security/index
 export { ownExceptions } from "../../src/plan/security/exceptions.ts";
@@ -1588,16 +1588,16 @@ export { ownExceptions } from "../../src/plan/security/exceptions.ts";
 export { generatedLabel, type GeneratedSecret, type GeneratedSecretSettings, type Generator, generatorName, generatorOf, generators, planGeneratedSecrets, secretCopies } from "../../src/plan/platform/generated-secrets.ts";
 
 // plan/platform/harbor plan/platform/index
-export { harborAdminSecret, harborChart, harborImagePlaces, harborMetricsPort, harborPorts, harborPublicPort, type HarborSettings, harborValues } from "../../src/plan/platform/harbor.ts";
+export { harborAdminSecret, harborChart, harborImagePaths as harborImagePlaces, harborMetricsPort, harborPorts, harborPublicPort, type HarborSettings, harborValues } from "../../src/plan/platform/harbor.ts";
 
 // plan/platform/index plan/platform/load-balancer
-export { type BalancedCluster, loadBalancerProblems, type LoadBalancerSettings, type LoadBalancerSurroundings, metallbObjects, metallbValues } from "../../src/plan/platform/load-balancer.ts";
+export { type BalancedCluster, loadBalancerProblems, type LoadBalancerSettings, type LoadBalancerContext as LoadBalancerSurroundings, metallbObjects, metallbValues } from "../../src/plan/platform/load-balancer.ts";
 
 // plan/platform/index plan/platform/platform-checks
 export { namespaceProblems, platformProblems } from "../../src/plan/platform/platform-checks.ts";
 
 // plan/platform/index plan/platform/policy-enforcer
-export { bringsPolicyEnforcer, type EnforcedNetwork, policyEnforcer, policyEnforcerProblems, policyEnforcerWarnings, withoutPolicyEnforcer } from "../../src/plan/platform/policy-enforcer.ts";
+export { installsPolicyEnforcer as bringsPolicyEnforcer, type EnforcedNetwork, policyEnforcer, policyEnforcerProblems, policyEnforcerWarnings, withoutPolicyEnforcer } from "../../src/plan/platform/policy-enforcer.ts";
 
 // plan/platform/index plan/platform/pull-secrets
 export { dockerConfig, pullSecretName } from "../../src/plan/platform/pull-secrets.ts";
@@ -1621,19 +1621,19 @@ export { type BackedUpService, boundedName, claimBackup, type ClaimBackup, claim
 export { backupMountPath, untouchedExitCode, volumeBackupScript } from "../../src/plan/platform/volume-backup-script.ts";
 
 // plan/platform/index plan/platform/volume-fill
-export { fillMountPath, newPasswords, postgresFolder, postgresRelease, volumeFillScript } from "../../src/plan/platform/volume-fill.ts";
+export { fillMountPath, newPasswords, postgresDirectory as postgresFolder, postgresRelease, volumeFillScript } from "../../src/plan/platform/volume-fill.ts";
 
 // plan/platform/namespaces plan/security/index plan/security/namespaces
 export { digestsLabel, lessRestricted, type PlannedNamespace, podSecurityLabels, signaturesLabel } from "../../src/plan/security/namespaces.ts";
 
 // plan/platform/namespaces plan/security/namespaces
-export { lessRestrictedPlaces, type NamespaceNeeds, planNamespaces } from "../../src/plan/security/namespaces.ts";
+export { lessRestrictedNamespaceRoles as lessRestrictedPlaces, type NamespaceInputs as NamespaceNeeds, planNamespaces } from "../../src/plan/security/namespaces.ts";
 
 // plan/platform/platform-checks
-export type { PlatformNeeds as PlatformNeeds$2 } from "../../src/plan/platform/platform-checks.ts";
+export type { PlatformInputs as PlatformNeeds$2 } from "../../src/plan/platform/platform-checks.ts";
 
 // plan/platform/quota plan/security/index plan/security/quota
-export { agentResources, type ContainerRange, needOf, type Quantities, type Quota, type QuotaNeeds } from "../../src/plan/security/quota.ts";
+export { agentResources, type ContainerRange, needOf, type Quantities, type Quota, type QuotaInputs as QuotaNeeds } from "../../src/plan/security/quota.ts";
 
 // plan/platform/quota plan/security/quota
 export { containerRange, quotaOf, type QuotaOverrides } from "../../src/plan/security/quota.ts";
@@ -1642,7 +1642,7 @@ export { containerRange, quotaOf, type QuotaOverrides } from "../../src/plan/sec
 export type { RegistrySettings } from "../../src/plan/platform/registry-checks.ts";
 
 // plan/platform/security plan/security/index plan/security/security
-export { admits, planSecurity, refusalsElsewhere } from "../../src/plan/security/security.ts";
+export { admits, planSecurity, remoteDenials as refusalsElsewhere } from "../../src/plan/security/security.ts";
 
 // plan/platform/security plan/security/security
 export type { AdmissionSettings, SecurityPlan, SecuritySettings } from "../../src/plan/security/security.ts";
@@ -1651,7 +1651,7 @@ export type { AdmissionSettings, SecurityPlan, SecuritySettings } from "../../sr
 export { securityProblems } from "../../src/plan/security/security-checks.ts";
 
 // plan/platform/security-checks plan/security/security-checks
-export type { SecurityNeeds } from "../../src/plan/security/security-checks.ts";
+export type { SecurityInputs as SecurityNeeds } from "../../src/plan/security/security-checks.ts";
 
 // plan/platform/storage-checks
 export type { StorageSettings as StorageSettings$2 } from "../../src/plan/platform/storage-checks.ts";
@@ -1675,7 +1675,7 @@ export { podSecurityProblems } from "../../src/plan/security/pod-security-checks
 export { hasUserNamespaces, rootProblems, rootWorkloads, type RuntimeNode } from "../../src/plan/security/root-users.ts";
 
 // plan/shell plan/texts/index plan/texts/shell
-export { asRoot, indent, lines, prelude, putFile, shellQuote, shellText, soleRun } from "../../src/plan/util/shell.ts";
+export { asRoot, indent, lines, prelude, putFile, shellQuote, shellText, exclusiveLockLines as soleRun } from "../../src/plan/util/shell.ts";
 
 // plan/subnet plan/texts/index plan/texts/subnet
 export { type AddressRange, contains, formatAddress, formatSubnet, overlap, parseAddress, parseRange, parseSubnet, part as part$2, size, type Subnet, without } from "../../src/plan/util/subnet.ts";
@@ -1693,7 +1693,7 @@ export { secretIn, secretName } from "../../src/plan/util/secrets.ts";
 export { kindOf, UnreadableText, withoutKubeconfig } from "../../src/plan/util/unreadable.ts";
 
 // plan/texts/index plan/texts/yaml
-export { causeAround, kubernetesYaml, parseYaml, parseYamlDocument, parseYamlStream, withUnixLines, yamlValue } from "../../src/plan/util/yaml.ts";
+export { likelyCause as causeAround, kubernetesYaml, parseYaml, parseYamlDocument, parseYamlStream, withUnixLines, yamlValue } from "../../src/plan/util/yaml.ts";
 
 // plan/urls plan/urls/index plan/urls/urls
 export { pageUrls, stackUrls } from "../../src/plan/urls/urls.ts";
@@ -1702,13 +1702,13 @@ export { pageUrls, stackUrls } from "../../src/plan/urls/urls.ts";
 export { type UrlSettings, webApp } from "../../src/plan/urls/urls.ts";
 
 // plan/urls/entrances plan/urls/index
-export { type Entrance, entrances, type EntranceSettings, forwarded } from "../../src/plan/urls/endpoints.ts";
+export { type AccessPoint as Entrance, accessPoints as entrances, type AccessPointSettings as EntranceSettings, forwarded } from "../../src/plan/urls/endpoints.ts";
 
 // plan/workload/api-rights
-export type { RightsRule as RightsRule$2 } from "../../src/plan/services/api-permissions.ts";
+export type { PermissionRule as RightsRule$2 } from "../../src/plan/services/api-permissions.ts";
 
 // plan/workload/api-rights plan/workload/index
-export { type ApiRights, rightsRules } from "../../src/plan/services/api-permissions.ts";
+export { type ApiPermissions as ApiRights, permissionRules as rightsRules } from "../../src/plan/services/api-permissions.ts";
 
 // plan/workload/environment-checks
 export { type EnvironmentSettings, serviceVariables } from "../../src/plan/services/environment-checks.ts";
@@ -1726,7 +1726,7 @@ export { homeOf } from "../../src/plan/services/home.ts";
 export { htpasswd, longestPasswordBytes } from "../../src/plan/services/htpasswd.ts";
 
 // plan/workload/index plan/workload/mount-checks
-export { type MountedFolders, mountProblems } from "../../src/plan/services/mount-checks.ts";
+export { type MountedDirectories as MountedFolders, mountProblems } from "../../src/plan/services/mount-checks.ts";
 
 // plan/workload/index plan/workload/placed-files
 export { fileKey, placeFiles } from "../../src/plan/services/placed-files.ts";
@@ -1741,7 +1741,7 @@ export { callsWithoutPort } from "../../src/plan/services/port-checks.ts";
 export { commandTimeoutSeconds, planProbes, type ProbeArgs } from "../../src/plan/services/probes.ts";
 
 // plan/workload/index plan/workload/protocol
-export { answersHttp, appProtocolOf } from "../../src/plan/services/protocol.ts";
+export { servesHttp as answersHttp, appProtocolOf } from "../../src/plan/services/protocol.ts";
 
 // plan/workload/index plan/workload/resource-warnings
 export { resourceWarnings } from "../../src/plan/services/resource-warnings.ts";
@@ -1774,7 +1774,7 @@ export { planWorkload, podVolumeName, type VolumeSettings, workloadNames, type W
 export { workloadProblems } from "../../src/plan/services/workload-checks.ts";
 
 // plan/workload/mount-checks
-export { fileFolders } from "../../src/plan/services/mount-checks.ts";
+export { fileDirectories as fileFolders } from "../../src/plan/services/mount-checks.ts";
 
 // plan/workload/placed-files
 export type { PlacedFiles } from "../../src/plan/services/placed-files.ts";
@@ -1783,10 +1783,10 @@ export type { PlacedFiles } from "../../src/plan/services/placed-files.ts";
 export { type ListeningService, portProblems } from "../../src/plan/services/port-checks.ts";
 
 // plan/workload/probes workload/args workload/workload
-export type { PlannedProbe, PlannedProbes, ProbedService, Question } from "../../src/plan/services/probes.ts";
+export type { PlannedProbe, PlannedProbes, ProbedService, ProbeHandler as Question } from "../../src/plan/services/probes.ts";
 
 // plan/workload/protocol-checks
-export { protocolProblems, type SpokenSettings } from "../../src/plan/services/protocol-checks.ts";
+export { protocolProblems, type ProtocolSettings as SpokenSettings } from "../../src/plan/services/protocol-checks.ts";
 
 // plan/workload/resources
 export type { PlannedResources } from "../../src/plan/services/resources.ts";
@@ -1810,13 +1810,13 @@ export type { ProcessUser } from "../../src/plan/services/user.ts";
 export type { VersionedWorkload } from "../../src/plan/services/versions.ts";
 
 // plan/workload/volume-checks
-export { volumeProblems, type VolumeSurroundings } from "../../src/plan/services/volume-checks.ts";
+export { volumeProblems, type VolumeContext as VolumeSurroundings } from "../../src/plan/services/volume-checks.ts";
 
 // plan/workload/workload workload/volumes
 export { hasOneUser, type WorkloadSettings } from "../../src/plan/services/workload.ts";
 
 // plan/workload/workload-checks
-export type { CheckedWorkload, WorkloadSurroundings } from "../../src/plan/services/workload-checks.ts";
+export type { CheckedWorkload, WorkloadContext as WorkloadSurroundings } from "../../src/plan/services/workload-checks.ts";
 
 // plan/workloads/autoscalers
 export { autoscalersOf, scaledBy } from "../../src/plan/workloads/autoscalers.ts";
@@ -1825,7 +1825,7 @@ export { autoscalersOf, scaledBy } from "../../src/plan/workloads/autoscalers.ts
 export { stackBackups } from "../../src/plan/workloads/claim-backups.ts";
 
 // plan/workloads/container-needs
-export { defaultNeeds, needsOfContainer } from "../../src/plan/workloads/container-needs.ts";
+export { defaultRequests as defaultNeeds, requestsOfContainer as needsOfContainer } from "../../src/plan/workloads/container-needs.ts";
 
 // plan/workloads/custom-workloads
 export { type CustomWorkload, customWorkloads } from "../../src/plan/workloads/custom-workloads.ts";
@@ -1849,7 +1849,7 @@ export { Access, type AccessArgs } from "../platform/access.ts";
 export { AdmissionPolicies, type AdmissionPoliciesArgs } from "../platform/admission-policies.ts";
 
 // platform/api-program-pod
-export { type ApiProgramArgs, apiProgramJob, apiProgramPod, writingRules } from "../platform/api-program-pod.ts";
+export { type ApiProgramArgs, apiProgramJob, apiProgramPod, secretWriterRules as writingRules } from "../platform/api-program-pod.ts";
 
 // platform/assigned-users
 export { assignUsers } from "../platform/assigned-users.ts";
@@ -1885,7 +1885,7 @@ export { exposure, type ExposureArgs } from "../platform/exposure.ts";
 export { Gateway, type GatewayArgs } from "../platform/gateway.ts";
 
 // platform/generated-secrets
-export { GeneratedSecrets as GeneratedSecrets$2, type GeneratedSecretsArgs, type JobPlace } from "../platform/generated-secrets.ts";
+export { GeneratedSecrets as GeneratedSecrets$2, type GeneratedSecretsArgs, type JobLocation as JobPlace } from "../platform/generated-secrets.ts";
 
 // platform/harbor
 export { Harbor, type HarborArgs } from "../platform/harbor.ts";
@@ -1906,7 +1906,7 @@ export { LocalPath, type LocalPathArgs } from "../platform/local-path.ts";
 export { change, labelObjects, managedLabels, ownerLabel, stackLabel } from "../platform/managed-labels.ts";
 
 // platform/manifests
-export { makeObjects, Manifests, type ManifestsArgs } from "../platform/manifests.ts";
+export { createObjects as makeObjects, Manifests, type ManifestsArgs } from "../platform/manifests.ts";
 
 // platform/namespaces
 export { Namespaces, type NamespacesArgs } from "../platform/namespaces.ts";
@@ -1957,7 +1957,7 @@ export { allVariables, fromSecret, opaqueSecret, type SecretEnvironment, secretV
 export { SecurityBaseline, type SecurityBaselineArgs } from "../platform/security-baseline.ts";
 
 // platform/shown-hash
-export { shownHash } from "../platform/shown-hash.ts";
+export { publicHash as shownHash } from "../platform/shown-hash.ts";
 
 // platform/traefik-pod
 export { classLabel, controllerOf as controllerOf$2, selector, traefikPod } from "../platform/traefik-pod.ts";
@@ -1972,7 +1972,7 @@ export { programText } from "../programs/program-text.ts";
 export type { ContainerFields, Merged, PodFields } from "../types/kubernetes-fields.ts";
 
 // workload/account
-export { type AccountArgs, makeAccount, needsToken } from "../workload/account.ts";
+export { type AccountArgs, createAccount as makeAccount, needsToken } from "../workload/account.ts";
 
 // workload/args
 export type { ResourceArgs, VolumeArgs, WorkloadExposureArgs } from "../workload/args.ts";
@@ -1984,7 +1984,7 @@ export type { MountArgs, PlacementArgs, SecretArgs, TolerationArgs, VersionArgs,
 export { type ProcessArgs, processOf } from "../workload/container-process.ts";
 
 // workload/controller
-export { type Controller, type ControllerParts, makeController } from "../workload/controller.ts";
+export { type Controller, type ControllerParts, createController as makeController } from "../workload/controller.ts";
 
 // workload/environment
 export { environment, inOrder } from "../workload/environment.ts";
@@ -2002,13 +2002,13 @@ export { Ingresses, type IngressesArgs } from "../workload/ingresses.ts";
 export { mergedPod, type PodParts, podTemplate, roleLabel } from "../workload/pod-template.ts";
 
 // workload/scaling
-export { makeScaling } from "../workload/scaling.ts";
+export { createScaling as makeScaling } from "../workload/scaling.ts";
 
 // workload/service
 export { outsideServiceArgs, peersArgs, serviceArgs, versionServiceArgs } from "../workload/service.ts";
 
 // workload/tracing
-export { authorityFolders, tracing } from "../workload/tracing.ts";
+export { authorityDirectories as authorityFolders, tracing } from "../workload/tracing.ts";
 
 // workload/volumes
 export { claimedVolumes, claimTemplates } from "../workload/volumes.ts";

@@ -4,7 +4,7 @@ import type { ArchiveStore, S3Store } from "../../src/plan/control-plane/etcd-jo
 import { claimSpec } from "../platform/data-volume.ts";
 import { restrictedContainer } from "../platform/restricted.ts";
 import { fromSecret } from "../platform/secret-environment.ts";
-import { carePaths } from "./etcd-job.ts";
+import { etcdJobPaths } from "./etcd-job.ts";
 
 type Container = k8s.types.input.core.v1.Container;
 
@@ -89,8 +89,8 @@ export class ArchiveVolume extends pulumi.ComponentResource {
         ? { nfs: { ...nfs, readOnly } }
         : { persistentVolumeClaim: { claimName: this.#claim?.metadata.name ?? storeName } };
     return {
-      env: [{ name: "STORE_FOLDER", value: carePaths.store }],
-      mounts: [{ name: "store", mountPath: carePaths.store, readOnly }],
+      env: [{ name: "STORE_FOLDER", value: etcdJobPaths.store }],
+      mounts: [{ name: "store", mountPath: etcdJobPaths.store, readOnly }],
       volumes: [{ name: "store", ...volume }],
       initContainers: [],
     };
@@ -103,8 +103,8 @@ export class ArchiveVolume extends pulumi.ComponentResource {
     const own = s3.caCertificate !== undefined;
     const secretName = this.#secret?.metadata.name ?? storeName;
     const plain: Readonly<Record<string, string>> = {
-      RCLONE: `${carePaths.work}/rclone`,
-      RCLONE_CONFIG: `${carePaths.work}/no-rclone.conf`,
+      RCLONE: `${etcdJobPaths.work}/rclone`,
+      RCLONE_CONFIG: `${etcdJobPaths.work}/no-rclone.conf`,
       STORE_REMOTE: `store:${s3.bucket}${s3.prefix === undefined ? "" : `/${s3.prefix}`}`,
       RCLONE_CONFIG_STORE_TYPE: "s3",
       RCLONE_CONFIG_STORE_PROVIDER: s3.provider,
@@ -129,13 +129,13 @@ export class ArchiveVolume extends pulumi.ComponentResource {
           name: "rclone",
           image: rcloneImage,
           imagePullPolicy: "IfNotPresent",
-          command: ["cp", "/usr/local/bin/rclone", `${carePaths.work}/rclone`],
+          command: ["cp", "/usr/local/bin/rclone", `${etcdJobPaths.work}/rclone`],
           resources: {
             requests: { cpu: "10m", memory: "64Mi", "ephemeral-storage": "16Mi" },
             limits: { cpu: "1", memory: "64Mi", "ephemeral-storage": "256Mi" },
           },
           securityContext: restrictedContainer,
-          volumeMounts: [{ name: "work", mountPath: carePaths.work }],
+          volumeMounts: [{ name: "work", mountPath: etcdJobPaths.work }],
         },
       ],
     };

@@ -9,7 +9,7 @@ import {
   type StepContext,
 } from "../../src/plan/control-plane/layout/index.ts";
 import { asRoot } from "../../src/plan/util/index.ts";
-import type { CareSettings } from "../../src/plan/control-plane/etcd-jobs/index.ts";
+import type { EtcdJobSettings } from "../../src/plan/control-plane/etcd-jobs/index.ts";
 
 /** SSH access to the hosts. */
 export interface SshArgs {
@@ -65,7 +65,7 @@ export interface KubeadmControlPlaneArgs
   /** Mirror of registry.k8s.io. @default none */
   readonly mirror?: string | undefined;
   /** Size and layout of etcd. `backup`, `maintenance` and `drill` are ignored here: each has its own component. */
-  readonly etcd?: Partial<EtcdSettings> & CareSettings<pulumi.Input<string>>;
+  readonly etcd?: Partial<EtcdSettings> & EtcdJobSettings<pulumi.Input<string>>;
   /** References of the images for static pods that kubeadm does not create, by their names in data/images.yaml. */
   readonly images?: Readonly<Record<string, string>> | undefined;
 }
@@ -135,11 +135,11 @@ export class ControlPlane extends pulumi.ComponentResource {
 
   /** Runs the plan's steps one at a time, so that only one host changes at once. */
   private provision(name: string, args: KubeadmControlPlaneArgs, context: StepContext): pulumi.Output<string> {
-    const made = new Map<string, command.remote.Command>();
+    const created = new Map<string, command.remote.Command>();
     const asUser = (script: string) => ((args.ssh.user ?? "root") === "root" ? script : asRoot(script));
     let last: command.remote.Command | undefined;
     for (const { name: role, host, script, update = script, input } of hostScripts(context)) {
-      const stdin = input === undefined ? undefined : outputOf(made, input);
+      const stdin = input === undefined ? undefined : outputOf(created, input);
       last = new command.remote.Command(
         `${name}-${role}`,
         {
@@ -157,9 +157,9 @@ export class ControlPlane extends pulumi.ComponentResource {
           ignoreChanges: ignoredChanges(args.ssh, role),
         },
       );
-      made.set(role, last);
+      created.set(role, last);
     }
-    return outputOf(made, kubeconfigStep);
+    return outputOf(created, kubeconfigStep);
   }
 }
 
@@ -191,8 +191,8 @@ function ignoredChanges({ keyIsMissing, keyIsPersonal, bastion }: SshArgs, step:
   return ["connection.privateKey", ...(bastion ? ["connection.proxy.privateKey"] : [])];
 }
 
-function outputOf(made: ReadonlyMap<string, command.remote.Command>, step: string): pulumi.Output<string> {
-  const found = made.get(step);
+function outputOf(created: ReadonlyMap<string, command.remote.Command>, step: string): pulumi.Output<string> {
+  const found = created.get(step);
   if (found === undefined) throw new Error(`no step ${step} comes before the one that reads its output`);
   return pulumi.secret(found.stdout);
 }

@@ -1,10 +1,10 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { careResources, type EtcdBackupSettings } from "../../src/plan/control-plane/etcd-jobs/index.ts";
-import { careJob, type CareJobArgs, carePaths } from "./etcd-job.ts";
+import { etcdJobResources, type EtcdBackupSettings } from "../../src/plan/control-plane/etcd-jobs/index.ts";
+import { createEtcdJob, type EtcdJobArgs, etcdJobPaths } from "./etcd-job.ts";
 import type { ArchiveStoreParts, ArchiveVolume } from "./archive-store.ts";
 
-export interface EtcdBackupArgs extends CareJobArgs, EtcdBackupSettings<pulumi.Input<string>> {
+export interface EtcdBackupArgs extends EtcdJobArgs, EtcdBackupSettings<pulumi.Input<string>> {
   /** Name of the cluster, which is the prefix of each archive's name. */
   readonly cluster: string;
   /** Version of the control plane, such as 1.37.2. Each archive records it, and a recovery rejects incompatible versions. */
@@ -37,8 +37,8 @@ export class EtcdBackup extends pulumi.ComponentResource {
     super("quorum:control-plane:EtcdBackup", name, {}, opts);
     const { cluster, kubernetesVersion, endpoints, recipients, keep, archives } = args;
     const store: ArchiveStoreParts = archives.parts("backup");
-    const pki = `${carePaths.etc}/kubernetes/pki`;
-    this.cronJob = careJob(
+    const pki = `${etcdJobPaths.etc}/kubernetes/pki`;
+    this.cronJob = createEtcdJob(
       name,
       args,
       {
@@ -55,15 +55,15 @@ export class EtcdBackup extends pulumi.ComponentResource {
             cert: `${pki}/apiserver-etcd-client.crt`,
             key: `${pki}/apiserver-etcd-client.key`,
           },
-          work: `${carePaths.work}/archive`,
-          etc: carePaths.etc,
-          state: carePaths.state,
-          metrics: carePaths.metrics,
+          work: `${etcdJobPaths.work}/archive`,
+          etc: etcdJobPaths.etc,
+          state: etcdJobPaths.state,
+          metrics: etcdJobPaths.metrics,
         },
-        resources: careResources("backup", { etcd: { quotaMiB: args.quotaMiB } }),
+        resources: etcdJobResources("backup", { etcd: { quotaMiB: args.quotaMiB } }),
         env: [{ name: "STORE_MUST_BE_MOUNTED", value: args.local === true ? "no" : "yes" }, ...store.env],
         initContainers: store.initContainers,
-        mounts: [{ name: "etc", mountPath: `${carePaths.etc}/kubernetes`, readOnly: true }, ...store.mounts],
+        mounts: [{ name: "etc", mountPath: `${etcdJobPaths.etc}/kubernetes`, readOnly: true }, ...store.mounts],
         volumes: [{ name: "etc", hostPath: { path: "/etc/kubernetes", type: "Directory" } }, ...store.volumes],
       },
       this,

@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
-import { careNames, type CareTask, careTimes } from "../../src/plan/control-plane/etcd-jobs/index.ts";
-import { figuresFolder } from "../../src/plan/monitoring/index.ts";
+import { etcdJobNames, type EtcdJobName, etcdJobTimes } from "../../src/plan/control-plane/etcd-jobs/index.ts";
+import { textfileDirectory } from "../../src/plan/monitoring/index.ts";
 import { containerResources } from "../platform/container-resources.ts";
 import { restrictedContainer } from "../platform/restricted.ts";
 import { programText } from "../programs/program-text.ts";
@@ -14,7 +14,7 @@ type VolumeMount = k8s.types.input.core.v1.VolumeMount;
 type EnvVar = k8s.types.input.core.v1.EnvVar;
 
 /** Common arguments of etcd's backup, maintenance and restore drill. */
-export interface CareJobArgs {
+export interface EtcdJobArgs {
   /** Namespace with the Pod Security level `privileged`: its pods read files of the host. */
   readonly namespace: pulumi.Input<string>;
   /** Image with Node 24.2 or newer, and tar. */
@@ -32,8 +32,8 @@ export interface CareJobArgs {
 }
 
 /** The settings that differ between the jobs. */
-export interface CareJob {
-  readonly task: CareTask;
+export interface EtcdJob {
+  readonly task: EtcdJobName;
   /** Files of programs/etcd-care, the entry point first. */
   readonly files: readonly string[];
   /** Settings of the script. */
@@ -46,7 +46,7 @@ export interface CareJob {
 }
 
 /** Paths inside the script's container. */
-export const carePaths = {
+export const etcdJobPaths = {
   programs: "/opt/etcd-care",
   work: "/work",
   state: "/state",
@@ -56,13 +56,18 @@ export const carePaths = {
 } as const;
 
 /** Directory on a control-plane host for files that one run leaves for the next. */
-export const careFolder = "/var/lib/quorum/etcd-care";
+export const etcdJobDirectory = "/var/lib/quorum/etcd-care";
 /** Port of the idle proxy; high enough to need no capability. */
 const idlePort = 23_799;
 
 /** A CronJob for etcd's maintenance, with its ServiceAccount and script. */
-export function careJob(name: string, args: CareJobArgs, job: CareJob, parent: pulumi.Resource): k8s.batch.v1.CronJob {
-  const jobName = careNames[job.task];
+export function createEtcdJob(
+  name: string,
+  args: EtcdJobArgs,
+  job: EtcdJob,
+  parent: pulumi.Resource,
+): k8s.batch.v1.CronJob {
+  const jobName = etcdJobNames[job.task];
   const labels = { app: jobName, "quorum.dev/job": jobName };
   const metadata = { name: jobName, namespace: args.namespace, labels };
   const account = partAccount(name, metadata, { parent });
@@ -71,7 +76,7 @@ export function careJob(name: string, args: CareJobArgs, job: CareJob, parent: p
     { metadata, data: Object.fromEntries(job.files.map((file) => [file, programText(join("etcd-care", file))])) },
     { parent },
   );
-  const { startingDeadlineSeconds, activeDeadlineSeconds } = careTimes[job.task];
+  const { startingDeadlineSeconds, activeDeadlineSeconds } = etcdJobTimes[job.task];
   return partCronJob(
     `${name}-cronjob`,
     {
@@ -91,8 +96,8 @@ export function careJob(name: string, args: CareJobArgs, job: CareJob, parent: p
  * network, no ServiceAccount token, and only the host directories that its task needs.
  */
 function podSpec(
-  args: CareJobArgs,
-  job: CareJob,
+  args: EtcdJobArgs,
+  job: EtcdJob,
   account: pulumi.Input<string>,
   program: pulumi.Input<string>,
 ): PodSpec {
@@ -112,25 +117,25 @@ function podSpec(
     initContainers: [...(job.initContainers ?? []), tools(args)],
     containers: [
       {
-        name: careNames[job.task],
+        name: etcdJobNames[job.task],
         image: args.image,
         imagePullPolicy: "IfNotPresent",
-        command: ["node", `${carePaths.programs}/${job.files[0] ?? ""}`],
+        command: ["node", `${etcdJobPaths.programs}/${job.files[0] ?? ""}`],
         env: [
           { name: "SETTINGS", value: JSON.stringify(job.settings) },
           { name: "NODE_NAME", valueFrom: { fieldRef: { fieldPath: "spec.nodeName" } } },
-          { name: "HOME", value: carePaths.work },
-          { name: "TMPDIR", value: carePaths.work },
+          { name: "HOME", value: etcdJobPaths.work },
+          { name: "TMPDIR", value: etcdJobPaths.work },
           ...(job.env ?? []),
         ],
         terminationMessagePolicy: "FallbackToLogsOnError",
         resources: containerResources(job.resources),
         securityContext: restrictedContainer,
         volumeMounts: [
-          { name: "program", mountPath: carePaths.programs, readOnly: true },
-          { name: "work", mountPath: carePaths.work },
-          { name: "state", mountPath: carePaths.state },
-          { name: "metrics", mountPath: carePaths.metrics },
+          { name: "program", mountPath: etcdJobPaths.programs, readOnly: true },
+          { name: "work", mountPath: etcdJobPaths.work },
+          { name: "state", mountPath: etcdJobPaths.state },
+          { name: "metrics", mountPath: etcdJobPaths.metrics },
           ...(job.mounts ?? []),
         ],
       },
@@ -138,8 +143,8 @@ function podSpec(
     volumes: [
       { name: "program", configMap: { name: program } },
       { name: "work", emptyDir: { sizeLimit: `${job.resources.ephemeralMiB}Mi` } },
-      { name: "state", hostPath: { path: careFolder, type: "DirectoryOrCreate" } },
-      { name: "metrics", hostPath: { path: figuresFolder, type: "DirectoryOrCreate" } },
+      { name: "state", hostPath: { path: etcdJobDirectory, type: "DirectoryOrCreate" } },
+      { name: "metrics", hostPath: { path: textfileDirectory, type: "DirectoryOrCreate" } },
       ...(job.volumes ?? []),
     ],
   };
@@ -157,7 +162,7 @@ function preferences(hosts: readonly string[]) {
  * etcd's image has neither a shell nor cp to copy its binaries. So the container runs one of them idle (a proxy without
  * a target, on loopback), and the container next to it copies them from its file system; it ends with the pod.
  */
-function tools({ etcdImage }: CareJobArgs): k8s.types.input.core.v1.Container {
+function tools({ etcdImage }: EtcdJobArgs): k8s.types.input.core.v1.Container {
   return {
     name: "tools",
     image: etcdImage,

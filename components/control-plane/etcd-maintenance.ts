@@ -1,10 +1,10 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { careResources, type EtcdMaintenanceSettings } from "../../src/plan/control-plane/etcd-jobs/index.ts";
+import { etcdJobResources, type EtcdMaintenanceSettings } from "../../src/plan/control-plane/etcd-jobs/index.ts";
 import { pki } from "../../src/plan/control-plane/layout/index.ts";
-import { careJob, type CareJobArgs } from "./etcd-job.ts";
+import { createEtcdJob, type EtcdJobArgs } from "./etcd-job.ts";
 
-export interface EtcdMaintenanceArgs extends CareJobArgs, Omit<EtcdMaintenanceSettings, "enabled"> {
+export interface EtcdMaintenanceArgs extends EtcdJobArgs, Omit<EtcdMaintenanceSettings, "enabled"> {
   /** etcd clusters by name, with the client URLs of all members. */
   readonly clusters: readonly { readonly name: string; readonly endpoints: readonly string[] }[];
   /** Servers whose certificates are monitored for expiry. */
@@ -37,7 +37,7 @@ export class EtcdMaintenance extends pulumi.ComponentResource {
     const { clusters, servers, quotaPercent, freeMiB, dryRun } = args;
     const at = (file: keyof typeof files) => `/pki/${file}`;
     const given = Object.entries(files).map(([file, path]) => ({ name: file.replaceAll(".", "-"), file, path }));
-    this.cronJob = careJob(
+    this.cronJob = createEtcdJob(
       name,
       args,
       {
@@ -60,7 +60,7 @@ export class EtcdMaintenance extends pulumi.ComponentResource {
           state: "/state",
           metrics: "/metrics",
         },
-        resources: careResources("maintenance", { etcd: { quotaMiB: 0 } }),
+        resources: etcdJobResources("maintenance", { etcd: { quotaMiB: 0 } }),
         mounts: given.map(({ name: volume, file }) => ({ name: volume, mountPath: `/pki/${file}`, readOnly: true })),
         volumes: given.map(({ name: volume, path }) => ({ name: volume, hostPath: { path, type: "File" } })),
       },

@@ -1,10 +1,10 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { careResources, type RestoreDrillSettings } from "../../src/plan/control-plane/etcd-jobs/index.ts";
+import { etcdJobResources, type RestoreDrillSettings } from "../../src/plan/control-plane/etcd-jobs/index.ts";
 import type { ArchiveVolume } from "./archive-store.ts";
-import { careJob, type CareJobArgs, carePaths } from "./etcd-job.ts";
+import { createEtcdJob, type EtcdJobArgs, etcdJobPaths } from "./etcd-job.ts";
 
-export interface RestoreDrillArgs extends CareJobArgs, Omit<RestoreDrillSettings, "enabled"> {
+export interface RestoreDrillArgs extends EtcdJobArgs, Omit<RestoreDrillSettings, "enabled"> {
   /** Name of the cluster whose archives are tested. */
   readonly cluster: string;
   /** Maximum size of etcd's database, which determines the requested disk space. */
@@ -33,7 +33,7 @@ export class RestoreDrill extends pulumi.ComponentResource {
     const { cluster, quotaMiB, memoryMiB, archives } = args;
     const store = archives.parts("drill");
     const drill = { enabled: true, schedule: args.schedule, timeZone: args.timeZone, memoryMiB };
-    this.cronJob = careJob(
+    this.cronJob = createEtcdJob(
       name,
       args,
       {
@@ -41,11 +41,11 @@ export class RestoreDrill extends pulumi.ComponentResource {
         files: drillFiles,
         settings: {
           cluster,
-          work: `${carePaths.work}/restored`,
-          state: carePaths.state,
-          metrics: carePaths.metrics,
+          work: `${etcdJobPaths.work}/restored`,
+          state: etcdJobPaths.state,
+          metrics: etcdJobPaths.metrics,
         },
-        resources: careResources("drill", { etcd: { quotaMiB, drill } }),
+        resources: etcdJobResources("drill", { etcd: { quotaMiB, drill } }),
         env: store.env,
         initContainers: store.initContainers,
         mounts: store.mounts,

@@ -35,7 +35,7 @@ export function contextHash(inputs: BuildInputs, only?: ReadonlySet<string>): st
   part(hash, "platform", inputs.platform ?? "");
   part(hash, "target", inputs.target ?? "");
   part(hash, "dockerfile", readFileSync(inputs.dockerfile));
-  addFolder(hash, inputs.context, "", ignoreRules(inputs.context, inputs.dockerfile), only);
+  addDirectory(hash, inputs.context, "", ignoreRules(inputs.context, inputs.dockerfile), only);
   return hash.digest("hex").slice(0, 40);
 }
 
@@ -55,16 +55,22 @@ export function contentTag(inputs: BuildInputs, secretArgs: readonly string[], r
   return `ctx-${contextHash({ ...inputs, args })}`;
 }
 
-function addFolder(hash: Hash, root: string, folder: string, rules: IgnoreRules, only?: ReadonlySet<string>): void {
-  for (const name of readdirSync(join(root, folder)).sort()) {
-    const path = folder === "" ? name : `${folder}/${name}`;
+function addDirectory(
+  hash: Hash,
+  root: string,
+  directory: string,
+  rules: IgnoreRules,
+  only?: ReadonlySet<string>,
+): void {
+  for (const name of readdirSync(join(root, directory)).sort()) {
+    const path = directory === "" ? name : `${directory}/${name}`;
     const full = join(root, path);
     if (only?.has(full) === false) continue;
     const stat = lstatSync(full);
     const ignored = rules.ignores(path);
     if (stat.isDirectory()) {
       if (!ignored) part(hash, "folder", path);
-      if (!rules.prunes(path)) addFolder(hash, root, path, rules, only);
+      if (!rules.prunes(path)) addDirectory(hash, root, path, rules, only);
     } else if (ignored) continue;
     else if (stat.isSymbolicLink()) part(hash, "link", `${path}\0${readlinkSync(full)}`);
     else if (stat.isFile()) {

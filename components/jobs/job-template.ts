@@ -6,7 +6,7 @@ import { mergePod } from "../../src/plan/objects/index.ts";
 import { podTolerations, type ResourceSettings } from "../../src/plan/services/index.ts";
 import { derive } from "../platform/derive.ts";
 import { podFailurePolicy } from "../platform/part-pods.ts";
-import { makeAccount, needsToken } from "../workload/account.ts";
+import { createAccount, needsToken } from "../workload/account.ts";
 import type { PlacementArgs, ResourceArgs, SecretArgs, WorkloadArgs } from "../workload/args.ts";
 import { inOrder } from "../workload/environment.ts";
 import { type WorkloadFiles, workloadFiles } from "../workload/workload-files.ts";
@@ -94,7 +94,7 @@ export interface JobArgs {
 /** The script that sends the request of `call`. */
 export const callScript = programText("call.mjs");
 const scriptFile = "call.mjs";
-const scriptFolder = "/etc/quorum-call";
+const scriptDirectory = "/etc/quorum-call";
 
 /** Objects that a job's runs depend on. */
 export interface JobParts {
@@ -109,10 +109,10 @@ export interface JobParts {
 }
 
 /** Creates the ServiceAccount of a job's pods, the Secret of their environment, and the script of `call`. */
-export function makeJobParts(name: string, args: JobArgs, parent: pulumi.Resource): JobParts {
+export function createJobParts(name: string, args: JobArgs, parent: pulumi.Resource): JobParts {
   const { namespace, jobName = name } = args;
   const labels = { app: jobName, [jobLabel]: jobName };
-  const account = makeAccount(name, { name: jobName, namespace, labels }, args, parent);
+  const account = createAccount(name, { name: jobName, namespace, labels }, args, parent);
   const script =
     args.call &&
     new k8s.core.v1.ConfigMap(
@@ -153,14 +153,14 @@ export function jobSpec(args: JobArgs, parts: JobParts): k8s.types.input.batch.v
 
 function podSpec(args: JobArgs, { name, account, script, files, claimed }: JobParts): k8s.types.input.core.v1.PodSpec {
   const { call, priorityClassName, placement = {}, envValueFrom = {} } = args;
-  const command = call ? ["node", `${scriptFolder}/${scriptFile}`] : args.command;
-  const folders = script && {
-    mountPath: scriptFolder,
+  const command = call ? ["node", `${scriptDirectory}/${scriptFile}`] : args.command;
+  const directories = script && {
+    mountPath: scriptDirectory,
     volume: { name: "call", configMap: { name: script.metadata.name } },
   };
   const process = processOf(
     { ...args, command, resources: derive(args.resources ?? {}, (known: ResourceSettings) => known) },
-    { folders: [...files.folders, ...(folders ? [folders] : [])], claimed },
+    { folders: [...files.folders, ...(directories ? [directories] : [])], claimed },
   );
   const { nodeSelector = {}, tolerations = [] } = placement;
   return {

@@ -108,8 +108,8 @@ export class Jobs extends pulumi.ComponentResource {
 
   constructor(name: string, args: JobsArgs, opts?: pulumi.ComponentResourceOptions) {
     super("quorum:jobs:Jobs", name, {}, opts);
-    const made = Object.entries(args.jobs).map(([jobName, job]) => this.add(jobName, job, args));
-    this.oneOff = made.filter((job) => job instanceof OneOffJob);
+    const created = Object.entries(args.jobs).map(([jobName, job]) => this.add(jobName, job, args));
+    this.oneOff = created.filter((job) => job instanceof OneOffJob);
     this.registerOutputs({});
   }
 

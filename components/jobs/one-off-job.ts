@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { ConnectablePods } from "../../src/plan/connections/index.ts";
 import { secretHash } from "../../src/plan/util/index.ts";
 import { oneOffJobName } from "../../src/plan/jobs/index.ts";
-import { callScript, type JobArgs, jobSpec, makeJobParts, podsOf } from "./job-template.ts";
+import { callScript, type JobArgs, jobSpec, createJobParts, podsOf } from "./job-template.ts";
 
 /**
  * A job that runs once for each version of its content: image, command or call, environment with secrets, resources,
@@ -18,7 +18,7 @@ export class OneOffJob extends pulumi.ComponentResource {
 
   constructor(name: string, args: JobArgs, opts?: pulumi.ComponentResourceOptions) {
     super("quorum:jobs:OneOffJob", name, {}, opts);
-    const parts = makeJobParts(name, args, this);
+    const parts = createJobParts(name, args, this);
     this.pods = podsOf(parts, args);
     this.job = new k8s.batch.v1.Job(
       `${name}-job`,
@@ -45,7 +45,7 @@ function nameOf(name: string, args: JobArgs): pulumi.Output<string> {
       ...within("config", args.config),
       ...within("files", secrets.files),
     })
-    .apply((texts) => (Object.keys(texts).length > 0 ? secretHash(texts, name) : ""));
+    .apply((strings) => (Object.keys(strings).length > 0 ? secretHash(strings, name) : ""));
   return pulumi.unsecret(
     pulumi
       .output({ image: args.image, env, ...given(args), command, resources })
@@ -57,11 +57,11 @@ function nameOf(name: string, args: JobArgs): pulumi.Output<string> {
 
 const textOf = (fields: object) => pulumi.output(fields).apply((known) => JSON.stringify(known));
 
-type Texts = Readonly<Record<string, pulumi.Input<string>>>;
+type Strings = Readonly<Record<string, pulumi.Input<string>>>;
 
 /** Uses keys that no variable can have, so that the hash changes if a string moves from one place to another. */
-function within(place: string, texts: Texts = {}): Texts {
-  return Object.fromEntries(Object.entries(texts).map(([variable, text]) => [`${place}/${variable}`, text]));
+function within(place: string, strings: Strings = {}): Strings {
+  return Object.fromEntries(Object.entries(strings).map(([variable, text]) => [`${place}/${variable}`, text]));
 }
 
 /** Other settings, only if they are set: defaults must not change the names of existing jobs. */

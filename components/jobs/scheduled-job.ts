@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { ConnectablePods } from "../../src/plan/connections/index.ts";
 import { nextRuns, showRun } from "../../src/plan/jobs/index.ts";
 import { derive } from "../platform/derive.ts";
-import { type JobArgs, jobSpec, makeJobParts, podsOf } from "./job-template.ts";
+import { type JobArgs, jobSpec, createJobParts, podsOf } from "./job-template.ts";
 
 export interface ScheduledJobArgs extends JobArgs {
   /** Five cron fields or a shorthand, as Kubernetes parses them. */
@@ -39,7 +39,7 @@ export class ScheduledJob extends pulumi.ComponentResource {
 
   constructor(name: string, args: ScheduledJobArgs, opts?: pulumi.ComponentResourceOptions) {
     super("quorum:jobs:ScheduledJob", name, {}, opts);
-    const parts = makeJobParts(name, args, this);
+    const parts = createJobParts(name, args, this);
     this.pods = podsOf(parts, args);
     const { name: jobName, labels } = parts;
     this.cronJob = new k8s.batch.v1.CronJob(

@@ -14,8 +14,8 @@ export class EdgeGateway extends pulumi.ComponentResource {
   constructor(name: string, args: EdgeGatewayArgs, opts?: pulumi.ComponentResourceOptions) {
     super("quorum:mesh:EdgeGateway", name, {}, opts);
     const { certificates, namespace, selector, servers } = args;
-    const made = certificates.map(({ hostnames, ...one }) =>
-      certificate(`${name}-${one.secretName}`, { ...one, namespace, dnsNames: hostnames }, { parent: this }),
+    const created = certificates.map(({ hostnames, ...item }) =>
+      certificate(`${name}-${item.secretName}`, { ...item, namespace, dnsNames: hostnames }, { parent: this }),
     );
     new k8s.apiextensions.CustomResource(
       `${name}-gateway`,
@@ -25,7 +25,7 @@ export class EdgeGateway extends pulumi.ComponentResource {
         metadata: { name: edgeGatewayName, namespace },
         spec: { selector, servers },
       },
-      { parent: this, dependsOn: made },
+      { parent: this, dependsOn: created },
     );
     this.registerOutputs({});
   }

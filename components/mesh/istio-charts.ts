@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 
 /** A chart as arguments of helm. */
-interface ChartPlace {
+interface ChartLocation {
   readonly chart: string;
   readonly repository?: string;
   readonly version?: string;
@@ -10,13 +10,13 @@ interface ChartPlace {
 
 /** Locations of the charts of an Istio release. */
 export interface IstioCharts {
-  readonly places: Readonly<Record<"base" | "istiod" | "cni" | "gateway", ChartPlace>>;
+  readonly places: Readonly<Record<"base" | "istiod" | "cni" | "gateway", ChartLocation>>;
   /** Directory that caches the rendered objects. @default no cache */
   readonly keptIn?: string | undefined;
 }
 
 /** Directory names of each chart: as unpacked by helm, and in Istio's source tree. */
-const folders = {
+const directories = {
   base: ["base"],
   istiod: ["istiod", "istio-control/istio-discovery"],
   cni: ["cni", "istio-cni"],
@@ -35,8 +35,10 @@ export function istioChartsAt(source: string, version: string): Pick<IstioCharts
     return { places: { base: place("base"), istiod: place("istiod"), cni: place("cni"), gateway: place("gateway") } };
   }
   const missing: string[] = [];
-  const place = (role: keyof typeof folders) => {
-    const found = folders[role].map((folder) => join(source, folder)).find((folder) => existsSync(folder));
+  const place = (role: keyof typeof directories) => {
+    const found = directories[role]
+      .map((directory) => join(source, directory))
+      .find((directory) => existsSync(directory));
     if (found === undefined) missing.push(role);
     return { chart: found ?? "" };
   };

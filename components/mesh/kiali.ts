@@ -36,7 +36,7 @@ const selector = { app: pods.app };
 const clusterName = "quorum-kiali";
 /** User of the image. @see https://github.com/kiali/kiali/blob/master/deploy/docker/Dockerfile-multi-arch-distroless */
 const userId = 1000;
-const caBundleFolder = "/kiali-cabundle";
+const caBundleDirectory = "/kiali-cabundle";
 
 /** Kiali, the mesh's console: the traffic between services, its health, and the validity of the mesh's objects. Read-only. */
 export class Kiali extends pulumi.ComponentResource {
@@ -83,7 +83,7 @@ function podOf({ image, priorityClassName, authoritySecret }: KialiArgs, config:
       ...secretVolume("signing-key", kialiSecretFile.folder, kialiSecret.name, [
         { key: kialiSecret.key, path: kialiSecretFile.file },
       ]),
-      ...secretVolume("authority", caBundleFolder, authoritySecret, [
+      ...secretVolume("authority", caBundleDirectory, authoritySecret, [
         { key: "ca.crt", path: "additional-ca-bundle.pem" },
       ]),
     ],

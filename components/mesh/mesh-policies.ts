@@ -29,7 +29,7 @@ export class MeshPolicies extends pulumi.ComponentResource {
     const isOfAll = ({ kind, spec }: MeshObject) => kind === "Sidecar" && spec["workloadSelector"] === undefined;
     const named = meshObjects(
       name,
-      args.reach.filter((one) => !isRoute(one) && !isOfAll(one)),
+      args.reach.filter((item) => !isRoute(item) && !isOfAll(item)),
       namespace,
       { parent: this },
     );

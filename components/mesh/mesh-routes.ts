@@ -34,8 +34,8 @@ export class MeshRoutes extends pulumi.ComponentResource {
     for (const table of args.tables) {
       const pods = [args.workloads.get(table.service) ?? []].flat();
       const { destinations, route } = routesOf(table, args);
-      const made = meshObjects(name, destinations, namespace, { parent: this });
-      const dependsOn = [...made, ...pods];
+      const created = meshObjects(name, destinations, namespace, { parent: this });
+      const dependsOn = [...created, ...pods];
       before.push(...dependsOn);
       if (route !== undefined) meshObjects(name, [route], namespace, { parent: this, dependsOn });
     }

@@ -23,7 +23,7 @@ const makers = /^kubernetes:(apps|batch)\/v1:(Deployment|StatefulSet|DaemonSet|J
  *
  * @param apps values of their label app
  */
-export function leaveOutOfMesh(apps: ReadonlySet<string>): pulumi.ResourceTransformation {
+export function excludeFromMesh(apps: ReadonlySet<string>): pulumi.ResourceTransformation {
   return changePods((app, metadata) =>
     apps.has(app) ? { ...metadata, labels: { ...metadata.labels, ...noProxy } } : undefined,
   );
@@ -34,7 +34,7 @@ export function leaveOutOfMesh(apps: ReadonlySet<string>): pulumi.ResourceTransf
  *
  * @param ports by label app of the pods
  */
-export function leavePastProxy(ports: ReadonlyMap<string, readonly number[]>): pulumi.ResourceTransformation {
+export function bypassProxy(ports: ReadonlyMap<string, readonly number[]>): pulumi.ResourceTransformation {
   return changePods((app, metadata) => {
     const own = ports.get(app);
     if (own === undefined) return undefined;

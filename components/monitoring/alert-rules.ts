@@ -11,11 +11,11 @@ import {
 import { type Problem, refuse } from "../../src/plan/util/index.ts";
 import { noSuchFile, projectFiles, projectText } from "./project-files.ts";
 
-const folder = "data/rules";
+const directory = "data/rules";
 const ending = /\.ya?ml$/i;
 const key = "quorum:monitoring.prometheus.rules";
 /** Prefix of the rule files that are generated from the configuration. */
-const made = "configured-";
+const created = "configured-";
 const unchanged: RuleChanges = { disabledRules: [], customRules: {} };
 let shipped: CheckedRules | undefined;
 
@@ -29,11 +29,11 @@ export function alertRules(own: readonly string[] = [], changes = unchanged): Re
   const { files, problems } = checkedRules(own);
   refuse("the rules of this stack", problems);
   const ours = changedRules(
-    files.filter((one) => one.shipped),
+    files.filter((file) => file.shipped),
     changes,
   );
   return Object.fromEntries(
-    [...ours, ...files.filter((one) => !one.shipped)].map(({ file, text }) => [nameOf(file), text]),
+    [...ours, ...files.filter((file) => !file.shipped)].map(({ file, text }) => [nameOf(file), text]),
   );
 }
 
@@ -73,7 +73,7 @@ function checkedRules(own: readonly string[]): CheckedRules {
 /** Read only once, as the files do not change while a process runs. They are checked in tests, so commands need not check them again. */
 export function shippedRules(): CheckedRules {
   if (!shipped) {
-    const names = projectFiles(`${folder}/*`).filter((name) => ending.test(name));
+    const names = projectFiles(`${directory}/*`).filter((name) => ending.test(name));
     const files = names.map((name) => read(name, true));
     shipped = { files, problems: [] };
   }
@@ -90,7 +90,7 @@ function readOwn(patterns: readonly string[]): { readonly files: RuleText[]; rea
     if (files.length === 0) problems.push({ key: at, text: noSuchFile(pattern) });
     for (const file of files) {
       if (found.has(file)) continue;
-      const fault = nameFault(file, names);
+      const fault = nameError(file, names);
       if (fault !== undefined) problems.push({ key: at, text: `takes in ${file}, ${fault}` });
       else {
         found.add(file);
@@ -101,11 +101,11 @@ function readOwn(patterns: readonly string[]): { readonly files: RuleText[]; rea
   return { files: [...found].map((file) => read(file, false)), problems };
 }
 
-function nameFault(file: string, names: ReadonlyMap<string, string>): string | undefined {
+function nameError(file: string, names: ReadonlyMap<string, string>): string | undefined {
   if (!ending.test(file)) return "but rule files end in .yaml or .yml; rename it, or list only the others";
   if (!/^[\w.-]+$/.test(basename(file))) return "but its name must be letters, digits, dots, _ and -; rename it";
-  if (nameOf(file).startsWith(made))
-    return `but names that start with ${made} are reserved for this project; rename it`;
+  if (nameOf(file).startsWith(created))
+    return `but names that start with ${created} are reserved for this project; rename it`;
   const taken = names.get(nameOf(file));
   return taken === undefined ? undefined : `but ${taken} already has that name; rename it`;
 }

@@ -3,7 +3,7 @@ import { alertmanagerPeers, parts, ports, webConfigFile } from "../../src/plan/c
 import {
   alertmanagerFiles,
   clusterTlsFile,
-  credentialsFolder,
+  credentialsDirectory,
   retentionHours,
 } from "../../src/plan/monitoring/rules/index.ts";
 import { containerResources } from "../platform/container-resources.ts";
@@ -25,7 +25,7 @@ const resendSeconds = 60;
  * when addresses change.
  */
 function clusterFlags(args: AlertmanagerArgs): string[] {
-  const { replicas: members, tls } = { ...parts.alertmanager.usual, ...args };
+  const { replicas: members, tls } = { ...parts.alertmanager.defaults, ...args };
   if (members === 1) return ["--cluster.listen-address="];
   const port = ports.alertmanagerCluster;
   const peers = Array.from(
@@ -46,7 +46,7 @@ function flags(args: AlertmanagerArgs): string[] {
   return [
     `--config.file=${alertmanagerFiles.folder}/${alertmanagerFiles.config}`,
     `--storage.path=${statePath}`,
-    `--data.retention=${retentionHours({ ...parts.alertmanager.usual, ...args })}h`,
+    `--data.retention=${retentionHours({ ...parts.alertmanager.defaults, ...args })}h`,
     `--web.listen-address=:${parts.alertmanager.port}`,
     // Paths inside the cluster stay the same, regardless of the external URL.
     "--web.route-prefix=/",
@@ -67,7 +67,7 @@ interface Secrets {
 
 /** Pods of Alertmanager. */
 export function alertmanagerPod(args: AlertmanagerArgs, { config, credentials }: Secrets): PartPod {
-  const { cpuMillis, memoryMiB, priorityClassName } = { ...parts.alertmanager.usual, ...args };
+  const { cpuMillis, memoryMiB, priorityClassName } = { ...parts.alertmanager.defaults, ...args };
   const get = (path: string) => ({ httpGet: { path, port: "web", ...probeScheme(args.tls) }, timeoutSeconds: 3 });
   const port = ports.alertmanagerCluster;
   return {
@@ -80,7 +80,7 @@ export function alertmanagerPod(args: AlertmanagerArgs, { config, credentials }:
     },
     volumes: [
       ...secretVolume("config", alertmanagerFiles.folder, config),
-      ...secretVolume("credentials", credentialsFolder, credentials),
+      ...secretVolume("credentials", credentialsDirectory, credentials),
       { name: "data", mountPath: statePath },
       ...tlsVolume(args.tls),
     ],

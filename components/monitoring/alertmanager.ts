@@ -27,7 +27,7 @@ import { partFiles } from "../platform/part-files.ts";
 import { type PartMetadata, partMetadata, partStatefulSet } from "../platform/part-pods.ts";
 import { partService, selectingService, servicePort } from "../platform/part-services.ts";
 import { podBudget } from "../platform/pod-budget.ts";
-import { shownHash } from "../platform/shown-hash.ts";
+import { publicHash } from "../platform/shown-hash.ts";
 import { alertmanagerPod } from "./alertmanager-pod.ts";
 
 type Text = pulumi.Input<string>;
@@ -114,11 +114,11 @@ export class Alertmanager extends pulumi.ComponentResource {
       { metadata, ports: { web: parts.alertmanager.port }, expose: args.expose },
       parent,
     );
-    const peers = makePeers(name, metadata, parent);
-    const { replicas, storageGiB } = { ...parts.alertmanager.usual, ...args };
+    const peers = createPeers(name, metadata, parent);
+    const { replicas, storageGiB } = { ...parts.alertmanager.defaults, ...args };
     if (replicas > 1) podBudget(`${name}-budget`, metadata, parent);
     const read = pulumi.all([files, credentials]).apply(([config, given]) => ({ ...config, ...given }));
-    const configHash = shownHash(read, pulumi.interpolate`alertmanager/${namespace}`);
+    const configHash = publicHash(read, pulumi.interpolate`alertmanager/${namespace}`);
     this.statefulSet = partStatefulSet(
       name,
       {
@@ -141,7 +141,7 @@ export class Alertmanager extends pulumi.ComponentResource {
 
 function configurationFiles(args: AlertmanagerArgs): pulumi.Output<Record<string, string>> {
   const messages = readFileSync(messagesFile, "utf8");
-  const { groupWaitSeconds, groupIntervalSeconds, repeatHours } = { ...parts.alertmanager.usual, ...args };
+  const { groupWaitSeconds, groupIntervalSeconds, repeatHours } = { ...parts.alertmanager.defaults, ...args };
   return pulumi
     .all([args.receivers, args.deadMansSwitch])
     .apply(([receivers, deadMansSwitch]): Record<string, string> => ({
@@ -165,7 +165,7 @@ function configurationFiles(args: AlertmanagerArgs): pulumi.Output<Record<string
 /**
  * A headless Service with the names of all replicas, ready or not: Prometheus sends alerts to each of them, and they discover each other.
  */
-function makePeers(name: string, metadata: PartMetadata, parent: pulumi.CustomResourceOptions): k8s.core.v1.Service {
+function createPeers(name: string, metadata: PartMetadata, parent: pulumi.CustomResourceOptions): k8s.core.v1.Service {
   return selectingService(
     `${name}-peers`,
     {

@@ -54,7 +54,7 @@ export interface DashboardsPageArgs {
   readonly memoryMiB?: number;
 }
 
-const { pods, port, usual } = parts.dashboards;
+const { pods, port, defaults } = parts.dashboards;
 
 /** Serves Grafana's dashboards without Grafana: a static file server, which also forwards queries to Prometheus. */
 export class DashboardsPage extends pulumi.ComponentResource {
@@ -115,7 +115,7 @@ function serverConfig({ prometheus, tls }: DashboardsPageArgs): Record<string, s
 }
 
 function podOf(args: DashboardsPageArgs, volumes: readonly Mounted[]): PartPod {
-  const { cpuMillis, memoryMiB, priorityClassName } = { ...usual, ...args };
+  const { cpuMillis, memoryMiB, priorityClassName } = { ...defaults, ...args };
   const probe = { httpGet: { path: healthPath, port: "http" }, timeoutSeconds: 3 };
   return {
     priorityClassName,

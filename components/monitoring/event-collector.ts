@@ -4,7 +4,7 @@ import { parts } from "../../src/plan/catalog/index.ts";
 import { contentHash } from "../../src/plan/util/index.ts";
 import { eventsConfig } from "../../src/plan/monitoring/logs/index.ts";
 import { partConfig, partDeployment, partMetadata } from "../platform/part-pods.ts";
-import { collectorPod, collectorSettings, type LogCollectorArgs, readingAccount } from "./log-collector.ts";
+import { collectorPod, collectorSettings, type LogCollectorArgs, collectorAccount } from "./log-collector.ts";
 
 const name = parts.eventCollector.pods.app;
 
@@ -22,7 +22,7 @@ export class EventCollector extends pulumi.ComponentResource {
     super("quorum:monitoring:EventCollector", resourceName, {}, opts);
     const { namespace } = args;
     const metadata = partMetadata(parts.eventCollector.pods, namespace);
-    const { account, binding } = readingAccount(resourceName, parts.eventCollector.pods, namespace, "events", {
+    const { account, binding } = collectorAccount(resourceName, parts.eventCollector.pods, namespace, "events", {
       parent: this,
     });
     const text = eventsConfig(collectorSettings(args));

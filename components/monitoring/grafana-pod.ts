@@ -68,7 +68,7 @@ function volumesOf({ config, files, secrets: given, tls, dashboards }: Mounted):
 
 /** The pod template of Grafana. */
 export function grafanaPod(args: GrafanaArgs, mounted: Mounted): PartPod {
-  const { cpuMillis, memoryMiB, priorityClassName } = { ...parts.grafana.usual, ...args };
+  const { cpuMillis, memoryMiB, priorityClassName } = { ...parts.grafana.defaults, ...args };
   const get = (path: string) => ({ httpGet: { path, port: "http", ...probeScheme(args.tls) }, timeoutSeconds: 5 });
   return {
     userId,

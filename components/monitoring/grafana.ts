@@ -15,7 +15,7 @@ import type { ExposureArgs } from "../platform/exposure.ts";
 import { partFiles } from "../platform/part-files.ts";
 import { partMetadata, partStatefulSet } from "../platform/part-pods.ts";
 import { partService } from "../platform/part-services.ts";
-import { shownHash } from "../platform/shown-hash.ts";
+import { publicHash } from "../platform/shown-hash.ts";
 import { filesByKey, grafanaPod } from "./grafana-pod.ts";
 
 export interface GrafanaArgs extends Omit<GrafanaSettings, "signIn" | "folders" | "ownDatasources"> {
@@ -72,7 +72,7 @@ export class Grafana extends pulumi.ComponentResource {
       }),
     }));
     this.service = partService(name, { metadata, ports: { http: parts.grafana.port }, expose: args.expose }, parent);
-    const { storageGiB } = { ...parts.grafana.usual, ...args };
+    const { storageGiB } = { ...parts.grafana.defaults, ...args };
     const mounted = {
       config,
       files: Object.keys(files),
@@ -111,10 +111,10 @@ function annotations(
   return {
     "quorum.dev/config-hash": contentHash(files),
     ...(signIn && {
-      "quorum.dev/client-hash": shownHash({ secret: signIn.clientSecret }, pulumi.interpolate`grafana/${namespace}`),
+      "quorum.dev/client-hash": publicHash({ secret: signIn.clientSecret }, pulumi.interpolate`grafana/${namespace}`),
     }),
     ...(Object.keys(secrets).length > 0 && {
-      "quorum.dev/datasources-hash": shownHash(secrets, pulumi.interpolate`grafana-datasources/${namespace}`),
+      "quorum.dev/datasources-hash": publicHash(secrets, pulumi.interpolate`grafana-datasources/${namespace}`),
     }),
   };
 }

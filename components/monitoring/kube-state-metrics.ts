@@ -1,6 +1,6 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { parts, type PartTls, ports, webConfigFile, webConfigFolder } from "../../src/plan/catalog/index.ts";
+import { parts, type PartTls, ports, webConfigFile, webConfigDirectory } from "../../src/plan/catalog/index.ts";
 import { namespacedResources, serviceFlags, watchedResources, watchRules } from "../../src/plan/monitoring/index.ts";
 import { containerResources } from "../platform/container-resources.ts";
 import { partAccount, partDeployment, partMetadata, type PartPod } from "../platform/part-pods.ts";
@@ -25,7 +25,7 @@ export interface KubeStateMetricsArgs {
   readonly tls?: PartTls | undefined;
 }
 
-const { pods, port, usual } = parts.kubeStateMetrics;
+const { pods, port, defaults } = parts.kubeStateMetrics;
 const selector = { app: pods.app };
 
 /**
@@ -89,7 +89,7 @@ function watchFlags({ namespaces }: KubeStateMetricsArgs): pulumi.Input<string>[
 }
 
 function podOf(args: KubeStateMetricsArgs, web: pulumi.Output<string> | undefined): PartPod {
-  const { cpuMillis, memoryMiB, priorityClassName } = { ...usual, ...args };
+  const { cpuMillis, memoryMiB, priorityClassName } = { ...defaults, ...args };
   const get = (path: string, portName: string) => ({
     httpGet: { path, port: portName, ...probeScheme(args.tls) },
     timeoutSeconds: 3,
@@ -107,7 +107,7 @@ function podOf(args: KubeStateMetricsArgs, web: pulumi.Output<string> | undefine
         ...watchFlags(args),
         ...serviceFlags,
         "--auto-gomemlimit",
-        ...(args.tls ? [`--tls-config=${webConfigFolder}/${webConfigFile}`] : []),
+        ...(args.tls ? [`--tls-config=${webConfigDirectory}/${webConfigFile}`] : []),
       ],
       ports: [
         { name: "http", containerPort: port, protocol: "TCP" },

@@ -5,7 +5,7 @@ import { contentHash } from "../../src/plan/util/index.ts";
 import { agentConfig, agentSince, agentState, hostLogs } from "../../src/plan/monitoring/logs/index.ts";
 import { type Mounted, partConfig, partDaemonSet, partMetadata } from "../platform/part-pods.ts";
 import { restrictedContainer } from "../platform/restricted.ts";
-import { collectorPod, collectorSettings, type LogCollectorArgs, readingAccount } from "./log-collector.ts";
+import { collectorPod, collectorSettings, type LogCollectorArgs, collectorAccount } from "./log-collector.ts";
 
 const name = parts.logAgent.pods.app;
 /** Directory on the node that persists between the agent's pods: read offsets, and logs that have not been delivered yet. */
@@ -22,7 +22,7 @@ export interface LogAgentArgs extends LogCollectorArgs {
   readonly readsOnly?: boolean | undefined;
 }
 
-function foldersOf({ dockerLogs: ofDocker = false, readsOnly = false }: LogAgentArgs): Mounted[] {
+function directoriesOf({ dockerLogs: ofDocker = false, readsOnly = false }: LogAgentArgs): Mounted[] {
   const read = (name: string, path: string): Mounted => {
     return { name, mountPath: path, readOnly: true, source: { hostPath: { path, type: "Directory" } } };
   };
@@ -53,11 +53,13 @@ export class LogAgent extends pulumi.ComponentResource {
     super("quorum:monitoring:LogAgent", resourceName, {}, opts);
     const { namespace } = args;
     const metadata = partMetadata(parts.logAgent.pods, namespace);
-    const { account, binding } = readingAccount(resourceName, parts.logAgent.pods, namespace, "pods", { parent: this });
+    const { account, binding } = collectorAccount(resourceName, parts.logAgent.pods, namespace, "pods", {
+      parent: this,
+    });
     const text = agentConfig(collectorSettings(args));
     const config = partConfig(resourceName, metadata, text, { parent: this });
     const capabilities = { drop: ["ALL"], ...(args.readsOnly !== true && { add: ["DAC_READ_SEARCH"] }) };
-    const pod = collectorPod(name, args, config, foldersOf(args), {
+    const pod = collectorPod(name, args, config, directoriesOf(args), {
       [agentSince]: "metadata.annotations['kubernetes.io/config.seen']",
     });
     this.daemonSet = partDaemonSet(

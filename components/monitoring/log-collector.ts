@@ -2,7 +2,7 @@ import { dirname } from "node:path/posix";
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import { collectorConfigFile, collectorMemory, parts, type PartTls, ports } from "../../src/plan/catalog/index.ts";
-import type { Party } from "../../src/plan/calls/index.ts";
+import type { Peer } from "../../src/plan/calls/index.ts";
 import type { LogStore } from "../../src/plan/monitoring/logs/index.ts";
 import { containerResources } from "../platform/container-resources.ts";
 import { configMapVolume } from "../platform/part-files.ts";
@@ -33,9 +33,9 @@ export interface LogCollectorArgs {
 }
 
 /** The ServiceAccount of a collector, with its cluster-wide read permissions. */
-export function readingAccount(
+export function collectorAccount(
   resourceName: string,
-  { app }: Pick<Party, "app">,
+  { app }: Pick<Peer, "app">,
   namespace: pulumi.Input<string>,
   resource: string,
   parent: { readonly parent: pulumi.Resource },
@@ -53,16 +53,16 @@ export function collectorPod(
   name: string,
   args: LogCollectorArgs,
   config: pulumi.Output<string>,
-  folders: readonly Mounted[] = [],
+  directories: readonly Mounted[] = [],
   /** Additional environment variables from the downward API, each with its field path. */
   podFields: Readonly<Record<string, string>> = {},
 ): PartPod {
-  const { image, cpuMillis, memoryMiB, tls, priorityClassName } = { ...parts.logAgent.usual, ...args };
+  const { image, cpuMillis, memoryMiB, tls, priorityClassName } = { ...parts.logAgent.defaults, ...args };
   const probe = { httpGet: { path: "/", port: "health" }, timeoutSeconds: 3 };
   return {
     token: true,
     priorityClassName,
-    volumes: [configMapVolume("config", dirname(collectorConfigFile), config), ...folders, ...tlsVolume(tls)],
+    volumes: [configMapVolume("config", dirname(collectorConfigFile), config), ...directories, ...tlsVolume(tls)],
     container: {
       name,
       image,
@@ -87,6 +87,6 @@ export function collectorPod(
 
 /** What the configuration of a collector needs of its arguments. */
 export function collectorSettings(args: LogCollectorArgs) {
-  const { lokiNamespace, stores, redact = [], memoryMiB, tls } = { ...parts.logAgent.usual, ...args };
+  const { lokiNamespace, stores, redact = [], memoryMiB, tls } = { ...parts.logAgent.defaults, ...args };
   return { ...(stores && { stores }), namespace: lokiNamespace, tls: tls !== undefined, memoryMiB, redact };
 }

@@ -7,7 +7,7 @@ import { containerResources } from "../platform/container-resources.ts";
 import type { ExposureArgs } from "../platform/exposure.ts";
 import { configMapVolume, partFiles } from "../platform/part-files.ts";
 import { partConfig, partMetadata, type PartPod } from "../platform/part-pods.ts";
-import { shownHash } from "../platform/shown-hash.ts";
+import { publicHash } from "../platform/shown-hash.ts";
 import { goMemoryLimit } from "./go-memory-limit.ts";
 import { logStore } from "./log-store.ts";
 import { probeScheme, tlsVolume } from "./tls-files.ts";
@@ -47,7 +47,7 @@ export interface LokiArgs extends Pick<LokiSettings, "streams"> {
 const name = parts.loki.pods.app;
 /** User of the official image. */
 const userId = 10_001;
-const configFolder = "/etc/loki";
+const configDirectory = "/etc/loki";
 /** Seconds that the replay of a long write-ahead log may take. */
 const startupSeconds = 600;
 const startupPeriodSeconds = 2;
@@ -76,7 +76,7 @@ export class Loki extends pulumi.ComponentResource {
         // It reads its configuration only at startup: a change restarts the pod.
         annotations: {
           "quorum.dev/config-hash": contentHash({ text }),
-          ...(key && { "quorum.dev/key-hash": shownHash(keyOf(s3), pulumi.interpolate`loki/${namespace}`) }),
+          ...(key && { "quorum.dev/key-hash": publicHash(keyOf(s3), pulumi.interpolate`loki/${namespace}`) }),
         },
         storageGiB,
         args,
@@ -97,7 +97,7 @@ function keyOf(s3: LokiArgs["s3"]): Record<string, pulumi.Input<string>> {
 }
 
 function withDefaults(args: LokiArgs) {
-  return { ...parts.loki.usual, ...args };
+  return { ...parts.loki.defaults, ...args };
 }
 
 function podOf(args: LokiArgs, config: pulumi.Output<string>, key: pulumi.Output<string> | undefined): PartPod {
@@ -109,14 +109,14 @@ function podOf(args: LokiArgs, config: pulumi.Output<string>, key: pulumi.Output
     // Time to flush its memory to disk, so that a restart has little to replay.
     pod: { terminationGracePeriodSeconds: 120 },
     volumes: [
-      configMapVolume("config", configFolder, config),
+      configMapVolume("config", configDirectory, config),
       { name: "data", mountPath: lokiData },
       ...tlsVolume(args.tls),
     ],
     container: {
       name,
       image: args.image,
-      args: [`-config.file=${configFolder}/config.yaml`],
+      args: [`-config.file=${configDirectory}/config.yaml`],
       env: [goMemoryLimit(memoryMiB)],
       ...(key && { envFrom: [{ secretRef: { name: key } }] }),
       ports: [{ name: "http", containerPort: parts.loki.port, protocol: "TCP" }],

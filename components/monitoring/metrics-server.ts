@@ -132,7 +132,7 @@ export class MetricsServer extends pulumi.ComponentResource {
 }
 
 function podSpec(args: MetricsServerArgs, account: pulumi.Output<string>): k8s.types.input.core.v1.PodSpec {
-  const { cpuMillis, memoryMiB } = { ...parts.metricsServer.usual, ...args };
+  const { cpuMillis, memoryMiB } = { ...parts.metricsServer.defaults, ...args };
   const memory = binaryQuantity(memoryMiB);
   const probe = (path: string) => ({ httpGet: { path, port: "https", scheme: "HTTPS" }, periodSeconds: 10 });
   return {

@@ -1,7 +1,7 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { parts, type PartTls, webConfigFile, webConfigFolder } from "../../src/plan/catalog/index.ts";
-import { figuresFolder, figuresMount, nodeExporterFlags, rootMount } from "../../src/plan/monitoring/index.ts";
+import { parts, type PartTls, webConfigFile, webConfigDirectory } from "../../src/plan/catalog/index.ts";
+import { textfileDirectory, textfileMount, nodeExporterFlags, rootMount } from "../../src/plan/monitoring/index.ts";
 import { containerResources } from "../platform/container-resources.ts";
 import { partDaemonSet, partMetadata, type PartPod } from "../platform/part-pods.ts";
 import { goMemoryLimit } from "./go-memory-limit.ts";
@@ -45,7 +45,7 @@ export class NodeExporter extends pulumi.ComponentResource {
 }
 
 function podOf(args: NodeExporterArgs, web: pulumi.Output<string> | undefined): PartPod {
-  const { cpuMillis, memoryMiB } = { ...parts.nodeExporter.usual, ...args };
+  const { cpuMillis, memoryMiB } = { ...parts.nodeExporter.defaults, ...args };
   const readOnly = true;
   return {
     userId,
@@ -64,10 +64,10 @@ function podOf(args: NodeExporterArgs, web: pulumi.Output<string> | undefined): 
       },
       {
         name: "figures",
-        mountPath: figuresMount,
+        mountPath: textfileMount,
         readOnly,
         // A separate mount, as it creates the directory if nothing has been written there yet.
-        source: { hostPath: { path: figuresFolder, type: "DirectoryOrCreate" } },
+        source: { hostPath: { path: textfileDirectory, type: "DirectoryOrCreate" } },
       },
       ...webVolume(args.tls, web),
     ],
@@ -77,7 +77,7 @@ function podOf(args: NodeExporterArgs, web: pulumi.Output<string> | undefined): 
       args: [
         `--web.listen-address=[$(NODE_ADDRESS)]:${port}`,
         ...nodeExporterFlags(),
-        ...(args.tls ? [`--web.config.file=${webConfigFolder}/${webConfigFile}`] : []),
+        ...(args.tls ? [`--web.config.file=${webConfigDirectory}/${webConfigFile}`] : []),
       ],
       env: [
         { name: "NODE_ADDRESS", valueFrom: { fieldRef: { fieldPath: "status.hostIP" } } },

@@ -9,7 +9,7 @@ import {
   webConfigFile,
 } from "../../src/plan/catalog/index.ts";
 import {
-  credentialsFolder,
+  credentialsDirectory,
   meshCertificates,
   podNameVariable,
   prometheusConfig,
@@ -163,7 +163,7 @@ export class Prometheus extends pulumi.ComponentResource {
 }
 
 function withDefaults(args: PrometheusArgs) {
-  return { ...parts.prometheus.usual, ...args };
+  return { ...parts.prometheus.defaults, ...args };
 }
 
 function configuration(args: PrometheusArgs): string {
@@ -218,7 +218,7 @@ function podOf(
     volumes: [
       { name: "config", mountPath: "/etc/prometheus", readOnly: true, source: configuration },
       { name: "data", mountPath: "/prometheus" },
-      ...secretVolume("credentials", credentialsFolder, credentials),
+      ...secretVolume("credentials", credentialsDirectory, credentials),
       ...tlsVolume(args.tls),
       ...(isMeshed(args)
         ? [{ name: certificatesVolume, mountPath: meshCertificates, readOnly: true, source: certificates }]

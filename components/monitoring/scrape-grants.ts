@@ -1,6 +1,6 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
-import { type ScrapeJob, scrapeRights } from "../../src/plan/monitoring/scrape/index.ts";
+import { type ScrapeJob, scrapePermissions } from "../../src/plan/monitoring/scrape/index.ts";
 import { accountSubjects, grantClusterRole, rbacGroup } from "../platform/rbac.ts";
 
 /** The ServiceAccount that discovers targets, the scrape jobs, and their namespaces. */
@@ -24,11 +24,11 @@ export function scrapeGrants(
   { jobs, places, namespace, account, labels }: ScrapeGrantsArgs,
   parent: { readonly parent: pulumi.Resource },
 ): pulumi.CustomResource[] {
-  const rights = scrapeRights(jobs);
+  const permissions = scrapePermissions(jobs);
   const subjects = accountSubjects(account, namespace);
   // A longer name, to avoid conflicts with cluster-wide objects of others.
   const clusterName = `quorum-${name}`;
-  const bindings: pulumi.CustomResource[] = Object.entries(rights.namespaces).map(([namespaceName, rules]) => {
+  const bindings: pulumi.CustomResource[] = Object.entries(permissions.namespaces).map(([namespaceName, rules]) => {
     const [place, known] = Object.entries(places).find(([, { name: own }]) => own === namespaceName) ?? [namespaceName];
     const metadata = {
       name: known === undefined ? clusterName : name,
@@ -49,8 +49,8 @@ export function scrapeGrants(
       { ...parent, ...aliases("binding") },
     );
   });
-  if (rights.cluster.length === 0) return bindings;
+  if (permissions.cluster.length === 0) return bindings;
   const metadata = { name: clusterName, labels };
-  const rules = rights.cluster.map((rule) => ({ ...rule }));
+  const rules = permissions.cluster.map((rule) => ({ ...rule }));
   return [...bindings, grantClusterRole(`${name}-cluster`, { metadata, rules, subjects }, parent)];
 }

@@ -9,13 +9,13 @@ import {
   type ProxySettings,
   signInProxyConfig,
   type SignInSettings,
-  tlsFolder,
+  tlsDirectory,
 } from "../../src/plan/catalog/index.ts";
 import { contentHash } from "../../src/plan/util/index.ts";
 import { configMapVolume, secretVolume } from "../platform/part-files.ts";
 import { partDeployment, partMetadata, type PartPod } from "../platform/part-pods.ts";
 import { partService } from "../platform/part-services.ts";
-import { shownHash } from "../platform/shown-hash.ts";
+import { publicHash } from "../platform/shown-hash.ts";
 import { softSpread } from "../../src/plan/objects/index.ts";
 import { tlsVolume } from "./tls-files.ts";
 
@@ -58,7 +58,7 @@ export class SignInProxy extends pulumi.ComponentResource {
     // It reads its settings only at startup: a change restarts the pod.
     const annotations = {
       "quorum.dev/config-hash": contentHash(files),
-      "quorum.dev/client-hash": shownHash({ secret: signIn.clientSecret }, pulumi.interpolate`${name}/${namespace}`),
+      "quorum.dev/client-hash": publicHash({ secret: signIn.clientSecret }, pulumi.interpolate`${name}/${namespace}`),
     };
     this.deployment = partDeployment(
       name,
@@ -92,7 +92,7 @@ function podOf(args: SignInProxyArgs, config: pulumi.Output<string>, client: pul
       env: [
         { name: "OAUTH2_PROXY_COOKIE_SECRET", valueFrom: { secretKeyRef: cookieSecret } },
         // oauth2-proxy has no option for the CA of the component behind it: Go reads this directory in addition to the image's CA file.
-        ...(args.tls ? [{ name: "SSL_CERT_DIR", value: tlsFolder }] : []),
+        ...(args.tls ? [{ name: "SSL_CERT_DIR", value: tlsDirectory }] : []),
       ],
       ports: [{ name: "http", containerPort: ports.signInProxy, protocol: "TCP" }],
       startupProbe: { ...get("/ping"), periodSeconds: 1, failureThreshold: 60 },

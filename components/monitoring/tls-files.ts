@@ -1,6 +1,12 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
-import { type PartTls, tlsFolder, webConfig, webConfigFile, webConfigFolder } from "../../src/plan/catalog/index.ts";
+import {
+  type PartTls,
+  tlsDirectory,
+  webConfig,
+  webConfigFile,
+  webConfigDirectory,
+} from "../../src/plan/catalog/index.ts";
 import { configMapVolume, secretVolume } from "../platform/part-files.ts";
 import type { Mounted } from "../platform/part-pods.ts";
 
@@ -14,7 +20,7 @@ export function tlsVolume(tls: PartTls | undefined): Mounted[] {
   const authority = [{ key: "ca.crt", path: "ca.crt" }];
   // Listed individually: a Secret without the CA, as from some issuers, must prevent the pod from starting.
   const own = ["tls.crt", "tls.key"].map((key) => ({ key, path: key }));
-  return secretVolume("tls", tlsFolder, secretName, serves ? [...own, ...authority] : authority);
+  return secretVolume("tls", tlsDirectory, secretName, serves ? [...own, ...authority] : authority);
 }
 
 /** For a probe: the kubelet does not verify certificates. */
@@ -37,5 +43,5 @@ export function webConfigMap(
 /** Mounts of that file and of the certificate that it refers to. */
 export function webVolume(tls: PartTls | undefined, configMap: pulumi.Output<string> | undefined): Mounted[] {
   if (configMap === undefined) return tlsVolume(tls);
-  return [...tlsVolume(tls), configMapVolume("web", webConfigFolder, configMap)];
+  return [...tlsVolume(tls), configMapVolume("web", webConfigDirectory, configMap)];
 }

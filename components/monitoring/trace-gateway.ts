@@ -40,7 +40,7 @@ export interface TraceGatewayArgs {
   readonly priorityClassName?: pulumi.Input<string> | undefined;
 }
 
-const { pods, usual } = parts.gateway;
+const { pods, defaults } = parts.gateway;
 const selector = { app: pods.app };
 
 /**
@@ -59,14 +59,14 @@ export class TraceGateway extends pulumi.ComponentResource {
     super("quorum:monitoring:TraceGateway", resourceName, {}, opts);
     const parent = { parent: this };
     const metadata = partMetadata(pods, args.namespace);
-    const text = gatewayConfig({ ...usual, redact: [], ...args, tls: args.tls !== undefined });
+    const text = gatewayConfig({ ...defaults, redact: [], ...args, tls: args.tls !== undefined });
     const config = partConfig(resourceName, metadata, text, parent);
     this.deployment = partDeployment(
       resourceName,
       {
         ...podOf(args, config),
         metadata,
-        replicas: args.replicas ?? usual.replicas,
+        replicas: args.replicas ?? defaults.replicas,
         // It reads its configuration only at startup: a change restarts the pod.
         annotations: { "quorum.dev/config-hash": contentHash({ text }) },
       },
@@ -85,7 +85,7 @@ export class TraceGateway extends pulumi.ComponentResource {
 }
 
 function podOf(args: TraceGatewayArgs, config: pulumi.Output<string>): PartPod {
-  const { cpuMillis, memoryMiB, priorityClassName } = { ...usual, ...args };
+  const { cpuMillis, memoryMiB, priorityClassName } = { ...defaults, ...args };
   const probe = { httpGet: { path: "/", port: "health" }, timeoutSeconds: 3 };
   return {
     priorityClassName,

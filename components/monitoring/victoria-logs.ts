@@ -34,7 +34,7 @@ export interface VictoriaLogsArgs {
   readonly tls?: PartTls | undefined;
 }
 
-const { pods, port, usual } = parts.victoriaLogs;
+const { pods, port, defaults } = parts.victoriaLogs;
 const name = pods.app;
 
 /** VictoriaLogs: stores the logs of pods, nodes and applications and the cluster's events on a volume, and has a web UI to search them. */
@@ -46,7 +46,7 @@ export class VictoriaLogs extends pulumi.ComponentResource {
 
   constructor(resourceName: string, args: VictoriaLogsArgs, opts?: pulumi.ComponentResourceOptions) {
     super("quorum:monitoring:VictoriaLogs", resourceName, {}, opts);
-    const { namespace, storageGiB } = { ...usual, ...args };
+    const { namespace, storageGiB } = { ...defaults, ...args };
     const metadata = partMetadata(pods, namespace);
     const store = { ...podOf(args), metadata, port, storageGiB, args };
     const { service, statefulSet } = logStore(resourceName, store, { parent: this });
@@ -57,7 +57,7 @@ export class VictoriaLogs extends pulumi.ComponentResource {
 }
 
 function podOf(args: VictoriaLogsArgs): PartPod {
-  const { retentionDays, storageGiB, cpuMillis, memoryMiB, priorityClassName } = { ...usual, ...args };
+  const { retentionDays, storageGiB, cpuMillis, memoryMiB, priorityClassName } = { ...defaults, ...args };
   const probe = { httpGet: { path: "/health", port: "http", ...probeScheme(args.tls) }, timeoutSeconds: 3 };
   return {
     priorityClassName,

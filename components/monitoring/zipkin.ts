@@ -8,7 +8,7 @@ import { partFiles } from "../platform/part-files.ts";
 import { partDeployment, partMetadata, type PartPod, tmpVolume } from "../platform/part-pods.ts";
 import { partService } from "../platform/part-services.ts";
 import { fromSecret } from "../platform/secret-environment.ts";
-import { shownHash } from "../platform/shown-hash.ts";
+import { publicHash } from "../platform/shown-hash.ts";
 
 export interface ZipkinArgs {
   /** Namespace of its pod, which must exist. */
@@ -32,7 +32,7 @@ export interface ZipkinArgs {
   readonly priorityClassName?: pulumi.Input<string> | undefined;
 }
 
-const { pods, port, usual } = parts.zipkin;
+const { pods, port, defaults } = parts.zipkin;
 const name = pods.app;
 
 /** Zipkin: stores traces and shows them. */
@@ -56,7 +56,7 @@ export class Zipkin extends pulumi.ComponentResource {
         metadata,
         // A change of the password restarts the pod.
         annotations: {
-          ...(stored && { "quorum.dev/secret-hash": shownHash(stored, pulumi.interpolate`zipkin/${args.namespace}`) }),
+          ...(stored && { "quorum.dev/secret-hash": publicHash(stored, pulumi.interpolate`zipkin/${args.namespace}`) }),
         },
         // Spans in memory belong to one process: two pods would each show only some of them.
         ...(args.elasticsearch === undefined && { strategy: { type: "Recreate" } }),
@@ -69,7 +69,7 @@ export class Zipkin extends pulumi.ComponentResource {
 }
 
 function podOf(args: ZipkinArgs, secret: pulumi.Output<string> | undefined): PartPod {
-  const { maxSpans, elasticsearch, logsUrl, cpuMillis, memoryMiB, priorityClassName } = { ...usual, ...args };
+  const { maxSpans, elasticsearch, logsUrl, cpuMillis, memoryMiB, priorityClassName } = { ...defaults, ...args };
   const probe = { httpGet: { path: "/health", port: "http" }, timeoutSeconds: 5 };
   const environment = zipkinEnvironment({ maxSpans, elasticsearch, memoryMiB, logsUrl });
   return {

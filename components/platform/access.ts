@@ -9,12 +9,12 @@ import {
   namespaceRules,
   type Rule,
 } from "../../src/plan/security/index.ts";
-import type { Place } from "../../src/plan/calls/index.ts";
+import type { NamespaceRole } from "../../src/plan/calls/index.ts";
 import { rbacGroup } from "./rbac.ts";
 
 export interface AccessArgs {
   /** Namespaces by purpose. Plain keys: they decide which roles exist. */
-  readonly namespaces: Readonly<Partial<Record<Place, pulumi.Input<string>>>>;
+  readonly namespaces: Readonly<Partial<Record<NamespaceRole, pulumi.Input<string>>>>;
   /** Groups by role. Plain: a role without groups has no binding. */
   readonly groups: AccessGroups;
   /** Stack whose name is part of the operators' ClusterRole; undefined: there is none. */
@@ -27,7 +27,7 @@ export class Access extends pulumi.ComponentResource {
     super("quorum:platform:Access", name, {}, opts);
     for (const [place, namespace] of Object.entries(args.namespaces)) {
       for (const role of accessRoles) {
-        const rules = namespaceRules(role, place as Place, args.clusterRoleOf !== undefined);
+        const rules = namespaceRules(role, place as NamespaceRole, args.clusterRoleOf !== undefined);
         const metadata = { name: `quorum-${role}`, namespace };
         this.allow("Role", `${name}-${place}-${role}`, metadata, rules, groupsOf(args.groups, role));
       }

@@ -1,8 +1,8 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { type AdmissionNeeds, admissionPolicies, type AdmissionPolicyPlan } from "../../src/plan/security/index.ts";
+import { type AdmissionInputs, admissionPolicies, type AdmissionPolicyPlan } from "../../src/plan/security/index.ts";
 
-export type AdmissionPoliciesArgs = AdmissionNeeds;
+export type AdmissionPoliciesArgs = AdmissionInputs;
 
 /**
  * ValidatingAdmissionPolicies: the API server itself evaluates the expressions, without a webhook that could be down. Cluster-wide.

@@ -76,7 +76,7 @@ export function apiProgramJob(name: string, args: ApiProgramJob, parent: pulumi.
 }
 
 /** Rules for writing Secrets. RBAC cannot restrict `create` by resource name; all other verbs are restricted to the Secrets' names. */
-export function writingRules(names: readonly string[]): GrantArgs["rules"] {
+export function secretWriterRules(names: readonly string[]): GrantArgs["rules"] {
   return [
     { apiGroups: [""], resources: ["secrets"], verbs: ["create"] },
     { apiGroups: [""], resources: ["secrets"], resourceNames: [...names], verbs: ["get", "update"] },

@@ -44,10 +44,10 @@ export function backupPod(given: BackupPodArgs, dataPath = backupMountPath): Scr
     : { persistentVolumeClaim: { claimName: backup.claim } };
   const variables = { MODE: "backup", CLAIM_CREATED: "", WRITABLE_PATH: clones ? "" : writablePath };
   const base = scriptPod(given, { name: "data", mountPath: dataPath, readOnly: true, source }, variables);
-  const isAnywhere = clones || Object.keys(backup.beside).length === 0;
+  const isAnyAddress = clones || Object.keys(backup.beside).length === 0;
   return {
     ...base,
-    pod: { ...base.pod, ...(!isAnywhere && { affinity: besideItsPod(backup) }) },
+    pod: { ...base.pod, ...(!isAnyAddress && { affinity: sameNodeAffinity(backup) }) },
     // Only for the file with the volume's ID.
     volumes: [...base.volumes, ...(clones ? [] : [{ name: "data", mountPath: writablePath }])],
   };
@@ -123,7 +123,7 @@ function asOwnerOfFiles({ user, podSecurity }: ClaimBackup) {
 }
 
 /** A ReadWriteOnce volume can only be attached to one node. */
-export function besideItsPod({ beside }: Pick<ClaimBackup, "beside">): k8s.types.input.core.v1.Affinity {
+export function sameNodeAffinity({ beside }: Pick<ClaimBackup, "beside">): k8s.types.input.core.v1.Affinity {
   return {
     podAffinity: {
       requiredDuringSchedulingIgnoredDuringExecution: [

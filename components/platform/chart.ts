@@ -5,7 +5,7 @@ import { dirname, join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { type ChartObject, type ChartPlan, planChart } from "../../src/plan/objects/index.ts";
 import { parseJson } from "../../src/plan/util/index.ts";
-import { makeObjects } from "./manifests.ts";
+import { createObjects } from "./manifests.ts";
 
 export interface ChartArgs {
   /** Path of the helm binary. */
@@ -56,7 +56,7 @@ export class Chart extends pulumi.ComponentResource {
 
   constructor(name: string, args: ChartArgs, opts?: pulumi.ComponentResourceOptions) {
     super("quorum:platform:Chart", name, {}, opts);
-    this.objects = makeObjects(this, name, { ...args, objects: renderChart(name, args) });
+    this.objects = createObjects(this, name, { ...args, objects: renderChart(name, args) });
     this.registerOutputs({});
   }
 }

@@ -75,7 +75,7 @@ export function restorePod(
   // Sidecars of the service, such as agents that ship its log of changes, have no part in a restore.
   const before = (server.initContainers ?? [])
     .filter(({ restartPolicy }) => restartPolicy === undefined)
-    .map((one) => ({ ...one, volumeMounts: mountsIn(one, backup, server) }));
+    .map((container) => ({ ...container, volumeMounts: mountsIn(container, backup, server) }));
   const all = [...volumesOf(backup, server).values()].filter(({ name }) => name !== "data");
   const hasData = (volume: Volume) => !isSettings(volume) && volume.emptyDir === undefined;
   return {
@@ -133,9 +133,9 @@ function clientOf(
     { name: "DATABASE_HOST", ...host },
     { name: "DATABASE_PORT", value: String(dump.port) },
   ];
-  const inherited = ((main.env ?? []) as EnvVar[]).filter(({ name }) => own.every((one) => one.name !== name));
+  const inherited = ((main.env ?? []) as EnvVar[]).filter(({ name }) => own.every((item) => item.name !== name));
   const settings = [...volumesOf(backup, server).values()].filter(isSettings);
-  const mounts = mountsIn(main, backup, server).filter(({ name }) => settings.some((one) => one.name === name));
+  const mounts = mountsIn(main, backup, server).filter(({ name }) => settings.some((item) => item.name === name));
   return {
     container: {
       ...base.container,
@@ -156,13 +156,13 @@ const isSettings = (volume: Volume): boolean => settingsSources.some((source) =>
 /** The volumes of the service's pods, by their names there; renamed, so that none has the name of a backup's. */
 function volumesOf({ service, volume, ordinal }: ClaimBackup, server: ServerPod): ReadonlyMap<string, Volume> {
   const { volumes = [], containers, initContainers = [] } = server;
-  const mounted = [...initContainers, ...containers].flatMap((one) => (one.volumeMounts ?? []) as VolumeMount[]);
+  const mounted = [...initContainers, ...containers].flatMap((item) => (item.volumeMounts ?? []) as VolumeMount[]);
   const data = ordinal === undefined ? podVolumeName(volume) : volume;
   return new Map(
     [...new Set(mounted.map(({ name }) => name))].map((name, index) => {
       // A StatefulSet adds the volumes of its claim templates.
       const fromTemplate = { persistentVolumeClaim: { claimName: `${name}-${service}-${ordinal ?? 0}` } };
-      const source = withoutKeys({ ...(volumes.find((one) => one.name === name) ?? fromTemplate) }, "name");
+      const source = withoutKeys({ ...(volumes.find((item) => item.name === name) ?? fromTemplate) }, "name");
       return [name, { name: name === data ? "data" : `service-${index}`, ...source }];
     }),
   );

@@ -1,11 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
 import { generatedLabel, type GeneratedSecret, generatorName } from "../../src/plan/platform/index.ts";
 import { contentHash } from "../../src/plan/util/index.ts";
-import { apiProgramJob, writingRules } from "./api-program-pod.ts";
+import { apiProgramJob, secretWriterRules } from "./api-program-pod.ts";
 import { programText } from "../programs/program-text.ts";
 
 /** Location of a Job that writes Secrets in other namespaces. */
-export interface JobPlace {
+export interface JobLocation {
   readonly namespace: pulumi.Input<string>;
   /** Name of its objects, and label `app` of its pods, which NetworkPolicies select. */
   readonly name: string;
@@ -15,7 +15,7 @@ export interface GeneratedSecretsArgs {
   /** Namespace of the Secrets, which must exist. */
   readonly namespace: pulumi.Input<string>;
   /** Another location for the Job: an existing namespace, and the name of its objects there. @default the Secrets' namespace */
-  readonly job?: JobPlace | undefined;
+  readonly job?: JobLocation | undefined;
   /** Secrets to generate. Plain: a change creates another Job. */
   readonly secrets: readonly GeneratedSecret[];
   /** Image with Node 24.2 or newer. */
@@ -50,11 +50,11 @@ export class GeneratedSecrets extends pulumi.ComponentResource {
         files: { "generate-secrets.mjs": script },
         plan: { namespace, labels, secrets },
         hash: contentHash({ script, image, secrets: JSON.stringify(secrets) }),
-        roles: [{ name, metadata: role, rules: writingRules(secrets.map((secret) => secret.name)) }],
+        roles: [{ name, metadata: role, rules: secretWriterRules(secrets.map((secret) => secret.name)) }],
       },
       this,
     );
-    this.namespace = pulumi.all([namespace, job.metadata.name]).apply(([made]) => made);
+    this.namespace = pulumi.all([namespace, job.metadata.name]).apply(([created]) => created);
     this.registerOutputs({});
   }
 }

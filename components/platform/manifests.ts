@@ -56,7 +56,7 @@ class KubeObject extends pulumi.CustomResource {}
 /** Kinds that need no pod to be ready. */
 const settingKinds = /^(ConfigMap|Secret|ServiceAccount|(Cluster)?Role(Binding)?|\w+WebhookConfiguration)$/;
 
-export function makeObjects(parent: pulumi.Resource, name: string, args: ManifestsArgs): pulumi.CustomResource[] {
+export function createObjects(parent: pulumi.Resource, name: string, args: ManifestsArgs): pulumi.CustomResource[] {
   return [...resourcesOf(parent, name, args).values()];
 }
 
@@ -65,9 +65,9 @@ function resourcesOf(
   name: string,
   { objects, namespace, after = [], operators = [], changedByOthers, retained = isKeptByChart }: ManifestsArgs,
 ): Map<ChartObject, pulumi.CustomResource> {
-  const made = new Map<ChartObject, pulumi.CustomResource>();
-  const make = (object: ChartObject, needed: readonly ChartObject[]) => {
-    const own = [...new Set(needed)].flatMap((one) => made.get(one) ?? []);
+  const created = new Map<ChartObject, pulumi.CustomResource>();
+  const create = (object: ChartObject, needed: readonly ChartObject[]) => {
+    const own = [...new Set(needed)].flatMap((item) => created.get(item) ?? []);
     const resource = new KubeObject(resourceType(object), resourceName(name, object, namespace), inputs(object), {
       parent,
       dependsOn: [...after, ...own, ...operators.flatMap((other) => other.operatorOf(object))],
@@ -75,23 +75,23 @@ function resourcesOf(
       // Omitted for all others: a child inherits its parent's options.
       ...(retained(object) && { protect: true, retainOnDelete: true }),
     });
-    made.set(object, resource);
+    created.set(object, resource);
   };
-  const makeHooks = (groups: readonly (readonly ChartObject[])[], needed: readonly ChartObject[]) =>
+  const createHooks = (groups: readonly (readonly ChartObject[])[], needed: readonly ChartObject[]) =>
     groups.reduce((previous, group) => {
-      for (const object of group) make(object, [...objects.first, ...previous]);
+      for (const object of group) create(object, [...objects.first, ...previous]);
       return group;
     }, needed);
-  for (const object of objects.first) make(object, []);
+  for (const object of objects.first) create(object, []);
   const { before, main, after: last } = hookPhases(objects.rest);
-  const prepared = makeHooks(before, []);
+  const prepared = createHooks(before, []);
   const withOperators = main.map((object) => ({ object, operator: operatorOf(object, objects) }));
   // Custom resources last, after their operators.
   for (const { object, operator } of withOperators.toSorted((a, b) => a.operator.length - b.operator.length))
-    make(object, [...objects.first, ...prepared, ...operator]);
+    create(object, [...objects.first, ...prepared, ...operator]);
   // As in Helm, these do not wait until the other objects are ready: pods may need them for that.
-  makeHooks(last, [...prepared, ...main.filter(({ kind }) => settingKinds.test(kind))]);
-  return made;
+  createHooks(last, [...prepared, ...main.filter(({ kind }) => settingKinds.test(kind))]);
+  return created;
 }
 
 /** Helm's own annotation; other kinds, such as CustomResourceDefinitions, contain no data that would be lost. */

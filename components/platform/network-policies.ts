@@ -36,11 +36,11 @@ export class NetworkPolicies extends pulumi.ComponentResource {
             this,
           );
         }
-        const make = (policy: PolicyArgs, dependsOn: pulumi.Resource[]) =>
+        const create = (policy: PolicyArgs, dependsOn: pulumi.Resource[]) =>
           this.make(`${name}-${place}-${policy.name}`, policy, namespace, dependsOn);
-        const made = others.map((policy) => make(policy, []));
+        const created = others.map((policy) => create(policy, []));
         // The default deny is created last: running pods lose no connection in the meantime, and one resource represents all others.
-        return [place, make(first, made)];
+        return [place, create(first, created)];
       }),
     );
     this.registerOutputs({});

@@ -2,21 +2,21 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import type { Mounted, PartMetadata } from "./part-pods.ts";
 
-type Texts = Readonly<Record<string, pulumi.Input<string>>>;
+type Strings = Readonly<Record<string, pulumi.Input<string>>>;
 
 /** Creates the ConfigMaps and Secrets of a component, each named `<component>-<suffix>`. Each function returns the object's name. */
 export function partFiles(name: string, metadata: PartMetadata, opts: pulumi.CustomResourceOptions) {
   const named = (suffix: string) => ({ ...metadata, name: `${metadata.name}-${suffix}` });
-  const secret = (suffix: string, texts: pulumi.Input<Texts>) => {
-    const args = { metadata: named(suffix), stringData: pulumi.secret(texts) };
+  const secret = (suffix: string, strings: pulumi.Input<Strings>) => {
+    const args = { metadata: named(suffix), stringData: pulumi.secret(strings) };
     return new k8s.core.v1.Secret(`${name}-${suffix}`, args, opts).metadata.name;
   };
   return {
-    configMap: (suffix: string, data: Texts) =>
+    configMap: (suffix: string, data: Strings) =>
       new k8s.core.v1.ConfigMap(`${name}-${suffix}`, { metadata: named(suffix), data }, opts).metadata.name,
     secret,
-    secretUnlessEmpty: (suffix: string, texts: Texts) =>
-      Object.keys(texts).length === 0 ? undefined : secret(suffix, texts),
+    secretUnlessEmpty: (suffix: string, strings: Strings) =>
+      Object.keys(strings).length === 0 ? undefined : secret(suffix, strings),
   };
 }
 

@@ -1,6 +1,6 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
-import type { Party } from "../../src/plan/calls/index.ts";
+import type { Peer } from "../../src/plan/calls/index.ts";
 import { withoutKeys } from "../../src/plan/util/index.ts";
 import { binaryQuantity } from "./container-resources.ts";
 import { type DataVolume, dataVolume } from "./data-volume.ts";
@@ -77,7 +77,7 @@ export interface PartMetadata {
   readonly labels: Readonly<Record<string, string>>;
 }
 
-export function partMetadata({ app }: Pick<Party, "app">, namespace: pulumi.Input<string>): PartMetadata {
+export function partMetadata({ app }: Pick<Peer, "app">, namespace: pulumi.Input<string>): PartMetadata {
   return { name: app, namespace, labels: { app } };
 }
 

@@ -10,10 +10,10 @@ export class PriorityClasses extends pulumi.ComponentResource {
   constructor(name: string, opts?: pulumi.ComponentResourceOptions) {
     super("quorum:platform:PriorityClasses", name, {}, opts);
     this.names = priorityClasses.map(
-      ({ name: className, ...one }) =>
+      ({ name: className, ...item }) =>
         new k8s.scheduling.v1.PriorityClass(
           `${name}-${className}`,
-          { metadata: { name: className }, globalDefault: false, ...one },
+          { metadata: { name: className }, globalDefault: false, ...item },
           { parent: this },
         ).metadata.name,
     );

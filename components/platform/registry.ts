@@ -7,7 +7,7 @@ import { certificate } from "./certificate.ts";
 import { configMapVolume, partFiles, secretVolume } from "./part-files.ts";
 import { PodRestart } from "./pod-restart.ts";
 import { restrictedContainer } from "./restricted.ts";
-import { shownHash } from "./shown-hash.ts";
+import { publicHash } from "./shown-hash.ts";
 import { mountsOf, partMetadata, type PartPod, partStatefulSet, tmpVolume } from "./part-pods.ts";
 import { selectingService, servicePort } from "./part-services.ts";
 
@@ -40,7 +40,7 @@ export interface RegistryArgs {
 
 const { pods, port } = platformParts.registry;
 /** Directories that the garbage collection scans. */
-const folders = ["repositories", "blobs"].map((name) => `${registryPaths.data}/docker/registry/v2/${name}`);
+const directories = ["repositories", "blobs"].map((name) => `${registryPaths.data}/docker/registry/v2/${name}`);
 
 /**
  * A registry in the cluster: distribution with a volume, TLS and users.
@@ -76,7 +76,7 @@ export class Registry extends pulumi.ComponentResource {
     // distribution reads its users only at startup: a change restarts the pod.
     const annotations = {
       "quorum.dev/config-hash": contentHash({ text }),
-      "quorum.dev/users-hash": shownHash({ htpasswd: args.htpasswd }, pulumi.interpolate`registry/${namespace}`),
+      "quorum.dev/users-hash": publicHash({ htpasswd: args.htpasswd }, pulumi.interpolate`registry/${namespace}`),
     };
     this.statefulSet = partStatefulSet(
       name,
@@ -128,7 +128,7 @@ function podOf(args: RegistryArgs, config: pulumi.Output<string>, users: pulumi.
     },
   };
   // If no image was ever pushed, the garbage collection would fail because of missing directories.
-  const createFolders = `for (const folder of ${JSON.stringify(folders)}) require("node:fs").mkdirSync(folder, { recursive: true })`;
+  const createDirectories = `for (const folder of ${JSON.stringify(directories)}) require("node:fs").mkdirSync(folder, { recursive: true })`;
   return {
     priorityClassName: args.priorityClassName,
     volumes,
@@ -136,7 +136,7 @@ function podOf(args: RegistryArgs, config: pulumi.Output<string>, users: pulumi.
       // Time to finish pushes.
       terminationGracePeriodSeconds: 60,
       initContainers: [
-        { ...common, name: "folders", image: args.nodeImage, command: ["node", "-e", createFolders] },
+        { ...common, name: "folders", image: args.nodeImage, command: ["node", "-e", createDirectories] },
         { ...common, name: "garbage-collection", command: ["registry", "garbage-collect", configFile] },
       ],
     },

@@ -1,15 +1,15 @@
 import * as pulumi from "@pulumi/pulumi";
 import { contentHash } from "../../src/plan/util/index.ts";
 import { generatorName } from "../../src/plan/platform/index.ts";
-import { apiProgramJob, writingRules } from "./api-program-pod.ts";
-import type { JobPlace } from "./generated-secrets.ts";
+import { apiProgramJob, secretWriterRules } from "./api-program-pod.ts";
+import type { JobLocation } from "./generated-secrets.ts";
 import { programText } from "../programs/program-text.ts";
 
 export interface SecretCopiesArgs {
   /** Namespace of the original Secrets, as an output that waits for them. */
   readonly from: pulumi.Input<string>;
   /** Another location for the Job, whose pods are allowed to connect to the API server there. @default the Secrets' namespace */
-  readonly job?: JobPlace | undefined;
+  readonly job?: JobLocation | undefined;
   /** Target namespaces, by a name for their resources, each with the names of its Secrets. Plain: a change creates another Job. */
   readonly copies: Readonly<
     Record<string, { readonly namespace: pulumi.Input<string>; readonly secrets: readonly string[] }>
@@ -36,12 +36,12 @@ export class SecretCopies extends pulumi.ComponentResource {
       ...Object.entries(copies).map(([place, { namespace, secrets }]) => ({
         name: `${resource}-${place}`,
         metadata: { name, namespace },
-        rules: writingRules(secrets),
+        rules: secretWriterRules(secrets),
       })),
     ];
     const data = Object.fromEntries(files.map((file) => [file, programText(file)]));
     const targets = Object.values(copies).map(({ namespace, secrets }) => ({ namespace, names: [...secrets] }));
-    const wanted = Object.entries(copies).map(([place, { secrets }]) => [place, secrets]);
+    const desired = Object.entries(copies).map(([place, { secrets }]) => [place, secrets]);
     const job = apiProgramJob(
       resource,
       {
@@ -51,12 +51,12 @@ export class SecretCopies extends pulumi.ComponentResource {
         image,
         files: data,
         plan: { from, copies: targets },
-        hash: contentHash({ ...data, image, copies: JSON.stringify(wanted) }),
+        hash: contentHash({ ...data, image, copies: JSON.stringify(desired) }),
         roles,
       },
       this,
     );
-    this.done = pulumi.all([from, job.metadata.name]).apply(([made]) => made);
+    this.done = pulumi.all([from, job.metadata.name]).apply(([created]) => created);
     this.registerOutputs({});
   }
 }

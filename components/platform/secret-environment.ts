@@ -2,13 +2,13 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { mapValues } from "../../src/plan/util/index.ts";
 
-type Texts = Readonly<Record<string, pulumi.Input<string>>>;
+type Strings = Readonly<Record<string, pulumi.Input<string>>>;
 type EnvVar = k8s.types.input.core.v1.EnvVar;
 
 /** Environment variables that are not visible in the pod template. */
 export interface SecretEnvironment {
   /** Variables by name. Values become secret if they are not. */
-  readonly env?: Texts;
+  readonly env?: Strings;
   /** Variables from existing Secrets: variable to `<secret>/<key>`. */
   readonly generated?: Readonly<Record<string, string>>;
 }
@@ -34,15 +34,15 @@ export function secretVariables(
 export function opaqueSecret(
   resource: string,
   metadata: k8s.types.input.meta.v1.ObjectMeta,
-  texts: Texts,
+  strings: Strings,
   parent: pulumi.Resource,
 ): k8s.core.v1.Secret | undefined {
-  if (Object.keys(texts).length === 0) return undefined;
-  return new k8s.core.v1.Secret(resource, { metadata, type: "Opaque", data: encoded(texts) }, { parent });
+  if (Object.keys(strings).length === 0) return undefined;
+  return new k8s.core.v1.Secret(resource, { metadata, type: "Opaque", data: encoded(strings) }, { parent });
 }
 
 /** Plain and secret variables; a secret one takes precedence over a plain one with the same name. */
-export function allVariables(plain: Texts, secret: readonly EnvVar[]): EnvVar[] {
+export function allVariables(plain: Strings, secret: readonly EnvVar[]): EnvVar[] {
   const hidden = new Set(secret.map(({ name }) => name as string));
   return [
     ...Object.entries(plain)
@@ -53,8 +53,8 @@ export function allVariables(plain: Texts, secret: readonly EnvVar[]): EnvVar[] 
 }
 
 /** As `data`, not `stringData`: with server-side apply, a key that is removed from `stringData` stays in the Secret. */
-function encoded(texts: Texts): Record<string, pulumi.Output<string>> {
-  return mapValues(texts, (text) => pulumi.secret(text).apply((plain) => Buffer.from(plain).toString("base64")));
+function encoded(strings: Strings): Record<string, pulumi.Output<string>> {
+  return mapValues(strings, (text) => pulumi.secret(text).apply((plain) => Buffer.from(plain).toString("base64")));
 }
 
 export function fromSecret(variable: string, name: pulumi.Input<string>, key: string): EnvVar {

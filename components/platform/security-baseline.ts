@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { AccessGroups, ContainerRange, PlannedNamespace, Quota } from "../../src/plan/security/index.ts";
-import type { Place } from "../../src/plan/calls/index.ts";
+import type { NamespaceRole } from "../../src/plan/calls/index.ts";
 import { Access } from "./access.ts";
 import { AdmissionPolicies, type AdmissionPoliciesArgs } from "./admission-policies.ts";
 import { ImageSignatures, type ImageSignaturesArgs } from "./image-signatures.ts";
@@ -17,7 +17,7 @@ export interface SecurityBaselineArgs {
   /** Namespaces to create, each with its purpose, which the other arguments refer to. */
   readonly namespaces: readonly PlannedNamespace[];
   /** Total resources of all pods in each namespace. */
-  readonly quotas: Readonly<Partial<Record<Place, Quota>>>;
+  readonly quotas: Readonly<Partial<Record<NamespaceRole, Quota>>>;
   /** Defaults and limits for a single container. */
   readonly range: ContainerRange;
   /** Groups of the identity provider for viewers, developers and operators. A role without groups has no binding. */
@@ -77,7 +77,7 @@ export class SecurityBaseline extends pulumi.ComponentResource {
    *
    * @throws if `namespaces` has none for this purpose
    */
-  nameOf(place: Place): pulumi.Output<string> {
+  nameOf(place: NamespaceRole): pulumi.Output<string> {
     const found = this.names.get(place);
     if (found === undefined)
       throw new pulumi.ResourceError(`there is no namespace for "${place}"; plan one for it`, this);
@@ -86,7 +86,7 @@ export class SecurityBaseline extends pulumi.ComponentResource {
 
   private prepare(
     name: string,
-    place: Place,
+    place: NamespaceRole,
     namespace: pulumi.Output<string>,
     args: SecurityBaselineArgs,
     clusterWide: readonly pulumi.Output<string>[],

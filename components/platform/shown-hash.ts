@@ -7,10 +7,10 @@ import { secretHash } from "../../src/plan/util/index.ts";
  *
  * @param place the owner of the secrets, so that equal secrets of two owners have different hashes
  */
-export function shownHash(
+export function publicHash(
   secrets: Readonly<Record<string, pulumi.Input<string>>> | pulumi.Output<Record<string, string>>,
   place: pulumi.Input<string>,
 ): pulumi.Output<string> {
-  const texts: pulumi.Input<Record<string, string>> = pulumi.output(secrets);
-  return pulumi.unsecret(pulumi.all([texts, place]).apply(([content, of]) => secretHash(content, of)));
+  const strings: pulumi.Input<Record<string, string>> = pulumi.output(secrets);
+  return pulumi.unsecret(pulumi.all([strings, place]).apply(([content, of]) => secretHash(content, of)));
 }

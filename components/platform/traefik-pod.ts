@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { type IngressPorts, platformParts } from "../../src/plan/catalog/index.ts";
-import { usualGraceSeconds } from "../../src/plan/ingress/index.ts";
+import { defaultGraceSeconds } from "../../src/plan/ingress/index.ts";
 import { softSpread } from "../../src/plan/objects/index.ts";
 import { type PartPod, tmpVolume } from "./part-pods.ts";
 import { firstUnprivilegedPort, restrictedPod } from "./restricted.ts";
@@ -62,7 +62,7 @@ export function traefikPod(args: IngressControllerArgs, service: pulumi.Output<s
     token: true,
     priorityClassName: args.priorityClassName,
     pod: {
-      terminationGracePeriodSeconds: args.gracePeriodSeconds ?? usualGraceSeconds,
+      terminationGracePeriodSeconds: args.gracePeriodSeconds ?? defaultGraceSeconds,
       securityContext: {
         ...restrictedPod(),
         ...(lowest < firstUnprivilegedPort && {
@@ -92,7 +92,7 @@ export function traefikPod(args: IngressControllerArgs, service: pulumi.Output<s
 }
 
 function traefikArgs(
-  { namespace, served, expose, gatewayApi, gracePeriodSeconds = usualGraceSeconds }: IngressControllerArgs,
+  { namespace, served, expose, gatewayApi, gracePeriodSeconds = defaultGraceSeconds }: IngressControllerArgs,
   service: pulumi.Output<string>,
 ): pulumi.Input<string>[] {
   const entryPoint = (name: string, port: number) => [

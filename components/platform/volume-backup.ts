@@ -75,8 +75,8 @@ export class VolumeBackup extends pulumi.ComponentResource {
     super("quorum:platform:VolumeBackup", name, {}, opts);
     const parent = { parent: this };
     const { namespace, servers = {}, timeZone = "Etc/UTC" } = args;
-    const backups = args.backups.map((one) =>
-      one.service in servers ? one : (withoutKeys({ ...one }, "dump") as unknown as ClaimBackup),
+    const backups = args.backups.map((backup) =>
+      backup.service in servers ? backup : (withoutKeys({ ...backup }, "dump") as unknown as ClaimBackup),
     );
     const metadata = { name: volumeBackupName, namespace };
     const account = new k8s.core.v1.ServiceAccount(
@@ -84,13 +84,15 @@ export class VolumeBackup extends pulumi.ComponentResource {
       { metadata, automountServiceAccountToken: false },
       parent,
     ).metadata.name;
-    const commands = backups.flatMap((one) => (one.dump ? [[scriptKey(one), databaseScript(one.dump.database)]] : []));
+    const commands = backups.flatMap((backup) =>
+      backup.dump ? [[scriptKey(backup), databaseScript(backup.dump.database)]] : [],
+    );
     const data = {
       "volume-backup.sh": volumeBackupScript,
       ...(Object.fromEntries(commands) as Record<string, string>),
     };
     const script = new k8s.core.v1.ConfigMap(`${name}-script`, { metadata, data }, parent).metadata.name;
-    const secret = new k8s.core.v1.Secret(`${name}-secret`, { metadata, stringData: secretTexts(args) }, parent);
+    const secret = new k8s.core.v1.Secret(`${name}-secret`, { metadata, stringData: secretStrings(args) }, parent);
     const { startingDeadlineSeconds, activeDeadlineSeconds } = volumeBackupTimes;
     const common = { timeZone, startingDeadlineSeconds };
     this.cronJobs = backups.map((backup) => {
@@ -134,7 +136,7 @@ export class VolumeBackup extends pulumi.ComponentResource {
   }
 }
 
-function secretTexts(args: VolumeBackupArgs): Record<string, pulumi.Input<string>> {
+function secretStrings(args: VolumeBackupArgs): Record<string, pulumi.Input<string>> {
   const repository = pulumi.secret(args.repository);
   return {
     password: pulumi.secret(args.password),

@@ -1,11 +1,11 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { type ApiRights, rightsRules } from "../../src/plan/services/index.ts";
+import { type ApiPermissions, permissionRules } from "../../src/plan/services/index.ts";
 import { accountSubjects, grantRole } from "../platform/rbac.ts";
 
 export interface AccountArgs {
   /** RBAC permissions in the namespace: resource to verbs. If set, the process gets a token. @default none */
-  readonly access?: ApiRights | undefined;
+  readonly access?: ApiPermissions | undefined;
   /** ServiceAccount of the pods. @default one of the component's own, without a token */
   readonly serviceAccount?:
     | {
@@ -28,7 +28,7 @@ export const needsToken = ({ access = {}, serviceAccount }: AccountArgs) =>
  *
  * @returns its name, as an output that waits for the permissions
  */
-export function makeAccount(
+export function createAccount(
   name: string,
   metadata: k8s.types.input.meta.v1.ObjectMeta,
   { access = {}, serviceAccount = {} }: AccountArgs,
@@ -45,7 +45,7 @@ export function makeAccount(
         ).metadata.name
       : pulumi.output(serviceAccount.name);
   if (Object.keys(access).length === 0) return account;
-  const grant = { metadata, rules: rightsRules(access), subjects: accountSubjects(account, metadata.namespace) };
+  const grant = { metadata, rules: permissionRules(access), subjects: accountSubjects(account, metadata.namespace) };
   const binding = grantRole(name, grant, opts, { role: `${name}-role`, binding: `${name}-role-binding` });
-  return pulumi.all([account, binding.metadata.name]).apply(([made]) => made);
+  return pulumi.all([account, binding.metadata.name]).apply(([created]) => created);
 }

@@ -2,7 +2,7 @@ import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import type { PodSecurityLevel } from "../../src/plan/calls/index.ts";
 import type {
-  ApiRights,
+  ApiPermissions,
   AutoscaleSettings,
   ExposedPort,
   OtherAutoscaler,
@@ -18,7 +18,7 @@ import type { AccountArgs } from "./account.ts";
 import type { ExposureArgs } from "../platform/exposure.ts";
 import type { ContainerFields, PodFields } from "../types/kubernetes-fields.ts";
 
-type Texts = Readonly<Record<string, pulumi.Input<string>>>;
+type Strings = Readonly<Record<string, pulumi.Input<string>>>;
 
 export interface TolerationArgs {
   /** Key of the taint, such as node-role.kubernetes.io/control-plane. */
@@ -31,7 +31,7 @@ export interface TolerationArgs {
 
 export interface PlacementArgs {
   /** Labels that a node must have. @default none */
-  readonly nodeSelector?: Texts;
+  readonly nodeSelector?: Strings;
   /** Taints that its pods tolerate. @default none */
   readonly tolerations?: readonly TolerationArgs[];
   /**
@@ -51,9 +51,9 @@ export interface PlacementArgs {
 
 export interface SecretArgs {
   /** Secret environment variables. Values become secret if they are not. @default none */
-  readonly env?: Texts;
+  readonly env?: Strings;
   /** Secret files, mounted at /etc/<serviceName>-secrets. @default none */
-  readonly files?: Texts;
+  readonly files?: Strings;
   /** Environment variables from existing Secrets: variable to `<secret>/<key>`. @default none */
   readonly generated?: Readonly<Record<string, string>>;
 }
@@ -87,7 +87,7 @@ export interface VersionArgs extends VersionProcess {
   /** Autoscaling of this version's pods, instead of the service's and of its `replicas`. */
   readonly autoscale?: AutoscaleSettings | undefined;
   /** Overrides the service's variables. */
-  readonly env?: Texts;
+  readonly env?: Strings;
   /** Overrides the service's variables. */
   readonly envValueFrom?: Readonly<Record<string, k8s.types.input.core.v1.EnvVarSource>>;
   /** CPU, memory and disk of this version's container; omitted values are inherited from the service. */
@@ -208,13 +208,13 @@ export interface WorkloadArgs {
   /** Secret with the CA certificate, `ca.crt`, of that URL. @default the CAs that the image trusts */
   readonly tracesAuthority?: string | undefined;
   /** Environment variables. @default none */
-  readonly env?: Texts;
+  readonly env?: Strings;
   /** Environment from a field of the pod, a Secret or a ConfigMap, each as the `valueFrom` of Kubernetes. @default none */
   readonly envValueFrom?: Readonly<Record<string, k8s.types.input.core.v1.EnvVarSource>>;
   /** ConfigMaps and Secrets whose keys all become environment variables, as in Kubernetes. @default none */
   readonly envFrom?: readonly k8s.types.input.core.v1.EnvFromSource[] | undefined;
   /** Files mounted at /etc/<serviceName>; a change starts a rollout. @default none */
-  readonly config?: Texts;
+  readonly config?: Strings;
   /** Secret environment variables and files. A changed value starts a rollout, unless it is a generated one. @default none */
   readonly secrets?: SecretArgs;
   /** Persistent directories. A StatefulSet has one for each pod. @default none */
@@ -243,7 +243,7 @@ export interface WorkloadArgs {
   /** Hosts that pods can run on. Plain: with the number of pods they determine how strictly pods are spread. @default unknown */
   readonly hosts?: readonly PodHost[] | undefined;
   /** RBAC permissions in its namespace: resource to verbs. If set, the process gets a token. @default none */
-  readonly access?: ApiRights | undefined;
+  readonly access?: ApiPermissions | undefined;
   /** ServiceAccount of its pods: an existing one, or annotations for its own. @default one of its own, without a token */
   readonly serviceAccount?: AccountArgs["serviceAccount"];
   /** `namespace` without its dependencies, if jobs that run before the pods use their ServiceAccount. @default namespace */
@@ -251,9 +251,9 @@ export interface WorkloadArgs {
   /** Autoscalers outside the component, by the name of the workload that each scales. @default none */
   readonly scaledBy?: Readonly<Record<string, OtherAutoscaler>> | undefined;
   /** Labels of the workload and its pods in addition to the selector's. @default none */
-  readonly labels?: Texts;
+  readonly labels?: Strings;
   /** Annotations of the workload and its pods. @default none */
-  readonly annotations?: Texts;
+  readonly annotations?: Strings;
   /** Update strategy of a Deployment. @default RollingUpdate, or Recreate if a volume can only be attached to one pod */
   readonly strategy?: "Recreate" | "RollingUpdate" | undefined;
   /** Seconds without progress after which a rollout of a Deployment has failed. @default 300 */

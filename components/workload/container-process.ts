@@ -43,7 +43,7 @@ export function processOf(
   const { command, args: words, envFrom = [], volumes = {}, mounts = {}, writable = [], resources = {} } = args;
   const { podSecurity, searches = [] } = args;
   const { securityContext, ...users } = podOfUser(args.user, podSecurity);
-  const scratch = writable.filter((folder) => folder !== "/" && folder !== "/tmp");
+  const scratch = writable.filter((directory) => directory !== "/" && directory !== "/tmp");
   const sizeLimit = derive(resources, (known: ResourceSettings) => `${planResources(known).ephemeralMiB}Mi`);
   const mounted = (
     name: string,
@@ -77,17 +77,17 @@ export function processOf(
       },
       volumeMounts: [
         ...(args.tmp === "image" ? [] : [{ name: "tmp", mountPath: "/tmp" }]),
-        ...scratch.map((folder) => ({ name: scratchVolume, mountPath: folder, subPath: folder.slice(1) })),
+        ...scratch.map((directory) => ({ name: scratchVolume, mountPath: directory, subPath: directory.slice(1) })),
         ...folders.map(({ mountPath, subPath, volume }) => ({
           name: volume.name,
           mountPath,
           ...(subPath !== undefined && { subPath }),
           readOnly: true,
         })),
-        ...Object.entries(volumes).map(([name, one]) =>
-          mounted(fromTemplates && one.claimName === undefined ? name : podVolumeName(name), one),
+        ...Object.entries(volumes).map(([name, item]) =>
+          mounted(fromTemplates && item.claimName === undefined ? name : podVolumeName(name), item),
         ),
-        ...Object.entries(mounts).map(([name, one]) => mounted(podVolumeName(name), one)),
+        ...Object.entries(mounts).map(([name, item]) => mounted(podVolumeName(name), item)),
       ],
     },
     volumes: [

@@ -21,7 +21,7 @@ export interface ControllerParts {
 }
 
 /** Creates the workload. A rollout stops at the first pod that does not become ready. */
-export function makeController(
+export function createController(
   { name, serviceName, version, governingService, template, isProbed }: ControllerParts,
   plan: WorkloadPlan,
   args: WorkloadArgs,

@@ -7,7 +7,7 @@ import type { WorkloadArgs } from "./args.ts";
 import { tracing } from "./tracing.ts";
 
 type EnvVar = k8s.types.input.core.v1.EnvVar;
-type Texts = Readonly<Record<string, pulumi.Input<string>>>;
+type Strings = Readonly<Record<string, pulumi.Input<string>>>;
 
 interface Process {
   readonly serviceName: string;
@@ -19,7 +19,7 @@ interface Process {
 /** All environment variables of a service's process. */
 export function environment({ serviceName, version, secretEnv }: Process, args: WorkloadArgs): EnvVar[] {
   const { role, envValueFrom = {} } = args;
-  const plain = { ...(role === undefined ? usual(serviceName, args) : ofSample(serviceName, version, role, args)) };
+  const plain = { ...(role === undefined ? defaults(serviceName, args) : ofSample(serviceName, version, role, args)) };
   const elsewhere = Object.entries(envValueFrom);
   for (const [name] of elsewhere) delete plain[name];
   const own = [
@@ -33,7 +33,7 @@ export function environment({ serviceName, version, secretEnv }: Process, args: 
 }
 
 /** Plain and secret variables. A variable can only refer to earlier ones, so secrets come first if others refer to them. */
-export function inOrder(plain: Texts, secret: readonly EnvVar[]): EnvVar[] {
+export function inOrder(plain: Strings, secret: readonly EnvVar[]): EnvVar[] {
   const all = allVariables(plain, secret);
   const names = secret.map(({ name }) => `$(${name as string})`);
   const isNamed = Object.values(plain).some(
@@ -50,7 +50,7 @@ function podName({ env = {}, envValueFrom = {} }: WorkloadArgs): EnvVar[] {
 }
 
 /** Variables for any image. */
-function usual(serviceName: string, args: WorkloadArgs): Record<string, pulumi.Input<string>> {
+function defaults(serviceName: string, args: WorkloadArgs): Record<string, pulumi.Input<string>> {
   const [main] = portsOf(args);
   return {
     ...(main !== undefined && { PORT: String(main.port) }),
@@ -60,8 +60,8 @@ function usual(serviceName: string, args: WorkloadArgs): Record<string, pulumi.I
 }
 
 function mountedPaths({ volumes = {}, mounts = {}, config = {}, secrets = {} }: WorkloadArgs): string[] {
-  const folders = [...Object.values(volumes), ...Object.values(mounts)].map(({ mountPath }) => mountPath);
-  return [...folders, ...Object.keys(config), ...Object.keys(secrets.files ?? {})];
+  const directories = [...Object.values(volumes), ...Object.values(mounts)].map(({ mountPath }) => mountPath);
+  return [...directories, ...Object.keys(config), ...Object.keys(secrets.files ?? {})];
 }
 
 /** Variables that only the sample app reads. */

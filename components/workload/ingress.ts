@@ -86,12 +86,12 @@ export class ServiceIngress extends pulumi.ComponentResource {
     const auth = users
       ? pulumi.all([users.metadata.name, serviceName]).apply(([secret, realm]) => basicAuthAnnotations(secret, realm))
       : pulumi.output({});
-    const common = pulumi.all([auth, serviceName]).apply(([asked, service]) => ({
+    const common = pulumi.all([auth, serviceName]).apply(([requested, service]) => ({
       ...affinityAnnotations(service, args.affinitySeconds),
       ...args.annotations,
       ...skipAwait,
       ...annotations,
-      ...asked,
+      ...requested,
       ...protocolAnnotations(args.protocol),
     }));
     const spec = {
@@ -103,7 +103,7 @@ export class ServiceIngress extends pulumi.ComponentResource {
         },
       })),
     };
-    const make = (
+    const create = (
       suffix: string,
       className: pulumi.Input<string> | undefined,
       more: pulumi.Input<Readonly<Record<string, pulumi.Input<string>>>>,
@@ -121,9 +121,9 @@ export class ServiceIngress extends pulumi.ComponentResource {
         },
         { parent: this },
       );
-    make("", args.className, issuerAnnotations(tls?.issuer));
+    create("", args.className, issuerAnnotations(tls?.issuer));
     // Shares the certificate of the main Ingress, whose issuer renews it.
-    if (args.nextClassName !== undefined) make(".next", args.nextClassName, {});
+    if (args.nextClassName !== undefined) create(".next", args.nextClassName, {});
   }
 
   private users(

@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { placeOf, type SecuredPods } from "../../src/plan/calls/index.ts";
+import { namespaceRoleOf, type SecuredPods } from "../../src/plan/calls/index.ts";
 import {
   gatewayIssuer,
   gatewayListeners,
@@ -90,17 +90,17 @@ export class Ingresses extends pulumi.ComponentResource {
    * @returns services whose Ingress needs no certificate of its own
    */
   private certificates(name: string, { namespace, elsewhere, services }: IngressesArgs): ReadonlySet<string> {
-    const places = Map.groupBy(Object.entries(services), ([, one]) => placeOf(one));
-    const certified = [...places].flatMap(([place, there]) => {
-      const [first = ""] = there[0] ?? [];
-      return sharedCertificates(Object.fromEntries(there)).flatMap(({ hostnames, ...shared }) => {
+    const places = Map.groupBy(Object.entries(services), ([, item]) => namespaceRoleOf(item));
+    const certified = [...places].flatMap(([place, exists]) => {
+      const [first = ""] = exists[0] ?? [];
+      return sharedCertificates(Object.fromEntries(exists)).flatMap(({ hostnames, ...shared }) => {
         const { secretName } = shared;
         certificate(
           `${name}-${secretName}${place === "apps" ? "" : `-${place}`}`,
           { ...shared, dnsNames: hostnames, namespace: elsewhere?.[first] ?? namespace },
           { parent: this },
         );
-        return there.flatMap(([service, { ingress }]) =>
+        return exists.flatMap(([service, { ingress }]) =>
           ingress !== undefined && tlsSecretName(service, ingress) === secretName ? [service] : [],
         );
       });
@@ -117,7 +117,7 @@ export class Ingresses extends pulumi.ComponentResource {
     const { gatewayClassName } = args.controller;
     if (gatewayClassName === undefined)
       throw new pulumi.ResourceError("the controller does not serve the Gateway API; set its gatewayApi", this);
-    const made = new Gateway(
+    const created = new Gateway(
       name,
       {
         namespace: args.namespace,
@@ -128,6 +128,6 @@ export class Ingresses extends pulumi.ComponentResource {
       },
       { parent: this },
     );
-    return { name: made.gatewayName, namespace: args.namespace, httpsPort: args.expose.httpsPort };
+    return { name: created.gatewayName, namespace: args.namespace, httpsPort: args.expose.httpsPort };
   }
 }

@@ -1,6 +1,6 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { drainFor, usualDrainSeconds } from "../../src/plan/catalog/index.ts";
+import { drainFor, defaultDrainSeconds } from "../../src/plan/catalog/index.ts";
 import { type MergedPod, mergePod, type PodChanges } from "../../src/plan/objects/index.ts";
 import {
   planProbes,
@@ -44,7 +44,7 @@ export function podTemplate(
   args: WorkloadArgs,
 ): k8s.types.input.core.v1.PodTemplateSpec {
   const { gracePeriodSeconds: graceSeconds = podGraceSeconds, besideProxy = false } = args;
-  const drain = besideProxy && graceSeconds > usualDrainSeconds ? drainFor(graceSeconds) : {};
+  const drain = besideProxy && graceSeconds > defaultDrainSeconds ? drainFor(graceSeconds) : {};
   const annotations = { ...drain, ...args.annotations, ...parts.files.annotations };
   const labels = { ...args.labels, ...podSelector(parts.serviceName, parts.version), ...roleLabel(args) };
   return {

@@ -6,7 +6,7 @@ import type { WorkloadArgs } from "./args.ts";
 import type { Controller } from "./controller.ts";
 
 /** Creates the PodDisruptionBudget and the HorizontalPodAutoscaler. */
-export function makeScaling(
+export function createScaling(
   name: string,
   controller: Controller,
   plan: WorkloadPlan,

@@ -1,7 +1,7 @@
 import type * as k8s from "@pulumi/kubernetes";
 import { openedBy } from "../../src/plan/monitoring/index.ts";
 import {
-  answersHttp,
+  servesHttp,
   appProtocolOf,
   hasOutsideService,
   type NamedPort,
@@ -24,7 +24,7 @@ export function serviceArgs(serviceName: string, args: WorkloadArgs): ServiceArg
   const expose = hasOutsideService(args) ? undefined : args.expose;
   const { annotations, ...spec } = opened(args, expose);
   const { headless = false } = args;
-  const isScraped = args.scrape ?? (args.role !== undefined && answersHttp(args.protocol));
+  const isScraped = args.scrape ?? (args.role !== undefined && servesHttp(args.protocol));
   return {
     metadata: {
       ...(annotations && { annotations }),
@@ -63,7 +63,8 @@ export function outsideServiceArgs(serviceName: string, args: WorkloadArgs, expo
 
 /** Adds the ports of `expose.ports` that a Service does not have yet. */
 function withExposed(ports: ServicePort[], expose: WorkloadExposureArgs | undefined): ServicePort[] {
-  const has = (port: number, protocol: string) => ports.some((one) => one.port === port && one.protocol === protocol);
+  const has = (port: number, protocol: string) =>
+    ports.some((item) => item.port === port && item.protocol === protocol);
   const missing = (expose?.ports ?? []).filter(({ port, protocol }) => !has(port, protocol));
   return [
     ...ports,

@@ -4,7 +4,7 @@ import type { WorkloadFiles } from "./workload-files.ts";
 
 type EnvVar = k8s.types.input.core.v1.EnvVar;
 
-const authorityFolder = "/etc/monitoring-authority";
+const authorityDirectory = "/etc/monitoring-authority";
 
 /**
  * Environment variables for any OpenTelemetry SDK: the endpoint for traces, and resource attributes with the service
@@ -30,7 +30,7 @@ export function tracing(
   const place = { POD_NAMESPACE: "metadata.namespace", POD_NAME: "metadata.name", NODE_NAME: "spec.nodeName" };
   const settings = {
     OTEL_EXPORTER_OTLP_ENDPOINT: tracesEndpoint,
-    ...(tracesAuthority !== undefined && { OTEL_EXPORTER_OTLP_CERTIFICATE: `${authorityFolder}/ca.crt` }),
+    ...(tracesAuthority !== undefined && { OTEL_EXPORTER_OTLP_CERTIFICATE: `${authorityDirectory}/ca.crt` }),
     ...(otlpMetrics === false && { OTEL_METRICS_EXPORTER: "none" }),
     OTEL_SERVICE_NAME: serviceName,
     OTEL_RESOURCE_ATTRIBUTES: `k8s.namespace.name=$(POD_NAMESPACE),k8s.pod.name=$(POD_NAME),k8s.node.name=$(NODE_NAME)${version === undefined ? "" : `,service.version=${version}`}`,
@@ -42,10 +42,12 @@ export function tracing(
 }
 
 /** Mounts only the CA certificate of the Secret, not its private key. */
-export function authorityFolders({ tracesAuthority }: Pick<WorkloadArgs, "tracesAuthority">): WorkloadFiles["folders"] {
+export function authorityDirectories({
+  tracesAuthority,
+}: Pick<WorkloadArgs, "tracesAuthority">): WorkloadFiles["folders"] {
   if (tracesAuthority === undefined) return [];
   const secret = { secretName: tracesAuthority, items: [{ key: "ca.crt", path: "ca.crt" }], defaultMode: 0o440 };
-  return [{ mountPath: authorityFolder, volume: { name: tracesAuthority, secret } }];
+  return [{ mountPath: authorityDirectory, volume: { name: tracesAuthority, secret } }];
 }
 
 function notGiven<Value>(variables: Readonly<Record<string, Value>>, given: readonly string[]): [string, Value][] {

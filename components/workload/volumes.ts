@@ -33,7 +33,7 @@ export function claimedVolumes(
         },
         spec: specOf(settings, args),
       },
-      { parent, protect: retain, retainOnDelete: retain, aliases: earlier.map((one) => ({ name: one })) },
+      { parent, protect: retain, retainOnDelete: retain, aliases: earlier.map((item) => ({ name: item })) },
     );
     return { name: podVolumeName(volume), persistentVolumeClaim: { claimName: claim.metadata.name } };
   });

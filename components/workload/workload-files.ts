@@ -3,11 +3,11 @@ import * as pulumi from "@pulumi/pulumi";
 import { contentHash } from "../../src/plan/util/index.ts";
 import { fileKey, placeFiles, versionedName, workloadNames } from "../../src/plan/services/index.ts";
 import { opaqueSecret, secretVariables } from "../platform/secret-environment.ts";
-import { shownHash } from "../platform/shown-hash.ts";
+import { publicHash } from "../platform/shown-hash.ts";
 import type { WorkloadArgs } from "./args.ts";
-import { authorityFolders } from "./tracing.ts";
+import { authorityDirectories } from "./tracing.ts";
 
-type Texts = Readonly<Record<string, pulumi.Input<string>>>;
+type Strings = Readonly<Record<string, pulumi.Input<string>>>;
 type EnvVar = k8s.types.input.core.v1.EnvVar;
 
 /** Files and secret environment of a service, as its pods use them. */
@@ -69,12 +69,12 @@ export function workloadFiles(
             secret: { secretName: fileSecret.metadata.name, defaultMode: 0o440, ...items },
           }))
         : []),
-      ...authorityFolders(args),
+      ...authorityDirectories(args),
     ],
     annotations: {
       ...(config && { "quorum.dev/config-hash": pulumi.output(config).apply(contentHash) }),
       ...((secretEnv ?? secretFiles) && {
-        "quorum.dev/secret-hash": shownHash(
+        "quorum.dev/secret-hash": publicHash(
           byKind({ env: secretEnv ?? {}, files: secretFiles ?? {} }),
           pulumi.interpolate`${args.namespace}/${serviceName}`,
         ),
@@ -89,7 +89,7 @@ type Items = { readonly items?: { readonly key: string; readonly path: string }[
 function placed(
   name: string,
   mountPath: string,
-  files: Texts = {},
+  files: Strings = {},
   source: (items: Items) => Omit<k8s.types.input.core.v1.Volume, "name">,
 ): WorkloadFiles["folders"] {
   const { folder, single } = placeFiles(Object.keys(files));
@@ -102,19 +102,19 @@ function placed(
   ];
 }
 
-function byKey(files: Texts): Record<string, pulumi.Input<string>> {
+function byKey(files: Strings): Record<string, pulumi.Input<string>> {
   return Object.fromEntries(Object.entries(files).map(([file, text]) => [fileKey(file), text]));
 }
 
 /** Environment and files have separate keys, so that the hash changes if a value moves from one to the other. */
-function byKind({ env, files }: Readonly<Record<"env" | "files", Texts>>): Texts {
+function byKind({ env, files }: Readonly<Record<"env" | "files", Strings>>): Strings {
   return Object.fromEntries(
-    Object.entries({ env, files }).flatMap(([kind, texts]) =>
-      Object.entries(texts).map(([key, text]) => [`${kind}/${key}`, text]),
+    Object.entries({ env, files }).flatMap(([kind, strings]) =>
+      Object.entries(strings).map(([key, text]) => [`${kind}/${key}`, text]),
     ),
   );
 }
 
-function nonEmpty(texts: Texts | undefined): Texts | undefined {
-  return texts !== undefined && Object.keys(texts).length > 0 ? texts : undefined;
+function nonEmpty(strings: Strings | undefined): Strings | undefined {
+  return strings !== undefined && Object.keys(strings).length > 0 ? strings : undefined;
 }

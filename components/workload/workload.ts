@@ -12,12 +12,12 @@ import {
   workloadsOf,
 } from "../../src/plan/services/index.ts";
 import type { ConnectablePods } from "../../src/plan/connections/index.ts";
-import { makeAccount, needsToken } from "./account.ts";
+import { createAccount, needsToken } from "./account.ts";
 import type { WorkloadArgs } from "./args.ts";
-import { type Controller, makeController } from "./controller.ts";
+import { type Controller, createController } from "./controller.ts";
 import { workloadFiles } from "./workload-files.ts";
 import { podTemplate } from "./pod-template.ts";
-import { makeScaling } from "./scaling.ts";
+import { createScaling } from "./scaling.ts";
 import { outsideServiceArgs, peersArgs, serviceArgs, versionServiceArgs } from "./service.ts";
 import { claimedVolumes } from "./volumes.ts";
 
@@ -49,7 +49,7 @@ export class Workload extends pulumi.ComponentResource {
       namespace: args.accountNamespace ?? args.namespace,
       labels: { app: serviceName },
     };
-    const account = makeAccount(name, identity, args, this);
+    const account = createAccount(name, identity, args, this);
     const files = workloadFiles(name, serviceName, args, this);
     const { kind = "Deployment" } = args;
     const claimed = claimedVolumes(name, serviceName, args, this);
@@ -60,14 +60,14 @@ export class Workload extends pulumi.ComponentResource {
     const workloads = workloadsOf(args).map(({ version, settings }) => {
       const own = withVersion({ ...settings, pod: args.pod, container: args.container }, version);
       const plan = planWorkload(own, args.hosts, args.scaledBy?.[versionedName(serviceName, version)]);
-      const made = version === undefined ? name : `${name}-${slugOf(version)}`;
+      const created = version === undefined ? name : `${name}-${slugOf(version)}`;
       const changes = version === undefined ? undefined : args.versions?.[version];
       const hasFiles = Object.keys(changes?.config ?? {}).length > 0;
-      const ownFiles = hasFiles ? workloadFiles(made, serviceName, { ...own, version }, this) : files;
+      const ownFiles = hasFiles ? workloadFiles(created, serviceName, { ...own, version }, this) : files;
       const template = podTemplate({ ...common, files: ownFiles, version, changes }, plan, own);
       const isProbed = hasReadinessProbe(own, [args, changes ?? {}], serviceName);
-      const controller = makeController({ ...common, name: made, version, template, isProbed }, plan, own, parent);
-      const scale = () => makeScaling(made, controller, plan, { ...own, serviceName, version }, parent);
+      const controller = createController({ ...common, name: created, version, template, isProbed }, plan, own, parent);
+      const scale = () => createScaling(created, controller, plan, { ...own, serviceName, version }, parent);
       return { controller, template, scale };
     });
     this.podSpec = workloads[0]?.template.spec as k8s.types.input.core.v1.PodSpec;

@@ -22,26 +22,28 @@ export function claimFindings(input: PolicyInput): Finding[] {
     ...addedFindings(input, repository),
     ...(backupSilence === undefined ? [] : [{ object: backupSilence.key, field: "", text: backupSilence.text }]),
   ];
-  return [...ofVolumes, ...others.map((one) => (enforcesBackups ? one : { ...one, isAdvisory: true }))];
+  return [...ofVolumes, ...others.map((item) => (enforcesBackups ? item : { ...item, isAdvisory: true }))];
 }
 
 function addedFindings(input: PolicyInput, repository: string): Finding[] {
   return input.resources.flatMap(({ object, isAdded = false, name = "" }) => {
-    const entry = input.facts.addedEntries.find((one) => name.startsWith(`${one.name}-${object.kind.toLowerCase()}-`));
+    const entry = input.facts.addedEntries.find((item) =>
+      name.startsWith(`${item.name}-${object.kind.toLowerCase()}-`),
+    );
     if (!isAdded || entry === undefined || entry.backup === false) return [];
     const { key, backup } = entry;
-    const say = (text: string) => [finding(object, "", text)];
+    const report = (text: string) => [finding(object, "", text)];
     if (object.kind === "Cluster" && groupOf(object.apiVersion) === postgresGroup)
       return isScheduled(object, input)
         ? []
-        : say(`has data, but no ScheduledBackup; add one, or in ${key} set ${waiver}`);
+        : report(`has data, but no ScheduledBackup; add one, or in ${key} set ${waiver}`);
     if (backup === true) return [];
     if (object.kind === "PersistentVolumeClaim" || listOf(at(object, "spec", "volumeClaimTemplates")).length > 0)
-      return say(`has data, but no backup; in ${key} set backup: true${repository}, or ${waiver}`);
+      return report(`has data, but no backup; in ${key} set backup: true${repository}, or ${waiver}`);
     const hasVolumes =
       !isBuiltIn(object) && customWorkloads(object["spec"]).some(({ claimsGiB }) => claimsGiB.length > 0);
     return hasVolumes
-      ? say(
+      ? report(
           `has volumes of an operator, which quorum:backup does not include; use the operator's backups, and in ${key} set backup: false`,
         )
       : [];
@@ -50,9 +52,9 @@ function addedFindings(input: PolicyInput, repository: string): Finding[] {
 
 function isScheduled({ metadata: { name, namespace } }: PolicyObject, input: PolicyInput): boolean {
   return objectsOf(input, "ScheduledBackup").some(
-    (one) =>
-      one.metadata.namespace === namespace &&
-      at(one, "spec", "cluster", "name") === name &&
-      at(one, "spec", "suspend") !== true,
+    (object) =>
+      object.metadata.namespace === namespace &&
+      at(object, "spec", "cluster", "name") === name &&
+      at(object, "spec", "suspend") !== true,
   );
 }

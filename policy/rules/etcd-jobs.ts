@@ -11,7 +11,7 @@ const maxGapHours = 24;
 /** Enough runs to find the largest gap of a weekly or monthly schedule, and to cover a day of an hourly one. */
 const countedRuns = 60;
 
-export const oddEtcd: StackRule = {
+export const oddEtcdMembers: StackRule = {
   name: "odd-etcd",
   scope: "stack",
   description: "etcd has an odd number of voting members: an additional one does not increase the failure tolerance.",

@@ -1,6 +1,6 @@
 import { list, listOf } from "../../src/plan/util/index.ts";
 import { hasContentTag, hasDigest, isTrusted } from "../../src/plan/images/index.ts";
-import { at, containersOf, finding, type PodPlace, podsOf } from "../object-fields.ts";
+import { at, containersOf, finding, type PodAtPath, podsOf } from "../object-fields.ts";
 import type { Finding, PolicyInput, StackRule } from "../rule-types.ts";
 
 export const pinnedImages: StackRule = {
@@ -28,7 +28,7 @@ export const trustedRegistries: StackRule = {
 };
 
 /** Images of containers, and those that pods mount as volumes. */
-function eachImage(input: PolicyInput, problem: (image: string, pod: PodPlace) => string | undefined): Finding[] {
+function eachImage(input: PolicyInput, problem: (image: string, pod: PodAtPath) => string | undefined): Finding[] {
   return podsOf(input).flatMap((pod) => {
     const run = containersOf(pod).map(({ container, path }) => [`${path}.image`, container["image"]] as const);
     const mounted = listOf(pod.spec["volumes"]).flatMap((volume) => {

@@ -3,8 +3,8 @@ import type { Finding, PolicyInput, PolicyObject, StackRule } from "../rule-type
 import { listOf, mapOf } from "../../src/plan/util/index.ts";
 
 /** A range with a shorter prefix is not a specific destination, but a large part of the Internet. */
-const leastPrefix = 8;
-const tooLarge = `but the largest allowed range is /${leastPrefix}; list the ranges of the destinations`;
+const minPrefix = 8;
+const tooLarge = `but the largest allowed range is /${minPrefix}; list the ranges of the destinations`;
 
 export const defaultDeny: StackRule = {
   name: "default-deny",
@@ -75,7 +75,7 @@ function policyFindings(policy: PolicyObject): Finding[] {
     if (listOf(to).length === 0) return [finding(policy, field, "is empty, which allows all destinations; list them")];
     return listOf(to).flatMap((peer) => {
       const cidr = at(peer, "ipBlock", "cidr");
-      if (typeof cidr !== "string" || prefixOf(cidr) >= leastPrefix) return [];
+      if (typeof cidr !== "string" || prefixOf(cidr) >= minPrefix) return [];
       return [finding(policy, field, `is ${show(cidr)}, ${tooLarge}`)];
     });
   });
@@ -84,14 +84,15 @@ function policyFindings(policy: PolicyObject): Finding[] {
 function entryFindings(entry: PolicyObject): Finding[] {
   const { hosts, addresses, ports, exportTo } = mapOf(entry["spec"]);
   const found: Finding[] = [];
-  const tell = (field: string, text: string) => found.push(finding(entry, `spec.${field}`, text));
+  const report = (field: string, text: string) => found.push(finding(entry, `spec.${field}`, text));
   for (const host of listOf(hosts))
-    if (String(host).startsWith("*")) tell("hosts", `has ${show(host)}, but wildcards are not allowed; list each host`);
+    if (String(host).startsWith("*"))
+      report("hosts", `has ${show(host)}, but wildcards are not allowed; list each host`);
   for (const address of listOf(addresses))
-    if (prefixOf(String(address)) < leastPrefix) tell("addresses", `has ${show(address)}, ${tooLarge}`);
-  if (listOf(ports).length === 0) tell("ports", "is empty, which allows all ports; list them");
+    if (prefixOf(String(address)) < minPrefix) report("addresses", `has ${show(address)}, ${tooLarge}`);
+  if (listOf(ports).length === 0) report("ports", "is empty, which allows all ports; list them");
   if (listOf(exportTo).length === 0 || listOf(exportTo).includes("*"))
-    tell(
+    report(
       "exportTo",
       `is ${show(exportTo)}, but an entry must only be exported to namespaces that need it; set it to ["."]`,
     );

@@ -1,4 +1,4 @@
-import { at, containersOf, type Fields, finding, type PodPlace, show, textOf } from "../object-fields.ts";
+import { at, containersOf, type Fields, finding, type PodAtPath, show, textOf } from "../object-fields.ts";
 import type { Finding } from "../rule-types.ts";
 import { listOf, mapOf } from "../../src/plan/util/index.ts";
 
@@ -48,133 +48,134 @@ export interface PodFinding extends Finding {
   readonly admittedBy: "baseline" | "privileged";
 }
 
-type Say = (field: string, text: string, admittedBy?: PodFinding["admittedBy"]) => PodFinding;
+type Report = (field: string, text: string, admittedBy?: PodFinding["admittedBy"]) => PodFinding;
 
 /** Fields that Pod Security `restricted` rejects. @see k8s.io/pod-security-admission, policy/ */
-export function podFindings(pod: PodPlace): PodFinding[] {
+export function podFindings(pod: PodAtPath): PodFinding[] {
   const { object, spec, path } = pod;
-  const sayAt =
-    (place: string): Say =>
+  const reportAt =
+    (place: string): Report =>
     (field, text, admittedBy = "privileged") => ({ ...finding(object, `${place}.${field}`, text), admittedBy });
-  const say = sayAt(path);
+  const report = reportAt(path);
   const host = ["hostNetwork", "hostPID", "hostIPC"].flatMap((field) =>
-    spec[field] === true ? [say(field, "is true, but pods must not share the host's namespaces; remove it")] : [],
+    spec[field] === true ? [report(field, "is true, but pods must not share the host's namespaces; remove it")] : [],
   );
   const volumes = listOf(spec["volumes"]).flatMap((value) => {
     const { name, ...sources } = mapOf(value);
     const kind = Object.keys(sources).find((source) => !restrictedVolumes.has(source));
     if (kind === undefined) return [];
     const text = `is a ${kind} volume, but restricted pods cannot mount the node's file system; use a PersistentVolumeClaim or emptyDir`;
-    return [say(`volumes.${String(name)}`, text, kind === "hostPath" ? "privileged" : "baseline")];
+    return [report(`volumes.${String(name)}`, text, kind === "hostPath" ? "privileged" : "baseline")];
   });
-  const sysctls = listOf(at(spec, "securityContext", "sysctls")).flatMap((one) => {
-    const name = String(at(one, "name"));
+  const sysctls = listOf(at(spec, "securityContext", "sysctls")).flatMap((item) => {
+    const name = String(at(item, "name"));
     if (ownSysctls.has(name)) return [];
     const text = "is set, but it also affects other pods; remove it, or set it on the node";
-    return [say(`securityContext.sysctls.${name}`, text)];
+    return [report(`securityContext.sysctls.${name}`, text)];
   });
-  const profiles = profileFindings(mapOf(spec["securityContext"]), say);
+  const profiles = profileFindings(mapOf(spec["securityContext"]), report);
   return [
     ...host,
     ...volumes,
     ...sysctls,
     ...profiles,
     ...containersOf(pod).flatMap(({ container, path: place }) => {
-      const sayHere = sayAt(place);
-      return [...nodeFindings(container, sayHere), ...securityFindings(container, spec, sayHere)];
+      const reportHere = reportAt(place);
+      return [...nodeFindings(container, reportHere), ...securityFindings(container, spec, reportHere)];
     }),
   ];
 }
 
 /** Security profiles of the node that a pod or a container disables or changes. */
-function profileFindings(security: Fields, say: Say): PodFinding[] {
+function profileFindings(security: Fields, report: Report): PodFinding[] {
   const { type, user, role } = mapOf(security["seLinuxOptions"]);
   return [
     ...(at(security, "appArmorProfile", "type") === "Unconfined"
-      ? [say("securityContext.appArmorProfile.type", "is Unconfined, but every container needs a profile; remove it")]
+      ? [
+          report(
+            "securityContext.appArmorProfile.type",
+            "is Unconfined, but every container needs a profile; remove it",
+          ),
+        ]
       : []),
     ...((type !== undefined && !seLinuxTypes.includes(textOf(type) ?? "")) || user !== undefined || role !== undefined
       ? [
-          say(
+          report(
             "securityContext.seLinuxOptions",
             `is ${show(security["seLinuxOptions"])}, but only ${seLinuxTypes.join(", ")} are allowed as type; remove it`,
           ),
         ]
       : []),
     ...(at(security, "windowsOptions", "hostProcess") === true
-      ? [say("securityContext.windowsOptions.hostProcess", "is true, but host processes are not allowed; remove it")]
+      ? [report("securityContext.windowsOptions.hostProcess", "is true, but host processes are not allowed; remove it")]
       : []),
   ];
 }
 
 /** A container's use of its node's network. */
-function nodeFindings(container: Fields, say: Say): PodFinding[] {
+function nodeFindings(container: Fields, report: Report): PodFinding[] {
   const ports = listOf(container["ports"]).flatMap((port) => {
     const number = at(port, "hostPort");
     if (number === undefined || number === 0) return [];
-    return [say("ports", `has hostPort ${show(number)}, but host ports are not allowed; use a Service`)];
+    return [report("ports", `has hostPort ${show(number)}, but host ports are not allowed; use a Service`)];
   });
   const handlers = ["livenessProbe", "readinessProbe", "startupProbe", "lifecycle.postStart", "lifecycle.preStop"];
   const hosts = handlers.flatMap((handler) =>
     ["httpGet", "tcpSocket"].flatMap((way) => {
       const host = at(container, ...handler.split("."), way, "host");
       if (host === undefined || host === "") return [];
-      return [say(`${handler}.${way}.host`, `is ${show(host)}, but probes must target the pod; remove it`)];
+      return [report(`${handler}.${way}.host`, `is ${show(host)}, but probes must target the pod; remove it`)];
     }),
   );
   return [...ports, ...hosts];
 }
 
-function securityFindings(container: Fields, spec: Fields, say: Say): PodFinding[] {
+function securityFindings(container: Fields, spec: Fields, report: Report): PodFinding[] {
   const security = mapOf(container["securityContext"]);
   const ofPod = mapOf(spec["securityContext"]);
   // Root in a user namespace has no privileges on the node. @see
   // kubernetes.io/docs/concepts/workloads/pods/user-namespaces
   const ownUsers = spec["hostUsers"] === false;
-  const found = profileFindings(security, say);
-  const tell: Say = (field, text, admittedBy) => {
-    const one = say(`securityContext.${field}`, text, admittedBy);
-    found.push(one);
-    return one;
+  const found = profileFindings(security, report);
+  const log: Report = (field, text, admittedBy) => {
+    const item = report(`securityContext.${field}`, text, admittedBy);
+    found.push(item);
+    return item;
   };
   if ((security["procMount"] ?? "Default") !== "Default")
-    tell(
+    log(
       "procMount",
       `is ${show(security["procMount"])}, but /proc must be masked; remove it`,
       ownUsers ? "baseline" : "privileged",
     );
   if (security["privileged"] === true)
-    tell("privileged", "is true, but not allowed; remove it and add only the required capability");
+    log("privileged", "is true, but not allowed; remove it and add only the required capability");
   if (security["allowPrivilegeEscalation"] !== false)
-    tell(
+    log(
       "allowPrivilegeEscalation",
       `is ${show(security["allowPrivilegeEscalation"])}, but must be false; set it`,
       "baseline",
     );
   if (!ownUsers && (security["runAsNonRoot"] ?? ofPod["runAsNonRoot"]) !== true)
-    tell(
+    log(
       "runAsNonRoot",
       "is not true, neither here nor in the pod, but processes must not be root on the node; set it and a runAsUser, or hostUsers: false of the pod",
       "baseline",
     );
   if (!ownUsers && (security["runAsUser"] ?? ofPod["runAsUser"]) === 0)
-    tell("runAsUser", "is 0, which is root; set another user, or hostUsers: false of the pod", "baseline");
+    log("runAsUser", "is 0, which is root; set another user, or hostUsers: false of the pod", "baseline");
   const profile = at(security, "seccompProfile", "type") ?? at(ofPod, "seccompProfile", "type");
   if (profile !== "RuntimeDefault" && profile !== "Localhost")
-    tell(
+    log(
       "seccompProfile.type",
       `is ${show(profile)}, but must be RuntimeDefault or Localhost; set it`,
       profile === undefined ? "baseline" : "privileged",
     );
   if (!listOf(at(security, "capabilities", "drop")).includes("ALL"))
-    tell(
-      "capabilities.drop",
-      "does not contain ALL, but all capabilities must be dropped; set it to [ALL]",
-      "baseline",
-    );
+    log("capabilities.drop", "does not contain ALL, but all capabilities must be dropped; set it to [ALL]", "baseline");
   const added = listOf(at(security, "capabilities", "add")).filter((name) => name !== "NET_BIND_SERVICE");
   if (added.length > 0)
-    tell(
+    log(
       "capabilities.add",
       `is ${show(added)}, but only NET_BIND_SERVICE can be added; remove it`,
       added.every((name) => baselineCapabilities.includes(textOf(name) ?? "")) ? "baseline" : "privileged",

@@ -1,5 +1,5 @@
 import { listOf, mapOf, secretIn, secretName } from "../../src/plan/util/index.ts";
-import { allContainers, type ContainerPlace, finding, objectsOf, textOf } from "../object-fields.ts";
+import { allContainers, type ContainerAtPath, finding, objectsOf, textOf } from "../object-fields.ts";
 import type { Finding, PolicyObject, StackRule } from "../rule-types.ts";
 
 export const noPlainSecrets: StackRule = {
@@ -30,7 +30,7 @@ function configMapFindings(map: PolicyObject): Finding[] {
   });
 }
 
-function variableFindings({ pod, container, path }: ContainerPlace): Finding[] {
+function variableFindings({ pod, container, path }: ContainerAtPath): Finding[] {
   return listOf(container["env"]).flatMap((entry) => {
     const { name, value } = mapOf(entry);
     const what = secretOf(String(name), value);
@@ -41,11 +41,11 @@ function variableFindings({ pod, container, path }: ContainerPlace): Finding[] {
   });
 }
 
-function commandFindings({ pod, container, path }: ContainerPlace): Finding[] {
+function commandFindings({ pod, container, path }: ContainerAtPath): Finding[] {
   return ["command", "args"].flatMap((field) => {
     const parts = listOf(container[field]).map((part) => textOf(part) ?? "");
     const what =
-      parts.map(secretIn).find((one) => one !== undefined) ??
+      parts.map(secretIn).find((item) => item !== undefined) ??
       (parts.some((part, index) => isSecretOption(part, parts[index + 1])) ? byName : undefined);
     if (what === undefined) return [];
     const text = `contains ${what}, which is visible to all processes on the node; read it from a mounted Secret`;

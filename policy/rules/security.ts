@@ -1,5 +1,5 @@
-import { additionLabel } from "../../src/plan/calls/index.ts";
-import { finding, nameOf, objectsOf, type PodPlace, podsOf, show, unknownNamespace } from "../object-fields.ts";
+import { manifestLabel } from "../../src/plan/calls/index.ts";
+import { finding, nameOf, objectsOf, type PodAtPath, podsOf, show, unknownNamespace } from "../object-fields.ts";
 import type { Finding, PolicyInput, StackRule } from "../rule-types.ts";
 import type { GivenFields } from "../user-keys.ts";
 import { type PodFinding, podFindings } from "./pod-security.ts";
@@ -21,10 +21,10 @@ function namespaceFindings({ facts, resources }: PolicyInput): Finding[] {
   return objectsOf({ facts, resources }, "Namespace").flatMap((namespace) => {
     const level = namespace.metadata.labels?.[label];
     // Pods that request more privileges by podSecurity are each reported separately.
-    const asked = facts.given.some(
-      (one) => one.namespace === namespace.metadata.name && levelOf(one) !== "restricted" && levelOf(one) === level,
+    const requested = facts.given.some(
+      (item) => item.namespace === namespace.metadata.name && levelOf(item) !== "restricted" && levelOf(item) === level,
     );
-    if (level === "restricted" || asked) return [];
+    if (level === "restricted" || requested) return [];
     return [
       finding(
         namespace,
@@ -36,30 +36,30 @@ function namespaceFindings({ facts, resources }: PolicyInput): Finding[] {
 }
 
 /** A pod's use of the requested level is one finding; anything beyond that level is one finding for each field. */
-function findingsOf(pod: PodPlace, input: PolicyInput): Finding[] {
+function findingsOf(pod: PodAtPath, input: PolicyInput): Finding[] {
   const own = ownerOf(pod, input);
-  const asked = levels.indexOf(levelOf(own));
+  const requested = levels.indexOf(levelOf(own));
   const found = podFindings(pod);
-  const beyond = found.filter(({ admittedBy }) => levels.indexOf(admittedBy) > asked);
+  const beyond = found.filter(({ admittedBy }) => levels.indexOf(admittedBy) > requested);
   const needed = beyond.some(({ admittedBy }) => admittedBy === "privileged") ? "privileged" : "baseline";
   return [
     ...(beyond.length < found.length && own !== undefined ? [levelFinding(pod, own)] : []),
-    ...beyond.map((one) => withRefusal(one, pod, input, own && `set ${own.key}.podSecurity to ${needed}`)),
+    ...beyond.map((item) => withRefusal(item, pod, input, own && `set ${own.key}.podSecurity to ${needed}`)),
   ];
 }
 
-const levelOf = (one: GivenFields | undefined): Level => one?.podSecurity ?? "restricted";
+const levelOf = (item: GivenFields | undefined): Level => item?.podSecurity ?? "restricted";
 
 /** The user's settings for the pods; undefined for the platform's pods. */
-function ownerOf({ object, labels }: PodPlace, { facts }: PolicyInput): GivenFields | undefined {
-  const name = labels[additionLabel] ?? labels["app"];
+function ownerOf({ object, labels }: PodAtPath, { facts }: PolicyInput): GivenFields | undefined {
+  const name = labels[manifestLabel] ?? labels["app"];
   const { namespace } = object.metadata;
   return facts.given.find(
-    (one) => one.name === name && (one.namespace === namespace || namespace === unknownNamespace),
+    (item) => item.name === name && (item.namespace === namespace || namespace === unknownNamespace),
   );
 }
 
-function levelFinding({ object }: PodPlace, own: GivenFields): Finding {
+function levelFinding({ object }: PodAtPath, own: GivenFields): Finding {
   const text = `is ${levelOf(own)}, but pods must comply with restricted; remove it if they do, or add an exception with a reason to quorum:policy.exceptions`;
   return { object: nameOf(object), field: "podSecurity", key: `${own.key}.podSecurity`, text };
 }
@@ -70,17 +70,17 @@ function levelFinding({ object }: PodPlace, own: GivenFields): Finding {
  * @param way how the pod can be allowed to have it anyway
  */
 function withRefusal(
-  { admittedBy, ...one }: PodFinding,
-  { object }: PodPlace,
+  { admittedBy, ...item }: PodFinding,
+  { object }: PodAtPath,
   input: PolicyInput,
   way: string | undefined,
 ): Finding {
   const { namespace } = object.metadata;
-  const there = objectsOf(input, "Namespace").find(({ metadata }) => metadata.name === namespace);
-  const enforced = levels.findIndex((level) => level === there?.metadata.labels?.[label]);
-  if (enforced === -1 || enforced >= levels.indexOf(admittedBy)) return one;
-  const [what = "", ...fix] = one.text.split("; ");
+  const exists = objectsOf(input, "Namespace").find(({ metadata }) => metadata.name === namespace);
+  const enforced = levels.findIndex((level) => level === exists?.metadata.labels?.[label]);
+  if (enforced === -1 || enforced >= levels.indexOf(admittedBy)) return item;
+  const [what = "", ...fix] = item.text.split("; ");
   const otherwise = way === undefined ? "" : `, or ${way}`;
   const text = `${what}, and namespace ${String(namespace)} rejects such pods, as it enforces ${levels[enforced] ?? ""}; ${fix.join("; ")}${otherwise}`;
-  return { ...one, text, refused: true };
+  return { ...item, text, refused: true };
 }

@@ -48,7 +48,7 @@ export const budgets: StackRule = {
     "Workloads with several replicas have a PodDisruptionBudget that allows drains but never evicts all pods.",
   check: (input) => {
     const every = objectsOf(input, "PodDisruptionBudget");
-    const floors = leastReplicas(input);
+    const floors = minReplicas(input);
     return podsOf(input)
       .filter(({ object }) => object.kind === "Deployment" || object.kind === "StatefulSet")
       .flatMap(({ object, labels }) => {
@@ -72,7 +72,7 @@ export const budgets: StackRule = {
 };
 
 /** The minimum replicas of autoscalers, by the name of their target. */
-function leastReplicas(input: PolicyInput): Map<string, unknown> {
+function minReplicas(input: PolicyInput): Map<string, unknown> {
   return new Map(
     objectsOf(input, "HorizontalPodAutoscaler").map((scaler) => {
       const target = mapOf(at(scaler, "spec", "scaleTargetRef"));

@@ -1,7 +1,7 @@
 import type { types } from "@pulumi/kubernetes";
 import type { Unwrap } from "@pulumi/pulumi";
-import { entrances, type EntranceSettings, forwarded } from "../plan/urls/index.ts";
-import { placeOf } from "../plan/calls/index.ts";
+import { accessPoints, type AccessPointSettings, forwarded } from "../plan/urls/index.ts";
+import { namespaceRoleOf } from "../plan/calls/index.ts";
 import { hasOutsideService, workloadNames } from "../plan/services/index.ts";
 import type { Config } from "../config/parse.ts";
 import { type BalancedService, balancerAddress } from "../program/cluster/balancer-address.ts";
@@ -23,7 +23,7 @@ export async function accessHints(
             apiVersion: "v1",
             kind: "Service",
             name: hasOutsideService(service) ? workloadNames(name).outside : name,
-            namespace: namespaces[placeOf(service)],
+            namespace: namespaces[namespaceRoleOf(service)],
           },
         ],
   );
@@ -44,12 +44,12 @@ type Texts = Readonly<Record<string, string>>;
 /** Adds the load balancers' URLs to the direct engine's outputs, as its program ends before the Services exist. */
 export async function withBalancedUrls(
   outputs: Readonly<Record<string, unknown>>,
-  config: EntranceSettings,
+  config: AccessPointSettings,
   stack: string,
   kubectl: Pick<Kubectl, "get">,
   log: (line: string) => void,
 ): Promise<Readonly<Record<string, unknown>>> {
-  const found = entrances(config, stack).map(async ({ name, balanced }): Promise<Texts> => {
+  const found = accessPoints(config, stack).map(async ({ name, balanced }): Promise<Texts> => {
     if (balanced === undefined) return {};
     const { namespace, service, urlAt } = balanced;
     const identity = { apiVersion: "v1", kind: "Service", name: service, namespace };

@@ -2,7 +2,7 @@ import type { Command } from "./command-table.ts";
 import { describeFailure, exitCodeOf } from "../system/errors.ts";
 import { helpOf, listOfCommands, typed } from "./options/help.ts";
 import { refuseKeptByNpm } from "./options/kept-by-npm.ts";
-import { withLines } from "../config/stack-lines.ts";
+import { addLineNumbers } from "../config/stack-lines.ts";
 import { didYouMean } from "../plan/util/index.ts";
 import { interrupt } from "../system/process.ts";
 // Removes its environment variable before any child process starts.
@@ -69,7 +69,7 @@ export async function runCommandLine(commands: Commands): Promise<void> {
   try {
     process.exitCode = await dispatch(commands, process.argv.slice(2));
   } catch (error) {
-    process.stderr.write(`quorum: ${describeFailure(withLines(error), process.env["QUORUM_DEBUG"] === "1")}\n`);
+    process.stderr.write(`quorum: ${describeFailure(addLineNumbers(error), process.env["QUORUM_DEBUG"] === "1")}\n`);
     process.exitCode = exitCodeOf(error);
   }
 }

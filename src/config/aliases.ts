@@ -3,7 +3,7 @@ import type { Mapping } from "../plan/objects/index.ts";
 import { respellResources } from "./resource-spelling.ts";
 
 /** A service or a job in the schema's canonical form, and the keys that were moved. */
-export interface Spelled {
+export interface Canonical {
   readonly value: unknown;
   readonly problems: readonly Problem[];
   /** Maps keys of the schema to the keys as written. */
@@ -17,15 +17,15 @@ export interface Spelled {
  * @param known keys of the schema
  * @param secret whether a value may be secret and must not be shown
  */
-export function resolveAliases(key: string, value: unknown, known: readonly string[], secret: boolean): Spelled {
+export function resolveAliases(key: string, value: unknown, known: readonly string[], secret: boolean): Canonical {
   const written = new Map<string, string>();
   if (!isMapping(value)) return { value, problems: [], written };
   const problems: Problem[] = [];
   const spelled: Record<string, unknown> = {};
-  for (const [name, one] of Object.entries(value)) {
+  for (const [name, item] of Object.entries(value)) {
     const write = known.includes(name) || !Object.hasOwn(composeKeys, name) ? undefined : composeKeys[name];
-    if (write === undefined) spelled[name] = inOneForm(`${key}.${name}`, name, one, written);
-    else problems.push({ key: `${key}.${name}`, text: `is not a known key; write ${write(secret ? "…" : one)}` });
+    if (write === undefined) spelled[name] = inOneForm(`${key}.${name}`, name, item, written);
+    else problems.push({ key: `${key}.${name}`, text: `is not a known key; write ${write(secret ? "…" : item)}` });
   }
   return { value: spelled, problems, written };
 }
@@ -38,17 +38,17 @@ function inOneForm(at: string, name: string, value: unknown, written: Map<string
   if (name === "resources")
     return respellResources(value, (ours, theirs) => written.set(`${at}.${ours}`, `${at}.${theirs}`));
   if (name !== "versions") return value;
-  return mapValues(value, (one, version) =>
-    isMapping(one) ? mapValues(one, (own, key) => inOneForm(`${at}.${version}.${key}`, key, own, written)) : one,
+  return mapValues(value, (item, version) =>
+    isMapping(item) ? mapValues(item, (own, key) => inOneForm(`${at}.${version}.${key}`, key, own, written)) : item,
   );
 }
 
 /** Converts `[{ name: A, value: b }, A=b]`, the list forms of Kubernetes and Compose. */
 function variables(value: unknown): unknown {
-  const entries = listOf(value).map((one): [string, unknown] | undefined => {
-    if (typeof one === "string" && one.includes("=")) return splitAt(one, one.indexOf("="));
-    if (!isMapping(one) || typeof one["name"] !== "string") return undefined;
-    const { name, value: text, valueFrom } = one;
+  const entries = listOf(value).map((item): [string, unknown] | undefined => {
+    if (typeof item === "string" && item.includes("=")) return splitAt(item, item.indexOf("="));
+    if (!isMapping(item) || typeof item["name"] !== "string") return undefined;
+    const { name, value: text, valueFrom } = item;
     return [name, valueFrom === undefined ? text : { valueFrom }];
   });
   return allNamed(entries) ?? value;
@@ -56,13 +56,13 @@ function variables(value: unknown): unknown {
 
 /** Converts `[8080, { name: metrics, port: 9090 }]`; an unnamed port is named after its number. */
 function namedPorts(value: unknown): unknown {
-  const entries = listOf(value).map((one): [string, unknown] | undefined => {
-    if (typeof one === "number") return [`port-${one}`, one];
-    if (!isMapping(one)) return undefined;
-    const port = one["port"] ?? one["containerPort"];
+  const entries = listOf(value).map((item): [string, unknown] | undefined => {
+    if (typeof item === "number") return [`port-${item}`, item];
+    if (!isMapping(item)) return undefined;
+    const port = item["port"] ?? item["containerPort"];
     if (typeof port !== "number") return undefined;
-    const name = typeof one["name"] === "string" ? one["name"] : `port-${port}`;
-    return [name, one["protocol"] === undefined ? port : { port, protocol: one["protocol"] }];
+    const name = typeof item["name"] === "string" ? item["name"] : `port-${port}`;
+    return [name, item["protocol"] === undefined ? port : { port, protocol: item["protocol"] }];
   });
   return allNamed(entries) ?? value;
 }
@@ -70,9 +70,9 @@ function namedPorts(value: unknown): unknown {
 /** The entries as a mapping; undefined if one is invalid, or two have the same name. */
 function allNamed(entries: readonly ([string, unknown] | undefined)[]): Mapping | undefined {
   if (entries.length === 0) return undefined;
-  const named = entries.filter((one) => one !== undefined);
-  const made = Object.fromEntries(named);
-  return Object.keys(made).length === entries.length ? made : undefined;
+  const named = entries.filter((item) => item !== undefined);
+  const created = Object.fromEntries(named);
+  return Object.keys(created).length === entries.length ? created : undefined;
 }
 
 /** quorum's equivalents of Compose keys. Kubernetes' own fields are reported with other unknown keys. */

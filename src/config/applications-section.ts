@@ -41,34 +41,34 @@ export function readApplications(
 ): { readonly services: Record<string, Service>; readonly jobs: Record<string, Job> } {
   const spelled = (section: "services" | "jobs", known: readonly string[]) =>
     mapEach(raw[section], (name, value) => {
-      const one = resolveAliases(`quorum:${section}.${name}`, value, known, isSecret(section));
-      note(one.problems);
-      for (const [ours, theirs] of one.written) written.set(ours, theirs);
-      const service = withoutCommonKeys(`quorum:${section}.${name}`, one.value);
+      const item = resolveAliases(`quorum:${section}.${name}`, value, known, isSecret(section));
+      note(item.problems);
+      for (const [ours, theirs] of item.written) written.set(ours, theirs);
+      const service = withoutCommonKeys(`quorum:${section}.${name}`, item.value);
       note(service.problems);
       return service.value;
     });
   const given = spelled("services", Object.keys(serviceSchema.shape));
   const whole = (section: "services" | "jobs", all: unknown) =>
     mapEach(all, (name, value) => {
-      const one = inheritFrom(`quorum:${section}.${name}`, value, mapOf(given), defaults.inheritsAccess);
-      note(one.problems);
-      warn(one.warnings);
-      return one.value;
+      const item = inheritFrom(`quorum:${section}.${name}`, value, mapOf(given), defaults.inheritsAccess);
+      note(item.problems);
+      warn(item.warnings);
+      return item.value;
     });
   const services = readEach(whole("services", given), "services", read, serviceName, serviceSchema);
   const jobs = readEach(whole("jobs", spelled("jobs", Object.keys(jobSchema.shape))), "jobs", read, jobName, jobSchema);
   const known = knownImages();
-  const withAccount = <One extends Service | Job>(section: "services" | "jobs", name: string, one: One): One => {
+  const withAccount = <One extends Service | Job>(section: "services" | "jobs", name: string, item: One): One => {
     const owner = defaults.inheritsAccess ? accountOwner(mapOf(raw[section])[name], mapOf(given)) : undefined;
-    return owner === undefined ? one : { ...one, serviceAccount: { name: owner, hasToken: false } };
+    return owner === undefined ? item : { ...item, serviceAccount: { name: owner, hasToken: false } };
   };
   const isBuilt = (name: string) => builds.includes(name);
   return {
-    services: mapValues(services, (one, name) =>
-      withAccount("services", name, withClientsInMesh(completeService(one, known, isBuilt), defaults)),
+    services: mapValues(services, (item, name) =>
+      withAccount("services", name, withClientsInMesh(completeService(item, known, isBuilt), defaults)),
     ),
-    jobs: mapValues(jobs, (one, name) => withAccount("jobs", name, completeJob(one))),
+    jobs: mapValues(jobs, (item, name) => withAccount("jobs", name, completeJob(item))),
   };
 }
 
@@ -92,13 +92,13 @@ function readEach<Value>(
   const found: Record<string, Value> = {};
   for (const [name, settings] of Object.entries(value)) {
     const nameFits = read(section, z.record(nameSchema, z.unknown()), { [name]: null }) !== undefined;
-    const one = read(section, schema, settings, `.${name}`);
-    if (nameFits && one) found[name] = one;
+    const item = read(section, schema, settings, `.${name}`);
+    if (nameFits && item) found[name] = item;
   }
   return found;
 }
 
 function mapEach(value: unknown = {}, map: (name: string, value: unknown) => unknown): unknown {
   if (!isMapping(value)) return value;
-  return mapValues(value, (one, name) => map(name, one));
+  return mapValues(value, (item, name) => map(name, item));
 }

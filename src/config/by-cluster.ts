@@ -1,5 +1,5 @@
 import type { z } from "zod";
-import { type ClusterRecord, cniFoldersOf, istiodOf } from "../plan/cluster/index.ts";
+import { type ClusterRecord, cniDirectoriesOf, istiodOf } from "../plan/cluster/index.ts";
 import { valueAt } from "../plan/util/index.ts";
 import type { NamespaceNames } from "./complete.ts";
 import type { EditionDefaults } from "./schema/editions.ts";
@@ -75,7 +75,7 @@ export function withRecordedIstio(
 
 /** The host directories for Istio's CNI plugin. */
 export function completeCni({ cni }: Mesh, local: boolean, cluster: ClusterRecord | undefined) {
-  const recorded = cniFoldersOf(cluster?.platform);
+  const recorded = cniDirectoriesOf(cluster?.platform);
   return {
     // Debian's package, which provides the local hosts' plugins, uses a different directory.
     binDir: cni.binDir ?? recorded.binDir ?? (local ? "/usr/lib/cni" : "/opt/cni/bin"),

@@ -3,7 +3,7 @@ import { ownSeverities, ruleProblems } from "../../components/monitoring/alert-r
 import { clusterProblems } from "../plan/cluster/index.ts";
 import { connectionProblems } from "../plan/connections/index.ts";
 import { balancerImageProblems } from "../plan/control-plane/balancer/index.ts";
-import { careProblems } from "../plan/control-plane/etcd-jobs/index.ts";
+import { etcdJobProblems } from "../plan/control-plane/etcd-jobs/index.ts";
 import { controlPlaneProblems } from "../plan/control-plane/index.ts";
 import { catalogRelease, type ImageCatalog, type ImageSources, zeroDigest } from "../plan/images/index.ts";
 import { jobProblems } from "../plan/jobs/index.ts";
@@ -28,10 +28,10 @@ import { ingressProblems } from "../plan/ingress/index.ts";
 import { serviceProblems } from "../plan/features/index.ts";
 import { podHosts, workloadProblems } from "../plan/services/index.ts";
 import { databaseProblems } from "../plan/workloads/index.ts";
-import type { RecordedCluster } from "./record-file.ts";
+import type { ClusterRecordFile } from "./record-file.ts";
 import { otherExposures } from "./exposures.ts";
 import { loadBalancerConflicts } from "./load-balancer-charts.ts";
-import { placeProblems, podFieldProblems } from "./pod-fields.ts";
+import { envAndMountProblems, podFieldProblems } from "./pod-fields.ts";
 import type { Backup, Images, Monitoring, ParsedSections, StorageConfig } from "./schema/sections.ts";
 import { givenKeys, namesIn, type Raw } from "./values.ts";
 import type { ControlPlaneConfig } from "./by-cluster.ts";
@@ -40,7 +40,7 @@ import type { Job, NamespaceNames, Service } from "./complete.ts";
 /** The sections of a configuration, each valid by itself. */
 export interface Sections extends Omit<ParsedSections, "edition" | "owner" | "policy" | Completed> {
   /** Undefined without a record of the cluster. */
-  readonly cluster: RecordedCluster | undefined;
+  readonly cluster: ClusterRecordFile | undefined;
   readonly services: Readonly<Record<string, Service>>;
   readonly jobs: Readonly<Record<string, Job>>;
   readonly namespaces: NamespaceNames;
@@ -56,7 +56,7 @@ export interface Sections extends Omit<ParsedSections, "edition" | "owner" | "po
 type Completed = "services" | "jobs" | "namespaces" | "backup" | "monitoring" | "controlPlane";
 
 /** Inputs of the checks in addition to the sections. */
-export interface Around {
+export interface CheckContext {
   readonly raw: Raw;
   /** The valid sections, for checks that only need some of them. */
   readonly read: Partial<Sections>;
@@ -65,7 +65,7 @@ export interface Around {
   readonly complete: boolean;
 }
 
-type Check = (all: Sections, around: Around) => readonly Problem[];
+type Check = (all: Sections, context: CheckContext) => readonly Problem[];
 
 /** The cross-section checks, in the order in which their problems are reported. */
 const checks: readonly Check[] = [
@@ -77,7 +77,7 @@ const checks: readonly Check[] = [
   ({ controlPlane }, { catalog }) => hostProblems(controlPlane, catalog),
   ({ controlPlane, storage }) =>
     controlPlane.mode === "kubeadm"
-      ? careProblems(controlPlane, { localPath: storage.provisioner !== "existing" })
+      ? etcdJobProblems(controlPlane, { localPath: storage.provisioner !== "existing" })
       : [],
   ({ controlPlane, images }) =>
     controlPlane.mode === "kubeadm" ? balancerImageProblems(controlPlane.balancer, images.unavailable) : [],
@@ -107,22 +107,22 @@ const checks: readonly Check[] = [
       declared: namesIn(raw["services"]),
       external: namesIn(isMapping(raw["mesh"]) ? raw["mesh"]["external"] : undefined),
       additions: [
-        ...Object.entries(all.manifests).map(([name, one]) => ({ ...one, name, key: `quorum:manifests.${name}` })),
-        ...Object.entries(all.charts).map(([name, one]) => ({ ...one, name, key: `quorum:charts.${name}` })),
+        ...Object.entries(all.manifests).map(([name, item]) => ({ ...item, name, key: `quorum:manifests.${name}` })),
+        ...Object.entries(all.charts).map(([name, item]) => ({ ...item, name, key: `quorum:charts.${name}` })),
       ],
     }),
   (all, { raw }) => trafficConfigProblems(all, namesIn(raw["services"])),
   ({ mesh, ingress, services, monitoring, controlPlane }) =>
     installationProblems({ mesh, ingress, services, monitoring, local: isLocal(controlPlane) }),
-  ({ jobs, services }, around) =>
-    jobProblems(jobs, givenKeys(around.raw["jobs"]), {
-      images: imageSources(around),
-      generated: around.read.security?.generatedSecrets,
+  ({ jobs, services }, context) =>
+    jobProblems(jobs, givenKeys(context.raw["jobs"]), {
+      images: imageSources(context),
+      generated: context.read.security?.generatedSecrets,
       services,
     }),
-  (_, around) => podFieldProblems(around.raw, { images: imageSources(around), mesh: around.read.mesh }),
-  ({ services }) => placeProblems("services", services),
-  ({ jobs }) => placeProblems("jobs", jobs),
+  (_, context) => podFieldProblems(context.raw, { images: imageSources(context), mesh: context.read.mesh }),
+  ({ services }) => envAndMountProblems("services", services),
+  ({ jobs }) => envAndMountProblems("jobs", jobs),
   ({ patches }) => patchProblems(patches),
   ({ registry }) => registryProblems({ registry }),
   (all) =>
@@ -150,11 +150,11 @@ const checks: readonly Check[] = [
       retain: storage.retain ?? !isLocal(controlPlane),
       generated: security.generatedSecrets,
     }),
-  ({ services }, around) => {
-    const { monitoring, ingress, registry, ui, mesh, controlPlane } = around.read;
+  ({ services }, context) => {
+    const { monitoring, ingress, registry, ui, mesh, controlPlane } = context.read;
     const local = controlPlane !== undefined && isLocal(controlPlane);
     const others = otherExposures({ monitoring, ingress, registry, ui, mesh, local });
-    return serviceProblems(services, { images: imageSources(around), others, oneAddress: local });
+    return serviceProblems(services, { images: imageSources(context), others, oneAddress: local });
   },
 ];
 
@@ -166,8 +166,8 @@ class WrongSection extends Error {}
  *
  * @param wrong names of the invalid sections
  */
-export function togetherProblems(wrong: ReadonlySet<string>, around: Around): Problem[] {
-  const right = new Proxy(around.read, {
+export function crossSectionProblems(wrong: ReadonlySet<string>, context: CheckContext): Problem[] {
+  const right = new Proxy(context.read, {
     get: (all, name) => {
       if (wrong.has(String(name))) throw new WrongSection();
       return Reflect.get(all, name) as unknown;
@@ -175,7 +175,7 @@ export function togetherProblems(wrong: ReadonlySet<string>, around: Around): Pr
   }) as Sections;
   return checks.flatMap((check) => {
     try {
-      return check(right, around);
+      return check(right, context);
     } catch (error) {
       if (error instanceof WrongSection) return [];
       throw error;
@@ -210,7 +210,7 @@ function hostnamesOf(services: Readonly<Record<string, Service>>): Record<string
 }
 
 /** The image sources, as far as they are known if some of their settings are invalid. */
-function imageSources({ raw, catalog, read: { images, controlPlane } }: Around): ImageSources {
+function imageSources({ raw, catalog, read: { images, controlPlane } }: CheckContext): ImageSources {
   return {
     // From the raw value: a problem in one build must not make it look absent.
     builds: namesIn(isMapping(raw["images"]) ? raw["images"]["builds"] : undefined),

@@ -1,7 +1,7 @@
 import type { z } from "zod";
 import { knownImage, type KnownImages } from "../plan/images/index.ts";
-import { answersHttp, homeOf, portsOf, serviceResources, withExposedPorts } from "../plan/services/index.ts";
-import { placeOf } from "../plan/calls/index.ts";
+import { servesHttp, homeOf, portsOf, serviceResources, withExposedPorts } from "../plan/services/index.ts";
+import { namespaceRoleOf } from "../plan/calls/index.ts";
 import { boundedName } from "../plan/platform/index.ts";
 import { mapValues, present } from "../plan/util/index.ts";
 import type { jobSchema } from "./schema/jobs.ts";
@@ -43,7 +43,7 @@ export function completeService(given: GivenService, known: KnownImages, isBuilt
     port,
     ports: expose?.ports === undefined ? ports : withExposedPorts({ port, ports, protocol, expose }),
     known: image && { protocol: image.protocol, http: image.http, peers: image.peers },
-    scrape: scrape?.wanted ?? (role !== undefined && port !== undefined && answersHttp(given.protocol)),
+    scrape: scrape?.wanted ?? (role !== undefined && port !== undefined && servesHttp(given.protocol)),
     scrapeAt: scrape && { path: scrape.path, port: scrape.port },
     ...byKind(env),
     versions: versions && mapValues(versions, completeVersion),
@@ -91,7 +91,7 @@ export type Job = ReturnType<typeof completeJob>;
 
 /** Only the default namespace of services is in the mesh. */
 function inMesh({ mesh, podSecurity }: Pick<GivenJob, "mesh" | "podSecurity">): boolean | undefined {
-  return mesh ?? (placeOf({ podSecurity }) === "apps" ? undefined : false);
+  return mesh ?? (namespaceRoleOf({ podSecurity }) === "apps" ? undefined : false);
 }
 
 type Known = ReturnType<typeof knownImage>;
@@ -106,18 +106,22 @@ function writableOf(image: Known, { volumes, config, secrets, user }: GivenServi
   const isKept = paths.some((path) => path === data || path.startsWith(`${data ?? ""}/`));
   const files = [config, secrets.files].flatMap((all) => Object.keys(all ?? {}));
   const home = image?.user === undefined && user === undefined ? homeOf([...paths, ...files]) : undefined;
-  const folders = [...writable, ...(data === undefined || isKept ? [] : [data]), ...(home === "/root" ? [home] : [])];
-  return folders.filter((folder) => !paths.includes(folder));
+  const directories = [
+    ...writable,
+    ...(data === undefined || isKept ? [] : [data]),
+    ...(home === "/root" ? [home] : []),
+  ];
+  return directories.filter((directory) => !paths.includes(directory));
 }
 
 /** Splits variables by source: literal values, and `valueFrom` references. */
 function byKind(env: GivenEnvironment) {
-  const texts: Record<string, string> = {};
+  const strings: Record<string, string> = {};
   const envValueFrom: Record<string, Readonly<Record<string, unknown>>> = {};
   for (const [name, value] of Object.entries(env))
-    if (typeof value === "string") texts[name] = value;
+    if (typeof value === "string") strings[name] = value;
     else envValueFrom[name] = value.valueFrom;
-  return { env: texts, envValueFrom };
+  return { env: strings, envValueFrom };
 }
 
 /** Volumes by type: claims that are created for the service, and existing sources. */

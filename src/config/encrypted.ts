@@ -60,7 +60,7 @@ export interface StoredConfig {
 }
 
 /** The encrypted values of a section with their paths; undefined if any string of the section may be encrypted. */
-export function encryptedTexts(
+export function encryptedStrings(
   { raw, secretSections, encrypted }: StoredConfig,
   section: string,
 ): readonly { readonly path: ValuePath; readonly text: string }[] | undefined {
@@ -68,6 +68,6 @@ export function encryptedTexts(
   const found = (encrypted ?? [])
     .filter(([name]) => name === section)
     .map((path) => ({ path, text: valueAt(raw, path) }));
-  const known = found.filter((one): one is { path: ValuePath; text: string } => typeof one.text === "string");
+  const known = found.filter((item): item is { path: ValuePath; text: string } => typeof item.text === "string");
   return found.length === 0 || known.length < found.length ? undefined : known;
 }

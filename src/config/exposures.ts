@@ -34,7 +34,7 @@ export function otherExposures({ monitoring, ingress, registry, ui, mesh, local 
   }
   // The same applies to the registry.
   if (local && registry !== undefined) all["quorum:registry.port"] = { port: registry.port };
-  return Object.fromEntries(Object.entries(all).flatMap(([key, one]) => (one ? [[key, one]] : [])));
+  return Object.fromEntries(Object.entries(all).flatMap(([key, item]) => (item ? [[key, item]] : [])));
 }
 
 function monitoringExposures(monitoring: PresentParts<Monitoring> | undefined): Record<string, Exposure | undefined> {

@@ -44,14 +44,14 @@ export function inheritFrom(key: string, given: unknown, services: Mapping, inhe
   return { value: plain, problems: [], warnings: lost.length === 0 ? [] : [warning] };
 }
 
-const pick = (from: unknown, isWanted: (name: string, value: unknown) => boolean): Mapping =>
-  Object.fromEntries(Object.entries(mapOf(from)).filter(([name, value]) => isWanted(name, value)));
+const pick = (from: unknown, isRequested: (name: string, value: unknown) => boolean): Mapping =>
+  Object.fromEntries(Object.entries(mapOf(from)).filter(([name, value]) => isRequested(name, value)));
 
 /** Keeps the files at the paths that they have in the base service, where the process expects them. */
 function withAbsolutePaths(service: Mapping, name: string): Mapping {
-  const atPaths = (files: Mapping, folder: string) =>
+  const atPaths = (files: Mapping, directory: string) =>
     Object.fromEntries(
-      Object.entries(files).map(([file, text]) => [file.startsWith("/") ? file : `${folder}/${file}`, text]),
+      Object.entries(files).map(([file, text]) => [file.startsWith("/") ? file : `${directory}/${file}`, text]),
     );
   const { config, secrets } = service;
   const { files } = mapOf(secrets);
@@ -91,7 +91,9 @@ function accessOf(relatives: Relatives): Mapping {
   const holdsFiles = (_: string, volume: unknown) =>
     fileSources.some((source) => source in mapOf(volume)) && !ownPaths.includes(mapOf(volume)["mountPath"]);
   const { envFrom = [] } = own;
-  const sources = listOf(base["envFrom"]).filter((one) => !listOf(envFrom).some((its) => isDeepStrictEqual(one, its)));
+  const sources = listOf(base["envFrom"]).filter(
+    (item) => !listOf(envFrom).some((its) => isDeepStrictEqual(item, its)),
+  );
   return withoutEmptyFields({
     secrets: isMapping(own["secrets"] ?? {}) ? { ...ownSecrets, ...Object.fromEntries(secrets) } : undefined,
     config: merged("config", mapOf(base["config"])),
@@ -123,8 +125,8 @@ function accessOf(relatives: Relatives): Mapping {
 function podOf({ base, like, isJob }: Relatives): Mapping {
   const pod = mapOf(base["pod"]);
   const volumes = Object.entries(mapOf(base["volumes"]));
-  const data = volumes.flatMap(([name, one]) =>
-    fileSources.some((source) => source in mapOf(one)) ? [] : [name, `volume-${name}`],
+  const data = volumes.flatMap(([name, item]) =>
+    fileSources.some((source) => source in mapOf(item)) ? [] : [name, `volume-${name}`],
   );
   const isSidecar = ({ name, image, volumeMounts }: Mapping) =>
     name !== like &&
@@ -133,22 +135,22 @@ function podOf({ base, like, isJob }: Relatives): Mapping {
   const containers = listOf(pod["containers"]).map(mapOf).filter(isSidecar);
   const native = listOf(pod["initContainers"])
     .map(mapOf)
-    .filter((one) => isSidecar(one) && one["restartPolicy"] === "Always");
+    .filter((item) => isSidecar(item) && item["restartPolicy"] === "Always");
   return withoutEmptyFields({
     ...pick(pod, (name) => ["imagePullSecrets", "securityContext", "serviceAccountName", "hostAliases"].includes(name)),
     // A Job only ends if its sidecars are init containers.
     ...(isJob
-      ? { initContainers: [...native, ...containers.map((one) => ({ ...one, restartPolicy: "Always" }))] }
+      ? { initContainers: [...native, ...containers.map((container) => ({ ...container, restartPolicy: "Always" }))] }
       : { initContainers: native, containers }),
     volumes: native.length + containers.length === 0 ? undefined : pod["volumes"],
   });
 }
 
 /** The keys of `wanted` that `given` lacks, as deep as they are names. */
-function missingKeys(key: string, wanted: unknown, given: unknown): string[] {
-  if (given === undefined) return isMapping(wanted) && Object.keys(wanted).length === 0 ? [] : [key];
-  if (Array.isArray(wanted)) return wanted.length > listOf(given).length ? [key] : [];
-  return Object.entries(mapOf(wanted)).flatMap(([name, value]) =>
+function missingKeys(key: string, desired: unknown, given: unknown): string[] {
+  if (given === undefined) return isMapping(desired) && Object.keys(desired).length === 0 ? [] : [key];
+  if (Array.isArray(desired)) return desired.length > listOf(given).length ? [key] : [];
+  return Object.entries(mapOf(desired)).flatMap(([name, value]) =>
     missingKeys(`${key}.${name}`, value, mapOf(given)[name]),
   );
 }
@@ -164,6 +166,6 @@ export function accountOwner(given: unknown, services: Mapping): string | undefi
   if (typeof like !== "string" || serviceAccount !== undefined) return undefined;
   const base = mapOf(services[like]);
   const { name, annotations } = mapOf(base["serviceAccount"]);
-  const isBeside = podSecurity === undefined || podSecurity === (base["podSecurity"] ?? "restricted");
-  return isBeside && name === undefined && annotations !== undefined ? like : undefined;
+  const isColocated = podSecurity === undefined || podSecurity === (base["podSecurity"] ?? "restricted");
+  return isColocated && name === undefined && annotations !== undefined ? like : undefined;
 }

@@ -9,7 +9,7 @@ const ownKeys = { cpu: "cpuMillis", memory: "memoryMiB" } as const;
  * @param section as in the stack file
  */
 export function withRequestsOfLimits(section: unknown): unknown {
-  return isMapping(section) ? mapValues(section, (one) => inWorkload(one, [])) : section;
+  return isMapping(section) ? mapValues(section, (item) => inWorkload(item, [])) : section;
 }
 
 /** @param inherited the resources whose requests it would get: those of its service */
@@ -18,14 +18,14 @@ function inWorkload(given: unknown, inherited: readonly unknown[]): unknown {
   const { resources, container, pod, versions } = given;
   const above = [resources, ...inherited];
   // A container without an image runs the service's process, with its resources.
-  const inContainer = (one: unknown) => withRequests(one, mapOf(one)["image"] === undefined ? above : []);
+  const inContainer = (item: unknown) => withRequests(item, mapOf(item)["image"] === undefined ? above : []);
   const inList = (value: unknown, field: string) =>
     Array.isArray(value) && ["containers", "initContainers"].includes(field) ? value.map(inContainer) : value;
   return {
     ...mapOf(withRequests(given, inherited)),
     ...(container !== undefined && { container: inContainer(container) }),
     ...(isMapping(pod) && { pod: mapValues(pod, inList) }),
-    ...(isMapping(versions) && { versions: mapValues(versions, (one) => inWorkload(one, above)) }),
+    ...(isMapping(versions) && { versions: mapValues(versions, (item) => inWorkload(item, above)) }),
   };
 }
 
@@ -34,7 +34,7 @@ function withRequests(owner: unknown, inherited: readonly unknown[]): unknown {
   if (!isMapping(resources) || !isMapping(resources["requests"] ?? {})) return owner;
   const limits = mapOf(resources["limits"]);
   const alone = Object.entries(ownKeys).flatMap(([name, ours]): [string, unknown][] => {
-    const isRequested = (one: Mapping) => (one[ours] ?? mapOf(one["requests"])[name]) !== undefined;
+    const isRequested = (item: Mapping) => (item[ours] ?? mapOf(item["requests"])[name]) !== undefined;
     const isAlone =
       parseQuantity(limits[name]) !== undefined && ![resources, ...inherited].map(mapOf).some(isRequested);
     return isAlone ? [[name, limits[name]]] : [];

@@ -92,4 +92,6 @@ export function otherValue(at: string, value: string): string | undefined {
 }
 
 const find = (rows: readonly Row[], place: string, name: string): Fix | undefined =>
-  rows.find(([one, names]) => new RegExp(`^quorum:${one}$`).test(place) && new RegExp(`^(${names})$`).test(name))?.[2];
+  rows.find(
+    ([item, names]) => new RegExp(`^quorum:${item}$`).test(place) && new RegExp(`^(${names})$`).test(name),
+  )?.[2];

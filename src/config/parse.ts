@@ -4,7 +4,7 @@ import { type ImageCatalog, imageName } from "../plan/images/index.ts";
 import { kialiSecret, plainClientWarnings } from "../plan/mesh/index.ts";
 import { withKnownPorts } from "../plan/mesh/routes/index.ts";
 import { isMeshed, presentParts, receivesOtlp } from "../plan/catalog/index.ts";
-import { type FoundCluster, scrapeJobs, withFound } from "../plan/monitoring/scrape/index.ts";
+import { type DetectedCluster, scrapeJobs, withDetected } from "../plan/monitoring/scrape/index.ts";
 import { monitoringSecrets, withPageImage } from "../plan/monitoring/index.ts";
 import { withSizes } from "../plan/monitoring/sizing/index.ts";
 import { harborAdminSecret, repositoryPort } from "../plan/platform/index.ts";
@@ -19,14 +19,14 @@ import {
   valueAt,
 } from "../plan/util/index.ts";
 import { databaseWarnings } from "../plan/workloads/index.ts";
-import { anywhereAt } from "../plan/calls/index.ts";
+import { anyAddressAt } from "../plan/calls/index.ts";
 import { readApplications } from "./applications-section.ts";
 import { completeCni, completeControlPlane, completeIngress, withRecordedIstio } from "./by-cluster.ts";
 import { imageCatalog } from "./catalog.ts";
-import { digestsOf, isLocal, provisionerOf, type Sections, togetherProblems } from "./checks.ts";
+import { digestsOf, isLocal, provisionerOf, type Sections, crossSectionProblems } from "./checks.ts";
 import { completeNamespaces } from "./complete.ts";
 import { defaultsOf, type EditionDefaults, editionSchema } from "./schema/editions.ts";
-import type { RecordedCluster } from "./record-file.ts";
+import type { ClusterRecordFile } from "./record-file.ts";
 import { encryptedPaths, mapSecrets, type ValuePath } from "./encrypted.ts";
 import { type ChartEntry, loadBalancerCharts } from "./load-balancer-charts.ts";
 import { withRequestsOfLimits } from "./limit-requests.ts";
@@ -35,7 +35,7 @@ import { plainSecrets } from "./plain-secrets.ts";
 import { encryptedProblem, isEncryptedProblem, schemaProblems, unknownKey, withoutSecret } from "./schema-problems.ts";
 import { type Images, type PolicyConfig, type SectionName, sections, type Security } from "./schema/sections.ts";
 import { givenKeys, namesIn, type Raw } from "./values.ts";
-import { writtenWarnings } from "./warnings.ts";
+import { rawConfigWarnings } from "./warnings.ts";
 
 export { imageCatalog } from "./catalog.ts";
 
@@ -79,9 +79,9 @@ export interface ParseOptions {
   /** @default data/images.yaml */
   readonly catalog?: ImageCatalog;
   /** The recorded properties of the cluster, which apply where the configuration does not set them. @default nothing is known */
-  readonly cluster?: RecordedCluster | undefined;
+  readonly cluster?: ClusterRecordFile | undefined;
   /** Detected properties of a cluster without a record, for settings that the configuration omits. @default the record */
-  readonly found?: FoundCluster | undefined;
+  readonly found?: DetectedCluster | undefined;
 }
 
 const sectionsSchema = z.object(sections);
@@ -113,18 +113,18 @@ export function parseConfig(given: Raw, options: ParseOptions = {}): Config {
   const jobs =
     monitoring && !wrong.has("namespaces") ? scrapeJobs({ ...all, monitoring }).map(({ job_name }) => job_name) : [];
   const checked = { ...all, ...(monitoring && { monitoring }), scrapeJobs: jobs };
-  const together = togetherProblems(wrong, { raw, catalog, complete, read: checked });
+  const together = crossSectionProblems(wrong, { raw, catalog, complete, read: checked });
   problems.push(...together.map((problem) => withoutSecret(problem, secretSections)));
   refuse("the configuration of this stack", explained(underWrittenKeys(problems, respelled), given, options.encrypted));
   if (monitoring === undefined) throw new Error("a section of the configuration failed without a problem");
   const right = { ...all, monitoring };
-  const there = found && withFound(right, found, { given: written, jobs });
-  const known = there === undefined ? right : { ...right, ...there, monitoring: sized({ ...right, ...there }) };
+  const exists = found && withDetected(right, found, { given: written, jobs });
+  const known = exists === undefined ? right : { ...right, ...exists, monitoring: sized({ ...right, ...exists }) };
   return {
     ...withDefaults(known, { owner, policy, catalog }),
     edition,
     withoutBackup: withoutBackup(raw),
-    warnings: [...warnings, ...writtenWarnings(raw), ...databaseWarnings(known), ...plainClientWarnings(known)],
+    warnings: [...warnings, ...rawConfigWarnings(raw), ...databaseWarnings(known), ...plainClientWarnings(known)],
     plainSecrets: plainSecrets({ raw, secretSections, encrypted: options.encrypted }),
   };
 }
@@ -141,7 +141,7 @@ function withEditionRequests(own: OwnKeys): OwnKeys {
 function readSections(
   { raw, ...own }: OwnKeys,
   secretSections: readonly string[],
-  cluster: RecordedCluster | undefined,
+  cluster: ClusterRecordFile | undefined,
 ) {
   const problems: Problem[] = [...unknownSections(raw), ...own.problems];
   const written = new Map(own.written);
@@ -190,7 +190,7 @@ function readSections(
     backup: backup && {
       ...backup,
       drill: { ...backup.drill, files: defaultsOf(edition).drillsFiles },
-      outbound: backup.outbound ?? anywhereAt(repositoryPort(backup.repository)),
+      outbound: backup.outbound ?? anyAddressAt(repositoryPort(backup.repository)),
     },
     ingress: ingress && completeIngress(ingress, cluster),
     loadBalancer: section("loadBalancer"),
@@ -210,15 +210,15 @@ function readSections(
   return { all, edition, owner, policy, wrong, problems, warnings, written };
 }
 
-function withContainerLimits(security: Security, { containerLimits: usual }: EditionDefaults): Security {
-  const { memoryMiB = usual.memoryMiB, ephemeralMiB = usual.ephemeralMiB } = security.containerLimits;
+function withContainerLimits(security: Security, { containerLimits: defaults }: EditionDefaults): Security {
+  const { memoryMiB = defaults.memoryMiB, ephemeralMiB = defaults.ephemeralMiB } = security.containerLimits;
   return { ...security, containerLimits: { memoryMiB, ephemeralMiB } };
 }
 
 /** Reports the problems under the keys as written in the stack file. */
 function underWrittenKeys(problems: readonly Problem[], written: ReadonlyMap<string, string>): Problem[] {
   return problems.map(({ key, text }) => {
-    const [ours, theirs] = [...written].find(([one]) => key === one || key.startsWith(`${one}.`)) ?? ["", ""];
+    const [ours, theirs] = [...written].find(([item]) => key === item || key.startsWith(`${item}.`)) ?? ["", ""];
     return { key: theirs + key.slice(ours.length), text };
   });
 }
@@ -228,7 +228,9 @@ function explained(problems: readonly Problem[], raw: Raw, encrypted: readonly V
   const isPlaceholder = (path: ValuePath) => String(valueAt(raw, path)).startsWith("unset:");
   const placeholders = encrypted.filter(isPlaceholder).map((path) => `quorum:${path.join(".")}`);
   const all = problems.map((problem) => (placeholders.includes(problem.key) ? encryptedProblem(problem) : problem));
-  return all.filter(({ key, text }, index) => all.findIndex((one) => one.key === key && one.text === text) === index);
+  return all.filter(
+    ({ key, text }, index) => all.findIndex((item) => item.key === key && item.text === text) === index,
+  );
 }
 
 /** Encrypted values of a stack file that cannot be secret. @param sections with `{ secure: … }`, as the file has them */
@@ -297,14 +299,14 @@ function withDefaults(
 }
 
 type GeneratedSecret = Security["generatedSecrets"][string];
-type SecretPlace = GeneratedSecret["namespace"];
-type SecretsByPlace = Readonly<
-  Partial<Record<SecretPlace, readonly { readonly name: string; readonly key: string }[]>>
+type SecretNamespaceRole = GeneratedSecret["namespace"];
+type SecretsByNamespaceRole = Readonly<
+  Partial<Record<SecretNamespaceRole, readonly { readonly name: string; readonly key: string }[]>>
 >;
 
 /** Adds the stack's own Secrets to those that are generated in the cluster. */
-function withSecrets(security: Security, needed: SecretsByPlace): Security {
-  const own = (Object.keys(needed) as SecretPlace[]).flatMap((namespace) =>
+function withSecrets(security: Security, needed: SecretsByNamespaceRole): Security {
+  const own = (Object.keys(needed) as SecretNamespaceRole[]).flatMap((namespace) =>
     (needed[namespace] ?? []).map(({ name, key }): [string, GeneratedSecret] => [
       name,
       { namespace, keys: [key], length: 32 },
@@ -315,9 +317,9 @@ function withSecrets(security: Security, needed: SecretsByPlace): Security {
 
 function withoutBackup(raw: Raw): string[] {
   const entriesOf = (key: string, all: unknown) =>
-    Object.entries(mapOf(all)).map(([name, one]) => [`${key}.${name}`, mapOf(one)] as const);
+    Object.entries(mapOf(all)).map(([name, item]) => [`${key}.${name}`, mapOf(item)] as const);
   const inSections = (...names: string[]) => names.flatMap((name) => entriesOf(`quorum:${name}`, raw[name]));
-  const volumes = inSections("services", "jobs").flatMap(([key, one]) => entriesOf(`${key}.volumes`, one["volumes"]));
+  const volumes = inSections("services", "jobs").flatMap(([key, item]) => entriesOf(`${key}.volumes`, item["volumes"]));
   return [...volumes, ...inSections("manifests", "charts")].flatMap(([key, { backup }]) =>
     backup === false ? [key] : [],
   );

@@ -1,4 +1,4 @@
-import { type Problem, secretIn, secretName, textsIn } from "../plan/util/index.ts";
+import { type Problem, secretIn, secretName, stringsIn } from "../plan/util/index.ts";
 import type { StoredConfig, ValuePath } from "./encrypted.ts";
 import { isSecretItself } from "./secret-keys.ts";
 
@@ -11,7 +11,7 @@ export function plainSecrets({ raw, secretSections, encrypted }: StoredConfig): 
   const isEncrypted = (place: ValuePath) =>
     secretSections.includes(place[0] ?? "") &&
     (encrypted === undefined || encrypted.some((path) => path.every((key, index) => key === place[index])));
-  return textsIn(raw)
+  return stringsIn(raw)
     .filter(({ path, text }) => isSecret(path, text) && !isEncrypted(path))
     .map(({ path }) => ({
       key: `quorum:${path.join(".")}`,

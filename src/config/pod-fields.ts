@@ -2,31 +2,31 @@ import { imageNameProblem, type ImageSources } from "../plan/images/index.ts";
 import { isMeshed, type MeshMode } from "../plan/catalog/index.ts";
 import { type KubernetesSources, type Mapping, podImages, podProblems, sourceProblems } from "../plan/objects/index.ts";
 import { isMapping, mapOf, type Problem } from "../plan/util/index.ts";
-import { type MountedFolders, mountProblems } from "../plan/services/index.ts";
+import { type MountedDirectories, mountProblems } from "../plan/services/index.ts";
 
 /** Context for validating `pod` and `container` of services and jobs. */
-interface Surroundings {
+interface Context {
   readonly images: ImageSources;
   readonly mesh: MeshMode | undefined;
 }
 
 /** Problems in the environment sources and directories of services and jobs. */
-export function placeProblems(
+export function envAndMountProblems(
   section: string,
   all: Readonly<
     Record<
       string,
       KubernetesSources &
-        MountedFolders & { readonly versions?: Readonly<Record<string, KubernetesSources>> | undefined }
+        MountedDirectories & { readonly versions?: Readonly<Record<string, KubernetesSources>> | undefined }
     >
   >,
 ): Problem[] {
-  return Object.entries(all).flatMap(([name, one]) => {
+  return Object.entries(all).flatMap(([name, item]) => {
     const key = `quorum:${section}.${name}`;
-    const versions = Object.entries(one.versions ?? {}).flatMap(([version, own]) =>
+    const versions = Object.entries(item.versions ?? {}).flatMap(([version, own]) =>
       sourceProblems(`${key}.versions.${version}`, own),
     );
-    return [...sourceProblems(key, one), ...versions, ...mountProblems(key, name, one, section === "services")];
+    return [...sourceProblems(key, item), ...versions, ...mountProblems(key, name, item, section === "services")];
   });
 }
 
@@ -35,16 +35,16 @@ export function placeProblems(
  *
  * @param raw the user's configuration, without defaults: a default must not be reported as a conflict
  */
-export function podFieldProblems(raw: Mapping, { images, mesh }: Surroundings): Problem[] {
+export function podFieldProblems(raw: Mapping, { images, mesh }: Context): Problem[] {
   return ["services", "jobs"].flatMap((section) =>
-    Object.entries(mapOf(raw[section])).flatMap(([name, one]) => {
-      const service = mapOf(one);
-      const hasOwnPlace = ["baseline", "privileged"].includes(service["podSecurity"] as string);
-      const meshed = isMeshed(mesh) && service["mesh"] !== false && !hasOwnPlace;
+    Object.entries(mapOf(raw[section])).flatMap(([name, item]) => {
+      const service = mapOf(item);
+      const hasOwnNamespace = ["baseline", "privileged"].includes(service["podSecurity"] as string);
+      const meshed = isMeshed(mesh) && service["mesh"] !== false && !hasOwnNamespace;
       const key = `quorum:${section}.${name}`;
       const versions = Object.entries(mapOf(service["versions"]));
       const all = [
-        [key, one] as const,
+        [key, item] as const,
         ...versions.map(([version, own]) => [`${key}.versions.${version}`, own] as const),
       ];
       return all.flatMap(([at, value]) => {

@@ -10,7 +10,7 @@ import { clusterRecordSchema } from "./schema/cluster-record.ts";
 import { readTextFile } from "./text-file.ts";
 
 /** The recorded properties of a cluster, and the programs in it that expose metrics. */
-export interface RecordedCluster extends ClusterRecord {
+export interface ClusterRecordFile extends ClusterRecord {
   readonly format: 1 | typeof recordFormat;
   /** UID of the namespace kube-system. */
   readonly id?: string | undefined;
@@ -28,14 +28,14 @@ export function recordFile(stackFile: string, stack: string): string {
 }
 
 /** @returns undefined if there is no such file. @throws InputError with each wrong key */
-export function readRecord(file: string): RecordedCluster | undefined {
+export function readRecord(file: string): ClusterRecordFile | undefined {
   if (!existsSync(file)) return undefined;
   return checkedRecord(parseYaml(readTextFile(file), basename(file)), basename(file));
 }
 
-function checkedRecord(value: unknown, name: string): RecordedCluster {
+function checkedRecord(value: unknown, name: string): ClusterRecordFile {
   const result = clusterRecordSchema.safeParse(value);
-  if (result.success) return { ...result.data, scrape: result.data.scrape.map((one) => ({ ...one, found: true })) };
+  if (result.success) return { ...result.data, scrape: result.data.scrape.map((item) => ({ ...item, found: true })) };
   const problems = schemaProblems(result.error.issues, { key: "", value, secret: false });
   throw new InputError(
     name,
@@ -44,7 +44,7 @@ function checkedRecord(value: unknown, name: string): RecordedCluster {
 }
 
 /** The content of a record file, without the schema's default values. */
-export function recordText(record: RecordedCluster, stack: string): string {
+export function recordText(record: ClusterRecordFile, stack: string): string {
   const comment = [
     `The cluster of stack ${stack}, as its plan takes it. Written by: npm run inspect -- --stack ${stack}`,
     "Commit this file. A key of the stack file takes precedence.",
@@ -53,7 +53,7 @@ export function recordText(record: RecordedCluster, stack: string): string {
   return `${comment.map((line) => `# ${line}\n`).join("")}${lines}`;
 }
 
-function withoutDefaults(record: RecordedCluster): object {
+function withoutDefaults(record: ClusterRecordFile): object {
   const { dns, scrape, ...others } = record;
   const kept = scrape.map(({ job, pods, path, scheme, params, honorLabels, insecureSkipVerify }) => ({
     job,
@@ -84,9 +84,9 @@ export function withRecord<Values extends Readonly<Record<string, unknown>>>(
 }
 
 /** The record that the running program was given. */
-export function recordOf(values: Readonly<Record<string, string>>): RecordedCluster | undefined {
+export function recordOf(values: Readonly<Record<string, string>>): ClusterRecordFile | undefined {
   const text = values[keys.record];
-  return text === undefined ? undefined : (parseJson(text, keys.record) as RecordedCluster);
+  return text === undefined ? undefined : (parseJson(text, keys.record) as ClusterRecordFile);
 }
 
 export function fileOfRecord(values: Readonly<Record<string, string>>): string | undefined {

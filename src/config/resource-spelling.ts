@@ -18,7 +18,7 @@ const keys = {
  */
 export function respellResources(resources: Mapping, renamed: (ours: string, written: string) => void): Mapping {
   const { requests, limits, ...own } = resources;
-  const made: Record<string, unknown> = {};
+  const created: Record<string, unknown> = {};
   const left: Record<string, Record<string, unknown>> = {};
   for (const [part, amounts] of Object.entries({ requests, limits })) {
     if (amounts === undefined) continue;
@@ -29,12 +29,12 @@ export function respellResources(resources: Mapping, renamed: (ours: string, wri
       else {
         const [key, unit] = keys[place as keyof typeof keys];
         if (own[key] !== undefined) continue;
-        made[key] = inUnit(amount, unit, key);
+        created[key] = inUnit(amount, unit, key);
         renamed(key, place);
       }
     }
   }
-  return { ...made, ...left, ...own };
+  return { ...created, ...left, ...own };
 }
 
 /** Invalid values stay as written, for the schema's message. */

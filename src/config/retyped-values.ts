@@ -14,7 +14,7 @@ export function retypedValues(document: Document.Parsed): Problem[] {
   visit(document, {
     Pair(_, { key, value }, above) {
       if (!isScalar(key) || (key.value !== "env" && key.value !== "values")) return;
-      const place = placeOf(above);
+      const place = pathOf(above);
       const [outer, section = ""] = place;
       // `config:` also contains keys of other programs.
       if (outer === "config" && /^(?!quorum:)[^:]+:/.test(section)) return;
@@ -26,7 +26,7 @@ export function retypedValues(document: Document.Parsed): Problem[] {
   return problems;
 }
 
-const placeOf = (above: readonly unknown[]): string[] =>
+const pathOf = (above: readonly unknown[]): string[] =>
   above.flatMap((node) => (isPair(node) && isScalar(node.key) ? [String(node.key.value)] : []));
 
 function retypedVariables(at: string, variables: unknown): Problem[] {
@@ -42,7 +42,7 @@ function retypedVariables(at: string, variables: unknown): Problem[] {
 function variablesOf(node: unknown): [name: string, value: unknown][] {
   if (!isCollection(node)) return [];
   if (isMap(node)) return node.items.map(({ key, value }) => [String(key), value]);
-  return node.items.flatMap((one) => (isMap(one) ? [[String(one.get("name")), one.get("value", true)]] : []));
+  return node.items.flatMap((item) => (isMap(item) ? [[String(item.get("name")), item.get("value", true)]] : []));
 }
 
 function truthWords(at: string, values: Node | null): Problem[] {
@@ -51,7 +51,7 @@ function truthWords(at: string, values: Node | null): Problem[] {
     Scalar(role, node, above) {
       if (role === "key" || node.type !== "PLAIN" || !/^(yes|no|on|off)$/i.test(node.source ?? "")) return;
       const text = `is ${node.source ?? ""}, a boolean to Helm and a string to Pulumi; write true or false, or put it in quotes`;
-      problems.push({ key: [at, ...placeOf(above)].join("."), text });
+      problems.push({ key: [at, ...pathOf(above)].join("."), text });
     },
   });
   return problems;

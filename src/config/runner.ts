@@ -4,7 +4,7 @@ const key = "quorum-run:by";
 export type Runner = "cli" | "direct" | undefined;
 
 /** Adds the runner to a stack's values, for its program to read. */
-export function ranBy<Values extends Readonly<Record<string, unknown>>>(
+export function withRunner<Values extends Readonly<Record<string, unknown>>>(
   runner: "cli" | "direct",
   values: Values,
 ): Values {

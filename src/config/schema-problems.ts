@@ -1,5 +1,5 @@
 import type { z } from "zod";
-import { placeOfField } from "../plan/objects/index.ts";
+import { suggestedFieldPath } from "../plan/objects/index.ts";
 import { type Problem, suggestion, valueAt } from "../plan/util/index.ts";
 import { otherKey, otherValue } from "./other-names.ts";
 
@@ -41,20 +41,20 @@ function problemsOf(issue: z.core.$ZodIssue, { key, value, secret }: Inspection)
     const [reason] = issue.issues;
     return [{ key: at, text: `is a name that is not allowed; it must be ${reason?.message ?? "another"}` }];
   }
-  const got = valueAt(value, path);
-  if (got === undefined) return [{ key: at, text: `is missing, but it must be ${issue.message}` }];
-  const shown = secret || path.some((part) => secretParts.test(part)) ? hidden : show(got);
-  const meant = typeof got === "string" && shown !== hidden ? otherValue(at, got) : undefined;
-  const fix = isQuotedNumber(issue, got) ? "remove its quotes" : meant;
+  const actual = valueAt(value, path);
+  if (actual === undefined) return [{ key: at, text: `is missing, but it must be ${issue.message}` }];
+  const shown = secret || path.some((part) => secretParts.test(part)) ? hidden : show(actual);
+  const intended = typeof actual === "string" && shown !== hidden ? otherValue(at, actual) : undefined;
+  const fix = isQuotedNumber(issue, actual) ? "remove its quotes" : intended;
   const allowed = fix === undefined ? issue.message : issue.message.replace(/;.*/s, `; ${fix}`);
   return [{ key: at, text: `is ${shown}, but it must be ${allowed}` }];
 }
 
-const isQuotedNumber = (issue: z.core.$ZodIssue, got: unknown): boolean =>
+const isQuotedNumber = (issue: z.core.$ZodIssue, actual: unknown): boolean =>
   issue.code === "invalid_type" &&
   issue.expected === "number" &&
-  typeof got === "string" &&
-  /^-?\d+(\.\d+)?$/.test(got);
+  typeof actual === "string" &&
+  /^-?\d+(\.\d+)?$/.test(actual);
 
 /** Longer lists of keys are in the reference only. */
 const shownKeys = 12;
@@ -85,7 +85,7 @@ function kubernetesFix(at: string, name: string, known: readonly string[]): stri
   if (part !== undefined) return `set resources other than cpu and memory in container: { resources: { ${part}: … } }`;
   const [, of] = /^quorum:(?:services|jobs)\.([^.]+)\.[^.]+$/.exec(at) ?? [];
   if (of === undefined) return undefined;
-  const place = placeOfField(name, known);
+  const place = suggestedFieldPath(name, known);
   if (place === undefined) return undefined;
   return `write it as ${place}${name.endsWith("Probe") ? ", or write probes: /healthz" : ""}`;
 }

@@ -19,10 +19,10 @@ export function mapMappings(
 ): unknown {
   if (typeof value !== "object" || value === null) return value;
   const forms = schemas.flatMap(formsOf);
-  const below = (one: unknown, key: string) =>
-    mapMappings(one, schemasAt(forms, key), change, at === "" ? `quorum:${key}` : `${at}.${key}`);
-  if (!isMapping(value)) return (value as unknown[]).map((one, index) => below(one, String(index)));
-  return mapValues(change(value, forms, at), (one, key) => below(one, key));
+  const below = (item: unknown, key: string) =>
+    mapMappings(item, schemasAt(forms, key), change, at === "" ? `quorum:${key}` : `${at}.${key}`);
+  if (!isMapping(value)) return (value as unknown[]).map((item, index) => below(item, String(index)));
+  return mapValues(change(value, forms, at), (item, key) => below(item, key));
 }
 
 /** The possible schemas of a key's value. */

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { mapValues } from "../plan/util/index.ts";
-import { encryptedTexts, type StoredConfig, type ValuePath } from "./encrypted.ts";
+import { encryptedStrings, type StoredConfig, type ValuePath } from "./encrypted.ts";
 
 /** Keys whose values are secrets; `*` matches any name or list index. */
 const secrets = [
@@ -40,16 +40,16 @@ const partlySecret = [
 
 /** Keys whose values are secret if they are encrypted. */
 const whereEncrypted = [
-  ...(["jobs.*", "services.*", "services.*.versions.*"] as const).flatMap((one) => [
-    `${one}.annotations.*` as const,
-    `${one}.args.*` as const,
-    `${one}.command.*` as const,
-    `${one}.config.*` as const,
-    `${one}.container.env.*.value` as const,
-    `${one}.env.*` as const,
-    `${one}.labels.*` as const,
-    `${one}.pod.containers.*.env.*.value` as const,
-    `${one}.pod.initContainers.*.env.*.value` as const,
+  ...(["jobs.*", "services.*", "services.*.versions.*"] as const).flatMap((item) => [
+    `${item}.annotations.*` as const,
+    `${item}.args.*` as const,
+    `${item}.command.*` as const,
+    `${item}.config.*` as const,
+    `${item}.container.env.*.value` as const,
+    `${item}.env.*` as const,
+    `${item}.labels.*` as const,
+    `${item}.pod.containers.*.env.*.value` as const,
+    `${item}.pod.initContainers.*.env.*.value` as const,
   ]),
   "images.builds.*.args.*",
 ] as const;
@@ -101,14 +101,14 @@ function isAt(place: ValuePath, keys: readonly ValuePath[]): boolean {
 export function withSecrets<Config extends object>(config: Config, stored: StoredConfig): WithSecrets<Config> {
   const all = always.reduce<unknown>((marked, path) => mark(marked, path, () => true), config);
   return steps(whereEncrypted).reduce((marked, path) => {
-    const texts = encryptedTexts(stored, path[0] ?? "")?.map(({ text }) => text);
-    return mark(marked, path, (text) => texts === undefined || texts.includes(text));
+    const strings = encryptedStrings(stored, path[0] ?? "")?.map(({ text }) => text);
+    return mark(marked, path, (text) => strings === undefined || strings.includes(text));
   }, all) as WithSecrets<Config>;
 }
 
 function mark(value: unknown, [key, ...rest]: readonly string[], isSecret: (text: string) => boolean): unknown {
   if (key === undefined) return typeof value === "string" && isSecret(value) ? pulumi.secret(value) : value;
   if (typeof value !== "object" || value === null || pulumi.Output.isInstance(value)) return value;
-  if (Array.isArray(value)) return value.map((one: unknown) => mark(one, rest, isSecret));
-  return mapValues(value, (one, name) => (key === "*" || key === name ? mark(one, rest, isSecret) : one));
+  if (Array.isArray(value)) return value.map((item: unknown) => mark(item, rest, isSecret));
+  return mapValues(value, (item, name) => (key === "*" || key === name ? mark(item, rest, isSecret) : item));
 }

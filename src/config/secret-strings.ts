@@ -1,11 +1,11 @@
 import { z } from "zod";
-import { encryptedTexts, type StoredConfig, type ValuePath } from "./encrypted.ts";
+import { encryptedStrings, type StoredConfig, type ValuePath } from "./encrypted.ts";
 import { type SectionName, sections } from "./schema/sections.ts";
 import { formsOf, schemasAt } from "./schema-walk.ts";
 import { isSecretKey } from "./secret-keys.ts";
 
 /** Shorter strings, such as `http`, are in most objects. */
-const leastLength = 6;
+const minLength = 6;
 
 interface Found {
   readonly path: ValuePath;
@@ -13,23 +13,23 @@ interface Found {
 }
 
 /** Encrypted values that components treat as plain strings. If only the section is known, all of its strings that may be encrypted. */
-export function hiddenTexts(stored: StoredConfig): string[] {
+export function secretStrings(stored: StoredConfig): string[] {
   return stored.secretSections
     .flatMap((name) => {
       const schema = sections[name as SectionName];
-      return encryptedTexts(stored, name) ?? freeTexts(stored.raw[name], [name], [schema]);
+      return encryptedStrings(stored, name) ?? freeStrings(stored.raw[name], [name], [schema]);
     })
     .filter(({ path }) => !isSecretKey(path))
     .map(({ text }) => text);
 }
 
 /** Strings that the schema does not restrict. Images are excluded: they have to come from trusted registries. */
-function freeTexts(value: unknown, path: ValuePath, schemas: readonly z.core.$ZodType[]): Found[] {
+function freeStrings(value: unknown, path: ValuePath, schemas: readonly z.core.$ZodType[]): Found[] {
   const forms = schemas.flatMap(formsOf);
   if (typeof value === "string") {
     const isFree = path.at(-1) !== "image" && forms.some((form) => z.safeParse(form, "unset:any").success);
-    return isFree && value.length >= leastLength ? [{ path, text: value }] : [];
+    return isFree && value.length >= minLength ? [{ path, text: value }] : [];
   }
   if (typeof value !== "object" || value === null) return [];
-  return Object.entries(value).flatMap(([key, one]) => freeTexts(one, [...path, key], schemasAt(forms, key)));
+  return Object.entries(value).flatMap(([key, item]) => freeStrings(item, [...path, key], schemasAt(forms, key)));
 }

@@ -36,11 +36,12 @@ export function renamedProblem(key: string, projectName: string): Problem | unde
 function outerProblem(key: string, inside: readonly string[], project: string): Problem | undefined {
   if (pulumisKeys.includes(key)) return undefined;
   const [prefix, name] = split(key, project);
-  const isSection = Object.hasOwn(sections, name) && ![name, `${project}:${name}`].some((one) => inside.includes(one));
+  const isSection =
+    Object.hasOwn(sections, name) && ![name, `${project}:${name}`].some((item) => inside.includes(item));
   if (key.includes(":") ? isNear(prefix, project) : isSection)
     return { key, text: "is next to config:, where it has no effect; indent it, so that it is below" };
-  const meant = didYouMean(key, pulumisKeys);
-  return meant === undefined ? undefined : { key, text: `is not a key of a stack file; did you mean ${meant}?` };
+  const intended = didYouMean(key, pulumisKeys);
+  return intended === undefined ? undefined : { key, text: `is not a key of a stack file; did you mean ${intended}?` };
 }
 
 function innerProblem(key: string, keys: readonly string[], project: string): Problem | undefined {

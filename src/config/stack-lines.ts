@@ -10,7 +10,7 @@ export function rememberStackFile(name: string, document: Document.Parsed, text:
 }
 
 /** Adds the lines of the stack file to the problems of an error; other errors are returned unchanged. */
-export function withLines(error: unknown): unknown {
+export function addLineNumbers(error: unknown): unknown {
   if (!(error instanceof InputError) || last === undefined) return error;
   const { name, document, text } = last;
   const problems = error.problems.map((problem) => {
@@ -21,11 +21,11 @@ export function withLines(error: unknown): unknown {
 }
 
 /** @throws what `run` throws, with the lines of the stack file */
-export function namingLines<Result>(run: () => Result): Result {
+export function withLineNumbers<Result>(run: () => Result): Result {
   try {
     return run();
   } catch (error) {
-    throw withLines(error);
+    throw addLineNumbers(error);
   }
 }
 
@@ -46,7 +46,7 @@ function offsetBelow(node: unknown, path: string, document: Document.Parsed): nu
   }
   // Names may have dots themselves.
   const [pair] = pairsOf(value, document)
-    .filter((one) => [nameOf(one), `quorum:${nameOf(one)}`].some((name) => `${path}.`.startsWith(`${name}.`)))
+    .filter((item) => [nameOf(item), `quorum:${nameOf(item)}`].some((name) => `${path}.`.startsWith(`${name}.`)))
     .sort((a, b) => nameOf(b).length - nameOf(a).length);
   if (pair === undefined) return undefined;
   const rest = path.replace(/^quorum:/, "").slice(nameOf(pair).replace(/^quorum:/, "").length + 1);

@@ -10,5 +10,5 @@ export function namesIn(value: unknown): string[] {
 
 /** The keys that are set in each entry of a mapping; defaults do not count. */
 export function givenKeys(value: unknown): Record<string, string[]> {
-  return isMapping(value) ? mapValues(value, (one) => namesIn(one)) : {};
+  return isMapping(value) ? mapValues(value, (item) => namesIn(item)) : {};
 }

@@ -3,11 +3,11 @@ import { mapOf } from "../plan/util/index.ts";
 import type { Raw } from "./values.ts";
 
 /** Warnings that depend on how the stack file is written, before defaults are filled in. */
-export function writtenWarnings(raw: Raw): string[] {
+export function rawConfigWarnings(raw: Raw): string[] {
   return ["services", "jobs"].flatMap((section) =>
-    Object.entries(mapOf(raw[section])).flatMap(([name, one]) => [
-      ...resourceWarnings(`quorum:${section}.${name}`, one),
-      ...ignoredBackupWarnings(`quorum:${section}.${name}`, one),
+    Object.entries(mapOf(raw[section])).flatMap(([name, item]) => [
+      ...resourceWarnings(`quorum:${section}.${name}`, item),
+      ...ignoredBackupWarnings(`quorum:${section}.${name}`, item),
     ]),
   );
 }

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { Jobs } from "../../components/jobs/jobs.ts";
-import { job, placeOf, type SecuredPods, service as serviceParty } from "../plan/calls/index.ts";
+import { job, namespaceRoleOf, type SecuredPods, service as serviceParty } from "../plan/calls/index.ts";
 import { searchesOf } from "../plan/connections/index.ts";
 import {
   authoritySecret,
@@ -15,7 +15,7 @@ import { scrapeAnnotations } from "../plan/monitoring/existing/index.ts";
 import { podHosts, portsOf } from "../plan/services/index.ts";
 import { calleesOf, jobsBefore, startOrder } from "../plan/jobs/index.ts";
 import { autoscalersOfService } from "../plan/workloads/index.ts";
-import { askedName } from "../plan/ingress/index.ts";
+import { requestedHostname } from "../plan/ingress/index.ts";
 import type { IngressController } from "../../components/platform/ingress-controller.ts";
 import { Ingresses } from "../../components/workload/ingresses.ts";
 import { type VersionArgs, Workload, type WorkloadArgs } from "../../components/workload/workload.ts";
@@ -23,7 +23,7 @@ import { isCi } from "../system/machine-facts.ts";
 import { mapValues } from "../plan/util/index.ts";
 import { createBackups } from "./backups.ts";
 import type { StackContext } from "./context.ts";
-import { takesMetrics } from "./monitoring/traces.ts";
+import { acceptsMetrics } from "./monitoring/traces.ts";
 import type { Platform } from "./platform.ts";
 
 type Service = StackContext["config"]["services"][string];
@@ -33,31 +33,31 @@ type Service = StackContext["config"]["services"][string];
  *
  * @returns the pods of each service, by its name
  */
-export function makeApplications(
+export function createApplications(
   context: StackContext,
   platform: Platform,
   controller: IngressController | undefined,
 ): ReadonlyMap<string, Workload> {
-  const workloads = makeServices(context, platform);
-  makeIngress(context, platform, controller);
+  const workloads = createServices(context, platform);
+  createIngress(context, platform, controller);
   const others = Object.entries(context.config.jobs).filter(([, { before }]) => before.length === 0);
-  makeJobs("jobs", Object.fromEntries(others), { context, platform, workloads });
+  createJobs("jobs", Object.fromEntries(others), { context, platform, workloads });
   createBackups(context, platform, workloads);
   return workloads;
 }
 
-interface Surroundings {
+interface Context {
   readonly context: StackContext;
   readonly platform: Platform;
   /** Services that exist already, by name. */
   readonly workloads: ReadonlyMap<string, Workload>;
 }
 
-function makeJobs(name: string, given: StackContext["config"]["jobs"], { context, platform, workloads }: Surroundings) {
+function createJobs(name: string, given: StackContext["config"]["jobs"], { context, platform, workloads }: Context) {
   const { config, provider, images, connections } = context;
-  const jobs = mapValues(given, (one, jobName) => ({
-    ...one,
-    searches: searchesOf(job(jobName, one), connections, config.namespaces),
+  const jobs = mapValues(given, (item, jobName) => ({
+    ...item,
+    searches: searchesOf(job(jobName, item), connections, config.namespaces),
   }));
   return new Jobs(
     name,
@@ -85,41 +85,41 @@ function elsewhere(
   all: Readonly<Record<string, SecuredPods & Pick<Service, "secrets">>>,
   platform: Platform,
 ): Record<string, pulumi.Output<string>> {
-  const others = Object.entries(all).filter(([, one]) => placeOf(one) !== "apps");
-  return Object.fromEntries(others.map(([name, one]) => [name, namespaceOf(one, platform)]));
+  const others = Object.entries(all).filter(([, item]) => namespaceRoleOf(item) !== "apps");
+  return Object.fromEntries(others.map(([name, item]) => [name, namespaceOf(item, platform)]));
 }
 
 /** The namespace of a service's or a job's pods, as an output that waits for all their dependencies. */
-function namespaceOf(one: SecuredPods & Pick<Service, "secrets">, platform: Platform): pulumi.Output<string> {
-  const generated = Object.keys(one.secrets.generated).length > 0;
-  return generated ? platform.withSecrets(placeOf(one)) : platform.nameOf(placeOf(one));
+function namespaceOf(item: SecuredPods & Pick<Service, "secrets">, platform: Platform): pulumi.Output<string> {
+  const generated = Object.keys(item.secrets.generated).length > 0;
+  return generated ? platform.withSecrets(namespaceRoleOf(item)) : platform.nameOf(namespaceRoleOf(item));
 }
 
-function makeServices(context: StackContext, platform: Platform): Map<string, Workload> {
+function createServices(context: StackContext, platform: Platform): Map<string, Workload> {
   const { services, jobs } = context.config;
   const workloads = new Map<string, Workload>();
-  const made = new Map<string, Jobs>();
-  const madeBefore = (service: string) =>
+  const created = new Map<string, Jobs>();
+  const createdBefore = (service: string) =>
     jobsBefore(service, jobs).flatMap((name) => {
-      const one = jobs[name];
-      if (one === undefined) return [];
+      const item = jobs[name];
+      if (item === undefined) return [];
       const callees = [
-        ...calleesOf(one).flatMap((callee) => workloads.get(callee) ?? []),
-        ...one.calls.flatMap((call) => platform.answering?.(call) ?? []),
+        ...calleesOf(item).flatMap((callee) => workloads.get(callee) ?? []),
+        ...item.calls.flatMap((call) => platform.answering?.(call) ?? []),
       ];
       const around = { context, platform: waitingFor(callees, platform), workloads };
-      const job = made.get(name) ?? makeJobs(`jobs-${name}`, { [name]: one }, around);
-      made.set(name, job);
+      const job = created.get(name) ?? createJobs(`jobs-${name}`, { [name]: item }, around);
+      created.set(name, job);
       return job.oneOff.map((run) => run.job);
     });
   for (const name of startOrder(Object.keys(services), jobs)) {
     const service = services[name];
     if (service === undefined) continue;
     const isShared = Object.values(jobs).some(({ serviceAccount }) => serviceAccount?.name === name);
-    const accountNamespace = isShared ? platform.nameOf(placeOf(service)) : undefined;
+    const accountNamespace = isShared ? platform.nameOf(namespaceRoleOf(service)) : undefined;
     workloads.set(
       name,
-      makeService(name, { ...service, accountNamespace }, context, waitingFor(madeBefore(name), platform)),
+      createService(name, { ...service, accountNamespace }, context, waitingFor(createdBefore(name), platform)),
     );
   }
   return workloads;
@@ -137,7 +137,7 @@ function waitingFor(resources: readonly pulumi.Resource[], platform: Platform): 
   };
 }
 
-function makeService(
+function createService(
   name: string,
   service: Service & Pick<WorkloadArgs, "accountNamespace">,
   { config, provider, images, connections }: StackContext,
@@ -148,7 +148,7 @@ function makeService(
     ? {
         tracesEndpoint: insideUrl("gateway", tls !== undefined, config.namespaces.monitoring),
         tracesAuthority: tls && authoritySecret,
-        otlpMetrics: takesMetrics(config.monitoring),
+        otlpMetrics: acceptsMetrics(config.monitoring),
       }
     : existing?.otlp && { tracesEndpoint: existing.otlp.endpoint };
   const { path, port = portsOf(service)[0]?.port } = service.scrapeAt ?? {};
@@ -164,7 +164,7 @@ function makeService(
       versions: service.versions && versionsOf(service.versions, images),
       versionServices: service.route?.api === "gateway",
       besideProxy: isMeshed(config.mesh) && isMember(service),
-      hostname: service.ingress && askedName(service.ingress),
+      hostname: service.ingress && requestedHostname(service.ingress),
       throughGateway: service.ingress?.api === "HTTPRoute" && config.ingress.controller !== "istio",
       protocol: service.protocol ?? (isMeshed(config.mesh) ? "http" : undefined),
       priorityClassName: priorityClassOf(service.priority, config.platform),
@@ -190,7 +190,7 @@ function versionsOf(versions: Versions, images: StackContext["images"]): Record<
   }));
 }
 
-function makeIngress(
+function createIngress(
   { config, provider }: StackContext,
   platform: Platform,
   controller: IngressController | undefined,

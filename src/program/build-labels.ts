@@ -17,26 +17,26 @@ const known = new Map<string, Readonly<Record<string, string>>>();
  * @see https://github.com/opencontainers/image-spec/blob/v1.1.1/annotations.md
  */
 export function buildLabels(context: string, from = root, dockerfile?: string): Readonly<Record<string, string>> {
-  const folder = resolve(from, context);
-  const file = dockerfile === undefined ? join(folder, "Dockerfile") : resolve(from, dockerfile);
-  const key = `${folder}\0${file}`;
+  const directory = resolve(from, context);
+  const file = dockerfile === undefined ? join(directory, "Dockerfile") : resolve(from, dockerfile);
+  const key = `${directory}\0${file}`;
   const before = known.get(key);
   if (before !== undefined) return before;
-  const labels = readLabels(folder, ignoreRules(folder, file));
+  const labels = readLabels(directory, ignoreRules(directory, file));
   known.set(key, labels);
   return labels;
 }
 
-function readLabels(folder: string, rules: IgnoreRules): Readonly<Record<string, string>> {
-  if (git(folder, "rev-parse", "--is-shallow-repository") !== "false") return {};
-  const [revision, seconds] = lastCommit(folder, rules)?.split(" ") ?? [];
+function readLabels(directory: string, rules: IgnoreRules): Readonly<Record<string, string>> {
+  if (git(directory, "rev-parse", "--is-shallow-repository") !== "false") return {};
+  const [revision, seconds] = lastCommit(directory, rules)?.split(" ") ?? [];
   if (revision === undefined || seconds === undefined) return {};
   const changed = [
-    git(folder, "diff", "--name-only", "--relative", "HEAD", "--", "."),
-    git(folder, "ls-files", "--others", "--exclude-standard"),
+    git(directory, "diff", "--name-only", "--relative", "HEAD", "--", "."),
+    git(directory, "ls-files", "--others", "--exclude-standard"),
   ].join("\n");
   const clean = !sendsAny(changed.split("\n"), rules);
-  const source = sourceUrl(cloneUrl(folder) ?? "");
+  const source = sourceUrl(cloneUrl(directory) ?? "");
   return {
     REVISION: clean ? revision : `${revision}-dirty`,
     CREATED: new Date(Number(seconds) * 1000).toISOString(),
@@ -49,11 +49,11 @@ const sendsAny = (files: readonly string[], rules: IgnoreRules) =>
   files.some((file) => file.endsWith(".dockerignore") || (file !== "" && !rules.ignores(file)));
 
 /** Hash and time of the last first-parent commit that changed a file which these rules do not ignore. */
-function lastCommit(folder: string, rules: IgnoreRules): string | undefined {
+function lastCommit(directory: string, rules: IgnoreRules): string | undefined {
   const atOnce = 50;
   for (let skip = 0; ; skip += atOnce) {
     const range = ["--first-parent", "-m", `--skip=${skip}`, `--max-count=${atOnce}`];
-    const log = git(folder, "log", ...range, "--name-only", "--relative", "--format=%x00%H %ct", "--", ".");
+    const log = git(directory, "log", ...range, "--name-only", "--relative", "--format=%x00%H %ct", "--", ".");
     if (log === undefined || log === "") return undefined;
     const commits = log.split("\0").map((commit) => commit.split("\n"));
     const found = commits.find(([, ...files]) => sendsAny(files, rules));
@@ -71,8 +71,8 @@ export function sourceUrl(remote: string): string | undefined {
 }
 
 /** URL of the remote repository that a directory was cloned from, as it is written but without credentials. */
-export function cloneUrl(folder: string): string | undefined {
-  const remote = git(folder, "config", "--get", "remote.origin.url") ?? "";
+export function cloneUrl(directory: string): string | undefined {
+  const remote = git(directory, "config", "--get", "remote.origin.url") ?? "";
   if (sourceUrl(remote) === undefined) return undefined;
   // The user of an HTTP URL may be a token.
   return remote.replace(/^(https?:\/\/)[^/]*@/, "$1").replace(/^(\w+:\/\/[^/:@]*):[^/]*@/, "$1@");

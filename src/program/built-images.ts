@@ -18,7 +18,7 @@ export function useBuiltImages({ config, images }: StackContext): pulumi.Resourc
       !type.startsWith("kubernetes:") ||
       listsOf(object)
         .flatMap(([, all]) => all)
-        .every((one) => !buildOf(one))
+        .every((item) => !buildOf(item))
     )
       return undefined;
     const lists = Object.fromEntries(listsOf(object).map(([field, all]) => [field, all.map(built)]));

@@ -2,20 +2,20 @@ import * as pulumi from "@pulumi/pulumi";
 import {
   type Canary,
   canaryPercent,
-  figureQueries,
-  type Figures,
-  figuresOf,
-  judge,
-  judgedCanaries,
+  metricQueries,
+  type CanaryMetrics,
+  metricsOf,
+  evaluateCanary,
+  analyzedCanaries,
   livePercent,
   type MetricSource,
-  needsJudging,
-  wayOut,
+  needsAnalysis,
+  canaryFix,
 } from "../plan/mesh/routes/index.ts";
 import { authoritySecret, isMeshed, serverName, serves } from "../plan/catalog/index.ts";
 import { readObject, type StackCluster, withCluster } from "./cluster/cluster-reads.ts";
 import type { StackContext } from "./context.ts";
-import { askPrometheus, type PrometheusPlace } from "./cluster/prometheus-query.ts";
+import { queryPrometheus, type PrometheusEndpoint } from "./cluster/prometheus-query.ts";
 import { awaitedCluster } from "./known-value.ts";
 
 /**
@@ -23,49 +23,49 @@ import { awaitedCluster } from "./known-value.ts";
  *
  * @throws with the metrics if a step fails: to be called before the routes are created
  */
-export async function judgeCanaries(context: StackContext): Promise<void> {
+export async function analyzeCanaries(context: StackContext): Promise<void> {
   const { config, access } = context;
-  const canaries = isMeshed(config.mesh) ? judgedCanaries(config.services) : [];
+  const canaries = isMeshed(config.mesh) ? analyzedCanaries(config.services) : [];
   if (pulumi.runtime.isDryRun() || canaries.length === 0) return;
   const cluster = await awaitedCluster(access);
-  for (const canary of canaries) await judgeStep(canary, config, cluster);
+  for (const canary of canaries) await analyzeStep(canary, config, cluster);
 }
 
-async function judgeStep(canary: Canary, config: StackContext["config"], cluster: StackCluster): Promise<void> {
+async function analyzeStep(canary: Canary, config: StackContext["config"], cluster: StackCluster): Promise<void> {
   const { monitoring, namespaces } = config;
   const secure = serves("prometheus", monitoring);
-  const place: PrometheusPlace = {
+  const place: PrometheusEndpoint = {
     namespace: namespaces.monitoring,
     tls: secure ? { serverName: serverName("prometheus", namespaces), secret: authoritySecret } : undefined,
   };
   await withCluster(cluster, async (kubectl) => {
     const now = livePercent(canary, await readObject(kubectl, canary.route, namespaces.apps));
-    if (!needsJudging(canary, now)) return;
+    if (!needsAnalysis(canary, now)) return;
     const step = `canary ${canary.service} ${canary.settings.to} from ${now} % to ${canaryPercent(canary.settings)} %`;
-    const found = await figures(canary, namespaces.apps, (expressions) =>
-      askPrometheus(kubectl, place, expressions).catch((error: unknown) => {
+    const found = await metrics(canary, namespaces.apps, (expressions) =>
+      queryPrometheus(kubectl, place, expressions).catch((error: unknown) => {
         const reason = `Prometheus is unavailable (${(error as Error).message})`;
-        throw new Error(`${step}: rejected, as ${reason}; ${wayOut(canary)}`, { cause: error });
+        throw new Error(`${step}: rejected, as ${reason}; ${canaryFix(canary)}`, { cause: error });
       }),
     );
-    const { allowed, lines } = judge(canary, now, found);
-    if (!allowed) throw new Error(`${lines.join("\n")}\n  ${wayOut(canary)}`);
+    const { allowed, lines } = evaluateCanary(canary, now, found);
+    if (!allowed) throw new Error(`${lines.join("\n")}\n  ${canaryFix(canary)}`);
     void pulumi.log.info(lines.join("\n"));
   });
 }
 
-type Ask = (expressions: readonly string[]) => Promise<readonly (number | undefined)[]>;
+type Query = (expressions: readonly string[]) => Promise<readonly (number | undefined)[]>;
 
 /** Uses Istio's metrics if it has any for the new version, else the application's. */
-async function figures(
+async function metrics(
   canary: Canary,
   namespace: string,
-  ask: Ask,
-): Promise<{ readonly new: Figures; readonly old: Figures }> {
+  query: Query,
+): Promise<{ readonly new: CanaryMetrics; readonly old: CanaryMetrics }> {
   const by = async (source: MetricSource) => {
-    const sides = (["new", "old"] as const).map((which) => figureQueries(canary, namespace, source, which));
-    const numbers = await ask(sides.flatMap(({ requests, errors, p95Seconds }) => [requests, errors, p95Seconds]));
-    const at = (first: number) => figuresOf(numbers[first], numbers[first + 1], numbers[first + 2]);
+    const sides = (["new", "old"] as const).map((which) => metricQueries(canary, namespace, source, which));
+    const numbers = await query(sides.flatMap(({ requests, errors, p95Seconds }) => [requests, errors, p95Seconds]));
+    const at = (first: number) => metricsOf(numbers[first], numbers[first + 1], numbers[first + 2]);
     return { new: at(0), old: at(3) };
   };
   const istio = await by("istio");

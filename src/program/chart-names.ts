@@ -40,6 +40,6 @@ const namesOf = ({ first, rest }: ChartPlan): string =>
 function withText(value: unknown, [key, ...rest]: ValuePath): unknown {
   if (key === undefined) return "another";
   if (Array.isArray(value))
-    return value.map((one: unknown, index) => (String(index) === key ? withText(one, rest) : one));
+    return value.map((item: unknown, index) => (String(index) === key ? withText(item, rest) : item));
   return isMapping(value) ? { ...value, [key]: withText(value[key], rest) } : value;
 }

@@ -12,7 +12,7 @@ import { type ConnectionPlan, planConnections } from "../plan/connections/index.
 import { withLayout } from "../plan/control-plane/balancer/index.ts";
 import { imageReference, thirdPartyImage } from "../plan/images/index.ts";
 import { pageImage } from "../plan/catalog/index.ts";
-import type { FoundCluster } from "../plan/monitoring/scrape/index.ts";
+import type { DetectedCluster } from "../plan/monitoring/scrape/index.ts";
 import type { StackConfig } from "./load-config.ts";
 import { formatProblem, mapValues, refuse, withoutKeys } from "../plan/util/index.ts";
 import { isOffline } from "../config/offline.ts";
@@ -32,7 +32,7 @@ export interface StackContext {
   readonly images: StackImages;
   readonly connections: ConnectionPlan;
   /** Detected properties of a cluster that has no record. */
-  readonly detected?: FoundCluster;
+  readonly detected?: DetectedCluster;
 }
 
 /** Resolves image names to references. */

@@ -1,24 +1,24 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { makeApplications } from "./applications.ts";
+import { createApplications } from "./applications.ts";
 import { loadWithRecord } from "./cluster/cluster-record.ts";
-import { withFoundCluster } from "./cluster/detect-cluster.ts";
+import { withDetectedCluster } from "./cluster/detect-cluster.ts";
 import { openStack, type StackContext } from "./context.ts";
-import { makeCare } from "./etcd-jobs.ts";
-import { otherSecrets } from "./load-config.ts";
-import { makeAdditions, withAdditions } from "./manifests.ts";
-import { hideTexts } from "./mark-secrets.ts";
-import { makeMesh } from "./mesh.ts";
-import { makeMonitoring } from "./monitoring/monitoring.ts";
+import { createEtcdJobs } from "./etcd-jobs.ts";
+import { untrackedSecrets } from "./load-config.ts";
+import { createManifestObjects, withManifestSources } from "./manifests.ts";
+import { markSecrets } from "./mark-secrets.ts";
+import { createMesh } from "./mesh.ts";
+import { createMonitoring } from "./monitoring/monitoring.ts";
 import { CreatedServices, type StackOutputs, stackOutputs } from "./outputs.ts";
 import { ObjectPatches } from "./patches.ts";
-import { prepareByHand } from "./plain-pulumi.ts";
-import { makeIngressController, makePlatform, makeRegistry, makeUi, type Platform } from "./platform.ts";
+import { preparePlainPulumi } from "./plain-pulumi.ts";
+import { createIngressController, createPlatform, createRegistry, createUi, type Platform } from "./platform.ts";
 import { keepPodsWithData } from "./preflight/pods-with-data.ts";
-import { warnOfRefusedCalls } from "./preflight/refused-calls.ts";
+import { warnAboutDeniedCalls } from "./preflight/refused-calls.ts";
 import { checkRootUsers } from "./preflight/root-users.ts";
-import { guardVolumesByHand } from "./preflight/volume-guards.ts";
-import { makeTraffic } from "./traffic.ts";
+import { guardVolumesOfPlainPulumi } from "./preflight/volume-guards.ts";
+import { createTraffic } from "./traffic.ts";
 import { objectTransformations } from "./transformations.ts";
 import { logWarnings } from "./warnings.ts";
 
@@ -35,7 +35,7 @@ export interface StackTarget {
 }
 
 /** These read the cluster, and can stop the program before any object changes. */
-const preflightChecks = [keepPodsWithData, guardVolumesByHand, checkRootUsers, warnOfRefusedCalls];
+const preflightChecks = [keepPodsWithData, guardVolumesOfPlainPulumi, checkRootUsers, warnAboutDeniedCalls];
 
 /**
  * Creates everything that the stack file describes, and returns the stack's outputs.
@@ -44,14 +44,14 @@ const preflightChecks = [keepPodsWithData, guardVolumesByHand, checkRootUsers, w
  */
 export async function deploy({ extend }: DeployOptions = {}): Promise<StackOutputs> {
   const stack = pulumi.getStack();
-  const localNodes = await prepareByHand(stack);
-  const config = await withAdditions(await loadWithRecord(stack));
+  const localNodes = await preparePlainPulumi(stack);
+  const config = await withManifestSources(await loadWithRecord(stack));
   logWarnings(config);
 
-  const secrets = otherSecrets();
+  const secrets = untrackedSecrets();
   // Host steps and images are declared next, before the transformations of objects are known.
-  pulumi.runtime.registerStackTransformation(hideTexts(secrets, (type) => !type.startsWith("kubernetes:")));
-  const context = await withFoundCluster(openStack(config, stack, localNodes));
+  pulumi.runtime.registerStackTransformation(markSecrets(secrets, (type) => !type.startsWith("kubernetes:")));
+  const context = await withDetectedCluster(openStack(config, stack, localNodes));
   for (const check of preflightChecks) await check(context);
 
   const services = new CreatedServices();
@@ -66,15 +66,15 @@ export async function deploy({ extend }: DeployOptions = {}): Promise<StackOutpu
 }
 
 async function createObjects(context: StackContext): Promise<Platform> {
-  const traffic = makeTraffic(context, await makeMesh(context, makePlatform(context)));
-  const platform = makeAdditions(context, traffic.platform);
-  const controller = makeIngressController(context, platform);
-  const workloads = makeApplications(context, platform, controller);
-  await makeRegistry(context, platform);
-  makeMonitoring(context, platform, controller);
-  makeUi(context, platform);
-  makeCare(context, platform);
+  const traffic = createTraffic(context, await createMesh(context, createPlatform(context)));
+  const platform = createManifestObjects(context, traffic.platform);
+  const controller = createIngressController(context, platform);
+  const workloads = createApplications(context, platform, controller);
+  await createRegistry(context, platform);
+  createMonitoring(context, platform, controller);
+  createUi(context, platform);
+  createEtcdJobs(context, platform);
   // Last, as a rejected canary step ends the program.
-  await traffic.makeRoutes(workloads);
+  await traffic.createRoutes(workloads);
   return platform;
 }

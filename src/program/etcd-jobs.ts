@@ -1,29 +1,34 @@
 import * as pulumi from "@pulumi/pulumi";
 import { ArchiveVolume } from "../../components/control-plane/archive-store.ts";
-import type { CareJobArgs } from "../../components/control-plane/etcd-job.ts";
+import type { EtcdJobArgs } from "../../components/control-plane/etcd-job.ts";
 import { EtcdBackup } from "../../components/control-plane/etcd-backup.ts";
 import { EtcdMaintenance } from "../../components/control-plane/etcd-maintenance.ts";
 import { RestoreDrill } from "../../components/control-plane/restore-drill.ts";
-import { careEndpoints, careOf, careWarnings, certificateServers } from "../plan/control-plane/etcd-jobs/index.ts";
+import {
+  etcdJobEndpoints,
+  etcdJobsOf,
+  etcdJobWarnings,
+  certificateServers,
+} from "../plan/control-plane/etcd-jobs/index.ts";
 import { planControlPlane } from "../plan/control-plane/index.ts";
 import { partPriorityClass } from "../plan/catalog/index.ts";
 import type { StackContext } from "./context.ts";
 import type { Platform } from "./platform.ts";
 
 /** Backups, maintenance and restore drills of etcd, if the stack manages the control plane. */
-export function makeCare({ config, provider, images }: StackContext, platform: Platform): void {
+export function createEtcdJobs({ config, provider, images }: StackContext, platform: Platform): void {
   const { controlPlane, monitoring } = config;
   // The first `npm start` deploys the apps while it still builds the images of the monitoring.
   const isBuilding =
     controlPlane.mode === "kubeadm" && controlPlane.local && config.images.unavailable.includes("prometheus");
   const watched = isBuilding || (monitoring.prometheus.enabled && monitoring.nodeExporter.enabled);
-  for (const warning of careWarnings(controlPlane, watched)) void pulumi.log.warn(warning);
+  for (const warning of etcdJobWarnings(controlPlane, watched)) void pulumi.log.warn(warning);
   if (controlPlane.mode === "existing") return;
-  const { backup, maintenance, drill } = careOf(controlPlane);
-  const { main, events } = careEndpoints(controlPlane);
+  const { backup, maintenance, drill } = etcdJobsOf(controlPlane);
+  const { main, events } = etcdJobEndpoints(controlPlane);
   const { clusterName: cluster, kubernetesVersion, local } = controlPlane;
   const { quotaMiB } = controlPlane.etcd;
-  const common = (timed: Pick<CareJobArgs, "schedule" | "timeZone">): CareJobArgs => ({
+  const common = (timed: Pick<EtcdJobArgs, "schedule" | "timeZone">): EtcdJobArgs => ({
     namespace: platform.nameOf("agents"),
     image: images.thirdParty("node"),
     etcdImage: images.thirdParty("etcd"),

@@ -3,7 +3,7 @@ import type { LiveConfigMap } from "../plan/cluster/index.ts";
 import {
   existingMeshProblems,
   existingMeshWarnings,
-  type FoundMesh,
+  type DetectedMesh,
   hasNativeSidecars,
   type InjectionWebhook,
   neededKinds,
@@ -44,7 +44,7 @@ function dumpsInMesh({ services, backup }: StackContext["config"]): string[] {
   return [...new Set(keys)];
 }
 
-async function findMesh(kubectl: KubectlClient, config: StackContext["config"]): Promise<FoundMesh> {
+async function findMesh(kubectl: KubectlClient, config: StackContext["config"]): Promise<DetectedMesh> {
   const { mesh, namespaces } = config;
   const kinds = Object.fromEntries(
     await Promise.all(
@@ -112,5 +112,5 @@ async function environmentOf(
 ): Promise<Record<string, string | undefined>> {
   const found = await readObject<Istiod>(kubectl, { apiVersion: "apps/v1", kind: "deployments", name }, namespace);
   const containers = found?.spec?.template?.spec?.containers ?? [];
-  return Object.fromEntries(containers.flatMap(({ env = [] }) => env.map((one) => [one.name, one.value])));
+  return Object.fromEntries(containers.flatMap(({ env = [] }) => env.map((item) => [item.name, item.value])));
 }

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
-import type { Additions } from "../plan/calls/index.ts";
+import type { ManifestSources } from "../plan/calls/index.ts";
 import type {
   ExistingControlPlaneArgs,
   KubeadmControlPlaneArgs,
@@ -9,19 +9,19 @@ import type {
 } from "../../components/control-plane/control-plane.ts";
 import type { KubeadmSettings } from "../plan/control-plane/layout/index.ts";
 import { balancerReferences } from "../plan/control-plane/balancer/index.ts";
-import type { FoundCluster } from "../plan/monitoring/scrape/index.ts";
+import type { DetectedCluster } from "../plan/monitoring/scrape/index.ts";
 import { receiverPorts } from "../plan/connections/index.ts";
 import { decodeText, isMapping } from "../plan/util/index.ts";
 import { recordOf } from "../config/record-file.ts";
 import { encryptedOf, type StoredConfig, type ValuePath } from "../config/encrypted.ts";
-import { hiddenTexts } from "../config/secret-strings.ts";
+import { secretStrings } from "../config/secret-strings.ts";
 import { fromHome } from "../config/home-path.ts";
 import { isOffline } from "../config/offline.ts";
 import { type Config, parseConfig, parseValue } from "../config/parse.ts";
 import { openSshKey } from "../config/private-key.ts";
 import { runnerOf } from "../config/runner.ts";
 import { withSecrets, type WithSecrets } from "../config/secret-keys.ts";
-import { namingLines } from "../config/stack-lines.ts";
+import { withLineNumbers } from "../config/stack-lines.ts";
 import type { ControlPlaneConfig } from "../config/by-cluster.ts";
 import { onLocalRelease } from "../local/local-kubernetes.ts";
 
@@ -46,7 +46,7 @@ export interface StackConfig extends Omit<WithSecrets<Config>, "controlPlane"> {
   /** Whether the program must not send requests to the cluster. */
   readonly offline: boolean;
   /** The objects of manifests and charts, once they are read. */
-  readonly additions?: Additions;
+  readonly additions?: ManifestSources;
   /** Paths of encrypted values in the sections; undefined if it is only known which sections have any. */
   readonly encrypted: readonly ValuePath[] | undefined;
 }
@@ -57,14 +57,14 @@ export interface StackConfig extends Omit<WithSecrets<Config>, "controlPlane"> {
  * @param found detected properties of the cluster, for settings that the configuration omits
  * @throws InputError with all problems at once
  */
-export function loadConfig(found?: FoundCluster): StackConfig {
+export function loadConfig(found?: DetectedCluster): StackConfig {
   const stored = storedConfig();
   const { raw, secretSections, encrypted } = stored;
   const offline = isOffline(pulumi.runtime.allConfig());
   const cluster = recordOf(pulumi.runtime.allConfig());
   const options = { secretSections, encrypted, complete: !pulumi.runtime.isDryRun(), cluster, found };
   // Pulumi's own commands print the error unchanged.
-  const parsed = namingLines(() => parseConfig(raw, options));
+  const parsed = withLineNumbers(() => parseConfig(raw, options));
   // A render must be the same on every machine.
   const config = offline ? parsed : onLocalRelease(parsed);
   const secret = withSecrets(withReceiverPorts(config), stored);
@@ -77,8 +77,8 @@ export function loadConfig(found?: FoundCluster): StackConfig {
 }
 
 /** Encrypted values of the running stack that `loadConfig` does not return as secrets. */
-export function otherSecrets(): string[] {
-  return hiddenTexts(storedConfig());
+export function untrackedSecrets(): string[] {
+  return secretStrings(storedConfig());
 }
 
 /** Replaces the values of the running stack; those that were secret stay so. */

@@ -1,5 +1,5 @@
 import {
-  additionProblems,
+  manifestProblems,
   calledObjects,
   mentionedRepositories,
   operatorsFirst,
@@ -7,7 +7,7 @@ import {
   withAdmittedTokens,
   withOwnNamespaces,
 } from "../plan/manifests/index.ts";
-import type { Addition } from "../plan/calls/index.ts";
+import type { ManifestSource } from "../plan/calls/index.ts";
 import { namedImages } from "../plan/features/index.ts";
 import { repositoryOf } from "../plan/images/index.ts";
 import type { ChartObject } from "../plan/objects/index.ts";
@@ -21,19 +21,19 @@ import { knownImages } from "../config/read-known-images.ts";
 import type { StackContext } from "./context.ts";
 import type { Platform } from "./platform.ts";
 import { kubernetesVersionOf } from "./cluster/kubernetes-version.ts";
-import { readAdditions } from "./read-manifests.ts";
+import { readManifestSources } from "./read-manifests.ts";
 
 /**
  * Adds the objects of manifests and charts to the configuration: they affect network access, quotas, and which images are trusted.
  *
  * @throws InputError with all problems at once
  */
-export async function withAdditions(config: StackConfig): Promise<StackConfig> {
+export async function withManifestSources(config: StackConfig): Promise<StackConfig> {
   const kubernetesVersion = await kubernetesVersionOf(config);
-  const { additions, problems } = await readAdditions({ ...config, kubernetesVersion });
+  const { additions, problems } = await readManifestSources({ ...config, kubernetesVersion });
   refuse("the configuration of this stack", [
     ...problems,
-    ...additionProblems(additions, config, { complete: problems.length === 0 }),
+    ...manifestProblems(additions, config, { complete: problems.length === 0 }),
   ]);
   const { images } = config;
   const places = { ...images, builds: Object.keys(images.builds) };
@@ -48,7 +48,7 @@ export async function withAdditions(config: StackConfig): Promise<StackConfig> {
   return {
     ...config,
     images: { ...images, trusted: [...new Set([...images.trusted, ...named])] },
-    additions: mapValues(placed, (one, name) => settled(name, one, config, places, known)),
+    additions: mapValues(placed, (item, name) => settled(name, item, config, places, known)),
   };
 }
 
@@ -57,27 +57,29 @@ export async function withAdditions(config: StackConfig): Promise<StackConfig> {
  *
  * @returns the platform, including the namespaces among these objects
  */
-export function makeAdditions({ config, provider, connections }: StackContext, before: Platform): Platform {
+export function createManifestObjects({ config, provider, connections }: StackContext, before: Platform): Platform {
   const { namespaces: names, platform, storage } = config;
   const given = config.additions ?? {};
   const created = connections.places.map((place) => names[place]);
-  const additions = platform === "owned" ? withAdmittedTokens(given, created, config.patches) : given;
+  const sources = platform === "owned" ? withAdmittedTokens(given, created, config.patches) : given;
   const retained = storage.retain ? volumeHolders(config) : undefined;
   const made: Manifests[] = [];
-  for (const name of operatorsFirst(additions)) {
-    const { objects, namespace } = additions[name] as Addition;
+  for (const name of operatorsFirst(sources)) {
+    const { objects, namespace } = sources[name] as ManifestSource;
     const args = { objects, namespace, after: [before.policies], operators: [...made], retained };
     made.push(new Manifests(name, args, { provider }));
   }
-  const resourcesFor = (objects: readonly ChartObject[]) => made.flatMap((one) => one.resourcesFor(objects));
+  const resourcesFor = (objects: readonly ChartObject[]) => made.flatMap((item) => item.resourcesFor(objects));
   const added = Object.fromEntries(
-    Object.values(additions)
+    Object.values(sources)
       .flatMap(({ objects }) => objects.first.filter(({ kind }) => kind === "Namespace"))
-      .flatMap((one) => resourcesFor([one]).map(({ urn }) => [one.metadata.name, urn.apply(() => one.metadata.name)])),
+      .flatMap((item) =>
+        resourcesFor([item]).map(({ urn }) => [item.metadata.name, urn.apply(() => item.metadata.name)]),
+      ),
   );
   const { pull: credentials } = config.images;
   if (Object.keys(credentials).length > 0)
     for (const [name, namespace] of Object.entries(added))
       new PullSecret(`added-${name}-pull`, { namespace, credentials }, { provider });
-  return { ...before, added, answering: (call) => resourcesFor(calledObjects(call, additions)) };
+  return { ...before, added, answering: (call) => resourcesFor(calledObjects(call, sources)) };
 }

@@ -11,7 +11,7 @@ const identityFields = ["apiVersion", "kind", "metadata.name", "metadata.namespa
  * @param secrets encrypted strings that components treat as plain ones
  * @param appliesTo whether to search resources of a type
  */
-export function hideTexts(
+export function markSecrets(
   secrets: readonly string[],
   appliesTo: (type: string) => boolean,
 ): pulumi.ResourceTransformation {
@@ -22,9 +22,9 @@ export function hideTexts(
     if (typeof value === "string") return forms.some((form) => value.includes(form)) ? pulumi.secret(value) : value;
     if (pulumi.Output.isInstance(value) || value instanceof Promise)
       return pulumi.output(value as pulumi.Input<object>).apply((known: unknown) => mark(known, path));
-    if (Array.isArray(value)) return value.map((one: unknown) => mark(one, `${path}[]`));
+    if (Array.isArray(value)) return value.map((item: unknown) => mark(item, `${path}[]`));
     if (!isPlainMapping(value)) return value;
-    return mapValues(value, (one, key) => mark(one, path === "" ? key : `${path}.${key}`));
+    return mapValues(value, (item, key) => mark(item, path === "" ? key : `${path}.${key}`));
   };
   return ({ type, props, opts }) => (appliesTo(type) ? { props: mark(props, "") as Mapping, opts } : undefined);
 }

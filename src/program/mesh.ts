@@ -20,12 +20,12 @@ import type { Platform } from "./platform.ts";
  *
  * @returns the platform, whose mesh namespaces are outputs that wait for Istio: pods that are created earlier would be rejected
  */
-export async function makeMesh(context: StackContext, platform: Platform): Promise<Platform> {
+export async function createMesh(context: StackContext, platform: Platform): Promise<Platform> {
   await checkExistingMesh(context);
   if (context.config.mesh.mode !== "install") return platform;
-  const ready = await makeIstio(context, platform);
-  makeEdge(context, ready);
-  makeKiali(context, platform);
+  const ready = await createIstio(context, platform);
+  createEdge(context, ready);
+  createKiali(context, platform);
   const after = (name: pulumi.Output<string>) =>
     pulumi.all([name, pulumi.all(ready.map(({ urn }) => urn))]).apply(([namespace]) => namespace);
   return {
@@ -37,7 +37,7 @@ export async function makeMesh(context: StackContext, platform: Platform): Promi
 }
 
 /** Creates the ingress gateway's listeners, if any service is exposed through it. */
-function makeEdge({ config, provider }: StackContext, ready: readonly pulumi.Resource[]): void {
+function createEdge({ config, provider }: StackContext, ready: readonly pulumi.Resource[]): void {
   const { ingress, namespaces, services } = config;
   if (ingress.controller !== "istio") return;
   const edge = planEdge(services, ingress.expose);
@@ -46,7 +46,7 @@ function makeEdge({ config, provider }: StackContext, ready: readonly pulumi.Res
 }
 
 /** Kiali, the mesh's console. */
-function makeKiali({ stack, config, provider, images }: StackContext, platform: Platform): void {
+function createKiali({ stack, config, provider, images }: StackContext, platform: Platform): void {
   const { mesh, monitoring, namespaces } = config;
   if (!mesh.kiali.enabled) return;
   const tls = monitoring.tls !== undefined;
@@ -68,7 +68,7 @@ function makeKiali({ stack, config, provider, images }: StackContext, platform: 
   );
 }
 
-async function makeIstio(
+async function createIstio(
   { config, provider, images }: StackContext,
   platform: Platform,
 ): Promise<readonly pulumi.Resource[]> {

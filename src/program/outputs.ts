@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { type Entrance, entrances } from "../plan/urls/index.ts";
+import { type AccessPoint, accessPoints } from "../plan/urls/index.ts";
 import { runnerOf } from "../config/runner.ts";
 import { type BalancedService, balancerAddress } from "./cluster/balancer-address.ts";
 import { readPath, type StackCluster, withCluster } from "./cluster/cluster-reads.ts";
@@ -18,7 +18,7 @@ export class CreatedServices {
   /** An output that waits for the Services with this name. */
   named(name: string): pulumi.Output<unknown> {
     return pulumi.all(
-      this.#all.filter((one) => one.name === name).map(({ resource }) => (resource as pulumi.CustomResource).id),
+      this.#all.filter((item) => item.name === name).map(({ resource }) => (resource as pulumi.CustomResource).id),
     );
   }
 }
@@ -52,14 +52,14 @@ export function stackOutputs(context: StackContext, services: CreatedServices): 
 function endpointOutputs(context: StackContext, services: CreatedServices): Pick<StackOutputs, "urls" | "portForward"> {
   const urls: OutputMap = {};
   const portForward: OutputMap = {};
-  for (const entrance of entrances(context.config, context.stack)) {
-    const { name, url, balanced } = entrance;
+  for (const accessPoint of accessPoints(context.config, context.stack)) {
+    const { name, url, balanced } = accessPoint;
     if (url !== undefined) urls[name] = url;
-    else if (balanced === undefined) portForward[name] = entrance.portForward;
+    else if (balanced === undefined) portForward[name] = accessPoint.portForward;
     else {
-      const found = balancedUrl(context, { ...entrance, balanced }, services.named(balanced.service));
+      const found = balancedUrl(context, { ...accessPoint, balanced }, services.named(balanced.service));
       urls[name] = found;
-      portForward[name] = found.apply((known) => (known === undefined ? entrance.portForward : undefined));
+      portForward[name] = found.apply((known) => (known === undefined ? accessPoint.portForward : undefined));
     }
   }
   return { urls, portForward };
@@ -71,7 +71,7 @@ function balancedUrl(
     name,
     balanced: { namespace, service, urlAt },
     portForward = "",
-  }: Entrance & { balanced: NonNullable<Entrance["balanced"]> },
+  }: AccessPoint & { balanced: NonNullable<AccessPoint["balanced"]> },
   created: pulumi.Output<unknown>,
 ): pulumi.Output<string | undefined> {
   if (config.offline) return pulumi.output(undefined);

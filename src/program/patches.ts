@@ -22,7 +22,7 @@ interface KubernetesProps {
 }
 
 /** An object as a component declares it. Its name is plain, so that a preview is complete; its namespace may be an output. */
-interface WantedObject extends Omit<PatchedObject, "namespace"> {
+interface DeclaredObject extends Omit<PatchedObject, "namespace"> {
   readonly namespace: pulumi.Input<string> | undefined;
   readonly props: Mapping;
 }
@@ -32,7 +32,7 @@ const later: ChangeLater = (value, change) => pulumi.output(value as pulumi.Inpu
 /** `quorum:patches`: the user's changes to any object, regardless of the component or chart that creates it. */
 export class ObjectPatches {
   readonly #patches: Patches;
-  readonly #objects: WantedObject[] = [];
+  readonly #objects: DeclaredObject[] = [];
 
   constructor(patches: Patches) {
     this.#patches = patches;
@@ -70,7 +70,7 @@ export class ObjectPatches {
       }),
     );
     const problems = patches.flatMap(([pattern, change]) => {
-      const met = objects.filter((one) => (one.isPlaced ? isFor(pattern, one) : mayBeFor(pattern, one)));
+      const met = objects.filter((object) => (object.isPlaced ? isFor(pattern, object) : mayBeFor(pattern, object)));
       if (met.length === 0) return [unmetProblem(pattern, objects)];
       return met.flatMap(({ props }) => objectProblems(pattern, props, change));
     });
@@ -79,7 +79,7 @@ export class ObjectPatches {
 }
 
 /** Whether a patch matches an object; an output if that is not known immediately. */
-function isMet(pattern: string, { namespace, ...object }: WantedObject): boolean | pulumi.Output<boolean> {
+function isMet(pattern: string, { namespace, ...object }: DeclaredObject): boolean | pulumi.Output<boolean> {
   if (namespace === undefined || typeof namespace === "string") return isFor(pattern, { ...object, namespace });
   return (
     mayBeFor(pattern, object) &&

@@ -23,14 +23,14 @@ type Sections = Readonly<Record<string, unknown>>;
  * Does the preparation of quorum's commands for Pulumi's own `up` and `preview`: rejects values that Pulumi misreads in the stack file, and
  * selects the cluster that the stack is deployed to from this machine.
  *
- * @param folder directory of the stack file
+ * @param directory directory of the stack file
  * @returns the nodes that load the stack's images from the local Docker; undefined if images are pushed to a registry
  * @throws InputError with each mistake in the stack file
  */
-export async function prepareByHand(stack: string, folder = root): Promise<LocalNodes | undefined> {
+export async function preparePlainPulumi(stack: string, directory = root): Promise<LocalNodes | undefined> {
   const runner = runnerOf(pulumi.runtime.allConfig());
   if (runner === "direct" || isOffline(pulumi.runtime.allConfig())) return undefined;
-  if (runner === undefined) readByHand(join(folder, `Pulumi.${stack}.yaml`), pulumi.runtime.allConfig());
+  if (runner === undefined) checkStackFile(join(directory, `Pulumi.${stack}.yaml`), pulumi.runtime.allConfig());
   const values = pulumi.runtime.allConfig();
   const typed = mapValues(values, (value) => parseValue(value));
   const found = await findCluster(stack, typed);
@@ -45,7 +45,7 @@ export async function prepareByHand(stack: string, folder = root): Promise<Local
 }
 
 /** Pulumi ignores unknown keys, reads `0042` as 34, and reports which sections are encrypted, but not which values. */
-function readByHand(file: string, values: Readonly<Record<string, string>>): void {
+function checkStackFile(file: string, values: Readonly<Record<string, string>>): void {
   if (!existsSync(file)) return;
   const project = pulumi.getProject();
   const { config, problems, hasEnvironment } = readStackFile(file, project);

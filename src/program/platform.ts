@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import {
   backedUpSecrets,
-  bringsPolicyEnforcer,
+  installsPolicyEnforcer,
   generatorOf,
   planGeneratedSecrets,
   policyEnforcer,
@@ -10,8 +10,8 @@ import {
 } from "../plan/platform/index.ts";
 import { stackBackups, workloadEntries } from "../plan/workloads/index.ts";
 import { limitsCriticalPods } from "../plan/cluster/index.ts";
-import { challengedPlaces, planNetworkPolicies } from "../plan/connections/index.ts";
-import { type AppPlace, type Call, type Place, placeOf } from "../plan/calls/index.ts";
+import { challengeNamespaceRoles, planNetworkPolicies } from "../plan/connections/index.ts";
+import { type AppNamespaceRole, type Call, type NamespaceRole, namespaceRoleOf } from "../plan/calls/index.ts";
 import { partPriorityClass, partsWithIngress } from "../plan/catalog/index.ts";
 import { planSecurity } from "../plan/security/index.ts";
 import { routesOf } from "../plan/ingress/index.ts";
@@ -33,11 +33,11 @@ import type { StackContext } from "./context.ts";
 /** The foundation of applications and monitoring. */
 export interface Platform {
   /** Name of a namespace, as an output that waits for its policies, so that its users are created after them. */
-  readonly nameOf: (place: Place) => pulumi.Output<string>;
+  readonly nameOf: (place: NamespaceRole) => pulumi.Output<string>;
   /** Like `nameOf`, but also waits until the stack's mesh, if any, can inject proxies there. */
-  readonly inMesh: (place: Place) => pulumi.Output<string>;
+  readonly inMesh: (place: NamespaceRole) => pulumi.Output<string>;
   /** Like `nameOf`, but also waits for the namespace's generated secrets. */
-  readonly withSecrets: (place: Place) => pulumi.Output<string>;
+  readonly withSecrets: (place: NamespaceRole) => pulumi.Output<string>;
   readonly policies: NetworkPolicies;
   /** Namespaces that manifests and charts create, by name, each as an output that waits for it. @default none */
   readonly added?: Readonly<Record<string, pulumi.Output<string>>>;
@@ -48,15 +48,15 @@ export interface Platform {
 }
 
 /** Namespaces, access, policies, generated secrets and storage. */
-export function makePlatform(context: StackContext): Platform {
+export function createPlatform(context: StackContext): Platform {
   const { stack, config, provider, images, connections } = context;
-  const enforced = bringsPolicyEnforcer(config.controlPlane);
+  const enforced = installsPolicyEnforcer(config.controlPlane);
   const namespaces = new SecurityBaseline(
     "security",
     {
       stack,
       owner: config.owner,
-      ...planSecurity(config, connections.places, images.repository, challengedPlaces(config).length > 0),
+      ...planSecurity(config, connections.places, images.repository, challengeNamespaceRoles(config).length > 0),
       pull: config.images.pull,
       otherPulls: config.monitoring.metricsServer.enabled || enforced ? { system: "kube-system" } : {},
     },
@@ -71,9 +71,9 @@ export function makePlatform(context: StackContext): Platform {
     { provider },
   );
   if (enforced) new PolicyEnforcer("policy-enforcer", { image: images.thirdParty(policyEnforcer) }, { provider });
-  const nameOf = (place: Place) => policies.nameOf(place);
-  const generated = new Map<Place, pulumi.Output<string>>();
-  const jobOf = (place: Place) => {
+  const nameOf = (place: NamespaceRole) => policies.nameOf(place);
+  const generated = new Map<NamespaceRole, pulumi.Output<string>>();
+  const jobOf = (place: NamespaceRole) => {
     const job = generatorOf(place);
     return job.place === place ? undefined : { namespace: nameOf(job.place), name: job.name };
   };
@@ -88,23 +88,23 @@ export function makePlatform(context: StackContext): Platform {
     generated.set(place, new GeneratedSecrets(`generated-secrets-${place}`, args, { provider }).namespace);
   }
   const copies = { ...secretCopies(workloadEntries(config)), ...copiesForBackups(config) };
-  const made = generated.get("apps");
-  if (made !== undefined && Object.keys(copies).length > 0) {
-    const wanted = Object.entries(copies) as [AppPlace, string[]][];
+  const created = generated.get("apps");
+  if (created !== undefined && Object.keys(copies).length > 0) {
+    const desired = Object.entries(copies) as [AppNamespaceRole, string[]][];
     const args = {
-      from: made,
+      from: created,
       job: jobOf("apps"),
-      copies: Object.fromEntries(wanted.map(([place, secrets]) => [place, { namespace: nameOf(place), secrets }])),
+      copies: Object.fromEntries(desired.map(([place, secrets]) => [place, { namespace: nameOf(place), secrets }])),
       image: images.thirdParty("node"),
     };
     const { done } = new SecretCopies("secret-copies", args, { provider });
-    for (const [place] of wanted)
+    for (const [place] of desired)
       generated.set(
         place,
         pulumi.all([nameOf(place), done]).apply(([name]) => name),
       );
   }
-  const storage = makeStorage(context);
+  const storage = createStorage(context);
   if (limitsCriticalPods(config.cluster?.platform)) {
     const onNodes = connections.places.filter((place) => place === "agents" || place === "meshAgents");
     const critical = {
@@ -123,13 +123,13 @@ export function makePlatform(context: StackContext): Platform {
 }
 
 /** A backup saves all Secrets of the services, and its pod can only read those of its own namespace. */
-function copiesForBackups(config: StackContext["config"]): Partial<Record<AppPlace, string[]>> {
+function copiesForBackups(config: StackContext["config"]): Partial<Record<AppNamespaceRole, string[]>> {
   const names = backedUpSecrets(config.security.generatedSecrets).map(({ name }) => name);
   const elsewhere = stackBackups(config).filter(({ place, namespace }) => place !== "apps" && namespace === undefined);
   return Object.fromEntries(elsewhere.map(({ place }) => [place, names]));
 }
 
-function makeStorage({ config, provider, images }: StackContext): LocalPath | undefined {
+function createStorage({ config, provider, images }: StackContext): LocalPath | undefined {
   if (config.storage.provisioner !== "local-path") return undefined;
   const localPath = new LocalPath(
     "local-path",
@@ -149,13 +149,15 @@ function makeStorage({ config, provider, images }: StackContext): LocalPath | un
 }
 
 /** Additional namespaces that have services with an ingress. */
-function placesWithIngress(services: StackContext["config"]["services"]): AppPlace[] {
-  const places = Object.values(services).flatMap((one) => (one.ingress === undefined ? [] : [placeOf(one)]));
+function namespaceRolesWithIngress(services: StackContext["config"]["services"]): AppNamespaceRole[] {
+  const places = Object.values(services).flatMap((service) =>
+    service.ingress === undefined ? [] : [namespaceRoleOf(service)],
+  );
   return [...new Set(places)].filter((place) => place !== "apps").sort();
 }
 
 /** The stack's ingress controller; undefined if the cluster's existing one is used. */
-export function makeIngressController(
+export function createIngressController(
   { config, provider, images }: StackContext,
   { nameOf }: Platform,
 ): IngressController | undefined {
@@ -168,7 +170,7 @@ export function makeIngressController(
       namespace: nameOf("ingress"),
       served: {
         apps: nameOf("apps"),
-        ...Object.fromEntries(placesWithIngress(services).map((place) => [place, nameOf(place)])),
+        ...Object.fromEntries(namespaceRolesWithIngress(services).map((place) => [place, nameOf(place)])),
         ...(partsWithIngress(monitoring).length > 0 && { monitoring: nameOf("monitoring") }),
       },
       image: images.thirdParty("traefik"),
@@ -180,7 +182,7 @@ export function makeIngressController(
 }
 
 /** Creates the stack's own registry, if configured. */
-export async function makeRegistry({ config, provider, images }: StackContext, platform: Platform): Promise<void> {
+export async function createRegistry({ config, provider, images }: StackContext, platform: Platform): Promise<void> {
   const { registry, storage } = config;
   if (registry?.kind === "distribution") {
     new Registry(
@@ -215,7 +217,7 @@ export async function makeRegistry({ config, provider, images }: StackContext, p
 }
 
 /** Creates the cluster's web UI, if enabled. */
-export function makeUi({ config, provider, images, connections }: StackContext, { nameOf }: Platform): void {
+export function createUi({ config, provider, images, connections }: StackContext, { nameOf }: Platform): void {
   if (!config.ui.headlamp.enabled) return;
   const own = Object.fromEntries(connections.places.map((place) => [place, nameOf(place)]));
   new ClusterUi(

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
-import { type Addition, type AdditionSettings, placeOf } from "../plan/calls/index.ts";
+import { type ManifestSource, type ManifestSourceSettings, namespaceRoleOf } from "../plan/calls/index.ts";
 import { readManifests, withScopes } from "../plan/manifests/index.ts";
 import { type ChartPlan, newestKubernetes } from "../plan/objects/index.ts";
 import type { Problem } from "../plan/util/index.ts";
@@ -13,7 +13,7 @@ import { namingProblems } from "./chart-names.ts";
 import { readManifestFiles } from "./manifest-files.ts";
 
 /** Settings of a configuration that determine where objects are read from. */
-export interface AdditionSources extends Pick<Config, "manifests" | "charts" | "namespaces"> {
+export interface ManifestInputs extends Pick<Config, "manifests" | "charts" | "namespaces"> {
   readonly controlPlane: object;
   /** Version of the cluster. @default `quorum:controlPlane.kubernetesVersion`, or else the newest one that the project knows */
   readonly kubernetesVersion?: string | undefined;
@@ -21,34 +21,34 @@ export interface AdditionSources extends Pick<Config, "manifests" | "charts" | "
   readonly encrypted?: readonly ValuePath[] | undefined;
 }
 
-interface PlacedSettings extends AdditionSettings {
+interface PlacedSettings extends ManifestSourceSettings {
   /** Namespace that the entry specifies for its objects. */
   readonly namespace?: string | undefined;
 }
 
-interface ReadAdditions {
-  readonly additions: Readonly<Record<string, Addition>>;
+interface LoadedManifestSources {
+  readonly additions: Readonly<Record<string, ManifestSource>>;
   readonly problems: readonly Problem[];
 }
 
 /** The objects of manifests and charts, as they were written. */
-export async function readAdditions({
+export async function readManifestSources({
   manifests,
   charts,
   namespaces,
   controlPlane,
   kubernetesVersion = (controlPlane as { readonly kubernetesVersion?: string }).kubernetesVersion,
   encrypted = [],
-}: AdditionSources): Promise<ReadAdditions> {
+}: ManifestInputs): Promise<LoadedManifestSources> {
   const problems: Problem[] = [];
-  const additions: Record<string, Addition> = {};
-  const namespaceOf = (settings: PlacedSettings) => settings.namespace ?? namespaces[placeOf(settings)];
+  const sources: Record<string, ManifestSource> = {};
+  const namespaceOf = (settings: PlacedSettings) => settings.namespace ?? namespaces[namespaceRoleOf(settings)];
   const add = (name: string, key: string, objects: ChartPlan, settings: PlacedSettings) => {
     const { calls, outbound, exposedTo, calledFrom, podSecurity, backup, clusterWide, page } = settings;
-    const namespace = namespaces[placeOf(settings)];
+    const namespace = namespaces[namespaceRoleOf(settings)];
     const ownNamespace = settings.namespace === namespace ? undefined : settings.namespace;
     const given = { calls, outbound, exposedTo, calledFrom, podSecurity, backup, clusterWide, page };
-    additions[name] = { key, namespace, ownNamespace, objects, ...given };
+    sources[name] = { key, namespace, ownNamespace, objects, ...given };
   };
   for (const [name, { files, ...settings }] of Object.entries(manifests)) {
     const key = `quorum:manifests.${name}`;
@@ -91,5 +91,5 @@ export async function readAdditions({
     }
     add(name, key, { ...objects, rest: [...objects.rest, ...more] }, settings);
   }
-  return { additions: withScopes(additions), problems };
+  return { additions: withScopes(sources), problems };
 }

@@ -20,8 +20,8 @@ export function stateInContext(
   const rules = ignoreRules(context, dockerfile);
   const own = relative(realpathSync(context), realPath(stateDir)).replaceAll(sep, "/");
   const isBelow = !isAbsolute(own) && !`${own}/`.startsWith("../");
-  const isSent = (folder: string) =>
-    [...laterFiles.map((file) => `${folder}/${file}`), ...entriesBelow(context, folder, rules)].some(
+  const isSent = (directory: string) =>
+    [...laterFiles.map((file) => `${directory}/${file}`), ...entriesBelow(context, directory, rules)].some(
       (path) => !rules.ignores(path),
     );
   const others = entriesBelow(context, "", rules).filter((path) => basename(path) === ".quorum");
@@ -36,12 +36,15 @@ const realPath = (path: string): string =>
   existsSync(path) ? realpathSync(path) : join(realPath(dirname(path)), basename(path));
 
 /** Paths below a directory of the context, except in directories that are excluded as a whole or have no project. */
-function entriesBelow(context: string, folder: string, rules: IgnoreRules): string[] {
-  const isSkipped = (folder !== "" && rules.prunes(folder)) || ["node_modules", ".git"].includes(basename(folder));
+function entriesBelow(context: string, directory: string, rules: IgnoreRules): string[] {
+  const isSkipped =
+    (directory !== "" && rules.prunes(directory)) || ["node_modules", ".git"].includes(basename(directory));
   // The build reports a directory that it needs and cannot read.
-  const entries = isSkipped ? [] : (attempt(() => readdirSync(join(context, folder), { withFileTypes: true })) ?? []);
+  const entries = isSkipped
+    ? []
+    : (attempt(() => readdirSync(join(context, directory), { withFileTypes: true })) ?? []);
   return entries.flatMap((entry) => {
-    const path = folder === "" ? entry.name : `${folder}/${entry.name}`;
+    const path = directory === "" ? entry.name : `${directory}/${entry.name}`;
     if (entry.isSymbolicLink()) return [];
     return [path, ...(entry.isDirectory() ? entriesBelow(context, path, rules) : [])];
   });

@@ -1,12 +1,12 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { MeshPolicies } from "../../components/mesh/mesh-policies.ts";
 import { MeshRoutes } from "../../components/mesh/mesh-routes.ts";
-import { leaveOutOfMesh, leavePastProxy } from "../../components/mesh/outside-mesh.ts";
+import { excludeFromMesh, bypassProxy } from "../../components/mesh/outside-mesh.ts";
 import { meshObjects } from "../../components/mesh/mesh-objects.ts";
 import { hasProxy, planTraffic, tracePorts, type TrafficPlan } from "../plan/mesh/index.ts";
 import { isMeshed } from "../plan/catalog/index.ts";
 import { generatorName } from "../plan/platform/index.ts";
-import { judgeCanaries } from "./canary.ts";
+import { analyzeCanaries } from "./canary.ts";
 import type { StackContext } from "./context.ts";
 import type { Platform } from "./platform.ts";
 
@@ -15,24 +15,24 @@ export interface Traffic {
   /** The platform, whose namespace of services also waits for these policies. */
   readonly platform: Platform;
   /** Creates the routes, once their target pods exist. */
-  readonly makeRoutes: (workloads: ReadonlyMap<string, pulumi.Resource>) => Promise<void>;
+  readonly createRoutes: (workloads: ReadonlyMap<string, pulumi.Resource>) => Promise<void>;
 }
 
 /** Disables sidecar injection for pods in the services' namespace that are not part of the mesh. */
-export function keepOutOfMesh({ config, connections }: StackContext): pulumi.ResourceTransformation[] {
+export function meshExclusions({ config, connections }: StackContext): pulumi.ResourceTransformation[] {
   if (!isMeshed(config.mesh)) return [];
-  const outside = connections.parties.filter((party) => party.place === "apps" && !hasProxy(party, config));
+  const outside = connections.parties.filter((peer) => peer.place === "apps" && !hasProxy(peer, config));
   // Existing clusters have Jobs whose pods got this label along with those of the services' namespace, and a Job's pod template is
   // immutable.
   const generators = Object.values(config.security.generatedSecrets).some(({ namespace }) => namespace === "apps");
   const names = [...outside.map(({ app }) => app), ...(generators ? [generatorName] : [])];
-  return [leaveOutOfMesh(new Set(names)), leavePastProxy(tracePorts(connections, config))];
+  return [excludeFromMesh(new Set(names)), bypassProxy(tracePorts(connections, config))];
 }
 
 /** Creates the stack's traffic policies, if it has a mesh. */
-export function makeTraffic(context: StackContext, platform: Platform): Traffic {
+export function createTraffic(context: StackContext, platform: Platform): Traffic {
   const plan = planTraffic(context.connections, context.config);
-  if (plan === undefined) return { platform, makeRoutes: () => Promise.resolve() };
+  if (plan === undefined) return { platform, createRoutes: () => Promise.resolve() };
   const { provider } = context;
   const before =
     plan.egress.length === 0 ? [] : meshObjects("mesh-egress", plan.egress, platform.nameOf("mesh"), { provider });
@@ -48,18 +48,18 @@ export function makeTraffic(context: StackContext, platform: Platform): Traffic 
       nameOf: (place) => (place === "apps" ? policies.namespace : platform.nameOf(place)),
       withSecrets: (place) => (place === "apps" ? after(platform.withSecrets(place)) : platform.withSecrets(place)),
     },
-    makeRoutes: (workloads) => makeRoutes(context, platform, plan, workloads),
+    createRoutes: (workloads) => createRoutes(context, platform, plan, workloads),
   };
 }
 
-async function makeRoutes(
+async function createRoutes(
   context: StackContext,
   platform: Platform,
   { tables, edge, tokens, visibleIn }: TrafficPlan,
   workloads: ReadonlyMap<string, pulumi.Resource>,
 ): Promise<void> {
   const { provider } = context;
-  await judgeCanaries(context);
+  await analyzeCanaries(context);
   const namespace = platform.nameOf("apps");
   new MeshRoutes("mesh-routes", { namespace, tables, edge, visibleIn, workloads }, { provider });
   if (tokens.length > 0) meshObjects("edge-tokens", tokens, platform.nameOf("ingress"), { provider });

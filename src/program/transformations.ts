@@ -4,12 +4,12 @@ import { labelObjects } from "../../components/platform/managed-labels.ts";
 import { pullWithSecret } from "../../components/platform/pull-secrets.ts";
 import { useBuiltImages } from "./built-images.ts";
 import { markRecorded } from "./cluster/cluster-record.ts";
-import { recordFound } from "./cluster/detected-annotation.ts";
+import { annotateDetected } from "./cluster/detected-annotation.ts";
 import type { StackContext } from "./context.ts";
-import { hideTexts } from "./mark-secrets.ts";
+import { markSecrets } from "./mark-secrets.ts";
 import type { CreatedServices } from "./outputs.ts";
 import type { ObjectPatches } from "./patches.ts";
-import { keepOutOfMesh } from "./traffic.ts";
+import { meshExclusions } from "./traffic.ts";
 
 interface TransformationInputs {
   readonly services: CreatedServices;
@@ -31,10 +31,10 @@ export function objectTransformations(
     config.cluster !== undefined && markRecorded(),
     config.cluster?.platform === "openshift" && assignUsers(),
     Object.keys(config.images.pull).length > 0 && pullWithSecret(),
-    detected !== undefined && recordFound(detected),
-    ...keepOutOfMesh(context),
+    detected !== undefined && annotateDetected(detected),
+    ...meshExclusions(context),
     useBuiltImages(context),
     // Last, as the others read plain strings.
-    hideTexts(secrets, (type) => type.startsWith("kubernetes:")),
+    markSecrets(secrets, (type) => type.startsWith("kubernetes:")),
   ].filter((transformation) => transformation !== false);
 }

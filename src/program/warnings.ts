@@ -18,7 +18,7 @@ export function logWarnings(config: StackConfig): void {
   const warnings = [
     ...config.warnings,
     ...config.plainSecrets.map(formatProblem),
-    ...[alertSilence(config), backupSilence(config)].filter((one) => one !== undefined).map(formatProblem),
+    ...[alertSilence(config), backupSilence(config)].filter((item) => item !== undefined).map(formatProblem),
     ...workloadWarnings(config),
     ...ignoredReplicaWarnings(config),
     ...trafficWarnings(config),

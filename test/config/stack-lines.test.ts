@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import { InputError } from "../../src/plan/util/index.ts";
 import { readStackFile } from "../../src/config/stack-file.ts";
-import { withLines } from "../../src/config/stack-lines.ts";
+import { addLineNumbers } from "../../src/config/stack-lines.ts";
 import { temporaryFolder } from "../support/temporary-files.ts";
 
 const text = `config:
@@ -40,14 +40,14 @@ it.each([
   writeFileSync(file, text);
   readStackFile(file, "quorum");
   const error = new InputError("the stack", [{ key, text: "is missing; set it" }]);
-  const named = withLines(error) as InputError;
+  const named = addLineNumbers(error) as InputError;
   expect(named.message).toBe(`the stack has 1 problem:\n  Pulumi.dev.yaml:${line}: ${key} is missing; set it`);
-  expect(withLines(named)).toEqual(named);
+  expect(addLineNumbers(named)).toEqual(named);
 });
 
 it("a key that is not in the file has no line, and other errors are unchanged", () => {
   const error = new InputError("the upgrade", [{ key: "VERSION", text: "is 1.38; give a full one" }]);
-  expect((withLines(error) as InputError).message).toBe(error.message);
+  expect((addLineNumbers(error) as InputError).message).toBe(error.message);
   const other = new Error("no");
-  expect(withLines(other)).toBe(other);
+  expect(addLineNumbers(other)).toBe(other);
 });

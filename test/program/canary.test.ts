@@ -3,14 +3,14 @@ import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { stringify } from "yaml";
-import { figureQueries, figuresOf, judge, judgedCanaries } from "../../src/plan/mesh/routes/canary.ts";
+import { metricQueries, metricsOf, evaluateCanary, analyzedCanaries } from "../../src/plan/mesh/routes/canary.ts";
 import { binaryPath } from "../../src/local/toolchain/programs.ts";
 import { temporaryFolder } from "../support/temporary-files.ts";
 import { aCanary, aService } from "../plan/mesh/settings.ts";
 
 const promtool = binaryPath("prometheus", "promtool");
 const versions = { "v0.1": { weight: 100 }, "v0.2": {} };
-const [canary] = judgedCanaries({ pricing: aService({ versions, canary: aCanary({ at: 2 }) }) });
+const [canary] = analyzedCanaries({ pricing: aService({ versions, canary: aCanary({ at: 2 }) }) });
 
 const series = (version: string, more: string, each: number) => ({
   series: `istio_requests_total{reporter="destination", destination_service_namespace="apps", destination_service_name="pricing", destination_version="${version}", ${more}}`,
@@ -23,7 +23,7 @@ describe.skipIf(!existsSync(promtool))("a canary whose gRPC calls fail with HTTP
   it("counts as failing, excluding client errors, and the step is rejected", () => {
     if (canary === undefined) throw new Error("there is no canary");
     const expected = (which: "new" | "old", errors: number) => {
-      const queries = figureQueries(canary, "apps", "istio", which);
+      const queries = metricQueries(canary, "apps", "istio", which);
       return [
         { expr: queries.requests, eval_time: "10m", exp_samples: [{ labels: "{}", value: 500 }] },
         { expr: queries.errors, eval_time: "10m", exp_samples: [{ labels: "{}", value: errors }] },
@@ -44,7 +44,7 @@ describe.skipIf(!existsSync(promtool))("a canary whose gRPC calls fail with HTTP
     const file = join(temporaryFolder(), "canary.test.yaml");
     writeFileSync(file, stringify({ evaluation_interval: "1m", tests: [tests] }));
     expect(execFileSync(promtool, ["test", "rules", file], { encoding: "utf8" })).toContain("SUCCESS");
-    const found = { new: figuresOf(500, 100, 0.1), old: figuresOf(500, 5, 0.1) };
-    expect(judge(canary, 10, found).allowed).toBe(false);
+    const found = { new: metricsOf(500, 100, 0.1), old: metricsOf(500, 5, 0.1) };
+    expect(evaluateCanary(canary, 10, found).allowed).toBe(false);
   });
 });

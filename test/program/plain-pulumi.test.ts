@@ -2,7 +2,7 @@ import { runtime } from "@pulumi/pulumi";
 import { beforeEach, expect, test, vi } from "vitest";
 import { encryptedOf } from "../../src/config/encrypted.ts";
 import { serviceState } from "../../src/local/background-service.ts";
-import { prepareByHand } from "../../src/program/plain-pulumi.ts";
+import { preparePlainPulumi } from "../../src/program/plain-pulumi.ts";
 import { failureOf } from "../support/failure.ts";
 import { fakeProgram } from "../support/fake-program.ts";
 import { temporaryWorkspace } from "../support/temporary-files.ts";
@@ -37,7 +37,7 @@ async function prepare({ file = "config: {}\n", values, project = "quorum", prev
       Object.entries(values).map(([key, value]) => [key, typeof value === "string" ? value : JSON.stringify(value)]),
     ),
   );
-  const nodes = await prepareByHand("laptop", root);
+  const nodes = await preparePlainPulumi("laptop", root);
   return { nodes, values: runtime.allConfig() };
 }
 

@@ -15,7 +15,7 @@ export function usualSettings(): Record<string, object> {
   const present = { owned: true, ownControlPlane: true, watched: true, taken: true, grafana: true, builds: true };
   const around = { ...present, lacksMetrics: false, notifies: false };
   return Object.fromEntries(
-    direct.map((name) => [name, { enabled: rows[name].there?.(around) ?? true, ...rows[name].usual }]),
+    direct.map((name) => [name, { enabled: rows[name].enabledWhen?.(around) ?? true, ...rows[name].defaults }]),
   );
 }
 

@@ -1,9 +1,9 @@
 import { runtime } from "@pulumi/pulumi";
 import resourceProto from "@pulumi/pulumi/proto/resource_pb.js";
 import type { RegisterResourceOutputsRequest, RegisterResourceRequest } from "@pulumi/pulumi/proto/resource_pb.js";
-import { type RecordedCluster, withRecord } from "../../src/config/record-file.ts";
+import { type ClusterRecordFile, withRecord } from "../../src/config/record-file.ts";
 import { type ValuePath, withEncrypted } from "../../src/config/encrypted.ts";
-import { ranBy } from "../../src/config/runner.ts";
+import { withRunner } from "../../src/config/runner.ts";
 import { decode, encode, makeUrn, readRegistration, type Registration } from "../../src/engine/runtime/registration.ts";
 
 export interface RecordOptions {
@@ -17,7 +17,7 @@ export interface RecordOptions {
   /** The paths of encrypted values in them. @default unknown, as under the Pulumi CLI */
   readonly encrypted?: readonly ValuePath[] | undefined;
   /** The cluster record and its file. @default the cluster is queried, and nothing is written */
-  readonly cluster?: { readonly record?: RecordedCluster | undefined; readonly file: string };
+  readonly cluster?: { readonly record?: ClusterRecordFile | undefined; readonly file: string };
   /** Computed outputs of a resource, when it is not a preview. */
   readonly computed?: (resource: Registration) => Readonly<Record<string, unknown>>;
 }
@@ -119,7 +119,7 @@ export async function record(program: () => unknown, options: RecordOptions = {}
   const all = withEncrypted(values, encrypted);
   runtime.setAllConfig(
     // The sections are used unchanged, regardless of what this machine has.
-    ranBy("direct", cluster === undefined ? all : withRecord(all, cluster.file, cluster.record)),
+    withRunner("direct", cluster === undefined ? all : withRecord(all, cluster.file, cluster.record)),
     (options.secretSections ?? []).map((name) => `${project}:${name}`),
   );
   // The SDK reads the stack at each of thousands of resources and promises, and vitest would map every frame to its source.

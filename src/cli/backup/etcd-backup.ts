@@ -4,7 +4,7 @@ import { join, resolve } from "node:path";
 import { makeIdentity } from "../../../components/programs/etcd-care/age.mjs";
 import { drill } from "../../../components/programs/etcd-care/drill.mjs";
 import type { EtcdPrograms } from "../../../components/programs/etcd-care/etcd.mjs";
-import { careNames, careOf, type CareTask } from "../../plan/control-plane/etcd-jobs/index.ts";
+import { etcdJobNames, etcdJobsOf, type EtcdJobName } from "../../plan/control-plane/etcd-jobs/index.ts";
 import type { Config } from "../../config/parse.ts";
 import { findProgram } from "../../local/packages.ts";
 import { binaryPath } from "../../local/toolchain/index.ts";
@@ -81,7 +81,7 @@ function programsHere(): EtcdPrograms {
 }
 
 /** Runs a maintenance task immediately, and prints its log. */
-export async function runTask(run: EtcdBackupRun, task: CareTask): Promise<number> {
+export async function runTask(run: EtcdBackupRun, task: EtcdJobName): Promise<number> {
   return report(run, await startJob(run, task, []));
 }
 
@@ -114,7 +114,7 @@ export async function fetchArchive(
     for (const file of [`${archive}.json`, archive]) {
       const target = join(to, file);
       const cat = ["node", "/opt/etcd-care/backup.mjs", "cat", file];
-      await kubectl.save(["exec", "-n", namespace, pod, "-c", careNames.backup, "--", ...cat], `${target}.part`);
+      await kubectl.save(["exec", "-n", namespace, pod, "-c", etcdJobNames.backup, "--", ...cat], `${target}.part`);
       if (file === archive) await refuseDamaged(`${target}.part`, describedFile(target));
       renameSync(`${target}.part`, target);
     }
@@ -136,12 +136,12 @@ async function newest(run: EtcdBackupRun): Promise<string> {
 /** Starts a Job from a task's CronJob, optionally with other arguments. */
 async function startJob(
   { config, kubectl }: EtcdBackupRun,
-  task: CareTask,
+  task: EtcdJobName,
   words: readonly string[],
 ): Promise<KubeObject> {
-  const cronJob = careNames[task];
+  const cronJob = etcdJobNames[task];
   const namespace = config.namespaces.agents;
-  if (careOf(config.controlPlane)[task] === undefined)
+  if (etcdJobsOf(config.controlPlane)[task] === undefined)
     throw new ExitError(`this stack has no ${cronJob}; set quorum:controlPlane.etcd.${task}`, 2);
   const found = await getOne(kubectl, "cronjob", namespace, cronJob);
   if (found === undefined)

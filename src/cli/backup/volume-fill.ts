@@ -1,12 +1,12 @@
 import type { Readable } from "node:stream";
 import type { Config } from "../../config/parse.ts";
-import { placeOf } from "../../plan/calls/index.ts";
+import { namespaceRoleOf } from "../../plan/calls/index.ts";
 import { imageReference } from "../../plan/images/index.ts";
 import {
   boundedName,
   fillMountPath,
   newPasswords,
-  postgresFolder,
+  postgresDirectory,
   postgresRelease,
   untouchedExitCode,
   volumeFillScript,
@@ -51,7 +51,7 @@ export async function fillVolume(target: FillTarget, source: string, options: Op
   const service = config.services[target.service] as Config["services"][string];
   const files = await openFillSource(source);
   refuseNewPassword(target, service, options);
-  const namespace = config.namespaces[placeOf(service)];
+  const namespace = config.namespaces[namespaceRoleOf(service)];
   const run: WorkloadRun & { readonly kubectl: Kubectl } = {
     kubectl,
     namespace,
@@ -83,11 +83,11 @@ export async function fillVolume(target: FillTarget, source: string, options: Op
     const template = podSettingsOf(workloads, target.service, namespace);
     const environment = {
       DIRECTORY: target.folder,
-      PGDATA_DIRECTORY: postgresFolder(service, mountPath) ?? target.folder,
+      PGDATA_DIRECTORY: postgresDirectory(service, mountPath) ?? target.folder,
       RELEASE: postgresRelease(service.image) ?? "",
       OVERWRITE: options.overwrite === true ? "yes" : "no",
       // Only the host's root can assign files to other users, which the image then switches to.
-      OWNERS: service.user === "root" && placeOf(service) !== "apps" ? "keep" : "own",
+      OWNERS: service.user === "root" && namespaceRoleOf(service) !== "apps" ? "keep" : "own",
     };
     const tools = imageReference(config.images.catalog, "node", config.images.mirror);
     await copyFiles(run, { claim, template, environment, images: [template.image, tools] }, files);

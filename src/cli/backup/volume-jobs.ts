@@ -1,7 +1,7 @@
 import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import type { KubeObject } from "../../engine/runtime/objects.ts";
 import { annotationsOf, type LivePodSpec, statusOf } from "../../engine/kubernetes/live-fields.ts";
-import { besideItsPod } from "../../../components/platform/backup-pods.ts";
+import { sameNodeAffinity } from "../../../components/platform/backup-pods.ts";
 import { backupMountPath, boundedName, dataVolumesAnnotation, serverContainer } from "../../plan/platform/index.ts";
 import { parseJson, withoutKeys } from "../../plan/util/index.ts";
 import { type JobEnd, lastPodOf, waitForJob, type WaitOptions } from "../jobs/job-end.ts";
@@ -130,7 +130,7 @@ function withVolume(
   const rest = {
     ...withoutKeys<unknown>(spec, "affinity", "nodeSelector"),
     ...(Object.keys(beside).length > 0 && {
-      affinity: besideItsPod({ beside }) as NonNullable<LivePodSpec["affinity"]>,
+      affinity: sameNodeAffinity({ beside }) as NonNullable<LivePodSpec["affinity"]>,
     }),
   };
   const volumes = (spec.volumes ?? []).map((volume) => {

@@ -3,7 +3,7 @@ import { endpointProblems, planControlPlane } from "../../plan/control-plane/ind
 import { refuse } from "../../plan/util/index.ts";
 import {
   endpointOperation,
-  isBeingLetIn,
+  isJoining,
   machinesOf,
   previousEndpoint,
   renewOperation,
@@ -117,7 +117,7 @@ async function replace(context: OperationContext, [name = ""]: readonly string[]
   if (host === undefined) return;
   const operation = replaceOperation(settings.controlPlane, plan, host);
   const [found] = options.show ? [] : await askHosts([name], settings);
-  if (found !== undefined && isBeingLetIn(plan, host, found)) {
+  if (found !== undefined && isJoining(plan, host, found)) {
     say(`an earlier run has started to add ${name} at ${host.address}; up continues with that`);
   } else if (await carryOut(operation, context)) {
     forgetHostKey(workspace, host.sshAddress ?? host.address, settings.controlPlane.ssh.port);

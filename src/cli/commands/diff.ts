@@ -6,7 +6,7 @@ import { knownImages } from "../../config/read-known-images.ts";
 import { dataChanges } from "../../plan/workloads/index.ts";
 import { refuseChanges, refusedOf } from "../../engine/inventory/data-guards.ts";
 import { readTextFile } from "../../config/text-file.ts";
-import { attempt, list, parseYaml, textsIn } from "../../plan/util/index.ts";
+import { attempt, list, parseYaml, stringsIn } from "../../plan/util/index.ts";
 import { loadStack, workspace } from "../../engine/stack-file/load-stack.ts";
 import { type Options, readOptions } from "../options/options.ts";
 import { runProcess } from "../../system/process.ts";
@@ -107,7 +107,7 @@ async function readBase(options: Options, head: Config, folder: string): Promise
     const { notes, ...settings } = await settingsOf(checkout, file, head, options);
     if (prepared !== undefined) return { name, render: prepared, ...settings, notes };
     // The render reports a file that cannot be read.
-    const values = textsIn(attempt(() => parseYaml(readTextFile(file), file))).map(({ text }) => text);
+    const values = stringsIn(attempt(() => parseYaml(readTextFile(file), file))).map(({ text }) => text);
     const outside = await linkOutside(workspace.root, checkout, values);
     if (outside.length > 0) notes.push(`Outside this Git repository, so not compared: ${list(outside)}.`);
     const out = join(folder, "base");

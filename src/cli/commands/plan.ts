@@ -7,7 +7,7 @@ import {
   clusterLines,
   formatChange,
   formatPlan,
-  planBeside,
+  planWithLiveMembers,
   planChange,
   planControlPlane,
 } from "../../plan/control-plane/index.ts";
@@ -69,7 +69,7 @@ export async function plan(argv: string[]): Promise<number> {
     const made = existsSync(kubeconfigFile(workspace, stack));
     const cluster = made && options.offline !== true ? await askStack(options) : undefined;
     const answer = cluster?.answer;
-    const beside = answer !== undefined && "value" in answer ? planBeside(planned, answer.value) : planned;
+    const beside = answer !== undefined && "value" in answer ? planWithLiveMembers(planned, answer.value) : planned;
     const standing = answer && clusterLines(planned, answer);
     const page = () => formatPlan(beside, format, planConnections(withLayout(config)), controlPlane.ssh.port, standing);
     const document = () => ({ ...beside, ...(cluster && { cluster: clusterJson(cluster) }) });

@@ -1,4 +1,4 @@
-import { clusterNews } from "../../plan/control-plane/index.ts";
+import { driftLines } from "../../plan/control-plane/index.ts";
 import { serviceState, stopService } from "../../local/background-service.ts";
 import { askStack, clusterJson } from "../control-plane/query-cluster.ts";
 import { previewPins } from "../images/pin-tags.ts";
@@ -20,7 +20,7 @@ export async function preview(argv: string[]): Promise<number> {
     try {
       const cli = await openCli(choice, options, log, { looksOnly: true });
       const [cluster] = await Promise.all([askStack(options), cli.preview(options.json, options.targets)]);
-      if (cluster) for (const line of clusterNews(cluster.plan, cluster.answer)) log(line);
+      if (cluster) for (const line of driftLines(cluster.plan, cluster.answer)) log(line);
     } finally {
       if (!hadDocker) await stopService("docker");
     }
@@ -31,6 +31,6 @@ export async function preview(argv: string[]): Promise<number> {
   const [cluster, answer] = await Promise.all([askStack(options), direct(session, options.json)]);
   if (answer !== undefined)
     say(JSON.stringify({ ...answer, ...(cluster && { cluster: clusterJson(cluster) }) }, null, 2));
-  else if (cluster) for (const line of clusterNews(cluster.plan, cluster.answer)) log(line);
+  else if (cluster) for (const line of driftLines(cluster.plan, cluster.answer)) log(line);
   return 0;
 }

@@ -1,5 +1,5 @@
 import { releaseScript } from "../../plan/control-plane/balancer/index.ts";
-import { clusterNews, type ClusterReport, planControlPlane } from "../../plan/control-plane/index.ts";
+import { driftLines, type ControlPlaneDrift, planControlPlane } from "../../plan/control-plane/index.ts";
 import type { ControlPlanePlan } from "../../plan/control-plane/layout/index.ts";
 import { lastLines } from "../../system/process.ts";
 import { askCluster } from "./query-cluster.ts";
@@ -37,7 +37,7 @@ export async function beginRound(
     entersAll ? refuseUnreachableHosts(settings) : undefined,
   ]);
   const report = answer !== undefined && "value" in answer ? answer.value : undefined;
-  const lines = answer === undefined ? [] : clusterNews(plan, answer);
+  const lines = answer === undefined ? [] : driftLines(plan, answer);
   if (report?.differences.some(({ blocks }) => blocks) === true) throw new Error(lines.join("\n"));
   if (!quiet) for (const line of lines) log(line);
   return {
@@ -46,7 +46,7 @@ export async function beginRound(
       if (quiet || report === undefined || lines.length === 0) return;
       const after = await askCluster(settings, plan, roundSeconds);
       const told = after !== undefined && "value" in after ? after : { value: report };
-      for (const line of clusterNews(plan, told)) last(line);
+      for (const line of driftLines(plan, told)) last(line);
     },
   };
 }
@@ -54,7 +54,7 @@ export async function beginRound(
 async function releaseAddress(
   { workspace, controlPlane, log }: OperationSettings,
   { balancer }: ControlPlanePlan,
-  { addressHolders, nodes }: ClusterReport,
+  { addressHolders, nodes }: ControlPlaneDrift,
 ): Promise<void> {
   if (balancer?.kind !== "haproxy") return;
   using ssh = new Ssh(workspace);

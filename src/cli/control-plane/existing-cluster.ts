@@ -1,8 +1,8 @@
 import { X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { connect } from "node:tls";
-import type { Answer } from "../../plan/control-plane/operations/index.ts";
-import type { EtcdAnswer, ExistingCluster } from "../../plan/control-plane/index.ts";
+import type { QueryResult } from "../../plan/control-plane/operations/index.ts";
+import type { EtcdResponse, ExistingCluster } from "../../plan/control-plane/index.ts";
 import { parseJson } from "../../plan/util/index.ts";
 import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import { getItems } from "../../engine/kubernetes/read-objects.ts";
@@ -70,7 +70,7 @@ export async function askExistingCluster(kubectl: Kubectl): Promise<ExistingClus
 }
 
 /** The result, or the last line of the error. */
-async function answered<T>(question: () => Promise<T>): Promise<Answer<T>> {
+async function answered<T>(question: () => Promise<T>): Promise<QueryResult<T>> {
   try {
     return { value: await question() };
   } catch (error) {
@@ -90,7 +90,7 @@ const nodeOf = (node: KubeObject) => ({
   ready: isReady(node),
 });
 
-async function askEtcd(ask: Ask, list: List): Promise<EtcdAnswer[]> {
+async function askEtcd(ask: Ask, list: List): Promise<EtcdResponse[]> {
   const pods = await list(["pods", "--namespace", "kube-system", "-l", "component=etcd"]);
   if (pods.length === 0)
     throw new Error("no pod in kube-system has the label component=etcd: etcd runs outside the cluster");
@@ -129,7 +129,7 @@ async function failingChecks(ask: Ask): Promise<string[]> {
 /** quorum's own backup job, or another with such a name. */
 const savesEtcd = ({ metadata: { name } }: KubeObject) => /etcd/.test(name) && /backup|snapshot/.test(name);
 
-async function ownCertificates(ask: Ask): Promise<{ what: string; ends: Answer<Date> }[]> {
+async function ownCertificates(ask: Ask): Promise<{ what: string; ends: QueryResult<Date> }[]> {
   const config = await answered(async () => {
     const text = await ask(["config", "view", "--minify", "--raw", "-o", "json"]);
     return parseJson(text, "kubectl's output") as Kubeconfig;

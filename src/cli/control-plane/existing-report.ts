@@ -1,14 +1,14 @@
 import { planConnections } from "../../plan/connections/index.ts";
 import { existingReport, type ExistingRow } from "../../plan/control-plane/index.ts";
 import { type PlanFormat, planTable } from "../../plan/util/index.ts";
-import { refusalsElsewhere } from "../../plan/security/index.ts";
+import { remoteDenials } from "../../plan/security/index.ts";
 import type { Config } from "../../config/parse.ts";
 import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import { askExistingCluster } from "./existing-cluster.ts";
 
 /** Reports the state of a stack's cluster, with a reason for everything that cannot be read. Changes nothing. */
 export async function reportExisting(config: Config, kubectl: Kubectl): Promise<ExistingRow[]> {
-  const refuses = refusalsElsewhere(config, planConnections(config).places);
+  const refuses = remoteDenials(config, planConnections(config).places);
   return existingReport(await askExistingCluster(kubectl), new Date(), refuses);
 }
 

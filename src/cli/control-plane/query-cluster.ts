@@ -1,9 +1,9 @@
-import { type ClusterReport, planControlPlane, reportCluster } from "../../plan/control-plane/index.ts";
+import { type ControlPlaneDrift, planControlPlane, controlPlaneDrift } from "../../plan/control-plane/index.ts";
 import {
-  type Answer,
+  type QueryResult,
   clusterScript,
-  type ClusterState,
-  parseCluster,
+  type ControlPlaneStatus,
+  parseControlPlaneStatus,
 } from "../../plan/control-plane/operations/index.ts";
 import type { ControlPlanePlan } from "../../plan/control-plane/layout/index.ts";
 import { ExitError, Interrupted } from "../../system/errors.ts";
@@ -26,9 +26,9 @@ export async function askCluster(
   settings: Pick<OperationSettings, "workspace" | "controlPlane">,
   plan: ControlPlanePlan,
   seconds = askSeconds,
-): Promise<Answer<ClusterReport> | undefined> {
+): Promise<QueryResult<ControlPlaneDrift> | undefined> {
   const found = await findCluster(settings, plan, seconds);
-  return found === undefined || "reason" in found ? found : { value: reportCluster(plan, found.value) };
+  return found === undefined || "reason" in found ? found : { value: controlPlaneDrift(plan, found.value) };
 }
 
 /**
@@ -40,7 +40,7 @@ export async function findCluster(
   { workspace, controlPlane }: Pick<OperationSettings, "workspace" | "controlPlane">,
   plan: ControlPlanePlan,
   seconds = askSeconds,
-): Promise<Answer<ClusterState> | undefined> {
+): Promise<QueryResult<ControlPlaneStatus> | undefined> {
   using ssh = new Ssh(workspace);
   const signal = AbortSignal.timeout(seconds * 1000);
   const machines = [...plan.hosts.filter(({ role }) => role === "control-plane"), ...plan.etcdHosts];
@@ -59,7 +59,7 @@ export async function findCluster(
         }
       }),
     );
-    const found = answers.size === 0 ? undefined : parseCluster(plan, answers);
+    const found = answers.size === 0 ? undefined : parseControlPlaneStatus(plan, answers);
     if (found !== undefined) return found;
     if (signal.aborted) return { reason: `no response within ${seconds} s` };
     return reasons[0] === undefined ? undefined : { reason: reasons[0] };
@@ -77,7 +77,7 @@ const operationTries = 6;
 export async function presentCluster(
   settings: Pick<OperationSettings, "workspace" | "controlPlane">,
   plan: ControlPlanePlan,
-): Promise<ClusterState> {
+): Promise<ControlPlaneStatus> {
   const ask = async () => {
     const answer = await findCluster(settings, plan, operationSeconds);
     // Without the nodes, workers that left the file and hosts that still claim the API's address would be overlooked.
@@ -98,7 +98,7 @@ export async function presentCluster(
 /** A stack's plan, and its cluster's response. */
 export interface AskedStack {
   readonly plan: ControlPlanePlan;
-  readonly answer: Answer<ClusterReport>;
+  readonly answer: QueryResult<ControlPlaneDrift>;
 }
 
 /** Queries a stack's cluster for read-only commands. @returns undefined if the stack has no cluster yet */

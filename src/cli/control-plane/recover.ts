@@ -4,8 +4,8 @@ import { type HostFindings, unreachableHost, wrongClocks } from "../../plan/cont
 import {
   joinedOperation,
   membersOf,
-  mendOperation,
-  mendProblems,
+  repairOperation,
+  repairProblems,
   recoverOperation,
   recoverProblems,
   type RecoverySource,
@@ -76,13 +76,13 @@ function clockProblems(findings: readonly HostFindings[]): Problem[] {
 
 async function mendMember(context: OperationContext, name: string, findings: readonly HostFindings[]): Promise<void> {
   const { plan } = context;
-  refuse("the recovery", mendProblems(plan, name, findings));
+  refuse("the recovery", repairProblems(plan, name, findings));
   const host = plan.hosts.find((each) => each.name === name);
   const helper = plan.hosts.find(
     (each) => each !== host && findings.some((found) => found.host === each.name && found.etcd === "answers"),
   );
   if (host === undefined || helper === undefined) return;
-  if (await carryOut(mendOperation(plan, host, helper, stamp()), context))
+  if (await carryOut(repairOperation(plan, host, helper, stamp()), context))
     say(`the member of ${name} is a voter again`);
 }
 

@@ -1,21 +1,21 @@
 import { resizeProblems } from "../../plan/control-plane/index.ts";
-import { hostFolder } from "../../plan/control-plane/layout/index.ts";
+import { hostDirectory } from "../../plan/control-plane/layout/index.ts";
 import type { OperationOutline } from "../../plan/control-plane/members/index.ts";
 import {
   afterUp,
-  type ClusterState,
+  type ControlPlaneStatus,
   formatOperation,
   joiningHosts,
   leavingHosts,
   losesTolerance,
   movedHosts,
   otherAddresses,
-  parseResidents,
+  parseDrainBlockers,
   resizeAfter,
   resizeBefore,
   type ResizeInput,
-  type Residents,
-  residentsScript,
+  type DrainBlockers,
+  drainBlockersScript,
   upOutline,
 } from "../../plan/control-plane/operations/index.ts";
 import { refuse } from "../../plan/util/index.ts";
@@ -77,7 +77,7 @@ export async function resize(context: OperationContext): Promise<void> {
 }
 
 /** The cluster without nodes that quorum has not added, such as those of an autoscaler: they are not in the stack file. */
-async function present(context: OperationContext): Promise<ClusterState> {
+async function present(context: OperationContext): Promise<ControlPlaneStatus> {
   const { plan, settings, options } = context;
   const found = await presentCluster(settings, plan);
   const reached = await reachOthers(context, otherAddresses(plan, found));
@@ -105,7 +105,7 @@ async function reachOthers(
   using ssh = new Ssh(settings.workspace);
   const reached = [...others].map(async ([name, address]): Promise<[string, "own" | "foreign" | "none"]> => {
     try {
-      const script = `[ ! -e ${hostFolder}/cluster ] || echo own\n`;
+      const script = `[ ! -e ${hostDirectory}/cluster ] || echo own\n`;
       const { stdout } = await runOn(ssh, addressAt(settings.controlPlane, address), script);
       return [name, stdout.trim() === "own" ? "own" : "foreign"];
     } catch (error) {
@@ -117,16 +117,16 @@ async function reachOthers(
 }
 
 /** Anything that keeps pods on the nodes being removed; read on a control plane host that remains. */
-async function residentsOf({ plan, settings }: OperationContext, found: ClusterState): Promise<Residents> {
+async function residentsOf({ plan, settings }: OperationContext, found: ControlPlaneStatus): Promise<DrainBlockers> {
   const nodes = leavingHosts(plan, found).flatMap(({ name, to, isNode, down }) =>
     to === "out" && isNode && !down ? [name] : [],
   );
   const host = found.hosts.find(({ pods }) => pods.includes("kube-apiserver"))?.host;
   if (nodes.length === 0 || host === undefined) return { volumes: [], blocked: [] };
   using ssh = new Ssh(settings.workspace);
-  const { code, stdout, stderr } = await runOn(ssh, addressOf(settings.controlPlane, host), residentsScript(nodes));
+  const { code, stdout, stderr } = await runOn(ssh, addressOf(settings.controlPlane, host), drainBlockersScript(nodes));
   if (code !== 0) throw new Error(`volumes and pods cannot be read on ${host}: ${lastLines(stderr, 3).join("\n")}`);
-  return parseResidents(nodes, stdout);
+  return parseDrainBlockers(nodes, stdout);
 }
 
 /** @throws unless the user confirms, interactively or with `--yes` */

@@ -4,7 +4,7 @@ import {
   type HostFindings,
   type Operation,
   parseFindings,
-  standingOf,
+  healthOf,
   unreachableHost,
 } from "../../plan/control-plane/members/index.ts";
 import { hasRestarted } from "../../plan/control-plane/operations/index.ts";
@@ -135,7 +135,7 @@ export function standingLine(output: string): string | undefined {
   const told = /^standing (?<voters>\d+) (?<alive>\d+)$/m.exec(output)?.groups;
   if (told === undefined) return undefined;
   const [voters, alive] = [Number(told["voters"]), Number(told["alive"])];
-  const { quorum, tolerance } = standingOf(voters, alive);
+  const { quorum, tolerance } = healthOf(voters, alive);
   const spare = tolerance < 0 ? "the quorum is lost" : `${tolerance} can fail`;
   return `${alive} of ${voters} etcd members are healthy, quorum is ${quorum}: ${spare}`;
 }

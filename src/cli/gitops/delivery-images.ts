@@ -3,7 +3,7 @@ import type { Outcome } from "../../engine/runtime/monitor.ts";
 import type { Registration } from "../../engine/runtime/registration.ts";
 import { ImageMaker } from "../../engine/images/image.ts";
 import { secretReader } from "../../engine/stack-file/stack-secrets.ts";
-import { mapTexts } from "../../plan/util/index.ts";
+import { mapStrings } from "../../plan/util/index.ts";
 import { placeholderMakers } from "../../engine/runtime/render-program.ts";
 
 /**
@@ -46,7 +46,7 @@ export class DeliveryImages {
 
   /** Builds need the values of credentials and arguments, of which the render only has placeholders. */
   #withSecrets(value: unknown): unknown {
-    return mapTexts(value, (text) =>
+    return mapStrings(value, (text) =>
       text.startsWith("unset:") ? this.#secrets.resolve({ secure: "" }, text.slice("unset:".length)) : text,
     );
   }

@@ -1,6 +1,6 @@
 import { jobLabel, nextRuns, showRun } from "../../plan/jobs/index.ts";
 import { didYouMean, planTable } from "../../plan/util/index.ts";
-import { placeOf } from "../../plan/calls/index.ts";
+import { namespaceRoleOf } from "../../plan/calls/index.ts";
 import type { Config } from "../../config/parse.ts";
 import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import type { KubeObject } from "../../engine/runtime/objects.ts";
@@ -29,7 +29,7 @@ export async function runJob(run: JobRun, name: string): Promise<number> {
   const { kubectl, log } = run;
   const job = run.jobs[name];
   if (job === undefined) throw new Error(noSuchJob(name, Object.keys(run.jobs)));
-  const namespace = run.namespaces[placeOf(job)];
+  const namespace = run.namespaces[namespaceRoleOf(job)];
   if (job.schedule === undefined) {
     throw new Error(
       `job "${name}" has no schedule: it runs once for each configuration; change it, and npm run up runs it again`,
@@ -89,7 +89,7 @@ function noSuchJob(name: string, names: readonly string[]): string {
 /** Prints each job's schedule, next run and last success. */
 export async function listJobs(run: JobRun): Promise<void> {
   const { kubectl, log } = run;
-  const namespaces = new Set(Object.values(run.jobs).map((job) => run.namespaces[placeOf(job)]));
+  const namespaces = new Set(Object.values(run.jobs).map((job) => run.namespaces[namespaceRoleOf(job)]));
   const [cronJobs, jobs] = await Promise.all(
     [["cronjobs"] as const, ["jobs", jobLabel] as const].map(async ([kind, label]) => {
       const found = await Promise.all([...namespaces].map((namespace) => getMany(kubectl, kind, namespace, label)));

@@ -57,9 +57,9 @@ const receiver = mapping({
 export const alertmanagerSchema = mapping({
   enabled,
   replicas: integer(1, 5, 2)
-    .default(parts.alertmanager.usual.replicas)
+    .default(parts.alertmanager.defaults.replicas)
     .describe("Number of replicas, which form a cluster to deduplicate notifications."),
-  storageGiB: storageGiB(parts.alertmanager.usual),
+  storageGiB: storageGiB(parts.alertmanager.defaults),
   receivers: named(label("a receiver's name", "oncall"), receiver, "receivers, by name")
     .default({})
     .describe("Who receives notifications, by name."),
@@ -80,13 +80,13 @@ export const alertmanagerSchema = mapping({
       "Receiver of an alert that always fires. If its notifications stop, the monitoring itself is down. Requires either url or call.",
     ),
   groupWaitSeconds: integer(0, 3600, 30)
-    .default(parts.alertmanager.usual.groupWaitSeconds)
+    .default(parts.alertmanager.defaults.groupWaitSeconds)
     .describe("Time for which alerts of a group are collected before the first notification (group_wait)."),
   groupIntervalSeconds: integer(1, 86_400, 300)
-    .default(parts.alertmanager.usual.groupIntervalSeconds)
+    .default(parts.alertmanager.defaults.groupIntervalSeconds)
     .describe("Minimum time between notifications about changes of a group (group_interval)."),
   repeatHours: integer(1, 720, 12)
-    .default(parts.alertmanager.usual.repeatHours)
+    .default(parts.alertmanager.defaults.repeatHours)
     .describe("Time after which notifications about firing alerts are repeated (repeat_interval)."),
   runbooksUrl: httpUrl
     .optional()
@@ -99,6 +99,6 @@ export const alertmanagerSchema = mapping({
       "Allowed connections to addresses outside the cluster. Default: all addresses, at the ports of the receivers.",
     ),
   ...reached,
-  cpuMillis: cpuMillis(parts.alertmanager.usual),
-  memoryMiB: memoryMiB(32, parts.alertmanager.usual),
+  cpuMillis: cpuMillis(parts.alertmanager.defaults),
+  memoryMiB: memoryMiB(32, parts.alertmanager.defaults),
 });

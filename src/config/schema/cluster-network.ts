@@ -1,5 +1,5 @@
 import { policyEnforcers } from "../../plan/enums/index.ts";
-import { choice, dnsName, integer, mapping, text, texts } from "./shapes.ts";
+import { choice, dnsName, integer, mapping, text, strings } from "./shapes.ts";
 
 export const policyEnforcer = choice(policyEnforcers)
   .optional()
@@ -10,6 +10,6 @@ export const policyEnforcer = choice(policyEnforcers)
 /** Pods that serve DNS. */
 export const dnsPods = mapping({
   namespace: text("a namespace", "openshift-dns", dnsName, 63).describe("Their namespace."),
-  labels: texts("labels of the pods").describe("Their labels."),
+  labels: strings("labels of the pods").describe("Their labels."),
   port: integer(1, 65535, 53).default(53).describe("Port of the container, not of the Service."),
 });

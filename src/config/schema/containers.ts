@@ -6,7 +6,7 @@ import {
   anyText,
   choice,
   dnsName,
-  folder,
+  directory,
   environment,
   fields,
   files,
@@ -178,7 +178,7 @@ const volumeBackup = forms(
 );
 
 const volume = mapping({
-  mountPath: folder("an absolute directory", "/var/lib/shop", absolute).describe("Mount path in the container."),
+  mountPath: directory("an absolute directory", "/var/lib/shop", absolute).describe("Mount path in the container."),
   storageGiB: volumeSize(1, 65_536, 10)
     .optional()
     .describe(
@@ -193,7 +193,7 @@ const volume = mapping({
     .optional()
     .register(aliases, { names: ["storageClassName"] })
     .describe("StorageClass of the claim. Default: quorum:storage.className."),
-  accessMode: forms([accessMode, accessModes], (value, [one, all]) => (Array.isArray(value) ? all : one))
+  accessMode: forms([accessMode, accessModes], (value, [item, all]) => (Array.isArray(value) ? all : item))
     .optional()
     .register(aliases, { names: ["accessModes"] })
     .describe(
@@ -214,15 +214,18 @@ const volume = mapping({
 }).check(({ value, issues }) => {
   const given = sourceNames.filter((name) => value[name as keyof typeof value] !== undefined);
   const [source] = given;
-  const say = (path: string, message: string) =>
+  const report = (path: string, message: string) =>
     issues.push({ code: "custom", input: value, path: [path], message, continue: true });
   if (value.storageGiB === undefined && source === undefined)
-    say("storageGiB", "an integer from 1 to 65536; set it, for example to 10, or add a source, such as emptyDir: {}");
+    report(
+      "storageGiB",
+      "an integer from 1 to 65536; set it, for example to 10, or add a source, such as emptyDir: {}",
+    );
   if (source !== undefined && value.storageGiB !== undefined)
-    say("storageGiB", `absent, as the volume comes from ${source}; remove one of them`);
+    report("storageGiB", `absent, as the volume comes from ${source}; remove one of them`);
   if (source !== undefined && value.claimName !== undefined)
-    say("claimName", `absent, as the volume comes from ${source}; remove one of them`);
-  if (given.length > 1) say(given[1] ?? "", `the only source, but ${source ?? ""} is set too; remove one of them`);
+    report("claimName", `absent, as the volume comes from ${source}; remove one of them`);
+  if (given.length > 1) report(given[1] ?? "", `the only source, but ${source ?? ""} is set too; remove one of them`);
 });
 
 /** Settings that services, jobs, manifests and charts share. */
@@ -304,7 +307,7 @@ export const processKeys = {
     .default({})
     .describe("Volumes of the pods."),
   writable: list(
-    folder(
+    directory(
       "an absolute directory, or / for the whole image",
       "/var/cache",
       /^(\/|(\/(?!\.\.?(\/|$))[A-Za-z0-9._-]+)+)$/,

@@ -2,8 +2,8 @@ import { z } from "zod";
 import { deliveryTools } from "../../plan/enums/index.ts";
 import { choice, dnsName, label, list, localName, mapping, text } from "./shapes.ts";
 
-const operatorNamespace = (usual: string) =>
-  label("a namespace", usual).optional().describe(`Namespace of its operator. Default: ${usual}.`);
+const operatorNamespace = (defaults: string) =>
+  label("a namespace", defaults).optional().describe(`Namespace of its operator. Default: ${defaults}.`);
 
 const secrets = z.discriminatedUnion(
   "kind",

@@ -1,22 +1,22 @@
 import { z } from "zod";
 import { memory, volumeSize } from "./quantities.ts";
 import { outbound } from "./services.ts";
-import { allowed, choice, dnsName, flag, folder, integer, list, mapping, text } from "./shapes.ts";
+import { allowed, choice, dnsName, flag, directory, integer, list, mapping, text } from "./shapes.ts";
 import { pemCertificate, s3Endpoint, secretText } from "./remote-stores.ts";
 
 const timeZone = text("an IANA time zone", "Europe/Berlin", /^[A-Za-z_]+(\/[A-Za-z0-9_+-]+)*$/).default("Etc/UTC");
-const schedule = (usual: string) =>
-  text("five cron fields or @hourly, @daily, @weekly, @monthly, @yearly", usual).default(usual);
+const schedule = (defaults: string) =>
+  text("five cron fields or @hourly, @daily, @weekly, @monthly, @yearly", defaults).default(defaults);
 const absolute = /^(\/[A-Za-z0-9._-]+)+$/;
 
 /** The store of the archives: exactly one of the four types. */
 const store = mapping({
-  folder: folder("an absolute directory", "/mnt/backups", absolute)
+  folder: directory("an absolute directory", "/mnt/backups", absolute)
     .optional()
     .describe("Directory on each control-plane host where the storage of another machine is mounted."),
   nfs: mapping({
     server: text("the name or address of an NFS server", "nfs.example.com", dnsName, 253).describe("The NFS server."),
-    path: folder("an absolute directory", "/exports/backups", absolute).describe("The exported directory."),
+    path: directory("an absolute directory", "/exports/backups", absolute).describe("The exported directory."),
   })
     .optional()
     .describe("An NFS export."),

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { asMapping, text, label, choice, mapping, named, registryHost, texts, list, localName } from "./shapes.ts";
+import { asMapping, text, label, choice, mapping, named, registryHost, strings, list, localName } from "./shapes.ts";
 import { secretText } from "./remote-stores.ts";
 
 const credentials = mapping({
@@ -22,7 +22,7 @@ const build = mapping({
   platform: text("os/architecture", "linux/amd64", /^[a-z0-9]+\/[a-z0-9]+(\/[a-z0-9]+)?$/)
     .default("linux/amd64")
     .describe("Platform of the image."),
-  args: texts("build arguments")
+  args: strings("build arguments")
     .default({})
     .describe("Build arguments. They are visible in the image history, including encrypted ones."),
   credentials: credentials.optional().describe("Credentials of the registry that the image is pushed to."),

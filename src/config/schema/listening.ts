@@ -25,8 +25,8 @@ const transport = choice(["TCP", "UDP"]);
 
 const numberedPort = portNumber.transform((port) => ({ port, protocol: "TCP" as const }));
 const portWithTransport = text("a port, optionally with /UDP or /TCP", "53/UDP", /^\d{1,5}(\/(UDP|TCP))?$/).transform(
-  (said) => {
-    const [port, protocol = "TCP"] = said.split("/");
+  (output) => {
+    const [port, protocol = "TCP"] = output.split("/");
     return { port: Number(port), protocol: protocol as "TCP" | "UDP" };
   },
 );
@@ -39,7 +39,7 @@ const port = forms(
       protocol: transport.default("TCP").describe("Protocol of the port."),
     }),
   ],
-  (value, [number, said, long]) => (typeof value === "number" ? number : typeof value === "string" ? said : long),
+  (value, [number, output, long]) => (typeof value === "number" ? number : typeof value === "string" ? output : long),
 );
 
 /** Additional ports for clients outside the cluster, each with its target port in the container. */
@@ -54,7 +54,7 @@ export const exposedPorts = list(
         protocol: transport.default("TCP").describe("Protocol of the port."),
       }).transform(({ port, targetPort = port, protocol }) => ({ port, targetPort, protocol })),
     ],
-    (value, [number, said, long]) => (typeof value === "number" ? number : typeof value === "string" ? said : long),
+    (value, [number, output, long]) => (typeof value === "number" ? number : typeof value === "string" ? output : long),
   ),
   "ports",
 );
@@ -110,8 +110,8 @@ const detailedProbes = mapping({
 
 const probes = forms(
   [
-    text("a path that begins with /, or grpc", "/healthz", orPlaceholder(/^(grpc|\/[^\s]*)$/)).transform((said) =>
-      said === "grpc" ? { grpc: true } : { path: said },
+    text("a path that begins with /, or grpc", "/healthz", orPlaceholder(/^(grpc|\/[^\s]*)$/)).transform((output) =>
+      output === "grpc" ? { grpc: true } : { path: output },
     ),
     z.literal(false, { error: "false, a path, grpc or a mapping; write one of them" }),
     detailedProbes,
@@ -122,7 +122,7 @@ const probes = forms(
 const scrape = forms(
   [
     flag().transform((wanted): Scrape => ({ wanted })),
-    path("/metrics").transform((said): Scrape => ({ wanted: true, path: said })),
+    path("/metrics").transform((output): Scrape => ({ wanted: true, path: output })),
     mapping({
       path: path("/metrics").optional().describe("Path of the metrics."),
       port: portNumber.optional().describe("Port of the metrics. Default: the main port."),

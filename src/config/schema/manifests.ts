@@ -50,8 +50,8 @@ const manifests = mapping({
 });
 
 /** A path without other settings. */
-const pathOrMore = textOr(path, manifests).transform((one) =>
-  typeof one === "string" ? manifests.parse({ files: [one] }) : one,
+const pathOrMore = textOr(path, manifests).transform((item) =>
+  typeof item === "string" ? manifests.parse({ files: [item] }) : item,
 );
 
 export const manifestsSchema = named(name, pathOrMore, "files or directories, by a name").default({});

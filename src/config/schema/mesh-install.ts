@@ -1,10 +1,11 @@
 import { z } from "zod";
 import { cpu, memory } from "./quantities.ts";
 import { expose } from "./services.ts";
-import { allowed, choice, flag, folder, integer, label, list, mapping, text } from "./shapes.ts";
+import { allowed, choice, flag, directory, integer, label, list, mapping, text } from "./shapes.ts";
 
-const chartPlace = /^(\/|\.{1,2}\/|https?:\/\/)[^\s]+$/;
-const hostFolder = (example: string) => folder("an absolute directory on the hosts", example, /^(\/[A-Za-z0-9._-]+)+$/);
+const chartLocation = /^(\/|\.{1,2}\/|https?:\/\/)[^\s]+$/;
+const hostDirectory = (example: string) =>
+  directory("an absolute directory on the hosts", example, /^(\/[A-Za-z0-9._-]+)+$/);
 const percent = allowed("a number from 0 to 100", "1");
 /** A registry, a path, and a tag, a digest or both. */
 const reference =
@@ -24,7 +25,7 @@ export const meshInstallation = {
     .describe(
       "With mode existing: proxy images that istiod injects, as shown in pods. The admission policies accept them without a digest; add the next image before the mesh is upgraded. Default: that of data/images.yaml.",
     ),
-  charts: text("a directory or a URL", "./charts", chartPlace)
+  charts: text("a directory or a URL", "./charts", chartLocation)
     .optional()
     .describe(
       "Istio's charts: a directory with base, istiod, cni and gateway, or the URL of a chart repository. Default: those of the pinned Go module.",
@@ -50,12 +51,12 @@ export const meshInstallation = {
     .prefault({})
     .describe("Resources of each sidecar."),
   cni: mapping({
-    binDir: hostFolder("/opt/cni/bin")
+    binDir: hostDirectory("/opt/cni/bin")
       .optional()
       .describe(
         "Plugin directory of the container runtime. With a wrong one, no pod can be created or deleted. Default: as recorded, else /opt/cni/bin; on local hosts /usr/lib/cni.",
       ),
-    confDir: hostFolder("/etc/cni/net.d")
+    confDir: hostDirectory("/etc/cni/net.d")
       .optional()
       .describe("Directory of the container runtime's CNI configuration. Default: as recorded, else /etc/cni/net.d."),
   })

@@ -28,7 +28,7 @@ const datasource = mapping({
 
 const grafana = mapping({
   enabled,
-  storageGiB: storageGiB(parts.grafana.usual),
+  storageGiB: storageGiB(parts.grafana.defaults),
   dashboards: list(file, "dashboard files")
     .default([])
     .describe("Your own dashboards, as exported by Grafana, in addition to those in data/dashboards."),
@@ -42,8 +42,8 @@ const grafana = mapping({
     .describe("Plugins that Grafana downloads from its catalog: `id` or `id@version`."),
   anonymousViewers: flag().default(false).describe("Whether anonymous users can view dashboards."),
   ...reached,
-  cpuMillis: cpuMillis(parts.grafana.usual),
-  memoryMiB: memoryMiB(64, parts.grafana.usual).describe(
+  cpuMillis: cpuMillis(parts.grafana.defaults),
+  memoryMiB: memoryMiB(64, parts.grafana.defaults).describe(
     "Memory request and limit in MiB. The default is Grafana's recommended minimum.",
   ),
 });
@@ -54,8 +54,8 @@ const dashboards = mapping({
     .optional()
     .describe("Default: true if the stack has Prometheus but not Grafana or its image, and builds images."),
   ...reached,
-  cpuMillis: cpuMillis(parts.dashboards.usual),
-  memoryMiB: memoryMiB(32, parts.dashboards.usual),
+  cpuMillis: cpuMillis(parts.dashboards.defaults),
+  memoryMiB: memoryMiB(32, parts.dashboards.defaults),
 });
 
 /** An S3-compatible store. */
@@ -81,8 +81,8 @@ const logStore = mapping({
 
 const loki = mapping({
   enabled,
-  retentionDays: integer(1, 3650, 14).default(parts.loki.usual.retentionDays).describe("Retention of logs in days."),
-  storageGiB: storageGiB(parts.loki.usual).describe(
+  retentionDays: integer(1, 3650, 14).default(parts.loki.defaults.retentionDays).describe("Retention of logs in days."),
+  storageGiB: storageGiB(parts.loki.defaults).describe(
     "Size of the volume in GiB. It must fit the logs of the whole retention, or of one day with `s3`: Loki does not delete logs earlier, and stops if it is full.",
   ),
   s3: logStore.optional().describe("Stores the logs in a bucket instead of the volume."),
@@ -96,8 +96,8 @@ const loki = mapping({
     .describe(
       "Exposes it outside the cluster with a Service of type LoadBalancer. There is no ingress, as it has neither a UI nor authentication.",
     ),
-  cpuMillis: cpuMillis(parts.loki.usual),
-  memoryMiB: memoryMiB(128, parts.loki.usual).describe(
+  cpuMillis: cpuMillis(parts.loki.defaults),
+  memoryMiB: memoryMiB(128, parts.loki.defaults).describe(
     "Memory request and limit in MiB. Default: derived from the expected logs, at least 512.",
   ),
 });
@@ -105,12 +105,12 @@ const loki = mapping({
 const victoriaLogs = mapping({
   enabled: flag().default(false).describe("Whether the stack has VictoriaLogs."),
   retentionDays: integer(1, 3650, 14)
-    .default(parts.victoriaLogs.usual.retentionDays)
+    .default(parts.victoriaLogs.defaults.retentionDays)
     .describe("Retention of logs in days. If the volume is full earlier, the oldest day is deleted."),
-  storageGiB: storageGiB(parts.victoriaLogs.usual),
+  storageGiB: storageGiB(parts.victoriaLogs.defaults),
   ...reached,
-  cpuMillis: cpuMillis(parts.victoriaLogs.usual),
-  memoryMiB: memoryMiB(64, parts.victoriaLogs.usual).describe(
+  cpuMillis: cpuMillis(parts.victoriaLogs.defaults),
+  memoryMiB: memoryMiB(64, parts.victoriaLogs.defaults).describe(
     "Memory request and limit in MiB. Default: derived from the number of pods, at least 256.",
   ),
 });
@@ -122,16 +122,16 @@ const collector = mapping({
       .describe(
         "Whether the stack has it. Default: true with a log or trace storage. With Prometheus alone it receives metrics.",
       ),
-    replicas: integer(1, 20, 2).default(parts.gateway.usual.replicas).describe("Pods of the gateway."),
-    cpuMillis: cpuMillis(parts.gateway.usual),
-    memoryMiB: memoryMiB(64, parts.gateway.usual),
+    replicas: integer(1, 20, 2).default(parts.gateway.defaults.replicas).describe("Pods of the gateway."),
+    cpuMillis: cpuMillis(parts.gateway.defaults),
+    memoryMiB: memoryMiB(64, parts.gateway.defaults),
   })
     .prefault({})
     .describe("Collector that receives traces, logs and metrics from applications."),
   agent: mapping({
     enabled,
-    cpuMillis: cpuMillis(parts.logAgent.usual),
-    memoryMiB: memoryMiB(64, parts.logAgent.usual),
+    cpuMillis: cpuMillis(parts.logAgent.defaults),
+    memoryMiB: memoryMiB(64, parts.logAgent.defaults),
   })
     .prefault({})
     .describe(
@@ -143,14 +143,14 @@ const collector = mapping({
       "Regular expressions (RE2) of values that are redacted in logs and traces, in addition to tokens, passwords, keys and card numbers.",
     ),
   samplePercent: integer(0, 100, 100)
-    .default(parts.gateway.usual.samplePercent)
+    .default(parts.gateway.defaults.samplePercent)
     .describe("Percentage of traces that are sampled."),
 });
 
 const zipkin = mapping({
   enabled,
   maxSpans: integer(1000, 100_000_000, 50_000)
-    .default(parts.zipkin.usual.maxSpans)
+    .default(parts.zipkin.defaults.maxSpans)
     .describe(
       "Maximum number of spans in memory, at about 3 KiB each; the oldest are dropped first. Not used with Elasticsearch.",
     ),
@@ -165,8 +165,8 @@ const zipkin = mapping({
     .optional()
     .describe("Stores the spans in Elasticsearch instead of memory."),
   ...reached,
-  cpuMillis: cpuMillis(parts.zipkin.usual),
-  memoryMiB: memoryMiB(384, parts.zipkin.usual),
+  cpuMillis: cpuMillis(parts.zipkin.defaults),
+  memoryMiB: memoryMiB(384, parts.zipkin.defaults),
 });
 
 /** Used unescaped in configuration files of several formats, so it excludes their special characters. */
@@ -213,8 +213,8 @@ export const monitoringSchema = mapping({
   dashboards: dashboards.prefault({}).describe("Grafana's dashboards without Grafana."),
   kubeStateMetrics: mapping({
     enabled,
-    cpuMillis: cpuMillis(parts.kubeStateMetrics.usual),
-    memoryMiB: memoryMiB(32, parts.kubeStateMetrics.usual).describe(
+    cpuMillis: cpuMillis(parts.kubeStateMetrics.defaults),
+    memoryMiB: memoryMiB(32, parts.kubeStateMetrics.defaults).describe(
       "Memory request and limit in MiB. Default: derived from the number of pods, at least 128.",
     ),
   })
@@ -222,8 +222,8 @@ export const monitoringSchema = mapping({
     .describe("Metrics about Kubernetes objects."),
   nodeExporter: mapping({
     enabled,
-    cpuMillis: cpuMillis(parts.nodeExporter.usual),
-    memoryMiB: memoryMiB(16, parts.nodeExporter.usual),
+    cpuMillis: cpuMillis(parts.nodeExporter.defaults),
+    memoryMiB: memoryMiB(16, parts.nodeExporter.defaults),
   })
     .prefault({})
     .describe("Metrics of the nodes."),
@@ -236,8 +236,8 @@ export const monitoringSchema = mapping({
       .describe(
         "Whether kubelet certificates are not verified, also by Prometheus: needed for self-signed ones, as on kind. Default: detected in the cluster, or false if it is unavailable.",
       ),
-    cpuMillis: cpuMillis(parts.metricsServer.usual),
-    memoryMiB: memoryMiB(64, parts.metricsServer.usual).describe(
+    cpuMillis: cpuMillis(parts.metricsServer.defaults),
+    memoryMiB: memoryMiB(64, parts.metricsServer.defaults).describe(
       "Memory request and limit in MiB. Default: 2 per node, at least 200.",
     ),
   })

@@ -2,7 +2,7 @@ import { z } from "zod";
 import { parts } from "../../plan/catalog/index.ts";
 import { cpuMillis, file, httpUrl, memoryMiB, reached, secret, storageGiB } from "./part-keys.ts";
 import { outbound } from "./services.ts";
-import { allowed, choice, dnsName, flag, integer, list, mapping, named, text, texts } from "./shapes.ts";
+import { allowed, choice, dnsName, flag, integer, list, mapping, named, text, strings } from "./shapes.ts";
 
 /** Credentials of Prometheus. */
 const credentials = {
@@ -29,7 +29,7 @@ export const scrape = mapping({
   targets: list(hostPort, "addresses, host:port").optional().describe("Addresses inside or outside the cluster."),
   pods: mapping({
     namespace: text("a namespace", "databases", dnsName, 63).describe("Namespace of the pods."),
-    labels: texts("labels of the pods").optional().describe("Default: all pods."),
+    labels: strings("labels of the pods").optional().describe("Default: all pods."),
     port: integer(1, 65535, 9187).describe("Port of the metrics."),
   })
     .optional()
@@ -58,7 +58,7 @@ export const scrape = mapping({
 /** A remote write endpoint. */
 const remoteWrite = mapping({
   url: httpUrl.describe("URL of the remote write endpoint."),
-  headers: texts("headers").default({}).describe("Additional headers, such as X-Scope-OrgID for the tenant."),
+  headers: strings("headers").default({}).describe("Additional headers, such as X-Scope-OrgID for the tenant."),
   keep: list(text("a regular expression", "service:.*"), "regular expressions")
     .default([])
     .describe("Names of the series that are sent, as regular expressions. Default: all."),
@@ -82,14 +82,14 @@ const customRule = mapping({
 export const prometheusSchema = mapping({
   enabled: flag().default(true).describe("Whether the stack has Prometheus."),
   replicas: integer(1, 5, 2)
-    .default(parts.prometheus.usual.replicas)
+    .default(parts.prometheus.defaults.replicas)
     .describe("Number of replicas, each with its own volume and all series."),
   retentionDays: integer(1, 3650, 15)
-    .default(parts.prometheus.usual.retentionDays)
+    .default(parts.prometheus.defaults.retentionDays)
     .describe("Retention of samples in days."),
-  storageGiB: storageGiB(parts.prometheus.usual),
+  storageGiB: storageGiB(parts.prometheus.defaults),
   scrapeIntervalSeconds: integer(1, 120, 15)
-    .default(parts.prometheus.usual.scrapeIntervalSeconds)
+    .default(parts.prometheus.defaults.scrapeIntervalSeconds)
     .describe(
       "Scrape interval of services. Components of the cluster and of the stack are scraped at least every 15 s. The maximum is 2 minutes, as series become stale after 5 minutes and single scrapes can fail.",
     ),
@@ -99,7 +99,7 @@ export const prometheusSchema = mapping({
       "Expected number of series, with which storage and memory are checked; an alert fires if there are more. Default: estimated from the stack.",
     ),
   samplesPerTarget: integer(100, 10_000_000, 20_000)
-    .default(parts.prometheus.usual.samplesPerTarget)
+    .default(parts.prometheus.defaults.samplesPerTarget)
     .describe(
       "Maximum number of samples per scrape of a target (sample_limit); scrapes with more fail, and an alert fires. The limit for kube-state-metrics depends on memoryMiB.",
     ),
@@ -126,10 +126,10 @@ export const prometheusSchema = mapping({
     .default([])
     .describe("Remote write endpoints that receive all samples, such as Mimir, Thanos or another Prometheus."),
   ...reached,
-  cpuMillis: cpuMillis(parts.prometheus.usual).describe(
+  cpuMillis: cpuMillis(parts.prometheus.defaults).describe(
     "CPU request in millicores. Default: derived from the number of series, at least 100.",
   ),
-  memoryMiB: memoryMiB(128, parts.prometheus.usual).describe(
+  memoryMiB: memoryMiB(128, parts.prometheus.defaults).describe(
     "Memory request and limit in MiB, checked against the expected series. Default: derived from them, at least 1024.",
   ),
   otlpReceiver: flag()

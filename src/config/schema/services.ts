@@ -20,7 +20,7 @@ import {
   subnet,
   text,
   textOr,
-  texts,
+  strings,
 } from "./shapes.ts";
 import { podFields } from "./pod.ts";
 import { canarySchema, methodList, pathList, protocolSchema, routeSchema, versionName } from "./traffic.ts";
@@ -75,7 +75,7 @@ export const call = (name: ReturnType<typeof label>) =>
       namespace: label("the name of a namespace", "data")
         .optional()
         .describe("Namespace outside the stack. NetworkPolicies there must allow the connection."),
-      labels: texts("labels").optional().describe("Labels of the pods in namespace. Default: all pods."),
+      labels: strings("labels").optional().describe("Labels of the pods in namespace. Default: all pods."),
       port: integer(1, 65535, 6379).optional().describe("Port of the pods in namespace. Default: all ports."),
     }),
   );
@@ -85,7 +85,7 @@ const client = mapping({
   namespace: label("the name of a namespace", "keda").describe(
     "Namespace of the pods, which is not one of the stack's.",
   ),
-  labels: texts("labels").optional().describe("Labels of the pods. Default: all pods."),
+  labels: strings("labels").optional().describe("Labels of the pods. Default: all pods."),
   port: integer(1, 65535, 8080)
     .optional()
     .describe("Port that they can connect to. Default: all ports of the Service."),
@@ -97,8 +97,8 @@ const client = mapping({
 });
 
 export const calledFrom = list(
-  textOr(label("the name of a namespace", "keda"), client).transform((one) =>
-    typeof one === "string" ? { namespace: one, labels: undefined, port: undefined, mesh: undefined } : one,
+  textOr(label("the name of a namespace", "keda"), client).transform((item) =>
+    typeof item === "string" ? { namespace: item, labels: undefined, port: undefined, mesh: undefined } : item,
   ),
   "namespaces",
 )
@@ -157,7 +157,9 @@ const ingress = mapping({
   path: urlPath("/shop").default("/").describe("Path prefix of the requests."),
   api: choice(["Ingress", "HTTPRoute"]).default("Ingress").describe("Kind of the created object."),
   tls: ingressTls.optional().describe("Certificate of the hostname. Default: none, so plain HTTP."),
-  basicAuth: texts("passwords, by user name").optional().describe("User names and passwords for basic authentication."),
+  basicAuth: strings("passwords, by user name")
+    .optional()
+    .describe("User names and passwords for basic authentication."),
   rewritePath: urlPath("/").optional().describe("Replacement for `path` in requests to the service."),
   annotations: annotations
     .optional()

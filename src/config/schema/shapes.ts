@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { fileText } from "./file-text.ts";
-import { isMapping, mapTexts, parseAddress, parseSubnet, UnreadableBytes } from "../../plan/util/index.ts";
+import { isMapping, mapStrings, parseAddress, parseSubnet, UnreadableBytes } from "../../plan/util/index.ts";
 
 export const dnsLabel = /^[a-z]([a-z0-9-]*[a-z0-9])?$/;
 export const repository = /^[a-z0-9]([a-z0-9.-]*[a-z0-9])?(:\d{1,5})?(\/[a-z0-9]+([._-]+[a-z0-9]+)*)*$/;
@@ -52,7 +52,7 @@ export function hostnameOrWildcard(example: string) {
 }
 
 /** A directory. A trailing slash is ignored. */
-export function folder(what: string, example: string, pattern: RegExp) {
+export function directory(what: string, example: string, pattern: RegExp) {
   return text(what, example, pattern, 1024, withoutLastSlash);
 }
 
@@ -111,8 +111,8 @@ export const aliases = z.registry<{
 /** The aliases in a mapping, each with its key, or its path such as `history.failed`. */
 export function aliasesIn(schema: z.core.$ZodType): [alias: string, path: string][] {
   if (!(schema instanceof z.ZodObject)) return [];
-  return Object.entries(schema.shape as Readonly<Record<string, z.ZodType>>).flatMap(([key, one]) => {
-    const { names = [], below = {} } = aliases.get(one) ?? {};
+  return Object.entries(schema.shape as Readonly<Record<string, z.ZodType>>).flatMap(([key, item]) => {
+    const { names = [], below = {} } = aliases.get(item) ?? {};
     return [
       ...names.map((name): [string, string] => [name, key]),
       ...Object.entries(below).map(([name, inner]): [string, string] => [name, `${key}.${inner}`]),
@@ -159,21 +159,21 @@ export const alternativesOf = (schema: z.core.$ZodType) => alternatives.of(schem
 /**
  * A union whose errors only come from the intended schema.
  *
- * @param meant selects the schema that a value is intended for, whether it is valid or not
+ * @param intended selects the schema that a value is intended for, whether it is valid or not
  */
 export function forms<const Forms extends readonly z.ZodType[]>(
   all: Forms,
-  meant: (value: unknown, all: Forms) => Forms[number],
+  intended: (value: unknown, all: Forms) => Forms[number],
 ) {
-  const made = z.unknown().transform((value, context): z.output<Forms[number]> => {
-    const result = meant(value, all).safeParse(value);
+  const created = z.unknown().transform((value, context): z.output<Forms[number]> => {
+    const result = intended(value, all).safeParse(value);
     if (result.success) return result.data;
     const { issues }: { readonly issues: readonly object[] } = result.error;
     for (const issue of issues) context.issues.push({ ...issue, input: value } as z.core.$ZodRawIssue);
     return z.NEVER;
   });
-  alternatives.add(made, all);
-  return made;
+  alternatives.add(created, all);
+  return created;
 }
 
 /** A string, or a mapping with more settings. */
@@ -185,11 +185,11 @@ export const fields = z.record(z.string(), z.unknown(), {
   error: `a mapping of the fields of its kind; ${asMapping}`,
 });
 /** Fields of a Kubernetes component, whose parser reads `yes` and `no` as booleans, unlike YAML 1.2 and Pulumi. */
-export const settings = fields.overwrite((given) => mapTexts(given, asTruthValue) as Record<string, unknown>);
+export const settings = fields.overwrite((given) => mapStrings(given, asTruthValue) as Record<string, unknown>);
 
 const asTruthValue = (text: string) => (/^(yes|on)$/i.test(text) ? true : /^(no|off)$/i.test(text) ? false : text);
 
-export const texts = (what: string) =>
+export const strings = (what: string) =>
   z.record(z.string(), anyText, {
     error: `a mapping of ${what}; ${asMapping}`,
   });

@@ -1,6 +1,6 @@
 import { drillSchedule } from "../../plan/enums/index.ts";
 import { outbound } from "./services.ts";
-import { aliases, integer, text, choice, flag, mapping, texts, dnsName } from "./shapes.ts";
+import { aliases, integer, text, choice, flag, mapping, strings, dnsName } from "./shapes.ts";
 import { pemCertificate, secretText } from "./remote-stores.ts";
 
 export const storageSchema = mapping({
@@ -31,7 +31,7 @@ export const backupSchema = mapping({
   password: secretText.describe(
     "Encryption password of the repository. Store it outside the cluster too: without it, backups are unreadable.",
   ),
-  environment: texts("environment variables")
+  environment: strings("environment variables")
     .default({})
     .describe("Environment variables of restic, such as AWS_ACCESS_KEY_ID."),
   caCertificate: pemCertificate

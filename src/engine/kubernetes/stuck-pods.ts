@@ -1,4 +1,4 @@
-import { additionLabel } from "../../plan/calls/index.ts";
+import { manifestLabel } from "../../plan/calls/index.ts";
 import { minReadySeconds } from "../../plan/services/index.ts";
 import { describe, identityOf, type KubeObject } from "../runtime/objects.ts";
 import { type ContainerEnd, type ContainerStatus, specOf, statusOf } from "./live-fields.ts";
@@ -68,7 +68,7 @@ export function troublesOf(pod: KubeObject): Trouble[] {
 
 /** The fix for a crash with a recognized cause. */
 function fixOfEnd(pod: KubeObject, ended: ContainerEnd | undefined): string | undefined {
-  const isAdded = pod.metadata.labels?.[additionLabel] !== undefined;
+  const isAdded = pod.metadata.labels?.[manifestLabel] !== undefined;
   if (ended?.reason === "OOMKilled" && isAdded)
     return "it needs more memory than its limit: increase resources.limits.memory of the container, in the manifest or with quorum:patches";
   if (ended?.reason === "OOMKilled")
@@ -85,7 +85,7 @@ function fixOfUser(pod: KubeObject, { image = "IMAGE", state }: ContainerStatus)
   const name = /non-numeric user \(([^)]+)\)/.exec(message)?.[1];
   if (name !== undefined)
     return `${write} the image's user ${name}, which this prints: docker run --rm --entrypoint id ${image}`;
-  const entry = pod.metadata.labels?.[additionLabel];
+  const entry = pod.metadata.labels?.[manifestLabel];
   const asRoot =
     entry === undefined
       ? ""

@@ -4,7 +4,7 @@ import { join, resolve } from "node:path";
 import { stringify } from "yaml";
 import { withRecord } from "../../config/record-file.ts";
 import { withEncrypted } from "../../config/encrypted.ts";
-import { ranBy } from "../../config/runner.ts";
+import { withRunner } from "../../config/runner.ts";
 import { parseJson, parseYaml } from "../../plan/util/index.ts";
 import { type Workspace, writePrivate } from "../../system/files.ts";
 import { processLives } from "../../system/lock.ts";
@@ -63,7 +63,7 @@ export function preparePulumiProject(
   // The CLI generated the salt when it created the stack; with another one it could not decrypt its own secrets.
   const salt = before["encryptionsalt"];
   const values = withEncrypted(document["config"] as Record<string, unknown>, encrypted);
-  const config = ranBy("cli", withRecord(values, clusterRecord(workspace, options)));
+  const config = withRunner("cli", withRecord(values, clusterRecord(workspace, options)));
   writePrivate(file, forCli({ ...(salt === undefined ? {} : { encryptionsalt: salt }), ...document, config }));
   return { folder, env: variables, secrets };
 }

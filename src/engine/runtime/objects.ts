@@ -1,7 +1,7 @@
 import { clusterScopedGroups, groupOf, isClusterScoped, type ObjectIdentity } from "../../plan/objects/index.ts";
 import { stackLabel } from "../../../components/platform/managed-labels.ts";
 import { jobLabel } from "../../plan/jobs/index.ts";
-import { count, mapValues, textsIn, valueAt, withoutKeys } from "../../plan/util/index.ts";
+import { count, mapValues, stringsIn, valueAt, withoutKeys } from "../../plan/util/index.ts";
 import { isKubernetesObject, type LeaveOut } from "./monitor.ts";
 import { type Registration, unknown } from "./registration.ts";
 
@@ -51,7 +51,7 @@ export interface DesiredObject {
 /** The strings that the program has marked as secret in an object, except for its name, which everyone can read. */
 export function secretsOf({ object, secretPaths }: DesiredObject): string[] {
   const { name, namespace } = object.metadata;
-  const texts = secretPaths.flatMap((path) => textsIn(valueAt(object, path), path));
+  const texts = secretPaths.flatMap((path) => stringsIn(valueAt(object, path), path));
   const decoded = texts.flatMap(({ path, text }) =>
     object.kind === "Secret" && path[0] === "data" ? [text, Buffer.from(text, "base64").toString()] : text,
   );
@@ -103,7 +103,7 @@ export function pulumiId({ metadata }: KubeObject): string {
  * The Kubernetes objects among a program's resources.
  *
  * @param leaveOut receives those that only the Pulumi CLI can create, such as objects with a generated name
- * @throws with all duplicate objects, and without `leaveOut` with all objects that have no name or could never be deleted
+ * @throws with all duplicate objects, and without `dropMetrics` with all objects that have no name or could never be deleted
  */
 export function collectObjects(resources: Iterable<Registration>, stack: string, leaveOut?: LeaveOut): DesiredObject[] {
   const problems: string[] = [];

@@ -1,5 +1,5 @@
 import { runtime } from "@pulumi/pulumi";
-import { ranBy } from "../../config/runner.ts";
+import { withRunner } from "../../config/runner.ts";
 import type { PulumiConfig } from "../stack-file/read-stack.ts";
 import { loadProgram } from "./load-program.ts";
 import type { DirectMonitor } from "./monitor.ts";
@@ -23,7 +23,7 @@ export interface ProgramRun {
 export async function runProgram(run: ProgramRun): Promise<void> {
   const { project, stack, values, secretKeys } = run.config;
   runtime.setMockOptions(run.monitor, project, stack, run.preview, "organization");
-  runtime.setAllConfig(ranBy("direct", { ...values }), [...secretKeys]);
+  runtime.setAllConfig(withRunner("direct", { ...values }), [...secretKeys]);
   const stray = strayRejections();
   const endHearing = hearProgram(run.log ?? (() => undefined));
   const program = async () => {

@@ -3,7 +3,7 @@ import type { Config } from "../../config/parse.ts";
 import { checkPolicy, type PolicyReport, refusals } from "../../../policy/check-policy.ts";
 import { policyFacts } from "../../../policy/policy-facts.ts";
 import { policySummary, violationLine } from "../../../policy/format.ts";
-import { isAdded } from "../../../policy/read-object.ts";
+import { isFromManifest } from "../../../policy/read-object.ts";
 import type { PolicyResource } from "../../../policy/rule-types.ts";
 import type { DesiredObject } from "../runtime/objects.ts";
 import { renderObjects } from "../runtime/render-program.ts";
@@ -26,7 +26,7 @@ export function judge(config: Config, stack: string, objects: readonly DesiredOb
   const resources = objects.map(({ object, protect, retain, urn }): PolicyResource => ({
     object,
     kept: protect || retain,
-    isAdded: isAdded(urn),
+    isAdded: isFromManifest(urn),
     name: urn.split("::").slice(3).join("::"),
   }));
   const today = new Date().toISOString().slice(0, 10);

@@ -1,4 +1,4 @@
-import { type RecordedCluster, recordOf } from "../../config/record-file.ts";
+import { type ClusterRecordFile, recordOf } from "../../config/record-file.ts";
 import { encryptedOf, type ValuePath } from "../../config/encrypted.ts";
 import { type Config, parseConfig, parseValue } from "../../config/parse.ts";
 import { root, stateDir } from "../../system/paths.ts";
@@ -42,7 +42,7 @@ function checked(
   raw: Readonly<Record<string, unknown>>,
   secretSections: readonly string[],
   encrypted: readonly ValuePath[] | undefined,
-  cluster: RecordedCluster | undefined,
+  cluster: ClusterRecordFile | undefined,
 ): Config {
   const key = JSON.stringify([raw, secretSections, encrypted, cluster]);
   const config = known.get(key) ?? parseConfig(raw, { secretSections, encrypted, cluster });

@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { basename } from "node:path";
-import { mapTexts, parseJson, parseYaml } from "../../plan/util/index.ts";
+import { mapStrings, parseJson, parseYaml } from "../../plan/util/index.ts";
 import { chooseEngine } from "../choose-engine.ts";
 import { findBackend } from "../pulumi-cli/backend.ts";
 import type { Workspace } from "../../system/files.ts";
@@ -102,4 +102,4 @@ const secretMark = "[secret]";
 const unknownMark = "[unknown]";
 
 const hidden = (value: unknown): unknown =>
-  mapTexts(value, (text) => (text === secretMark || text === unknownMark ? { secure: "in an environment" } : text));
+  mapStrings(value, (text) => (text === secretMark || text === unknownMark ? { secure: "in an environment" } : text));

@@ -1,4 +1,4 @@
-import type { Place } from "./peers.ts";
+import type { NamespaceRole } from "./peers.ts";
 
 /**
  * Pod Security Standards level of a namespace.
@@ -14,26 +14,26 @@ export interface SecuredPods {
 }
 
 /** Namespaces of services and jobs, by Pod Security level: a namespace has one level for all of its pods. */
-export const appPlaces = {
+export const appNamespaceRoles = {
   restricted: "apps",
   baseline: "appsBaseline",
   privileged: "appsPrivileged",
-} as const satisfies Readonly<Record<PodSecurityLevel, Place>>;
+} as const satisfies Readonly<Record<PodSecurityLevel, NamespaceRole>>;
 
-export type AppPlace = (typeof appPlaces)[PodSecurityLevel];
+export type AppNamespaceRole = (typeof appNamespaceRoles)[PodSecurityLevel];
 
-export function placeOf({ podSecurity = "restricted" }: SecuredPods): AppPlace {
-  return appPlaces[podSecurity];
+export function namespaceRoleOf({ podSecurity = "restricted" }: SecuredPods): AppNamespaceRole {
+  return appNamespaceRoles[podSecurity];
 }
 
-export function isAppPlace(place: Place): place is AppPlace {
-  return (Object.values(appPlaces) as readonly Place[]).includes(place);
+export function isAppNamespaceRole(place: NamespaceRole): place is AppNamespaceRole {
+  return (Object.values(appNamespaceRoles) as readonly NamespaceRole[]).includes(place);
 }
 
 /** The services or jobs whose pods are in the given namespace. */
-export function inPlace<One extends SecuredPods>(
+export function inNamespaceRole<One extends SecuredPods>(
   all: Readonly<Record<string, One>>,
-  place: Place,
+  place: NamespaceRole,
 ): Record<string, One> {
-  return Object.fromEntries(Object.entries(all).filter(([, one]) => placeOf(one) === place));
+  return Object.fromEntries(Object.entries(all).filter(([, item]) => namespaceRoleOf(item) === place));
 }

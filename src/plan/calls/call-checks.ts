@@ -1,7 +1,7 @@
 import { list, oneProblem, type Problem, suggestion } from "../util/index.ts";
 import { type Call, calleeOf } from "./calls.ts";
-import { elsewhereProblems } from "./remote-peer-checks.ts";
-import type { Place } from "./peers.ts";
+import { remotePeerProblems } from "./remote-peer-checks.ts";
+import type { NamespaceRole } from "./peers.ts";
 
 /** Valid callee names. */
 interface Callable {
@@ -9,7 +9,7 @@ interface Callable {
   readonly declared: readonly string[];
   /** Names in quorum:mesh.external. */
   readonly external: readonly string[];
-  readonly namespaces?: Readonly<Partial<Record<Place, string>>> | undefined;
+  readonly namespaces?: Readonly<Partial<Record<NamespaceRole, string>>> | undefined;
   /** Whether there are manifests or charts whose Services are not known yet. */
   readonly unread: boolean;
 }
@@ -26,7 +26,7 @@ export function callProblems(
     const at = `${key}.calls.${index}${typeof call === "string" ? "" : ".service"}`;
     if (callees.indexOf(callee) < index)
       return [{ key: at, text: `is "${callee}", but it is already listed; remove it` }];
-    const elsewhere = elsewhereProblems(`${key}.calls.${index}`, call, namespaces);
+    const elsewhere = remotePeerProblems(`${key}.calls.${index}`, call, namespaces);
     if (elsewhere !== undefined) return elsewhere;
     if (external.includes(callee) && typeof call !== "string" && !declared.includes(callee))
       return oneProblem(
@@ -41,12 +41,12 @@ export function callProblems(
 /**
  * A call with an unknown callee.
  *
- * @param got the value of the key
+ * @param actual the value of the key
  * @param known valid names; `added` are Services of manifests and charts
  */
 export function undeclared(
   key: string,
-  got: string,
+  actual: string,
   callee: string,
   known: {
     readonly declared: readonly string[];
@@ -65,5 +65,5 @@ export function undeclared(
     ...(external.length > 0 ? ["quorum:mesh.external"] : []),
     ...(added.length > 0 ? ["the Services of quorum:manifests and quorum:charts"] : []),
   ];
-  return { key, text: `is "${got}", but ${callee} must be one of ${list(places, "or")}; ${fix}` };
+  return { key, text: `is "${actual}", but ${callee} must be one of ${list(places, "or")}; ${fix}` };
 }

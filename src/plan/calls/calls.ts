@@ -22,10 +22,10 @@ export interface CallSettings {
 }
 
 /** Requests that a caller may send. An unset field allows everything. */
-export type Asked = Pick<CallSettings, "methods" | "paths">;
+export type AllowedRequests = Pick<CallSettings, "methods" | "paths">;
 
 /** Pods in a namespace outside the stack, as a call specifies them. */
-export interface Elsewhere extends Pick<CallSettings, "service" | "labels" | "port"> {
+export interface RemotePeer extends Pick<CallSettings, "service" | "labels" | "port"> {
   readonly namespace: string;
 }
 
@@ -33,7 +33,7 @@ export interface Elsewhere extends Pick<CallSettings, "service" | "labels" | "po
 const elsewhere = /^([a-z0-9-]+)\.([a-z0-9-]+)(?:\.svc(?:\.cluster\.local)?)?(?::(\d+))?$/;
 
 /** Destination of a call that leaves the stack's namespaces; undefined for other calls. */
-export function elsewhereOf(call: Call): Elsewhere | undefined {
+export function remotePeerOf(call: Call): RemotePeer | undefined {
   if (typeof call !== "string") {
     const { service, namespace, labels, port } = call;
     return namespace === undefined ? undefined : { namespace, service, labels, port };
@@ -45,19 +45,19 @@ export function elsewhereOf(call: Call): Elsewhere | undefined {
 
 /** Name of the callee: a service, or an entry of quorum:mesh.external. Callees in other namespaces have names that neither can have. */
 export function calleeOf(call: Call): string {
-  const other = elsewhereOf(call);
+  const other = remotePeerOf(call);
   if (other === undefined) return typeof call === "string" ? call : (call.service ?? "");
   const { service = "*", namespace, labels = {}, port } = other;
   const pods = Object.entries(labels).map(([key, value]) => ` ${key}=${value}`);
   return `${service}.${namespace}${port === undefined ? "" : `:${port}`}${pods.sort().join("")}`;
 }
 
-export function askedOf(call: Call): Asked {
+export function allowedRequestsOf(call: Call): AllowedRequests {
   return typeof call === "string" ? {} : { methods: call.methods, paths: call.paths };
 }
 
 /** Whether a call is limited to methods or paths. */
 export function isLimited(call: Call): boolean {
-  const { methods, paths } = askedOf(call);
+  const { methods, paths } = allowedRequestsOf(call);
   return methods !== undefined || paths !== undefined;
 }

@@ -1,9 +1,17 @@
 export * from "./manifest-source.ts";
-export { anywhere, anywhereAt, portOf, toAddress, toUrl } from "./addresses.ts";
+export { anyAddress, anyAddressAt, portOf, toAddress, toUrl } from "./addresses.ts";
 export { callsApiServer } from "./api-server.ts";
 export * from "./app-namespaces.ts";
 export { callProblems, undeclared } from "./call-checks.ts";
-export { askedOf, type Call, calledService, calleeOf, type Elsewhere, elsewhereOf, isLimited } from "./calls.ts";
+export {
+  allowedRequestsOf,
+  type Call,
+  calledService,
+  calleeOf,
+  type RemotePeer,
+  remotePeerOf,
+  isLimited,
+} from "./calls.ts";
 export { type ClusterNetwork, clusterNetwork, type NetworkSettings, within } from "./cluster-network.ts";
 export { clusterDomain, type ClusterDomainParts, serviceHost } from "./names.ts";
 export * from "./peers.ts";

@@ -1,16 +1,16 @@
-import type { Call, Elsewhere } from "./calls.ts";
+import type { Call, RemotePeer } from "./calls.ts";
 import type { OutboundSettings } from "./peers.ts";
 import type { SecuredPods } from "./app-namespaces.ts";
 import type { ChartObject, ChartPlan } from "../objects/index.ts";
 
 /** Settings for the user's own manifests and charts. */
-export interface AdditionSettings extends SecuredPods {
+export interface ManifestSourceSettings extends SecuredPods {
   readonly calls: readonly Call[];
   readonly outbound: readonly OutboundSettings[];
   /** @default ingress if there is an Ingress, outside if a Service is of type LoadBalancer or NodePort */
   readonly exposedTo?: readonly ("outside" | "ingress")[] | undefined;
   /** Clients in namespaces outside the stack. @default none */
-  readonly calledFrom?: readonly Omit<Elsewhere, "service">[] | undefined;
+  readonly calledFrom?: readonly Omit<RemotePeer, "service">[] | undefined;
   /** Whether its volumes are backed up. @default false */
   readonly backup?: boolean | undefined;
   /** Whether critical alerts about it page. @default true */
@@ -20,7 +20,7 @@ export interface AdditionSettings extends SecuredPods {
 }
 
 /** Objects that a stack deploys as provided: the user's own manifests, or a chart. */
-export interface Addition extends AdditionSettings {
+export interface ManifestSource extends ManifestSourceSettings {
   /** The user's key, such as `quorum:manifests.reports`. */
   readonly key: string;
   /** Namespace of the services with the same podSecurity. Objects go there unless they or the entry specify another. */
@@ -31,7 +31,7 @@ export interface Addition extends AdditionSettings {
 }
 
 /** By name; the names are distinct from those of services and jobs. */
-export type Additions = Readonly<Record<string, Addition>>;
+export type ManifestSources = Readonly<Record<string, ManifestSource>>;
 
 export type Labels = Readonly<Record<string, string>>;
 
@@ -60,10 +60,10 @@ type Quantities = Readonly<Record<string, string | number>>;
 type Spec = Readonly<Record<string, unknown>>;
 
 /** Label of the pods of a manifest or chart, whose other labels the stack does not control. */
-export const additionLabel = "quorum.dev/addition";
+export const manifestLabel = "quorum.dev/addition";
 const makers = ["Deployment", "StatefulSet", "DaemonSet", "ReplicaSet", "ReplicationController", "Job"];
 
-export function objectsOf({ objects }: Addition): ChartObject[] {
+export function objectsOf({ objects }: ManifestSource): ChartObject[] {
   return [...objects.first, ...objects.rest];
 }
 

@@ -1,9 +1,9 @@
-import { additionLabel, type Labels } from "./manifest-source.ts";
-import { placeOf, type SecuredPods } from "./app-namespaces.ts";
-import type { Asked, Elsewhere } from "./calls.ts";
+import { manifestLabel, type Labels } from "./manifest-source.ts";
+import { namespaceRoleOf, type SecuredPods } from "./app-namespaces.ts";
+import type { AllowedRequests, RemotePeer } from "./calls.ts";
 
 /** Purpose of a namespace: its key in `quorum:namespaces`. */
-export type Place =
+export type NamespaceRole =
   | "apps"
   | "appsBaseline"
   | "appsPrivileged"
@@ -16,9 +16,9 @@ export type Place =
   | "meshAgents";
 
 /** Pods at one end of connections. NetworkPolicies identify them by `app`, a mesh by `account`. */
-export interface Party {
+export interface Peer {
   readonly kind: "service" | "job" | "part" | "addition";
-  readonly place: Place;
+  readonly place: NamespaceRole;
   /** Value of the pods' label `app`, or the name of a manifest or chart; unique in its namespace. */
   readonly app: string;
   /** Their ServiceAccount. */
@@ -45,16 +45,16 @@ interface DnsEndpoint {
 
 /** One end of a connection. */
 export type Endpoint =
-  | Party
+  | Peer
   /** Every pod of a namespace. */
-  | { readonly kind: "everyone"; readonly place: Place }
+  | { readonly kind: "everyone"; readonly place: NamespaceRole }
   /** Clients that connect to an exposed port from outside the cluster. */
   | { readonly kind: "outside" }
   /** The cluster's own ingress controller; without a namespace, the location of its pods is unknown. */
   | { readonly kind: "controller"; readonly namespace: string | undefined }
   | { readonly kind: "subnet"; readonly subnet: string }
   /** Pods in a namespace outside the stack. */
-  | ({ readonly kind: "elsewhere" } & Omit<Elsewhere, "port">)
+  | ({ readonly kind: "elsewhere" } & Omit<RemotePeer, "port">)
   /** The cluster's DNS: the default DNS pods, and any other DNS servers. */
   | ({ readonly kind: "dns" } & DnsEndpoint)
   /** The hosts themselves; without addresses if they are unknown. */
@@ -75,7 +75,7 @@ export interface Connection {
   /** The configuration key that requires the connection. */
   readonly why: string;
   /** Allowed requests, which only a mesh enforces. @default all */
-  readonly asked?: Asked;
+  readonly asked?: AllowedRequests;
   /** Whether a client outside the stack must have a certificate of the mesh. @default false */
   readonly isMutual?: boolean;
   /** Name of the external host in quorum:mesh.external. */
@@ -84,11 +84,11 @@ export interface Connection {
 
 /** Peers and their connections. */
 export interface Graph {
-  readonly parties: readonly Party[];
+  readonly parties: readonly Peer[];
   readonly connections: readonly Connection[];
 }
 
-export const nobody: Graph = { parties: [], connections: [] };
+export const emptyGraph: Graph = { parties: [], connections: [] };
 export const outside: Endpoint = { kind: "outside" };
 
 export function joinGraphs(graphs: readonly Graph[]): Graph {
@@ -104,11 +104,11 @@ interface AccountedPods extends SecuredPods {
 }
 
 /** Pods of a service, whose name is also their label. */
-export function service(name: string, pods: AccountedPods): Party {
-  return { kind: "service", place: placeOf(pods), app: name, account: pods.serviceAccount?.name ?? name };
+export function service(name: string, pods: AccountedPods): Peer {
+  return { kind: "service", place: namespaceRoleOf(pods), app: name, account: pods.serviceAccount?.name ?? name };
 }
 
-export function job(name: string, pods: AccountedPods): Party {
+export function job(name: string, pods: AccountedPods): Peer {
   return { ...service(name, pods), kind: "job" };
 }
 
@@ -117,19 +117,19 @@ export function job(name: string, pods: AccountedPods): Party {
  *
  * @param account their ServiceAccount. @default app
  */
-export function part(place: Place, app: string, account = app): Party {
+export function part(place: NamespaceRole, app: string, account = app): Peer {
   return { kind: "part", place, app, account };
 }
 
 /** Pods of the user's own manifests, or of a chart. They are not in the mesh, regardless of their ServiceAccounts. */
-export function addition(name: string, pods: SecuredPods): Party {
-  return { kind: "addition", place: placeOf(pods), app: name, account: name };
+export function manifestPeer(name: string, pods: SecuredPods): Peer {
+  return { kind: "addition", place: namespaceRoleOf(pods), app: name, account: name };
 }
 
 /** Labels by which NetworkPolicies select a peer's pods. */
-export function podLabels({ kind, app, labels, only }: Party): Labels {
+export function podLabels({ kind, app, labels, only }: Peer): Labels {
   if (labels !== undefined) return labels;
-  return kind === "addition" ? { [additionLabel]: app, ...only } : { app };
+  return kind === "addition" ? { [manifestLabel]: app, ...only } : { app };
 }
 
 export function tcp(from: Endpoint, to: Endpoint, port: number, why: string): Connection {
@@ -143,18 +143,18 @@ export interface OutboundSettings {
   readonly protocol: "TCP" | "UDP";
 }
 
-export function outboundOf(from: Party, outbound: readonly OutboundSettings[], why: string): Connection[] {
+export function outboundOf(from: Peer, outbound: readonly OutboundSettings[], why: string): Connection[] {
   return outbound.map(({ subnet, port, protocol }) => ({ from, to: { kind: "subnet", subnet }, port, protocol, why }));
 }
 
-export function isParty(endpoint: Endpoint): endpoint is Party {
+export function isPeer(endpoint: Endpoint): endpoint is Peer {
   return (
     endpoint.kind === "service" || endpoint.kind === "job" || endpoint.kind === "part" || endpoint.kind === "addition"
   );
 }
 
-export function sameParty(a: Endpoint, b: Endpoint): boolean {
-  return isParty(a) && isParty(b) && a.place === b.place && a.app === b.app;
+export function samePeer(a: Endpoint, b: Endpoint): boolean {
+  return isPeer(a) && isPeer(b) && a.place === b.place && a.app === b.app;
 }
 
 /** Pods that serve DNS. */
@@ -166,6 +166,9 @@ export interface DnsPods {
 }
 
 /** The purpose of a namespace; undefined if it is not one of the stack's. */
-export function placeNamed(name: string | undefined, namespaces: Readonly<Partial<Record<Place, string>>>) {
-  return (Object.keys(namespaces) as Place[]).find((place) => namespaces[place] === name);
+export function roleOfNamespace(
+  name: string | undefined,
+  namespaces: Readonly<Partial<Record<NamespaceRole, string>>>,
+) {
+  return (Object.keys(namespaces) as NamespaceRole[]).find((place) => namespaces[place] === name);
 }

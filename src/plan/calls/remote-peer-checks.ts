@@ -1,31 +1,31 @@
-import { isAppPlace } from "./app-namespaces.ts";
+import { isAppNamespaceRole } from "./app-namespaces.ts";
 import { oneProblem, type Problem } from "../util/index.ts";
-import { type Call, elsewhereOf, isLimited } from "./calls.ts";
-import { type Place, placeNamed } from "./peers.ts";
+import { type Call, remotePeerOf, isLimited } from "./calls.ts";
+import { type NamespaceRole, roleOfNamespace } from "./peers.ts";
 
 /**
  * Problems in a call to another namespace.
  *
  * @returns undefined for a call within the stack's namespaces
  */
-export function elsewhereProblems(
+export function remotePeerProblems(
   key: string,
   call: Call,
-  namespaces: Readonly<Partial<Record<Place, string>>>,
+  namespaces: Readonly<Partial<Record<NamespaceRole, string>>>,
 ): Problem[] | undefined {
-  const other = elsewhereOf(call);
+  const other = remotePeerOf(call);
   if (other === undefined) return typeof call === "string" ? undefined : strayProblems(key, call);
   const { namespace, service } = other;
-  const place = placeNamed(namespace, namespaces);
+  const place = roleOfNamespace(namespace, namespaces);
   const at = typeof call === "string" ? key : `${key}.namespace`;
-  const got = typeof call === "string" ? call : namespace;
-  if (place !== undefined && isAppPlace(place))
+  const actual = typeof call === "string" ? call : namespace;
+  if (place !== undefined && isAppNamespaceRole(place))
     return oneProblem(
       at,
-      `is "${got}", but ${namespace} is the namespace of the services; write ${service ?? "the service's name"}`,
+      `is "${actual}", but ${namespace} is the namespace of the services; write ${service ?? "the service's name"}`,
     );
   if (place !== undefined) {
-    const text = `is "${got}", but that is quorum:namespaces.${place}, which allows only clients that the stack declares; remove it`;
+    const text = `is "${actual}", but that is quorum:namespaces.${place}, which allows only clients that the stack declares; remove it`;
     return [{ key: at, text }];
   }
   if (!isLimited(call)) return [];

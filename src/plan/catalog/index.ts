@@ -17,7 +17,7 @@ export {
   titleOf,
 } from "./monitoring-parts.ts";
 export { healthPath, pageImage, pagesPaths, pagesServerConfig } from "./pages-server.ts";
-export { type IngressPorts, type PlatformNeeds, platformParts, type PlatformRow } from "./platform-parts.ts";
+export { type IngressPorts, type PlatformInputs, platformParts, type PlatformRow } from "./platform-parts.ts";
 export * from "./present-parts.ts";
 export { partPriorityClass, type Priority, priorityClasses, priorityClassName, priorityClassOf } from "./priorities.ts";
 export * from "./scraped-parts.ts";
@@ -34,12 +34,12 @@ export {
   serverName,
   serves,
   tlsFiles,
-  tlsFolder,
-  type TlsNeeds,
+  tlsDirectory,
+  type TlsInputs,
   tlsSecretNames,
   type TlsServer,
   webConfig,
   webConfigFile,
-  webConfigFolder,
+  webConfigDirectory,
 } from "./tls.ts";
 export { constantRule, constantRuleFile } from "./constant-rules.ts";

@@ -1,4 +1,4 @@
-import { part, type Party } from "../calls/index.ts";
+import { part, type Peer } from "../calls/index.ts";
 
 export function isMember({ mesh }: { readonly mesh?: boolean | undefined }): boolean {
   return mesh ?? true;
@@ -30,7 +30,7 @@ export const cniAgent = part("meshAgents", "istio-cni-node", "istio-cni");
 export const ingressGateway = part("ingress", "istio-ingress");
 export const egressGateway = part("mesh", "istio-egress");
 /** Label by which Gateway objects select their pods. */
-export const gatewaySelector = (gateway: Party) => ({ istio: gateway.app });
+export const gatewaySelector = (gateway: Peer) => ({ istio: gateway.app });
 
 /** Name of the Gateway object of the ingress gateway. */
 export const edgeGatewayName = "quorum";
@@ -66,7 +66,7 @@ export function hasEgressGateway(
 }
 
 /** Default seconds after the shutdown signal until a proxy closes its open connections. */
-export const usualDrainSeconds = 45;
+export const defaultDrainSeconds = 45;
 
 /** Makes a pod's proxy keep WebSockets and streams open for the pod's whole termination grace period. */
 export function drainFor(graceSeconds: number): Record<string, string> {

@@ -1,4 +1,4 @@
-import { part, type Party } from "../calls/index.ts";
+import { part, type Peer } from "../calls/index.ts";
 
 /** Rules of src/plan/enums/rule-names.ts that a platform component cannot comply with. */
 export type ExceptedRule =
@@ -33,7 +33,7 @@ export const ports = {
 export const stateSelfJob = "kube-state-metrics-self";
 
 /** Inputs for a component's default `enabled`. */
-interface Around {
+interface EnabledContext {
   /** Whether the cluster is the stack's own. */
   readonly owned: boolean;
   /** Whether the control plane is the stack's own too. */
@@ -56,7 +56,7 @@ interface Around {
 }
 
 /** The default of a component without which alerts reach no one. */
-const forAlerts = ({ owned, watched, notifies }: Around): boolean => watched && (owned || notifies);
+const forAlerts = ({ owned, watched, notifies }: EnabledContext): boolean => watched && (owned || notifies);
 
 interface Row<Name extends string = string> {
   /** Its name in messages. @default the name of its Service */
@@ -68,7 +68,7 @@ interface Row<Name extends string = string> {
    *
    * @default it has no namespace of the stack
    */
-  readonly pods?: Party;
+  readonly pods?: Peer;
   /** Name of its Service. @default its pods' label `app` */
   readonly service?: string;
   /** Container port that clients connect to. */
@@ -84,7 +84,7 @@ interface Row<Name extends string = string> {
     readonly plain?: true;
   }[];
   /** Default settings. With `storageGiB` the component has a volume. `memoryMiB` is also its memory limit. */
-  readonly usual?: Readonly<Record<string, number | string>> & {
+  readonly defaults?: Readonly<Record<string, number | string>> & {
     readonly cpuMillis: number;
     readonly memoryMiB: number;
     readonly storageGiB?: number;
@@ -94,7 +94,7 @@ interface Row<Name extends string = string> {
    *
    * @default if the stack has Prometheus and owns its cluster
    */
-  readonly there?: (around: Around) => boolean;
+  readonly enabledWhen?: (context: EnabledContext) => boolean;
   /** Whether it serves TLS if the stack has `tls`. */
   readonly tls?: true;
   /** User access: through a sign-in proxy, with the component's own sign-in, or by its port only. @default none */
@@ -138,7 +138,7 @@ export const parts = {
     pods: part("monitoring", "prometheus-server", "prometheus"),
     service: "prometheus",
     port: 9090,
-    usual: {
+    defaults: {
       replicas: 1,
       /** Prometheus' own default. */
       retentionDays: 15,
@@ -158,7 +158,7 @@ export const parts = {
     images: ["alertmanager"],
     pods: part("monitoring", "alertmanager"),
     port: 9093,
-    usual: {
+    defaults: {
       replicas: 1,
       storageGiB: 1,
       /** This and the next are Alertmanager's own defaults. */
@@ -168,7 +168,7 @@ export const parts = {
       cpuMillis: 20,
       memoryMiB: 64,
     },
-    there: forAlerts,
+    enabledWhen: forAlerts,
     tls: true,
     people: "proxy",
     exceptions: [callsByName("quorum:monitoring.alertmanager.outbound")],
@@ -178,7 +178,7 @@ export const parts = {
     images: ["grafana", "node"],
     pods: part("monitoring", "grafana"),
     port: 3000,
-    usual: {
+    defaults: {
       storageGiB: 1,
       cpuMillis: 100,
       /** Grafana's recommended minimum. */
@@ -196,8 +196,8 @@ export const parts = {
     pods: part("monitoring", "dashboards"),
     port: 8080,
     scraped: [{ port: ports.pagesMetrics }],
-    usual: { cpuMillis: 10, memoryMiB: 64 },
-    there: ({ owned, watched, grafana, builds }) => owned && watched && !grafana && builds,
+    defaults: { cpuMillis: 10, memoryMiB: 64 },
+    enabledWhen: ({ owned, watched, grafana, builds }) => owned && watched && !grafana && builds,
     people: "proxy",
     asks: ["prometheus"],
   },
@@ -205,7 +205,7 @@ export const parts = {
     images: ["loki"],
     pods: part("monitoring", "loki"),
     port: 3100,
-    usual: { retentionDays: 14, storageGiB: 10, cpuMillis: 100, memoryMiB: 512 },
+    defaults: { retentionDays: 14, storageGiB: 10, cpuMillis: 100, memoryMiB: 512 },
     tls: true,
     people: "port",
     exceptions: [callsByName("quorum:monitoring.loki.s3.outbound")],
@@ -214,9 +214,9 @@ export const parts = {
     images: ["victoria-logs"],
     pods: part("monitoring", "victoria-logs"),
     port: 9428,
-    usual: { retentionDays: 14, storageGiB: 10, cpuMillis: 50, memoryMiB: 256 },
+    defaults: { retentionDays: 14, storageGiB: 10, cpuMillis: 50, memoryMiB: 256 },
     // By default logs are stored in Loki, as in earlier versions.
-    there: () => false,
+    enabledWhen: () => false,
     tls: true,
     people: "proxy",
   },
@@ -227,8 +227,8 @@ export const parts = {
     pods: part("monitoring", "otel-gateway"),
     port: ports.otlpHttp,
     scraped: [{ port: ports.collectorMetrics, plain: true }],
-    usual: { replicas: 1, samplePercent: 100, cpuMillis: 50, memoryMiB: 192 },
-    there: ({ taken }) => taken,
+    defaults: { replicas: 1, samplePercent: 100, cpuMillis: 50, memoryMiB: 192 },
+    enabledWhen: ({ taken }) => taken,
     tls: true,
     sendsTo: ["loki", "victoriaLogs", "zipkin", "prometheus"],
   },
@@ -238,7 +238,7 @@ export const parts = {
     pods: part("monitoring", "zipkin"),
     port: 9411,
     scraped: [{ port: 9411, path: "/prometheus" }],
-    usual: { maxSpans: 50_000, cpuMillis: 100, memoryMiB: 512 },
+    defaults: { maxSpans: 50_000, cpuMillis: 100, memoryMiB: 512 },
     people: "proxy",
     exceptions: [callsByName("quorum:monitoring.zipkin.elasticsearch.outbound")],
   },
@@ -248,8 +248,8 @@ export const parts = {
     /** Metrics about the cluster's objects. */
     port: 8080,
     scraped: [{ port: 8080 }, { port: ports.kubeStateMetricsOwn, job: stateSelfJob }],
-    usual: { cpuMillis: 20, memoryMiB: 128 },
-    there: forAlerts,
+    defaults: { cpuMillis: 20, memoryMiB: 128 },
+    enabledWhen: forAlerts,
     tls: true,
     asksApiServer: true,
   },
@@ -259,8 +259,8 @@ export const parts = {
     images: ["opentelemetry-collector"],
     pods: part("agents", "otel-agent"),
     port: ports.collectorMetrics,
-    usual: collector,
-    there: ({ owned, taken }) => owned && taken,
+    defaults: collector,
+    enabledWhen: ({ owned, taken }) => owned && taken,
     asksApiServer: true,
     sendsTo: ["loki", "victoriaLogs"],
     exceptions: [
@@ -276,7 +276,7 @@ export const parts = {
     images: [],
     pods: part("monitoring", "otel-events"),
     port: ports.collectorMetrics,
-    usual: collector,
+    defaults: collector,
     asksApiServer: true,
     sendsTo: ["loki", "victoriaLogs"],
   },
@@ -285,7 +285,7 @@ export const parts = {
     images: ["node-exporter"],
     pods: part("agents", "node-exporter"),
     port: 9100,
-    usual: { cpuMillis: 20, memoryMiB: 64 },
+    defaults: { cpuMillis: 20, memoryMiB: 64 },
     tls: true,
     exceptions: [
       {
@@ -300,8 +300,8 @@ export const parts = {
     title: "metrics-server",
     images: ["metrics-server"],
     /** For up to 100 nodes. */
-    usual: { cpuMillis: 50, memoryMiB: 200 },
-    there: ({ owned, ownControlPlane, lacksMetrics }) => ownControlPlane || (owned && lacksMetrics),
+    defaults: { cpuMillis: 50, memoryMiB: 200 },
+    enabledWhen: ({ owned, ownControlPlane, lacksMetrics }) => ownControlPlane || (owned && lacksMetrics),
   },
 } as const satisfies Readonly<Record<string, Row>>;
 
@@ -321,7 +321,8 @@ export function partsWith<Field extends keyof Row, Value extends Row[Field]>(
   field: Field,
   ...values: readonly Value[]
 ): PartWith<Field, Value>[] {
-  const fits = (value: unknown) => value !== undefined && (values.length === 0 || values.some((one) => one === value));
+  const fits = (value: unknown) =>
+    value !== undefined && (values.length === 0 || values.some((item) => item === value));
   return partNames.filter((name) => fits(rows[name][field])) as PartWith<Field, Value>[];
 }
 

@@ -28,7 +28,7 @@ export interface PagesServerSettings {
 const queries = ["query", "query_range", "labels", "label/*/values", "series", "metadata", "rules"];
 
 /** Longer than the longest query that Prometheus allows. */
-const answerSeconds = 125;
+const responseSeconds = 125;
 
 /** The dashboards only send requests to their own server, and cannot be embedded in other sites. Their libraries set inline styles. */
 const contentPolicy = [
@@ -89,7 +89,7 @@ export function pagesServerConfig({ port, metricsPort, prometheus, authorityFile
                   transport: {
                     protocol: "http",
                     dial_timeout: "5s",
-                    response_header_timeout: `${answerSeconds}s`,
+                    response_header_timeout: `${responseSeconds}s`,
                     ...(authorityFile !== undefined && {
                       tls: { ca: { provider: "file", pem_files: [authorityFile] } },
                     }),

@@ -1,4 +1,4 @@
-import { part, type Party } from "../calls/index.ts";
+import { part, type Peer } from "../calls/index.ts";
 
 /** Ports of the controller, the same in its pods as outside: a Gateway's listeners and redirects refer to them. */
 export interface IngressPorts {
@@ -9,7 +9,7 @@ export interface IngressPorts {
 }
 
 /** Settings of a stack that determine which of these components it has, and which of their ports are exposed. */
-export interface PlatformNeeds {
+export interface PlatformInputs {
   readonly ingress: {
     readonly controller: "traefik" | "istio" | "existing";
     readonly expose?: IngressPorts | undefined;
@@ -28,14 +28,14 @@ export interface PlatformRow {
   /** Names of its images in data/images.yaml. */
   readonly images: readonly string[];
   /** Its pods, as NetworkPolicies select them. */
-  readonly pods: Party;
+  readonly pods: Peer;
   /** Container port of its UI, its API, or its health check and metrics. */
   readonly port: number;
   /** The configuration key that enables it. */
   readonly key: string;
-  readonly there: (stack: PlatformNeeds) => boolean;
+  readonly enabledWhen: (stack: PlatformInputs) => boolean;
   /** Container ports that are available from outside the cluster, and the configuration key that exposes them. @default none */
-  readonly exposed?: (stack: PlatformNeeds) => { readonly ports: readonly number[]; readonly key: string };
+  readonly exposed?: (stack: PlatformInputs) => { readonly ports: readonly number[]; readonly key: string };
   /** Whether it connects to the API server. */
   readonly asksApiServer?: true;
   /** Whether Prometheus scrapes it at `port`. */
@@ -59,7 +59,7 @@ export const platformParts = {
     /** Port of its health check and metrics; it serves traffic on the ports of `quorum:ingress.expose`. */
     port: 9000,
     key: "quorum:ingress.controller",
-    there: ({ ingress }) => ingress.controller === "traefik",
+    enabledWhen: ({ ingress }) => ingress.controller === "traefik",
     exposed: ({ ingress: { expose } }) => {
       return { ports: expose === undefined ? [] : [expose.httpPort, expose.httpsPort], key: "quorum:ingress.expose" };
     },
@@ -72,7 +72,7 @@ export const platformParts = {
     pods: part("ui", "headlamp"),
     port: headlampPort,
     key: "quorum:ui.headlamp",
-    there: ({ ui }) => ui?.headlamp.enabled === true,
+    enabledWhen: ({ ui }) => ui?.headlamp.enabled === true,
     exposed: ({ ui }) => ({ ports: whereExposed(ui?.headlamp, headlampPort), key: "quorum:ui.headlamp.expose" }),
     asksApiServer: true,
   },
@@ -81,7 +81,7 @@ export const platformParts = {
     pods: part("monitoring", "kiali"),
     port: kialiPort,
     key: "quorum:mesh.kiali",
-    there: ({ mesh }) => mesh?.mode === "install" && mesh.kiali?.enabled === true,
+    enabledWhen: ({ mesh }) => mesh?.mode === "install" && mesh.kiali?.enabled === true,
     exposed: ({ mesh }) => ({ ports: whereExposed(mesh?.kiali, kialiPort), key: "quorum:mesh.kiali.expose" }),
     asksApiServer: true,
   },
@@ -92,7 +92,7 @@ export const platformParts = {
     pods: part("registry", "registry"),
     port: registryPort,
     key: "quorum:registry",
-    there: ({ registry }) => registry?.kind === "distribution",
+    enabledWhen: ({ registry }) => registry?.kind === "distribution",
     exposed: () => ({ ports: [registryPort], key: "quorum:registry" }),
   },
 } as const satisfies Readonly<Record<string, PlatformRow>>;

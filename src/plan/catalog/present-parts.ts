@@ -14,19 +14,19 @@ export interface Present {
   readonly enabled: boolean;
 }
 export type Replicated = Present & { readonly replicas?: number | undefined };
-interface Wanted {
+interface Requested {
   readonly enabled?: boolean | undefined;
   readonly cpuMillis?: number | undefined;
 }
 
 /** Settings that determine which monitoring components a stack has, as the user writes them. */
-export type WantedParts = PartSettings<Wanted> & {
+export type RequestedParts = PartSettings<Requested> & {
   readonly prometheus: Present;
   readonly alertmanager: { readonly receivers?: object | undefined; readonly deadMansSwitch?: object | undefined };
 };
 
 /** The same with all defaults applied. */
-export type PresentParts<Parts extends WantedParts> = Omit<Parts, PartName | "collector"> & {
+export type PresentParts<Parts extends RequestedParts> = Omit<Parts, PartName | "collector"> & {
   readonly [Name in Exclude<PartName, CollectorPart>]: Omit<Parts[Name], "enabled"> & Present;
 } & {
   readonly collector: Omit<Parts["collector"], "agent" | "gateway"> & {
@@ -36,7 +36,7 @@ export type PresentParts<Parts extends WantedParts> = Omit<Parts, PartName | "co
 };
 
 /** Stack settings that determine which components are enabled by default. */
-export interface PartsSurroundings {
+export interface PartsContext {
   readonly platform: "owned" | "shared";
   readonly controlPlane: { readonly mode: "existing" | "kubeadm" };
   readonly cluster?: { readonly metricsServer?: boolean | undefined } | undefined;
@@ -48,11 +48,11 @@ export interface PartsSurroundings {
 }
 
 /** The components of a stack: those that are enabled, and the defaults of the table where the setting is missing. */
-export function presentParts<Parts extends WantedParts>(parts: Parts, stack: PartsSurroundings): PresentParts<Parts> {
+export function presentParts<Parts extends RequestedParts>(parts: Parts, stack: PartsContext): PresentParts<Parts> {
   const owned = stack.platform === "owned";
   const watched = parts.prometheus.enabled;
   const { unavailable, builds } = stack.images;
-  const usual = {
+  const defaults = {
     owned,
     watched,
     notifies:
@@ -64,21 +64,21 @@ export function presentParts<Parts extends WantedParts>(parts: Parts, stack: Par
       Object.values(stack.services ?? {}).some(({ autoscale }) => autoscale !== undefined),
     builds: builds[pageImage] !== undefined || Object.values(builds).some(({ digest }) => digest === undefined),
   };
-  const isThere = (name: PartName): boolean => {
-    const wanted = settingsOf(name, parts).enabled;
-    if (wanted !== undefined) return wanted;
-    const { there, sendsTo = [] } = rows[name];
-    return there === undefined
+  const exists = (name: PartName): boolean => {
+    const desired = settingsOf(name, parts).enabled;
+    if (desired !== undefined) return desired;
+    const { enabledWhen, sendsTo = [] } = rows[name];
+    return enabledWhen === undefined
       ? owned && watched
-      : there({ ...usual, taken: sendsTo.some((sink) => sink !== "prometheus" && isThere(sink)) });
+      : enabledWhen({ ...defaults, taken: sendsTo.some((sink) => sink !== "prometheus" && exists(sink)) });
   };
-  return withParts(parts, isThere) as unknown as PresentParts<Parts>;
+  return withParts(parts, exists) as unknown as PresentParts<Parts>;
 }
 
 /** The components that have a volume. */
 export function partsWithVolume(monitoring: PartSettings<Present>): PartName[] {
   return partNames.filter(
-    (name) => settingsOf<Present, PartName>(name, monitoring).enabled && rows[name].usual?.storageGiB !== undefined,
+    (name) => settingsOf<Present, PartName>(name, monitoring).enabled && rows[name].defaults?.storageGiB !== undefined,
   );
 }
 
@@ -98,12 +98,12 @@ function isOfCollector(name: PartName): name is CollectorPart {
 }
 
 /** The monitoring with the given components enabled. */
-export function withParts<Monitoring extends PartSettings<Wanted>>(
+export function withParts<Monitoring extends PartSettings<Requested>>(
   monitoring: Monitoring,
-  isThere: (name: PartName) => boolean,
+  exists: (name: PartName) => boolean,
 ): Monitoring & PartSettings<Present> {
   const { collector } = monitoring;
-  const only = (name: PartName) => ({ ...settingsOf<Wanted, PartName>(name, monitoring), enabled: isThere(name) });
+  const only = (name: PartName) => ({ ...settingsOf<Requested, PartName>(name, monitoring), enabled: exists(name) });
   return {
     ...monitoring,
     ...Object.fromEntries(partNames.filter((name) => name in monitoring).map((name) => [name, only(name)])),
@@ -115,7 +115,7 @@ export function withParts<Monitoring extends PartSettings<Wanted>>(
 export const otlpPath = "/api/v1/otlp";
 
 /** Settings that determine whether Prometheus receives OpenTelemetry metrics. */
-interface OtlpNeeds {
+interface OtlpInputs {
   readonly prometheus: Present & { readonly otlpReceiver?: boolean | undefined; readonly expose?: object | undefined };
   readonly collector: { readonly gateway: Present };
 }
@@ -126,7 +126,7 @@ interface OtlpNeeds {
  *
  * @param local whether its port is only reachable on the machine of the local hosts
  */
-export function receivesOtlp({ prometheus, collector }: OtlpNeeds, local: boolean): boolean {
+export function receivesOtlp({ prometheus, collector }: OtlpInputs, local: boolean): boolean {
   if (!prometheus.enabled) return false;
   return prometheus.otlpReceiver ?? (collector.gateway.enabled && (local || prometheus.expose === undefined));
 }

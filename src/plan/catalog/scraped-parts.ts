@@ -1,6 +1,6 @@
 import { parts, partsWith, type PartWith, rows, serviceOf } from "./monitoring-parts.ts";
 import { type PartSettings, type Present, settingsOf } from "./present-parts.ts";
-import { part, type Party } from "../calls/index.ts";
+import { part, type Peer } from "../calls/index.ts";
 
 /** Ports of hosts that are scraped: kubelet, controller-manager, scheduler, etcd, kube-proxy and node-exporter. */
 export const nodePorts = {
@@ -19,18 +19,18 @@ export const coreDnsMetricsPort = 9153;
 export const alertmanagerPeers = "alertmanager-peers";
 
 /** The sign-in proxy of a component. */
-export function signInProxy(name: PartWith<"pods">): Party {
+export function signInProxy(name: PartWith<"pods">): Peer {
   return part("monitoring", `${serviceOf(name)}-sign-in`);
 }
 
 /** Settings of the monitoring that determine which of its own components are scraped. */
-export type ScrapedNeeds = PartSettings<Present, PartWith<"pods">>;
+export type ScrapedInputs = PartSettings<Present, PartWith<"pods">>;
 
 /** A port of a monitoring component that Prometheus scrapes, and the name of its job. */
 export interface ScrapedPart {
   readonly name: PartWith<"pods">;
   readonly job: string;
-  readonly party: Party;
+  readonly party: Peer;
   readonly port: number;
   /** @default /metrics */
   readonly path: string | undefined;
@@ -39,11 +39,11 @@ export interface ScrapedPart {
 }
 
 /** The monitoring components that Prometheus scrapes, including itself. */
-export function scrapedParts(monitoring: ScrapedNeeds): ScrapedPart[] {
-  const isThere = (name: PartWith<"pods">) =>
+export function scrapedParts(monitoring: ScrapedInputs): ScrapedPart[] {
+  const exists = (name: PartWith<"pods">) =>
     name === "prometheus" || settingsOf<Present, PartWith<"pods">>(name, monitoring).enabled;
   return partsWith("pods")
-    .filter(isThere)
+    .filter(exists)
     .flatMap((name) =>
       (rows[name].scraped ?? [{ port: parts[name].port }]).map(
         ({ port, path, job = serviceOf(name), plain = false }) => {

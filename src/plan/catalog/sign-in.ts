@@ -38,7 +38,7 @@ interface Reached {
 }
 
 /** Settings of the monitoring that determine which components have a sign-in proxy in front of them. */
-export type ProxiedNeeds = Readonly<Record<ProxiedPart, Reached>> & { readonly signIn?: object | undefined };
+export type ProxiedInputs = Readonly<Record<ProxiedPart, Reached>> & { readonly signIn?: object | undefined };
 
 /** Secret that is generated in the cluster: the key with which the proxies sign and encrypt their cookies. */
 export const cookieSecret = { name: "sign-in", key: "cookie-secret" } as const;
@@ -57,7 +57,7 @@ export function partsWithIngress(monitoring: Readonly<Record<ReachedPart, Reache
 }
 
 /** Components that users access through a sign-in proxy. */
-export function partsBehindSignIn(monitoring: ProxiedNeeds): ProxiedPart[] {
+export function partsBehindSignIn(monitoring: ProxiedInputs): ProxiedPart[] {
   if (monitoring.signIn === undefined) return [];
   return proxiedParts.filter((name) => monitoring[name].enabled && monitoring[name].ingress !== undefined);
 }

@@ -1,20 +1,20 @@
 import { alertmanagerPeers } from "./scraped-parts.ts";
-import { appPlaces, type Place, placeOf, type SecuredPods } from "../calls/index.ts";
+import { appNamespaceRoles, type NamespaceRole, namespaceRoleOf, type SecuredPods } from "../calls/index.ts";
 import { type PartName, parts, partsWith, type PartWith, rows, serviceOf } from "./monitoring-parts.ts";
 import { type PartSettings, type Present, settingsOf } from "./present-parts.ts";
-import { partsBehindSignIn, type ProxiedNeeds } from "./sign-in.ts";
+import { partsBehindSignIn, type ProxiedInputs } from "./sign-in.ts";
 
 /** Settings of a stack that determine which certificates its monitoring has. */
-export interface TlsNeeds {
+export interface TlsInputs {
   readonly monitoring: PartSettings<Present, PartWith<"pods">> &
-    ProxiedNeeds & {
+    ProxiedInputs & {
       readonly tls?: object | undefined;
       readonly grafana: { readonly ingress?: object | undefined };
     };
-  readonly namespaces: Readonly<Record<Place, string>>;
+  readonly namespaces: Readonly<Record<NamespaceRole, string>>;
   readonly services: Readonly<Record<string, SecuredPods & { readonly traces: boolean }>>;
 }
-type Monitoring = TlsNeeds["monitoring"];
+type Monitoring = TlsInputs["monitoring"];
 
 /** Components that serve TLS. */
 export type TlsServer = PartWith<"tls">;
@@ -35,11 +35,11 @@ export interface PartTls {
 export const authoritySecret = "monitoring-authority";
 
 /** Directory with a component's certificate, and the common CA. */
-export const tlsFolder = "/etc/tls";
+export const tlsDirectory = "/etc/tls";
 export const tlsFiles = {
-  certificate: `${tlsFolder}/tls.crt`,
-  key: `${tlsFolder}/tls.key`,
-  authority: `${tlsFolder}/ca.crt`,
+  certificate: `${tlsDirectory}/tls.crt`,
+  key: `${tlsDirectory}/tls.key`,
+  authority: `${tlsDirectory}/ca.crt`,
 } as const;
 
 /** File name of the TLS configuration of Prometheus and its exporters. */
@@ -48,7 +48,7 @@ export const webConfigFile = "web.yml";
 export const clientConfigFile = "client.yml";
 export const clientConfig = `tls_config:\n  ca_file: ${tlsFiles.authority}\n`;
 /** Directory of the TLS configuration for components that have no other configuration files. */
-export const webConfigFolder = "/etc/web";
+export const webConfigDirectory = "/etc/web";
 export const webConfig = `tls_server_config:\n  cert_file: ${tlsFiles.certificate}\n  key_file: ${tlsFiles.key}\n`;
 
 /** TLS settings of a component; undefined if the stack has no `tls`. */
@@ -68,33 +68,33 @@ export function serves(name: TlsServer, { tls, grafana }: Pick<Monitoring, "tls"
 }
 
 /** The name in a component's certificate that clients verify, regardless of the address that they connect to. */
-export function serverName(name: TlsServer, namespaces: TlsNeeds["namespaces"]): string {
+export function serverName(name: TlsServer, namespaces: TlsInputs["namespaces"]): string {
   return `${serviceOf(name)}.${namespaces[parts[name].pods.place]}.svc`;
 }
 
 /** A certificate for cert-manager to issue. */
 export interface PlannedCertificate {
   readonly secretName: string;
-  readonly place: Place;
+  readonly place: NamespaceRole;
   readonly dnsNames: readonly string[];
   readonly usages: readonly string[];
 }
 
 /** The certificates of a stack's monitoring; none without `tls`. */
-export function planCertificates({ monitoring, namespaces, services }: TlsNeeds): PlannedCertificate[] {
+export function planCertificates({ monitoring, namespaces, services }: TlsInputs): PlannedCertificate[] {
   if (monitoring.tls === undefined) return [];
-  const there = servers.filter((name) => isThere(name, monitoring) && serves(name, monitoring));
+  const exists = servers.filter((name) => hasTlsServer(name, monitoring) && serves(name, monitoring));
   const tracing = monitoring.collector.gateway.enabled ? Object.values(services).filter(({ traces }) => traces) : [];
-  const checking: readonly [Place, boolean][] = [
-    ...Object.values(appPlaces).map((place): [Place, boolean] => [
+  const checking: readonly [NamespaceRole, boolean][] = [
+    ...Object.values(appNamespaceRoles).map((place): [NamespaceRole, boolean] => [
       place,
-      tracing.some((one) => placeOf(one) === place),
+      tracing.some((item) => namespaceRoleOf(item) === place),
     ]),
     ["monitoring", onlyChecks(monitoring)],
     ["agents", monitoring.collector.agent.enabled],
   ];
   return [
-    ...there.map((name) => ({
+    ...exists.map((name) => ({
       secretName: serverSecret(name),
       place: parts[name].pods.place,
       dnsNames: dnsNames(name, namespaces),
@@ -122,12 +122,12 @@ export function planCertificates({ monitoring, namespaces, services }: TlsNeeds)
 export const tlsSecretNames: readonly string[] = [...servers.map(serverSecret), authoritySecret];
 
 /** Whether the stack has a component that serves TLS. */
-export function isThere(name: TlsServer, monitoring: Monitoring): boolean {
+export function hasTlsServer(name: TlsServer, monitoring: Monitoring): boolean {
   return settingsOf<Present, PartWith<"pods">>(name, monitoring).enabled;
 }
 
 export function hasServer(monitoring: Monitoring): boolean {
-  return servers.some((name) => isThere(name, monitoring));
+  return servers.some((name) => hasTlsServer(name, monitoring));
 }
 
 /** Whether the monitoring's namespace has pods that are only TLS clients. */
@@ -140,7 +140,7 @@ function onlyChecks(monitoring: Monitoring): boolean {
   );
 }
 
-function dnsNames(name: TlsServer, namespaces: TlsNeeds["namespaces"]): string[] {
+function dnsNames(name: TlsServer, namespaces: TlsInputs["namespaces"]): string[] {
   const service = serviceOf(name);
   const namespace = namespaces[parts[name].pods.place];
   return [

@@ -1,7 +1,7 @@
 import { list, type Problem } from "../util/index.ts";
 import type { PlatformName } from "../enums/index.ts";
 import type { ServiceKeys, Slice, StackKeys } from "../../config/schema/slice.ts";
-import { ciliumWarnings, type MeshNeeds, meshProblems } from "./recorded-mesh.ts";
+import { ciliumWarnings, type MeshInputs, meshProblems } from "./recorded-mesh.ts";
 import type { ClusterRecord } from "./record.ts";
 
 /** Service settings that depend on cluster features. */
@@ -17,7 +17,7 @@ export interface ClusterRequirements extends Slice<
   readonly cluster?: ClusterRecord | undefined;
   readonly services: Readonly<Record<string, ClusterService>>;
   readonly ingress: { readonly controller: string; readonly className?: string | undefined };
-  readonly mesh: MeshNeeds;
+  readonly mesh: MeshInputs;
 }
 
 const gatewayApi = "gateway.networking.k8s.io";

@@ -3,7 +3,7 @@ import type { LivePod, LiveService } from "./answers.ts";
 import type { DnsServers } from "./record.ts";
 
 /** Value of the label k8s-app by which every policy of a stack allows DNS servers in kube-system. */
-const usualApp = "kube-dns";
+const defaultApp = "kube-dns";
 const dnsPort = 53;
 /** Google's Cloud DNS: not on the node, unlike all other addresses in its range. */
 const cloudDns = "169.254.169.254";
@@ -27,7 +27,7 @@ export function dnsServers(
   // A cache on the host network intercepts queries to the Service's address before they are translated to a pod's.
   const unserved = addresses.filter((address) => onHosts.length > 0 || !hasService(address));
   return {
-    pods: unique([...services.flatMap(podsOfService), ...own.map(podsOfCache)].filter((pods) => !isUsual(pods))),
+    pods: unique([...services.flatMap(podsOfService), ...own.map(podsOfCache)].filter((pods) => !isDefault(pods))),
     addresses: [...new Set(unserved)].sort(),
     onNode: own.length === 0 && unserved.some(isLinkLocal),
   };
@@ -53,10 +53,10 @@ function podsOfCache({ metadata }: LivePod): DnsPods {
   return { namespace: metadata.namespace ?? "", labels: { "k8s-app": app }, port: dnsPort };
 }
 
-function isUsual({ namespace, labels, port }: DnsPods): boolean {
-  return namespace === "kube-system" && labels["k8s-app"] === usualApp && port === dnsPort;
+function isDefault({ namespace, labels, port }: DnsPods): boolean {
+  return namespace === "kube-system" && labels["k8s-app"] === defaultApp && port === dnsPort;
 }
 
 function unique(all: readonly DnsPods[]): DnsPods[] {
-  return [...new Map(all.map((one) => [JSON.stringify(one), one])).values()];
+  return [...new Map(all.map((item) => [JSON.stringify(item), item])).values()];
 }

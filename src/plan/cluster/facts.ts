@@ -35,7 +35,7 @@ export function enforcerOf(
     return enforcers[name] === undefined ? [] : [enforcers[name]];
   });
   // The most specific plugin wins: Cilium may run alongside another plugin that leaves policies to it.
-  return (["cilium", "vpc-cni", "calico", "other"] as const).find((one) => found.includes(one)) ?? "none";
+  return (["cilium", "vpc-cni", "calico", "other"] as const).find((item) => found.includes(item)) ?? "none";
 }
 
 /**
@@ -55,8 +55,8 @@ export function ciliumSettings({ data = {} }: LiveConfigMap): CiliumSettings {
 export function classesOf(classes: readonly LiveClass[], kind: "storageclass" | "ingressclass"): Classes {
   const annotation = `${kind}.kubernetes.io/is-default-class`;
   const named = classes.map(({ metadata }) => metadata.name).sort();
-  const usual = classes.find(({ metadata }) => metadata.annotations?.[annotation] === "true");
-  return { ...(usual && { default: usual.metadata.name }), names: named };
+  const defaults = classes.find(({ metadata }) => metadata.annotations?.[annotation] === "true");
+  return { ...(defaults && { default: defaults.metadata.name }), names: named };
 }
 
 /** The ports of the API servers themselves, which differ from the port of the Service `kubernetes`. */

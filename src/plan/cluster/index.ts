@@ -4,5 +4,5 @@ export { dnsServers } from "./dns.ts";
 export { apiPortsOf, ciliumSettings, classesOf, enforcerOf, hasDockerLogs, minorVersion } from "./facts.ts";
 export { type ClasslessClaims, clusterProblems, clusterWarnings } from "./cluster-checks.ts";
 export { istiodOf, withoutCni } from "./recorded-mesh.ts";
-export { cniFoldersOf, istioProfileOf, limitsCriticalPods, nodePools, platformOf } from "./platforms.ts";
+export { cniDirectoriesOf, istioProfileOf, limitsCriticalPods, nodePools, platformOf } from "./platforms.ts";
 export type { ClusterRecord, RecordedIstio } from "./record.ts";

@@ -18,7 +18,7 @@ export function platformOf({ gitVersion = "", nodes, groups, webhooks }: Platfor
     nodes.some(({ metadata }) => Object.keys(metadata.labels ?? {}).some((label) => label.startsWith(start)));
   const hasProvider = (start: string) => nodes.some(({ spec }) => spec?.providerID?.startsWith(start) === true);
   const hasWebhook = (name: string) =>
-    webhooks.some((one) => one.webhooks?.some((webhook) => webhook.name.startsWith(name)) === true);
+    webhooks.some((webhook) => webhook.webhooks?.some((webhook) => webhook.name.startsWith(name)) === true);
   const hasImage = (name: string) => nodes.some(({ status }) => status?.nodeInfo?.osImage === name);
   if (groups.includes("security.openshift.io")) return "openshift";
   if (gitVersion.includes("-eks-")) return groups.includes("eks.amazonaws.com") ? "eks-auto" : "eks";
@@ -35,7 +35,7 @@ export function platformOf({ gitVersion = "", nodes, groups, webhooks }: Platfor
 }
 
 /** Host directories of the CNI plugins and their configuration, where they differ from the defaults. */
-const cniFolders: Partial<Record<PlatformName, { readonly binDir?: string; readonly confDir?: string }>> = {
+const cniDirectories: Partial<Record<PlatformName, { readonly binDir?: string; readonly confDir?: string }>> = {
   gke: { binDir: "/home/kubernetes/bin" },
   k3d: { binDir: "/bin", confDir: "/var/lib/rancher/k3s/agent/etc/cni/net.d" },
   k3s: { binDir: "/var/lib/rancher/k3s/data/cni", confDir: "/var/lib/rancher/k3s/agent/etc/cni/net.d" },
@@ -46,11 +46,11 @@ const cniFolders: Partial<Record<PlatformName, { readonly binDir?: string; reado
   openshift: { binDir: "/var/lib/cni/bin", confDir: "/etc/cni/multus/net.d" },
 };
 
-export function cniFoldersOf(platform: PlatformName | undefined): {
+export function cniDirectoriesOf(platform: PlatformName | undefined): {
   readonly binDir?: string;
   readonly confDir?: string;
 } {
-  return (platform && cniFolders[platform]) ?? {};
+  return (platform && cniDirectories[platform]) ?? {};
 }
 
 /** Labels that identify a node's pool: all kubelets of a pool have the same configuration. */

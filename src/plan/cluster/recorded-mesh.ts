@@ -2,20 +2,20 @@ import { list, type Problem } from "../util/index.ts";
 import type { ClusterRecord, RecordedIstio } from "./record.ts";
 
 /** Mesh settings that depend on cluster features. */
-export interface MeshNeeds {
+export interface MeshInputs {
   readonly mode: string;
   readonly revision?: string | undefined;
 }
 
 /** The recorded istiod that serves a stack: that of its revision, else the default one, else the only one. */
-export function istiodOf({ istio = [] }: ClusterRecord, { mode, revision }: MeshNeeds): RecordedIstio | undefined {
+export function istiodOf({ istio = [] }: ClusterRecord, { mode, revision }: MeshInputs): RecordedIstio | undefined {
   if (mode !== "existing") return undefined;
-  const named = istio.find((one) => one.revision === revision);
+  const named = istio.find((item) => item.revision === revision);
   return named ?? (revision === undefined && istio.length === 1 ? istio[0] : undefined);
 }
 
 /** Why the stack's mesh cannot work in the recorded cluster. */
-export function meshProblems(cluster: ClusterRecord, mesh: MeshNeeds): Problem[] {
+export function meshProblems(cluster: ClusterRecord, mesh: MeshInputs): Problem[] {
   const { platform, istio = [] } = cluster;
   const key = "quorum:mesh.mode";
   const [first] = istio;
@@ -49,7 +49,7 @@ export const withoutCni =
   'is "existing", but the cluster\'s Istio works without istio-cni, so pods would need NET_ADMIN, and their namespace rejects them; install the chart cni, and set pilot.cni.enabled to true for istiod';
 
 /** Settings of Cilium that a mesh needs: they are the cluster's, so the stack cannot change them. */
-export function ciliumWarnings({ policyEnforcer, cilium, platform }: ClusterRecord, { mode }: MeshNeeds): string[] {
+export function ciliumWarnings({ policyEnforcer, cilium, platform }: ClusterRecord, { mode }: MeshInputs): string[] {
   if (mode !== "install" || policyEnforcer !== "cilium") return [];
   const needed = [
     ...(cilium?.socketLbInPods === false ? [] : ["socketLB.hostNamespaceOnly to true"]),

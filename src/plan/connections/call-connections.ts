@@ -1,18 +1,18 @@
 import {
-  addition,
-  type Additions,
-  askedOf,
+  manifestPeer,
+  type ManifestSources,
+  allowedRequestsOf,
   type Call,
   calleeOf,
   type Connection,
-  elsewhereOf,
+  remotePeerOf,
   isLimited,
-  type Party,
+  type Peer,
   type SecuredPods,
   service,
   tcp,
 } from "../calls/index.ts";
-import { type AddedService, calledServices } from "../manifests/index.ts";
+import { type ManifestService, calledServices } from "../manifests/index.ts";
 import { externalConnections, type ExternalHosts } from "./external-connections.ts";
 import { type PortedService, portsOf } from "../services/index.ts";
 
@@ -20,7 +20,7 @@ import { type PortedService, portsOf } from "../services/index.ts";
 export interface Callees {
   readonly services: Readonly<Record<string, PortedService & SecuredPods>>;
   readonly mesh?: ExternalHosts | undefined;
-  readonly additions?: Additions | undefined;
+  readonly additions?: ManifestSources | undefined;
 }
 
 /**
@@ -28,9 +28,9 @@ export interface Callees {
  *
  * @param why configuration key that declares them
  */
-export function callsOf(own: Party, calls: readonly Call[], why: string, callees: Callees): Connection[] {
+export function callsOf(own: Peer, calls: readonly Call[], why: string, callees: Callees): Connection[] {
   return calls.flatMap((call): Connection[] => {
-    const other = elsewhereOf(call);
+    const other = remotePeerOf(call);
     if (other !== undefined) {
       const { port, ...pods } = other;
       return [{ from: own, to: { kind: "elsewhere", ...pods }, port, protocol: "TCP", why }];
@@ -43,7 +43,7 @@ export function callsOf(own: Party, calls: readonly Call[], why: string, callees
       return portsOf(callee).map(({ port, protocol }) => ({
         ...tcp(own, service(name, callee), port, why),
         protocol,
-        ...(isLimited(call) && { asked: askedOf(call) }),
+        ...(isLimited(call) && { asked: allowedRequestsOf(call) }),
       }));
     const external = callees.mesh?.external?.[name];
     if (external !== undefined) return externalConnections(own, name, external, why);
@@ -51,14 +51,14 @@ export function callsOf(own: Party, calls: readonly Call[], why: string, callees
     if (added.length === 0) throw new Error(`${why} refers to ${name}, which is not declared`);
     // The endpoints of a Service without a selector are unknown.
     const known = added.filter(({ selector }) => selector !== undefined);
-    return known.flatMap((one) => toAdded(own, one, why));
+    return known.flatMap((item) => toAdded(own, item, why));
   });
 }
 
-function toAdded(from: Party, called: AddedService, why: string): Connection[] {
+function toAdded(from: Peer, called: ManifestService, why: string): Connection[] {
   const { name, namespace, beside, selector, ports } = called;
   const to = beside
-    ? { ...addition(called.addition, called), only: selector ?? {}, services: [name] }
+    ? { ...manifestPeer(called.addition, called), only: selector ?? {}, services: [name] }
     : ({ kind: "elsewhere", namespace, service: name, labels: selector } as const);
   return ports.map(({ port, protocol }) => ({ from, to, port, protocol, why }));
 }

@@ -2,11 +2,11 @@ import { partsWithIngress, type ReachedPart } from "../catalog/index.ts";
 import {
   type Endpoint,
   type Graph,
-  nobody,
+  emptyGraph,
   part,
-  type Party,
-  type Place,
-  placeOf,
+  type Peer,
+  type NamespaceRole,
+  namespaceRoleOf,
   type SecuredPods,
   tcp,
 } from "../calls/index.ts";
@@ -27,7 +27,7 @@ export interface Certified {
 }
 
 /** Settings that determine in which namespaces certificates are requested. */
-export interface ChallengeNeeds {
+export interface ChallengeInputs {
   readonly services: Readonly<Record<string, SecuredPods & Certified>>;
   readonly monitoring: Readonly<Record<ReachedPart, Certified & { readonly enabled: boolean }>>;
   readonly ingress: { readonly controller: "traefik" | "istio" | "existing" };
@@ -37,20 +37,23 @@ export interface ChallengeNeeds {
  * Namespaces in which cert-manager may start solver pods: those with certificates. A mesh gateway cannot route to these
  * pods, so its certificates need a DNS-01 challenge.
  */
-export function challengedPlaces({ services, monitoring, ingress }: ChallengeNeeds): Place[] {
+export function challengeNamespaceRoles({ services, monitoring, ingress }: ChallengeInputs): NamespaceRole[] {
   if (ingress.controller === "istio") return [];
   const isCertified = ({ ingress: address }: Certified) => address?.tls?.issuer !== undefined;
-  const places: Place[] = Object.values(services).filter(isCertified).map(placeOf);
+  const places: NamespaceRole[] = Object.values(services).filter(isCertified).map(namespaceRoleOf);
   if (partsWithIngress(monitoring).some((name) => isCertified(monitoring[name]))) places.push("monitoring");
   return [...new Set(places)].sort();
 }
 
 /** These pods only accept connections from the ingress controller, and open none. */
-export function challengePart(needs: ChallengeNeeds, controller: Endpoint): Graph {
-  const solvers = challengedPlaces(needs).map((place): Party => ({
+export function challengeGraph(needs: ChallengeInputs, controller: Endpoint): Graph {
+  const solvers = challengeNamespaceRoles(needs).map((place): Peer => ({
     ...part(place, "acme-solver"),
     labels: solverLabels,
   }));
-  if (solvers.length === 0) return nobody;
-  return { parties: solvers, connections: solvers.map((one) => tcp(controller, one, solverPort, "quorum:ingress")) };
+  if (solvers.length === 0) return emptyGraph;
+  return {
+    parties: solvers,
+    connections: solvers.map((solver) => tcp(controller, solver, solverPort, "quorum:ingress")),
+  };
 }

@@ -1,8 +1,8 @@
-import { type Connection, type Elsewhere, type Party, type Place, placeNamed } from "../calls/index.ts";
+import { type Connection, type RemotePeer, type Peer, type NamespaceRole, roleOfNamespace } from "../calls/index.ts";
 import { oneProblem, type Problem } from "../util/index.ts";
 
 /** Pods in a namespace outside the stack that connect to pods of the stack. */
-export interface Client extends Omit<Elsewhere, "service"> {
+export interface Client extends Omit<RemotePeer, "service"> {
   /** Whether they have a certificate of the mesh. @default they may have none */
   readonly mesh?: boolean | undefined;
 }
@@ -13,7 +13,7 @@ export interface Client extends Omit<Elsewhere, "service"> {
  * @param ports the Service's ports, for clients without a port
  */
 export function clientConnections(
-  to: Party,
+  to: Peer,
   clients: readonly Client[] = [],
   ports: readonly Pick<Connection, "port" | "protocol">[],
   why: string,
@@ -34,10 +34,10 @@ export function clientConnections(
 export function clientProblems(
   key: string,
   clients: readonly Client[] = [],
-  namespaces: Readonly<Partial<Record<Place, string>>> = {},
+  namespaces: Readonly<Partial<Record<NamespaceRole, string>>> = {},
 ): Problem[] {
   return clients.flatMap(({ namespace }, index) => {
-    const place = placeNamed(namespace, namespaces);
+    const place = roleOfNamespace(namespace, namespaces);
     if (place === undefined) return [];
     return oneProblem(
       `${key}.calledFrom.${index}`,

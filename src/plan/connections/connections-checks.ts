@@ -3,9 +3,9 @@ import {
   calleeOf,
   callProblems,
   clusterNetwork,
-  isAppPlace,
+  isAppNamespaceRole,
   type OutboundSettings,
-  type Party,
+  type Peer,
   undeclared,
   within,
 } from "../calls/index.ts";
@@ -16,16 +16,16 @@ import { platformConnections } from "./platform-connections.ts";
 import { oneProblem, type Problem } from "../util/index.ts";
 
 /** Context that declared connections are checked against. */
-export interface ConnectionSurroundings {
+export interface ConnectionContext {
   /** Services in the configuration, including invalid ones. */
   readonly declared: readonly string[];
   /** The same for quorum:mesh.external. @default none */
   readonly external?: readonly string[];
   /** The user's own manifests and charts, whose objects are read later. @default none */
-  readonly additions?: readonly AdditionCaller[];
+  readonly additions?: readonly ManifestCaller[];
 }
 
-interface AdditionCaller extends JobConnections {
+interface ManifestCaller extends JobConnections {
   readonly name: string;
   /** The user's key, such as `quorum:charts.redis`. */
   readonly key: string;
@@ -40,25 +40,25 @@ type CheckedSettings = Omit<ConnectionSettings, "services"> & {
 /** All contradictions in a configuration's network access settings. Types are already checked. */
 export function connectionProblems(
   settings: CheckedSettings,
-  { declared, external = [], additions = [] }: ConnectionSurroundings,
+  { declared, external = [], additions = [] }: ConnectionContext,
 ): Problem[] {
   const callable = { declared, external, namespaces: settings.namespaces, unread: additions.length > 0 };
   const network = clusterNetwork(settings.controlPlane);
   const { parties } = platformConnections(settings, network);
   return [
-    ...[...workloadEntries(settings), ...additions].flatMap((one) => [
-      ...callProblems(one.key, one.calls, callable),
-      ...clientProblems(one.key, "calledFrom" in one ? one.calledFrom : undefined, settings.namespaces),
-      ...outboundProblems(one.key, one.outbound, network.inside),
+    ...[...workloadEntries(settings), ...additions].flatMap((item) => [
+      ...callProblems(item.key, item.calls, callable),
+      ...clientProblems(item.key, "calledFrom" in item ? item.calledFrom : undefined, settings.namespaces),
+      ...outboundProblems(item.key, item.outbound, network.inside),
     ]),
-    ...Object.entries(settings.services).flatMap(([name, one]) => [
-      ...selfProblems(name, one),
-      ...placeProblems(name, one, settings.ingress.controller),
+    ...Object.entries(settings.services).flatMap(([name, item]) => [
+      ...selfProblems(name, item),
+      ...namespaceProblems(name, item, settings.ingress.controller),
     ]),
-    ...Object.entries(settings.jobs).flatMap(([name, one]) => jobCallProblems(name, one, declared)),
+    ...Object.entries(settings.jobs).flatMap(([name, item]) => jobCallProblems(name, item, declared)),
     ...repositoryProblems(settings.backup?.outbound.subnet, network.inside),
     ...nameProblems(Object.keys(settings.jobs), declared, parties),
-    ...additionNameProblems(additions, [...declared, ...Object.keys(settings.jobs), ...external], parties),
+    ...manifestNameProblems(additions, [...declared, ...Object.keys(settings.jobs), ...external], parties),
   ];
 }
 
@@ -84,34 +84,34 @@ function selfProblems(name: string, { calls, kind }: CheckedService): Problem[] 
   );
 }
 
-function placeProblems(
+function namespaceProblems(
   name: string,
-  one: ServiceConnections,
+  item: ServiceConnections,
   controller: ConnectionSettings["ingress"]["controller"],
 ): Problem[] {
   const key = `quorum:services.${name}.exposedTo`;
-  const places = exposedTo(one);
+  const places = exposedTo(item);
   const shown = places.length === 0 ? "empty" : `[${places.join(", ")}]`;
   const problems: Problem[] = places.flatMap((place, index) =>
     places.indexOf(place) < index
       ? [{ key: `${key}.${index}`, text: `is "${place}", but it is already listed; remove it` }]
       : [],
   );
-  if (one.expose !== undefined && !places.includes("outside")) {
+  if (item.expose !== undefined && !places.includes("outside")) {
     problems.push({
       key,
       text: `is ${shown}, but expose makes the service available externally; add outside, or remove expose or exposedTo`,
     });
   }
-  if (one.ingress !== undefined && !places.includes("ingress")) {
+  if (item.ingress !== undefined && !places.includes("ingress")) {
     problems.push({
       key,
       text: `is ${shown}, but the service has an ingress; add ingress, or remove the section ingress or exposedTo`,
     });
   }
   // Only an existing controller can be outside the pod network.
-  const comesFromOutside = one.ingress !== undefined && controller === "existing";
-  if (one.expose === undefined && !comesFromOutside && places.includes("outside")) {
+  const comesFromOutside = item.ingress !== undefined && controller === "existing";
+  if (item.expose === undefined && !comesFromOutside && places.includes("outside")) {
     problems.push({
       key,
       text: `is ${shown}, but without expose external clients cannot connect to the service; set expose, or remove outside`,
@@ -124,7 +124,7 @@ function outboundProblems(key: string, outbound: readonly OutboundSettings[], in
   const shown = outbound.map(({ subnet, port, protocol }) => `${subnet} ${port}/${protocol}`);
   return outbound.flatMap(({ subnet, port }, index): Problem[] => {
     const at = `${key}.outbound.${index}`;
-    const own = inside.find((one) => within(subnet, one));
+    const own = inside.find((item) => within(subnet, item));
     if (own !== undefined) {
       return oneProblem(
         `${at}.subnet`,
@@ -138,7 +138,7 @@ function outboundProblems(key: string, outbound: readonly OutboundSettings[], in
 }
 
 function repositoryProblems(subnet: string | undefined, inside: readonly string[]): Problem[] {
-  const own = subnet === undefined ? undefined : inside.find((one) => within(subnet, one));
+  const own = subnet === undefined ? undefined : inside.find((item) => within(subnet, item));
   if (own === undefined) return [];
   return oneProblem(
     "quorum:backup.outbound.subnet",
@@ -147,8 +147,8 @@ function repositoryProblems(subnet: string | undefined, inside: readonly string[
 }
 
 /** Pods are distinguished only by their label `app`. */
-function nameProblems(jobs: readonly string[], services: readonly string[], parties: readonly Party[]): Problem[] {
-  const parts = parties.filter(({ place }) => isAppPlace(place)).map(({ app }) => app);
+function nameProblems(jobs: readonly string[], services: readonly string[], peers: readonly Peer[]): Problem[] {
+  const parts = peers.filter(({ place }) => isAppNamespaceRole(place)).map(({ app }) => app);
   const taken = (key: string, name: string, by: string): Problem => ({
     key: `${key}.${name}`,
     text: `is a name that is not allowed; it must differ from that of ${by}, as NetworkPolicies select pods by it`,
@@ -165,14 +165,14 @@ function nameProblems(jobs: readonly string[], services: readonly string[], part
 }
 
 /** A call can refer to all Services of a manifest or chart by the entry's name. */
-function additionNameProblems(
-  additions: readonly AdditionCaller[],
+function manifestNameProblems(
+  sources: readonly ManifestCaller[],
   others: readonly string[],
-  parties: readonly Party[],
+  peers: readonly Peer[],
 ): Problem[] {
-  const parts = parties.filter(({ place }) => isAppPlace(place)).map(({ app }) => app);
-  const names = additions.map(({ name }) => name);
-  return additions.flatMap(({ name, key }, index): Problem[] => {
+  const parts = peers.filter(({ place }) => isAppNamespaceRole(place)).map(({ app }) => app);
+  const names = sources.map(({ name }) => name);
+  return sources.flatMap(({ name, key }, index): Problem[] => {
     if (![...others, ...parts].includes(name) && names.indexOf(name) === index) return [];
     const text =
       "is a name that is not allowed; it must be another than that of a service, a job, an external host or a component of the platform, and one of quorum:manifests and quorum:charts together";

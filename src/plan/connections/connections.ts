@@ -1,6 +1,6 @@
 import { existingScraper } from "../monitoring/existing/index.ts";
 import {
-  type Additions,
+  type ManifestSources,
   type Call,
   calledService,
   calleeOf,
@@ -10,14 +10,14 @@ import {
   type Connection,
   type Endpoint,
   type Graph,
-  isParty,
+  isPeer,
   job,
   type NetworkSettings,
   outboundOf,
   type OutboundSettings,
   outside,
-  type Party,
-  type Place,
+  type Peer,
+  type NamespaceRole,
   type SecuredPods,
   service,
   tcp,
@@ -25,12 +25,12 @@ import {
 } from "../calls/index.ts";
 import { compareText } from "../util/index.ts";
 import type { JobKeys, ServiceKeys, Slice } from "../../config/schema/slice.ts";
-import { additionParts } from "./manifest-connections.ts";
+import { manifestGraphs } from "./manifest-connections.ts";
 import { callsOf } from "./call-connections.ts";
 import type { Certified } from "./challenge-connections.ts";
-import { datasourceConnections, type DatasourceNeeds } from "./datasource-connections.ts";
+import { datasourceConnections, type DatasourceInputs } from "./datasource-connections.ts";
 import type { ExternalHosts } from "./external-connections.ts";
-import type { CareControlPlane } from "../control-plane/etcd-jobs/index.ts";
+import type { EtcdJobControlPlane } from "../control-plane/etcd-jobs/index.ts";
 import type { BackedUpService } from "../platform/index.ts";
 import { type Client, clientConnections } from "./client-connections.ts";
 import { type ExposedPort, hasPeers, type PortedService, portsOf } from "../services/index.ts";
@@ -60,17 +60,17 @@ export interface JobConnections extends SecuredPods, Slice<JobKeys, "call?" | "a
 export interface ConnectionSettings extends PlatformSettings {
   readonly services: Readonly<Record<string, ServiceConnections>>;
   readonly jobs: Readonly<Record<string, JobConnections>>;
-  readonly monitoring: PlatformSettings["monitoring"] & DatasourceNeeds["monitoring"];
-  readonly controlPlane: NetworkSettings & CareControlPlane;
+  readonly monitoring: PlatformSettings["monitoring"] & DatasourceInputs["monitoring"];
+  readonly controlPlane: NetworkSettings & EtcdJobControlPlane;
   readonly mesh?: (NonNullable<PlatformSettings["mesh"]> & ExternalHosts) | undefined;
   /** The user's own manifests and charts. @default none */
-  readonly additions?: Additions | undefined;
+  readonly additions?: ManifestSources | undefined;
 }
 
 /** All connections of a stack: the single source of every network and authorization policy. */
 export interface ConnectionPlan extends Graph {
   /** Namespaces that have pods of the stack, or may get some. */
-  readonly places: readonly Place[];
+  readonly places: readonly NamespaceRole[];
   readonly network: ClusterNetwork;
 }
 
@@ -81,19 +81,19 @@ const otlpPorts = [ports.otlpGrpc, ports.otlpHttp];
 export function planConnections(settings: ConnectionSettings): ConnectionPlan {
   const network = clusterNetwork(settings.controlPlane);
   const platform = platformConnections(settings, network);
-  const added = additionParts(settings, network, controllerOf(settings));
-  const services = Object.entries(settings.services).map(([name, one]) => service(name, one));
-  const jobs = Object.entries(settings.jobs).map(([name, one]) => job(name, one));
-  const parties = [...services, ...jobs, ...added.parties, ...platform.parties].sort(byPlaceAndApp);
-  const places = [...new Set<Place>(["apps", "monitoring", ...parties.map(({ place }) => place)])].sort();
+  const added = manifestGraphs(settings, network, controllerOf(settings));
+  const services = Object.entries(settings.services).map(([name, item]) => service(name, item));
+  const jobs = Object.entries(settings.jobs).map(([name, item]) => job(name, item));
+  const parties = [...services, ...jobs, ...added.parties, ...platform.parties].sort(byNamespaceRoleAndApp);
+  const places = [...new Set<NamespaceRole>(["apps", "monitoring", ...parties.map(({ place }) => place)])].sort();
   return {
     parties,
     places,
     network,
     connections: [
       ...places.flatMap((place) => dnsOf(place, network)),
-      ...Object.entries(settings.services).flatMap(([name, one]) => connectionsOfService(name, one, settings)),
-      ...Object.entries(settings.jobs).flatMap(([name, one]) => connectionsOfJob(name, one, settings)),
+      ...Object.entries(settings.services).flatMap(([name, item]) => connectionsOfService(name, item, settings)),
+      ...Object.entries(settings.jobs).flatMap(([name, item]) => connectionsOfJob(name, item, settings)),
       ...added.connections,
       ...platform.connections,
       ...datasourceConnections(settings),
@@ -102,94 +102,94 @@ export function planConnections(settings: ConnectionSettings): ConnectionPlan {
 }
 
 /** Sources of requests to a service, in addition to its callers. */
-export function exposedTo(one: Pick<ServiceConnections, "expose" | "ingress" | "exposedTo">): readonly string[] {
-  return one.exposedTo ?? [...(one.expose ? ["outside"] : []), ...(one.ingress ? ["ingress"] : [])];
+export function exposedTo(item: Pick<ServiceConnections, "expose" | "ingress" | "exposedTo">): readonly string[] {
+  return item.exposedTo ?? [...(item.expose ? ["outside"] : []), ...(item.ingress ? ["ingress"] : [])];
 }
 
 /** Access to the cluster's DNS for all pods of a namespace. */
-export function dnsOf(place: Place, network: ClusterNetwork): Connection[] {
+export function dnsOf(place: NamespaceRole, network: ClusterNetwork): Connection[] {
   const { dnsCaches: caches = [], dnsPods = [], dnsAnywhere: anywhere = false } = network;
   const from: Endpoint = { kind: "everyone", place };
   const why = `quorum:namespaces.${place}`;
   const ports = [...new Set([dnsPort, ...dnsPods.map(({ port }) => port)])];
   return ports.flatMap((port) => {
-    const pods = dnsPods.filter((one) => one.port === port).map(({ namespace, labels }) => ({ namespace, labels }));
+    const pods = dnsPods.filter((pod) => pod.port === port).map(({ namespace, labels }) => ({ namespace, labels }));
     const to: Endpoint = { kind: "dns", caches: port === dnsPort ? caches : [], pods, anywhere };
     return (["UDP", "TCP"] as const).map((protocol) => ({ from, to, port, protocol, why }));
   });
 }
 
-function connectionsOfService(name: string, one: ServiceConnections, settings: ConnectionSettings): Connection[] {
-  const own = service(name, one);
+function connectionsOfService(name: string, item: ServiceConnections, settings: ConnectionSettings): Connection[] {
+  const own = service(name, item);
   const key = `quorum:services.${name}`;
-  const places = exposedTo(one);
+  const places = exposedTo(item);
   const from: Connection[] = [];
-  const [main] = portsOf(one);
+  const [main] = portsOf(item);
   if (main !== undefined) {
     const { port, protocol } = main;
     if (places.includes("outside")) {
       from.push({ ...tcp(outside, own, port, `${key}.exposedTo`), protocol });
-      for (const exposed of one.expose?.ports ?? [])
+      for (const exposed of item.expose?.ports ?? [])
         from.push({ ...tcp(outside, own, exposed.targetPort, `${key}.expose.ports`), protocol: exposed.protocol });
     }
     if (places.includes("ingress")) from.push(tcp(controllerOf(settings), own, port, `${key}.exposedTo`));
-    if (one.scrape && settings.monitoring.prometheus.enabled)
+    if (item.scrape && settings.monitoring.prometheus.enabled)
       from.push({
-        ...tcp(parts.prometheus.pods, own, one.scrapeAt?.port ?? port, `${key}.scrape`),
-        ...(one.scrapeAt?.path !== undefined && { asked: { paths: [one.scrapeAt.path] } }),
+        ...tcp(parts.prometheus.pods, own, item.scrapeAt?.port ?? port, `${key}.scrape`),
+        ...(item.scrapeAt?.path !== undefined && { asked: { paths: [item.scrapeAt.path] } }),
       });
     const scraper = existingScraper(settings.monitoring.existing);
-    if (one.scrape && scraper !== undefined)
+    if (item.scrape && scraper !== undefined)
       from.push({
-        ...tcp(scraper, own, one.scrapeAt?.port ?? port, `${key}.scrape`),
-        asked: { methods: ["GET"], paths: [one.scrapeAt?.path ?? "/metrics"] },
+        ...tcp(scraper, own, item.scrapeAt?.port ?? port, `${key}.scrape`),
+        asked: { methods: ["GET"], paths: [item.scrapeAt?.path ?? "/metrics"] },
       });
     from.push(...alertsTo(name, own, port, settings));
   }
-  if (one.traces ?? true) from.push(...telemetryOf(own, `${key}.traces`, settings));
+  if (item.traces ?? true) from.push(...telemetryOf(own, `${key}.traces`, settings));
   return [
     ...from,
-    ...clientConnections(own, one.calledFrom, portsOf(one), `${key}.calledFrom`),
-    ...peersOf(name, one),
-    ...callsOf(own, one.calls, `${key}.calls`, settings),
-    ...outboundOf(own, one.outbound, `${key}.outbound`),
-    ...apiServerCalls(own, one, key, settings),
+    ...clientConnections(own, item.calledFrom, portsOf(item), `${key}.calledFrom`),
+    ...peersOf(name, item),
+    ...callsOf(own, item.calls, `${key}.calls`, settings),
+    ...outboundOf(own, item.outbound, `${key}.outbound`),
+    ...apiServerCalls(own, item, key, settings),
   ];
 }
 
 /** To the stack's gateway, or to the collector that replaces it. */
-function telemetryOf(own: Party, why: string, { monitoring }: ConnectionSettings): Connection[] {
-  if (monitoring.collector.gateway.enabled) return otlpPorts.map((port) => tcp(own, parts.gateway.pods, port, why));
+function telemetryOf(own: Peer, reason: string, { monitoring }: ConnectionSettings): Connection[] {
+  if (monitoring.collector.gateway.enabled) return otlpPorts.map((port) => tcp(own, parts.gateway.pods, port, reason));
   if (monitoring.existing?.otlp === undefined) return [];
   const { endpoint, outbound } = monitoring.existing.otlp;
-  return toUrl(own, endpoint, outbound, why);
+  return toUrl(own, endpoint, outbound, reason);
 }
 
 function apiServerCalls(
-  own: Party,
+  own: Peer,
   { access = {}, serviceAccount }: Pick<JobConnections, "access" | "serviceAccount">,
   key: string,
   { controlPlane }: ConnectionSettings,
 ): Connection[] {
-  const hasRights = Object.keys(access).length > 0;
-  if (!hasRights && (serviceAccount?.name === undefined || serviceAccount.hasToken === false)) return [];
-  return callsApiServer(own, clusterNetwork(controlPlane), `${key}.${hasRights ? "access" : "serviceAccount"}`);
+  const hasPermissions = Object.keys(access).length > 0;
+  if (!hasPermissions && (serviceAccount?.name === undefined || serviceAccount.hasToken === false)) return [];
+  return callsApiServer(own, clusterNetwork(controlPlane), `${key}.${hasPermissions ? "access" : "serviceAccount"}`);
 }
 
 /**
  * Pods of a clustered StatefulSet use internal ports that no caller needs, so they can connect to each other on every
  * port. With a role, only services that list themselves in their calls can.
  */
-function peersOf(name: string, one: ServiceConnections): Connection[] {
-  const own = service(name, one);
-  const asks = one.calls.some((call) => calleeOf(call) === name);
-  if (!asks && !hasPeers(one)) return [];
+function peersOf(name: string, item: ServiceConnections): Connection[] {
+  const own = service(name, item);
+  const asks = item.calls.some((call) => calleeOf(call) === name);
+  if (!asks && !hasPeers(item)) return [];
   const why = `quorum:services.${name}.${asks ? "calls" : "replicas"}`;
   return [{ from: own, to: own, port: undefined, protocol: "TCP", why }];
 }
 
 /** Connections from Alertmanager to a service of the stack. */
-function alertsTo(name: string, own: Party, port: number, { monitoring }: ConnectionSettings): Connection[] {
+function alertsTo(name: string, own: Peer, port: number, { monitoring }: ConnectionSettings): Connection[] {
   const { enabled, receivers, deadMansSwitch } = monitoring.alertmanager;
   if (!enabled) return [];
   const calls = [
@@ -203,27 +203,27 @@ function alertsTo(name: string, own: Party, port: number, { monitoring }: Connec
   );
 }
 
-function connectionsOfJob(name: string, one: JobConnections, settings: ConnectionSettings): Connection[] {
-  const own = job(name, one);
+function connectionsOfJob(name: string, item: JobConnections, settings: ConnectionSettings): Connection[] {
+  const own = job(name, item);
   const key = `quorum:jobs.${name}`;
-  const first = one.call === undefined ? [] : [calledService(one.call)];
-  const others = one.calls.filter((call) => !first.includes(calleeOf(call)));
+  const first = item.call === undefined ? [] : [calledService(item.call)];
+  const others = item.calls.filter((call) => !first.includes(calleeOf(call)));
   return [
     ...callsOf(own, first, `${key}.call`, settings),
     ...callsOf(own, others, `${key}.calls`, settings),
-    ...outboundOf(own, one.outbound, `${key}.outbound`),
-    ...apiServerCalls(own, one, key, settings),
+    ...outboundOf(own, item.outbound, `${key}.outbound`),
+    ...apiServerCalls(own, item, key, settings),
   ];
 }
 
-function byPlaceAndApp(a: Party, b: Party): number {
+function byNamespaceRoleAndApp(a: Peer, b: Peer): number {
   return a.place === b.place ? compareText(a.app, b.app) : compareText(a.place, b.place);
 }
 
 /** Finds the connections of a peer as source or as destination, without those of its whole namespace; indexed, for many lookups. */
-export function connectionIndex(plan: Graph, end: "from" | "to"): (party: Party) => readonly Connection[] {
-  const key = ({ place, app }: Party) => `${place}/${app}`;
-  const ends = plan.connections.filter((one) => isParty(one[end]));
-  const byParty = Map.groupBy(ends, (one) => key(one[end] as Party));
-  return (party) => byParty.get(key(party)) ?? [];
+export function connectionIndex(plan: Graph, end: "from" | "to"): (peer: Peer) => readonly Connection[] {
+  const key = ({ place, app }: Peer) => `${place}/${app}`;
+  const ends = plan.connections.filter((connection) => isPeer(connection[end]));
+  const byPeer = Map.groupBy(ends, (item) => key(item[end] as Peer));
+  return (peer) => byPeer.get(key(peer)) ?? [];
 }

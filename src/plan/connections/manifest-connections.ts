@@ -1,90 +1,92 @@
 import {
-  type Addition,
-  addition,
-  type Additions,
+  type ManifestSource,
+  manifestPeer,
+  type ManifestSources,
   callsApiServer,
   type ClusterNetwork,
   type Connection,
   type Endpoint,
   type Graph,
-  isParty,
+  isPeer,
   objectsOf,
   outboundOf,
   podsOf,
   tcp,
 } from "../calls/index.ts";
-import { type ExistingNeeds, existingScraper } from "../monitoring/existing/index.ts";
+import { type ExistingInputs, existingScraper } from "../monitoring/existing/index.ts";
 import { scrapedPods } from "../monitoring/scrape/index.ts";
 import { entriesOf, servicesOf, servicesOfApiServers } from "../manifests/index.ts";
 import { type Callees, callsOf } from "./call-connections.ts";
 import { clientConnections } from "./client-connections.ts";
 import { parts } from "../catalog/index.ts";
 
-interface AdditionNeeds extends Callees {
-  readonly additions?: Additions | undefined;
-  readonly monitoring: Pick<ExistingNeeds, "prometheus" | "existing">;
+interface ManifestInputs extends Callees {
+  readonly additions?: ManifestSources | undefined;
+  readonly monitoring: Pick<ExistingInputs, "prometheus" | "existing">;
 }
 
 /** Connections to and from the pods of the user's own manifests and charts. */
-export function additionParts(settings: AdditionNeeds, network: ClusterNetwork, controller: Endpoint): Graph {
+export function manifestGraphs(settings: ManifestInputs, network: ClusterNetwork, controller: Endpoint): Graph {
   const all = Object.entries(settings.additions ?? {});
   return {
-    parties: all.filter(([, one]) => one.ownNamespace === undefined).map(([name, one]) => addition(name, one)),
-    connections: all.flatMap(([name, one]) => connectionsOf(name, one, settings, network, controller)),
+    parties: all.filter(([, item]) => item.ownNamespace === undefined).map(([name, item]) => manifestPeer(name, item)),
+    connections: all.flatMap(([name, item]) => connectionsOf(name, item, settings, network, controller)),
   };
 }
 
 function connectionsOf(
   name: string,
-  one: Addition,
-  settings: AdditionNeeds,
+  item: ManifestSource,
+  settings: ManifestInputs,
   network: ClusterNetwork,
   controller: Endpoint,
 ): Connection[] {
-  const own = addition(name, one);
-  const calls = callsOf(own, one.calls, `${one.key}.calls`, settings);
-  const fromElsewhere = otherNamespaces(one).flatMap((namespace) =>
-    calls.flatMap((call) => (isParty(call.to) ? [{ ...call, from: { kind: "elsewhere", namespace } as const }] : [])),
+  const own = manifestPeer(name, item);
+  const calls = callsOf(own, item.calls, `${item.key}.calls`, settings);
+  const fromElsewhere = otherNamespaces(item).flatMap((namespace) =>
+    calls.flatMap((call) => (isPeer(call.to) ? [{ ...call, from: { kind: "elsewhere", namespace } as const }] : [])),
   );
   // Pods in other namespaces have no NetworkPolicies of the stack.
-  if (one.ownNamespace !== undefined) return fromElsewhere;
+  if (item.ownNamespace !== undefined) return fromElsewhere;
   const { prometheus, existing } = settings.monitoring;
   const scraper = prometheus.enabled ? parts.prometheus.pods : existingScraper(existing);
   return [
     ...fromElsewhere,
     // Pods of one manifest or chart can connect to each other.
-    { from: own, to: own, port: undefined, protocol: "TCP", why: one.key },
-    ...entriesOf(name, one).flatMap(({ place, service }) =>
+    { from: own, to: own, port: undefined, protocol: "TCP", why: item.key },
+    ...entriesOf(name, item).flatMap(({ place, service }) =>
       service.ports.map(({ port, protocol }): Connection => {
         const from: Endpoint = place === "outside" ? { kind: "outside" } : controller;
-        return { from, to: { ...own, only: service.selector ?? {} }, port, protocol, why: `${one.key}.exposedTo` };
+        return { from, to: { ...own, only: service.selector ?? {} }, port, protocol, why: `${item.key}.exposedTo` };
       }),
     ),
-    ...servicesOfApiServers(name, one, settings.additions ?? {}).flatMap(({ selector = {}, ports }) => {
+    ...servicesOfApiServers(name, item, settings.additions ?? {}).flatMap(({ selector = {}, ports }) => {
       const from: Endpoint = { kind: "api-server", addresses: network.apiServers };
-      return ports.map((to): Connection => ({ from, to: { ...own, only: selector }, ...to, why: one.key }));
+      return ports.map((to): Connection => ({ from, to: { ...own, only: selector }, ...to, why: item.key }));
     }),
     ...(scraper === undefined
       ? []
-      : scrapedPods({ [name]: one }).map(({ labels, port }) => tcp(scraper, { ...own, only: labels }, port, one.key))),
-    ...(usesApiServer(one) ? callsApiServer(own, network, one.key) : []),
+      : scrapedPods({ [name]: item }).map(({ labels, port }) =>
+          tcp(scraper, { ...own, only: labels }, port, item.key),
+        )),
+    ...(usesApiServer(item) ? callsApiServer(own, network, item.key) : []),
     ...calls,
-    ...servicesOf(name, one).flatMap(({ beside, selector = {}, ports }) =>
-      beside ? clientConnections({ ...own, only: selector }, one.calledFrom, ports, `${one.key}.calledFrom`) : [],
+    ...servicesOf(name, item).flatMap(({ beside, selector = {}, ports }) =>
+      beside ? clientConnections({ ...own, only: selector }, item.calledFrom, ports, `${item.key}.calledFrom`) : [],
     ),
-    ...outboundOf(own, one.outbound, `${one.key}.outbound`),
+    ...outboundOf(own, item.outbound, `${item.key}.outbound`),
   ];
 }
 
 /** Namespaces of its pods other than the services' namespace. */
-function otherNamespaces(one: Addition): string[] {
-  const ofPods = objectsOf(one).flatMap((object) => (podsOf(object) ? (object.metadata.namespace ?? []) : []));
-  return [...new Set([...ofPods, ...(one.ownNamespace === undefined ? [] : [one.ownNamespace])])]
-    .filter((namespace) => namespace !== one.namespace)
+function otherNamespaces(item: ManifestSource): string[] {
+  const ofPods = objectsOf(item).flatMap((object) => (podsOf(object) ? (object.metadata.namespace ?? []) : []));
+  return [...new Set([...ofPods, ...(item.ownNamespace === undefined ? [] : [item.ownNamespace])])]
+    .filter((namespace) => namespace !== item.namespace)
     .sort();
 }
 
 /** Manifests and charts with RBAC permissions need a connection to the API server. */
-function usesApiServer(one: Addition): boolean {
-  return objectsOf(one).some(({ kind }) => kind === "RoleBinding" || kind === "ClusterRoleBinding");
+function usesApiServer(item: ManifestSource): boolean {
+  return objectsOf(item).some(({ kind }) => kind === "RoleBinding" || kind === "ClusterRoleBinding");
 }

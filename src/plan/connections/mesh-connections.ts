@@ -13,17 +13,17 @@ import {
   ports,
 } from "../catalog/index.ts";
 import {
-  anywhere,
+  anyAddress,
   callsApiServer,
   type ClusterNetwork,
   type Connection,
   type Endpoint,
   type Graph,
   joinGraphs,
-  nobody,
+  emptyGraph,
   outside,
-  type Party,
-  type Place,
+  type Peer,
+  type NamespaceRole,
   type SecuredPods,
   service,
   tcp,
@@ -38,13 +38,13 @@ type MeshSettings = MeshMode &
   Slice<StackKeys["mesh"], "jwt?.jwksUri?" | "jwt?.subnets?" | "kiali?.enabled" | "kiali?.expose?.{}">;
 
 /** Stack settings that determine network access of the mesh's own components. */
-export interface MeshConnectionNeeds extends Slice<
+export interface MeshConnectionInputs extends Slice<
   StackKeys,
   "ingress.controller" | "ingress.expose?.httpPort" | "ingress.expose?.httpsPort"
 > {
   readonly mesh?: MeshSettings | undefined;
   readonly services?: Readonly<Record<string, SecuredPods & { readonly mesh?: boolean | undefined }>> | undefined;
-  readonly namespaces?: (Readonly<Partial<Record<Place, string>>> & { readonly mesh: string }) | undefined;
+  readonly namespaces?: (Readonly<Partial<Record<NamespaceRole, string>>> & { readonly mesh: string }) | undefined;
   readonly monitoring: {
     readonly prometheus: { readonly enabled: boolean };
     readonly collector?: { readonly gateway: { readonly enabled: boolean } } | undefined;
@@ -58,9 +58,9 @@ const key = "quorum:mesh";
  * Connections to and from Istio's components. Every proxy in the mesh connects to istiod for its certificate and its
  * configuration; all other connections are those of its service.
  */
-export function meshPart(needs: MeshConnectionNeeds, network: ClusterNetwork): Graph {
+export function meshGraph(needs: MeshConnectionInputs, network: ClusterNetwork): Graph {
   const { mesh, monitoring } = needs;
-  if (!isMeshed(mesh)) return nobody;
+  if (!isMeshed(mesh)) return emptyGraph;
   const control = controlOf(needs);
   const scraped = monitoring.prometheus.enabled;
   const proxies: Connection[] = [
@@ -73,21 +73,21 @@ export function meshPart(needs: MeshConnectionNeeds, network: ClusterNetwork): G
     { parties: [], connections: proxies },
     installedGraph(scraped, network),
     tokenGraph(mesh),
-    hasEgressGateway(mesh) ? egressGraph(needs) : nobody,
-    needs.ingress.controller === "istio" ? gatewayGraph(needs) : nobody,
-    mesh.kiali?.enabled === true ? kialiGraph(needs) : nobody,
+    hasEgressGateway(mesh) ? egressGraph(needs) : emptyGraph,
+    needs.ingress.controller === "istio" ? gatewayGraph(needs) : emptyGraph,
+    mesh.kiali?.enabled === true ? kialiGraph(needs) : emptyGraph,
   ]);
 }
 
 /** The services' proxies, which Prometheus scrapes over mutual TLS. */
-function scrapedProxies({ services = {} }: MeshConnectionNeeds): Connection[] {
+function scrapedProxies({ services = {} }: MeshConnectionInputs): Connection[] {
   return Object.entries(services)
-    .filter(([, one]) => isMember(one))
-    .map(([name, one]) => tcp(parts.prometheus.pods, service(name, one), meshPorts.secureStats, key));
+    .filter(([, item]) => isMember(item))
+    .map(([name, item]) => tcp(parts.prometheus.pods, service(name, item), meshPorts.secureStats, key));
 }
 
 /** Pods of istiod, also of an existing one. */
-function controlOf({ mesh, namespaces }: MeshConnectionNeeds): Endpoint {
+function controlOf({ mesh, namespaces }: MeshConnectionInputs): Endpoint {
   return mesh?.mode === "existing" ? { kind: "controller", namespace: namespaces?.mesh } : istiod;
 }
 
@@ -99,14 +99,12 @@ function installedGraph(scraped: boolean, network: ClusterNetwork): Graph {
       ...callsApiServer(istiod, network, key),
       ...callsApiServer(cniAgent, network, key),
       tcp(apiServers, istiod, meshPorts.webhooks, key),
-      ...(scraped
-        ? [istiod, cniAgent].map((party) => tcp(parts.prometheus.pods, party, meshPorts.monitoring, key))
-        : []),
+      ...(scraped ? [istiod, cniAgent].map((peer) => tcp(parts.prometheus.pods, peer, meshPorts.monitoring, key)) : []),
     ],
   };
 }
 
-function gatewayGraph({ ingress, monitoring }: MeshConnectionNeeds): Graph {
+function gatewayGraph({ ingress, monitoring }: MeshConnectionInputs): Graph {
   const { httpPort, httpsPort } = ingress.expose ?? {};
   return {
     parties: [ingressGateway],
@@ -120,7 +118,7 @@ function gatewayGraph({ ingress, monitoring }: MeshConnectionNeeds): Graph {
 }
 
 /** Callers declare their own connections to the gateway; only the gateway connects to the external hosts. */
-function egressGraph({ mesh, monitoring }: MeshConnectionNeeds): Graph {
+function egressGraph({ mesh, monitoring }: MeshConnectionInputs): Graph {
   return {
     parties: [egressGateway],
     connections: [...ofAnyGateway(egressGateway, monitoring), ...gatewayToExternal(mesh ?? {})],
@@ -128,7 +126,7 @@ function egressGraph({ mesh, monitoring }: MeshConnectionNeeds): Graph {
 }
 
 /** Connections for its certificate and configuration, its metrics, and its spans, which proxies send without TLS. */
-function ofAnyGateway(own: Party, { collector: traces, prometheus: scraped, tls }: MeshConnectionNeeds["monitoring"]) {
+function ofAnyGateway(own: Peer, { collector: traces, prometheus: scraped, tls }: MeshConnectionInputs["monitoring"]) {
   return [
     tcp(own, istiod, meshPorts.xds, key),
     ...(scraped.enabled ? [tcp(parts.prometheus.pods, own, meshPorts.proxyStats, key)] : []),
@@ -140,24 +138,24 @@ function ofAnyGateway(own: Party, { collector: traces, prometheus: scraped, tls 
 
 /** istiod fetches the signing keys of the token issuers and passes them to the gateway's pods. */
 function tokenGraph({ jwt }: MeshSettings): Graph {
-  if (jwt?.jwksUri === undefined) return nobody;
+  if (jwt?.jwksUri === undefined) return emptyGraph;
   const { hostname, port } = new URL(jwt.jwksUri);
-  const ranges = parseAddress(hostname) === undefined ? (jwt.subnets ?? [anywhere]) : [`${hostname}/32`];
+  const ranges = parseAddress(hostname) === undefined ? (jwt.subnets ?? [anyAddress]) : [`${hostname}/32`];
   const to = ranges.map((subnet): Endpoint => ({ kind: "subnet", subnet }));
   return {
     parties: [],
-    connections: to.map((one) => tcp(istiod, one, port === "" ? 443 : Number(port), `${key}.jwt.jwksUri`)),
+    connections: to.map((item) => tcp(istiod, item, port === "" ? 443 : Number(port), `${key}.jwt.jwksUri`)),
   };
 }
 
 /** Kiali's connections to the mesh; the others are in its row. */
-function kialiGraph({ monitoring }: MeshConnectionNeeds): Graph {
-  const { pods, key: why } = platformParts.kiali;
+function kialiGraph({ monitoring }: MeshConnectionInputs): Graph {
+  const { pods, key: reason } = platformParts.kiali;
   return {
     parties: [],
     connections: [
-      tcp(pods, istiod, meshPorts.monitoring, why),
-      ...(monitoring.prometheus.enabled ? [tcp(pods, parts.prometheus.pods, parts.prometheus.port, why)] : []),
+      tcp(pods, istiod, meshPorts.monitoring, reason),
+      ...(monitoring.prometheus.enabled ? [tcp(pods, parts.prometheus.pods, parts.prometheus.port, reason)] : []),
     ],
   };
 }

@@ -1,5 +1,5 @@
 import {
-  anywhereAt,
+  anyAddressAt,
   callsApiServer,
   type ClusterNetwork,
   type Connection,
@@ -8,7 +8,7 @@ import {
   outboundOf,
   type OutboundSettings,
   outside,
-  type Party,
+  type Peer,
   portOf,
   tcp,
   toUrl,
@@ -84,7 +84,7 @@ type SignInCalls = Slice<NonNullable<StackKeys["monitoring"]["signIn"]>, "issuer
 };
 
 /** Stack settings that determine network access of the monitoring components. */
-export interface MonitoringNeeds {
+export interface MonitoringInputs {
   readonly monitoring: MonitoringConnections;
   readonly platform: "owned" | "shared";
 }
@@ -97,12 +97,12 @@ const key = "quorum:monitoring";
  *
  * @param controller pods that forward external requests to everything with an ingress
  */
-export function monitoringPart(
-  { monitoring, platform }: MonitoringNeeds,
+export function monitoringGraph(
+  { monitoring, platform }: MonitoringInputs,
   network: ClusterNetwork,
   controller: Endpoint,
 ): Graph {
-  const there = partsWith("pods").filter((name) => settingsOf<Present, PartWith<"pods">>(name, monitoring).enabled);
+  const exists = partsWith("pods").filter((name) => settingsOf<Present, PartWith<"pods">>(name, monitoring).enabled);
   const others: { readonly [Name in PartName]?: () => readonly Connection[] } = {
     prometheus: () => scrapes(monitoring, platform, network),
     alertmanager: () => alerts(monitoring),
@@ -113,10 +113,10 @@ export function monitoringPart(
   };
   const people = peopleGraph(monitoring, controller);
   return {
-    parties: [...there.map((name) => parts[name].pods), ...people.parties],
+    parties: [...exists.map((name) => parts[name].pods), ...people.parties],
     connections: [
-      ...there.flatMap((name) => [
-        ...usualCalls(name, there, network, monitoring.prometheus.otlpReceiver === true),
+      ...exists.flatMap((name) => [
+        ...defaultCalls(name, exists, network, monitoring.prometheus.otlpReceiver === true),
         ...(others[name]?.() ?? []),
       ]),
       ...people.connections,
@@ -125,18 +125,20 @@ export function monitoringPart(
 }
 
 /** Connections of a component that its table row lists, to those components that the stack has. */
-function usualCalls(
+function defaultCalls(
   name: PartWith<"pods">,
-  there: readonly PartWith<"pods">[],
+  exists: readonly PartWith<"pods">[],
   network: ClusterNetwork,
   otlp: boolean,
 ): readonly Connection[] {
   const { pods } = parts[name];
   const { asksApiServer, asks = [], sendsTo = [] } = rows[name];
-  const called = there.filter((one) => asks.includes(one) || (sendsTo.includes(one) && (one !== "prometheus" || otlp)));
+  const called = exists.filter(
+    (item) => asks.includes(item) || (sendsTo.includes(item) && (item !== "prometheus" || otlp)),
+  );
   return [
     ...(asksApiServer === true ? callsApiServer(pods, network, keyOf(name)) : []),
-    ...called.map((one) => tcp(pods, parts[one].pods, parts[one].port, keyOf(name))),
+    ...called.map((item) => tcp(pods, parts[item].pods, parts[item].port, keyOf(name))),
   ];
 }
 
@@ -146,27 +148,27 @@ function scrapes(
   network: ClusterNetwork,
 ): Connection[] {
   const own = parts.prometheus.pods;
-  const why = keyOf("prometheus");
+  const reason = keyOf("prometheus");
   const nodes: Endpoint = { kind: "nodes", addresses: network.nodes };
   const cluster =
     platform === "shared"
       ? []
       : [
           ...[...new Set([...Object.values(nodePorts), ...(network.metricsPorts ?? [])])].map((port) =>
-            tcp(own, nodes, port, why),
+            tcp(own, nodes, port, reason),
           ),
-          tcp(own, { kind: "dns" }, coreDnsMetricsPort, why),
+          tcp(own, { kind: "dns" }, coreDnsMetricsPort, reason),
         ];
   // node-exporter uses the host network, so connections to it are connections to the nodes.
   const scraped = scrapedParts(monitoring)
     .filter(({ name }) => name !== "nodeExporter")
-    .map(({ party, port }) => tcp(own, party, port, why));
+    .map(({ party, port }) => tcp(own, party, port, reason));
   const { scrape = [], remoteWrite = [] } = monitoring.prometheus;
   return [
     ...cluster,
     ...scraped,
-    ...ownTargetConnections(own, scrape, `${why}.scrape`),
-    ...remoteWriteConnections(own, remoteWrite, `${why}.remoteWrite`),
+    ...ownTargetConnections(own, scrape, `${reason}.scrape`),
+    ...remoteWriteConnections(own, remoteWrite, `${reason}.remoteWrite`),
   ];
 }
 
@@ -178,15 +180,15 @@ function scrapesOfGateway(monitoring: MonitoringConnections): Connection[] {
 
 function alerts({ alertmanager }: MonitoringConnections): Connection[] {
   const own = parts.alertmanager.pods;
-  const why = keyOf("alertmanager");
+  const reason = keyOf("alertmanager");
   const peers = (["TCP", "UDP"] as const).map((protocol): Connection => ({
     from: own,
     to: own,
     port: ports.alertmanagerCluster,
     protocol,
-    why: `${why}.replicas`,
+    why: `${reason}.replicas`,
   }));
-  return [...peers, ...outboundOf(own, alertmanager.outbound ?? receiverPorts(alertmanager), why)];
+  return [...peers, ...outboundOf(own, alertmanager.outbound ?? receiverPorts(alertmanager), reason)];
 }
 
 /** The addresses of receivers outside the stack are unknown; only their ports are known. */
@@ -201,18 +203,18 @@ export function receiverPorts(
     ]),
   ].filter((url) => typeof url === "string");
   const mail = Object.values(settings.receivers).flatMap(({ email }) => (email ? [smtpPort(email.smarthost)] : []));
-  return [...new Set([...urls.map(portOf), ...mail])].sort((a, b) => a - b).map(anywhereAt);
+  return [...new Set([...urls.map(portOf), ...mail])].sort((a, b) => a - b).map(anyAddressAt);
 }
 
 function smtpPort(smarthost: string): number {
   return Number(smarthost.slice(smarthost.lastIndexOf(":") + 1));
 }
 
-function signInCalls(from: Party, { signIn }: MonitoringConnections): Connection[] {
+function signInCalls(from: Peer, { signIn }: MonitoringConnections): Connection[] {
   if (signIn === undefined) return [];
   const { issuerUrl, tokenUrl, apiUrl, outbound } = signIn;
   const ports = new Set([issuerUrl, tokenUrl, apiUrl].filter((url) => url !== undefined).map(portOf));
-  return outboundOf(from, outbound === undefined ? [...ports].map(anywhereAt) : [outbound], `${key}.signIn`);
+  return outboundOf(from, outbound === undefined ? [...ports].map(anyAddressAt) : [outbound], `${key}.signIn`);
 }
 
 function storedLines({ loki: { s3 } }: MonitoringConnections): Connection[] {
@@ -221,31 +223,31 @@ function storedLines({ loki: { s3 } }: MonitoringConnections): Connection[] {
 
 function spans({ zipkin: { elasticsearch } }: MonitoringConnections): Connection[] {
   if (elasticsearch === undefined) return [];
-  const { url, outbound = anywhereAt(portOf(url)) } = elasticsearch;
+  const { url, outbound = anyAddressAt(portOf(url)) } = elasticsearch;
   return outboundOf(parts.zipkin.pods, [outbound], `${keyOf("zipkin")}.elasticsearch`);
 }
 
 /** User access to components with a web page or an API. */
 function peopleGraph(monitoring: MonitoringConnections, controller: Endpoint): Graph {
   const proxied: readonly string[] = partsBehindSignIn(monitoring);
-  const proxies: Party[] = [];
+  const proxies: Peer[] = [];
   const connections: Connection[] = [];
   for (const name of exposedParts) {
-    const { pods: party, port } = parts[name];
+    const { pods: peer, port } = parts[name];
     const { enabled, expose, ingress }: Reached = monitoring[name];
     if (!enabled) continue;
-    if (expose !== undefined) connections.push(tcp(outside, party, port, `${key}.${name}.expose`));
+    if (expose !== undefined) connections.push(tcp(outside, peer, port, `${key}.${name}.expose`));
     if (ingress === undefined) continue;
-    const why = `${key}.${name}.ingress`;
+    const reason = `${key}.${name}.ingress`;
     if (!proxied.includes(name)) {
-      connections.push(tcp(controller, party, port, why));
+      connections.push(tcp(controller, peer, port, reason));
       continue;
     }
     const proxy = signInProxy(name);
     proxies.push(proxy);
     connections.push(
-      tcp(controller, proxy, ports.signInProxy, why),
-      tcp(proxy, party, port, why),
+      tcp(controller, proxy, ports.signInProxy, reason),
+      tcp(proxy, peer, port, reason),
       ...signInCalls(proxy, monitoring),
     );
   }

@@ -2,8 +2,8 @@ import {
   type ClusterNetwork,
   type Connection,
   type Endpoint,
-  type Party,
-  type Place,
+  type Peer,
+  type NamespaceRole,
   podLabels,
   within,
 } from "../calls/index.ts";
@@ -14,7 +14,7 @@ interface LabelSelector {
 }
 
 /** One of the peers of a rule, in the form of networking.k8s.io/v1. */
-export interface Peer {
+export interface PolicyPeer {
   readonly podSelector?: LabelSelector;
   readonly namespaceSelector?: LabelSelector;
   readonly ipBlock?: { readonly cidr: string; readonly except?: string[] };
@@ -29,13 +29,13 @@ export interface PolicySpec {
   readonly podSelector: LabelSelector;
   readonly policyTypes: ("Ingress" | "Egress")[];
   /** Without `from`, everyone may connect; without `to`, everything may be reached. */
-  readonly ingress?: (Ports & { readonly from?: Peer[] })[];
-  readonly egress?: (Ports & { readonly to?: Peer[] })[];
+  readonly ingress?: (Ports & { readonly from?: PolicyPeer[] })[];
+  readonly egress?: (Ports & { readonly to?: PolicyPeer[] })[];
 }
 
 /** A NetworkPolicy, before its namespace exists. */
 export interface PlannedPolicy {
-  readonly place: Place;
+  readonly place: NamespaceRole;
   readonly name: string;
   /** The configuration keys that require its rules. */
   readonly why: readonly string[];
@@ -43,10 +43,10 @@ export interface PlannedPolicy {
 }
 
 /** Namespaces by their purpose; those that no connection of the plan uses can be omitted. */
-type Names = Readonly<Partial<Record<Place, string>>>;
+type Names = Readonly<Partial<Record<NamespaceRole, string>>>;
 
 /** Every address. External packets arrive from a node's address, which many networks allocate from the pod range. */
-const anywhere = "0.0.0.0/0";
+const anyAddress = "0.0.0.0/0";
 /** Excluded from wider subnets: cloud metadata services return the node's credentials there. */
 const linkLocal = "169.254.0.0/16";
 
@@ -61,15 +61,15 @@ export function planNetworkPolicies(plan: ConnectionPlan, names: Names): Planned
   const of: Ends = { taken: connectionIndex(plan, "to"), made: connectionIndex(plan, "from") };
   return [
     ...plan.places.flatMap((place) => wholeNamespace(place, plan, peers)),
-    ...plan.parties.map((party) => policyOf(party, of, peers)),
+    ...plan.parties.map((peer) => policyOf(peer, of, peers)),
   ];
 }
 
 /** Undefined: a rule without peers, because no peer would select all intended endpoints. */
-type Peers = (endpoint: Endpoint) => Peer[] | undefined;
-type Ends = Readonly<Record<"taken" | "made", (party: Party) => readonly Connection[]>>;
+type Peers = (endpoint: Endpoint) => PolicyPeer[] | undefined;
+type Ends = Readonly<Record<"taken" | "made", (peer: Peer) => readonly Connection[]>>;
 
-function wholeNamespace(place: Place, plan: ConnectionPlan, peers: Peers): PlannedPolicy[] {
+function wholeNamespace(place: NamespaceRole, plan: ConnectionPlan, peers: Peers): PlannedPolicy[] {
   const shared = plan.connections.filter(({ from }) => from.kind === "everyone" && from.place === place);
   const [dns, others] = [shared.filter(({ to }) => to.kind === "dns"), shared.filter(({ to }) => to.kind !== "dns")];
   return [
@@ -99,33 +99,33 @@ function wholeNamespace(place: Place, plan: ConnectionPlan, peers: Peers): Plann
 }
 
 /** Each policy has both directions, even if one is empty, so that it is complete for its peer. */
-function policyOf(party: Party, of: Ends, peers: Peers): PlannedPolicy {
-  const taken = of.taken(party);
-  const made = of.made(party);
+function policyOf(peer: Peer, of: Ends, peers: Peers): PlannedPolicy {
+  const taken = of.taken(peer);
+  const created = of.made(peer);
   return {
-    place: party.place,
-    name: `${party.kind}-${party.app}`,
-    why: whyOf([...taken, ...made]),
+    place: peer.place,
+    name: `${peer.kind}-${peer.app}`,
+    why: whyOf([...taken, ...created]),
     spec: {
-      podSelector: { matchLabels: podLabels(party) },
+      podSelector: { matchLabels: podLabels(peer) },
       policyTypes: ["Ingress", "Egress"],
       ingress: byPort(taken).map(({ together, ...ports }) => {
-        const from = together.map((one) => peers(one.from));
+        const from = together.map((item) => peers(item.from));
         return { ...(from.every(isSelected) && { from: unique(from.flat()) }), ...ports };
       }),
-      egress: egress(made, peers),
+      egress: egress(created, peers),
     },
   };
 }
 
 function egress(connections: readonly Connection[], peers: Peers): NonNullable<PolicySpec["egress"]> {
   return byPort(connections).map(({ together, ...ports }) => {
-    const to = together.map((one) => peers(one.to));
+    const to = together.map((item) => peers(item.to));
     return { ...(to.every(isSelected) && { to: unique(to.flat()) }), ...ports };
   });
 }
 
-const isSelected = (peers: Peer[] | undefined): peers is Peer[] => peers !== undefined;
+const isSelected = (peers: PolicyPeer[] | undefined): peers is PolicyPeer[] => peers !== undefined;
 
 /** A rule allows all its peers on all its ports, so only connections with the same port can share a rule. */
 function byPort(connections: readonly Connection[]): (Ports & { readonly together: Connection[] })[] {
@@ -149,7 +149,7 @@ function peersOf(
   endpoint: Endpoint,
   { inside, selectsNodes = true }: ClusterNetwork,
   names: Names,
-): Peer[] | undefined {
+): PolicyPeer[] | undefined {
   switch (endpoint.kind) {
     case "service":
     case "job":
@@ -160,7 +160,7 @@ function peersOf(
       return [namespaceCalled(names[endpoint.place])];
     case "outside":
       // Requests through a load balancer may come from a node.
-      return selectsNodes ? [{ ipBlock: { cidr: anywhere } }] : undefined;
+      return selectsNodes ? [{ ipBlock: { cidr: anyAddress } }] : undefined;
     case "controller":
       return [endpoint.namespace === undefined ? { namespaceSelector: {} } : namespaceCalled(endpoint.namespace)];
     case "subnet":
@@ -186,7 +186,7 @@ function peersOf(
     case "api-server":
       if (!selectsNodes) return undefined;
       return endpoint.addresses.length === 0
-        ? [outOfCluster(anywhere, inside)]
+        ? [outOfCluster(anyAddress, inside)]
         : endpoint.addresses.map((address) => ({ ipBlock: { cidr: `${address}/32` } }));
   }
 }
@@ -196,8 +196,8 @@ function namespaceCalled(name = ""): { readonly namespaceSelector: LabelSelector
 }
 
 /** A subnet except for the ranges that are inside the cluster. */
-function outOfCluster(subnet: string, inside: readonly string[]): Peer {
-  const except = [...inside, linkLocal].filter((one) => within(one, subnet) && one !== subnet).sort();
+function outOfCluster(subnet: string, inside: readonly string[]): PolicyPeer {
+  const except = [...inside, linkLocal].filter((item) => within(item, subnet) && item !== subnet).sort();
   return { ipBlock: { cidr: subnet, ...(except.length > 0 && { except }) } };
 }
 
@@ -206,7 +206,7 @@ function whyOf(connections: readonly Connection[]): string[] {
 }
 
 /** Peers in an order that does not depend on the order of the configuration's keys. */
-function unique(peers: readonly Peer[]): Peer[] {
+function unique(peers: readonly PolicyPeer[]): PolicyPeer[] {
   const byText = new Map(peers.map((peer) => [JSON.stringify(peer), peer]));
   return [...byText].sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0)).map(([, peer]) => peer);
 }

@@ -1,11 +1,11 @@
 import {
-  type Additions,
+  type ManifestSources,
   callsApiServer,
   type ClusterNetwork,
   type Endpoint,
   type Graph,
   joinGraphs,
-  nobody,
+  emptyGraph,
   outboundOf,
   type OutboundSettings,
   part,
@@ -25,17 +25,17 @@ import {
   volumeBackupName,
 } from "../platform/index.ts";
 import { stackBackups } from "../workloads/index.ts";
-import { type CareControlPlane, carePart } from "../control-plane/etcd-jobs/index.ts";
-import { ingressGateway, parts, type PlatformNeeds, platformParts, type PlatformRow } from "../catalog/index.ts";
+import { type EtcdJobControlPlane, etcdJobGraph } from "../control-plane/etcd-jobs/index.ts";
+import { ingressGateway, parts, type PlatformInputs, platformParts, type PlatformRow } from "../catalog/index.ts";
 import type { Slice, StackKeys } from "../../config/schema/slice.ts";
-import { type Certified, challengePart } from "./challenge-connections.ts";
-import { type MeshConnectionNeeds, meshPart } from "./mesh-connections.ts";
-import { type MonitoringNeeds, monitoringPart } from "./monitoring-connections.ts";
+import { type Certified, challengeGraph } from "./challenge-connections.ts";
+import { type MeshConnectionInputs, meshGraph } from "./mesh-connections.ts";
+import { type MonitoringInputs, monitoringGraph } from "./monitoring-connections.ts";
 
 /** Settings that determine the connections of platform components. */
-export interface PlatformSettings extends MonitoringNeeds, Pick<MeshConnectionNeeds, "mesh" | "namespaces"> {
+export interface PlatformSettings extends MonitoringInputs, Pick<MeshConnectionInputs, "mesh" | "namespaces"> {
   /** Manifests and charts. @default none */
-  readonly additions?: Additions | undefined;
+  readonly additions?: ManifestSources | undefined;
   readonly services: Readonly<Record<string, BackedUpService & Certified & { readonly mesh?: boolean | undefined }>>;
   readonly security?: { readonly generatedSecrets: Readonly<Record<string, GeneratedSecretSettings>> } | undefined;
   readonly backup?:
@@ -45,11 +45,11 @@ export interface PlatformSettings extends MonitoringNeeds, Pick<MeshConnectionNe
         readonly drill?: DrillSettings | undefined;
       }
     | undefined;
-  readonly controlPlane?: CareControlPlane | undefined;
-  readonly registry?: PlatformNeeds["registry"];
-  readonly ingress: PlatformNeeds["ingress"] &
+  readonly controlPlane?: EtcdJobControlPlane | undefined;
+  readonly registry?: PlatformInputs["registry"];
+  readonly ingress: PlatformInputs["ingress"] &
     Slice<StackKeys["ingress"], "controllerNamespace?" | "controllerNetwork?" | "migrateFrom?">;
-  readonly ui?: PlatformNeeds["ui"];
+  readonly ui?: PlatformInputs["ui"];
 }
 
 /**
@@ -60,12 +60,12 @@ export interface PlatformSettings extends MonitoringNeeds, Pick<MeshConnectionNe
  * which returns an empty one if the stack does not have the component. Ports are container ports.
  */
 const graphsOf: readonly ((settings: PlatformSettings, network: ClusterNetwork) => Graph)[] = [
-  (settings, network) => monitoringPart(settings, network, controllerOf(settings)),
-  tablePart,
-  (settings) => challengePart(settings, controllerOf(settings)),
-  meshPart,
+  (settings, network) => monitoringGraph(settings, network, controllerOf(settings)),
+  catalogGraph,
+  (settings) => challengeGraph(settings, controllerOf(settings)),
+  meshGraph,
   backupPart,
-  ({ controlPlane }) => carePart(controlPlane ?? { mode: "existing" }),
+  ({ controlPlane }) => etcdJobGraph(controlPlane ?? { mode: "existing" }),
   registryRestartPart,
   harborPart,
   generatorPart,
@@ -87,18 +87,18 @@ export function controllerOf({ ingress }: Pick<PlatformSettings, "ingress">): En
 }
 
 /** Connections of each component of the stack, according to its table row. */
-export function tablePart(
-  settings: PlatformNeeds & { readonly monitoring: { readonly prometheus: { readonly enabled: boolean } } },
+export function catalogGraph(
+  settings: PlatformInputs & { readonly monitoring: { readonly prometheus: { readonly enabled: boolean } } },
   network: ClusterNetwork,
 ): Graph {
-  const there = Object.values<PlatformRow>(platformParts).filter((row) => row.there(settings));
+  const exists = Object.values<PlatformRow>(platformParts).filter((row) => row.enabledWhen(settings));
   return {
-    parties: there.map(({ pods }) => pods),
-    connections: there.flatMap(({ pods, port, key, exposed, asksApiServer, scraped }) => {
+    parties: exists.map(({ pods }) => pods),
+    connections: exists.flatMap(({ pods, port, key, exposed, asksApiServer, scraped }) => {
       const open = exposed?.(settings);
       return [
         ...(asksApiServer ? callsApiServer(pods, network, key) : []),
-        ...(open?.ports.map((one) => tcp({ kind: "outside" }, pods, one, open.key)) ?? []),
+        ...(open?.ports.map((item) => tcp({ kind: "outside" }, pods, item, open.key)) ?? []),
         ...(scraped && settings.monitoring.prometheus.enabled ? [tcp(parts.prometheus.pods, pods, port, key)] : []),
       ];
     }),
@@ -107,16 +107,16 @@ export function tablePart(
 
 /** Volume backups and their drills can connect to their repository; in the cluster, a dump only to its database. */
 function backupPart({ backup, services, additions }: PlatformSettings): Graph {
-  if (backup === undefined) return nobody;
+  if (backup === undefined) return emptyGraph;
   // Other namespaces have no NetworkPolicies of the stack.
   const backups = stackBackups({ services, additions, backup }).filter(({ namespace }) => namespace === undefined);
-  const graphs = [...new Map(backups.map((one) => [one.app, one])).values()].map((one): Graph => {
-    const { place, dump } = one;
-    const own = { ...part(place, one.app, volumeBackupName), ...(dump && { meshedWith: one.service }) };
-    const drill = drillOf(one, backup.drill);
+  const graphs = [...new Map(backups.map((item) => [item.app, item])).values()].map((item): Graph => {
+    const { place, dump } = item;
+    const own = { ...part(place, item.app, volumeBackupName), ...(dump && { meshedWith: item.service }) };
+    const drill = drillOf(item, backup.drill);
     const parties = [own, ...(drill === undefined ? [] : [part(place, drill.app, volumeBackupName)])];
-    const database = service(one.service, services[one.service] ?? {});
-    const key = `quorum:services.${one.service}.volumes.${one.volume}.backup`;
+    const database = service(item.service, services[item.service] ?? {});
+    const key = `quorum:services.${item.service}.volumes.${item.volume}.backup`;
     return {
       parties,
       connections: [
@@ -130,23 +130,23 @@ function backupPart({ backup, services, additions }: PlatformSettings): Graph {
 
 /** The pods that restart the registry only connect to the API server. */
 function registryRestartPart({ registry }: PlatformSettings, network: ClusterNetwork): Graph {
-  if (registry?.kind !== "distribution") return nobody;
+  if (registry?.kind !== "distribution") return emptyGraph;
   const pods = part("registry", registryRestartName);
   return { parties: [pods], connections: callsApiServer(pods, network, "quorum:registry.garbageCollection") };
 }
 
 /** All pods of its chart have the same label `app`, so they are one peer here: they can only connect to each other. */
 function harborPart({ monitoring, registry }: PlatformSettings): Graph {
-  if (registry?.kind !== "harbor") return nobody;
+  if (registry?.kind !== "harbor") return emptyGraph;
   const pods = part("registry", "harbor", "default");
   const between = [...harborPorts, harborPublicPort, harborMetricsPort];
-  const why = "quorum:registry";
+  const reason = "quorum:registry";
   return {
     parties: [pods],
     connections: [
-      ...between.map((port) => tcp(pods, pods, port, why)),
-      tcp({ kind: "outside" }, pods, harborPublicPort, why),
-      ...(monitoring.prometheus.enabled ? [tcp(parts.prometheus.pods, pods, harborMetricsPort, why)] : []),
+      ...between.map((port) => tcp(pods, pods, port, reason)),
+      tcp({ kind: "outside" }, pods, harborPublicPort, reason),
+      ...(monitoring.prometheus.enabled ? [tcp(parts.prometheus.pods, pods, harborMetricsPort, reason)] : []),
     ],
   };
 }
@@ -154,6 +154,6 @@ function harborPart({ monitoring, registry }: PlatformSettings): Graph {
 /** It runs once, and only connects to the API server. */
 function generatorPart({ security }: PlatformSettings, network: ClusterNetwork): Graph {
   const parties = generators(security?.generatedSecrets ?? {}).map(({ place, name }) => part(place, name));
-  const connections = parties.flatMap((party) => callsApiServer(party, network, "quorum:security.generatedSecrets"));
+  const connections = parties.flatMap((peer) => callsApiServer(peer, network, "quorum:security.generatedSecrets"));
   return { parties, connections };
 }

@@ -1,12 +1,12 @@
 import { type Selector, selects } from "../objects/index.ts";
 import { list } from "../util/index.ts";
 import type { ConnectionPlan } from "./connections.ts";
-import { isParty, type Labels, type Place, podLabels } from "../calls/index.ts";
+import { isPeer, type Labels, type NamespaceRole, podLabels } from "../calls/index.ts";
 
 /** A call to a namespace outside the stack. */
-export interface CallElsewhere {
+export interface RemoteCall {
   /** Purpose of the namespace that the caller is in. */
-  readonly place: Place;
+  readonly place: NamespaceRole;
   /** The user's key. */
   readonly why: string;
   /** Labels of the calling pods. */
@@ -30,9 +30,9 @@ export interface IngressPolicy {
   };
 }
 
-export function callsElsewhere({ connections }: ConnectionPlan): CallElsewhere[] {
-  return connections.flatMap(({ from, to, port, why }): CallElsewhere[] => {
-    if (to.kind !== "elsewhere" || !isParty(from)) return [];
+export function remoteCalls({ connections }: ConnectionPlan): RemoteCall[] {
+  return connections.flatMap(({ from, to, port, why }): RemoteCall[] => {
+    if (to.kind !== "elsewhere" || !isPeer(from)) return [];
     const { namespace, service, labels } = to;
     return [{ why, place: from.place, from: podLabels(from), namespace, service, labels, port }];
   });
@@ -47,7 +47,7 @@ export function callsElsewhere({ connections }: ConnectionPlan): CallElsewhere[]
  * @returns undefined if no policy denies the call
  */
 export function refusalOf(
-  call: CallElsewhere,
+  call: RemoteCall,
   pods: Labels,
   policies: readonly IngressPolicy[],
   apps: string,
@@ -69,9 +69,9 @@ export function refusalOf(
   return `${why} refers to ${service} in ${namespace}, but the NetworkPolicy ${list(names)} there allows no connections from ${apps}${at}; the owner of that namespace must add one that does`;
 }
 
-type Peer = NonNullable<NonNullable<IngressPolicy["spec"]["ingress"]>[number]["from"]>[number];
+type PolicyPeer = NonNullable<NonNullable<IngressPolicy["spec"]["ingress"]>[number]["from"]>[number];
 
-function mayBe({ podSelector, namespaceSelector }: Peer, from: Labels, apps: string): boolean {
+function mayBe({ podSelector, namespaceSelector }: PolicyPeer, from: Labels, apps: string): boolean {
   // Without a namespace selector, the peer is in the policy's own namespace; without either selector it is an address.
   if (namespaceSelector === undefined) return podSelector === undefined;
   const nameLabel = "kubernetes.io/metadata.name";
@@ -85,8 +85,8 @@ function mayBe({ podSelector, namespaceSelector }: Peer, from: Labels, apps: str
 
 function covers(
   { port, endPort }: { readonly port?: number | string; readonly endPort?: number },
-  asked?: number,
+  requested?: number,
 ): boolean {
-  if (typeof port !== "number" || asked === undefined) return true;
-  return asked >= port && asked <= (endPort ?? port);
+  if (typeof port !== "number" || requested === undefined) return true;
+  return requested >= port && requested <= (endPort ?? port);
 }

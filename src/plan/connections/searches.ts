@@ -1,4 +1,4 @@
-import { clusterDomain, isAppPlace, isParty, type Party, type Place } from "../calls/index.ts";
+import { clusterDomain, isAppNamespaceRole, isPeer, type Peer, type NamespaceRole } from "../calls/index.ts";
 import { connectionIndex, type ConnectionPlan } from "./connections.ts";
 
 /**
@@ -7,10 +7,16 @@ import { connectionIndex, type ConnectionPlan } from "./connections.ts";
  *
  * @param namespaces by their purpose
  */
-export function searchesOf(from: Party, plan: ConnectionPlan, namespaces: Readonly<Record<Place, string>>): string[] {
+export function searchesOf(
+  from: Peer,
+  plan: ConnectionPlan,
+  namespaces: Readonly<Record<NamespaceRole, string>>,
+): string[] {
   const places = connectionIndex(
     plan,
     "from",
-  )(from).flatMap(({ to }) => (isParty(to) && isAppPlace(to.place) && to.place !== from.place ? [to.place] : []));
+  )(from).flatMap(({ to }) =>
+    isPeer(to) && isAppNamespaceRole(to.place) && to.place !== from.place ? [to.place] : [],
+  );
   return [...new Set(places)].sort().map((place) => `${namespaces[place]}.svc.${clusterDomain}`);
 }

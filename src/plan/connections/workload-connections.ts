@@ -5,7 +5,7 @@ import {
   type Endpoint,
   outboundOf,
   type OutboundSettings,
-  type Party,
+  type Peer,
   service,
   tcp,
 } from "../calls/index.ts";
@@ -44,35 +44,35 @@ export interface PodConnections {
 /** The connections of workloads in one namespace, with their callees: in addition to these, pods can only use DNS. */
 export function connectPods(all: readonly (ConnectablePods & PodConnections)[]): ConnectionPlan {
   const network = clusterNetwork({ mode: "existing" });
-  const pods = new Map([...all.flatMap(({ calls = [] }) => calls), ...all].map((one) => [one.app, one]));
+  const pods = new Map([...all.flatMap(({ calls = [] }) => calls), ...all].map((item) => [item.app, item]));
   return {
-    parties: [...pods.keys()].sort().map(partyOf),
+    parties: [...pods.keys()].sort().map(peerOf),
     places: ["apps"],
     network,
     connections: [
       ...dnsOf("apps", network),
       ...[...pods.values()].flatMap(({ app, peers, apiServer }) => [
-        ...(peers ? [peersOf(partyOf(app))] : []),
-        ...(apiServer ? callsApiServer(partyOf(app), network, `${app}.access`) : []),
+        ...(peers ? [peersOf(peerOf(app))] : []),
+        ...(apiServer ? callsApiServer(peerOf(app), network, `${app}.access`) : []),
       ]),
       ...all.flatMap(connectionsOf),
     ],
   };
 }
 
-const partyOf = (app: string): Party => service(app, {});
+const peerOf = (app: string): Peer => service(app, {});
 
-const peersOf = (party: Party): Connection => {
-  return { from: party, to: party, port: undefined, protocol: "TCP", why: `${party.app}.replicas` };
+const peersOf = (peer: Peer): Connection => {
+  return { from: peer, to: peer, port: undefined, protocol: "TCP", why: `${peer.app}.replicas` };
 };
 
 function connectionsOf({ app, ports, calls = [], exposedTo = [], outbound = [] }: ConnectablePods & PodConnections) {
-  const own = partyOf(app);
-  const to = (from: Endpoint, callee: Party, { port, protocol }: NamedPort, key: string): Connection => {
+  const own = peerOf(app);
+  const to = (from: Endpoint, callee: Peer, { port, protocol }: NamedPort, key: string): Connection => {
     return { ...tcp(from, callee, port, `${app}.${key}`), protocol };
   };
   return [
-    ...calls.flatMap((callee) => callee.ports.map((port) => to(own, partyOf(callee.app), port, "calls"))),
+    ...calls.flatMap((callee) => callee.ports.map((port) => to(own, peerOf(callee.app), port, "calls"))),
     ...exposedTo.flatMap((client) => {
       const from: Endpoint = client === "outside" ? { kind: client } : { kind: "elsewhere", ...client };
       return ports.slice(0, 1).map((main) => to(from, own, main, "exposedTo"));

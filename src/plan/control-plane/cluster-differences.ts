@@ -1,5 +1,5 @@
 import {
-  type ClusterState,
+  type ControlPlaneStatus,
   type LeavingHost,
   leavingHosts,
   machinesOf,
@@ -24,7 +24,7 @@ export interface HostDifference {
 /** Formats differences for the user, starting with those that block `up`. */
 export function differenceLines(differences: readonly HostDifference[]): string[] {
   const shown = (heading: string, blocks: boolean) => {
-    const some = differences.filter((one) => one.blocks === blocks);
+    const some = differences.filter((difference) => difference.blocks === blocks);
     return some.length === 0
       ? []
       : [heading, some.map(({ host, what, way }) => `- ${host}: ${what}; ${way}`).join("\n")];
@@ -43,7 +43,7 @@ const resize = "`npm run control-plane -- resize`";
  * not remove hosts or change roles. Sorted in the order to resolve them: those that block `up` first, then failed hosts
  * and workers, and the host of etcd's leader last.
  */
-export function compareCluster(plan: ControlPlanePlan, found: ClusterState): HostDifference[] {
+export function compareCluster(plan: ControlPlanePlan, found: ControlPlaneStatus): HostDifference[] {
   const blocking = [
     ...otherClusters(plan, found),
     ...changedSettings(plan, found),
@@ -60,7 +60,7 @@ export function compareCluster(plan: ControlPlanePlan, found: ClusterState): Hos
   ];
 }
 
-function otherClusters({ clusterName }: ControlPlanePlan, { hosts }: ClusterState): HostDifference[] {
+function otherClusters({ clusterName }: ControlPlanePlan, { hosts }: ControlPlaneStatus): HostDifference[] {
   return hosts.flatMap(({ host, cluster }) =>
     cluster === undefined || cluster === clusterName
       ? []
@@ -80,7 +80,7 @@ function otherClusters({ clusterName }: ControlPlanePlan, { hosts }: ClusterStat
  * Settings that cannot change in a running cluster. A step of `up` rejects them too, but only after other steps have
  * changed hosts.
  */
-function changedSettings(plan: ControlPlanePlan, { hosts }: ClusterState): HostDifference[] {
+function changedSettings(plan: ControlPlanePlan, { hosts }: ControlPlaneStatus): HostDifference[] {
   return hosts.flatMap(({ host, facts }) =>
     Object.entries(fixedSettings(plan)).flatMap(([key, value]): HostDifference[] => {
       const was = facts[key];
@@ -105,7 +105,7 @@ export function fixedSettings({ kubernetesVersion, endpoint, network }: ControlP
   return { kubernetesVersion, endpoint, "network.podSubnet": podSubnet, "network.serviceSubnet": serviceSubnet };
 }
 
-function changedAddresses(plan: ControlPlanePlan, found: ClusterState): HostDifference[] {
+function changedAddresses(plan: ControlPlanePlan, found: ControlPlaneStatus): HostDifference[] {
   const { nodes } = found;
   return plan.hosts.flatMap(({ name, address }) => {
     const [was] = nodes.find((node) => node.name === name && !node.addresses.includes(address))?.addresses ?? [];
@@ -125,12 +125,12 @@ function changedAddresses(plan: ControlPlanePlan, found: ClusterState): HostDiff
 }
 
 /** Hosts join through the host that created the cluster, and `up` cannot change which host that is. */
-function otherFirstHost(plan: ControlPlanePlan, found: ClusterState): HostDifference[] {
+function otherFirstHost(plan: ControlPlanePlan, found: ControlPlaneStatus): HostDifference[] {
   const { hosts } = found;
   const { name } = plan.first;
   const creators = hosts.flatMap(({ host, facts }) => (Object.keys(facts).length > 0 ? [host] : []));
   const [creator] = creators;
-  const joined = hosts.some((one) => one.host === name && one.joined === "whole");
+  const joined = hosts.some((host) => host.host === name && host.joined === "whole");
   // After a replacement, a host may have these files in addition to the original first host.
   if (creators.includes(name) || (creator === undefined && !joined)) return [];
   const stays = creator !== undefined && isPlanned(plan, creator) && !isMoved(plan, found, creator);
@@ -147,7 +147,7 @@ function otherFirstHost(plan: ControlPlanePlan, found: ClusterState): HostDiffer
   ];
 }
 
-function promotions(plan: ControlPlanePlan, found: ClusterState): HostDifference[] {
+function promotions(plan: ControlPlanePlan, found: ControlPlaneStatus): HostDifference[] {
   return promotedWorkers(plan, found).map((host) => ({
     host,
     what: "worker, but a control-plane host in the plan",
@@ -158,7 +158,7 @@ function promotions(plan: ControlPlanePlan, found: ClusterState): HostDifference
 }
 
 /** Hosts whose removal was interrupted, and which are in the plan again. */
-function returningHosts({ hosts, etcdHosts }: ControlPlanePlan, { leaving }: ClusterState): HostDifference[] {
+function returningHosts({ hosts, etcdHosts }: ControlPlanePlan, { leaving }: ControlPlaneStatus): HostDifference[] {
   return leaving.flatMap(({ host, to }) => {
     const planned = [...hosts, ...etcdHosts].find(({ name }) => name === host);
     if (planned === undefined || (to === "worker" && planned.role === "worker")) return [];
@@ -176,7 +176,7 @@ function returningHosts({ hosts, etcdHosts }: ControlPlanePlan, { leaving }: Clu
 }
 
 /** While a voter is unreachable, each additional member brings etcd closer to losing its quorum. */
-function silentVoters(plan: ControlPlanePlan, found: ClusterState): HostDifference[] {
+function silentVoters(plan: ControlPlanePlan, found: ControlPlaneStatus): HostDifference[] {
   const { members, hosts } = found;
   // An interrupted join may have left it, and the next `up` resumes there.
   const underWay = (name: string) => hosts.some(({ host, joined }) => host === name && joined === "begun");
@@ -204,7 +204,7 @@ function silentVoters(plan: ControlPlanePlan, found: ClusterState): HostDifferen
 const isPlanned = (plan: ControlPlanePlan, name: string): boolean =>
   machinesOf(plan).some((host) => host.name === name);
 
-const isMoved = (plan: ControlPlanePlan, found: ClusterState, name: string): boolean =>
+const isMoved = (plan: ControlPlanePlan, found: ControlPlaneStatus, name: string): boolean =>
   movedHosts(plan, found).some((host) => host.name === name);
 
 /** A host, a role or members that the plan no longer has. */
@@ -213,7 +213,7 @@ function leavingDifference({ name, to, serves, isNode, members, pods, recorded, 
   if (to === "worker")
     return { ...common, what: "control-plane host, but a worker in the plan", way: "its pods keep running" };
   if (to === "fewer") {
-    const known = members.map((one) => `etcd member ${one.name}`);
+    const known = members.map((member) => `etcd member ${member.name}`);
     const parts = [...(pods.includes("kube-apiserver2") ? ["a second API server"] : []), ...known];
     const shown = parts.length === 0 ? pods : parts;
     return { ...common, what: `has ${list(shown)}, but the plan does not`, way: "they are removed one at a time" };

@@ -1,30 +1,36 @@
 import { compareCluster, type HostDifference, differenceLines } from "./cluster-differences.ts";
-import { type Answer, type ClusterState, type FoundMember, standingWith, votersOf } from "./operations/index.ts";
+import {
+  type QueryResult,
+  type ControlPlaneStatus,
+  type LiveMember,
+  healthWith,
+  votersOf,
+} from "./operations/index.ts";
 import { type ControlPlanePlan, type EtcdCluster, lossesOf, type Placement, toleranceOf } from "./layout/index.ts";
-import { type Standing, standingOf } from "./members/index.ts";
+import { type EtcdHealth, healthOf } from "./members/index.ts";
 import { shownSteps } from "./steps/index.ts";
 import { list } from "../util/index.ts";
 
 /** A running cluster compared with the plan of its stack. */
-export interface ClusterReport extends Omit<ClusterState, "hosts"> {
+export interface ControlPlaneDrift extends Omit<ControlPlaneStatus, "hosts"> {
   /** Health of its etcd. */
-  readonly standing: Standing;
+  readonly standing: EtcdHealth;
   readonly differences: readonly HostDifference[];
 }
 
-export function reportCluster(plan: ControlPlanePlan, found: ClusterState): ClusterReport {
+export function controlPlaneDrift(plan: ControlPlanePlan, found: ControlPlaneStatus): ControlPlaneDrift {
   const { nodes, members, alarms, addressHolders, leaving } = found;
-  const standing = standingWith(members);
+  const standing = healthWith(members);
   return { nodes, members, alarms, addressHolders, leaving, standing, differences: compareCluster(plan, found) };
 }
 
 /** The state of the cluster compared with the plan, and each difference with its fix. */
-export function clusterLines(plan: ControlPlanePlan, answer: Answer<ClusterReport>): string[] {
+export function clusterLines(plan: ControlPlanePlan, response: QueryResult<ControlPlaneDrift>): string[] {
   const planned = plan.etcd.filter(({ cluster }) => cluster === "main").map(({ name }) => name);
   const file = `the file plans ${planned.length} (${planned.join(" ")}), ${toleranceOf(planned.length)} can fail`;
-  if ("reason" in answer)
-    return [`cluster ${plan.clusterName} is unreachable: ${answer.reason}; etcd members: ${file}`];
-  const { members, standing, alarms, differences } = answer.value;
+  if ("reason" in response)
+    return [`cluster ${plan.clusterName} is unreachable: ${response.reason}; etcd members: ${file}`];
+  const { members, standing, alarms, differences } = response.value;
   const voters = votersOf(members);
   const names = voters.map(({ name }) => name).sort();
   const silent = voters.filter(({ answers }) => !answers).map(({ name }) => name);
@@ -38,15 +44,15 @@ export function clusterLines(plan: ControlPlanePlan, answer: Answer<ClusterRepor
 }
 
 /** The same, but empty if the cluster is in the state that its plan assumes. */
-export function clusterNews(plan: ControlPlanePlan, answer: Answer<ClusterReport>): string[] {
-  if ("reason" in answer) return clusterLines(plan, answer);
-  const { differences, alarms, members } = answer.value;
+export function driftLines(plan: ControlPlanePlan, response: QueryResult<ControlPlaneDrift>): string[] {
+  if ("reason" in response) return clusterLines(plan, response);
+  const { differences, alarms, members } = response.value;
   const whole = differences.length === 0 && alarms.length === 0 && votersOf(members).every(({ answers }) => answers);
-  return whole ? [] : clusterLines(plan, answer);
+  return whole ? [] : clusterLines(plan, response);
 }
 
 /** Hosts with so many members that their failure alone loses the quorum, although a single member can fail. */
-function heavyHosts(voters: readonly FoundMember[], { alive, quorum, tolerance }: Standing): string {
+function heavyHosts(voters: readonly LiveMember[], { alive, quorum, tolerance }: EtcdHealth): string {
   if (tolerance <= 0) return "";
   const votes = (name: string) => voters.filter(({ host, answers }) => host === name && answers).length;
   const heavy = [...new Set(voters.map(({ host }) => host))].filter((host) => alive - votes(host) < quorum);
@@ -57,13 +63,16 @@ function heavyHosts(voters: readonly FoundMember[], { alive, quorum, tolerance }
  * The plan with the quorum, tolerance and losses that the cluster has after the next `up`: members that `up` does not
  * remove still vote, and no member joins if `up` makes no changes.
  */
-export function planBeside(plan: ControlPlanePlan, { nodes, members, differences }: ClusterReport): ControlPlanePlan {
+export function planWithLiveMembers(
+  plan: ControlPlanePlan,
+  { nodes, members, differences }: ControlPlaneDrift,
+): ControlPlanePlan {
   const silent = votersOf(members).filter(({ answers }) => !answers).length;
   if (differences.length === 0 && silent === 0) return plan;
   const stops = differences.some(({ blocks }) => blocks);
   const placements = placementsOf(plan, { nodes, members }, stops);
   const answering = placements.reduce((sum, { etcd }) => sum + etcd, 0);
-  const { quorum, tolerance } = standingOf(answering + silent, answering);
+  const { quorum, tolerance } = healthOf(answering + silent, answering);
   return {
     ...plan,
     quorum,
@@ -87,7 +96,7 @@ const nothing: Omit<Placement, "host"> = {
  */
 function placementsOf(
   plan: ControlPlanePlan,
-  { nodes, members }: Pick<ClusterState, "nodes" | "members">,
+  { nodes, members }: Pick<ControlPlaneStatus, "nodes" | "members">,
   stops: boolean,
 ): Placement[] {
   const joining = plan.etcd.filter(({ name }) => !stops && !members.some((member) => member.name === name));

@@ -6,7 +6,7 @@ import {
   hostSubnetPrefix,
   type KubeadmSettings,
   layoutProblems,
-  placeComponents,
+  assignComponents,
   type Placement,
   podSubnetOf,
   quorumOf,
@@ -40,7 +40,7 @@ const maximumMembers = 7;
 /** All problems in the combination of settings. Types are already checked. */
 export function controlPlaneProblems(
   settings: KubeadmSettings,
-  placements: readonly Placement[] = placeComponents(settings),
+  placements: readonly Placement[] = assignComponents(settings),
 ): Problem[] {
   return [
     ...releaseProblems(settings),

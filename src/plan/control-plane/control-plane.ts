@@ -11,7 +11,7 @@ import {
   isNode,
   type KubeadmSettings,
   lossesOf,
-  placeComponents,
+  assignComponents,
   type Placement,
   type PlannedHost,
   podSubnetOf,
@@ -33,7 +33,7 @@ import { shownSteps } from "./steps/index.ts";
  * @throws InputError with all problems of the settings
  */
 export function planControlPlane(settings: KubeadmSettings): ControlPlanePlan {
-  const placements = placeComponents(settings);
+  const placements = assignComponents(settings);
   refuse("the control plane", controlPlaneProblems(settings, placements));
   const hosts = placeHosts(settings, placements);
   const [first] = hosts;

@@ -1,15 +1,19 @@
 import { compareCluster } from "./cluster-differences.ts";
 import type { StepContext } from "./layout/index.ts";
-import { endpointHost, type ClusterState } from "./operations/index.ts";
+import { endpointHost, type ControlPlaneStatus } from "./operations/index.ts";
 import { oneProblem, type Problem } from "../util/index.ts";
 
 const key = "quorum:controlPlane";
 
 /** Why a cluster cannot change from its previous endpoint to that of its plan now. */
-export function endpointProblems({ settings, plan }: StepContext, found: ClusterState, previous: string): Problem[] {
+export function endpointProblems(
+  { settings, plan }: StepContext,
+  found: ControlPlaneStatus,
+  previous: string,
+): Problem[] {
   const differences = compareCluster({ ...plan, endpoint: previous }, found);
   const unready = plan.hosts.flatMap(({ name }): Problem[] => {
-    const node = found.nodes.find((one) => one.name === name);
+    const node = found.nodes.find((item) => item.name === name);
     if (node?.ready === true || differences.some(({ host }) => host === name)) return [];
     const text =
       node === undefined

@@ -1,27 +1,27 @@
-import type { Answer } from "./operations/index.ts";
+import type { QueryResult } from "./operations/index.ts";
 import { compareVersions, minorOf, parseVersion } from "./layout/index.ts";
 import { list } from "../util/index.ts";
 
 /** Findings about an existing cluster, from read-only requests. */
 export interface ExistingCluster {
   /** Version of the API server, without a `v`. */
-  readonly version: Answer<string>;
-  readonly nodes: Answer<readonly { readonly name: string; readonly kubelet: string; readonly ready: boolean }[]>;
+  readonly version: QueryResult<string>;
+  readonly nodes: QueryResult<readonly { readonly name: string; readonly kubelet: string; readonly ready: boolean }[]>;
   /** etcd pods, with their metrics if these can be read. */
-  readonly etcd: Answer<readonly EtcdAnswer[]>;
+  readonly etcd: QueryResult<readonly EtcdResponse[]>;
   /** Checks of `/readyz` that fail. */
-  readonly failing: Answer<readonly string[]>;
+  readonly failing: QueryResult<readonly string[]>;
   /** Certificates by purpose. Those of kubelets are read from each node. */
-  readonly certificates: readonly { readonly what: string; readonly ends: Answer<Date> }[];
-  readonly backups: Answer<readonly EtcdBackupJob[]>;
+  readonly certificates: readonly { readonly what: string; readonly ends: QueryResult<Date> }[];
+  readonly backups: QueryResult<readonly EtcdBackupJob[]>;
   /** Images of all workloads in the cluster, regardless of their owner. */
-  readonly images: Answer<readonly { readonly namespace: string; readonly image: string }[]>;
+  readonly images: QueryResult<readonly { readonly namespace: string; readonly image: string }[]>;
 }
 
-export interface EtcdAnswer {
+export interface EtcdResponse {
   readonly pod: string;
   readonly ready: boolean;
-  readonly metrics: Answer<{ readonly leader: boolean; readonly bytes: number; readonly quota: number }>;
+  readonly metrics: QueryResult<{ readonly leader: boolean; readonly bytes: number; readonly quota: number }>;
 }
 
 interface EtcdBackupJob {
@@ -92,8 +92,8 @@ function imagesFound(refused: readonly { readonly namespace: string }[]): Omit<E
   };
 }
 
-function row<T>(what: string, answer: Answer<T>, shown: (value: T) => Omit<ExistingRow, "what">): ExistingRow {
-  return "reason" in answer ? { what, found: `not known: ${answer.reason}` } : { what, ...shown(answer.value) };
+function row<T>(what: string, response: QueryResult<T>, shown: (value: T) => Omit<ExistingRow, "what">): ExistingRow {
+  return "reason" in response ? { what, found: `not known: ${response.reason}` } : { what, ...shown(response.value) };
 }
 
 function nodeRows({ nodes, version }: ExistingCluster): ExistingRow[] {

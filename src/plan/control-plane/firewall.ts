@@ -1,7 +1,7 @@
 import { nodePorts, parts } from "../catalog/index.ts";
-import { type Connection, type Graph, isParty, type Party, sameParty, tcp } from "../calls/index.ts";
+import { type Connection, type Graph, isPeer, type Peer, samePeer, tcp } from "../calls/index.ts";
 import { balancerMetricsPort } from "./balancer/index.ts";
-import { careNames } from "./etcd-jobs/index.ts";
+import { etcdJobNames } from "./etcd-jobs/index.ts";
 import type { ControlPlanePlan, EtcdMember } from "./layout/index.ts";
 
 /** One row of the firewall's table. */
@@ -43,7 +43,7 @@ function watched({ etcd, apiServers }: FirewallPlan): Graph {
     balancerMetricsPort,
     // For hosts with several instances.
     ...etcd.map((member) => member.ports.metrics),
-    ...apiServers.flatMap((one) => [one.ports.controllerManager, one.ports.scheduler]),
+    ...apiServers.flatMap((server) => [server.ports.controllerManager, server.ports.scheduler]),
   ]);
   return {
     parties: [parts.nodeExporter.pods],
@@ -72,17 +72,19 @@ export function openPorts(plan: FirewallPlan, stack: Graph = watched(plan), sshP
   const named = (hosts: readonly string[], few = 1) => {
     const found = machines.filter((name) => hosts.includes(name));
     const isWhole = (group: readonly string[]) =>
-      group.length === found.length && group.every((one) => found.includes(one));
+      group.length === found.length && group.every((item) => found.includes(item));
     const [group] = Object.entries(groups).find(([, members]) => isWhole(members)) ?? [];
     return group !== undefined && found.length > few ? group : found.join(", ");
   };
   const row = ({ what, ports, on, address, from = [], others = [] }: Listener): OpenPort[] => {
-    const callers = stack.connections.filter((one) => reaches(one, ports)).map((one) => one.from);
-    const ofPods = callers.flatMap((one) => (isParty(one) && isCare(one) ? serving : taking));
+    const callers = stack.connections
+      .filter((connection) => reaches(connection, ports))
+      .map((connection) => connection.from);
+    const ofPods = callers.flatMap((caller) => (isPeer(caller) && isEtcdJob(caller) ? serving : taking));
     const sources = named([...from, ...ofPods]);
     if (on.length === 0 || (sources === "" && others.length === 0)) return [];
     const port = [...new Set(ports)].sort((a, b) => a - b).join(", ");
-    const all = [sources, ...others].filter((one) => one !== "").join(", ");
+    const all = [sources, ...others].filter((item) => item !== "").join(", ");
     return [
       {
         port,
@@ -93,7 +95,7 @@ export function openPorts(plan: FirewallPlan, stack: Graph = watched(plan), sshP
       },
     ];
   };
-  const isMeasured = stack.parties.some((party) => sameParty(party, parts.nodeExporter.pods));
+  const isMeasured = stack.parties.some((peer) => samePeer(peer, parts.nodeExporter.pods));
   const { balancer } = plan;
   const api = plan.apiServers.map(({ ports }) => ports.api);
   const address = balancer?.kind === "kube-vip" ? balancer.address : undefined;
@@ -138,8 +140,8 @@ function reaches({ to, port }: Connection, ports: readonly number[]): boolean {
 }
 
 /** The jobs that maintain etcd run on control-plane hosts, regardless of where other pods are scheduled. */
-function isCare({ app }: Party): boolean {
-  return Object.values<string>(careNames).includes(app);
+function isEtcdJob({ app }: Peer): boolean {
+  return Object.values<string>(etcdJobNames).includes(app);
 }
 
 function balancerPorts(

@@ -6,7 +6,7 @@ import { differenceLines } from "./cluster-differences.ts";
 import type { MemberStep } from "./members/index.ts";
 import type { ChangeStep, PlanChange } from "./plan-change.ts";
 import { openPorts } from "./firewall.ts";
-import { keepsakes } from "./site.ts";
+import { recoveryItems } from "./site.ts";
 
 export type { PlanFormat } from "../util/index.ts";
 
@@ -14,14 +14,14 @@ export type { PlanFormat } from "../util/index.ts";
  * A readable plan for a terminal or a pull request.
  *
  * @param stack connections of the stack, for the firewall. @default monitoring with all of its components
- * @param standing lines that describe the state of the cluster. @default the planned state
+ * @param health lines that describe the state of the cluster. @default the planned state
  */
 export function formatPlan(
   plan: ControlPlanePlan,
   format: PlanFormat,
   stack?: Graph,
   sshPort?: number,
-  standing?: readonly string[],
+  health?: readonly string[],
 ): string {
   const table = (head: readonly string[], rows: readonly (readonly string[])[]) => planTable(head, rows, format);
   const heading = (title: string) => (format === "markdown" ? `## ${title}` : title.toUpperCase());
@@ -31,8 +31,8 @@ export function formatPlan(
   const sections = [
     [
       heading(`Control plane of ${plan.clusterName}`),
-      `Kubernetes ${plan.kubernetesVersion}, API at ${plan.endpoint}.${standing ? "" : ` ${count(voters, "etcd member")}, quorum ${quorum}, tolerates the failure of ${tolerance}.`}`,
-      ...(standing ?? []),
+      `Kubernetes ${plan.kubernetesVersion}, API at ${plan.endpoint}.${health ? "" : ` ${count(voters, "etcd member")}, quorum ${quorum}, tolerates the failure of ${tolerance}.`}`,
+      ...(health ?? []),
     ],
     [
       heading("Hosts"),
@@ -53,12 +53,12 @@ export function formatPlan(
       heading("Components per host"),
       table(
         ["host", "etcd", ...(own ? ["events"] : []), "API server", "scheduler", "controller manager", "pods"],
-        placements.map((one) => [
-          one.host,
-          String(one.etcd),
-          ...(own ? [String(one.events)] : []),
-          ...[one.apiServers, one.schedulers, one.controllerManagers].map(String),
-          one.takesPods ? "yes" : "no",
+        placements.map((placement) => [
+          placement.host,
+          String(placement.etcd),
+          ...(own ? [String(placement.events)] : []),
+          ...[placement.apiServers, placement.schedulers, placement.controllerManagers].map(String),
+          placement.takesPods ? "yes" : "no",
         ]),
       ),
     ],
@@ -90,7 +90,9 @@ export function formatPlan(
         ["host", "cores", "memory MiB", "disk GiB", "reserved", "allocatable"],
         plan.requirements.map((need) => [
           need.host,
-          ...(["cpus", "memoryMiB", "diskGiB"] as const).map((key) => `${need[key].least}, usually ${need[key].usual}`),
+          ...(["cpus", "memoryMiB", "diskGiB"] as const).map(
+            (key) => `${need[key].least}, usually ${need[key].defaults}`,
+          ),
           sizeOf(need.reserved),
           sizeOf(need.allocatable),
         ]),
@@ -121,7 +123,7 @@ export function formatPlan(
       heading("Data to keep"),
       table(
         ["what", "where"],
-        keepsakes(plan).map(({ what, where }) => [what, where]),
+        recoveryItems(plan).map(({ what, where }) => [what, where]),
       ),
     ],
     ...(plan.warnings.length === 0 ? [] : [[heading("Warnings"), ...plan.warnings.map((warning) => `- ${warning}`)]]),
@@ -135,7 +137,9 @@ export function formatChange(change: PlanChange, format: PlanFormat): string {
   const title = format === "markdown" ? "## Change of the control plane" : "CHANGE OF THE CONTROL PLANE";
   const { members, events, differences, upgrade } = change;
   const gap = format === "markdown" ? "\n\n" : "\n";
-  const [blocking, left] = [true, false].map((blocks) => differences.filter((one) => one.blocks === blocks));
+  const [blocking, left] = [true, false].map((blocks) =>
+    differences.filter((difference) => difference.blocks === blocks),
+  );
   const parts = [
     factsText(change, format),
     ...differenceLines(blocking ?? []),
@@ -179,7 +183,7 @@ function factsText({ from, to, added, removed, members, differences }: PlanChang
  * and for the steps after it.
  */
 function stepsText(steps: readonly ChangeStep[], head: string, format: PlanFormat): string[] {
-  const standing = ({ alive, voters, quorum, tolerance }: MemberStep["after"]) =>
+  const health = ({ alive, voters, quorum, tolerance }: MemberStep["after"]) =>
     `${alive} of ${voters} vote, ${quorum} needed, ${tolerance} can fail`;
   const turns = [
     steps.filter(({ action }) => action === "remove dead member"),
@@ -187,9 +191,9 @@ function stepsText(steps: readonly ChangeStep[], head: string, format: PlanForma
     steps.filter(({ action }) => action === "remove member"),
   ].filter((turn) => turn.length > 0);
   return turns.flatMap((turn) => {
-    const rows = turn.map((one) => [
-      ...[String(steps.indexOf(one) + 1), one.action, one.member],
-      ...[standing(one.before), standing(one.after)],
+    const rows = turn.map((item) => [
+      ...[String(steps.indexOf(item) + 1), item.action, item.member],
+      ...[health(item.before), health(item.after)],
     ]);
     const heading = turn[0]?.by === "up" ? "By `up`:" : "By `control-plane resize`:";
     const alone = turn[0]?.by === "up" && turns.length === 1;

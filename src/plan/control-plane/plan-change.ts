@@ -1,5 +1,5 @@
 import { compareCluster, fixedSettings, type HostDifference } from "./cluster-differences.ts";
-import { type ClusterState, machinesOf, upgradeOutline, versionProblems } from "./operations/index.ts";
+import { type ControlPlaneStatus, machinesOf, upgradeOutline, versionProblems } from "./operations/index.ts";
 import type { ControlPlanePlan, EtcdCluster } from "./layout/index.ts";
 import { type MemberChange, type MemberStep, type OperationOutline, planMemberChange } from "./members/index.ts";
 import { list, type Problem, suggestion } from "../util/index.ts";
@@ -40,7 +40,7 @@ export function planChange(from: ControlPlanePlan, to: ControlPlanePlan, dead: r
     members: main.steps,
     events: events.steps,
     // The outline of the upgrade covers the version.
-    differences: compareCluster({ ...to, kubernetesVersion: from.kubernetesVersion }, asFound(from, dead)),
+    differences: compareCluster({ ...to, kubernetesVersion: from.kubernetesVersion }, statusOfPlan(from, dead)),
     ...(from.kubernetesVersion === to.kubernetesVersion ? {} : { upgrade: upgradeShown(from, to) }),
     problems: [
       ...unknown.map((name) => unknownHost(name, names(from))),
@@ -92,7 +92,7 @@ function inTurn({ from, to, dead }: MemberChange): { steps: ChangeStep[]; proble
 }
 
 /** A running cluster that matches the plan, except for dead hosts. */
-export function asFound(plan: ControlPlanePlan, dead: readonly string[]): ClusterState {
+export function statusOfPlan(plan: ControlPlanePlan, dead: readonly string[]): ControlPlaneStatus {
   const { clusterName, kubernetesVersion, first } = plan;
   const lives = (name: string) => !dead.includes(name);
   const serving = (name: string) => plan.apiServers.filter(({ host }) => host === name);

@@ -1,6 +1,12 @@
 import { compareCluster } from "./cluster-differences.ts";
 import type { ControlPlanePlan } from "./layout/index.ts";
-import { type ClusterState, leavingHosts, machinesOf, movedHosts, type Residents } from "./operations/index.ts";
+import {
+  type ControlPlaneStatus,
+  leavingHosts,
+  machinesOf,
+  movedHosts,
+  type DrainBlockers,
+} from "./operations/index.ts";
 import { list, oneProblem, type Problem } from "../util/index.ts";
 
 const key = "quorum:controlPlane.hosts";
@@ -8,9 +14,9 @@ const key = "quorum:controlPlane.hosts";
 /** Reasons why a cluster cannot be resized to the hosts of its plan now. */
 export function resizeProblems(
   plan: ControlPlanePlan,
-  found: ClusterState,
+  found: ControlPlaneStatus,
   dead: readonly string[],
-  residents: Residents,
+  blockers: DrainBlockers,
 ): Problem[] {
   const leaving = leavingHosts(plan, found);
   const moved = movedHosts(plan, found).map(({ name }) => name);
@@ -32,14 +38,14 @@ export function resizeProblems(
         : [],
     ),
     ...stayingProblems(plan, found, new Set([...differences.map(({ host }) => host), ...moved])),
-    ...residentProblems(residents),
+    ...residentProblems(blockers),
   ];
 }
 
 /** Other hosts join through the first one, so it must belong to the cluster before any other leaves. */
 function firstHostProblems(
   { first, hosts }: ControlPlanePlan,
-  found: ClusterState,
+  found: ControlPlaneStatus,
   moved: readonly string[],
 ): Problem[] {
   const inCluster = (name: string) =>
@@ -53,15 +59,15 @@ function firstHostProblems(
     others.length === 0
       ? "keep one of the present control-plane hosts until others have joined"
       : `set it to ${list(others, "or")}`;
-  const why = moved.includes(first.name) ? "whose address has changed" : "which is not in the cluster yet";
-  return [{ key: "quorum:controlPlane.firstHost", text: `is ${first.name}, ${why}; ${way}` }];
+  const reason = moved.includes(first.name) ? "whose address has changed" : "which is not in the cluster yet";
+  return [{ key: "quorum:controlPlane.firstHost", text: `is ${first.name}, ${reason}; ${way}` }];
 }
 
-function deadProblems(plan: ControlPlanePlan, found: ClusterState, dead: readonly string[]): Problem[] {
+function deadProblems(plan: ControlPlanePlan, found: ControlPlaneStatus, dead: readonly string[]): Problem[] {
   const leaving = leavingHosts(plan, found);
   const planned = new Set(machinesOf(plan).map(({ name }) => name));
   return dead.flatMap((name) => {
-    const host = leaving.find((one) => one.name === name);
+    const host = leaving.find((item) => item.name === name);
     if (planned.has(name))
       return oneProblem(
         "--dead",
@@ -77,7 +83,7 @@ function deadProblems(plan: ControlPlanePlan, found: ClusterState, dead: readonl
 /** While another member or node is down, the removal of one more would cost the last spare. */
 function stayingProblems(
   plan: ControlPlanePlan,
-  { members, nodes, hosts }: ClusterState,
+  { members, nodes, hosts }: ControlPlaneStatus,
   reported: ReadonlySet<string>,
 ): Problem[] {
   const planned = new Set(machinesOf(plan).flatMap(({ name }) => (reported.has(name) ? [] : [name])));
@@ -93,7 +99,7 @@ function stayingProblems(
   }));
 }
 
-function residentProblems({ volumes, blocked }: Residents): Problem[] {
+function residentProblems({ volumes, blocked }: DrainBlockers): Problem[] {
   return [
     ...volumes.map(({ node, claim, size }) => ({
       key: `${key}.${node}`,

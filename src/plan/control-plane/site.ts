@@ -4,7 +4,7 @@ import { list } from "../util/index.ts";
 export { type OpenPort, openPorts } from "./firewall.ts";
 
 /** Something that is needed to recover the cluster, and its location. */
-export interface Keepsake {
+export interface RecoveryItem {
   readonly what: string;
   readonly where: string;
 }
@@ -33,11 +33,11 @@ export function certificates(
  * Everything else that is needed to recover the cluster, and where it is. EtcdBackup's archives contain all files of
  * the hosts, so only the private key that decrypts them has to be kept by hand.
  */
-export function keepsakes(plan: Kept): Keepsake[] {
-  const folder = "/etc/kubernetes/quorum";
+export function recoveryItems(plan: Kept): RecoveryItem[] {
+  const directory = "/etc/kubernetes/quorum";
   const members = plan.hosts.filter(({ role }) => role === "control-plane").map(({ name }) => name);
   const name = plan.endpoint.split(":")[0] ?? "";
-  const own = plan.balancer === undefined ? "your own load balancer" : `${folder}/balancer on ${list(members)}`;
+  const own = plan.balancer === undefined ? "your own load balancer" : `${directory}/balancer on ${list(members)}`;
   return [
     {
       what: "CAs of the cluster, etcd and front proxy; the ServiceAccount keys",
@@ -47,8 +47,8 @@ export function keepsakes(plan: Kept): Keepsake[] {
       what: "certificates of the API server (also as a client of etcd and kubelets) and the front proxy",
       where: "next to them; kubeadm issues them again with the CAs",
     },
-    { what: "encryption keys of Secrets", where: `${folder}/encryption on ${list(members)}` },
-    { what: "kubeadm's configuration, patches, audit policy", where: `${folder} on every host` },
+    { what: "encryption keys of Secrets", where: `${directory}/encryption on ${list(members)}` },
+    { what: "kubeadm's configuration, patches, audit policy", where: `${directory} on every host` },
     { what: "etcd snapshots", where: "the store of quorum:controlPlane.etcd.backup, outside the cluster" },
     { what: "the private key that decrypts them", where: "with two people or in two places, never in the cluster" },
     { what: "DNS records", where: `${name} and the stack's hostnames; in the zone at your DNS provider` },

@@ -5,7 +5,7 @@ import type { DeliveredObject, DeliveryLayer } from "./layout.ts";
 import { isNeededFirst } from "./sync-waves.ts";
 
 /** Information about an object that the tools need in addition to its manifest. */
-export interface Care {
+export interface DeliveryOptions {
   readonly layer: DeliveryLayer;
   /** Whether the object stays in the cluster when it is removed from the stack. */
   readonly kept: boolean;
@@ -34,10 +34,14 @@ const createdOnce = [`${flux}/ssa`, "IfNotPresent"];
 const verbatim = [`${flux}/substitute`, "disabled"];
 
 /** Annotations that make a tool handle an object as `up` does. */
-export function deliveryAnnotations(tool: DeliveryTool, object: DeliveredObject, care: Care): Record<string, string> {
+export function deliveryAnnotations(
+  tool: DeliveryTool,
+  object: DeliveredObject,
+  options: DeliveryOptions,
+): Record<string, string> {
   if (tool === "kubectl") return {};
-  const isKept = care.kept || containers.has(object.kind);
-  const { wave = isNeededFirst(object) ? -1 : care.layer === "routes" ? 1 : 0 } = care;
+  const isKept = options.kept || containers.has(object.kind);
+  const { wave = isNeededFirst(object) ? -1 : options.layer === "routes" ? 1 : 0 } = options;
   const hasOwnWave = object.metadata.annotations?.[syncWave] !== undefined;
   const forArgocd = [
     ...(isKept ? [stays.argocd] : []),
@@ -45,7 +49,7 @@ export function deliveryAnnotations(tool: DeliveryTool, object: DeliveredObject,
   ];
   const forFlux = [
     ...(isKept ? [stays.flux] : []),
-    ...(ignoredFields(care.ignoreChanges).length > 0 ? [createdOnce] : []),
+    ...(ignoredFields(options.ignoreChanges).length > 0 ? [createdOnce] : []),
     ...(JSON.stringify(object).includes("${") ? [verbatim] : []),
   ];
   return Object.fromEntries(tool === "argocd" ? forArgocd : forFlux) as Record<string, string>;

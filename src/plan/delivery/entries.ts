@@ -145,7 +145,9 @@ function kustomizations(settings: EntrySettings): DeliveredObject[] {
   return (Object.keys(needs) as DeliveryLayer[])
     .filter((layer) => layers.has(layer))
     .map((layer) => {
-      const dependsOn = needs[layer].filter((one) => layers.has(one)).map((one) => ({ name: entryName(stack, one) }));
+      const dependsOn = needs[layer]
+        .filter((item) => layers.has(item))
+        .map((item) => ({ name: entryName(stack, item) }));
       return {
         apiVersion: "kustomize.toolkit.fluxcd.io/v1",
         kind: "Kustomization",

@@ -59,19 +59,19 @@ function variablesOf(keys: readonly string[]): Map<string, string> {
 
 /** A Go template that renders the string. A value in YAML is written as JSON, as it can contain `: ` or ` #`. */
 function template(parts: readonly StringPart[], variables: ReadonlyMap<string, string>, isYaml: boolean): string {
-  const texts = parts.map((part) => (isSecretPart(part) ? "" : escaped(part)));
+  const strings = parts.map((part) => (isSecretPart(part) ? "" : escaped(part)));
   for (const [index, part] of parts.entries()) {
     if (!isSecretPart(part)) continue;
-    const [before = "", after = ""] = [texts[index - 1], texts[index + 1]];
+    const [before = "", after = ""] = [strings[index - 1], strings[index + 1]];
     const isQuoted = isYaml && before.endsWith('"') && after.startsWith('"');
     if (isQuoted) {
-      texts[index - 1] = before.slice(0, -1);
-      texts[index + 1] = after.slice(1);
+      strings[index - 1] = before.slice(0, -1);
+      strings[index + 1] = after.slice(1);
     }
     const isScalar = isQuoted || (isYaml && /(: |- )$/.test(before) && /^(\n|$)/.test(after));
-    texts[index] = `{{ .${variables.get(part.key) ?? ""}${isScalar ? " | toJson" : ""} }}`;
+    strings[index] = `{{ .${variables.get(part.key) ?? ""}${isScalar ? " | toJson" : ""} }}`;
   }
-  return texts.join("");
+  return strings.join("");
 }
 
 const escaped = (text: string) => text.replace(/\{\{|\}\}/g, (braces) => `{{ "${braces}" }}`);

@@ -1,4 +1,4 @@
-import { textsIn } from "../util/index.ts";
+import { stringsIn } from "../util/index.ts";
 import type { DeliveredObject } from "./layout.ts";
 
 /** Prefix of a secret's placeholder in a render; the secret's key follows it. */
@@ -9,7 +9,7 @@ export type StringPart = string | { readonly key: string };
 
 /** The keys of secrets in the values of a stack, as they are in its placeholders. */
 export function placeholderKeys(values: unknown): string[] {
-  const marked = textsIn(values).filter(({ text }) => text.startsWith(mark));
+  const marked = stringsIn(values).filter(({ text }) => text.startsWith(mark));
   return [...new Set(marked.map(({ text }) => text.slice(mark.length)))];
 }
 

@@ -47,7 +47,7 @@ export function syncWaves(all: readonly Ordered[]): Map<DeliveredObject, number>
       : settingKinds.test(object.kind) && beside(object).length > 0;
     return hooks.get(object) ?? (isSetting ? first + 1 : layer === "routes" ? 1 : 0);
   };
-  return new Map(all.map((one) => [one.object, waveOf(one)]));
+  return new Map(all.map((item) => [item.object, waveOf(item)]));
 }
 
 /**
@@ -56,9 +56,9 @@ export function syncWaves(all: readonly Ordered[]): Map<DeliveredObject, number>
  */
 function hookWaves(all: readonly Ordered[]): Map<DeliveredObject, number> {
   const hooks = all
-    .flatMap((one) => {
-      const hook = hookOf(one.object);
-      return hook === undefined ? [] : [{ ...one, ...hook }];
+    .flatMap((item) => {
+      const hook = hookOf(item.object);
+      return hook === undefined ? [] : [{ ...item, ...hook }];
     })
     .sort((a, b) => a.weight - b.weight);
   const weights = [...new Set(hooks.flatMap(({ isBefore, weight }) => (isBefore ? weight : [])))];

@@ -15,7 +15,7 @@ export const toolTitles: Readonly<Record<DeliveryTool, string>> = {
   kubectl: "kubectl",
 };
 
-const usualNamespaces: Readonly<Record<DeliveryTool, string | undefined>> = {
+const defaultNamespaces: Readonly<Record<DeliveryTool, string | undefined>> = {
   argocd: "argocd",
   flux: "flux-system",
   kubectl: undefined,
@@ -28,7 +28,7 @@ export type DeliverySettings = Slice<StackKeys["delivery"], "tool?" | "namespace
 
 /** Namespace of the tool's own pods; undefined for a tool without any. */
 export function toolNamespace({ tool, namespace }: DeliverySettings): string | undefined {
-  return tool === undefined ? undefined : (namespace ?? usualNamespaces[tool]);
+  return tool === undefined ? undefined : (namespace ?? defaultNamespaces[tool]);
 }
 
 /** Namespaces of operators that create Secrets from the manifests, by their charts' documentation. */
@@ -43,5 +43,5 @@ export function deliveryNamespaces(settings: DeliverySettings | undefined): stri
   const { kind, namespace } = settings.secrets ?? {};
   const operator = namespace ?? operatorNamespaces[kind ?? ""];
   // kube-system is always exempt.
-  return [toolNamespace(settings), operator].filter((one) => one !== undefined && one !== "kube-system") as string[];
+  return [toolNamespace(settings), operator].filter((item) => item !== undefined && item !== "kube-system") as string[];
 }

@@ -1,7 +1,7 @@
 import { mapValues } from "../util/index.ts";
 import { withoutCalls, withoutParts } from "./skipped-components.ts";
-import { careImages, careOf, withoutCare } from "../control-plane/etcd-jobs/index.ts";
-import { type ImageNeeds, jobImage } from "./required-images.ts";
+import { etcdJobImages, etcdJobsOf, withoutEtcdJobs } from "../control-plane/etcd-jobs/index.ts";
+import { type ImageInputs, jobImage } from "./required-images.ts";
 import { platformImages } from "./platform-images.ts";
 import { withoutPolicyEnforcer } from "../platform/index.ts";
 import { skippedJobs, skippedServices, withoutServices } from "./skipped-services.ts";
@@ -13,17 +13,17 @@ export interface Skipped {
 }
 
 /** Skips everything that needs an image that is unavailable in this environment. */
-export function withoutUnavailable<Config extends ImageNeeds>(
+export function withoutUnavailable<Config extends ImageInputs>(
   config: Config,
   unavailable: readonly string[],
 ): { readonly config: Config; readonly skipped: Skipped[] } {
   const missing = (images: readonly string[]) => images.filter((image) => unavailable.includes(image));
   const { monitoring, storage } = config;
   const skipped: Skipped[] = [];
-  const keep = (wanted: boolean, name: string, images: readonly string[]) => {
-    const lacks = wanted ? missing(images) : [];
+  const keep = (desired: boolean, name: string, images: readonly string[]) => {
+    const lacks = desired ? missing(images) : [];
     if (lacks.length > 0) skipped.push({ name, reason: `image ${lacks.join(", ")} is unavailable here` });
-    return wanted && lacks.length === 0;
+    return desired && lacks.length === 0;
   };
   const has = (part: keyof typeof platformImages) => {
     const images = platformImages[part](config);
@@ -52,10 +52,14 @@ export function withoutUnavailable<Config extends ImageNeeds>(
   }
   const backup = has("volume backups");
   const { controlPlane } = config;
-  const backedUp = careOf(controlPlane).backup !== undefined;
-  const etcdBackup = keep(backedUp, "backups of etcd", careImages(controlPlane));
-  const maintained = careOf(controlPlane).maintenance !== undefined;
-  const maintenance = keep(maintained, "maintenance of etcd", careImages(withoutCare(controlPlane, { backup: true })));
+  const backedUp = etcdJobsOf(controlPlane).backup !== undefined;
+  const etcdBackup = keep(backedUp, "backups of etcd", etcdJobImages(controlPlane));
+  const maintained = etcdJobsOf(controlPlane).maintenance !== undefined;
+  const maintenance = keep(
+    maintained,
+    "maintenance of etcd",
+    etcdJobImages(withoutEtcdJobs(controlPlane, { backup: true })),
+  );
   const enforced = has("enforcement of NetworkPolicies");
   const registry = has(`registry (${config.registry?.kind ?? "distribution"})`);
   const headlamp = has("headlamp");
@@ -70,7 +74,7 @@ export function withoutUnavailable<Config extends ImageNeeds>(
       ingress: { ...ingress, controller: served ? ingress.controller : "existing" },
       ...(mesh && { mesh }),
       backup: backup ? config.backup : undefined,
-      controlPlane: withoutCare(enforced ? controlPlane : withoutPolicyEnforcer(controlPlane), {
+      controlPlane: withoutEtcdJobs(enforced ? controlPlane : withoutPolicyEnforcer(controlPlane), {
         backup: backedUp && !etcdBackup,
         maintenance: maintained && !maintenance,
       }),
@@ -85,7 +89,7 @@ export function withoutUnavailable<Config extends ImageNeeds>(
 }
 
 /** Without its images there is no mesh, so the mesh settings of services are ignored. */
-function withoutMesh<Mesh extends NonNullable<ImageNeeds["mesh"]>>(
+function withoutMesh<Mesh extends NonNullable<ImageInputs["mesh"]>>(
   mesh: Mesh,
   has: { readonly meshed: boolean; readonly kiali: boolean },
 ): Mesh {

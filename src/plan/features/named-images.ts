@@ -1,9 +1,9 @@
-import { type ImageNeeds, type JobImages, requiredImages } from "./required-images.ts";
+import { type ImageInputs, type JobImages, requiredImages } from "./required-images.ts";
 import {
   buildNamed,
   fullName,
   type ImageCatalog,
-  type ImagePlaces,
+  type ImageContext,
   imageReference,
   type NamedImage,
   parseImage,
@@ -19,7 +19,7 @@ export interface NamingParts {
 }
 
 /** Images of workloads that are set as a reference. Invalid names are omitted: another check reports them. */
-export function namedImages(sections: ImageSections, places: ImagePlaces): NamedImage[] {
+export function namedImages(sections: ImageSections, places: ImageContext): NamedImage[] {
   return workloadImages(sections).flatMap(({ key, written, isAdded }) => {
     const isOwn = isAdded
       ? buildNamed(written, places.builds) !== undefined
@@ -31,7 +31,7 @@ export function namedImages(sections: ImageSections, places: ImagePlaces): Named
 }
 
 /** Settings that determine which images pods can run. */
-export type TrustNeeds = ImageNeeds &
+export type TrustInputs = ImageInputs &
   NamingParts & {
     readonly images: {
       readonly registry: string;
@@ -44,7 +44,7 @@ export type TrustNeeds = ImageNeeds &
  * Registries and repositories whose images pods can run. Those of the stack's own components are always included, so
  * that users who set the list need not know them. Images of services and jobs are added only if the list is not set.
  */
-export function trustedRepositories(config: TrustNeeds, catalog: ImageCatalog): string[] {
+export function trustedRepositories(config: TrustInputs, catalog: ImageCatalog): string[] {
   const { registry, mirror, trusted, builds } = config.images;
   if (trusted !== undefined) return [...new Set([...trusted, ...ownRepositories(config, catalog)])];
   const others = mirror === undefined ? Object.values(catalog).map(({ image }) => image) : [mirror];
@@ -52,7 +52,7 @@ export function trustedRepositories(config: TrustNeeds, catalog: ImageCatalog): 
   return [...new Set([registry, ...others, ...named.map(({ reference }) => repositoryOf(reference))])].sort();
 }
 
-function ownRepositories(config: TrustNeeds, catalog: ImageCatalog): string[] {
+function ownRepositories(config: TrustInputs, catalog: ImageCatalog): string[] {
   const { images, jobs } = config;
   const calls = Object.fromEntries(
     Object.entries(jobs).flatMap(([name, { call }]) => (call === undefined ? [] : [[name, { call }] as const])),

@@ -1,19 +1,19 @@
-import { bringsPolicyEnforcer, harborImagePlaces, policyEnforcer } from "../platform/index.ts";
+import { installsPolicyEnforcer, harborImagePaths, policyEnforcer } from "../platform/index.ts";
 import { platformParts, type PlatformRow } from "../catalog/index.ts";
-import type { ImageNeeds } from "./required-images.ts";
+import type { ImageInputs } from "./required-images.ts";
 
 /** Istio's own: istiod, the proxies, and the agents on the nodes. */
 export const istioImages = ["istiod", "istio-proxy", "istio-cni"] as const;
 
 /** Images of Harbor's chart, as its values name them. */
-export const harborImages: readonly string[] = Object.keys(harborImagePlaces);
+export const harborImages: readonly string[] = Object.keys(harborImagePaths);
 
-type Needs = Omit<ImageNeeds, "monitoring">;
+type Needs = Omit<ImageInputs, "monitoring">;
 
 const imagesOf =
-  ({ there, images }: PlatformRow) =>
+  ({ enabledWhen, images }: PlatformRow) =>
   (config: Needs) =>
-    there(config) ? images : [];
+    enabledWhen(config) ? images : [];
 
 /**
  * Optional platform components, by their names in the output `skipped`, with the images that each needs: none if the
@@ -28,6 +28,7 @@ export const platformImages = {
   "volume backups": ({ backup }) => (backup === undefined ? [] : ["restic"]),
   "registry (distribution)": imagesOf(platformParts.registry),
   "registry (harbor)": ({ registry }) => (registry?.kind === "harbor" ? harborImages : []),
-  "enforcement of NetworkPolicies": ({ controlPlane }) => (bringsPolicyEnforcer(controlPlane) ? [policyEnforcer] : []),
+  "enforcement of NetworkPolicies": ({ controlPlane }) =>
+    installsPolicyEnforcer(controlPlane) ? [policyEnforcer] : [],
   headlamp: imagesOf(platformParts.headlamp),
 } as const satisfies Readonly<Record<string, (config: Needs) => readonly string[]>>;

@@ -25,10 +25,10 @@ export function withoutRefused<Monitoring extends MonitoringImages>(
 ): { readonly monitoring: Monitoring; readonly skipped: readonly Skipped[] } {
   const refused = platform && refusals[platform];
   if (refused === undefined) return { monitoring, skipped: [] };
-  const isThere = (name: PartName) => settingsOf<Present, PartName>(name, monitoring).enabled;
-  const leaves = refused.parts.filter(isThere);
+  const exists = (name: PartName) => settingsOf<Present, PartName>(name, monitoring).enabled;
+  const leaves = refused.parts.filter(exists);
   return {
-    monitoring: withParts(monitoring, (name) => isThere(name) && !leaves.includes(name)),
+    monitoring: withParts(monitoring, (name) => exists(name) && !leaves.includes(name)),
     skipped: leaves.map((name) => ({ name: titleOf(name), reason: refused.reason })),
   };
 }

@@ -1,6 +1,6 @@
 import { balancerImages } from "../control-plane/balancer/index.ts";
 import type { BalancerSettings } from "../control-plane/layout/index.ts";
-import { type CareControlPlane, careImages } from "../control-plane/etcd-jobs/index.ts";
+import { type EtcdJobControlPlane, etcdJobImages } from "../control-plane/etcd-jobs/index.ts";
 import { type MonitoringImages, monitoringImages } from "../catalog/index.ts";
 import type { EnforcedNetwork } from "../platform/index.ts";
 import { type Mapping, podImages } from "../objects/index.ts";
@@ -15,7 +15,7 @@ export interface JobImages extends Slice<JobKeys, "call?" | "image?"> {
 }
 
 /** Settings of a configuration that determine which third-party images it needs. */
-export interface ImageNeeds extends Slice<
+export interface ImageInputs extends Slice<
   StackKeys,
   "storage.provisioner" | "ingress.controller" | "mesh?.mode" | "mesh?.kiali.enabled"
 > {
@@ -30,23 +30,23 @@ export interface ImageNeeds extends Slice<
   readonly registry?: { readonly kind: "distribution" | "harbor" } | undefined;
   readonly services?: Readonly<Record<string, ServiceImages & { readonly ingress?: object | undefined }>> | undefined;
   readonly ui: { readonly headlamp: { readonly enabled: boolean } };
-  readonly controlPlane: CareControlPlane &
+  readonly controlPlane: EtcdJobControlPlane &
     EnforcedNetwork &
     ({ readonly mode: "existing" } | { readonly mode: "kubeadm"; readonly balancer?: BalancerSettings | undefined });
 }
 
 /** The third-party images that a configuration needs, by their names in the catalogue. */
-export function requiredImages(config: ImageNeeds): string[] {
+export function requiredImages(config: ImageInputs): string[] {
   return [...new Set([...appImages(config), ...monitoringImages(config.monitoring)])];
 }
 
 /** Images that the stack's applications need to work as intended: all except for the monitoring's. */
-export function appImages(config: Omit<ImageNeeds, "monitoring">): string[] {
+export function appImages(config: Omit<ImageInputs, "monitoring">): string[] {
   const { images, controlPlane, security } = config;
   const builds = Object.values(images.builds).some((build) => build.digest === undefined);
   const needed = [
     ...(controlPlane.mode === "kubeadm" ? [...controlPlaneImages, ...balancerImages(controlPlane.balancer)] : []),
-    ...careImages(controlPlane),
+    ...etcdJobImages(controlPlane),
     ...(builds || Object.keys(security.generatedSecrets).length > 0 ? ["node"] : []),
     ...Object.values(platformImages).flatMap((imagesOf) => imagesOf(config)),
     ...Object.values(config.jobs ?? {}).flatMap((job) => jobImage(job, images) ?? []),
@@ -61,19 +61,19 @@ export function appImages(config: Omit<ImageNeeds, "monitoring">): string[] {
 export function imagesOfService({ image, versions, pod }: ServiceImages): string[] {
   const images = versions === undefined ? [image] : Object.values(versions).map((version) => version.image ?? image);
   const pods = [pod, ...Object.values(versions ?? {}).map((version) => version.pod)];
-  const added = pods.flatMap((one) => podImages(one)).map((one) => one.image);
-  return [...new Set([...images.filter((one) => one !== undefined), ...added])];
+  const added = pods.flatMap((item) => podImages(item)).map((item) => item.image);
+  return [...new Set([...images.filter((item) => item !== undefined), ...added])];
 }
 
 /** The third-party image that a service runs; undefined for a build or a full reference. */
 export function serviceImage(
   image: string | undefined,
-  { builds, catalog = {} }: ImageNeeds["images"],
+  { builds, catalog = {} }: ImageInputs["images"],
 ): string | undefined {
   return image !== undefined && builds[image] === undefined && catalog[image] !== undefined ? image : undefined;
 }
 
 /** The third-party image that a job runs; undefined for a build or a full reference. */
-export function jobImage({ call, image }: JobImages, images: ImageNeeds["images"]): string | undefined {
+export function jobImage({ call, image }: JobImages, images: ImageInputs["images"]): string | undefined {
   return call === undefined ? serviceImage(image, images) : "node";
 }

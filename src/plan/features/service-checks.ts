@@ -21,7 +21,7 @@ export interface ServiceSettings extends Slice<ServiceKeys, "image" | "versions?
 }
 
 /** Context that a service is checked against. */
-export interface ServiceSurroundings {
+export interface ServiceContext {
   readonly images: ImageSources;
   /** Exposures that are not services of the user, by their key. */
   readonly others: Readonly<Record<string, Exposure>>;
@@ -32,22 +32,22 @@ export interface ServiceSurroundings {
 /** All problems in the combination of services. Types are already checked. */
 export function serviceProblems(
   services: Readonly<Record<string, ServiceSettings>>,
-  surroundings: ServiceSurroundings,
+  context: ServiceContext,
 ): Problem[] {
   const images = Object.entries(services).flatMap(([name, service]) =>
     imagesByKey(`quorum:services.${name}`, service).flatMap(
-      ([at, image]) => imageNameProblem(at, image, surroundings.images) ?? [],
+      ([at, image]) => imageNameProblem(at, image, context.images) ?? [],
     ),
   );
-  return [...images, ...exposureProblems(services, surroundings)];
+  return [...images, ...exposureProblems(services, context)];
 }
 
 function exposureProblems(
   services: Readonly<Record<string, ServiceSettings>>,
-  { others, oneAddress }: ServiceSurroundings,
+  { others, oneAddress }: ServiceContext,
 ): Problem[] {
   const taken = new Map<string, string>(
-    Object.entries(others).map(([key, exposure]) => [placeOf(exposure, oneAddress), key]),
+    Object.entries(others).map(([key, exposure]) => [listenerOf(exposure, oneAddress), key]),
   );
   const problems: Problem[] = [];
   for (const [name, { expose, protocol }] of Object.entries(services)) {
@@ -55,10 +55,10 @@ function exposureProblems(
     const key = `quorum:services.${name}.expose`;
     const ports = [
       { at: "port", port: expose.port, protocol: protocol === "udp" ? "UDP" : "TCP" },
-      ...(expose.ports ?? []).map((one, index) => ({ ...one, at: `ports.${index}` })),
+      ...(expose.ports ?? []).map((port, index) => ({ ...port, at: `ports.${index}` })),
     ];
     for (const { at, port, protocol } of ports) {
-      const place = placeOf({ ...expose, port }, oneAddress, protocol);
+      const place = listenerOf({ ...expose, port }, oneAddress, protocol);
       const other = claimName(taken, place, key);
       if (other !== undefined) {
         problems.push({
@@ -71,6 +71,6 @@ function exposureProblems(
   return problems;
 }
 
-function placeOf(exposure: Exposure, oneAddress: boolean, protocol = "TCP"): string {
+function listenerOf(exposure: Exposure, oneAddress: boolean, protocol = "TCP"): string {
   return `${oneAddress ? "" : (exposure.address ?? exposure.hostname ?? "")}:${exposure.port}/${protocol}`;
 }

@@ -19,7 +19,7 @@ import {
 /** Context for skipping components. */
 interface LeavingOut {
   /** Whether a requested component is kept; records the reason if it is not. */
-  readonly keep: (wanted: boolean, name: string, images: readonly string[]) => boolean;
+  readonly keep: (desired: boolean, name: string, images: readonly string[]) => boolean;
   readonly skipped: Skipped[];
   /** Whether volumes can be provisioned in this environment. */
   readonly volumes: boolean;
@@ -34,9 +34,9 @@ export function withoutParts<Monitoring extends MonitoringImages>(
 ): Monitoring {
   const isIn = (all: MonitoringImages, name: PartName) => settingsOf<Present, PartName>(name, all).enabled;
   const stocked = withParts(monitoring, (name) => {
-    const { images, usual } = rows[name];
+    const { images, defaults } = rows[name];
     if (!keep(isIn(monitoring, name), titleOf(name), images)) return false;
-    if (volumes || usual?.storageGiB === undefined) return true;
+    if (volumes || defaults?.storageGiB === undefined) return true;
     skipped.push({ name: titleOf(name), reason: "its volume needs local-path-provisioner, which is skipped" });
     return false;
   });

@@ -2,11 +2,11 @@ import { calleeOf } from "../calls/index.ts";
 import type { StartedJob } from "../jobs/index.ts";
 import { mapValues, withoutKeys } from "../util/index.ts";
 import type { Skipped } from "./features.ts";
-import { type ImageNeeds, imagesOfService, serviceImage } from "./required-images.ts";
+import { type ImageInputs, imagesOfService, serviceImage } from "./required-images.ts";
 import type { ServiceImages } from "../workloads/index.ts";
 
 /** Settings of a service that determine whether it can run in an environment. */
-interface ServiceNeeds extends ServiceImages {
+interface ServiceInputs extends ServiceImages {
   readonly volumes?: Readonly<Record<string, { readonly className?: string | undefined }>> | undefined;
 }
 
@@ -21,8 +21,8 @@ export interface SiteLimits {
 
 /** The services that cannot run in an environment, by name, each with the reason. */
 export function skippedServices(
-  services: Readonly<Record<string, ServiceNeeds>>,
-  images: ImageNeeds["images"],
+  services: Readonly<Record<string, ServiceInputs>>,
+  images: ImageInputs["images"],
   { unavailable, volumes }: SiteLimits,
 ): ReadonlyMap<string, Skipped> {
   const reasons = Object.entries(services).flatMap(([name, service]): [string, Skipped][] => {
@@ -44,11 +44,11 @@ export function skippedServices(
 /** Removes the skipped services or jobs, and the others' calls to them. */
 export function withoutServices<Value extends object>(
   all: Readonly<Record<string, Value>>,
-  leftOut: ReadonlyMap<string, unknown>,
+  skipped: ReadonlyMap<string, unknown>,
 ): Record<string, Value> {
-  return mapValues(withoutKeys(all, ...leftOut.keys()), (value: Value) => {
+  return mapValues(withoutKeys(all, ...skipped.keys()), (value: Value) => {
     const { calls } = value as Caller;
-    return calls === undefined ? value : { ...value, calls: calls.filter((call) => !leftOut.has(calleeOf(call))) };
+    return calls === undefined ? value : { ...value, calls: calls.filter((call) => !skipped.has(calleeOf(call))) };
   });
 }
 

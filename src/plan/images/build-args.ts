@@ -20,15 +20,15 @@ interface ArgUse {
 /** @param name only letters, digits and _ */
 export function argUse(dockerfile: string, name: string): ArgUse {
   const instructions = instructionsOf(dockerfile);
-  const texts = (wanted: string) => instructions.flatMap(({ keyword, text }) => (keyword === wanted ? text : []));
+  const strings = (desired: string) => instructions.flatMap(({ keyword, text }) => (keyword === desired ? text : []));
   const declaration = new RegExp(`(?:^|\\s)${name}=(\\S*)`, "g");
-  const values = texts("ARG").flatMap((text) => [...text.matchAll(declaration)].map(([, value = ""]) => value));
+  const values = strings("ARG").flatMap((text) => [...text.matchAll(declaration)].map(([, value = ""]) => value));
   const fallback = new RegExp(`\\$\\{${name}:?-([^}]*)\\}`, "g");
   const fallbacks = [...dockerfile.matchAll(fallback)].map(([, value = ""]) => value);
   const whole = new RegExp(`^(--\\S+\\s+)*"?\\$(${name}|\\{${name}(:?[-?][^}]*)?\\})"?(\\s|$)`);
   return {
     defaults: [...values, ...fallbacks].map((value) => value.replaceAll(/["']/g, "")).filter((value) => value !== ""),
-    isBaseImage: texts("FROM").some((text) => whole.test(text)),
-    isLabel: texts("LABEL").some((text) => new RegExp(`\\$\\{?${name}\\b`).test(text)),
+    isBaseImage: strings("FROM").some((text) => whole.test(text)),
+    isLabel: strings("LABEL").some((text) => new RegExp(`\\$\\{?${name}\\b`).test(text)),
   };
 }

@@ -16,7 +16,7 @@ export interface NamedImage {
 }
 
 /** Context for resolving an image name. */
-export interface ImagePlaces {
+export interface ImageContext {
   /** Names of quorum:images.builds. */
   readonly builds: readonly string[];
   readonly catalog: ImageCatalog;
@@ -26,7 +26,7 @@ export interface ImagePlaces {
 }
 
 /** Where the images of services and jobs come from. */
-export interface ImageSources extends ImagePlaces {
+export interface ImageSources extends ImageContext {
   /**
    * Trusted registries, with a path if only a part of one is trusted; undefined: the list is not set, so all configured images are trusted.
    */
@@ -45,7 +45,10 @@ export function buildNamed(image: string, builds: readonly string[]): string | u
  * Resolves a name of data/images.yaml or a reference; undefined for a name of quorum:images.builds, whose reference is
  * known once it is built. A mirror replaces every registry except the stack's own.
  */
-export function thirdPartyImage(image: string, { builds, catalog, mirror, registry }: ImagePlaces): string | undefined {
+export function thirdPartyImage(
+  image: string,
+  { builds, catalog, mirror, registry }: ImageContext,
+): string | undefined {
   if (builds.includes(image)) return undefined;
   if (catalog[image] !== undefined) return imageReference(catalog, image, mirror);
   const parsed = parseImage(image);

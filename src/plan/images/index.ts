@@ -16,5 +16,5 @@ export {
 } from "./images.ts";
 export * from "./known-images.ts";
 export { fullName, type ImageName, parseImage, zeroDigest } from "./parse-image.ts";
-export { postgresData, postgresHome, postgresNeeds } from "./postgres-data.ts";
-export { beginsWithHost, hasDigest, isTrusted, repositoryOf, trustedReferences } from "./trusted-images.ts";
+export { postgresData, postgresHome, postgresRequirements } from "./postgres-data.ts";
+export { startsWithHost, hasDigest, isTrusted, repositoryOf, trustedReferences } from "./trusted-images.ts";

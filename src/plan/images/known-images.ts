@@ -42,14 +42,14 @@ export function knownImage(image: string, known: KnownImages): Omit<KnownImage, 
   const name = nameInTable(image);
   const found = Object.hasOwn(known, name) ? known[name] : undefined;
   if (found === undefined) return undefined;
-  const { alpine, ...usual } = found;
-  return alpine !== undefined && tag.includes("alpine") ? { ...usual, user: alpine } : usual;
+  const { alpine, ...defaults } = found;
+  return alpine !== undefined && tag.includes("alpine") ? { ...defaults, user: alpine } : defaults;
 }
 
 /** Protocols of an image, by port. */
-export type SpokenPorts = Pick<KnownImage, "protocol" | "http" | "peers">;
+export type PortProtocols = Pick<KnownImage, "protocol" | "http" | "peers">;
 
-export function protocolAt(image: SpokenPorts, port: number): "http" | "tcp" | "grpc" {
+export function protocolAt(image: PortProtocols, port: number): "http" | "tcp" | "grpc" {
   const { protocol = "http", http = [], peers = [] } = image;
   return http.includes(port) ? "http" : peers.includes(port) ? "tcp" : protocol;
 }

@@ -30,7 +30,7 @@ export function isTrusted(image: string, trusted: readonly string[]): boolean {
  * Whether a reference starts with a registry host. Container runtimes treat any other first component as a path on
  * Docker Hub, so that `registry/app` is docker.io/registry/app.
  */
-export function beginsWithHost(reference: string): boolean {
+export function startsWithHost(reference: string): boolean {
   const [host = ""] = reference.split("/");
   return host === "localhost" || /[.:]/.test(host);
 }

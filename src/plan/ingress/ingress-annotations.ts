@@ -24,8 +24,8 @@ const oldClass = "kubernetes.io/ingress.class";
  * @param service such as `quorum:services.shop`
  * @param pattern whether paths of its hostname are regular expressions
  */
-export function annotationProblems(service: string, one: AnnotatedService, pattern: boolean): Problem[] {
-  const { ingress, protocol } = one;
+export function annotationProblems(service: string, item: AnnotatedService, pattern: boolean): Problem[] {
+  const { ingress, protocol } = item;
   const { annotations = {}, basicAuth, tls } = ingress;
   const key = `${service}.ingress`;
   const rewritten = ingress.api === "Ingress" ? ingressPath(ingress, pattern).annotations : {};

@@ -41,7 +41,7 @@ type NamedEntry = readonly [name: string, ingress: Entry[1] & { readonly hostnam
  *
  * @see https://gateway-api.sigs.k8s.io/reference/spec/#gatewayspec
  */
-const mostListeners = 64;
+const maxListeners = 64;
 /** Maximum length of a listener's name, which is its hostname with a prefix. */
 const longestListener = 253;
 /** The port that controllers with nginx's annotations redirect plain HTTP requests to; it is not configurable. */
@@ -96,8 +96,8 @@ function controllerProblems({ ingress }: IngressConfig): Problem[] {
   }
   const problems: Problem[] = [];
   const { httpPort, httpsPort } = ingress.expose;
-  const refuse = (key: string, got: string, text: string) =>
-    problems.push({ key: `quorum:ingress.${key}`, text: `is ${got}, but ${text}` });
+  const refuse = (key: string, actual: string, text: string) =>
+    problems.push({ key: `quorum:ingress.${key}`, text: `is ${actual}, but ${text}` });
   const ofExisting = {
     controllerNamespace,
     ...(migrateFrom === undefined && { controllerNetwork }),
@@ -116,11 +116,11 @@ function controllerProblems({ ingress }: IngressConfig): Problem[] {
   return problems;
 }
 
-function serviceProblems(name: string, one: Entry[1], { services, ingress }: IngressConfig): Problem[] {
+function serviceProblems(name: string, item: Entry[1], { services, ingress }: IngressConfig): Problem[] {
   const problems: Problem[] = [];
   const key = `quorum:services.${name}.ingress`;
   const ours = ingress.controller !== "existing";
-  if (ingress.controller === "istio" && one.annotations !== undefined) {
+  if (ingress.controller === "istio" && item.annotations !== undefined) {
     const text = "is set, but a gateway of the mesh does not support it; remove it";
     problems.push({ key: `${key}.annotations`, text });
   }
@@ -130,15 +130,15 @@ function serviceProblems(name: string, one: Entry[1], { services, ingress }: Ing
       text: "is true, but ingress needs a Service with a cluster IP; remove one of them",
     });
   }
-  if (one.api === "HTTPRoute") {
-    if (one.basicAuth !== undefined) {
+  if (item.api === "HTTPRoute") {
+    if (item.basicAuth !== undefined) {
       problems.push({
         key: `${key}.basicAuth`,
         text: "is set, but an HTTPRoute does not support basic authentication; remove it, or use api: Ingress",
       });
     }
     for (const field of ours ? [] : (["secretName", "issuer"] as const)) {
-      const value = one.tls?.[field];
+      const value = item.tls?.[field];
       if (value === undefined) continue;
       problems.push({
         key: `${key}.tls.${field}`,
@@ -148,7 +148,7 @@ function serviceProblems(name: string, one: Entry[1], { services, ingress }: Ing
     return problems;
   }
   for (const field of ours || ingress.annotations === "nginx" ? [] : (["basicAuth", "rewritePath"] as const)) {
-    const value = one[field];
+    const value = item[field];
     if (value === undefined) continue;
     problems.push({
       key: `${key}.${field}`,
@@ -158,7 +158,7 @@ function serviceProblems(name: string, one: Entry[1], { services, ingress }: Ing
   return [
     ...problems,
     ...grpcProblems(`quorum:services.${name}.protocol`, services[name]?.protocol, ingress),
-    ...tlsPortProblem(key, one.tls, ingress, ingress.controller === "traefik" ? ", or use api: HTTPRoute" : ""),
+    ...tlsPortProblem(key, item.tls, ingress, ingress.controller === "traefik" ? ", or use api: HTTPRoute" : ""),
   ];
 }
 
@@ -227,9 +227,9 @@ function certificateProblems(entries: readonly NamedEntry[]): Problem[] {
     if (ingress.tls === undefined) return [];
     const [other, before] = claimName(first, ingress.hostname, [name, ingress]) ?? [name, ingress];
     const key = `quorum:services.${name}.ingress.tls`;
-    const [secret, wanted] = [tlsSecretName(name, ingress), tlsSecretName(other, before)];
-    if (secret !== wanted) {
-      const text = `is "${secret}", but ${ingress.hostname} already has the certificate "${wanted}" in quorum:services.${other}; set it to that`;
+    const [secret, desired] = [tlsSecretName(name, ingress), tlsSecretName(other, before)];
+    if (secret !== desired) {
+      const text = `is "${secret}", but ${ingress.hostname} already has the certificate "${desired}" in quorum:services.${other}; set it to that`;
       return [{ key: `${key}.secretName`, text }];
     }
     return ingress.tls.issuer === before.tls?.issuer
@@ -248,9 +248,9 @@ function issuerProblems(entries: readonly NamedEntry[]): Problem[] {
     if (ingress.tls === undefined) return [];
     const secret = tlsSecretName(name, ingress);
     const [other, before] = claimName(first, secret, [name, ingress]) ?? [name, ingress];
-    const [issuer, wanted] = [ingress.tls.issuer, before.tls?.issuer];
-    if (issuer === wanted || ingress.hostname === before.hostname) return [];
-    const has = wanted === undefined ? "has none" : `has "${wanted}"`;
+    const [issuer, desired] = [ingress.tls.issuer, before.tls?.issuer];
+    if (issuer === desired || ingress.hostname === before.hostname) return [];
+    const has = desired === undefined ? "has none" : `has "${desired}"`;
     const text = `${issuer === undefined ? "is missing" : `is "${issuer}"`}, but quorum:services.${other} ${has} for the same Secret, ${secret}; remove secretName, so that each has its own Secret`;
     return [{ key: `quorum:services.${name}.ingress.tls.issuer`, text }];
   });
@@ -263,8 +263,8 @@ function mixedCertificateProblems(entries: readonly NamedEntry[]): Problem[] {
     if (ingress.api !== "HTTPRoute") return [];
     const secret = tlsSecretName(name, ingress);
     const other = issued.find(
-      ([service, one]) =>
-        one.api === "Ingress" && one.hostname !== ingress.hostname && tlsSecretName(service, one) === secret,
+      ([service, item]) =>
+        item.api === "Ingress" && item.hostname !== ingress.hostname && tlsSecretName(service, item) === secret,
     );
     if (other === undefined) return [];
     return oneProblem(
@@ -302,17 +302,17 @@ function gatewayProblems(entries: readonly NamedEntry[], { ingress }: IngressCon
             `has ${hostname.length} characters, but with TLS on a Gateway the maximum is ${hostname.length - httpsListener(hostname).length + longestListener}; set a shorter one, or use api: Ingress`,
           )),
     ]),
-    ...(hostnames.size < mostListeners
+    ...(hostnames.size < maxListeners
       ? []
       : oneProblem(
           "quorum:ingress.gateway",
-          `has ${hostnames.size} hostnames with TLS, but a Gateway supports ${mostListeners - 1}; use api: Ingress for some`,
+          `has ${hostnames.size} hostnames with TLS, but a Gateway supports ${maxListeners - 1}; use api: Ingress for some`,
         )),
   ];
 }
 
-function differs(got: string | undefined, other: string, wanted: string | undefined): string {
-  const has = wanted === undefined ? "has none" : `has "${wanted}"`;
-  const fix = wanted === undefined ? "remove it, or set both to the same" : "set both to the same";
-  return `${got === undefined ? "is missing" : `is "${got}"`}, but ${other} ${has}, and one issuer signs the certificates of both; ${fix}`;
+function differs(actual: string | undefined, other: string, desired: string | undefined): string {
+  const has = desired === undefined ? "has none" : `has "${desired}"`;
+  const fix = desired === undefined ? "remove it, or set both to the same" : "set both to the same";
+  return `${actual === undefined ? "is missing" : `is "${actual}"`}, but ${other} ${has}, and one issuer signs the certificates of both; ${fix}`;
 }

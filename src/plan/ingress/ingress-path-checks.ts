@@ -18,7 +18,7 @@ export function pathProblems(entries: readonly Entry[], controller: "traefik" | 
 function samePathProblems(entries: readonly Entry[]): Problem[] {
   const taken = new Map<string, string>();
   return entries.flatMap(([name, { hostname, path }]): Problem[] => {
-    const place = `${hostname}${folder(path)}`;
+    const place = `${hostname}${directory(path)}`;
     const other = claimName(taken, place, name);
     if (other === undefined) return [];
     return oneProblem(
@@ -34,19 +34,19 @@ function samePathProblems(entries: readonly Entry[]): Problem[] {
  */
 function mixedKindProblems(entries: readonly Entry[]): Problem[] {
   const routes = entries.filter(([, { api, path }]) => api === "HTTPRoute" && path !== "/");
-  return entries.flatMap(([name, one]): Problem[] => {
-    if (one.api !== "Ingress") return [];
+  return entries.flatMap(([name, item]): Problem[] => {
+    if (item.api !== "Ingress") return [];
     const above = routes.find(
       ([, route]) =>
-        route.hostname === one.hostname &&
-        folder(one.path) !== folder(route.path) &&
-        folder(one.path).startsWith(folder(route.path)),
+        route.hostname === item.hostname &&
+        directory(item.path) !== directory(route.path) &&
+        directory(item.path).startsWith(directory(route.path)),
     );
     if (above === undefined) return [];
     const [other, { path }] = above;
     return oneProblem(
       `quorum:services.${name}.ingress.api`,
-      `is "Ingress", but quorum:services.${other}.ingress is an HTTPRoute for ${path}, which would get all requests for ${one.path} too; set both to the same`,
+      `is "Ingress", but quorum:services.${other}.ingress is an HTTPRoute for ${path}, which would get all requests for ${item.path} too; set both to the same`,
     );
   });
 }
@@ -59,8 +59,9 @@ function wildcardProblems(entries: readonly Entry[]): Problem[] {
   return entries.flatMap(([name, { hostname, path, rewritePath }]): Problem[] => {
     if (!hostname.startsWith("*.")) return [];
     const below = entries.find(
-      ([, one]) =>
-        one.hostname !== hostname && one.hostname.slice(one.hostname.indexOf(".") + 1) === hostname.slice("*.".length),
+      ([, item]) =>
+        item.hostname !== hostname &&
+        item.hostname.slice(item.hostname.indexOf(".") + 1) === hostname.slice("*.".length),
     );
     if (below === undefined || (path === "/" && rewritePath === undefined)) return [];
     const [other, { hostname: exact }] = below;
@@ -73,6 +74,6 @@ function wildcardProblems(entries: readonly Entry[]): Problem[] {
 }
 
 /** A path with one trailing slash, so that /shop is not a prefix of /shopping. */
-function folder(path: string): string {
+function directory(path: string): string {
   return `${path.replace(/\/$/, "")}/`;
 }

@@ -42,7 +42,7 @@ export interface Listener {
 
 export const httpListener = "http";
 /** Default seconds between SIGTERM and SIGKILL for pods of the ingress controller. */
-export const usualGraceSeconds = 45;
+export const defaultGraceSeconds = 45;
 const nginx = "nginx.ingress.kubernetes.io";
 
 /** A service's hostnames. */
@@ -51,7 +51,7 @@ export function hostnamesOf({ hostname }: Pick<IngressSettings, "hostname">): re
 }
 
 /** One of those hostnames, as a client would request it. */
-export function askedName(ingress: Pick<IngressSettings, "hostname">): string {
+export function requestedHostname(ingress: Pick<IngressSettings, "hostname">): string {
   const [first = ""] = hostnamesOf(ingress);
   return first.replace(/^\*/, "www");
 }
@@ -70,9 +70,9 @@ export function patternHosts(services: IngressServices): Set<string> {
   const found = new Set<string>();
   for (let before = -1; before < found.size;) {
     before = found.size;
-    for (const one of all)
-      if (one.rewritePath !== undefined || hasPatterns(one, found))
-        for (const hostname of hostnamesOf(one)) found.add(hostname);
+    for (const item of all)
+      if (item.rewritePath !== undefined || hasPatterns(item, found))
+        for (const hostname of hostnamesOf(item)) found.add(hostname);
   }
   return found;
 }

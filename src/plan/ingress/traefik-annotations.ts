@@ -27,7 +27,7 @@ export const supportedAnnotations: readonly string[] = `
   .split(/\s+/);
 
 /** Values with which Traefik behaves as without the annotation. */
-const usual: Readonly<Record<string, string>> = {
+const defaults: Readonly<Record<string, string>> = {
   "affinity-mode": "persistent",
   "preserve-trailing-slash": "true",
   satisfy: "all",
@@ -60,7 +60,7 @@ interface Ignored {
 function ignoredAnnotations({ api, annotations = {} }: AnnotatedRoute): Ignored[] {
   return Object.entries(annotations).flatMap(([name, value]): Ignored[] => {
     const [, owner, own] = /^(?:([\w-]+)\.)?ingress\.kubernetes\.io\/(.+)$/.exec(name) ?? [];
-    if (own === undefined || off.test(value) || usual[own] === value) return [];
+    if (own === undefined || off.test(value) || defaults[own] === value) return [];
     const isSupported = owner === "nginx" && supportedAnnotations.includes(own);
     // Traefik only checks the size of a request if it buffers the request.
     const counts = own !== "proxy-body-size" || annotations[name.replace(own, "proxy-request-buffering")] === "on";

@@ -39,12 +39,12 @@ const imageKeys = [
   ...["parallelism", "completions", "completionMode"],
 ];
 /** Seconds that a one-off job must be retained, so that `up` sees its result. */
-const leastTtlSeconds = 60;
+const minTtlSeconds = 60;
 /** Longest pause between two calls, in seconds. */
 export const longestPauseSeconds = 30;
 
 /** Context that jobs are checked against; a field is undefined if its own settings are invalid. */
-export interface JobSurroundings {
+export interface JobContext {
   readonly images: ImageSources | undefined;
   /** quorum:security.generatedSecrets. */
   readonly generated: GeneratedSecrets | undefined;
@@ -56,7 +56,7 @@ export interface JobSurroundings {
 export function jobProblems(
   jobs: Readonly<Record<string, CheckedJob>>,
   given: GivenKeys,
-  { images, generated, services = {} }: JobSurroundings,
+  { images, generated, services = {} }: JobContext,
 ): Problem[] {
   const each = Object.entries(jobs).flatMap(([name, job]) => {
     const key = `quorum:jobs.${name}`;
@@ -164,9 +164,9 @@ function deadlineProblems(key: string, job: CheckedJob): Problem[] {
   return problemsBelow(key, [
     job.schedule === undefined &&
       job.ttlSeconds !== undefined &&
-      job.ttlSeconds < leastTtlSeconds && [
+      job.ttlSeconds < minTtlSeconds && [
         "ttlSeconds",
-        `is ${job.ttlSeconds}, but a job that runs once must be kept for at least ${leastTtlSeconds}, so that up can read its result; set it to that`,
+        `is ${job.ttlSeconds}, but a job that runs once must be kept for at least ${minTtlSeconds}, so that up can read its result; set it to that`,
       ],
     job.call !== undefined &&
       longest > job.activeDeadlineSeconds && [

@@ -5,7 +5,7 @@ const minute = 60 * second;
 const hour = 60 * minute;
 const day = 24 * hour;
 /** Clock changes only happen at multiples of this, and all UTC offsets are multiples of it. */
-const leastShift = 15 * minute;
+const minShift = 15 * minute;
 
 /** Number of years to search for the next run. */
 const searchYears = 12;
@@ -141,7 +141,7 @@ type Fields = Extract<Schedule, { kind: "fields" }>;
 
 /** A day's times, counted from its midnight. */
 function timesOf({ hours, minutes }: Fields): number[] {
-  return hours.flatMap((each) => minutes.map((one) => each * hour + one * minute));
+  return hours.flatMap((each) => minutes.map((item) => each * hour + item * minute));
 }
 
 function matchesDay({ days, months, weekdays, eitherDay }: Fields, wall: number): boolean {
@@ -186,7 +186,7 @@ class Clock {
   /** UTC offset at an instant, in milliseconds. */
   offset(instant: number): number {
     if (this.#isUtc) return 0;
-    const at = Math.floor(instant / leastShift) * leastShift;
+    const at = Math.floor(instant / minShift) * minShift;
     const known = this.#offsets.get(at);
     if (known !== undefined) return known;
     const parts = this.#format.format(at).split(/\D+/).map(Number);

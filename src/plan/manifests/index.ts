@@ -1,4 +1,4 @@
-export { additionProblems } from "./manifest-checks.ts";
+export { manifestProblems } from "./manifest-checks.ts";
 export { foreignReferenceWarnings, referredNamespace } from "./foreign-references.ts";
 export { imagesOfPods, mentionedRepositories } from "./manifest-images.ts";
 export { type ContainerLimits, defaultLimits } from "./limits.ts";
@@ -7,7 +7,7 @@ export { createdNamespaces, withOwnNamespaces, withScopes } from "./manifest-nam
 export { operatorOf, operatorsFirst } from "./operators.ts";
 export { settledPods } from "./manifest-pods.ts";
 export {
-  type AddedService,
+  type ManifestService,
   calledObjects,
   calledServices,
   entriesOf,

@@ -1,7 +1,7 @@
 import { type ChartObject, describe } from "../objects/index.ts";
 import type { Problem } from "../util/index.ts";
 import { ignoredProtection } from "../ingress/index.ts";
-import { type Addition, objectsOf, withIngressClass } from "../calls/index.ts";
+import { type ManifestSource, objectsOf, withIngressClass } from "../calls/index.ts";
 
 /** Settings of a configuration that determine which controller serves an Ingress. */
 export interface ControllerSettings {
@@ -10,15 +10,15 @@ export interface ControllerSettings {
 }
 
 /** Ingress annotations that protect nothing, because the stack's own Traefik serves the Ingress. */
-export function annotationProblems(addition: Addition, { controller, className }: ControllerSettings): Problem[] {
+export function annotationProblems(source: ManifestSource, { controller, className }: ControllerSettings): Problem[] {
   if (controller !== "traefik") return [];
   const own = className ?? "traefik";
-  return objectsOf(addition)
+  return objectsOf(source)
     .filter((object) => object.kind === "Ingress" && classOf(withIngressClass(object, own)) === own)
     .flatMap((object) =>
       ignoredProtection("annotation", { api: "Ingress", annotations: object.metadata.annotations }).map(
         ({ key, text }) => ({
-          key: addition.key,
+          key: source.key,
           text: `has ${describe(object)}, whose ${key.replace(".", " ")} ${text}`,
         }),
       ),

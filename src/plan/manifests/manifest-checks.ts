@@ -1,13 +1,13 @@
 import {
-  type Addition,
-  type Additions,
-  appPlaces,
+  type ManifestSource,
+  type ManifestSources,
+  appNamespaceRoles,
   type Call,
   calleeOf,
-  elsewhereOf,
+  remotePeerOf,
   isLimited,
   objectsOf,
-  placeNamed,
+  roleOfNamespace,
   podsOf,
   undeclared,
 } from "../calls/index.ts";
@@ -23,7 +23,7 @@ interface Caller {
 }
 
 /** Other stack settings that manifests and charts are checked against. */
-export interface AdditionSurroundings extends Slice<StackKeys, "platform" | "namespaces.*"> {
+export interface ManifestContext extends Slice<StackKeys, "platform" | "namespaces.*"> {
   readonly services: Readonly<Record<string, Caller>>;
   readonly jobs: Readonly<Record<string, Caller>>;
   readonly mesh: { readonly external: Readonly<Record<string, unknown>> };
@@ -38,48 +38,48 @@ const ofServices = ["ConfigMap", "Deployment", "DaemonSet", "Service", "ServiceA
  *
  * @param complete whether all could be read; otherwise a callee may be in a missing one
  */
-export function additionProblems(
-  additions: Additions,
-  stack: AdditionSurroundings,
+export function manifestProblems(
+  sources: ManifestSources,
+  stack: ManifestContext,
   { complete }: { readonly complete: boolean },
 ): Problem[] {
   const callers: [string, Caller][] = [
-    ...Object.entries(stack.services).map(([name, one]): [string, Caller] => [`quorum:services.${name}`, one]),
-    ...Object.entries(stack.jobs).map(([name, one]): [string, Caller] => [`quorum:jobs.${name}`, one]),
-    ...Object.values(additions).map((one): [string, Caller] => [one.key, one]),
+    ...Object.entries(stack.services).map(([name, item]): [string, Caller] => [`quorum:services.${name}`, item]),
+    ...Object.entries(stack.jobs).map(([name, item]): [string, Caller] => [`quorum:jobs.${name}`, item]),
+    ...Object.values(sources).map((source): [string, Caller] => [source.key, source]),
   ];
-  const own = Object.values(additions).flatMap(({ ownNamespace }) => ownNamespace ?? []);
-  const inside = [...Object.values(stack.namespaces), ...createdNamespaces(additions), ...own];
+  const own = Object.values(sources).flatMap(({ ownNamespace }) => ownNamespace ?? []);
+  const inside = [...Object.values(stack.namespaces), ...createdNamespaces(sources), ...own];
   return [
-    ...Object.values(additions).flatMap((one) => ownNamespaceProblems(one, stack)),
-    ...Object.values(additions).flatMap((one) => objectProblems(one, stack, inside)),
-    ...Object.values(additions).flatMap((one) => annotationProblems(one, stack.ingress)),
+    ...Object.values(sources).flatMap((source) => ownNamespaceProblems(source, stack)),
+    ...Object.values(sources).flatMap((source) => objectProblems(source, stack, inside)),
+    ...Object.values(sources).flatMap((source) => annotationProblems(source, stack.ingress)),
     ...(complete ? callers : []).flatMap(([key, { calls }]) =>
-      calls.flatMap((call, index) => callProblems(`${key}.calls.${index}`, call, additions, stack)),
+      calls.flatMap((call, index) => callProblems(`${key}.calls.${index}`, call, sources, stack)),
     ),
   ];
 }
 
-function ownNamespaceProblems({ key, ownNamespace }: Addition, { namespaces }: AdditionSurroundings): Problem[] {
-  const place = placeNamed(ownNamespace, namespaces);
+function ownNamespaceProblems({ key, ownNamespace }: ManifestSource, { namespaces }: ManifestContext): Problem[] {
+  const place = roleOfNamespace(ownNamespace, namespaces);
   if (place === undefined) return [];
   const text = `is "${ownNamespace ?? ""}", but that is quorum:namespaces.${place}; choose another one, or remove it`;
   return [{ key: `${key}.namespace`, text }];
 }
 
 function objectProblems(
-  addition: Addition,
-  { platform, services, jobs, namespaces }: AdditionSurroundings,
+  source: ManifestSource,
+  { platform, services, jobs, namespaces }: ManifestContext,
   inside: readonly string[],
 ): Problem[] {
-  const { key, clusterWide = false } = addition;
+  const { key, clusterWide = false } = source;
   const taken = { ...services, ...jobs };
   const mayBeOutside = platform === "owned" || clusterWide;
-  return objectsOf(addition).flatMap((object): Problem[] => {
+  return objectsOf(source).flatMap((object): Problem[] => {
     const { kind, metadata } = object;
-    const own = Object.values(appPlaces).some((place) => metadata.namespace === namespaces[place]);
+    const own = Object.values(appNamespaceRoles).some((place) => metadata.namespace === namespaces[place]);
     const app = own ? podsOf(object)?.metadata?.labels?.["app"] : undefined;
-    const outside = mayBeOutside ? undefined : placeOutside(object, inside, addition);
+    const outside = mayBeOutside ? undefined : placeOutside(object, inside, source);
     if (outside !== undefined) return oneProblem(key, `has ${describe(object)}, which is ${outside}`);
     const replacement = replacementOf(object);
     if (replacement !== undefined)
@@ -107,7 +107,7 @@ function objectProblems(
 function placeOutside(
   { kind, metadata }: ChartObject,
   inside: readonly string[],
-  { namespace: services }: Addition,
+  { namespace: services }: ManifestSource,
 ): string | undefined {
   const { namespace } = metadata;
   if (kind === "Namespace" || (namespace !== undefined && inside.includes(namespace))) return undefined;
@@ -119,14 +119,14 @@ function placeOutside(
   return `in namespace ${namespace}, which the stack does not create, but quorum:platform is shared; ${fix}`;
 }
 
-function callProblems(key: string, call: Call, additions: Additions, stack: AdditionSurroundings): Problem[] {
+function callProblems(key: string, call: Call, sources: ManifestSources, stack: ManifestContext): Problem[] {
   const callee = calleeOf(call);
   const [declared, external] = [Object.keys(stack.services), Object.keys(stack.mesh.external)];
-  if (elsewhereOf(call) !== undefined || [...declared, ...external].includes(callee)) return [];
-  const called = calledServices(callee, additions);
+  if (remotePeerOf(call) !== undefined || [...declared, ...external].includes(callee)) return [];
+  const called = calledServices(callee, sources);
   if (called.length === 0) {
-    const added = Object.entries(additions).flatMap(([name, one]) =>
-      servicesOf(name, one).map((service) => service.name),
+    const added = Object.entries(sources).flatMap(([name, item]) =>
+      servicesOf(name, item).map((service) => service.name),
     );
     return [undeclared(key, callee, callee, { declared, external, added })];
   }

@@ -1,7 +1,7 @@
-import { buildNamed, type ImagePlaces, repositoryOf, thirdPartyImage } from "../images/index.ts";
-import { type Additions, type Container, objectsOf, type PodTemplate, withContainers } from "../calls/index.ts";
+import { buildNamed, type ImageContext, repositoryOf, thirdPartyImage } from "../images/index.ts";
+import { type ManifestSources, type Container, objectsOf, type PodTemplate, withContainers } from "../calls/index.ts";
 import { pullSecretName } from "../platform/index.ts";
-import { textsIn } from "../util/index.ts";
+import { stringsIn } from "../util/index.ts";
 import { accountOf } from "./tokens.ts";
 
 /** The images of pods, those of volumes included. */
@@ -20,21 +20,24 @@ const fullReference =
 /**
  * Repositories of images that operators run: their environment, arguments and custom resources specify them, and no pod template does.
  */
-export function mentionedRepositories(additions: Additions): string[] {
-  const objects = Object.values(additions).flatMap(objectsOf);
-  const texts = objects.filter(({ kind }) => kind !== "CustomResourceDefinition").flatMap((one) => textsIn(one));
-  return [...new Set(texts.flatMap(({ text }) => text.match(fullReference) ?? []).map(repositoryOf))].sort();
+export function mentionedRepositories(sources: ManifestSources): string[] {
+  const objects = Object.values(sources).flatMap(objectsOf);
+  const strings = objects
+    .filter(({ kind }) => kind !== "CustomResourceDefinition")
+    .flatMap((object) => stringsIn(object));
+  return [...new Set(strings.flatMap(({ text }) => text.match(fullReference) ?? []).map(repositoryOf))].sort();
 }
 
 /** Pods whose images are resolved to full references, or to the mirror, like those of services. Builds keep their names until they are built. */
-export function placedImages(pods: PodTemplate, places: ImagePlaces): PodTemplate {
+export function withResolvedImages(pods: PodTemplate, imageContext: ImageContext): PodTemplate {
   const volumes = pods.spec?.volumes;
-  const placed = (one: Container) => (one.image === undefined ? one : { ...one, image: placeOf(one.image, places) });
+  const placed = (item: Container) =>
+    item.image === undefined ? item : { ...item, image: resolveImage(item.image, imageContext) };
   const mounted = (volume: Volume) => {
     const image = imageOfVolume(volume);
     return image?.reference === undefined
       ? volume
-      : { ...volume, image: { ...image, reference: placeOf(image.reference, places) } };
+      : { ...volume, image: { ...image, reference: resolveImage(image.reference, imageContext) } };
   };
   return {
     ...pods,
@@ -43,8 +46,12 @@ export function placedImages(pods: PodTemplate, places: ImagePlaces): PodTemplat
 }
 
 /** Here, a name from data/images.yaml refers to the image on Docker Hub. */
-function placeOf(image: string, places: ImagePlaces): string {
-  return buildNamed(image, places.builds) ?? thirdPartyImage(image, { ...places, builds: [], catalog: {} }) ?? image;
+function resolveImage(image: string, imageContext: ImageContext): string {
+  return (
+    buildNamed(image, imageContext.builds) ??
+    thirdPartyImage(image, { ...imageContext, builds: [], catalog: {} }) ??
+    image
+  );
 }
 
 /**
@@ -54,9 +61,10 @@ function placeOf(image: string, places: ImagePlaces): string {
  * @param pods with placed images
  * @param hosts of those registries
  */
-export function withPullSecret(pods: PodTemplate, hosts: readonly string[], places: ImagePlaces): PodTemplate {
+export function withPullSecret(pods: PodTemplate, hosts: readonly string[], imageContext: ImageContext): PodTemplate {
   const { spec = {} } = pods;
-  const hostOf = (image: string) => (places.builds.includes(image) ? places.registry : image).split("/")[0] ?? "";
+  const hostOf = (image: string) =>
+    (imageContext.builds.includes(image) ? imageContext.registry : image).split("/")[0] ?? "";
   const isPrivate = imagesOfPods(pods).some((image) => hosts.includes(hostOf(image)));
   if (!isPrivate || accountOf(pods) !== "default" || spec["imagePullSecrets"] !== undefined) return pods;
   return { ...pods, spec: { ...spec, imagePullSecrets: [{ name: pullSecretName }] } };

@@ -1,4 +1,4 @@
-import { type Additions, objectsOf, type PodSecurityLevel } from "../calls/index.ts";
+import { type ManifestSources, objectsOf, type PodSecurityLevel } from "../calls/index.ts";
 import { type ChartObject, isClusterScopedBy } from "../objects/index.ts";
 import { mapValues, withoutKeys } from "../util/index.ts";
 
@@ -6,8 +6,8 @@ import { mapValues, withoutKeys } from "../util/index.ts";
 const givenNamespaces = ["default", "kube-node-lease", "kube-public", "kube-system"];
 
 /** Names of the namespaces that manifests and charts create. */
-export function createdNamespaces(additions: Additions): string[] {
-  const objects = Object.values(additions).flatMap(objectsOf);
+export function createdNamespaces(sources: ManifestSources): string[] {
+  const objects = Object.values(sources).flatMap(objectsOf);
   return objects.flatMap(({ kind, metadata }) => (kind === "Namespace" ? [metadata.name] : []));
 }
 
@@ -17,17 +17,17 @@ export function createdNamespaces(additions: Additions): string[] {
  * @param labelsOf labels for the Pod Security level of a namespace
  */
 export function withOwnNamespaces(
-  additions: Additions,
+  sources: ManifestSources,
   labelsOf: (level: PodSecurityLevel) => Readonly<Record<string, string>>,
-): Additions {
-  const there = new Set([...givenNamespaces, ...createdNamespaces(additions)]);
-  return mapValues(additions, (one) => {
-    const { ownNamespace: name, podSecurity = "baseline", objects } = one;
-    if (name === undefined || there.has(name)) return one;
-    there.add(name);
+): ManifestSources {
+  const exists = new Set([...givenNamespaces, ...createdNamespaces(sources)]);
+  return mapValues(sources, (item) => {
+    const { ownNamespace: name, podSecurity = "baseline", objects } = item;
+    if (name === undefined || exists.has(name)) return item;
+    exists.add(name);
     const metadata = { name, labels: labelsOf(podSecurity) };
     const namespace: ChartObject = { apiVersion: "v1", kind: "Namespace", metadata };
-    return { ...one, objects: { ...objects, first: [namespace, ...objects.first] } };
+    return { ...item, objects: { ...objects, first: [namespace, ...objects.first] } };
   });
 }
 
@@ -52,16 +52,16 @@ export function movedFromDefault(object: ChartObject, namespace: string): ChartO
 }
 
 /** Removes the namespace from cluster-scoped objects, even if another entry defines the kind. */
-export function withScopes(additions: Additions): Additions {
-  const definitions = Object.values(additions)
+export function withScopes(sources: ManifestSources): ManifestSources {
+  const definitions = Object.values(sources)
     .flatMap(({ objects }) => objects.first)
     .filter(({ kind }) => kind === "CustomResourceDefinition");
-  if (definitions.length === 0) return additions;
-  return mapValues(additions, (one) => {
+  if (definitions.length === 0) return sources;
+  return mapValues(sources, (item) => {
     const placed = (object: ChartObject): ChartObject => {
       if (!isClusterScopedBy(definitions, object)) return object;
       return { ...object, metadata: withoutKeys(object.metadata, "namespace") as ChartObject["metadata"] };
     };
-    return { ...one, objects: { ...one.objects, rest: one.objects.rest.map(placed) } };
+    return { ...item, objects: { ...item.objects, rest: item.objects.rest.map(placed) } };
   });
 }

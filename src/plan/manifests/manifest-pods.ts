@@ -9,8 +9,8 @@ import { type Container, type Labels, type PodTemplate, withContainers } from ".
 export function settledPods(pods: PodTemplate, labels: Labels): PodTemplate {
   const { spec = {} } = pods;
   const { containers = [], securityContext = {} } = spec;
-  const asRoot = [securityContext, ...containers.map((one) => one.securityContext)].some(
-    (one) => one?.["runAsUser"] === 0,
+  const asRoot = [securityContext, ...containers.map((container) => container.securityContext)].some(
+    (item) => item?.["runAsUser"] === 0,
   );
   return {
     ...withLabels(pods, labels),

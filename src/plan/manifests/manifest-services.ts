@@ -1,9 +1,9 @@
 import {
-  type Addition,
-  type Additions,
+  type ManifestSource,
+  type ManifestSources,
   type Call,
   calleeOf,
-  elsewhereOf,
+  remotePeerOf,
   type Labels,
   objectsOf,
   podsOf,
@@ -13,7 +13,7 @@ import {
 import { type ChartObject, isBuiltIn } from "../objects/index.ts";
 
 /** A Service of a manifest or chart, with the fields that its callers need. */
-export interface AddedService extends SecuredPods {
+export interface ManifestService extends SecuredPods {
   /** Name of the manifest or chart. */
   readonly addition: string;
   readonly name: string;
@@ -23,10 +23,10 @@ export interface AddedService extends SecuredPods {
   /** Labels of its pods; undefined: the Service has no selector. */
   readonly selector: Labels | undefined;
   /** Ports of the pods. */
-  readonly ports: readonly AddedPort[];
+  readonly ports: readonly ManifestPort[];
 }
 
-export interface AddedPort {
+export interface ManifestPort {
   /** Undefined for a named port that no known pod declares; it then means every port. */
   readonly port: number | undefined;
   readonly protocol: "TCP" | "UDP";
@@ -44,18 +44,18 @@ export interface ServiceSpec {
   }[];
 }
 
-export function servicesOf(name: string, addition: Addition): AddedService[] {
-  const objects = objectsOf(addition);
+export function servicesOf(name: string, source: ManifestSource): ManifestService[] {
+  const objects = objectsOf(source);
   return objects
     .filter(({ kind, apiVersion }) => kind === "Service" && apiVersion === "v1")
     .map((object) => {
       const { selector, ports = [] } = serviceSpecOf(object);
       return {
         addition: name,
-        podSecurity: addition.podSecurity,
+        podSecurity: source.podSecurity,
         name: object.metadata.name,
         namespace: object.metadata.namespace ?? "",
-        beside: object.metadata.namespace === addition.namespace,
+        beside: object.metadata.namespace === source.namespace,
         selector: selector !== undefined && Object.keys(selector).length > 0 ? selector : undefined,
         ports: ports
           .filter(({ protocol = "TCP" }) => protocol !== "SCTP")
@@ -70,29 +70,29 @@ export function servicesOf(name: string, addition: Addition): AddedService[] {
 /**
  * The Services that a call refers to: one by its own name, or all Services of a manifest or chart by the entry's name.
  */
-export function calledServices(callee: string, additions: Additions): AddedService[] {
-  const all = Object.entries(additions).flatMap(([name, addition]) => servicesOf(name, addition));
+export function calledServices(callee: string, sources: ManifestSources): ManifestService[] {
+  const all = Object.entries(sources).flatMap(([name, source]) => servicesOf(name, source));
   const named = all.filter(({ name }) => name === callee);
   return named.length > 0 ? named : all.filter(({ addition }) => addition === callee);
 }
 
 /** Objects that answer a call: the workloads behind its Services, or else the custom resources in the namespace that it names. */
-export function calledObjects(call: Call, additions: Additions): ChartObject[] {
-  const objects = Object.values(additions).flatMap(objectsOf);
-  const other = elsewhereOf(call);
+export function calledObjects(call: Call, sources: ManifestSources): ChartObject[] {
+  const objects = Object.values(sources).flatMap(objectsOf);
+  const other = remotePeerOf(call);
   const services =
     other === undefined
-      ? calledServices(calleeOf(call), additions)
-      : Object.entries(additions)
-          .flatMap(([name, one]) => servicesOf(name, one))
+      ? calledServices(calleeOf(call), sources)
+      : Object.entries(sources)
+          .flatMap(([name, item]) => servicesOf(name, item))
           .filter(({ name, namespace }) => namespace === other.namespace && name === other.service);
   if (other !== undefined && services.length === 0)
-    return objects.filter((one) => !isBuiltIn(one) && one.metadata.namespace === other.namespace);
-  return objects.filter((one) => {
-    const pods = ["Deployment", "StatefulSet"].includes(one.kind) ? podsOf(one) : undefined;
+    return objects.filter((object) => !isBuiltIn(object) && object.metadata.namespace === other.namespace);
+  return objects.filter((object) => {
+    const pods = ["Deployment", "StatefulSet"].includes(object.kind) ? podsOf(object) : undefined;
     return services.some(
       ({ namespace, selector }) =>
-        pods && selector && namespace === one.metadata.namespace && isSelected(pods, selector),
+        pods && selector && namespace === object.metadata.namespace && isSelected(pods, selector),
     );
   });
 }
@@ -104,24 +104,24 @@ export function isSelected({ metadata }: PodTemplate, selector: Labels): boolean
 /** A Service that is exposed beyond its callers. */
 export interface Entry {
   readonly place: "outside" | "ingress";
-  readonly service: AddedService;
+  readonly service: ManifestService;
 }
 
 /**
  * External access to a manifest or chart, in addition to its callers: by its Ingresses and HTTPRoutes, and by exposed
  * Services. If `exposedTo` lists a source that no object specifies, it applies to all of them.
  */
-export function entriesOf(name: string, addition: Addition): Entry[] {
-  const objects = objectsOf(addition);
-  const services = servicesOf(name, addition).filter(({ beside }) => beside);
+export function entriesOf(name: string, source: ManifestSource): Entry[] {
+  const objects = objectsOf(source);
+  const services = servicesOf(name, source).filter(({ beside }) => beside);
   const published = objects.filter(
-    (one) => one.kind === "Service" && publicTypes.includes(serviceSpecOf(one).type ?? ""),
+    (object) => object.kind === "Service" && publicTypes.includes(serviceSpecOf(object).type ?? ""),
   );
   const named = {
     outside: published.map(({ metadata }) => metadata.name),
     ingress: objects.filter(({ kind }) => kind === "Ingress" || kind === "HTTPRoute").flatMap(backendsOf),
   };
-  const places = addition.exposedTo ?? (["outside", "ingress"] as const).filter((place) => named[place].length > 0);
+  const places = source.exposedTo ?? (["outside", "ingress"] as const).filter((place) => named[place].length > 0);
   return places.flatMap((place) => {
     const led = services.filter((service) => named[place].includes(service.name));
     return (led.length > 0 ? led : services).map((service) => ({ place, service }));
@@ -144,14 +144,18 @@ export function calledByApiServers(object: ChartObject): NonNullable<Backend["se
     spec?.conversion?.webhook?.clientConfig,
     object.kind === "APIService" ? spec : undefined,
   ];
-  return clients.flatMap((one) => one?.service ?? []);
+  return clients.flatMap((client) => client?.service ?? []);
 }
 
 /** Services of a manifest or chart that the API servers call. */
-export function servicesOfApiServers(name: string, addition: Addition, additions: Additions): AddedService[] {
-  const called = Object.values(additions).flatMap(objectsOf).flatMap(calledByApiServers);
-  return servicesOf(name, addition).filter(
-    (one) => one.beside && called.some((to) => to.name === one.name && to.namespace === one.namespace),
+export function servicesOfApiServers(
+  name: string,
+  source: ManifestSource,
+  sources: ManifestSources,
+): ManifestService[] {
+  const called = Object.values(sources).flatMap(objectsOf).flatMap(calledByApiServers);
+  return servicesOf(name, source).filter(
+    (service) => service.beside && called.some((to) => to.name === service.name && to.namespace === service.namespace),
   );
 }
 
@@ -193,7 +197,7 @@ export const serviceSpecOf = (object: ChartObject) => (object["spec"] ?? {}) as 
 function numberOf(name: string, selector: Labels, objects: readonly ChartObject[]): number | undefined {
   if (/^\d+$/.test(name)) return Number(name);
   const pods = objects.flatMap((object) => podsOf(object) ?? []);
-  const chosen = pods.filter((one) => isSelected(one, selector));
-  const ports = chosen.flatMap(({ spec }) => spec?.containers ?? []).flatMap((one) => one.ports ?? []);
+  const chosen = pods.filter((pod) => isSelected(pod, selector));
+  const ports = chosen.flatMap(({ spec }) => spec?.containers ?? []).flatMap((item) => item.ports ?? []);
   return ports.find((port) => port.name === name)?.containerPort;
 }

@@ -3,7 +3,7 @@ import { LineCounter, parseAllDocuments } from "yaml";
 import { withoutServerFields } from "./exported.ts";
 import { movedFromDefault } from "./manifest-namespaces.ts";
 import {
-  causeAround,
+  likelyCause,
   duplicateKeyAt,
   kubernetesYaml,
   list,
@@ -51,7 +51,7 @@ function objectsOf({ path, text: written }: ManifestFile, refuse: (text: string)
   // A template's braces may be YAML by chance.
   const fix = (otherwise: string) => (text.includes("{{") ? "add charts to quorum:charts" : otherwise);
   const noYaml = (offset: number) => {
-    const cause = causeAround(text, offset)?.reason ?? "correct it";
+    const cause = likelyCause(text, offset)?.reason ?? "correct it";
     refuse(`contains ${path}, which is not valid YAML from line ${lines.linePos(offset).line} on; ${fix(cause)}`);
   };
   return [...documents].flatMap((document): ChartObject[] => {
@@ -70,8 +70,8 @@ function objectsOf({ path, text: written }: ManifestFile, refuse: (text: string)
       return [];
     }
     if (object === null) return [];
-    return (isList(object) ? object.items : [object]).flatMap((one): ChartObject[] => {
-      if (isObject(one)) return [withoutServerFields(one) ?? []].flat();
+    return (isList(object) ? object.items : [object]).flatMap((item): ChartObject[] => {
+      if (isObject(item)) return [withoutServerFields(item) ?? []].flat();
       const { line } = lines.linePos(start);
       refuse(
         `contains ${path}, but the document at line ${line} is not a Kubernetes object, which needs apiVersion, kind and metadata.name; ${fix("remove it")}`,

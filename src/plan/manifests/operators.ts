@@ -32,20 +32,20 @@ export function operatorOf(resource: ChartObject, objects: ChartPlan): ChartObje
   const { rest } = objects;
   const isAboutGroup = ({ rules = [] }: Rules) =>
     rules.some(({ apiGroups = [] }) => apiGroups.includes(groupOf(resource.apiVersion)));
-  const webhooks = rest.filter((one) => ((one["webhooks"] ?? []) as readonly Rules[]).some(isAboutGroup));
+  const webhooks = rest.filter((item) => ((item["webhooks"] ?? []) as readonly Rules[]).some(isAboutGroup));
   const called = [definition, ...webhooks].flatMap(calledByApiServers).map(({ name }) => name);
   const selectors = rest
     .filter(({ kind, metadata }) => kind === "Service" && called.includes(metadata.name))
     .map(({ spec }) => (spec as { readonly selector?: Labels }).selector)
     .filter((selector) => selector !== undefined);
-  const roles = rest.filter((one) => one.kind.endsWith("Role") && isAboutGroup(one as Rules));
+  const roles = rest.filter((item) => item.kind.endsWith("Role") && isAboutGroup(item as Rules));
   const accounts: unknown[] = (rest as readonly Binding[])
     .filter(({ roleRef }) =>
       roles.some(({ kind, metadata }) => kind === roleRef?.kind && metadata.name === roleRef.name),
     )
     .flatMap(({ subjects = [] }) => subjects.filter(({ kind }) => kind === "ServiceAccount").map(({ name }) => name));
-  const workloads = rest.filter((one) => {
-    const pods = ["Deployment", "StatefulSet"].includes(one.kind) ? podsOf(one) : undefined;
+  const workloads = rest.filter((item) => {
+    const pods = ["Deployment", "StatefulSet"].includes(item.kind) ? podsOf(item) : undefined;
     if (pods === undefined || waitsFor(pods, resource)) return false;
     return accounts.includes(accountOf(pods)) || selectors.some((selector) => isSelected(pods, selector));
   });
@@ -68,7 +68,7 @@ export function operatorsFirst(entries: Readonly<Record<string, { readonly objec
     if (begun.has(name)) return;
     begun.add(name);
     for (const [other, { objects }] of Object.entries(entries))
-      if (objects.first.length > 0 && rest.some((one) => definitionOf(one, objects))) visit(other, objects);
+      if (objects.first.length > 0 && rest.some((item) => definitionOf(item, objects))) visit(other, objects);
     order.add(name);
   };
   for (const [name, { objects }] of Object.entries(entries)) visit(name, objects);

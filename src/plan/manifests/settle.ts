@@ -1,8 +1,8 @@
-import type { ImagePlaces, KnownImages } from "../images/index.ts";
+import type { ImageContext, KnownImages } from "../images/index.ts";
 import { isMeshed, type MeshMode } from "../catalog/index.ts";
 import { type ChartObject, type Patches, setsField } from "../objects/index.ts";
-import { type Addition, additionLabel, withIngressClass, withPods } from "../calls/index.ts";
-import { placedImages, withPullSecret } from "./manifest-images.ts";
+import { type ManifestSource, manifestLabel, withIngressClass, withPods } from "../calls/index.ts";
+import { withResolvedImages, withPullSecret } from "./manifest-images.ts";
 import { type ContainerLimits, withLimitsAboveRequests } from "./limits.ts";
 import { settledPods, withLabels } from "./manifest-pods.ts";
 import { userFields, withKnownUsers } from "./users.ts";
@@ -20,17 +20,17 @@ export interface Setting {
 /** Adapts a manifest or chart to the stack. In objects of other namespaces, only the images are resolved. */
 export function settled(
   name: string,
-  addition: Addition,
+  source: ManifestSource,
   { ingress, mesh, patches = {}, controlPlane = {}, images, security }: Setting,
-  places: ImagePlaces,
+  places: ImageContext,
   known: KnownImages,
-): Addition {
-  const { objects, namespace } = addition;
+): ManifestSource {
+  const { objects, namespace } = source;
   // NetworkPolicies select the pods by the first label. Third-party applications rarely expect a sidecar proxy.
-  const labels = { [additionLabel]: name, ...(isMeshed(mesh) && { "sidecar.istio.io/inject": "false" }) };
+  const labels = { [manifestLabel]: name, ...(isMeshed(mesh) && { "sidecar.istio.io/inject": "false" }) };
   const className = ingress.className ?? (ingress.controller === "traefik" ? "traefik" : undefined);
   // Other levels admit pods unchanged.
-  const isRestricted = (addition.podSecurity ?? "restricted") === "restricted";
+  const isRestricted = (source.podSecurity ?? "restricted") === "restricted";
   const settle = (given: ChartObject): ChartObject => {
     const object = withPods(given, (pods) => withLimitsAboveRequests(pods, security?.containerLimits));
     if (!isRestricted) return withPods(object, (pods) => withLabels(pods, labels));
@@ -39,14 +39,16 @@ export function settled(
     return withPods(object, (pods) => settledPods(isPatched ? pods : withKnownUsers(pods, known), labels));
   };
   // Amazon's plugin allows a Service's address only if its selector has all labels of the rule.
-  const selected = controlPlane.policyEnforcer === "vpc-cni" ? { [additionLabel]: name } : {};
+  const selected = controlPlane.policyEnforcer === "vpc-cni" ? { [manifestLabel]: name } : {};
   const change = (object: ChartObject): ChartObject => {
     const isOwn = object.metadata.namespace === namespace;
     const own = isOwn ? withSelector(withIngressClass(settle(object), className), selected) : object;
     // Last, because known images are looked up by the names that users write.
-    return withPods(own, (pods) => withPullSecret(placedImages(pods, places), Object.keys(images?.pull ?? {}), places));
+    return withPods(own, (pods) =>
+      withPullSecret(withResolvedImages(pods, places), Object.keys(images?.pull ?? {}), places),
+    );
   };
-  return { ...addition, objects: { first: objects.first, rest: objects.rest.map(change) } };
+  return { ...source, objects: { first: objects.first, rest: objects.rest.map(change) } };
 }
 
 /** Adds labels to a Service's selector. A Service without a selector has no pods of its own. */

@@ -1,6 +1,6 @@
 import { type ChartObject, type ObjectIdentity, type Patches, setsField } from "../objects/index.ts";
 import {
-  type Additions,
+  type ManifestSources,
   type Container,
   objectsOf,
   type PodTemplate,
@@ -19,11 +19,11 @@ type Subject = Omit<ObjectIdentity, "apiVersion">;
  * @param patches pods whose ServiceAccount is set by a patch need its token
  */
 export function withAdmittedTokens(
-  additions: Additions,
+  sources: ManifestSources,
   namespaces: readonly string[],
   patches: Patches = {},
-): Additions {
-  const objects = Object.values(additions).flatMap(objectsOf);
+): ManifestSources {
+  const objects = Object.values(sources).flatMap(objectsOf);
   const covered = new Set(namespaces);
   const bound = new Set(objects.flatMap(namespacesOfBoundDefault));
   const admit = (object: ChartObject): ChartObject => {
@@ -33,7 +33,7 @@ export function withAdmittedTokens(
     if (!covered.has(namespace) || isPatched) return object;
     return withPods(object, (pods) => withoutMount(pods, bound.has(namespace)));
   };
-  return mapValues(additions, (one) => ({ ...one, objects: { ...one.objects, rest: one.objects.rest.map(admit) } }));
+  return mapValues(sources, (item) => ({ ...item, objects: { ...item.objects, rest: item.objects.rest.map(admit) } }));
 }
 
 /** Namespaces whose ServiceAccount `default` gets permissions from a binding. */
@@ -72,10 +72,10 @@ const tokenVolume = {
 };
 
 function withTokenVolume(pods: PodTemplate): NonNullable<PodTemplate["spec"]> {
-  const mounted = (one: Container): Container => {
-    const { volumeMounts = [] } = one;
+  const mounted = (item: Container): Container => {
+    const { volumeMounts = [] } = item;
     const isMounted = volumeMounts.some(({ mountPath }) => mountPath === tokenMount.mountPath);
-    return isMounted ? one : { ...one, volumeMounts: [...volumeMounts, tokenMount] };
+    return isMounted ? item : { ...item, volumeMounts: [...volumeMounts, tokenMount] };
   };
   return { ...withContainers(pods, mounted), volumes: [...(pods.spec?.volumes ?? []), tokenVolume] };
 }

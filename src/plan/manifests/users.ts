@@ -16,24 +16,24 @@ export function withKnownUsers(pods: PodTemplate, known: KnownImages): PodTempla
   const { spec = {} } = pods;
   const { containers = [], initContainers, securityContext = {}, volumes = [] } = spec;
   const all = [...containers, ...(initContainers ?? [])];
-  const images = new Map(all.flatMap((one) => neededBy(one, known)));
+  const images = new Map(all.flatMap((item) => neededBy(item, known)));
   const [first] = images.values();
-  if (first === undefined || saysUser(securityContext) || all.some(isRoot)) return pods;
+  if (first === undefined || setsUser(securityContext) || all.some(isRoot)) return pods;
 
   const { group } = userOf(first.user);
-  const isShared = all.every((one) => images.get(one)?.user === first.user);
-  const fitted = (one: Container): Container => {
-    const image = images.get(one);
-    if (image === undefined) return one;
-    const folders = foldersOf(one, image);
+  const isShared = all.every((item) => images.get(item)?.user === first.user);
+  const fitted = (item: Container): Container => {
+    const image = images.get(item);
+    if (image === undefined) return item;
+    const directories = directoriesOf(item, image);
     return {
-      ...one,
-      ...(!isShared && { securityContext: { ...userAndGroup(image), ...one.securityContext } }),
-      ...(folders.length > 0 && { volumeMounts: [...(one.volumeMounts ?? []), ...folders] }),
+      ...item,
+      ...(!isShared && { securityContext: { ...userAndGroup(image), ...item.securityContext } }),
+      ...(directories.length > 0 && { volumeMounts: [...(item.volumeMounts ?? []), ...directories] }),
     };
   };
-  const needsFolders = [...images].some(([one, image]) => foldersOf(one, image).length > 0);
-  const lowest = Math.min(...[...images].flatMap(([one, image]) => portsOf(one, image)));
+  const needsDirectories = [...images].some(([item, image]) => directoriesOf(item, image).length > 0);
+  const lowest = Math.min(...[...images].flatMap(([item, image]) => portsOf(item, image)));
   return {
     ...pods,
     spec: {
@@ -48,21 +48,21 @@ export function withKnownUsers(pods: PodTemplate, known: KnownImages): PodTempla
         }),
         ...securityContext,
       },
-      ...(needsFolders && { volumes: [...volumes, { name: scratchVolume, emptyDir: {} }] }),
+      ...(needsDirectories && { volumes: [...volumes, { name: scratchVolume, emptyDir: {} }] }),
     },
   };
 }
 
 const isRoot = ({ securityContext }: Container) => securityContext?.["runAsUser"] === 0;
 
-function saysUser(context: Readonly<Record<string, unknown>> = {}): boolean {
+function setsUser(context: Readonly<Record<string, unknown>> = {}): boolean {
   return userFields.some((field) => context[field] !== undefined);
 }
 
-function neededBy(one: Container, known: KnownImages): [Container, ImageInNeedOfUser][] {
+function neededBy(item: Container, known: KnownImages): [Container, ImageInNeedOfUser][] {
   const image =
-    one.image === undefined || saysUser(one.securityContext) ? undefined : imageInNeedOfUser(one.image, known);
-  return image === undefined ? [] : [[one, image]];
+    item.image === undefined || setsUser(item.securityContext) ? undefined : imageInNeedOfUser(item.image, known);
+  return image === undefined ? [] : [[item, image]];
 }
 
 function userAndGroup({ user }: ImageInNeedOfUser): { readonly runAsUser: number; readonly runAsGroup: number } {
@@ -71,10 +71,10 @@ function userAndGroup({ user }: ImageInNeedOfUser): { readonly runAsUser: number
 }
 
 /** The directories that only root can write to, apart from those that have a volume. */
-function foldersOf({ name, volumeMounts = [] }: Container, { writable = [] }: ImageInNeedOfUser) {
+function directoriesOf({ name, volumeMounts = [] }: Container, { writable = [] }: ImageInNeedOfUser) {
   return writable
-    .filter((folder) => volumeMounts.every(({ mountPath }) => !`${folder}/`.startsWith(`${mountPath}/`)))
-    .map((folder) => ({ name: scratchVolume, mountPath: folder, subPath: `${name}${folder}` }));
+    .filter((directory) => volumeMounts.every(({ mountPath }) => !`${directory}/`.startsWith(`${mountPath}/`)))
+    .map((directory) => ({ name: scratchVolume, mountPath: directory, subPath: `${name}${directory}` }));
 }
 
 function portsOf({ ports = [] }: Container, { port }: ImageInNeedOfUser): number[] {

@@ -1,16 +1,16 @@
 import { connectionIndex, type ConnectionPlan } from "../connections/index.ts";
 import { meshPorts, parts, proxyStatsPath } from "../catalog/index.ts";
-import { type Connection, type Party, type Place, sameParty } from "../calls/index.ts";
+import { type Connection, type Peer, type NamespaceRole, samePeer } from "../calls/index.ts";
 import type { Mapping } from "../objects/index.ts";
 import type { Slice, StackKeys } from "../../config/schema/slice.ts";
 import { byKey, present } from "../util/index.ts";
-import { hasIdentity, hasProxy, type MembershipNeeds } from "./members.ts";
+import { hasIdentity, hasProxy, type MembershipInputs } from "./members.ts";
 import { type MeshObject, security } from "./routes/index.ts";
 
 /** Settings that the authorization policies depend on. */
-export interface AuthorizationNeeds extends MembershipNeeds {
-  readonly mesh: MembershipNeeds["mesh"] & { readonly trustDomain: string };
-  readonly namespaces: Readonly<Record<Place, string>>;
+export interface AuthorizationInputs extends MembershipInputs {
+  readonly mesh: MembershipInputs["mesh"] & { readonly trustDomain: string };
+  readonly namespaces: Readonly<Record<NamespaceRole, string>>;
   /** The cluster's existing ingress controller. */
   readonly ingress?:
     Slice<StackKeys["ingress"], "controllerNamespace?" | "controllerNetwork?" | "gateway?.namespace?"> | undefined;
@@ -26,9 +26,9 @@ const metricsPath = "/metrics";
  *
  * The kubelet's probes go to each pod's agent, which no policy covers.
  */
-export function planAuthorization(plan: ConnectionPlan, needs: AuthorizationNeeds): MeshObject[] {
+export function planAuthorization(plan: ConnectionPlan, needs: AuthorizationInputs): MeshObject[] {
   const taken = connectionIndex(plan, "to");
-  const services = plan.parties.filter((party) => party.kind === "service" && hasProxy(party, needs));
+  const services = plan.parties.filter((peer) => peer.kind === "service" && hasProxy(peer, needs));
   return [
     {
       apiVersion: security,
@@ -36,22 +36,22 @@ export function planAuthorization(plan: ConnectionPlan, needs: AuthorizationNeed
       name: "default",
       spec: { mtls: { mode: "STRICT" } },
     },
-    ...services.flatMap((party) => policiesOf(party, taken(party), needs)),
+    ...services.flatMap((peer) => policiesOf(peer, taken(peer), needs)),
     // Last: without the other policies it would deny the requests that they allow.
     { apiVersion: security, kind: "AuthorizationPolicy", name: "default-deny", spec: {} },
   ];
 }
 
 /** Whether a caller may have no certificate. */
-function isPlain({ from, isMutual = false }: Connection, needs: AuthorizationNeeds): boolean {
+function isPlain({ from, isMutual = false }: Connection, needs: AuthorizationInputs): boolean {
   return !isMutual && !hasIdentity(from, needs);
 }
 
-function policiesOf(party: Party, taken: readonly Connection[], needs: AuthorizationNeeds): MeshObject[] {
-  const selector = { matchLabels: { app: party.app } };
-  const plain = taken.filter((one) => isPlain(one, needs)).flatMap(({ port }) => port ?? []);
+function policiesOf(peer: Peer, taken: readonly Connection[], needs: AuthorizationInputs): MeshObject[] {
+  const selector = { matchLabels: { app: peer.app } };
+  const plain = taken.filter((item) => isPlain(item, needs)).flatMap(({ port }) => port ?? []);
   const plainPorts = [...new Set(plain)].sort((a, b) => a - b);
-  const common = { name: party.app, app: party.app };
+  const common = { name: peer.app, app: peer.app };
   return [
     {
       ...common,
@@ -77,7 +77,7 @@ function policiesOf(party: Party, taken: readonly Connection[], needs: Authoriza
 }
 
 /** One rule for all callers that are allowed the same requests. */
-function rulesOf(taken: readonly Connection[], needs: AuthorizationNeeds): Mapping[] {
+function rulesOf(taken: readonly Connection[], needs: AuthorizationInputs): Mapping[] {
   const rules = taken.map((connection) => ({
     isPlain: isPlain(connection, needs),
     source: hasIdentity(connection.from, needs) ? principalOf(connection.from, needs) : undefined,
@@ -88,12 +88,12 @@ function rulesOf(taken: readonly Connection[], needs: AuthorizationNeeds): Mappi
   return [...together].sort(byKey).flatMap(([, group]) => {
     const principals = [...new Set(group.flatMap(({ source }) => source ?? []))].sort();
     const [first] = group;
-    const namespaces = [...new Set(group.flatMap((one) => one.namespaces))];
+    const namespaces = [...new Set(group.flatMap((item) => item.namespaces))];
     const from = [
       ...(principals.length > 0 ? [{ source: { principals } }] : []),
       ...(namespaces.length > 0 ? [{ source: { namespaces } }] : []),
       // Callers without any certificate. Clients in the mesh that are not listed above are still denied.
-      ...(group.some((one) => one.isPlain) ? [{ source: { notPrincipals: ["*"] } }] : []),
+      ...(group.some((item) => item.isPlain) ? [{ source: { notPrincipals: ["*"] } }] : []),
     ];
     const operation = first?.operation ?? {};
     // Callers that may send any request are allowed by a rule without an operation.
@@ -105,7 +105,7 @@ function rulesOf(taken: readonly Connection[], needs: AuthorizationNeeds): Mappi
  * Namespaces of callers that may have a certificate of the mesh, though the stack does not create them: the cluster's own ingress controller, as
  * a gateway or with a proxy, and clients in other namespaces.
  */
-function namespacesOf({ from }: Connection, { ingress = {} }: AuthorizationNeeds): string[] {
+function namespacesOf({ from }: Connection, { ingress = {} }: AuthorizationInputs): string[] {
   if (from.kind === "elsewhere") return [from.namespace];
   const { controllerNamespace, controllerNetwork, gateway } = ingress;
   const isController = from.kind === (controllerNetwork === "outside" ? "outside" : "controller");
@@ -113,14 +113,14 @@ function namespacesOf({ from }: Connection, { ingress = {} }: AuthorizationNeeds
 }
 
 /** A peer's principal in the mesh. */
-export function principalOf({ place, account }: Party, { mesh, namespaces }: AuthorizationNeeds): string {
+export function principalOf({ place, account }: Peer, { mesh, namespaces }: AuthorizationInputs): string {
   return `${mesh.trustDomain}/ns/${namespaces[place]}/sa/${account}`;
 }
 
 function operationOf({ from, port, asked = {} }: Connection): Mapping {
   const series = port === meshPorts.secureStats ? proxyStatsPath : metricsPath;
-  const limits = sameParty(from, parts.prometheus.pods) ? { methods: ["GET"], paths: asked.paths ?? [series] } : asked;
-  const sorted = (texts: readonly string[] | undefined) => texts && [...new Set(texts)].sort();
+  const limits = samePeer(from, parts.prometheus.pods) ? { methods: ["GET"], paths: asked.paths ?? [series] } : asked;
+  const sorted = (strings: readonly string[] | undefined) => strings && [...new Set(strings)].sort();
   return present({
     ports: port === undefined ? undefined : [String(port)],
     methods: sorted(limits.methods),

@@ -50,7 +50,7 @@ export function planEdge(services: IngressServices, { httpPort, httpsPort }: Ing
         tls: { mode: "SIMPLE" as const, credentialName: secretName, minProtocolVersion: "TLSV1_2" as const },
       })),
     ],
-    certificates: secure.flatMap(({ issuer, ...one }) => (issuer === undefined ? [] : [{ ...one, issuer }])),
+    certificates: secure.flatMap(({ issuer, ...item }) => (issuer === undefined ? [] : [{ ...item, issuer }])),
   };
 }
 

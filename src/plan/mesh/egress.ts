@@ -1,8 +1,8 @@
 import type { ConnectionPlan } from "../connections/index.ts";
-import { isParty, type Place, sameParty, serviceHost } from "../calls/index.ts";
+import { isPeer, type NamespaceRole, samePeer, serviceHost } from "../calls/index.ts";
 import type { Mapping } from "../objects/index.ts";
 import { present } from "../util/index.ts";
-import { type AuthorizationNeeds, principalOf } from "./authorization.ts";
+import { type AuthorizationInputs, principalOf } from "./authorization.ts";
 import {
   calledPort,
   entryOf,
@@ -11,7 +11,7 @@ import {
   isReadable,
   type MeshObject,
   networking,
-  neverArrived,
+  connectRetries,
   retryPolicy,
   rulesOf,
   seconds,
@@ -20,7 +20,7 @@ import {
 import { hasProxy } from "./members.ts";
 import { egressGateway, egressPortOf, gatewaySelector } from "../catalog/index.ts";
 
-type Names = Readonly<Record<Place, string>>;
+type Names = Readonly<Record<NamespaceRole, string>>;
 
 /** An external host that is reached through the egress gateway. */
 interface Hops {
@@ -66,16 +66,16 @@ export function egressObjects(name: string, external: ExternalHost, namespaces: 
   const hops = hopsOf(name, external, namespaces);
   const { host } = hops;
   const exportTo = [".", namespaces[egressGateway.place]];
-  const made = { apiVersion: networking, name };
+  const created = { apiVersion: networking, name };
   return [
-    { ...made, kind: "ServiceEntry", spec: { ...entryOf(name, opaque(external)), exportTo } },
+    { ...created, kind: "ServiceEntry", spec: { ...entryOf(name, opaque(external)), exportTo } },
     ...rulesOf(name, external).map((trafficPolicy) => ({
-      ...made,
+      ...created,
       kind: "DestinationRule",
       spec: { host, exportTo, trafficPolicy },
     })),
     {
-      ...made,
+      ...created,
       kind: "DestinationRule",
       // The dot avoids conflicts with the objects of the hosts themselves.
       name: `egress.${name}`,
@@ -86,7 +86,7 @@ export function egressObjects(name: string, external: ExternalHost, namespaces: 
       },
     },
     {
-      ...made,
+      ...created,
       kind: "VirtualService",
       spec: { hosts: [host], gateways: ["mesh", hops.gateway], exportTo, ...routesOf(hops) },
     },
@@ -127,7 +127,7 @@ function requestRoutes({ external, gateway, host, port, first, second }: Hops): 
       rewrite: authority === undefined ? undefined : { authority: host },
       timeout: timeoutMillis === undefined ? undefined : seconds(timeoutMillis),
       // All other retry conditions apply to the second hop.
-      retries: neverArrived,
+      retries: connectRetries,
     }),
     present({
       name: "to-host",
@@ -140,8 +140,8 @@ function requestRoutes({ external, gateway, host, port, first, second }: Hops): 
 }
 
 /** Settings that determine which callers can use the egress gateway. */
-export interface EgressNeeds extends AuthorizationNeeds {
-  readonly mesh: AuthorizationNeeds["mesh"] & { readonly external: Readonly<Record<string, ExternalHost>> };
+export interface EgressInputs extends AuthorizationInputs {
+  readonly mesh: AuthorizationInputs["mesh"] & { readonly external: Readonly<Record<string, ExternalHost>> };
 }
 
 /**
@@ -151,7 +151,7 @@ export interface EgressNeeds extends AuthorizationNeeds {
  *
  * The objects belong in the gateway's own namespace.
  */
-export function egressGateObjects(plan: ConnectionPlan, needs: EgressNeeds): MeshObject[] {
+export function egressGateObjects(plan: ConnectionPlan, needs: EgressInputs): MeshObject[] {
   const { mesh, namespaces } = needs;
   const led = Object.entries(mesh.external).filter(([, { gateway }]) => gateway);
   if (led.length === 0) return [];
@@ -164,7 +164,7 @@ export function egressGateObjects(plan: ConnectionPlan, needs: EgressNeeds): Mes
       spec: {
         selector: { matchLabels: gatewaySelector(egressGateway) },
         action: "ALLOW",
-        rules: hops.flatMap((one) => ruleOf(one, plan, needs)),
+        rules: hops.flatMap((hop) => ruleOf(hop, plan, needs)),
       },
     },
     ...hops.map(({ name, external, host, port }) => ({
@@ -185,9 +185,9 @@ export function egressGateObjects(plan: ConnectionPlan, needs: EgressNeeds): Mes
   ];
 }
 
-function ruleOf({ name, host, port }: Hops, plan: ConnectionPlan, needs: EgressNeeds): Mapping[] {
+function ruleOf({ name, host, port }: Hops, plan: ConnectionPlan, needs: EgressInputs): Mapping[] {
   const principals = plan.connections.flatMap(({ from, to, external }) =>
-    external === name && sameParty(to, egressGateway) && isParty(from) && hasProxy(from, needs)
+    external === name && samePeer(to, egressGateway) && isPeer(from) && hasProxy(from, needs)
       ? [principalOf(from, needs)]
       : [],
   );

@@ -6,7 +6,7 @@ import type { Slice, StackKeys } from "../../config/schema/slice.ts";
 import { gatewayApi, networking, security } from "./routes/index.ts";
 
 /** Settings that depend on the cluster's existing mesh. */
-export interface ExistingMeshNeeds extends Slice<StackKeys, "jobs?.*.mesh?" | "namespaces.mesh"> {
+export interface ExistingMeshInputs extends Slice<StackKeys, "jobs?.*.mesh?" | "namespaces.mesh"> {
   readonly mesh: MeshMode & { readonly trustDomain: string; readonly proxyImages?: readonly string[] | undefined };
   readonly services: Readonly<Record<string, { readonly route?: { readonly api: string } | undefined }>>;
 }
@@ -27,7 +27,7 @@ export interface InjectionWebhook {
 }
 
 /** Findings about the cluster's mesh. */
-export interface FoundMesh {
+export interface DetectedMesh {
   /** Kinds by the API that serves them. */
   readonly kinds: Readonly<Record<string, readonly string[]>>;
   /** From all MutatingWebhookConfigurations; undefined if they cannot be read. */
@@ -51,7 +51,7 @@ export interface MeshConfig {
 const defaultTrustDomain = "cluster.local";
 
 /** Kinds that a stack uses, but does not define itself. */
-export function neededKinds({ mesh, services }: ExistingMeshNeeds): NeededKinds[] {
+export function neededKinds({ mesh, services }: ExistingMeshInputs): NeededKinds[] {
   if (!isMeshed(mesh)) return [];
   const routed = Object.entries(services).find(([, { route }]) => route?.api === "gateway");
   return [
@@ -72,7 +72,7 @@ export function neededKinds({ mesh, services }: ExistingMeshNeeds): NeededKinds[
 }
 
 /** All parts of the required mesh that are missing in the cluster, or that differ from the configuration. */
-export function existingMeshProblems(needs: ExistingMeshNeeds, found: FoundMesh): Problem[] {
+export function existingMeshProblems(needs: ExistingMeshInputs, found: DetectedMesh): Problem[] {
   const lacking = neededKinds(needs).flatMap(({ apiVersion, kinds, key }): Problem[] => {
     const missing = kinds.filter((kind) => !(found.kinds[apiVersion] ?? []).includes(kind));
     if (missing.length === 0) return [];
@@ -98,8 +98,8 @@ export function existingMeshProblems(needs: ExistingMeshNeeds, found: FoundMesh)
  * @param dumps keys of the backups whose pods have a proxy
  */
 export function existingMeshWarnings(
-  { jobs = {}, mesh }: ExistingMeshNeeds,
-  found: FoundMesh,
+  { jobs = {}, mesh }: ExistingMeshInputs,
+  found: DetectedMesh,
   dumps: readonly string[] = [],
 ): string[] {
   const names = Object.keys(jobs).filter((name) => isMember(jobs[name] ?? {}));
@@ -110,7 +110,7 @@ export function existingMeshWarnings(
   ];
 }
 
-function cniProblems({ cni }: FoundMesh): Problem[] {
+function cniProblems({ cni }: DetectedMesh): Problem[] {
   return cni === false ? [{ key: "quorum:mesh.mode", text: withoutCni }] : [];
 }
 
@@ -130,8 +130,8 @@ function injectorsOf(mesh: MeshMode, webhooks: readonly InjectionWebhook[]): Inj
  */
 export function revisionEnding(mesh: MeshMode, webhooks: readonly InjectionWebhook[]): string {
   const [injector] = injectorsOf(mesh, webhooks);
-  const told = /^istiod(|-.+)$/.exec(injector?.clientConfig?.service?.name ?? "")?.[1];
-  return told ?? (mesh.revision === undefined ? "" : `-${mesh.revision}`);
+  const reported = /^istiod(|-.+)$/.exec(injector?.clientConfig?.service?.name ?? "")?.[1];
+  return reported ?? (mesh.revision === undefined ? "" : `-${mesh.revision}`);
 }
 
 /** Each way in which a namespace can ask the cluster's Istio for proxies, the default one first, with the istiod that responds. */
@@ -152,7 +152,7 @@ export function injectors(
 }
 
 /** Pods must get their proxy from an istiod that they can connect to. */
-function injectionProblems({ mesh, namespaces }: ExistingMeshNeeds, { webhooks }: FoundMesh): Problem[] {
+function injectionProblems({ mesh, namespaces }: ExistingMeshInputs, { webhooks }: DetectedMesh): Problem[] {
   if (webhooks === undefined) return [];
   const labels = injectionLabels(mesh);
   const own = injectorsOf(mesh, webhooks);
@@ -176,7 +176,7 @@ function injectionProblems({ mesh, namespaces }: ExistingMeshNeeds, { webhooks }
 }
 
 /** Service accounts are identified by their trust domain: with another one every request would be denied. */
-function trustProblems({ mesh }: ExistingMeshNeeds, { meshConfig }: FoundMesh): Problem[] {
+function trustProblems({ mesh }: ExistingMeshInputs, { meshConfig }: DetectedMesh): Problem[] {
   if (meshConfig === undefined) return [];
   const { trustDomain = defaultTrustDomain } = meshConfig;
   if (trustDomain === mesh.trustDomain) return [];
@@ -187,13 +187,13 @@ function trustProblems({ mesh }: ExistingMeshNeeds, { meshConfig }: FoundMesh): 
 }
 
 /** Pods could not start: the stack's admission policies only know the proxies of data/images.yaml, and configured ones. */
-function imageProblems({ mesh }: ExistingMeshNeeds, { refusedImages }: FoundMesh): Problem[] {
+function imageProblems({ mesh }: ExistingMeshInputs, { refusedImages }: DetectedMesh): Problem[] {
   if (refusedImages.length === 0) return [];
   const { proxyImages = [] } = mesh;
   const refused = list(refusedImages);
-  const got = proxyImages.length === 0 ? "missing" : list(proxyImages);
+  const actual = proxyImages.length === 0 ? "missing" : list(proxyImages);
   return oneProblem(
     "quorum:mesh.proxyImages",
-    `is ${got}, but the cluster's istiod injects the image ${refused}, which this stack's admission policies reject; ${proxyImages.length === 0 ? "set it to" : "add"} ${refused}`,
+    `is ${actual}, but the cluster's istiod injects the image ${refused}, which this stack's admission policies reject; ${proxyImages.length === 0 ? "set it to" : "add"} ${refused}`,
   );
 }

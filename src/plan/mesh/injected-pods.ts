@@ -5,7 +5,7 @@ import type { InjectorValues } from "./injected-images.ts";
  * values do not specify it.
  */
 export function usesCni({ pilot, istio_cni: older, cni }: InjectorValues): boolean | undefined {
-  const settings = [pilot?.cni, older, cni].filter((one) => one !== undefined);
+  const settings = [pilot?.cni, older, cni].filter((item) => item !== undefined);
   return settings.length === 0 ? undefined : settings.some(({ enabled }) => String(enabled) === "true");
 }
 

@@ -3,7 +3,7 @@ import type { MeshMode } from "../catalog/index.ts";
 import type { ServiceKeys, Slice, StackKeys } from "../../config/schema/slice.ts";
 
 /** Settings that determine how Istio is installed, and those that depend on it. */
-export interface InstallationNeeds {
+export interface InstallationInputs {
   readonly mesh: MeshMode &
     Slice<
       StackKeys["mesh"],
@@ -21,7 +21,7 @@ export interface InstallationNeeds {
 type ServiceRoute = { readonly api: string; readonly basicAuth?: object | undefined };
 
 /** All contradictions in the settings of Istio's installation, or with other settings. Types are already checked. */
-export function installationProblems(needs: InstallationNeeds): Problem[] {
+export function installationProblems(needs: InstallationInputs): Problem[] {
   const { mesh, ingress, local, monitoring } = needs;
   const problems: Problem[] = [];
   const refuse = (key: string, text: string) => problems.push({ key: `quorum:mesh.${key}`, text });
@@ -76,7 +76,7 @@ export function installationProblems(needs: InstallationNeeds): Problem[] {
   return ingress.controller === "istio" ? [...problems, ...edgeProblems(needs)] : problems;
 }
 
-function edgeProblems({ mesh, services, monitoring }: InstallationNeeds): Problem[] {
+function edgeProblems({ mesh, services, monitoring }: InstallationInputs): Problem[] {
   const problems: Problem[] = [];
   if (mesh.mode !== "install") {
     problems.push({
@@ -84,23 +84,23 @@ function edgeProblems({ mesh, services, monitoring }: InstallationNeeds): Proble
       text: `is "istio", but quorum:mesh.mode is ${mesh.mode}, which installs no gateway; set that to install, or this to traefik or existing`,
     });
   }
-  for (const [name, one] of Object.entries(services)) {
+  for (const [name, item] of Object.entries(services)) {
     const key = `quorum:services.${name}`;
-    if (one.ingress === undefined) continue;
-    if (one.mesh === false)
+    if (item.ingress === undefined) continue;
+    if (item.mesh === false)
       problems.push({
         key: `${key}.mesh`,
         text: "is false, but its ingress uses the mesh's gateway, which requires mutual TLS; remove it",
       });
-    if (one.ingress.basicAuth !== undefined)
+    if (item.ingress.basicAuth !== undefined)
       problems.push({
         key: `${key}.ingress.basicAuth`,
         text: "is set, but the mesh's gateway does not support basic authentication; remove it, require tokens with quorum:mesh.jwt, or set quorum:ingress.controller to traefik",
       });
-    if (one.ingress.api !== "Ingress")
+    if (item.ingress.api !== "Ingress")
       problems.push({
         key: `${key}.ingress.api`,
-        text: `is "${one.ingress.api}", but controller istio uses the mesh's own routes; remove it`,
+        text: `is "${item.ingress.api}", but controller istio uses the mesh's own routes; remove it`,
       });
   }
   const parts = Object.entries(monitoring)

@@ -1,9 +1,9 @@
 import { agentResources } from "../security/index.ts";
-import { usualGraceSeconds } from "../ingress/index.ts";
+import { defaultGraceSeconds } from "../ingress/index.ts";
 import { type ClusterDomainParts, serviceHost } from "../calls/index.ts";
 import { softSpread } from "../objects/index.ts";
 import { planResources } from "../services/index.ts";
-import { neverArrived } from "./routes/index.ts";
+import { connectRetries } from "./routes/index.ts";
 import { cniAgent, drainFor, egressGateway, gatewaySelector, ingressGateway, meshPorts } from "../catalog/index.ts";
 import { keptProxySeries } from "./proxy-series.ts";
 
@@ -132,7 +132,7 @@ export function istiodValues(
       trustDomain,
       // Requests to undeclared hosts are rejected, instead of passing through.
       outboundTrafficPolicy: { mode: "REGISTRY_ONLY" },
-      defaultHttpRetryPolicy: neverArrived,
+      defaultHttpRetryPolicy: connectRetries,
       // Prometheus scrapes the application itself, through its proxy: merged metrics would be served in plain text.
       enablePrometheusMerge: false,
       defaultConfig: { proxyStatsMatcher: keptProxySeries },
@@ -236,7 +236,7 @@ const podResources = ({ cpuMillis, memoryMiB }: Requests) => proxyResources(plan
 function gatewayPods(
   name: string,
   requests: Requests,
-  { replicas, priorityClassName, gracePeriodSeconds = usualGraceSeconds }: GatewayOptions,
+  { replicas, priorityClassName, gracePeriodSeconds = defaultGraceSeconds }: GatewayOptions,
 ): Values {
   return {
     terminationGracePeriodSeconds: gracePeriodSeconds,

@@ -1,17 +1,17 @@
-import { type Endpoint, isParty, type Party, sameParty } from "../calls/index.ts";
+import { type Endpoint, isPeer, type Peer, samePeer } from "../calls/index.ts";
 import { ingressGateway, isMember, isMeshed, type MeshMode, parts } from "../catalog/index.ts";
 import type { Slice, StackKeys } from "../../config/schema/slice.ts";
 
 /** Settings that determine which pods are in the mesh. */
-export interface MembershipNeeds extends Slice<StackKeys, "services.*.mesh?" | "jobs.*.mesh?"> {
+export interface MembershipInputs extends Slice<StackKeys, "services.*.mesh?" | "jobs.*.mesh?"> {
   readonly mesh: MeshMode;
 }
 
 /** Whether the pods of a peer have a proxy: services and jobs, unless they opt out. Of the platform, only dumps have one. */
-export function hasProxy(party: Party, { mesh, services, jobs }: MembershipNeeds): boolean {
+export function hasProxy(peer: Peer, { mesh, services, jobs }: MembershipInputs): boolean {
   if (!isMeshed(mesh)) return false;
-  const service = party.kind === "service" ? party.app : party.meshedWith;
-  const own = party.kind === "job" ? jobs[party.app] : service === undefined ? undefined : services[service];
+  const service = peer.kind === "service" ? peer.app : peer.meshedWith;
+  const own = peer.kind === "job" ? jobs[peer.app] : service === undefined ? undefined : services[service];
   return own !== undefined && isMember(own);
 }
 
@@ -19,9 +19,9 @@ export function hasProxy(party: Party, { mesh, services, jobs }: MembershipNeeds
  * Whether a peer authenticates with a mesh certificate: pods with a proxy, the mesh's gateways, and Prometheus, which
  * has one for scraping.
  */
-export function hasIdentity(endpoint: Endpoint, needs: MembershipNeeds): endpoint is Party {
-  if (!isParty(endpoint) || !isMeshed(needs.mesh)) return false;
-  return sameParty(endpoint, ingressGateway) || sameParty(endpoint, parts.prometheus.pods) || hasProxy(endpoint, needs);
+export function hasIdentity(endpoint: Endpoint, needs: MembershipInputs): endpoint is Peer {
+  if (!isPeer(endpoint) || !isMeshed(needs.mesh)) return false;
+  return samePeer(endpoint, ingressGateway) || samePeer(endpoint, parts.prometheus.pods) || hasProxy(endpoint, needs);
 }
 
 interface CalledServices extends Slice<StackKeys, "services.*.mesh?" | "services.*.calledFrom?"> {

@@ -1,5 +1,5 @@
 import { connectionIndex, type ConnectionPlan } from "../connections/index.ts";
-import { type Connection, type Party, type Place, serviceHost } from "../calls/index.ts";
+import { type Connection, type Peer, type NamespaceRole, serviceHost } from "../calls/index.ts";
 import { type ClusteredService, peerPortsOf, portsOf, versionedName, workloadNames } from "../services/index.ts";
 import {
   type ExternalHost,
@@ -9,7 +9,7 @@ import {
   outboundEntry,
   type TrafficService,
 } from "./routes/index.ts";
-import { hasProxy, type MembershipNeeds } from "./members.ts";
+import { hasProxy, type MembershipInputs } from "./members.ts";
 import { meshPorts } from "../catalog/index.ts";
 
 interface ProxiedService extends TrafficService, ClusteredService {
@@ -18,10 +18,10 @@ interface ProxiedService extends TrafficService, ClusteredService {
 }
 
 /** Settings that determine which hosts each proxy knows. */
-export interface SidecarNeeds extends MembershipNeeds {
+export interface SidecarInputs extends MembershipInputs {
   readonly services: Readonly<Record<string, ProxiedService>>;
-  readonly mesh: MembershipNeeds["mesh"] & { readonly external: Readonly<Record<string, ExternalHost>> };
-  readonly namespaces: Readonly<Record<Place, string>>;
+  readonly mesh: MembershipInputs["mesh"] & { readonly external: Readonly<Record<string, ExternalHost>> };
+  readonly namespaces: Readonly<Record<NamespaceRole, string>>;
 }
 
 const dns = { service: "kube-dns", namespace: "kube-system" };
@@ -33,24 +33,24 @@ const apiServer = { service: "kubernetes", namespace: "default" };
  *
  * Proxies reject connections to unknown hosts: their own Sidecar sets that, regardless of the mesh's default.
  */
-export function planSidecars(plan: ConnectionPlan, needs: SidecarNeeds): MeshObject[] {
-  const parties = plan.parties.filter((party) => hasProxy(party, needs));
-  const made = connectionIndex(plan, "from");
+export function planSidecars(plan: ConnectionPlan, needs: SidecarInputs): MeshObject[] {
+  const peers = plan.parties.filter((peer) => hasProxy(peer, needs));
+  const created = connectionIndex(plan, "from");
   return [
     sidecar("default", undefined, [fullName(dns)]),
-    ...parties.map((party) => {
-      const hosts = made(party).flatMap((one) => hostsOf(one, needs));
-      return sidecar(party.app, party, [...new Set([fullName(dns), ...hosts])].sort(), listeners(party, needs));
+    ...peers.map((peer) => {
+      const hosts = created(peer).flatMap((item) => hostsOf(item, needs));
+      return sidecar(peer.app, peer, [...new Set([fullName(dns), ...hosts])].sort(), listeners(peer, needs));
     }),
   ];
 }
 
 /** The ServiceEntries for all `outbound` destinations of peers in the mesh. */
-export function planOutbound(plan: ConnectionPlan, needs: SidecarNeeds): MeshObject[] {
-  const made = connectionIndex(plan, "from");
+export function planOutbound(plan: ConnectionPlan, needs: SidecarInputs): MeshObject[] {
+  const created = connectionIndex(plan, "from");
   const entries = plan.parties
-    .filter((party) => hasProxy(party, needs))
-    .flatMap(made)
+    .filter((peer) => hasProxy(peer, needs))
+    .flatMap(created)
     .filter(({ external }) => external === undefined)
     .flatMap((connection) => outboundEntry(connection, plan.network.inside)?.object ?? []);
   return [...new Map(entries.map((entry) => [entry.name, entry])).values()];
@@ -58,7 +58,7 @@ export function planOutbound(plan: ConnectionPlan, needs: SidecarNeeds): MeshObj
 
 function sidecar(
   name: string,
-  party: Party | undefined,
+  peer: Peer | undefined,
   hosts: readonly string[],
   ingress: readonly object[] = [],
 ): MeshObject {
@@ -66,9 +66,9 @@ function sidecar(
     apiVersion: networking,
     kind: "Sidecar",
     name,
-    ...(party && { app: party.app }),
+    ...(peer && { app: peer.app }),
     spec: {
-      ...(party && { workloadSelector: { labels: { app: party.app } } }),
+      ...(peer && { workloadSelector: { labels: { app: peer.app } } }),
       outboundTrafficPolicy: { mode: "REGISTRY_ONLY" },
       egress: [{ hosts: [...hosts] }],
       ...(ingress.length > 0 && { ingress }),
@@ -80,7 +80,7 @@ function sidecar(
  * Inbound listeners of a service's proxy: the service's ports, and the proxy's own metrics, which would otherwise be
  * served to any client in plain text. If a Sidecar lists one port, the proxy accepts no others.
  */
-function listeners({ app, kind }: Party, { services }: SidecarNeeds): object[] {
+function listeners({ app, kind }: Peer, { services }: SidecarInputs): object[] {
   const own = kind === "service" ? services[app] : undefined;
   if (own === undefined) return [];
   const listener = (name: string, number: number, protocol: string, defaultEndpoint: string) => ({
@@ -89,22 +89,22 @@ function listeners({ app, kind }: Party, { services }: SidecarNeeds): object[] {
   });
   const { protocol = "http", scrapeAt } = own;
   // UDP bypasses the proxies.
-  const [main, ...others] = portsOf(own).filter((one) => one.protocol === "TCP");
+  const [main, ...others] = portsOf(own).filter((port) => port.protocol === "TCP");
   return [
     ...(main === undefined
       ? []
       : [listener(`${protocol}-service`, main.port, protocol.toUpperCase(), `0.0.0.0:${main.port}`)]),
     ...[...others, ...peerPortsOf(own)].map(({ name, port }) => {
       // Prometheus is authorized by the path that it requests, which a proxy only sees with HTTP.
-      const spoken = port === scrapeAt?.port ? "http" : "tcp";
-      return listener(`${spoken}-${name}`, port, spoken.toUpperCase(), `0.0.0.0:${port}`);
+      const protocols = port === scrapeAt?.port ? "http" : "tcp";
+      return listener(`${protocols}-${name}`, port, protocols.toUpperCase(), `0.0.0.0:${port}`);
     }),
     listener("http-series", meshPorts.secureStats, "HTTP", `127.0.0.1:${meshPorts.proxyStats}`),
   ];
 }
 
 /** Destination of a connection in a Sidecar's format: `namespace/host`. */
-function hostsOf(connection: Connection, needs: SidecarNeeds): string[] {
+function hostsOf(connection: Connection, needs: SidecarInputs): string[] {
   const { to, external } = connection;
   const host = external === undefined ? undefined : needs.mesh.external[external];
   // Also with the egress gateway: the name is the host's, and its route points to the gateway.
@@ -121,7 +121,7 @@ function hostsOf(connection: Connection, needs: SidecarNeeds): string[] {
     case "addition":
       return (to.services ?? []).map((service) => fullName({ service, namespace: needs.namespaces[to.place] }));
     case "subnet":
-      return named.length > 0 ? named : [outboundEntry(connection)].flatMap((one) => (one ? [`./${one.host}`] : []));
+      return named.length > 0 ? named : [outboundEntry(connection)].flatMap((item) => (item ? [`./${item.host}`] : []));
     case "elsewhere":
       // The Services of pods that are selected by labels are unknown.
       return [
@@ -141,7 +141,7 @@ function hostsOf(connection: Connection, needs: SidecarNeeds): string[] {
 }
 
 /** All Services that select a service's pods. */
-function servicesOf(name: string, { services }: SidecarNeeds): string[] {
+function servicesOf(name: string, { services }: SidecarInputs): string[] {
   const service = services[name];
   const ofVersions = service?.route?.api === "gateway" ? Object.keys(service.versions ?? {}) : [];
   const peers = service?.kind === "StatefulSet" && !(service.headless ?? false) ? [workloadNames(name).peers] : [];

@@ -1,9 +1,9 @@
 import { connectionIndex, type ConnectionPlan } from "../connections/index.ts";
 import { parts } from "../catalog/index.ts";
-import { type Connection, sameParty } from "../calls/index.ts";
+import { type Connection, samePeer } from "../calls/index.ts";
 import { calledPort } from "./routes/index.ts";
 import { hasProxy } from "./members.ts";
-import type { SidecarNeeds } from "./sidecars.ts";
+import type { SidecarInputs } from "./sidecars.ts";
 import { servicePortOf } from "../services/index.ts";
 
 /**
@@ -13,25 +13,25 @@ import { servicePortOf } from "../services/index.ts";
  *
  * @returns by label app; applications without spans are omitted
  */
-export function tracePorts(plan: ConnectionPlan, needs: SidecarNeeds): ReadonlyMap<string, readonly number[]> {
-  const made = connectionIndex(plan, "from");
+export function tracePorts(plan: ConnectionPlan, needs: SidecarInputs): ReadonlyMap<string, readonly number[]> {
+  const created = connectionIndex(plan, "from");
   return new Map(
     plan.parties
-      .filter((party) => hasProxy(party, needs))
-      .flatMap((party): [string, readonly number[]][] => {
-        const all = made(party);
+      .filter((peer) => hasProxy(peer, needs))
+      .flatMap((peer): [string, readonly number[]][] => {
+        const all = created(peer);
         const others = new Set(
-          all.filter(({ to }) => !sameParty(to, parts.gateway.pods)).map((one) => asked(one, needs)),
+          all.filter(({ to }) => !samePeer(to, parts.gateway.pods)).map((item) => requested(item, needs)),
         );
-        const ports = all.filter(({ to }) => sameParty(to, parts.gateway.pods)).flatMap(({ port }) => port ?? []);
+        const ports = all.filter(({ to }) => samePeer(to, parts.gateway.pods)).flatMap(({ port }) => port ?? []);
         const own = [...new Set(ports)].filter((port) => !others.has(port)).sort((a, b) => a - b);
-        return own.length === 0 ? [] : [[party.app, own]];
+        return own.length === 0 ? [] : [[peer.app, own]];
       }),
   );
 }
 
 /** The port that a client connects to, which may differ from the pod's. */
-function asked({ to, port, external }: Connection, { mesh, services }: SidecarNeeds): number | undefined {
+function requested({ to, port, external }: Connection, { mesh, services }: SidecarInputs): number | undefined {
   const host = external === undefined ? undefined : mesh.external[external];
   if (host !== undefined) return calledPort(host);
   const service = to.kind === "service" ? services[to.app] : undefined;

@@ -1,5 +1,5 @@
 import type { ConnectionPlan } from "../connections/index.ts";
-import { type AuthorizationNeeds, planAuthorization } from "./authorization.ts";
+import { type AuthorizationInputs, planAuthorization } from "./authorization.ts";
 import {
   type EdgeGateway,
   edgeRoutes,
@@ -12,12 +12,12 @@ import {
 } from "./routes/index.ts";
 import { egressGateObjects, egressObjects } from "./egress.ts";
 import { edgeGatewayName, isMeshed } from "../catalog/index.ts";
-import { planOutbound, planSidecars, type SidecarNeeds } from "./sidecars.ts";
+import { planOutbound, planSidecars, type SidecarInputs } from "./sidecars.ts";
 
 /** Settings of a stack for the traffic in its mesh. */
-export interface TrafficNeeds extends SidecarNeeds {
-  readonly mesh: SidecarNeeds["mesh"] & AuthorizationNeeds["mesh"] & { readonly jwt?: JwtSettings | undefined };
-  readonly ingress: { readonly controller: "traefik" | "istio" | "existing" } & AuthorizationNeeds["ingress"];
+export interface TrafficInputs extends SidecarInputs {
+  readonly mesh: SidecarInputs["mesh"] & AuthorizationInputs["mesh"] & { readonly jwt?: JwtSettings | undefined };
+  readonly ingress: { readonly controller: "traefik" | "istio" | "existing" } & AuthorizationInputs["ingress"];
 }
 
 /** The complete traffic plan, before any object is created. */
@@ -37,7 +37,7 @@ export interface TrafficPlan {
 }
 
 /** @returns undefined if the stack has no mesh */
-export function planTraffic(plan: ConnectionPlan, needs: TrafficNeeds): TrafficPlan | undefined {
+export function planTraffic(plan: ConnectionPlan, needs: TrafficInputs): TrafficPlan | undefined {
   const { mesh, namespaces, services, ingress } = needs;
   if (!isMeshed(mesh)) return undefined;
   const atEdge = ingress.controller === "istio";

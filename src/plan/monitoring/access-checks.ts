@@ -17,12 +17,12 @@ interface SignIn extends Readonly<Partial<Record<Endpoint, string | undefined>>>
 }
 
 /** Settings of the monitoring that determine user access to its components. */
-export type AccessWanted = Readonly<Record<ReachedPart, Reached>> & {
+export type AccessOptions = Readonly<Record<ReachedPart, Reached>> & {
   readonly signIn?: SignIn | undefined;
 };
 
 /** Other components with user access. */
-export interface AccessSurroundings {
+export interface AccessContext {
   readonly local: boolean;
   readonly ingress: IngressConfig["ingress"];
   /** Hostname of each service with an ingress, or several, by the service's name. */
@@ -32,22 +32,22 @@ export interface AccessSurroundings {
 const key = "quorum:monitoring";
 
 /** Problems in the user access to the monitoring's components. */
-export function accessProblems(monitoring: AccessWanted, surroundings: AccessSurroundings): Problem[] {
+export function accessProblems(monitoring: AccessOptions, context: AccessContext): Problem[] {
   const reached = reachedParts.flatMap((part) => {
     const { enabled, ingress } = monitoring[part];
     return enabled && ingress !== undefined ? [{ part, ...ingress }] : [];
   });
   return [
-    ...reached.flatMap((one) => ingressProblems(one, monitoring, surroundings)),
-    ...hostnameProblems(reached, surroundings),
-    ...(monitoring.signIn === undefined ? [] : signInProblems(monitoring.signIn, monitoring.grafana, surroundings)),
+    ...reached.flatMap((item) => ingressProblems(item, monitoring, context)),
+    ...hostnameProblems(reached, context),
+    ...(monitoring.signIn === undefined ? [] : signInProblems(monitoring.signIn, monitoring.grafana, context)),
   ];
 }
 
 function ingressProblems(
   { part, hostname, tls }: Reaching,
-  { signIn }: AccessWanted,
-  { local, ingress }: AccessSurroundings,
+  { signIn }: AccessOptions,
+  { local, ingress }: AccessContext,
 ): Problem[] {
   const own = `${key}.${part}.ingress`;
   const problems: Problem[] = [];
@@ -67,9 +67,9 @@ function ingressProblems(
 }
 
 /** A component uses all paths of its hostname. */
-function hostnameProblems(reached: readonly Reaching[], { hostnames }: AccessSurroundings): Problem[] {
+function hostnameProblems(reached: readonly Reaching[], { hostnames }: AccessContext): Problem[] {
   const taken = new Map(
-    Object.entries(hostnames).flatMap(([name, own]) => [own].flat().map((one) => [one, `quorum:services.${name}`])),
+    Object.entries(hostnames).flatMap(([name, own]) => [own].flat().map((item) => [item, `quorum:services.${name}`])),
   );
   return reached.flatMap(({ part, hostname }): Problem[] => {
     const other = claimName(taken, hostname, `${key}.${part}`);
@@ -79,7 +79,7 @@ function hostnameProblems(reached: readonly Reaching[], { hostnames }: AccessSur
   });
 }
 
-function signInProblems(signIn: SignIn, { enabled }: Reached, { local }: AccessSurroundings): Problem[] {
+function signInProblems(signIn: SignIn, { enabled }: Reached, { local }: AccessContext): Problem[] {
   const problems: Problem[] = [];
   const add = (field: string, text: string) => problems.push({ key: `${key}.signIn.${field}`, text });
   const names = Object.keys(endpoints) as Endpoint[];

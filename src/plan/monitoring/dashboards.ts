@@ -88,8 +88,8 @@ function parsed(text: string): Dashboard | string {
 function identityProblems(file: string, { uid, title }: Dashboard, owners: Map<string, string>): Problem[] {
   const problems: Problem[] = [];
   if (typeof uid !== "string" || !uidPattern.test(uid)) {
-    const got = uid === undefined ? "is missing" : `is ${JSON.stringify(uid)}`;
-    const text = `${got}, but it is used in links, so it must be 1 to 40 letters, digits, hyphens and underscores; set a permanent one`;
+    const actual = uid === undefined ? "is missing" : `is ${JSON.stringify(uid)}`;
+    const text = `${actual}, but it is used in links, so it must be 1 to 40 letters, digits, hyphens and underscores; set a permanent one`;
     problems.push({ key: `${file}: uid`, text });
   } else {
     const other = claimName(owners, uid, file);

@@ -1,6 +1,6 @@
 import { parseJson } from "../util/index.ts";
 import { type DashboardFile, datasourcesIn, type DatasourceUid, datasourceUids } from "./dashboards.ts";
-import { type Placed, withoutGaps } from "./panel-positions.ts";
+import { type Positioned, withoutGaps } from "./panel-positions.ts";
 
 /** The data that a stack has for its dashboards. */
 export interface DashboardSources {
@@ -11,7 +11,7 @@ export interface DashboardSources {
   readonly canHave?: (expression: string) => boolean;
 }
 
-interface Panel extends Placed {
+interface Panel extends Positioned {
   readonly type: string;
   readonly targets?: readonly { readonly expr?: string }[];
   /** Panels of a collapsed row. */
@@ -25,7 +25,7 @@ interface Filled {
 }
 
 /** Minimum share of its panels that a dashboard needs to still be useful. */
-const leastShare = 1 / 4;
+const minShare = 1 / 4;
 
 /** The built-in dashboards for a stack's data: without panels and queries for missing components, and with links to external logs. */
 export function filledDashboards(files: readonly DashboardFile[], sources: DashboardSources): DashboardFile[] {
@@ -33,7 +33,7 @@ export function filledDashboards(files: readonly DashboardFile[], sources: Dashb
   return files.flatMap((file) => {
     const dashboard = parseJson(file.text, "the dashboard") as Filled;
     const panels = filledPanels(dashboard.panels, sources, 0);
-    if (panels.length < dashboard.panels.length * leastShare) return [];
+    if (panels.length < dashboard.panels.length * minShare) return [];
     if (panels === dashboard.panels && logsPage === undefined) return [file];
     const links = [...(dashboard.links ?? []), ...(logsPage === undefined ? [] : [linkToLogs(logsPage)])];
     const templating = { ...dashboard.templating, list: namedVariables(dashboard, panels) };
@@ -64,9 +64,9 @@ function filledPanel(panel: Panel, sources: DashboardSources): Panel | undefined
     return panels === panel.panels ? panel : { ...panel, panels };
   }
   const missing: readonly string[] = datasourceUids.filter((uid) => !datasources.includes(uid));
-  const asked = datasourcesIn(panel);
-  if (asked.some((uid) => missing.includes(uid))) return undefined;
-  if (!asked.includes("prometheus")) return panel;
+  const requested = datasourcesIn(panel);
+  if (requested.some((uid) => missing.includes(uid))) return undefined;
+  if (!requested.includes("prometheus")) return panel;
   const { targets = [] } = panel;
   // Grafana's variables for the displayed time range appear where a duration is expected.
   const shown = targets.filter(({ expr = "" }) => canHave(expr.replace(/\$(?:__\w+|\{__\w+\})/g, "5m")));

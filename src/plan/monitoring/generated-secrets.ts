@@ -1,16 +1,16 @@
 import { grafanaAdminSecret, grafanaEncryptionSecret } from "./grafana.ts";
-import { cookieSecret, partsBehindSignIn, type ProxiedNeeds } from "../catalog/index.ts";
+import { cookieSecret, partsBehindSignIn, type ProxiedInputs } from "../catalog/index.ts";
 
 /** A generated Secret with one key. */
-interface MadeSecret {
+interface GeneratedSecretName {
   readonly name: string;
   readonly key: string;
 }
 
 /** Secrets that are generated in the cluster for monitoring components. */
 export function monitoringSecrets(
-  monitoring: ProxiedNeeds & { readonly grafana: { readonly enabled: boolean } },
-): MadeSecret[] {
+  monitoring: ProxiedInputs & { readonly grafana: { readonly enabled: boolean } },
+): GeneratedSecretName[] {
   return [
     ...(monitoring.grafana.enabled ? [grafanaAdminSecret, grafanaEncryptionSecret] : []),
     ...(partsBehindSignIn(monitoring).length > 0 ? [cookieSecret] : []),

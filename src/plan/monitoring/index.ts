@@ -4,7 +4,7 @@ export * from "./grafana.ts";
 export { openedBy, serviceFlags, namespacedResources, watchedResources, watchRules } from "./kube-state-metrics.ts";
 export { monitoringSecretNames, monitoringSecrets } from "./generated-secrets.ts";
 export { monitoringProblems } from "./monitoring-checks.ts";
-export { figuresFolder, figuresMount, nodeExporterFlags, rootMount } from "./node-exporter.ts";
+export { textfileDirectory, textfileMount, nodeExporterFlags, rootMount } from "./node-exporter.ts";
 export { datasourceAddress, datasourceSecrets, datasourceUid, type OwnDatasource } from "./own-datasources.ts";
 export { withPageImage } from "./page-image.ts";
 export { planSite, type SiteLinks, type SiteStack } from "./dashboards-site.ts";

@@ -68,9 +68,9 @@ const podInterfaces = ["lo", "veth.*", "cali.*", "lxc.*", "cilium_.*", "gke.*", 
 const noDisks = ["z?ram\\d+", "loop\\d+", "fd\\d+", "(h|s|v|xv)d[a-z]+\\d+", "nvme\\d+n\\d+p\\d+", "nbd\\d+"];
 
 /** Directory on each host for the metrics of periodic jobs: files that end in .prom. */
-export const figuresFolder = "/var/lib/quorum/metrics";
+export const textfileDirectory = "/var/lib/quorum/metrics";
 /** Where that directory is in the container. */
-export const figuresMount = "/host/figures";
+export const textfileMount = "/host/figures";
 
 /** Flags for the host's paths, and without collectors whose number of series grows with the pods of a node. */
 export function nodeExporterFlags(): string[] {
@@ -85,7 +85,7 @@ export function nodeExporterFlags(): string[] {
     // Shows which host has a load balancer's address.
     "--collector.netdev.address-info",
     `--collector.diskstats.device-exclude=^(${noDisks.join("|")})$`,
-    `--collector.textfile.directory=${figuresMount}`,
+    `--collector.textfile.directory=${textfileMount}`,
     // A handful of its own series is enough to show whether it works.
     "--web.disable-exporter-metrics",
   ];

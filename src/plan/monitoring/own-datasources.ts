@@ -1,4 +1,4 @@
-import { mapTexts } from "../util/index.ts";
+import { mapStrings } from "../util/index.ts";
 
 /** A user's own datasource, with the fields of Grafana's provisioning files. */
 export interface OwnDatasource<Text = unknown> {
@@ -22,13 +22,13 @@ export interface DatasourceAddress {
   readonly rest: string;
 }
 
-const usualPorts: Readonly<Record<string, number>> = { "http://": 80, "https://": 443 };
+const defaultPorts: Readonly<Record<string, number>> = { "http://": 80, "https://": 443 };
 
 /** @param url with a scheme or, as for databases, host:port */
 export function datasourceAddress(url: string): DatasourceAddress {
   const [, scheme = "", host = "", port, rest = ""] =
     /^([a-z][a-z0-9+.-]*:\/\/)?([^:/]+)(?::(\d+))?(.*)$/i.exec(url) ?? [];
-  return { scheme, host, port: port === undefined ? usualPorts[scheme] : Number(port), rest };
+  return { scheme, host, port: port === undefined ? defaultPorts[scheme] : Number(port), rest };
 }
 
 export function datasourceUid({ name, uid = name }: Pick<OwnDatasource, "name" | "uid">): string {
@@ -43,8 +43,8 @@ export function datasourceFile(datasource: Pick<OwnDatasource, "name" | "uid">, 
 /** All secrets of datasources by their files. */
 export function datasourceSecrets<Text>(all: readonly OwnDatasource<Text>[]): Record<string, Text> {
   return Object.fromEntries(
-    all.flatMap((one) =>
-      Object.entries(one.secureJsonData).map(([field, value]) => [datasourceFile(one, field), value] as const),
+    all.flatMap((item) =>
+      Object.entries(item.secureJsonData).map(([field, value]) => [datasourceFile(item, field), value] as const),
     ),
   );
 }
@@ -60,15 +60,15 @@ export function provisionedDatasources(
   secrets: string,
   namespaces: Readonly<Record<string, string>>,
 ): object[] {
-  return all.map((one) => {
-    const { name, type, url, user, database, jsonData, secureJsonData } = one;
+  return all.map((item) => {
+    const { name, type, url, user, database, jsonData, secureJsonData } = item;
     const { scheme, host, port, rest } = datasourceAddress(url);
     const namespace = namespaces[host];
     const inside = `${scheme}${host}.${namespace ?? ""}.svc${port === undefined ? "" : `:${port}`}${rest}`;
     const fields = { user, database, url: namespace === undefined ? url : inside, jsonData };
     return {
       name,
-      uid: datasourceUid(one),
+      uid: datasourceUid(item),
       type,
       orgId: 1,
       access: "proxy",
@@ -76,7 +76,7 @@ export function provisionedDatasources(
       ...(literal(fields) as object),
       ...(Object.keys(secureJsonData).length > 0 && {
         secureJsonData: Object.fromEntries(
-          Object.keys(secureJsonData).map((field) => [field, `$__file{${secrets}/${datasourceFile(one, field)}}`]),
+          Object.keys(secureJsonData).map((field) => [field, `$__file{${secrets}/${datasourceFile(item, field)}}`]),
         ),
       }),
     };
@@ -84,4 +84,4 @@ export function provisionedDatasources(
 }
 
 /** Grafana would treat a `$` as the start of an environment variable. */
-const literal = (value: unknown) => mapTexts(value, (text) => text.replaceAll("$", "$$$$"));
+const literal = (value: unknown) => mapStrings(value, (text) => text.replaceAll("$", "$$$$"));

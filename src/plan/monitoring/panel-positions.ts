@@ -1,5 +1,5 @@
 /** An element with a position on a dashboard, which is 24 columns wide. */
-export interface Placed {
+export interface Positioned {
   readonly gridPos: { readonly x: number; readonly y: number; readonly w: number; readonly h: number };
 }
 
@@ -10,7 +10,7 @@ const pageWidth = 24;
  *
  * @param top vertical position of the first row
  */
-export function withoutGaps<Panel extends Placed>(panels: readonly Panel[], top: number): Panel[] {
+export function withoutGaps<Panel extends Positioned>(panels: readonly Panel[], top: number): Panel[] {
   const lines = [...Map.groupBy(panels, ({ gridPos }) => gridPos.y)].sort(([a], [b]) => a - b);
   let below = top;
   return lines.flatMap(([, line]) => {

@@ -1,5 +1,5 @@
 import type { Problem } from "../util/index.ts";
-import { hasServer, proxiedParts, reachedParts, type TlsNeeds, tlsSecretNames } from "../catalog/index.ts";
+import { hasServer, proxiedParts, reachedParts, type TlsInputs, tlsSecretNames } from "../catalog/index.ts";
 
 interface Entered {
   readonly enabled: boolean;
@@ -7,12 +7,12 @@ interface Entered {
 }
 
 /** The part of the monitoring that is checked here. */
-export type TlsWanted = TlsNeeds["monitoring"] & Readonly<Record<(typeof reachedParts)[number], Entered>>;
+export type TlsOptions = TlsInputs["monitoring"] & Readonly<Record<(typeof reachedParts)[number], Entered>>;
 
 const key = "quorum:monitoring";
 
 /** Settings that conflict with `tls`. */
-export function tlsProblems(monitoring: TlsWanted): Problem[] {
+export function tlsProblems(monitoring: TlsOptions): Problem[] {
   if (monitoring.tls === undefined) return [];
   const problems: Problem[] = [];
   if (!hasServer(monitoring)) {

@@ -71,11 +71,11 @@ export function resourceName(name: string, { kind, metadata }: ChartObject, name
 
 /** What differs in another rendering: the object, or only entries of its data, which values are usually named after. */
 function randomPart(object: ChartObject, others: readonly ChartObject[]): string | undefined {
-  const other = others.find((one) => describe(one) === describe(object));
+  const other = others.find((item) => describe(item) === describe(object));
   if (JSON.stringify(other) === JSON.stringify(object)) return undefined;
-  const dataOf = (one?: ChartObject): Readonly<Record<string, unknown>> => ({
-    ...(one?.["data"] as object),
-    ...(one?.["stringData"] as object),
+  const dataOf = (item?: ChartObject): Readonly<Record<string, unknown>> => ({
+    ...(item?.["data"] as object),
+    ...(item?.["stringData"] as object),
   });
   const keys = Object.keys(dataOf(object)).filter((key) => dataOf(object)[key] !== dataOf(other)[key]);
   return other === undefined || keys.length === 0 ? describe(object) : `${list(keys)} of ${describe(object)}`;
@@ -126,9 +126,9 @@ function withoutNulls(part: unknown): unknown {
 
 /** Whether a CustomResourceDefinition among the objects declares a kind as cluster-scoped. */
 export function isClusterScopedBy(all: readonly ChartObject[], { apiVersion, kind }: ChartObject): boolean {
-  return all.some((one) => {
-    if (one.kind !== "CustomResourceDefinition") return false;
-    const { group, names, scope } = one["spec"] as { group: string; names: { kind: string }; scope: string };
+  return all.some((item) => {
+    if (item.kind !== "CustomResourceDefinition") return false;
+    const { group, names, scope } = item["spec"] as { group: string; names: { kind: string }; scope: string };
     return group === apiVersion.split("/")[0] && names.kind === kind && scope === "Cluster";
   });
 }

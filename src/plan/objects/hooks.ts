@@ -63,7 +63,7 @@ export function hookPhases(objects: readonly ChartObject[]): {
   const groups = (isBefore: boolean) =>
     [
       ...Map.groupBy(
-        hooks.filter((one) => one.isBefore === isBefore),
+        hooks.filter((hook) => hook.isBefore === isBefore),
         ({ weight }) => weight,
       ),
     ]

@@ -44,9 +44,9 @@ function mergeMappings(ours: Mapping, theirs: Mapping, type: Field | undefined, 
   const merged: Record<string, unknown> = how === "replace" ? {} : { ...ours };
   for (const field of outdated(ours, given, type)) delete merged[field];
   for (const [key, value] of Object.entries(given)) {
-    const one = merge(merged[key], value, fieldOf(type, key), later);
-    if (one === undefined) delete merged[key];
-    else merged[key] = one;
+    const item = merge(merged[key], value, fieldOf(type, key), later);
+    if (item === undefined) delete merged[key];
+    else merged[key] = item;
   }
   return merged;
 }
@@ -80,8 +80,8 @@ export function identityOf(item: unknown, keys: readonly string[]): string | und
   if (!isPlainMapping(item)) return undefined;
   // Ports without a protocol are TCP.
   const parts = keys.map((key) => item[key] ?? (key === "protocol" ? "TCP" : undefined));
-  const texts = parts.filter((part) => typeof part === "string" || typeof part === "number");
-  return texts.length < keys.length ? undefined : texts.join("\0");
+  const strings = parts.filter((part) => typeof part === "string" || typeof part === "number");
+  return strings.length < keys.length ? undefined : strings.join("\0");
 }
 
 export function keysOf(type: Field | undefined): readonly string[] | undefined {

@@ -12,10 +12,10 @@ const refused = ["name", "restartPolicy", "ephemeralContainers"];
  *
  * @param known keys of the service or the job
  */
-export function placeOfField(name: string, known: readonly string[]): string | undefined {
-  const isSaidBy = (path: string) =>
+export function suggestedFieldPath(name: string, known: readonly string[]): string | undefined {
+  const isReportedBy = (path: string) =>
     path === name || (/^(resources|securityContext)\./.test(path) && path.endsWith(`.${name}`));
-  const short = Object.entries({ ...shortKeys.container, ...shortKeys.pod }).find(([path]) => isSaidBy(path))?.[1];
+  const short = Object.entries({ ...shortKeys.container, ...shortKeys.pod }).find(([path]) => isReportedBy(path))?.[1];
   if (short !== undefined && known.includes(short.split(".")[0] ?? "")) return short;
   if (refused.includes(name)) return undefined;
   for (const place of ["pod", "container"] as const)

@@ -12,8 +12,8 @@ export interface PodImage {
 
 export function podImages(pod: Mapping = {}): PodImage[] {
   return containerLists.flatMap((list) =>
-    listOf(pod[list]).flatMap((one, index) => {
-      const { image } = plainMappingOf(one);
+    listOf(pod[list]).flatMap((item, index) => {
+      const { image } = plainMappingOf(item);
       return typeof image === "string" ? [{ path: `${list}.${index}.image`, image }] : [];
     }),
   );
@@ -28,8 +28,8 @@ export function withImages<Pod extends Mapping>(
   const changed = containerLists.flatMap((list) => {
     const items: unknown = pod[list];
     if (!Array.isArray(items)) return [];
-    const named = items.map((one: unknown) =>
-      isPlainMapping(one) && typeof one["image"] === "string" ? { ...one, image: reference(one["image"]) } : one,
+    const named = items.map((item: unknown) =>
+      isPlainMapping(item) && typeof item["image"] === "string" ? { ...item, image: reference(item["image"]) } : item,
     );
     return [[list, named] as const];
   });

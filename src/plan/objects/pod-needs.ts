@@ -4,7 +4,7 @@ import type { PodChanges } from "./pod.ts";
 import { parseQuantity } from "./quantity.ts";
 
 /** Resource requests and limits of a container. */
-export interface ContainerNeeds {
+export interface ContainerRequests {
   readonly cpuMillis: number;
   readonly cpuLimitMillis?: number | undefined;
   readonly memoryMiB: number;
@@ -14,7 +14,7 @@ export interface ContainerNeeds {
 }
 
 /** Defaults for an added container that has its own image and sets no resources. */
-const byDefault: ContainerNeeds = { cpuMillis: 100, memoryMiB: 128, ephemeralMiB: 256 };
+const byDefault: ContainerRequests = { cpuMillis: 100, memoryMiB: 128, ephemeralMiB: 256 };
 
 /**
  * The resources of each container of a pod, with the settings of `pod` and `container` applied. Init containers are
@@ -22,24 +22,27 @@ const byDefault: ContainerNeeds = { cpuMillis: 100, memoryMiB: 128, ephemeralMiB
  *
  * @param own resources of the service's main container
  */
-export function containerNeeds(own: ContainerNeeds, { pod = {}, container = {} }: PodChanges): ContainerNeeds[] {
+export function containerRequests(
+  own: ContainerRequests,
+  { pod = {}, container = {} }: PodChanges,
+): ContainerRequests[] {
   const main = withResources(own, container);
   const added = [...listOf(pod["initContainers"]), ...listOf(pod["containers"])].filter(isPlainMapping);
-  return [main, ...added.map((one) => withResources(one["image"] === undefined ? main : byDefault, one))];
+  return [main, ...added.map((item) => withResources(item["image"] === undefined ? main : byDefault, item))];
 }
 
-function withResources(needs: ContainerNeeds, { resources }: Mapping): ContainerNeeds {
-  const said = (part: string, name: string) => parseQuantity(valueAtPath(resources, `${part}.${name}`));
-  const most = (name: string, unit: number, otherwise: number) => {
-    const amounts = [said("requests", name), said("limits", name)].filter((amount) => amount !== undefined);
+function withResources(needs: ContainerRequests, { resources }: Mapping): ContainerRequests {
+  const output = (part: string, name: string) => parseQuantity(valueAtPath(resources, `${part}.${name}`));
+  const max = (name: string, unit: number, otherwise: number) => {
+    const amounts = [output("requests", name), output("limits", name)].filter((amount) => amount !== undefined);
     return amounts.length === 0 ? otherwise : Math.ceil(Math.max(...amounts) / unit);
   };
-  const cpu = said("requests", "cpu");
-  const cpuLimit = said("limits", "cpu");
+  const cpu = output("requests", "cpu");
+  const cpuLimit = output("limits", "cpu");
   return {
     cpuMillis: cpu === undefined ? needs.cpuMillis : Math.ceil(cpu * 1000),
     cpuLimitMillis: cpuLimit === undefined ? needs.cpuLimitMillis : Math.ceil(cpuLimit * 1000),
-    memoryMiB: most("memory", 2 ** 20, Math.max(needs.memoryMiB, needs.memoryLimitMiB ?? 0)),
-    ephemeralMiB: most("ephemeral-storage", 2 ** 20, needs.ephemeralMiB),
+    memoryMiB: max("memory", 2 ** 20, Math.max(needs.memoryMiB, needs.memoryLimitMiB ?? 0)),
+    ephemeralMiB: max("ephemeral-storage", 2 ** 20, needs.ephemeralMiB),
   };
 }

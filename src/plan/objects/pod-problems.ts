@@ -43,10 +43,10 @@ export function podProblems(key: string, given: Mapping, { main, meshed }: PodCo
       [directive]: "is set, but it is merged with the stack's fields; change single fields",
       name: `is set, but the container has the name of its service, ${main}; remove it`,
     }),
-    ...saidTwice(`${key}.pod`, pod, given, shortKeys.pod),
+    ...duplicates(`${key}.pod`, pod, given, shortKeys.pod),
     ...containerProblems(`${key}.container`, container, given),
   ];
-  if (pod["containers"] === null || items.some((one) => plainMappingOf(one)[directive] === "replace"))
+  if (pod["containers"] === null || items.some((item) => plainMappingOf(item)[directive] === "replace"))
     problems.push({ key: `${key}.pod.containers`, text: `removes ${main}, the main container; remove that directive` });
   items.forEach((one, index) => {
     const at = `${key}.pod.containers.${index}`;
@@ -69,9 +69,9 @@ function containerProblems(at: string, container: Mapping, given: Mapping): Prob
     ...ownFields(at, container, {
       image: "is set, but builds, trust and digests depend on the key image; set it there",
     }),
-    ...saidTwice(at, container, given, shortKeys.container),
-    ...variables.flatMap((one, index) => {
-      const name = String(plainMappingOf(one)["name"]);
+    ...duplicates(at, container, given, shortKeys.container),
+    ...variables.flatMap((variable, index) => {
+      const name = String(plainMappingOf(variable)["name"]);
       const place = variablePlaces.find((each) => hasVariable(valueAtPath(given, each), name));
       return place === undefined ? [] : [{ key: `${at}.env.${index}`, text: twice(`${place}.${name}`) }];
     }),
@@ -81,17 +81,17 @@ function containerProblems(at: string, container: Mapping, given: Mapping): Prob
 /** Variables may also be a list, as in Kubernetes. */
 function hasVariable(variables: unknown, name: string): boolean {
   return Array.isArray(variables)
-    ? variables.some((one) => plainMappingOf(one)["name"] === name || String(one).startsWith(`${name}=`))
+    ? variables.some((variable) => plainMappingOf(variable)["name"] === name || String(variable).startsWith(`${name}=`))
     : name in plainMappingOf(variables);
 }
 
-function ownFields(at: string, value: Mapping, texts: Readonly<Record<string, string>>): Problem[] {
-  return Object.entries(texts).flatMap(([field, text]) =>
+function ownFields(at: string, value: Mapping, strings: Readonly<Record<string, string>>): Problem[] {
+  return Object.entries(strings).flatMap(([field, text]) =>
     value[field] === undefined ? [] : [{ key: `${at}.${field}`, text }],
   );
 }
 
-function saidTwice(at: string, value: Mapping, given: Mapping, keys: Readonly<Record<string, string>>): Problem[] {
+function duplicates(at: string, value: Mapping, given: Mapping, keys: Readonly<Record<string, string>>): Problem[] {
   return Object.entries(keys).flatMap(([path, short]) =>
     valueAtPath(value, path) === undefined || valueAtPath(given, short) === undefined
       ? []

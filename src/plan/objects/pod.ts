@@ -37,23 +37,23 @@ const ofOwnProgram = ["image", "workingDir", "env", "envFrom", "volumeMounts", "
 export function mergePod<Spec extends object>(ours: Spec, changes: PodChanges, of: MergedPod): Spec {
   const { pod = {}, container = {} } = changes;
   const before = ours as Mapping;
-  const change = (one: Mapping, by: unknown) => withinLimits(merge(one, by, containerType, of.later) as Mapping, by);
+  const change = (item: Mapping, by: unknown) => withinLimits(merge(item, by, containerType, of.later) as Mapping, by);
   const isMain = ({ name }: Mapping) => name === of.main;
   const main = listOf(before["containers"]).find(isMain) ?? { name: of.main };
   const changed = change(change(main, container), listOf(pod["containers"]).find(isMain));
 
   const known = new Set(containerLists.flatMap((list) => listOf(before[list]).map(({ name }) => name)));
-  const complete = (one: unknown) =>
-    !isPlainMapping(one) || one[directive] !== undefined || known.has(one["name"])
-      ? one
-      : change(addedContainer(one, main, changed, of.resources), one);
+  const complete = (item: unknown) =>
+    !isPlainMapping(item) || item[directive] !== undefined || known.has(item["name"])
+      ? item
+      : change(addedContainer(item, main, changed, of.resources), item);
   const lists = containerLists.flatMap((list) => {
     const items = pod[list];
     return Array.isArray(items)
-      ? [[list, items.filter((one) => !isPlainMapping(one) || !isMain(one)).map(complete)]]
+      ? [[list, items.filter((item) => !isPlainMapping(item) || !isMain(item)).map(complete)]]
       : [];
   });
-  const containers = listOf(before["containers"]).map((one) => (isMain(one) ? changed : one));
+  const containers = listOf(before["containers"]).map((item) => (isMain(item) ? changed : item));
   const spec = merge({ ...before, containers }, { ...pod, ...Object.fromEntries(lists) }, "core.v1.PodSpec", of.later);
   return spec as Spec;
 }
@@ -77,16 +77,16 @@ function addedContainer(
 
 /** Requests must not exceed limits: if only one of the two is set, the default of the other is adjusted. */
 function withinLimits(container: Mapping, change: unknown): Mapping {
-  const [resources, said] = [container, change].map((one) => plainMappingOf(plainMappingOf(one)["resources"]));
+  const [resources, output] = [container, change].map((item) => plainMappingOf(plainMappingOf(item)["resources"]));
   const [requests, limits] = ["requests", "limits"].map((part) => plainMappingOf(resources?.[part]));
-  const isSaid = (part: string, name: string) => plainMappingOf(said?.[part])[name] !== undefined;
+  const isReported = (part: string, name: string) => plainMappingOf(output?.[part])[name] !== undefined;
   const moved = Object.entries(requests ?? {}).flatMap(([name, request]) => {
     const limit = limits?.[name];
     const fits = (parseQuantity(request) ?? 0) <= (parseQuantity(limit) ?? Infinity);
-    if (fits || isSaid("requests", name) === isSaid("limits", name)) return [];
-    return [isSaid("limits", name) ? { requests: { [name]: limit } } : { limits: { [name]: request } }];
+    if (fits || isReported("requests", name) === isReported("limits", name)) return [];
+    return [isReported("limits", name) ? { requests: { [name]: limit } } : { limits: { [name]: request } }];
   });
-  return moved.reduce<Mapping>((one, next) => merge(one, { resources: next }, containerType) as Mapping, container);
+  return moved.reduce<Mapping>((item, next) => merge(item, { resources: next }, containerType) as Mapping, container);
 }
 
 const listOf = (value: unknown): readonly Mapping[] => (Array.isArray(value) ? value.filter(isPlainMapping) : []);

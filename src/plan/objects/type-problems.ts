@@ -14,23 +14,25 @@ const shownFields = 12;
  */
 export function typeProblems(key: string, value: unknown, type: Field | undefined): Problem[] {
   if (value === null || value === undefined || type === undefined || type === "any") return [];
-  const say = (text: string): Problem[] => [{ key, text }];
+  const report = (text: string): Problem[] => [{ key, text }];
   if (typeof type === "object" && "list" in type)
     return Array.isArray(value)
       ? listProblems(key, value, type)
-      : say(`is ${kindOf(value)}, but it must be a list; ${asList(value, type)}`);
+      : report(`is ${kindOf(value)}, but it must be a list; ${asList(value, type)}`);
   if (typeof type === "object" && "values" in type) {
     if (type.values.includes(value as string)) return [];
     const near = typeof value === "string" ? didYouMean(value, type.values) : undefined;
     const fix = near === undefined ? "set it to one of them" : `did you mean ${near}?`;
-    return say(`is ${JSON.stringify(value)}, but it must be ${list(type.values, "or")}; ${fix}`);
+    return report(`is ${JSON.stringify(value)}, but it must be ${list(type.values, "or")}; ${fix}`);
   }
   if (typeof type === "object" || fieldsOf(type) !== undefined) {
-    if (!isPlainMapping(value)) return say(`is ${kindOf(value)}, but it must be a mapping; write key: value pairs`);
+    if (!isPlainMapping(value)) return report(`is ${kindOf(value)}, but it must be a mapping; write key: value pairs`);
     return mappingProblems(key, value, type);
   }
-  const wanted = scalars[type];
-  return wanted === undefined || wanted.fits(value) ? [] : say(`is ${kindOf(value)}, but it must be ${wanted.words}`);
+  const desired = scalars[type];
+  return desired === undefined || desired.fits(value)
+    ? []
+    : report(`is ${kindOf(value)}, but it must be ${desired.words}`);
 }
 
 const scalars: Readonly<Record<string, { readonly fits: (value: unknown) => boolean; readonly words: string }>> = {
@@ -94,17 +96,17 @@ function mappingProblems(key: string, value: Mapping, type: Field): Problem[] {
   const both = alternativesOf(type).filter((field) => value[field] !== undefined && value[field] !== null);
   const problems: Problem[] =
     both.length < 2 ? [] : [{ key, text: `has ${list(both)}, but only one of them is allowed; remove the others` }];
-  for (const [field, one] of Object.entries(value)) {
+  for (const [field, item] of Object.entries(value)) {
     const at = `${key}.${field}`;
     if (field === directive) {
-      if (!directives.includes(one as string))
+      if (!directives.includes(item as string))
         problems.push({
           key: at,
-          text: `is ${JSON.stringify(one)}, but it must be ${list(directives, "or")}; set it to one of them`,
+          text: `is ${JSON.stringify(item)}, but it must be ${list(directives, "or")}; set it to one of them`,
         });
     } else if (known !== undefined && known[field] === undefined)
       problems.push({ key: at, text: `is not a field of ${nameOf(type)}; ${hint(field, type, known)}` });
-    else problems.push(...typeProblems(at, one, fieldOf(type, field)));
+    else problems.push(...typeProblems(at, item, fieldOf(type, field)));
   }
   return problems;
 }
@@ -124,6 +126,6 @@ function hint(field: string, type: Field, known: Mapping): string {
 
 /** The path of a field below a type, through mappings only: `runAsUser` of a pod is in `securityContext`. */
 export function pathBelow(field: string, type: Field): string | undefined {
-  const inner = Object.entries(fieldsOf(type) ?? {}).filter(([, one]) => fieldsOf(one)?.[field] !== undefined);
+  const inner = Object.entries(fieldsOf(type) ?? {}).filter(([, item]) => fieldsOf(item)?.[field] !== undefined);
   return inner.length === 1 ? `${inner[0]?.[0] ?? ""}.${field}` : undefined;
 }

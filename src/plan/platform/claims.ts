@@ -1,4 +1,4 @@
-import { type Place, placeOf, type SecuredPods } from "../calls/index.ts";
+import { type NamespaceRole, namespaceRoleOf, type SecuredPods } from "../calls/index.ts";
 import type { ClasslessClaims } from "../cluster/index.ts";
 import {
   type PartName,
@@ -14,7 +14,7 @@ import type { ServiceKeys, Slice } from "../../config/schema/slice.ts";
 
 /** Settings of a stack that decide which PersistentVolumeClaims it has. */
 interface ClaimSources {
-  readonly namespaces: Readonly<Record<Place, string>>;
+  readonly namespaces: Readonly<Record<NamespaceRole, string>>;
   readonly services: Readonly<
     Record<string, SecuredPods & ScaleSettings & Slice<ServiceKeys, "volumes?.*.className?" | "volumes?.*.claimName?">>
   >;
@@ -26,10 +26,10 @@ export function classlessClaims({ namespaces, services, monitoring }: ClaimSourc
   const ofServices = Object.entries(services).map(([name, service]) => {
     const volumes = Object.entries(service.volumes ?? {}).filter(([, { className }]) => className === undefined);
     const names = volumes.flatMap(
-      ([volume, one]) =>
-        sharedClaimOf(name, service.kind, volume, one) ?? ofPods(volume, name, scaleOf(service)?.minReplicas),
+      ([volume, item]) =>
+        sharedClaimOf(name, service.kind, volume, item) ?? ofPods(volume, name, scaleOf(service)?.minReplicas),
     );
-    return { owner: name, claims: names.map((claim) => `${namespaces[placeOf(service)]}/${claim}`) };
+    return { owner: name, claims: names.map((claim) => `${namespaces[namespaceRoleOf(service)]}/${claim}`) };
   });
   const ofParts = partsWithVolume(monitoring).map((name) => {
     const { replicas } = settingsOf<Replicated, PartName>(name, monitoring);

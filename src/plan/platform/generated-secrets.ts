@@ -1,9 +1,15 @@
-import { type AppPlace, isAppPlace, type Place, placeOf, type SecuredPods } from "../calls/index.ts";
+import {
+  type AppNamespaceRole,
+  isAppNamespaceRole,
+  type NamespaceRole,
+  namespaceRoleOf,
+  type SecuredPods,
+} from "../calls/index.ts";
 import { byKey } from "../util/index.ts";
 
 /** A generated Secret, as configured. */
 export interface GeneratedSecretSettings {
-  readonly namespace: Place;
+  readonly namespace: NamespaceRole;
   readonly keys: readonly string[];
   /** Length of each value, in letters and digits. */
   readonly length: number;
@@ -24,9 +30,9 @@ export const generatedLabel = "quorum.dev/generated-for";
 /** The Secrets of each namespace, in the order of their names. */
 export function planGeneratedSecrets(
   settings: Readonly<Record<string, GeneratedSecretSettings>>,
-): { readonly place: Place; readonly secrets: readonly GeneratedSecret[] }[] {
-  const byPlace = Map.groupBy(Object.entries(settings).sort(byKey), ([, { namespace }]) => namespace);
-  return [...byPlace].sort(byKey).map(([place, entries]) => ({
+): { readonly place: NamespaceRole; readonly secrets: readonly GeneratedSecret[] }[] {
+  const byNamespaceRole = Map.groupBy(Object.entries(settings).sort(byKey), ([, { namespace }]) => namespace);
+  return [...byNamespaceRole].sort(byKey).map(([place, entries]) => ({
     place,
     secrets: entries.map(([name, { keys, length }]) => ({ name, keys: [...new Set(keys)].sort(), length })),
   }));
@@ -41,7 +47,7 @@ export function backedUpSecrets(
 
 /** A Job that creates Secrets. */
 export interface Generator {
-  readonly place: Place;
+  readonly place: NamespaceRole;
   /** Name of its objects, and label `app` of its pods. */
   readonly name: string;
 }
@@ -50,8 +56,8 @@ export interface Generator {
  * The Job that creates the Secrets of a place. Its ServiceAccount can write Secrets, which developers cannot; but
  * developers can create pods in the services' namespaces, and those can use any ServiceAccount of their namespace.
  */
-export function generatorOf(place: Place): Generator {
-  return isAppPlace(place)
+export function generatorOf(place: NamespaceRole): Generator {
+  return isAppNamespaceRole(place)
     ? { place: "monitoring", name: `${generatorName}-${place}` }
     : { place, name: generatorName };
 }
@@ -70,11 +76,13 @@ interface UserOfSecrets extends SecuredPods {
  * Secrets of the services' default namespace that pods in another namespace use, by the purpose of that namespace: a
  * service that shares a password with its caller need not know the privileges of the caller's pods.
  */
-export function secretCopies(users: readonly UserOfSecrets[]): Partial<Record<AppPlace, string[]>> {
-  const elsewhere = users.filter((one) => placeOf(one) !== "apps" && Object.keys(one.secrets.generated).length > 0);
+export function secretCopies(users: readonly UserOfSecrets[]): Partial<Record<AppNamespaceRole, string[]>> {
+  const elsewhere = users.filter(
+    (user) => namespaceRoleOf(user) !== "apps" && Object.keys(user.secrets.generated).length > 0,
+  );
   const names = (all: readonly UserOfSecrets[]) =>
     all.flatMap(({ secrets }) => Object.values(secrets.generated).map((reference) => reference.split("/")[0] ?? ""));
   return Object.fromEntries(
-    [...Map.groupBy(elsewhere, placeOf)].map(([place, all]) => [place, [...new Set(names(all))].sort()]),
+    [...Map.groupBy(elsewhere, namespaceRoleOf)].map(([place, all]) => [place, [...new Set(names(all))].sort()]),
   );
 }

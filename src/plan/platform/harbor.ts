@@ -41,7 +41,7 @@ const registryUser = "harbor_registry_user";
 const secretKeyLength = 16;
 const csrfKeyLength = 32;
 /** Images of the chart by their names in data/images.yaml, and where in its values each belongs. */
-export const harborImagePlaces: Readonly<Record<string, readonly string[]>> = {
+export const harborImagePaths: Readonly<Record<string, readonly string[]>> = {
   "harbor-nginx": ["nginx"],
   "harbor-portal": ["portal"],
   "harbor-core": ["core"],
@@ -116,7 +116,7 @@ function derive(secret: string, purpose: string, length: number): string {
 
 function withImages(values: Record<string, unknown>, { catalog, mirror }: HarborSettings): Record<string, unknown> {
   const result = structuredClone(values);
-  for (const [name, path] of Object.entries(harborImagePlaces)) {
+  for (const [name, path] of Object.entries(harborImagePaths)) {
     const reference = imageReference(catalog, name, mirror);
     const colon = reference.lastIndexOf(":");
     let place = result;

@@ -16,7 +16,7 @@ export {
   fillMountPath,
   isInitialPassword,
   newPasswords,
-  postgresFolder,
+  postgresDirectory,
   postgresRelease,
   volumeFillScript,
 } from "./volume-fill.ts";

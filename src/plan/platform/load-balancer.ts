@@ -62,7 +62,7 @@ export function metallbObjects({ addresses }: LoadBalancerSettings): ChartObject
 }
 
 /** Other stack settings that the load balancer is checked against. */
-export interface LoadBalancerSurroundings {
+export interface LoadBalancerContext {
   readonly platform: "owned" | "shared";
   readonly controlPlane: BalancedCluster;
   /** Keys of `quorum:charts` and `quorum:manifests` that have the name of MetalLB's entry. */
@@ -75,7 +75,7 @@ export interface LoadBalancerSurroundings {
 
 export function loadBalancerProblems(
   { addresses }: LoadBalancerSettings,
-  { platform, controlPlane, namesakes, exposures }: LoadBalancerSurroundings,
+  { platform, controlPlane, namesakes, exposures }: LoadBalancerContext,
 ): Problem[] {
   if (platform === "shared")
     return oneProblem(
@@ -91,7 +91,7 @@ export function loadBalancerProblems(
       text: `has the name of the chart that ${key} installs; remove one of them`,
     })),
     ...addresses.flatMap((text, index) => {
-      const earlier = addresses.slice(0, index).map((one, at): Taken => [`${key}.addresses.${at}`, one]);
+      const earlier = addresses.slice(0, index).map((address, at): Taken => [`${key}.addresses.${at}`, address]);
       return [...taken, ...earlier]
         .filter(([, other]) => overlaps(parseRange(text), parseRange(other)))
         .map(([otherKey, other]) => ({

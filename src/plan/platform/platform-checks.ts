@@ -1,9 +1,9 @@
-import type { Place } from "../calls/index.ts";
+import type { NamespaceRole } from "../calls/index.ts";
 import { claimName, type Problem } from "../util/index.ts";
 import type { Slice, StackKeys } from "../../config/schema/slice.ts";
 
 /** Settings that can require objects outside the stack's own namespaces. */
-export interface PlatformNeeds extends Slice<
+export interface PlatformInputs extends Slice<
   StackKeys,
   "platform" | "namespaces.*" | "storage.provisioner?" | "ingress.controller"
 > {
@@ -27,13 +27,13 @@ const reservedNamespaces = [
 ];
 
 /** All settings that are not available on a cluster that another stack owns. */
-export function platformProblems(needs: PlatformNeeds): Problem[] {
+export function platformProblems(needs: PlatformInputs): Problem[] {
   if (needs.platform === "owned") return [];
   const { controlPlane, ingress, monitoring, security, storage } = needs;
   const owner = "on a shared platform (quorum:platform)";
   const problems: Problem[] = [];
-  const refuse = (wanted: boolean, key: string, text: string) => {
-    if (wanted) problems.push({ key: `quorum:${key}`, text });
+  const refuse = (desired: boolean, key: string, text: string) => {
+    if (desired) problems.push({ key: `quorum:${key}`, text });
   };
   refuse(
     controlPlane.mode === "kubeadm",
@@ -84,7 +84,7 @@ export function platformProblems(needs: PlatformNeeds): Problem[] {
 }
 
 /** Names that are not allowed for a stack's namespace, or that are used twice. */
-export function namespaceProblems(namespaces: Readonly<Record<Place, string>>): Problem[] {
+export function namespaceProblems(namespaces: Readonly<Record<NamespaceRole, string>>): Problem[] {
   const problems: Problem[] = [];
   const taken = new Map<string, string>();
   for (const [key, name] of Object.entries(namespaces)) {

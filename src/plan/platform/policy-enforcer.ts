@@ -17,7 +17,7 @@ export type EnforcedNetwork =
  * Whether the stack installs a NetworkPolicy enforcer: the plugin `routed` does not enforce them, and every other
  * plugin is the user's own.
  */
-export function bringsPolicyEnforcer(controlPlane: EnforcedNetwork): boolean {
+export function installsPolicyEnforcer(controlPlane: EnforcedNetwork): boolean {
   if (controlPlane.mode === "existing") return false;
   const { local = false, network = {} } = controlPlane;
   return network.plugin !== "none" && (network.enforcePolicies ?? local);
@@ -25,13 +25,13 @@ export function bringsPolicyEnforcer(controlPlane: EnforcedNetwork): boolean {
 
 /** A control plane without the enforcer. */
 export function withoutPolicyEnforcer<ControlPlane extends EnforcedNetwork>(controlPlane: ControlPlane): ControlPlane {
-  if (controlPlane.mode === "existing" || !bringsPolicyEnforcer(controlPlane)) return controlPlane;
+  if (controlPlane.mode === "existing" || !installsPolicyEnforcer(controlPlane)) return controlPlane;
   return { ...controlPlane, network: { ...controlPlane.network, enforcePolicies: false } };
 }
 
 /** Hosts where no one has decided on the enforcement of NetworkPolicies: in edition 1 of the stack file nothing enforces them by default. */
 export function policyEnforcerWarnings(controlPlane: EnforcedNetwork): string[] {
-  if (controlPlane.mode === "existing" || bringsPolicyEnforcer(controlPlane)) return [];
+  if (controlPlane.mode === "existing" || installsPolicyEnforcer(controlPlane)) return [];
   const { plugin, enforcePolicies } = controlPlane.network ?? {};
   if (plugin === "none" || enforcePolicies !== undefined) return [];
   return [

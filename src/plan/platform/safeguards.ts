@@ -1,4 +1,4 @@
-import { type Additions, objectsOf, podsOf } from "../calls/index.ts";
+import { type ManifestSources, objectsOf, podsOf } from "../calls/index.ts";
 import type { ClusterRecord } from "../cluster/index.ts";
 import type { PodChanges } from "../objects/index.ts";
 import { list } from "../util/index.ts";
@@ -8,7 +8,7 @@ import { planProbes } from "../services/index.ts";
 interface ProbeSources {
   readonly cluster?: ClusterRecord | undefined;
   readonly services: Readonly<Record<string, Parameters<typeof planProbes<string>>[0] & PodChanges>>;
-  readonly additions?: Additions | undefined;
+  readonly additions?: ManifestSources | undefined;
   readonly storage: { readonly provisioner: string };
   readonly mesh: { readonly mode: string };
 }
@@ -26,22 +26,22 @@ export function safeguardWarnings({ cluster, services, additions = {}, storage, 
   const ofServices = Object.entries(services).flatMap(([name, service]) => {
     const key = `quorum:services.${name}`;
     const added = (service.pod?.["containers"] ?? []) as readonly Container[];
-    const main = { ...planProbes(service), ...service.container, ...added.find((one) => one["name"] === name) };
-    const others = added.filter((one) => one["name"] !== name);
+    const main = { ...planProbes(service), ...service.container, ...added.find((item) => item["name"] === name) };
+    const others = added.filter((item) => item["name"] !== name);
     return [
       ...(hasProbes(main) ? [] : [`${key} (set probes.command and container.livenessProbe, or a port)`]),
       ...(others.every(hasProbes) ? [] : [`${key}.pod.containers`]),
     ];
   });
-  const ofAdditions = Object.values(additions).flatMap((addition) =>
-    objectsOf(addition)
+  const ofManifests = Object.values(additions).flatMap((source) =>
+    objectsOf(source)
       .filter(({ kind }) => kind !== "Job" && kind !== "CronJob")
-      .filter((object) => podsOf(object)?.spec?.containers?.every((one) => hasProbes({ ...one })) === false)
-      .map(({ kind, metadata }) => `${addition.key} (${kind} ${metadata.name})`),
+      .filter((object) => podsOf(object)?.spec?.containers?.every((container) => hasProbes({ ...container })) === false)
+      .map(({ kind, metadata }) => `${source.key} (${kind} ${metadata.name})`),
   );
   const lacking = [
     ...ofServices,
-    ...ofAdditions,
+    ...ofManifests,
     ...(storage.provisioner === "local-path" ? ["quorum:storage.provisioner (set it to existing)"] : []),
     ...(mesh.mode === "install" ? ["quorum:mesh.mode (use the Istio add-on of AKS, with mode existing)"] : []),
   ];

@@ -33,11 +33,11 @@ export function storageProblems(
   const nowhere =
     "is true, but there is no backup repository; set quorum:backup.repository and password, or set this to false";
   const problems: Problem[] = declared ? [] : backedUpEntries.map((key) => ({ key: `${key}.backup`, text: nowhere }));
-  let wanted = backedUpEntries.length > 0;
+  let desired = backedUpEntries.length > 0;
   for (const [name, service] of Object.entries(services)) {
     for (const [volume, { backup: backedUp }] of Object.entries(service.volumes ?? {})) {
       if (!backedUp) continue;
-      wanted = true;
+      desired = true;
       const key = `quorum:services.${name}.volumes.${volume}.backup`;
       if (!declared) {
         problems.push({ key, text: nowhere });
@@ -55,12 +55,12 @@ export function storageProblems(
       }
     }
   }
-  return backup === undefined ? problems : [...problems, ...backupProblems(backup, wanted, localPath)];
+  return backup === undefined ? problems : [...problems, ...backupProblems(backup, desired, localPath)];
 }
 
-function backupProblems(backup: CheckedBackup, wanted: boolean, localPath: boolean): Problem[] {
+function backupProblems(backup: CheckedBackup, desired: boolean, localPath: boolean): Problem[] {
   const problems: Problem[] = [];
-  if (!wanted) {
+  if (!desired) {
     problems.push({
       key: "quorum:backup",
       text: "is set, but no volume is backed up; set backup: true on a volume of a service, or remove it",

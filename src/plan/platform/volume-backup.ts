@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { drillSchedule } from "../enums/index.ts";
-import { type AppPlace, placeOf, type PodSecurityLevel, type SecuredPods } from "../calls/index.ts";
+import { type AppNamespaceRole, namespaceRoleOf, type PodSecurityLevel, type SecuredPods } from "../calls/index.ts";
 import type { ChartObject } from "../objects/index.ts";
 import { scaleOf, type TolerationSettings } from "../services/index.ts";
 import type { ServiceKeys, Slice } from "../../config/schema/slice.ts";
@@ -56,7 +56,7 @@ export interface ClaimBackup {
 
 /** The same, with the purpose of the namespace that the claim is in. */
 export interface VolumeBackupPlan extends ClaimBackup {
-  readonly place: AppPlace;
+  readonly place: AppNamespaceRole;
   /** Namespace of a claim that a manifest or a chart has outside the services' namespaces. @default that of `place` */
   readonly namespace?: string | undefined;
   /** Workloads that a restore stops. @default that of the service */
@@ -116,7 +116,7 @@ export function volumeBackups(services: Readonly<Record<string, BackedUpService>
     const { nodeSelector = {}, tolerations = [] } = settings.placement ?? {};
     const { user, podSecurity } = settings;
     const mountedBy = [{ kind: "statefulset", name: service }] as const;
-    const shared = { place: placeOf(settings), nodeSelector, tolerations, user, podSecurity };
+    const shared = { place: namespaceRoleOf(settings), nodeSelector, tolerations, user, podSecurity };
     return Object.entries(settings.volumes ?? {})
       .filter(([, { backup }]) => backup)
       .flatMap(([volume, { storageGiB = 1, className, claimName }]) =>
@@ -202,10 +202,10 @@ function backupOf(service: string, volume: string, ordinal: number | undefined, 
  * @param base in restic's format, such as `s3:https://s3.example.com/bucket`
  */
 export function claimRepository(base: string, stack: string, claim: string): string {
-  const folder = `${stack}.${claim}`;
+  const directory = `${stack}.${claim}`;
   // `azure:container` and similar: the path starts after a second colon.
-  if (/^(azure|gs|b2|swift):[^:]+$/.test(base)) return `${base}:/${folder}`;
-  return `${base.replace(/\/+$/, "")}/${folder}`;
+  if (/^(azure|gs|b2|swift):[^:]+$/.test(base)) return `${base}:/${directory}`;
+  return `${base.replace(/\/+$/, "")}/${directory}`;
 }
 
 const httpsPort = 443;

@@ -1,4 +1,4 @@
-import { parseImage, postgresData, postgresHome, postgresNeeds } from "../images/index.ts";
+import { parseImage, postgresData, postgresHome, postgresRequirements } from "../images/index.ts";
 import { shellText } from "../util/index.ts";
 import type { ServiceKeys, Slice } from "../../config/schema/slice.ts";
 import { untouchedExitCode, volumeIdFile } from "./volume-backup-script.ts";
@@ -30,12 +30,12 @@ export const newPasswords = ({ secrets }: Pick<FilledService, "secrets">): strin
 
 /** The release of PostgreSQL that a service runs; undefined for other images. */
 export function postgresRelease(image: string): string | undefined {
-  if (postgresNeeds(image) === undefined) return undefined;
+  if (postgresRequirements(image) === undefined) return undefined;
   return /(?:^|pg)(\d+)/.exec(parseImage(image)?.tag ?? "")?.[1];
 }
 
 /** Directory of PostgreSQL's data, from the volume's root; undefined if it is the directory that other files go to. */
-export function postgresFolder(
+export function postgresDirectory(
   { image, env }: Pick<FilledService, "image" | "env">,
   mountPath: string,
 ): string | undefined {

@@ -1,5 +1,5 @@
-import { isAppPlace, type Place } from "../calls/index.ts";
-import { lessRestrictedPlaces } from "./namespaces.ts";
+import { isAppNamespaceRole, type NamespaceRole } from "../calls/index.ts";
+import { lessRestrictedNamespaceRoles } from "./namespaces.ts";
 
 /** Roles in a stack's namespaces: each includes the permissions of the previous one. */
 export const accessRoles = ["viewer", "developer", "operator"] as const;
@@ -149,13 +149,14 @@ const usePlatform: Readonly<Record<AccessRole, readonly Rule[]>> = {
  *
  * @param owned whether the stack owns the cluster
  */
-export function namespaceRules(role: AccessRole, place: Place, owned: boolean): readonly Rule[] {
+export function namespaceRules(role: AccessRole, place: NamespaceRole, owned: boolean): readonly Rule[] {
   return [...coreRules(role, place), ...(owned ? custom : [])];
 }
 
-function coreRules(role: AccessRole, place: Place): readonly Rule[] {
-  if (place === "mesh" || lessRestrictedPlaces[place]?.level === "privileged") return [...viewer, ...readLogs[role]];
-  if (!isAppPlace(place)) return [...viewer, ...usePlatform[role]];
+function coreRules(role: AccessRole, place: NamespaceRole): readonly Rule[] {
+  if (place === "mesh" || lessRestrictedNamespaceRoles[place]?.level === "privileged")
+    return [...viewer, ...readLogs[role]];
+  if (!isAppNamespaceRole(place)) return [...viewer, ...usePlatform[role]];
   switch (role) {
     case "viewer":
       return viewer;

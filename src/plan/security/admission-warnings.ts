@@ -1,6 +1,6 @@
 import { isTrusted } from "../images/index.ts";
 import type { Slice, StackKeys } from "../../config/schema/slice.ts";
-import { textsIn } from "../util/index.ts";
+import { stringsIn } from "../util/index.ts";
 
 /** Settings that make a stack rely on third-party workloads whose images admission may reject. */
 export interface AdmissionReliance extends Slice<
@@ -23,7 +23,8 @@ const pluginNamespaces = ["calico-system", "tigera-operator", "kube-flannel"];
 export function admissionWarnings(settings: AdmissionReliance): string[] {
   const { controlPlane, images, monitoring, platform, registry, security, services } = settings;
   if (platform === "shared") return [];
-  const exempt = (namespaces: readonly string[]) => namespaces.some((one) => security.exemptNamespaces.includes(one));
+  const exempt = (namespaces: readonly string[]) =>
+    namespaces.some((namespace) => security.exemptNamespaces.includes(namespace));
   const issuer = issuerKey({ services, monitoring, registry });
   const warnings: string[] = [];
   if (issuer !== undefined && !exempt([certManager.namespace]) && !isTrusted(`${certManager.image}:v1`, images.trusted))
@@ -46,7 +47,7 @@ export function admissionWarnings(settings: AdmissionReliance): string[] {
 
 /** The first key that specifies a cert-manager issuer. */
 function issuerKey(sections: object): string | undefined {
-  const found = textsIn(sections).find(
+  const found = stringsIn(sections).find(
     ({ path }) => path.at(-1) === "issuer" && path.join(".").endsWith(".tls.issuer"),
   );
   return found && `quorum:${found.path.join(".")}`;

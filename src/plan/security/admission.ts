@@ -2,7 +2,7 @@ import { digestsLabel } from "./namespaces.ts";
 import { trustedReferences } from "../images/index.ts";
 
 /** Stack settings that the admission policies depend on. */
-export interface AdmissionNeeds {
+export interface AdmissionInputs {
   /** The stack's name, which is part of the policies' names. */
   readonly stack: string;
   /** Id of the repository that the stack comes from. @default its namespaces have no such label */
@@ -85,12 +85,12 @@ const newImages = [
 ];
 
 /** The policies of a stack that owns its cluster. */
-export function admissionPolicies(needs: AdmissionNeeds): AdmissionPolicyPlan[] {
+export function admissionPolicies(needs: AdmissionInputs): AdmissionPolicyPlan[] {
   return [trustedImages(needs), imageDigests(needs), accountTokens(needs)];
 }
 
 /** Pods in all non-exempt namespaces can only run images of trusted registries. */
-function trustedImages({ stack, trusted, exemptNamespaces }: AdmissionNeeds): AdmissionPolicyPlan {
+function trustedImages({ stack, trusted, exemptNamespaces }: AdmissionInputs): AdmissionPolicyPlan {
   const { prefixes, exact } = trustedReferences(trusted);
   const list = trusted.join(", ");
   return {
@@ -112,8 +112,8 @@ function trustedImages({ stack, trusted, exemptNamespaces }: AdmissionNeeds): Ad
       matchConditions: [{ name: "no-mirror-pod", expression: `!(${mirrorPod})` }],
       variables: [
         ...newImages,
-        { name: "prefixes", expression: texts(prefixes) },
-        { name: "exact", expression: texts(exact) },
+        { name: "prefixes", expression: strings(prefixes) },
+        { name: "exact", expression: strings(exact) },
         {
           name: "untrusted",
           expression:
@@ -134,7 +134,7 @@ function trustedImages({ stack, trusted, exemptNamespaces }: AdmissionNeeds): Ad
 }
 
 /** Pods in labelled namespaces must reference their images by digest, so that the tested image is the one that runs. */
-function imageDigests({ stack, withoutDigest, anyTag = [] }: AdmissionNeeds): AdmissionPolicyPlan {
+function imageDigests({ stack, withoutDigest, anyTag = [] }: AdmissionInputs): AdmissionPolicyPlan {
   const tagged = anyTag.map((repository) => ` && !i.startsWith(${text(`${repository}:`)})`).join("");
   return {
     role: "digests",
@@ -147,7 +147,7 @@ function imageDigests({ stack, withoutDigest, anyTag = [] }: AdmissionNeeds): Ad
       matchConditions: [{ name: "no-mirror-pod", expression: `!(${mirrorPod})` }],
       variables: [
         ...newImages,
-        { name: "pinned", expression: texts(withoutDigest) },
+        { name: "pinned", expression: strings(withoutDigest) },
         {
           name: "undigested",
           expression: `variables.images.filter(i, !(i in variables.pinned)${tagged} && !i.matches('@sha256:[0-9a-f]{64}$'))`,
@@ -171,7 +171,7 @@ function imageDigests({ stack, withoutDigest, anyTag = [] }: AdmissionNeeds): Ad
  * namespace, and mounts its token by default; the stack's pods have their own ServiceAccounts, with a token only where
  * one is needed.
  */
-function accountTokens({ stack, owner, addedNamespaces = [] }: AdmissionNeeds): AdmissionPolicyPlan {
+function accountTokens({ stack, owner, addedNamespaces = [] }: AdmissionInputs): AdmissionPolicyPlan {
   return {
     role: "tokens",
     name: clusterWideName(stack, "account-tokens"),
@@ -215,6 +215,6 @@ function text(value: string): string {
   return JSON.stringify(value);
 }
 
-function texts(values: readonly string[]): string {
+function strings(values: readonly string[]): string {
   return `[${values.map(text).join(", ")}]`;
 }

@@ -1,5 +1,5 @@
-import { careNames } from "../control-plane/etcd-jobs/index.ts";
-import { appPlaces, isAppPlace, type Place } from "../calls/index.ts";
+import { etcdJobNames } from "../control-plane/etcd-jobs/index.ts";
+import { appNamespaceRoles, isAppNamespaceRole, type NamespaceRole } from "../calls/index.ts";
 import {
   callsByName,
   cniAgent,
@@ -10,7 +10,7 @@ import {
   platformParts,
   rows,
 } from "../catalog/index.ts";
-import { lessRestricted, lessRestrictedPlaces } from "./namespaces.ts";
+import { lessRestricted, lessRestrictedNamespaceRoles } from "./namespaces.ts";
 import { policyEnforcer } from "../platform/index.ts";
 
 /** The reason why an object of a component is exempt from a rule. */
@@ -28,8 +28,8 @@ export interface OwnException {
 }
 
 /** Settings of a stack that determine the names of its own objects, and which data must persist. */
-export interface ExceptionNeeds {
-  readonly namespaces: Readonly<Record<Place, string>>;
+export interface ExceptionInputs {
+  readonly namespaces: Readonly<Record<NamespaceRole, string>>;
   /** Whether its cluster runs on local hosts. */
   readonly local: boolean;
   /** Whether the stack knows the addresses of its nodes, as it does if it creates them. */
@@ -37,7 +37,7 @@ export interface ExceptionNeeds {
   readonly storage: { readonly className?: string | undefined };
 }
 
-type Placed = Reason & { readonly place?: Place; readonly name: string };
+type Placed = Reason & { readonly place?: NamespaceRole; readonly name: string };
 
 const nodeReason = "only root can read on the node";
 const rootOfHost = { rule: "restricted-security", kind: "CronJob", place: "agents" } as const;
@@ -46,17 +46,17 @@ const lasting = "data of local hosts is temporary, as their volumes are director
 
 /** Exceptions of components that are not part of the monitoring, whose table has its own. */
 const others: readonly Placed[] = [
-  { ...rootOfHost, name: careNames.backup, reason: `it reads the hosts' /etc/kubernetes, which ${nodeReason}` },
-  { ...rootOfHost, name: careNames.maintenance, reason: `it reads etcd's client certificate, which ${nodeReason}` },
-  { ...rootOfHost, name: careNames.drill, reason: `it reads archives, which ${nodeReason}` },
-  ...[careNames.backup, careNames.drill].map((name) => {
+  { ...rootOfHost, name: etcdJobNames.backup, reason: `it reads the hosts' /etc/kubernetes, which ${nodeReason}` },
+  { ...rootOfHost, name: etcdJobNames.maintenance, reason: `it reads etcd's client certificate, which ${nodeReason}` },
+  { ...rootOfHost, name: etcdJobNames.drill, reason: `it reads archives, which ${nodeReason}` },
+  ...[etcdJobNames.backup, etcdJobNames.drill].map((name) => {
     return {
       ...callsByName("quorum:controlPlane.etcd.backup.store.s3.outbound"),
       place: "agents" as const,
       name: `part-${name}`,
     };
   }),
-  ...Object.values(appPlaces).flatMap((place) =>
+  ...Object.values(appNamespaceRoles).flatMap((place) =>
     ["part-backup-*", "part-drill-*"].map((name) => ({ ...callsByName("quorum:backup.outbound"), place, name })),
   ),
   { ...callsByName("quorum:monitoring.signIn.outbound"), place: "monitoring", name: "part-*-sign-in" },
@@ -110,12 +110,16 @@ const unknownNodes: Placed = {
 /**
  * Policy exceptions for the platform's own objects, each with its component's reason; no stack file has to list them.
  */
-export function ownExceptions({ namespaces, local, nodesKnown, storage }: ExceptionNeeds): OwnException[] {
+export function ownExceptions({ namespaces, local, nodesKnown, storage }: ExceptionInputs): OwnException[] {
   const ofParts = partsWith("exceptions").flatMap((part): Placed[] => {
     const { pods, exceptions = [] } = rows[part];
     if (pods === undefined) return [];
-    return exceptions.map((one) => {
-      return { ...one, place: pods.place, name: one.kind === "NetworkPolicy" ? `part-${pods.app}` : pods.app };
+    return exceptions.map((exception) => {
+      return {
+        ...exception,
+        place: pods.place,
+        name: exception.kind === "NetworkPolicy" ? `part-${pods.app}` : pods.app,
+      };
     });
   });
   const namespace = (name: string, reason: string): Placed => {
@@ -123,9 +127,9 @@ export function ownExceptions({ namespaces, local, nodesKnown, storage }: Except
   };
   const all = [
     ...Object.entries(lessRestricted).map(([name, { reason }]) => namespace(name, reason)),
-    ...(Object.keys(lessRestrictedPlaces) as Place[])
-      .filter((place) => !isAppPlace(place))
-      .map((place) => namespace(namespaces[place], lessRestrictedPlaces[place]?.reason ?? "")),
+    ...(Object.keys(lessRestrictedNamespaceRoles) as NamespaceRole[])
+      .filter((place) => !isAppNamespaceRole(place))
+      .map((place) => namespace(namespaces[place], lessRestrictedNamespaceRoles[place]?.reason ?? "")),
     ...ofParts,
     ...others,
     ...(nodesKnown ? [] : [unknownNodes]),

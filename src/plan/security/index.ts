@@ -1,6 +1,6 @@
 export * from "./access-roles.ts";
 export { admissionWarnings } from "./admission-warnings.ts";
-export { type AdmissionNeeds, admissionPolicies, type AdmissionPolicyPlan, clusterWideName } from "./admission.ts";
+export { type AdmissionInputs, admissionPolicies, type AdmissionPolicyPlan, clusterWideName } from "./admission.ts";
 export { ownExceptions } from "./exceptions.ts";
 export {
   digestsLabel,
@@ -10,7 +10,7 @@ export {
   signaturesLabel,
 } from "./namespaces.ts";
 export { podSecurityProblems } from "./pod-security-checks.ts";
-export { agentResources, type ContainerRange, needOf, type Quantities, type Quota, type QuotaNeeds } from "./quota.ts";
+export { agentResources, type ContainerRange, needOf, type Quantities, type Quota, type QuotaInputs } from "./quota.ts";
 export { hasUserNamespaces, rootProblems, rootWorkloads, type RuntimeNode } from "./root-users.ts";
 export { securityProblems } from "./security-checks.ts";
-export { admits, planSecurity, refusalsElsewhere } from "./security.ts";
+export { admits, planSecurity, remoteDenials } from "./security.ts";

@@ -1,4 +1,4 @@
-import { isAppPlace, type Place, type PodSecurityLevel } from "../calls/index.ts";
+import { isAppNamespaceRole, type NamespaceRole, type PodSecurityLevel } from "../calls/index.ts";
 import { injectionLabels, type MeshMode } from "../catalog/index.ts";
 import { namespacesWithVolumes, type WorkloadSources } from "../workloads/index.ts";
 import type { Slice, StackKeys } from "../../config/schema/slice.ts";
@@ -27,15 +27,15 @@ export const digestsLabel = "quorum.dev/digests";
 export const signaturesLabel = "policy.sigstore.dev/include";
 
 /** Settings of a configuration for its namespaces. */
-export interface NamespaceNeeds
+export interface NamespaceInputs
   extends WorkloadSources, Slice<StackKeys, "images.digests" | "storage.retain" | "monitoring.prometheus.enabled"> {
   readonly security: NonNullable<WorkloadSources["security"]> & { readonly signatures?: unknown };
   readonly mesh?: MeshMode | undefined;
 }
 
 /** Places whose pods need more than `restricted` allows, and why. */
-export const lessRestrictedPlaces: {
-  readonly [P in Place]?: { readonly level: PodSecurityLevel; readonly reason: string };
+export const lessRestrictedNamespaceRoles: {
+  readonly [P in NamespaceRole]?: { readonly level: PodSecurityLevel; readonly reason: string };
 } = {
   appsBaseline: { level: "baseline", reason: "its services set podSecurity to that level" },
   appsPrivileged: { level: "privileged", reason: "its services set podSecurity to that level" },
@@ -51,7 +51,7 @@ export const lessRestrictedPlaces: {
 };
 
 export interface PlannedNamespace {
-  readonly place: Place;
+  readonly place: NamespaceRole;
   readonly name: string;
   readonly labels: Readonly<Record<string, string>>;
   /** Whether it is retained when the stack is deleted: deleting a namespace deletes its volumes. */
@@ -60,14 +60,14 @@ export interface PlannedNamespace {
 
 /**
  * The namespaces that a stack creates. All are `restricted`: pods that need more have a separate namespace, in
- * `lessRestricted` or `lessRestrictedPlaces`.
+ * `lessRestricted` or `lessRestrictedNamespaceRoles`.
  *
  * @param places those that have pods of the stack, or may get some
  */
-export function planNamespaces(needs: NamespaceNeeds, places: readonly Place[]): PlannedNamespace[] {
+export function planNamespaces(needs: NamespaceInputs, places: readonly NamespaceRole[]): PlannedNamespace[] {
   const { images, monitoring, namespaces, security, storage } = needs;
   const withVolumes = namespacesWithVolumes(needs);
-  const holdsData = (place: Place): boolean =>
+  const holdsData = (place: NamespaceRole): boolean =>
     withVolumes.has(namespaces[place]) ||
     place === "registry" ||
     (place === "monitoring" && monitoring.prometheus.enabled);
@@ -75,9 +75,9 @@ export function planNamespaces(needs: NamespaceNeeds, places: readonly Place[]):
     place,
     name: namespaces[place],
     labels: {
-      ...podSecurityLabels(lessRestrictedPlaces[place]?.level ?? "restricted"),
+      ...podSecurityLabels(lessRestrictedNamespaceRoles[place]?.level ?? "restricted"),
       ...(place === "apps" ? injectionLabels(needs.mesh) : {}),
-      ...(isAppPlace(place) && images.digests === "required" ? { [digestsLabel]: "required" } : {}),
+      ...(isAppNamespaceRole(place) && images.digests === "required" ? { [digestsLabel]: "required" } : {}),
       ...(security.signatures === undefined ? {} : { [signaturesLabel]: "true" }),
     },
     retain: storage.retain && holdsData(place),

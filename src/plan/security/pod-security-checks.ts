@@ -1,4 +1,4 @@
-import { placeOf, type SecuredPods } from "../calls/index.ts";
+import { namespaceRoleOf, type SecuredPods } from "../calls/index.ts";
 import { oneProblem, type Problem } from "../util/index.ts";
 
 interface SecuredWorkload extends SecuredPods {
@@ -18,19 +18,19 @@ export function podSecurityProblems(
   all: Readonly<Record<string, SecuredWorkload>>,
   controller: "traefik" | "istio" | "existing",
 ): Problem[] {
-  return Object.entries(all).flatMap(([name, one]): Problem[] => {
-    const { podSecurity, mesh, ingress } = one;
-    if (placeOf(one) === "apps") return [];
-    const why = `podSecurity: ${podSecurity ?? ""} has a separate namespace`;
+  return Object.entries(all).flatMap(([name, item]): Problem[] => {
+    const { podSecurity, mesh, ingress } = item;
+    if (namespaceRoleOf(item) === "apps") return [];
+    const reason = `podSecurity: ${podSecurity ?? ""} has a separate namespace`;
     const key = `${section}.${name}`;
     return [
       ...(mesh === true
-        ? [{ key: `${key}.mesh`, text: `is true, but ${why}, which is not in the mesh; remove one of them` }]
+        ? [{ key: `${key}.mesh`, text: `is true, but ${reason}, which is not in the mesh; remove one of them` }]
         : []),
       ...(ingress?.api === "HTTPRoute" && controller !== "existing"
         ? oneProblem(
             `${key}.ingress.api`,
-            `is "HTTPRoute", but ${why}, from which the stack's Gateway accepts no routes; use api: Ingress`,
+            `is "HTTPRoute", but ${reason}, from which the stack's Gateway accepts no routes; use api: Ingress`,
           )
         : []),
     ];

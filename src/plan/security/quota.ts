@@ -1,9 +1,15 @@
 import { defaultLimits, serviceSpecOf } from "../manifests/index.ts";
-import { type AppPlace, inPlace, isAppPlace, objectsOf, type Place } from "../calls/index.ts";
+import {
+  type AppNamespaceRole,
+  inNamespaceRole,
+  isAppNamespaceRole,
+  objectsOf,
+  type NamespaceRole,
+} from "../calls/index.ts";
 import { type MonitoringPart, type MonitoringPods, nodePods, ownPods } from "../monitoring/sizing/index.ts";
 import { hasEgressGateway, isMeshed, type MeshMode } from "../catalog/index.ts";
-import { type CareControlPlane, careNeeds } from "../control-plane/etcd-jobs/index.ts";
-import type { ContainerNeeds } from "../objects/index.ts";
+import { type EtcdJobControlPlane, etcdJobRequests } from "../control-plane/etcd-jobs/index.ts";
+import type { ContainerRequests } from "../objects/index.ts";
 import { type StackWorkload, stackWorkloads, type WorkloadSources } from "../workloads/index.ts";
 import type { StackKeys } from "../../config/schema/slice.ts";
 import { present } from "../util/index.ts";
@@ -39,14 +45,14 @@ export interface Quantities {
 }
 
 /** Settings of a configuration that determine how much its pods need. */
-export interface QuotaNeeds extends Omit<WorkloadSources, "backup"> {
+export interface QuotaInputs extends Omit<WorkloadSources, "backup"> {
   readonly services: Readonly<Record<string, WorkloadSources["services"][string] & { readonly expose?: unknown }>>;
   readonly monitoring: MonitoringPods;
   readonly registry?: { readonly storageGiB: number } | undefined;
   readonly mesh?: MeshPods | undefined;
-  readonly controlPlane?: CareControlPlane | undefined;
+  readonly controlPlane?: EtcdJobControlPlane | undefined;
   readonly security: NonNullable<WorkloadSources["security"]> & {
-    readonly quota: { readonly [P in Place]?: QuotaOverrides | undefined };
+    readonly quota: { readonly [P in NamespaceRole]?: QuotaOverrides | undefined };
   };
 }
 
@@ -67,7 +73,7 @@ const nothing: Quota = { pods: 0, cpuMillis: 0, memoryMiB: 0, storageGiB: 0, loa
 /** Headroom for short-lived pods: one-off runs, backups, restores, debugging. */
 const headroom: Quota = { pods: 20, cpuMillis: 2000, memoryMiB: 4096, storageGiB: 20, loadBalancers: 1 };
 /** Lower bound of the per-container maximum, for stacks whose own containers are all small. */
-const leastMax: Quantities = { cpuMillis: 4000, memoryMiB: 4096, ephemeralMiB: 8192 };
+const minMax: Quantities = { cpuMillis: 4000, memoryMiB: 4096, ephemeralMiB: 8192 };
 
 /**
  * Total resources of the stack's own pods in a namespace, with every workload at its maximum replicas and each service
@@ -75,8 +81,8 @@ const leastMax: Quantities = { cpuMillis: 4000, memoryMiB: 4096, ephemeralMiB: 8
  *
  * @param nodes hosts that a DaemonSet has a pod on
  */
-export function needOf(purpose: Place, needs: QuotaNeeds, nodes = 1): Quota {
-  if (isAppPlace(purpose)) return appsNeed(purpose, needs, nodes);
+export function needOf(purpose: NamespaceRole, needs: QuotaInputs, nodes = 1): Quota {
+  if (isAppNamespaceRole(purpose)) return appsNeed(purpose, needs, nodes);
   switch (purpose) {
     case "monitoring":
       return sum(
@@ -90,7 +96,7 @@ export function needOf(purpose: Place, needs: QuotaNeeds, nodes = 1): Quota {
         ...nodePods(needs.monitoring).map(({ cpuMillis, memoryMiB }) =>
           podsNeed({ cpuMillis, memoryMiB, replicas: nodes }),
         ),
-        ...careNeeds(needs.controlPlane ?? { mode: "existing" }).map(podsNeed),
+        ...etcdJobRequests(needs.controlPlane ?? { mode: "existing" }).map(podsNeed),
       ]);
     case "registry":
       return { ...nothing, storageGiB: needs.registry?.storageGiB ?? 0 };
@@ -116,7 +122,7 @@ function podsNeed({ cpuMillis, memoryMiB, storageGiB = 0, replicas = 1 }: Omit<M
   return times({ ...nothing, pods: 1, cpuMillis, memoryMiB, storageGiB }, replicas);
 }
 
-function appsNeed(place: AppPlace, needs: QuotaNeeds, nodes: number): Quota {
+function appsNeed(place: AppNamespaceRole, needs: QuotaInputs, nodes: number): Quota {
   const { mesh } = needs;
   const sidecar = isMeshed(mesh) ? { cpuMillis: mesh.proxy.cpuMillis, memoryMiB: mesh.proxy.memoryLimitMiB } : nothing;
   const needOfWorkload = ({ source, kind, scale, containers, claimsGiB }: StackWorkload): Quota => {
@@ -128,7 +134,7 @@ function appsNeed(place: AppPlace, needs: QuotaNeeds, nodes: number): Quota {
     const storageGiB = claimsGiB.reduce((total, size) => total + size, 0) * (sharingKinds.includes(kind) ? 1 : pods);
     return { ...times({ ...pod, pods: containers.length > 0 ? 1 : 0 }, pods + surge), storageGiB };
   };
-  const workloads = countedWorkloads(needs).filter((one) => one.place === place);
+  const workloads = countedWorkloads(needs).filter((workload) => workload.place === place);
   return { ...sum(workloads.map(needOfWorkload)), loadBalancers: loadBalancersIn(place, needs) };
 }
 
@@ -136,18 +142,18 @@ function appsNeed(place: AppPlace, needs: QuotaNeeds, nodes: number): Quota {
 const sharingKinds = ["Deployment", "DaemonSet", "Job", "CronJob"];
 
 /** Without backups, which are short-lived: `headroom` covers them. */
-function countedWorkloads({ namespaces, services, jobs, additions, security }: QuotaNeeds): StackWorkload[] {
+function countedWorkloads({ namespaces, services, jobs, additions, security }: QuotaInputs): StackWorkload[] {
   return stackWorkloads({ namespaces, services, jobs, additions, security });
 }
 
-function loadBalancersIn(place: AppPlace, { services, additions = {} }: QuotaNeeds): number {
-  const exposed = Object.values(inPlace(services, place)).filter(({ expose }) => expose !== undefined);
-  const added = Object.values(inPlace(additions, place)).flatMap((addition) =>
-    objectsOf(addition).filter(
-      (one) =>
-        one.kind === "Service" &&
-        one.metadata.namespace === addition.namespace &&
-        serviceSpecOf(one).type === "LoadBalancer",
+function loadBalancersIn(place: AppNamespaceRole, { services, additions = {} }: QuotaInputs): number {
+  const exposed = Object.values(inNamespaceRole(services, place)).filter(({ expose }) => expose !== undefined);
+  const added = Object.values(inNamespaceRole(additions, place)).flatMap((source) =>
+    objectsOf(source).filter(
+      (object) =>
+        object.kind === "Service" &&
+        object.metadata.namespace === source.namespace &&
+        serviceSpecOf(object).type === "LoadBalancer",
     ),
   );
   return exposed.length + added.length;
@@ -157,7 +163,7 @@ function loadBalancersIn(place: AppPlace, { services, additions = {} }: QuotaNee
  * The quota of a namespace: twice the maximum that the stack's own pods need, so that all services can be rolled out at
  * the same time, plus headroom for short-lived pods. The user's values override it.
  */
-export function quotaOf(purpose: Place, needs: QuotaNeeds, nodes: number): Quota {
+export function quotaOf(purpose: NamespaceRole, needs: QuotaInputs, nodes: number): Quota {
   const exact = sum([times(needOf(purpose, needs, nodes), 2), largeParts(purpose, needs), headroom]);
   const { pods, cpuMillis, memoryMiB, storageGiB, loadBalancers } = exact;
   const sized = {
@@ -178,7 +184,7 @@ function roundUp(amount: number): number {
 }
 
 /** Resources of third-party components, whose pods the configuration does not list individually. */
-function largeParts(purpose: Place, { registry }: QuotaNeeds): Quota {
+function largeParts(purpose: NamespaceRole, { registry }: QuotaInputs): Quota {
   if (purpose === "registry" && registry !== undefined)
     return { pods: 30, cpuMillis: 8000, memoryMiB: 16_384, storageGiB: 100, loadBalancers: 1 };
   if (purpose === "ingress")
@@ -187,27 +193,27 @@ function largeParts(purpose: Place, { registry }: QuotaNeeds): Quota {
 }
 
 /** Maximum and default resources of one container. */
-export function containerRange(needs: QuotaNeeds): ContainerRange {
+export function containerRange(needs: QuotaInputs): ContainerRange {
   const all = [
     ...countedWorkloads(needs).flatMap(({ containers }) => containers),
     ...ownPods(needs.monitoring).map(({ cpuMillis, memoryMiB }) => ({ cpuMillis, memoryMiB, ephemeralMiB: 0 })),
     ...meshContainers(needs.mesh),
-    ...careNeeds(needs.controlPlane ?? { mode: "existing" }),
+    ...etcdJobRequests(needs.controlPlane ?? { mode: "existing" }),
   ];
   // A CPU limit is at least twice the request, so doubling again leaves headroom for a larger one.
-  const largest = (of: (one: ContainerNeeds) => number) => Math.max(...all.map(of));
+  const largest = (of: (item: ContainerRequests) => number) => Math.max(...all.map(of));
   return {
     defaultRequest: { cpuMillis: 50, memoryMiB: 128, ephemeralMiB: 64 },
     defaultLimit: defaultLimits(needs.security.containerLimits),
     max: {
-      cpuMillis: Math.max(leastMax.cpuMillis, 2 * largest((one) => Math.max(one.cpuMillis, one.cpuLimitMillis ?? 0))),
-      memoryMiB: Math.max(leastMax.memoryMiB, 2 * largest((one) => one.memoryMiB)),
-      ephemeralMiB: Math.max(leastMax.ephemeralMiB, 2 * largest((one) => one.ephemeralMiB)),
+      cpuMillis: Math.max(minMax.cpuMillis, 2 * largest((item) => Math.max(item.cpuMillis, item.cpuLimitMillis ?? 0))),
+      memoryMiB: Math.max(minMax.memoryMiB, 2 * largest((item) => item.memoryMiB)),
+      ephemeralMiB: Math.max(minMax.ephemeralMiB, 2 * largest((item) => item.ephemeralMiB)),
     },
   };
 }
 
-function meshContainers(mesh: MeshPods | undefined): ContainerNeeds[] {
+function meshContainers(mesh: MeshPods | undefined): ContainerRequests[] {
   if (!isMeshed(mesh)) return [];
   const { proxy } = mesh;
   return [
@@ -221,7 +227,7 @@ function times(quota: Quota, factor: number): Quota {
 }
 
 function sum(quotas: readonly Quota[]): Quota {
-  return quotas.reduce((total, one) => mapQuota(total, (value, key) => value + one[key]), nothing);
+  return quotas.reduce((total, item) => mapQuota(total, (value, key) => value + item[key]), nothing);
 }
 
 function mapQuota(quota: Quota, map: (value: number, key: keyof Quota) => number): Quota {

@@ -1,5 +1,5 @@
 import type { Problem } from "../util/index.ts";
-import { placeOf, type SecuredPods } from "../calls/index.ts";
+import { namespaceRoleOf, type SecuredPods } from "../calls/index.ts";
 import { workloadEntries } from "../workloads/index.ts";
 
 /** The fields of a Node that describe the features of its container runtime. */
@@ -22,7 +22,7 @@ type Users = Readonly<Record<string, SecuredPods & { readonly user?: string | un
  */
 export function rootWorkloads(sections: { readonly services?: Users; readonly jobs?: Users }): string[] {
   return workloadEntries(sections)
-    .filter((one) => one.user === "root" && placeOf(one) === "apps")
+    .filter((item) => item.user === "root" && namespaceRoleOf(item) === "apps")
     .map(({ key }) => key);
 }
 

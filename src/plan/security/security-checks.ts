@@ -1,18 +1,18 @@
 import { monitoringSecretNames } from "../monitoring/index.ts";
 import { type GeneratedSecretSettings, pullSecretName } from "../platform/index.ts";
-import type { Place } from "../calls/index.ts";
+import type { NamespaceRole } from "../calls/index.ts";
 import { list, oneProblem, type Problem } from "../util/index.ts";
 import type { Slice, StackKeys } from "../../config/schema/slice.ts";
-import { needOf, type Quota, type QuotaNeeds } from "./quota.ts";
-import { beginsWithHost } from "../images/index.ts";
+import { needOf, type Quota, type QuotaInputs } from "./quota.ts";
+import { startsWithHost } from "../images/index.ts";
 
 /** Settings that the security checks read. */
-export interface SecurityNeeds extends QuotaNeeds {
+export interface SecurityInputs extends QuotaInputs {
   readonly images: Slice<StackKeys["images"], "registry" | "mirror?" | "trusted?" | "unavailable"> & {
     readonly builds: Readonly<Record<string, unknown>>;
   };
-  readonly namespaces: Readonly<Record<Place, string>>;
-  readonly security: QuotaNeeds["security"] & {
+  readonly namespaces: Readonly<Record<NamespaceRole, string>>;
+  readonly security: QuotaInputs["security"] & {
     readonly access: Readonly<Record<string, readonly string[]>>;
     readonly exemptNamespaces: readonly string[];
     readonly signatures?: { readonly publicKey: string } | undefined;
@@ -21,7 +21,7 @@ export interface SecurityNeeds extends QuotaNeeds {
 }
 
 /** All problems in quorum:security, and in the trusted images. */
-export function securityProblems(needs: SecurityNeeds): Problem[] {
+export function securityProblems(needs: SecurityInputs): Problem[] {
   return [
     ...hostProblems(needs.images),
     ...quotaProblems(needs),
@@ -33,14 +33,14 @@ export function securityProblems(needs: SecurityNeeds): Problem[] {
 }
 
 /** Container runtimes resolve `registry/app` to an image on Docker Hub, so such a name would trust a stranger's account there. */
-function hostProblems({ registry, mirror, trusted = [] }: SecurityNeeds["images"]): Problem[] {
+function hostProblems({ registry, mirror, trusted = [] }: SecurityInputs["images"]): Problem[] {
   const entries: [string, string | undefined][] = [
     ["registry", registry],
     ["mirror", mirror],
     ...trusted.map((entry, index): [string, string] => [`trusted.${index}`, entry]),
   ];
   return entries.flatMap(([key, value]) =>
-    value === undefined || beginsWithHost(value)
+    value === undefined || startsWithHost(value)
       ? []
       : oneProblem(
           `quorum:images.${key}`,
@@ -57,15 +57,15 @@ const units: Readonly<Record<keyof Quota, string>> = {
   loadBalancers: "exposed services",
 };
 
-function quotaProblems(needs: SecurityNeeds): Problem[] {
+function quotaProblems(needs: SecurityInputs): Problem[] {
   return (["apps", "monitoring"] as const).flatMap((place) => {
     const need = needOf(place, needs);
     return Object.entries(needs.security.quota[place] ?? {}).flatMap(([key, given]) => {
-      const least = need[key as keyof Quota];
-      if (given === undefined || given >= least) return [];
+      const min = need[key as keyof Quota];
+      if (given === undefined || given >= min) return [];
       return oneProblem(
         `quorum:security.quota.${place}.${key}`,
-        `is ${given}, but the stack's own pods there need up to ${least} ${units[key as keyof Quota]}, including rollouts and jobs; set it to at least ${least}, or remove it`,
+        `is ${given}, but the stack's own pods there need up to ${min} ${units[key as keyof Quota]}, including rollouts and jobs; set it to at least ${min}, or remove it`,
       );
     });
   });
@@ -86,7 +86,7 @@ function accessProblems(access: Readonly<Record<string, readonly string[]>>): Pr
   );
 }
 
-function exemptProblems({ mesh, namespaces, security }: SecurityNeeds): Problem[] {
+function exemptProblems({ mesh, namespaces, security }: SecurityInputs): Problem[] {
   return security.exemptNamespaces.flatMap((name, index) => {
     const key = `quorum:security.exemptNamespaces.${index}`;
     const [own] = Object.entries(namespaces).find(([place, each]) => each === name && isOwn(place, mesh?.mode)) ?? [];
@@ -108,7 +108,7 @@ function signatureProblems(signatures: { readonly publicKey: string } | undefine
   );
 }
 
-function generatedProblems({ images, security }: SecurityNeeds): Problem[] {
+function generatedProblems({ images, security }: SecurityInputs): Problem[] {
   const names = Object.keys(security.generatedSecrets);
   const section = "quorum:security.generatedSecrets";
   const problems: Problem[] = names.flatMap((name) => {

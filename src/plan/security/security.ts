@@ -11,31 +11,31 @@ import {
   isTrusted,
   repositoryOf,
 } from "../images/index.ts";
-import type { CareControlPlane } from "../control-plane/etcd-jobs/index.ts";
+import type { EtcdJobControlPlane } from "../control-plane/etcd-jobs/index.ts";
 import type { MeshMode } from "../catalog/index.ts";
-import { type NamespaceNeeds, planNamespaces, type PlannedNamespace } from "./namespaces.ts";
-import type { Place } from "../calls/index.ts";
+import { type NamespaceInputs, planNamespaces, type PlannedNamespace } from "./namespaces.ts";
+import type { NamespaceRole } from "../calls/index.ts";
 import { deliveryNamespaces, type DeliverySettings } from "../delivery/index.ts";
-import { type ContainerRange, containerRange, type Quota, type QuotaNeeds, quotaOf } from "./quota.ts";
+import { type ContainerRange, containerRange, type Quota, type QuotaInputs, quotaOf } from "./quota.ts";
 
 /** Settings that determine which images admission allows. */
 export interface AdmissionSettings {
   readonly platform: "owned" | "shared";
-  readonly images: NamespaceNeeds["images"] &
+  readonly images: NamespaceInputs["images"] &
     Slice<StackKeys["images"], "mirror?" | "trusted"> & { readonly catalog: ImageCatalog };
   readonly mesh?: (MeshMode & { readonly proxyImages?: readonly string[] | undefined }) | undefined;
 }
 
 /** Settings of a configuration for its security. */
 export interface SecuritySettings
-  extends AdmissionSettings, QuotaNeeds, Omit<NamespaceNeeds, "services" | "monitoring" | "mesh" | "images"> {
+  extends AdmissionSettings, QuotaInputs, Omit<NamespaceInputs, "services" | "monitoring" | "mesh" | "images"> {
   readonly images: AdmissionSettings["images"] & { readonly registry: string };
-  readonly mesh?: (AdmissionSettings["mesh"] & QuotaNeeds["mesh"]) | undefined;
+  readonly mesh?: (AdmissionSettings["mesh"] & QuotaInputs["mesh"]) | undefined;
   readonly ingress: { readonly controllerNamespace?: string | undefined };
   readonly delivery?: DeliverySettings | undefined;
-  readonly security: QuotaNeeds["security"] &
+  readonly security: QuotaInputs["security"] &
     Slice<StackKeys["security"], "exemptNamespaces" | "access" | "signatures?.publicKey">;
-  readonly controlPlane: CareControlPlane &
+  readonly controlPlane: EtcdJobControlPlane &
     (
       | { readonly mode: "existing"; readonly nodes?: number | undefined }
       | { readonly mode: "kubeadm"; readonly hosts: Readonly<Record<string, unknown>> }
@@ -45,7 +45,7 @@ export interface SecuritySettings
 /** The parts of a stack's security baseline. */
 export interface SecurityPlan {
   readonly namespaces: readonly PlannedNamespace[];
-  readonly quotas: Readonly<Partial<Record<Place, Quota>>>;
+  readonly quotas: Readonly<Partial<Record<NamespaceRole, Quota>>>;
   readonly range: ContainerRange;
   readonly access: AccessGroups;
   /** Undefined if another stack owns the cluster. */
@@ -75,7 +75,7 @@ const unknownNodes = 50;
  */
 export function planSecurity(
   settings: SecuritySettings,
-  places: readonly Place[],
+  places: readonly NamespaceRole[],
   repository: string,
   challenged = false,
 ): SecurityPlan {
@@ -127,9 +127,9 @@ function planAdmission(settings: AdmissionSettings, anyTag: readonly string[] = 
  * Returns a test for which images admission would reject in other namespaces; undefined if another stack owns the
  * cluster.
  */
-export function refusalsElsewhere(
+export function remoteDenials(
   settings: SecuritySettings,
-  places: readonly Place[],
+  places: readonly NamespaceRole[],
 ): ((namespace: string, image: string) => boolean) | undefined {
   const admission = planAdmission(settings);
   if (admission === undefined) return undefined;
@@ -142,7 +142,7 @@ export function refusalsElsewhere(
  * An existing ingress controller is exempt, as it runs its own images, unless it is in a namespace of the stack, where
  * everything is checked. The same applies to the tool that delivers the stack.
  */
-function exemptNamespaces(settings: SecuritySettings, places: readonly Place[]): string[] {
+function exemptNamespaces(settings: SecuritySettings, places: readonly NamespaceRole[]): string[] {
   const { delivery, ingress, namespaces, security } = settings;
   const { controllerNamespace } = ingress;
   const foreign = !places.some((place) => namespaces[place] === controllerNamespace);

@@ -1,18 +1,18 @@
 import { kubernetesTypes } from "../objects/index.ts";
 
 /** Verbs by resource: `configmaps`, or `widgets.example.com` for one that Kubernetes does not have. */
-export type ApiRights = Readonly<Record<string, readonly string[]>>;
+export type ApiPermissions = Readonly<Record<string, readonly string[]>>;
 
 /** A rule of a Role, in the form of rbac.authorization.k8s.io/v1. */
-export interface RightsRule {
+export interface PermissionRule {
   readonly apiGroups: string[];
   readonly resources: string[];
   readonly verbs: string[];
 }
 
 /** The RBAC rules that grant these permissions in one namespace. */
-export function rightsRules(rights: ApiRights): RightsRule[] {
-  return Object.entries(rights).map(([name, verbs]) => {
+export function permissionRules(permissions: ApiPermissions): PermissionRule[] {
+  return Object.entries(permissions).map(([name, verbs]) => {
     const [resource = "", ...group] = name.split(".");
     const [plain = ""] = resource.split("/");
     return {

@@ -1,14 +1,14 @@
 import { claimName, didYouMean, list, oneProblem, type Problem } from "../util/index.ts";
 import type { JobKeys, Slice } from "../../config/schema/slice.ts";
 
-type Texts = Readonly<Record<string, string>>;
+type Strings = Readonly<Record<string, string>>;
 
 /** Environment and files of a service or a job. */
 export interface EnvironmentSettings extends Slice<
   JobKeys,
   "config?" | "secrets?.env?" | "secrets?.files?" | "secrets?.generated?"
 > {
-  readonly env?: Texts | undefined;
+  readonly env?: Strings | undefined;
 }
 
 /** quorum:security.generatedSecrets. */
@@ -17,9 +17,9 @@ export type GeneratedSecrets = Readonly<
 >;
 
 /** Variables of a service that other keys of it set. */
-export const serviceVariables: Texts = { PORT: "port", ROLE: "role" };
+export const serviceVariables: Strings = { PORT: "port", ROLE: "role" };
 /** Maximum size of a ConfigMap's or a Secret's content: Kubernetes accepts one mebibyte, including names and quotes. */
-const mostBytes = 1_000_000;
+const maxBytes = 1_000_000;
 
 /**
  * All problems in the environment and the files of a service or a job. No message shows the value of a secret.
@@ -30,7 +30,7 @@ export function environmentProblems(
   key: string,
   { env = {}, config = {}, secrets = {} }: EnvironmentSettings,
   known: GeneratedSecrets,
-  reserved: Texts,
+  reserved: Strings,
 ): Problem[] {
   const { env: secretEnv = {}, files = {}, generated = {} } = secrets;
   return [
@@ -42,10 +42,10 @@ export function environmentProblems(
   ];
 }
 
-function twiceProblems(key: string, places: Readonly<Record<string, Texts>>, reserved: Texts): Problem[] {
+function twiceProblems(key: string, places: Readonly<Record<string, Strings>>, reserved: Strings): Problem[] {
   const taken = new Map<string, string>();
-  return Object.entries(places).flatMap(([place, texts]) =>
-    Object.keys(texts).flatMap((variable): Problem[] => {
+  return Object.entries(places).flatMap(([place, strings]) =>
+    Object.keys(strings).flatMap((variable): Problem[] => {
       const at = `${key}.${place}.${variable}`;
       const setting = reserved[variable];
       if (setting !== undefined) {
@@ -85,13 +85,13 @@ function referenceProblems(at: string, reference: string, known: GeneratedSecret
   );
 }
 
-function sizeProblems(key: string, places: Readonly<Record<string, Texts>>): Problem[] {
-  return Object.entries(places).flatMap(([place, texts]): Problem[] => {
-    const bytes = Object.entries(texts).reduce((sum, [name, text]) => sum + name.length + Buffer.byteLength(text), 0);
-    if (bytes <= mostBytes) return [];
+function sizeProblems(key: string, places: Readonly<Record<string, Strings>>): Problem[] {
+  return Object.entries(places).flatMap(([place, strings]): Problem[] => {
+    const bytes = Object.entries(strings).reduce((sum, [name, text]) => sum + name.length + Buffer.byteLength(text), 0);
+    if (bytes <= maxBytes) return [];
     return oneProblem(
       `${key}.${place}`,
-      `has ${bytes} bytes, but Kubernetes stores at most ${mostBytes} in total; put large files in the image or on a volume`,
+      `has ${bytes} bytes, but Kubernetes stores at most ${maxBytes} in total; put large files in the image or on a volume`,
     );
   });
 }

@@ -1,4 +1,4 @@
-import { parseImage, postgresData, postgresHome, postgresNeeds } from "../images/index.ts";
+import { parseImage, postgresData, postgresHome, postgresRequirements } from "../images/index.ts";
 import type { ServiceKeys, Slice } from "../../config/schema/slice.ts";
 
 /** Settings of a service that determine which hints there are. */
@@ -28,13 +28,13 @@ function foreignHints(key: string, name: string, service: HintedService): string
       `${key}.role is for images with the conventions of the sample app, but the stack does not build ${image}; for defaults that fit any image, remove role${keep}`,
     );
   }
-  const [file] = Object.keys(config).filter((one) => !one.startsWith("/"));
+  const [file] = Object.keys(config).filter((item) => !item.startsWith("/"));
   if (file !== undefined && repository.includes(name))
     hints.push(
       `${key}.config is mounted at /etc/${name}, which hides the image's files there; use the absolute path of each file, such as /etc/${name}/${file}`,
     );
   const mountsData = Object.values(volumes).some(({ mountPath }) => mountPath === postgresData);
-  const needs = mountsData && env["PGDATA"] === undefined ? postgresNeeds(image) : undefined;
+  const needs = mountsData && env["PGDATA"] === undefined ? postgresRequirements(image) : undefined;
   if (needs === "folder")
     hints.push(
       `${key}.volumes: PostgreSQL up to 17 rejects a new volume that contains lost+found; unless it already has data, set env: { PGDATA: ${postgresData}/pgdata }`,

@@ -1,15 +1,15 @@
-export { type ApiRights, rightsRules } from "./api-permissions.ts";
+export { type ApiPermissions, permissionRules } from "./api-permissions.ts";
 export { environmentProblems, type GeneratedSecrets } from "./environment-checks.ts";
 export { serviceHints } from "./hints.ts";
 export { homeOf } from "./home.ts";
 export { htpasswd, longestPasswordBytes } from "./htpasswd.ts";
-export { type MountedFolders, mountProblems } from "./mount-checks.ts";
+export { type MountedDirectories, mountProblems } from "./mount-checks.ts";
 export { fileKey, placeFiles } from "./placed-files.ts";
 export { type LiveStatefulSet, podsWithDataProblems, uncountedStatefulSets } from "./pods-with-data.ts";
 export { callsWithoutPort } from "./port-checks.ts";
 export * from "./ports.ts";
 export { commandTimeoutSeconds, hasReadinessProbe, minReadySeconds, planProbes, type ProbeArgs } from "./probes.ts";
-export { answersHttp, appProtocolOf } from "./protocol.ts";
+export { servesHttp, appProtocolOf } from "./protocol.ts";
 export { resourceWarnings } from "./resource-warnings.ts";
 export { planResources, type ResourceSettings, serviceResources } from "./resources.ts";
 export {

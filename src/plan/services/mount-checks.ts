@@ -3,7 +3,7 @@ import type { JobKeys, Slice } from "../../config/schema/slice.ts";
 import { workloadNames } from "./workload.ts";
 
 /** The mounts in the container of a service or a job. */
-export interface MountedFolders extends Slice<JobKeys, "volumes?.*.mountPath" | "writable?" | "tmp?"> {
+export interface MountedDirectories extends Slice<JobKeys, "volumes?.*.mountPath" | "writable?" | "tmp?"> {
   /** Its volumes other than PersistentVolumeClaims. */
   readonly mounts?: Readonly<Record<string, { readonly mountPath: string }>> | undefined;
   readonly config?: Readonly<Record<string, unknown>> | undefined;
@@ -14,9 +14,9 @@ export interface MountedFolders extends Slice<JobKeys, "volumes?.*.mountPath" | 
  * Directories that only contain files of a service or a job, each with its configuration key. Files with an absolute
  * path are mounted separately.
  */
-export function fileFolders(
+export function fileDirectories(
   name: string,
-  { config = {}, secrets: { files = {} } = {} }: Pick<MountedFolders, "config" | "secrets">,
+  { config = {}, secrets: { files = {} } = {} }: Pick<MountedDirectories, "config" | "secrets">,
 ): [path: string, key: string][] {
   const { configPath, secretsPath } = workloadNames(name);
   const all: [path: string, key: string, files: object][] = [
@@ -35,25 +35,25 @@ export function fileFolders(
  * @param name of the service or the job
  * @param checked whether its claims have already been compared with each other, and with the directories of its files
  */
-export function mountProblems(key: string, name: string, one: MountedFolders, checked: boolean): Problem[] {
-  const { volumes = {}, mounts = {}, writable = [], config = {}, secrets: { files = {} } = {} } = one;
+export function mountProblems(key: string, name: string, item: MountedDirectories, checked: boolean): Problem[] {
+  const { volumes = {}, mounts = {}, writable = [], config = {}, secrets: { files = {} } = {} } = item;
   const taken = new Map<string, string>([
-    ...(one.tmp === "image" ? [] : [["/tmp", "every pod has that by default"] as const]),
-    ...fileFolders(name, one).map(([path, of]) => [path, `it contains the files of ${of}`] as const),
+    ...(item.tmp === "image" ? [] : [["/tmp", "every pod has that by default"] as const]),
+    ...fileDirectories(name, item).map(([path, of]) => [path, `it contains the files of ${of}`] as const),
   ]);
   const places: (readonly [at: string, path: string])[] = [
     ...Object.entries({ ...volumes, ...mounts }).map(
       ([volume, { mountPath }]) => [`volumes.${volume}.mountPath`, mountPath] as const,
     ),
-    ...writable.flatMap((folder, index) =>
-      ["/", "/tmp"].includes(folder) ? [] : [[`writable.${index}`, folder] as const],
+    ...writable.flatMap((directory, index) =>
+      ["/", "/tmp"].includes(directory) ? [] : [[`writable.${index}`, directory] as const],
     ),
     ...Object.entries({ config, "secrets.files": files }).flatMap(([place, all]) =>
       Object.keys(all).flatMap((file) => (file.startsWith("/") ? [[`${place}.${file}`, file] as const] : [])),
     ),
   ];
   const hidden: Problem[] =
-    one.tmp === "image" && !writable.includes("/")
+    item.tmp === "image" && !writable.includes("/")
       ? oneProblem(`${key}.tmp`, "is image, but writable does not include the image; add / to writable, or remove tmp")
       : [];
   const twice = places.flatMap(([at, path], index): Problem[] => {

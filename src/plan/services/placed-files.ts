@@ -16,10 +16,10 @@ export function fileKey(file: string): string {
 }
 
 export function placeFiles(files: readonly string[]): PlacedFiles {
-  const folder = files.filter((file) => !file.startsWith("/"));
+  const directory = files.filter((file) => !file.startsWith("/"));
   const single = files.filter((file) => file.startsWith("/"));
   return {
-    folder: folder.length > 0 ? folder : undefined,
+    folder: directory.length > 0 ? directory : undefined,
     single: Object.fromEntries(single.map((path) => [path, fileKey(path)])),
   };
 }

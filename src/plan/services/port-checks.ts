@@ -28,12 +28,14 @@ export function portProblems(name: string, service: ListeningService): Problem[]
   const ports = portsOf(service);
   if (ports.length === 0) {
     const fix = `set ${key}.port to the one that it listens on, or remove it`;
-    const asked = service.probes === false ? undefined : service.probes;
-    const isAsked = asked !== undefined && asked.command === undefined && typeof asked.port !== "number";
+    const requested = service.probes === false ? undefined : service.probes;
+    const isRequested =
+      requested !== undefined && requested.command === undefined && typeof requested.port !== "number";
     return [
       ...needPort.filter((field) => service[field] !== undefined),
       ...(service.scrape === true ? ["scrape"] : []),
-      ...(isAsked && (asked.path ?? asked.readinessPath ?? asked.livenessPath ?? asked.grpc) !== undefined
+      ...(isRequested &&
+      (requested.path ?? requested.readinessPath ?? requested.livenessPath ?? requested.grpc) !== undefined
         ? ["probes"]
         : []),
     ].map((field) => ({ key: `${key}.${field}`, text: `is set, but ${name} has no port for it; ${fix}` }));
@@ -45,13 +47,16 @@ export function portProblems(name: string, service: ListeningService): Problem[]
     if (other === undefined) return [];
     return [{ key: `${key}.ports.${port}`, text: `is ${place}, but ${other} is too; remove one of them` }];
   });
-  const asked = service.probes === false ? undefined : service.probes?.port;
-  if (typeof asked !== "string" || ports.some((port) => port.name === asked)) return twice;
+  const requested = service.probes === false ? undefined : service.probes?.port;
+  if (typeof requested !== "string" || ports.some((port) => port.name === requested)) return twice;
   const names = Object.keys(service.ports ?? {});
   const known = names.length === 0 ? "it has none; set the number" : `they are ${list(names)}; set it to one of them`;
   return [
     ...twice,
-    { key: `${key}.probes.port`, text: `is "${asked}", but it must be a number or a name of ${key}.ports: ${known}` },
+    {
+      key: `${key}.probes.port`,
+      text: `is "${requested}", but it must be a number or a name of ${key}.ports: ${known}`,
+    },
   ];
 }
 
@@ -63,7 +68,7 @@ export function callsWithoutPort(
 ): Problem[] {
   const named = [
     ...(call === undefined ? [] : [{ at: `${key}.call`, name: call.split("/")[0] ?? "" }]),
-    ...calls.map((one, index) => ({ at: `${key}.calls.${index}`, name: calleeOf(one) })),
+    ...calls.map((item, index) => ({ at: `${key}.calls.${index}`, name: calleeOf(item) })),
   ];
   return named.flatMap(({ at, name }): Problem[] => {
     const callee = Object.hasOwn(services, name) ? services[name] : undefined;

@@ -40,14 +40,14 @@ export const mainPortName = "portapi";
 
 /** All ports of a service, the main one first; empty if it does not listen. */
 export function portsOf({ port, ports = {}, protocol }: PortedService): NamedPort[] {
-  const named = Object.entries(ports).map(([name, one]) => ({
+  const named = Object.entries(ports).map(([name, item]) => ({
     name,
-    port: one.port,
-    protocol: one.protocol ?? ("TCP" as const),
-    ...(one.appProtocol !== undefined && { appProtocol: one.appProtocol }),
+    port: item.port,
+    protocol: item.protocol ?? ("TCP" as const),
+    ...(item.appProtocol !== undefined && { appProtocol: item.appProtocol }),
   }));
-  const main = port === undefined ? named[0] : named.find((one) => one.port === port);
-  if (main !== undefined) return [main, ...named.filter((one) => one !== main)];
+  const main = port === undefined ? named[0] : named.find((item) => item.port === port);
+  if (main !== undefined) return [main, ...named.filter((item) => item !== main)];
   return port === undefined
     ? []
     : [{ name: mainPortName, port, protocol: protocol === "udp" ? "UDP" : "TCP" }, ...named];

@@ -44,7 +44,7 @@ export interface ProbedService<Text = string> extends PortedService {
 }
 
 /** A probe handler, in the form of core/v1. */
-export interface Question<Text = string> {
+export interface ProbeHandler<Text = string> {
   readonly exec?: { readonly command: string[] };
   readonly grpc?: { readonly port: number };
   readonly tcpSocket?: { readonly port: number | string };
@@ -56,7 +56,7 @@ export interface Question<Text = string> {
   };
 }
 
-export interface PlannedProbe<Text = string> extends Question<Text> {
+export interface PlannedProbe<Text = string> extends ProbeHandler<Text> {
   readonly timeoutSeconds: number;
   readonly periodSeconds: number;
   readonly failureThreshold: number;
@@ -102,7 +102,7 @@ export function hasReadinessProbe<Text>(
   return containers.some(({ name, readinessProbe }) => name === main && readinessProbe !== undefined);
 }
 
-type Questions<Text> = Readonly<Record<"ready" | "alive", Question<Text> | undefined>>;
+type Questions<Text> = Readonly<Record<"ready" | "alive", ProbeHandler<Text> | undefined>>;
 
 /**
  * Readiness checks the configured endpoint. Liveness only opens a connection, unless it is configured: restarting does
@@ -111,7 +111,7 @@ type Questions<Text> = Readonly<Record<"ready" | "alive", Question<Text> | undef
 function questions<Text>(service: ProbedService<Text>, settings: ProbeArgs): Questions<Text> {
   const main = mainPort(service, settings);
   const connect = main && { tcpSocket: { port: main.asked } };
-  const byPath = (path: string | undefined): Question<Text> | undefined =>
+  const byPath = (path: string | undefined): ProbeHandler<Text> | undefined =>
     path === undefined || main === undefined
       ? undefined
       : {
@@ -128,9 +128,9 @@ function questions<Text>(service: ProbedService<Text>, settings: ProbeArgs): Que
   const given = byCommand ?? (settings.grpc === true ? byGrpc : undefined) ?? byPath(readyPath);
   const livenessPath = byPath(settings.livenessPath);
   if (given === undefined && service.role !== undefined) {
-    const usual = (path: string) =>
+    const defaults = (path: string) =>
       service.protocol === "tcp" ? connect : service.protocol === "grpc" ? byGrpc : byPath(path);
-    return { ready: usual(samplePaths.ready), alive: livenessPath ?? usual(samplePaths.alive) };
+    return { ready: defaults(samplePaths.ready), alive: livenessPath ?? defaults(samplePaths.alive) };
   }
   return { ready: given ?? connect, alive: livenessPath ?? connect };
 }
@@ -139,7 +139,7 @@ function questions<Text>(service: ProbedService<Text>, settings: ProbeArgs): Que
 function byName<Text>({
   role,
   hostname,
-}: ProbedService<Text>): Pick<NonNullable<Question<Text>["httpGet"]>, "httpHeaders"> {
+}: ProbedService<Text>): Pick<NonNullable<ProbeHandler<Text>["httpGet"]>, "httpHeaders"> {
   return role === undefined && hostname !== undefined ? { httpHeaders: [{ name: "Host", value: hostname }] } : {};
 }
 

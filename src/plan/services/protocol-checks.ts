@@ -3,32 +3,32 @@ import type { Problem } from "../util/index.ts";
 import type { ProbeArgs } from "./probes.ts";
 
 /** The protocol of a service, and settings that require HTTP. */
-export interface SpokenSettings extends Slice<ServiceKeys, "protocol?" | "ingress?.{}"> {
+export interface ProtocolSettings extends Slice<ServiceKeys, "protocol?" | "ingress?.{}"> {
   /** @default true if it serves HTTP */
   readonly scrape?: boolean | undefined;
   readonly probes?: ProbeArgs | false | undefined;
 }
 
 /** Settings that send HTTP requests to a service without HTTP; a gRPC server may support both. */
-export function protocolProblems(key: string, { protocol, scrape, probes, ingress }: SpokenSettings): Problem[] {
+export function protocolProblems(key: string, { protocol, scrape, probes, ingress }: ProtocolSettings): Problem[] {
   if (protocol !== "tcp" && protocol !== "udp") return [];
-  const spoken = `${key}.protocol is "${protocol}"`;
+  const protocols = `${key}.protocol is "${protocol}"`;
   const problems: Problem[] = (["path", "readinessPath", "livenessPath"] as const).flatMap((field) => {
     const path = probes === false ? undefined : probes?.[field];
     if (path === undefined) return [];
-    const text = `is "${path}", but ${spoken}, and only HTTP services support a path for probes; remove it`;
+    const text = `is "${path}", but ${protocols}, and only HTTP services support a path for probes; remove it`;
     return [{ key: `${key}.probes.${field}`, text }];
   });
   if (scrape === true) {
     problems.push({
       key: `${key}.scrape`,
-      text: `is true, but ${spoken}, and Prometheus scrapes with HTTP; remove it`,
+      text: `is true, but ${protocols}, and Prometheus scrapes with HTTP; remove it`,
     });
   }
   if (ingress !== undefined) {
     problems.push({
       key: `${key}.ingress`,
-      text: `is set, but ${spoken}, and an ingress controller forwards requests with HTTP; use expose, or set protocol to that of the service`,
+      text: `is set, but ${protocols}, and an ingress controller forwards requests with HTTP; use expose, or set protocol to that of the service`,
     });
   }
   return problems;

@@ -1,7 +1,7 @@
 import type { Protocol } from "./ports.ts";
 
 /** Whether a service supports plain HTTP requests, as Prometheus sends them. Undefined: the protocol is not set. */
-export function answersHttp(protocol: Protocol | undefined): boolean {
+export function servesHttp(protocol: Protocol | undefined): boolean {
   return protocol !== "tcp" && protocol !== "udp" && protocol !== "grpc";
 }
 

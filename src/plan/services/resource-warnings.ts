@@ -3,7 +3,7 @@ import { listOf, mapOf } from "../util/index.ts";
 import { planResources } from "./resources.ts";
 
 /** A `resources` mapping of a stack file, with its key. */
-type Place = readonly [key: string, resources: unknown];
+type KeyedResources = readonly [key: string, resources: unknown];
 
 interface Amount {
   readonly key: string;
@@ -27,28 +27,28 @@ const kinds = {
  */
 export function resourceWarnings(key: string, written: unknown): string[] {
   const { versions } = mapOf(written);
-  const own = placeOf(key, written);
+  const own = keyedResources(key, written);
   return [
-    ...saidTwice(own),
+    ...duplicates(own),
     ...raisedLimit([own]),
     ...limitsAlone([own]),
-    ...containerPlaces(key, written, [own]).flatMap(limitsAlone),
-    ...Object.entries(mapOf(versions)).flatMap(([version, one]) => {
+    ...containersAtPaths(key, written, [own]).flatMap(limitsAlone),
+    ...Object.entries(mapOf(versions)).flatMap(([version, item]) => {
       const at = `${key}.versions.${version}`;
-      const places = [placeOf(at, one), own] as const;
-      const saysMemory =
+      const places = [keyedResources(at, item), own] as const;
+      const setsMemory =
         amountOf("memory", "requests", places.slice(0, 1)) ?? amountOf("memory", "limits", places.slice(0, 1));
       return [
-        ...saidTwice(places[0]),
-        ...(saysMemory ? raisedLimit(places) : []),
-        ...containerPlaces(at, one, places).flatMap(limitsAlone),
+        ...duplicates(places[0]),
+        ...(setsMemory ? raisedLimit(places) : []),
+        ...containersAtPaths(at, item, places).flatMap(limitsAlone),
       ];
     }),
   ];
 }
 
 /** A Kubernetes field next to our own key for it, which takes precedence. */
-function saidTwice([at, resources]: Place): string[] {
+function duplicates([at, resources]: KeyedResources): string[] {
   const given = mapOf(resources);
   return (["cpu", "memory"] as const).flatMap((name) =>
     (["requests", "limits"] as const).flatMap((part) => {
@@ -59,7 +59,7 @@ function saidTwice([at, resources]: Place): string[] {
   );
 }
 
-function raisedLimit(places: readonly Place[]): string[] {
+function raisedLimit(places: readonly KeyedResources[]): string[] {
   const limit = amountOf("memory", "limits", places);
   const request = amountOf("memory", "requests", places) ?? defaultRequest("memory");
   if (limit === undefined || limit.amount >= request.amount) return [];
@@ -72,7 +72,7 @@ function raisedLimit(places: readonly Place[]): string[] {
  * Without a request, Kubernetes uses the limit; quorum has a default. @param places the first has the limit, any the
  * request
  */
-function limitsAlone(places: readonly Place[]): string[] {
+function limitsAlone(places: readonly KeyedResources[]): string[] {
   return (["cpu", "memory"] as const).flatMap((name) => {
     const limit = amountOf(name, "limits", places.slice(0, 1));
     const request = defaultRequest(name);
@@ -84,18 +84,21 @@ function limitsAlone(places: readonly Place[]): string[] {
 }
 
 /** The resources of each container in `container` and `pod`; without its own image a container inherits those of the service. */
-function containerPlaces(key: string, written: unknown, inherited: readonly Place[]): Place[][] {
+function containersAtPaths(key: string, written: unknown, inherited: readonly KeyedResources[]): KeyedResources[][] {
   const { container, pod } = mapOf(written);
   const added = ["containers", "initContainers"].flatMap((list) =>
-    listOf(mapOf(pod)[list]).map((one, index) => [`${key}.pod.${list}.${index}`, one] as const),
+    listOf(mapOf(pod)[list]).map((item, index) => [`${key}.pod.${list}.${index}`, item] as const),
   );
-  return [[`${key}.container`, container] as const, ...added].map(([at, one]) => [
-    placeOf(at, one),
-    ...(mapOf(one)["image"] === undefined ? inherited : []),
+  return [[`${key}.container`, container] as const, ...added].map(([at, item]) => [
+    keyedResources(at, item),
+    ...(mapOf(item)["image"] === undefined ? inherited : []),
   ]);
 }
 
-const placeOf = (key: string, written: unknown): Place => [`${key}.resources`, mapOf(written)["resources"]];
+const keyedResources = (key: string, written: unknown): KeyedResources => [
+  `${key}.resources`,
+  mapOf(written)["resources"],
+];
 
 const defaultRequest = (name: keyof typeof kinds): Omit<Amount, "isField"> => {
   const { least, unit, suffix } = kinds[name];
@@ -103,7 +106,11 @@ const defaultRequest = (name: keyof typeof kinds): Omit<Amount, "isField"> => {
 };
 
 /** The first place that sets the amount wins, and within it our own key. */
-function amountOf(name: keyof typeof kinds, part: "requests" | "limits", places: readonly Place[]): Amount | undefined {
+function amountOf(
+  name: keyof typeof kinds,
+  part: "requests" | "limits",
+  places: readonly KeyedResources[],
+): Amount | undefined {
   const { unit, suffix, [part]: ours } = kinds[name];
   const found = places.flatMap(([key, resources]): Amount[] => {
     const own = mapOf(resources)[ours];

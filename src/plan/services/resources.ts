@@ -24,7 +24,7 @@ export interface PlannedResources {
 }
 
 /** Lowest CPU limit by default: start-up of a runtime needs more than the service itself. */
-const leastCpuLimitMillis = 1000;
+const minCpuLimitMillis = 1000;
 
 export function planResources(settings: ResourceSettings = {}): PlannedResources {
   const cpuMillis = settings.cpuMillis ?? 100;
@@ -32,7 +32,7 @@ export function planResources(settings: ResourceSettings = {}): PlannedResources
   const ephemeralMiB = settings.ephemeralMiB ?? 256;
   return {
     cpuMillis,
-    cpuLimitMillis: settings.cpuLimitMillis ?? Math.max(leastCpuLimitMillis, 2 * cpuMillis),
+    cpuLimitMillis: settings.cpuLimitMillis ?? Math.max(minCpuLimitMillis, 2 * cpuMillis),
     memoryMiB,
     memoryLimitMiB: Math.max(memoryMiB, settings.memoryLimitMiB ?? 0),
     ephemeralRequestMiB: Math.ceil(ephemeralMiB / 4),

@@ -1,4 +1,4 @@
-import { type KubeadmSettings, placeComponents } from "../control-plane/layout/index.ts";
+import { type KubeadmSettings, assignComponents } from "../control-plane/layout/index.ts";
 
 export type Spreading = "hard" | "soft" | "off";
 
@@ -28,7 +28,7 @@ export interface Spread {
  */
 export function podHosts(settings: HostsSettings): PodHost[] | undefined {
   if (settings.mode === "existing" || settings.local) return undefined;
-  return placeComponents(settings)
+  return assignComponents(settings)
     .filter(({ takesPods }) => takesPods)
     .map(({ zone }) => ({ zone }));
 }

@@ -1,11 +1,11 @@
 import { authoritySecret } from "../catalog/index.ts";
-import { fileFolders } from "./mount-checks.ts";
+import { fileDirectories } from "./mount-checks.ts";
 import { oneProblem, type Problem } from "../util/index.ts";
 import type { EnvironmentSettings } from "./environment-checks.ts";
 import { scaleOf } from "./scaling.ts";
 import { hasOneUser, type WorkloadSettings } from "./workload.ts";
 
-export interface VolumeSurroundings {
+export interface VolumeContext {
   /** quorum:storage.retain with its default. */
   readonly retain: boolean;
 }
@@ -15,7 +15,7 @@ type CheckedVolumes = WorkloadSettings &
   Pick<EnvironmentSettings, "config" | "secrets"> & { readonly tmp?: "empty" | "image" | undefined };
 
 /** All problems in the volumes of a service. */
-export function volumeProblems(name: string, service: CheckedVolumes, surroundings: VolumeSurroundings): Problem[] {
+export function volumeProblems(name: string, service: CheckedVolumes, context: VolumeContext): Problem[] {
   const volumes = Object.entries(service.volumes ?? {});
   if (volumes.length === 0) return [];
   const key = `quorum:services.${name}`;
@@ -23,7 +23,7 @@ export function volumeProblems(name: string, service: CheckedVolumes, surroundin
     ...kindProblems(key, service),
     ...claimNameProblems(key, service),
     ...nameProblems(key, service),
-    ...retainProblems(key, service, surroundings.retain),
+    ...retainProblems(key, service, context.retain),
     ...pathProblems(
       name,
       service,
@@ -104,7 +104,7 @@ function pathProblems(
 ): Problem[] {
   const taken: [string, string][] = [
     ...(service.tmp === "image" ? [] : [["/tmp", "/tmp, which every pod has"] satisfies [string, string]]),
-    ...fileFolders(name, service).map(([path, of]): [string, string] => [path, `${path}, with the files of ${of}`]),
+    ...fileDirectories(name, service).map(([path, of]): [string, string] => [path, `${path}, with the files of ${of}`]),
   ];
   return volumes.flatMap(([volume, mountPath]): Problem[] => {
     const other = taken.find(([path]) => within(mountPath, path) || within(path, mountPath));
@@ -117,6 +117,6 @@ function pathProblems(
   });
 }
 
-function within(path: string, folder: string): boolean {
-  return path === folder || path.startsWith(`${folder}/`);
+function within(path: string, directory: string): boolean {
+  return path === directory || path.startsWith(`${directory}/`);
 }

@@ -11,12 +11,12 @@ import {
 } from "./environment-checks.ts";
 import { callsWithoutPort, type ListeningService, portProblems } from "./port-checks.ts";
 import { hasOutsideService } from "./ports.ts";
-import { protocolProblems, type SpokenSettings } from "./protocol-checks.ts";
+import { protocolProblems, type ProtocolSettings } from "./protocol-checks.ts";
 import { volumeProblems } from "./volume-checks.ts";
 import { hasOneUser, sharedClaimOf, workloadNames, type WorkloadSettings } from "./workload.ts";
 
 /** Settings of a service that its own checks need. */
-export interface CheckedWorkload extends WorkloadSettings, EnvironmentSettings, SpokenSettings, ListeningService {
+export interface CheckedWorkload extends WorkloadSettings, EnvironmentSettings, ProtocolSettings, ListeningService {
   readonly expose?:
     | { readonly port: number; readonly address?: string | undefined; readonly loadBalancerClass?: string | undefined }
     | undefined;
@@ -26,7 +26,7 @@ export interface CheckedWorkload extends WorkloadSettings, EnvironmentSettings, 
 }
 
 /** Context that services are checked against. */
-export interface WorkloadSurroundings {
+export interface WorkloadContext {
   /** Hosts that run pods; undefined: unknown. */
   readonly hosts: readonly PodHost[] | undefined;
   /** The hosts are processes of this machine, with one load balancer on its loopback address. */
@@ -42,38 +42,33 @@ export interface WorkloadSurroundings {
 /** Problems in each service, and conflicts between the names of their objects. */
 export function workloadProblems(
   services: Readonly<Record<string, CheckedWorkload>>,
-  surroundings: WorkloadSurroundings,
+  context: WorkloadContext,
 ): Problem[] {
   return [
     ...Object.entries(services).flatMap(([name, service]) => {
       const key = `quorum:services.${name}`;
       return [
-        ...scaleProblems(key, service, surroundings),
-        ...serviceKindProblems(key, service, surroundings),
-        ...spreadProblems(key, service, surroundings.hosts),
+        ...scaleProblems(key, service, context),
+        ...serviceKindProblems(key, service, context),
+        ...spreadProblems(key, service, context.hosts),
         ...resourceProblems(key, service),
         ...protocolProblems(key, service),
         ...portProblems(name, service),
         ...callsWithoutPort(key, service, services),
-        ...volumeProblems(name, service, surroundings),
-        ...environmentProblems(
-          key,
-          service,
-          surroundings.generated,
-          service.role === undefined ? {} : serviceVariables,
-        ),
+        ...volumeProblems(name, service, context),
+        ...environmentProblems(key, service, context.generated, service.role === undefined ? {} : serviceVariables),
       ];
     }),
-    ...nameProblems(services, surroundings.generated),
+    ...nameProblems(services, context.generated),
   ];
 }
 
-function scaleProblems(key: string, service: CheckedWorkload, { metrics }: WorkloadSurroundings): Problem[] {
+function scaleProblems(key: string, service: CheckedWorkload, { metrics }: WorkloadContext): Problem[] {
   const { kind = "Deployment", replicas, autoscale, podManagement, progressSeconds, strategy } = service;
   const { minReplicas = 2, maxReplicas = Infinity } = autoscale ?? {};
   const everywhere = "a DaemonSet has one pod on each node; remove it";
   const isDeployment = kind === "Deployment";
-  const why = isDeployment
+  const reason = isDeployment
     ? "a volume can only be used by one pod, so the old pod must stop first"
     : `the pods of a ${kind} are replaced one at a time`;
   const isFree = isDeployment && (strategy === "Recreate" || !hasOneUser(service.volumes));
@@ -90,7 +85,7 @@ function scaleProblems(key: string, service: CheckedWorkload, { metrics }: Workl
         "progressSeconds",
         `is ${progressSeconds}, but Kubernetes has no progress deadline for a ${kind}; remove it, and use --timeout`,
       ],
-    strategy !== undefined && !isFree && ["strategy", `is "${strategy}", but ${why}; remove it`],
+    strategy !== undefined && !isFree && ["strategy", `is "${strategy}", but ${reason}; remove it`],
     kind !== "DaemonSet" &&
       replicas !== undefined &&
       autoscale !== undefined && [
@@ -109,7 +104,7 @@ function scaleProblems(key: string, service: CheckedWorkload, { metrics }: Workl
   ]);
 }
 
-function serviceKindProblems(key: string, service: CheckedWorkload, { local }: WorkloadSurroundings): Problem[] {
+function serviceKindProblems(key: string, service: CheckedWorkload, { local }: WorkloadContext): Problem[] {
   const { expose, headless, affinitySeconds, servicePort, port } = service;
   const without = "a headless service has no cluster IP";
   return problemsBelow(key, [
@@ -143,11 +138,11 @@ function spreadProblems(key: string, service: CheckedWorkload, all: readonly Pod
   const { placement = {} } = service;
   const at = `${key}.placement`;
   const scale = scaleOf(service);
-  const told = (["spreadHosts", "spreadZones"] as const).filter((field) => placement[field] !== undefined);
+  const reported = (["spreadHosts", "spreadZones"] as const).filter((field) => placement[field] !== undefined);
   if (scale === undefined)
     return problemsBelow(
       at,
-      told.map((field) => [
+      reported.map((field) => [
         field,
         `is "${placement[field] ?? ""}", but a DaemonSet has one pod on each node; remove it`,
       ]),
@@ -156,7 +151,7 @@ function spreadProblems(key: string, service: CheckedWorkload, all: readonly Pod
   if (hosts === undefined) return [];
   const { maxReplicas } = scale;
   const apart = placement.spreadHosts === "hard";
-  const why = hosts.some(({ zone }) => zone === undefined)
+  const reason = hosts.some(({ zone }) => zone === undefined)
     ? "not every host that accepts pods has a zone"
     : new Set(hosts.map(({ zone }) => zone)).size < 2
       ? "all hosts that accept pods are in one zone"
@@ -170,7 +165,7 @@ function spreadProblems(key: string, service: CheckedWorkload, all: readonly Pod
     placement.spreadZones === "hard" &&
       !zonesHold(maxReplicas, hosts, apart && maxReplicas <= hosts.length) && [
         "spreadZones",
-        `is "hard", but ${why}; set it to soft or change quorum:controlPlane.hosts`,
+        `is "hard", but ${reason}; set it to soft or change quorum:controlPlane.hosts`,
       ],
   ]);
 }
@@ -209,14 +204,14 @@ function nameProblems(services: Readonly<Record<string, CheckedWorkload>>, gener
 function derivedObjects(name: string, service: CheckedWorkload): string[] {
   const { kind, headless, secrets, volumes = {} } = service;
   const names = workloadNames(name);
-  const has = (texts: Readonly<Record<string, unknown>> | undefined) => Object.keys(texts ?? {}).length > 0;
+  const has = (strings: Readonly<Record<string, unknown>> | undefined) => Object.keys(strings ?? {}).length > 0;
   return [
     ...(kind === "StatefulSet" && !headless ? [`Service ${names.peers}`] : []),
     ...(hasOutsideService(service) ? [`Service ${names.outside}`] : []),
     ...(has(secrets?.env) ? [`Secret ${names.secretEnv}`] : []),
     ...(has(secrets?.files) ? [`Secret ${names.secretFiles}`] : []),
     ...Object.entries(volumes).map(
-      ([volume, one]) => `PersistentVolumeClaim ${sharedClaimOf(name, kind, volume, one) ?? `${volume}-${name}-0`}`,
+      ([volume, item]) => `PersistentVolumeClaim ${sharedClaimOf(name, kind, volume, item) ?? `${volume}-${name}-0`}`,
     ),
   ];
 }

@@ -1,4 +1,4 @@
-import { type Place, placeOf, type SecuredPods } from "../calls/index.ts";
+import { type NamespaceRole, namespaceRoleOf, type SecuredPods } from "../calls/index.ts";
 import { exposedParts, parts, platformParts, serviceOf } from "../catalog/index.ts";
 import { shellQuote } from "../util/index.ts";
 import { pageUrls, type UrlSettings, webApp } from "./urls.ts";
@@ -6,9 +6,9 @@ import { hasOutsideService, portsOf, type ReachedService, servicePortOf, workloa
 import type { Exposure } from "../features/index.ts";
 
 /** Settings that determine which services and UIs users can open, and how. */
-export interface EntranceSettings extends UrlSettings {
+export interface AccessPointSettings extends UrlSettings {
   readonly services: Readonly<Record<string, UrlSettings["services"][string] & SecuredPods & ReachedService>>;
-  readonly namespaces: Readonly<Record<Place, string>>;
+  readonly namespaces: Readonly<Record<NamespaceRole, string>>;
   readonly controlPlane: UrlSettings["controlPlane"] & {
     readonly context?: string;
     readonly kubeconfig?: string | undefined;
@@ -16,7 +16,7 @@ export interface EntranceSettings extends UrlSettings {
 }
 
 /** A service or a component with a UI, and how users access it. */
-export interface Entrance {
+export interface AccessPoint {
   /** Its key in the stack's outputs. */
   readonly name: string;
   /** Undefined if it is not exposed, or if only its load balancer knows the address. */
@@ -31,7 +31,7 @@ export interface Entrance {
 
 interface Opened {
   readonly name: string;
-  readonly place: Place;
+  readonly place: NamespaceRole;
   /** Service that clients inside the cluster call, and its port. */
   readonly inside: string;
   readonly port: number | undefined;
@@ -42,14 +42,14 @@ interface Opened {
 }
 
 /** All services and UIs that users can open. */
-export function entrances(settings: EntranceSettings, stack: string): Entrance[] {
+export function accessPoints(settings: AccessPointSettings, stack: string): AccessPoint[] {
   const { controlPlane, namespaces } = settings;
   const urls = pageUrls(settings);
   const kubectl = kubectlOf(controlPlane, stack);
   // Local hosts share one address.
   const local = controlPlane.mode === "kubeadm" && controlPlane.local;
-  return [...openedServices(settings), ...openedParts(settings)].map((one) => {
-    const { name, place, inside, outside, port, expose, ingress } = one;
+  return [...openedServices(settings), ...openedParts(settings)].map((item) => {
+    const { name, place, inside, outside, port, expose, ingress } = item;
     const namespace = namespaces[place];
     const isBalanced = !local && !ingress && expose !== undefined && !(expose.hostname ?? expose.address);
     return {
@@ -64,7 +64,7 @@ export function entrances(settings: EntranceSettings, stack: string): Entrance[]
   });
 }
 
-function openedServices({ services }: EntranceSettings): Opened[] {
+function openedServices({ services }: AccessPointSettings): Opened[] {
   const app = webApp(services);
   return Object.entries(services).flatMap(([name, service]): Opened[] => {
     const [main] = portsOf(service);
@@ -72,7 +72,7 @@ function openedServices({ services }: EntranceSettings): Opened[] {
     return [
       {
         name: name === app ? "app" : name,
-        place: placeOf(service),
+        place: namespaceRoleOf(service),
         inside: name,
         outside: hasOutsideService(service) ? workloadNames(name).outside : name,
         port: main.protocol === "UDP" ? undefined : servicePortOf(service),
@@ -83,7 +83,7 @@ function openedServices({ services }: EntranceSettings): Opened[] {
   });
 }
 
-function openedParts({ monitoring, ui, mesh }: EntranceSettings): Opened[] {
+function openedParts({ monitoring, ui, mesh }: AccessPointSettings): Opened[] {
   const { headlamp, kiali } = platformParts;
   const ofPlatform = [
     { name: "headlamp", pods: headlamp.pods, usualPort: 80, part: ui.headlamp },
@@ -102,9 +102,9 @@ function openedParts({ monitoring, ui, mesh }: EntranceSettings): Opened[] {
   ];
 }
 
-function kubectlOf(controlPlane: EntranceSettings["controlPlane"], stack: string): string {
-  const made = controlPlane.mode === "kubeadm" ? `.quorum/${stack}.kubeconfig` : undefined;
-  const { context, kubeconfig = made } = controlPlane;
+function kubectlOf(controlPlane: AccessPointSettings["controlPlane"], stack: string): string {
+  const created = controlPlane.mode === "kubeadm" ? `.quorum/${stack}.kubeconfig` : undefined;
+  const { context, kubeconfig = created } = controlPlane;
   return [
     "kubectl",
     ...(kubeconfig === undefined ? [] : ["--kubeconfig", quotedPath(kubeconfig)]),

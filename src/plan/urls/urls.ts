@@ -111,8 +111,8 @@ function fallbackHost(controlPlane: UrlSettings["controlPlane"]): string {
 }
 
 /** Default ports, which URLs omit. */
-const usualPorts = { http: 80, https: 443, tcp: undefined };
+const defaultPorts = { http: 80, https: 443, tcp: undefined };
 
-function urlOf({ port, hostname, address }: Exposure, fallback: string, scheme: keyof typeof usualPorts): string {
-  return `${scheme}://${hostname ?? address ?? fallback}${port === usualPorts[scheme] ? "" : `:${port}`}`;
+function urlOf({ port, hostname, address }: Exposure, fallback: string, scheme: keyof typeof defaultPorts): string {
+  return `${scheme}://${hostname ?? address ?? fallback}${port === defaultPorts[scheme] ? "" : `:${port}`}`;
 }

@@ -2,7 +2,7 @@
 export interface IgnoreRules {
   ignores(path: string): boolean;
   /** Whether a whole directory can be skipped: it is excluded, and no rule could include anything in it again. */
-  prunes(folder: string): boolean;
+  prunes(directory: string): boolean;
 }
 
 interface Rule {
@@ -30,7 +30,7 @@ export function parseDockerIgnore(text: string): IgnoreRules {
       if (ignored === takesBack && matchesWithParents(pattern, path)) ignored = !takesBack;
     return ignored;
   };
-  return { ignores, prunes: (folder) => !anyTakesBack && ignores(folder) };
+  return { ignores, prunes: (directory) => !anyTakesBack && ignores(directory) };
 }
 
 function clean(pattern: string): string {

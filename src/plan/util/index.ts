@@ -6,7 +6,7 @@ export { parseJson } from "./json.ts";
 export { type PlanFormat, planTable } from "./plan-table.ts";
 export * from "./problems.ts";
 export { secretForms, secretIn, secretName } from "./secrets.ts";
-export { asRoot, indent, lines, prelude, putFile, shellQuote, shellText, soleRun } from "./shell.ts";
+export { asRoot, indent, lines, prelude, putFile, shellQuote, shellText, exclusiveLockLines } from "./shell.ts";
 export * from "./subnet.ts";
 export { kindOf, UnreadableText, withoutKubeconfig } from "./unreadable.ts";
 export * from "./yaml.ts";
@@ -16,10 +16,10 @@ export {
   isMapping,
   listOf,
   mapOf,
-  mapTexts,
+  mapStrings,
   mapValues,
   present,
-  textsIn,
+  stringsIn,
   valueAt,
   withoutEmptyFields,
   withoutKeys,

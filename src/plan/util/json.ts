@@ -10,7 +10,7 @@ export function parseJson(text: string, what: string): unknown {
   try {
     return JSON.parse(text) as unknown;
   } catch {
-    const { at, reason } = firstFault(text);
+    const { at, reason } = firstError(text);
     throw new UnreadableText(what, "JSON", text, at, reason);
   }
 }
@@ -28,9 +28,9 @@ const reasons = {
 };
 
 /** Finds the first JSON syntax error. JSON.parse reports the position only for some errors. */
-function firstFault(text: string): { at: number; reason: string } {
+function firstError(text: string): { at: number; reason: string } {
   const open: string[] = [];
-  let wanted: keyof typeof reasons = "value";
+  let desired: keyof typeof reasons = "value";
   for (let at = 0, before = ""; ;) {
     space.lastIndex = at;
     at += space.exec(text)?.[0].length ?? 0;
@@ -38,31 +38,31 @@ function firstFault(text: string): { at: number; reason: string } {
     if (text.startsWith("\uFEFF")) return { at, reason: "the file starts with a byte-order mark; save it without one" };
     token.lastIndex = at;
     const found = token.exec(text)?.[0] ?? "";
-    const closes = open.at(-1) === found && (wanted === "next" || before === "{" || before === "[");
+    const closes = open.at(-1) === found && (desired === "next" || before === "{" || before === "[");
     if (found === "" && text.charAt(at) === '"')
       return {
         at,
         reason: "the string that starts here has no closing quote, or contains a line break or an invalid escape",
       };
-    if (!closes && !fits(found, wanted)) return { at, reason: reasons[wanted] };
+    if (!closes && !fits(found, desired)) return { at, reason: reasons[desired] };
     if (closes) open.pop();
     if (found === "{" || found === "[") open.push(found === "{" ? "}" : "]");
-    wanted = following(found, wanted, open.at(-1));
+    desired = following(found, desired, open.at(-1));
     before = found;
     at += found.length;
   }
 }
 
-function fits(found: string, wanted: keyof typeof reasons): boolean {
-  if (wanted === "value") return found !== "" && !"]},:".includes(found);
-  if (wanted === "key") return found.startsWith('"');
-  return (wanted === "colon" && found === ":") || (wanted === "next" && found === ",");
+function fits(found: string, desired: keyof typeof reasons): boolean {
+  if (desired === "value") return found !== "" && !"]},:".includes(found);
+  if (desired === "key") return found.startsWith('"');
+  return (desired === "colon" && found === ":") || (desired === "next" && found === ",");
 }
 
-function following(found: string, wanted: keyof typeof reasons, closing: string | undefined): keyof typeof reasons {
+function following(found: string, desired: keyof typeof reasons, closing: string | undefined): keyof typeof reasons {
   if (found === "{") return "key";
   if (found === "[" || found === ":") return "value";
   if (found === ",") return closing === "}" ? "key" : "value";
-  if (wanted === "key") return "colon";
+  if (desired === "key") return "colon";
   return closing === undefined ? "end" : "next";
 }

@@ -19,11 +19,11 @@ export function secretIn(text: string): string | undefined {
 }
 
 /** Shorter lines of a string, such as a bracket, are in most files. */
-const leastLine = 6;
+const minLine = 6;
 
 /** Encodings of a secret inside other strings: a file's lines, JSON, a URL, and common encodings of processes. */
 export function secretForms(text: string): string[] {
-  const lines = text.split("\n").filter((line, _, all) => all.length > 1 && line.trim().length >= leastLine);
+  const lines = text.split("\n").filter((line, _, all) => all.length > 1 && line.trim().length >= minLine);
   return [
     ...[text, ...lines.map((line) => line.trim())],
     ...[JSON.stringify(text).slice(1, -1), encodeURIComponent(text), Buffer.from(text).toString("base64")],

@@ -37,8 +37,8 @@ export const prelude = shellText("hosts/prelude.sh");
  * Lines that prevent concurrent runs of the step. The step's child processes inherit the lock: they keep running if the
  * connection breaks, and the next run waits for them.
  */
-export function soleRun(folder: string, seconds: number, failure: string): string {
-  const lock = shellQuote(`${folder}/lock`);
+export function exclusiveLockLines(directory: string, seconds: number, failure: string): string {
+  const lock = shellQuote(`${directory}/lock`);
   return `exec 8>${lock}\nflock -w ${seconds} 8 || fail ${shellQuote(failure)}`;
 }
 

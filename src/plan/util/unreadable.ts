@@ -25,8 +25,8 @@ export function kindOf(value: unknown): string {
 }
 
 /** kubectl's output, without its quotes from a kubeconfig that it cannot parse. */
-export function withoutKubeconfig(said: string): string {
-  return said.replace(
+export function withoutKubeconfig(output: string): string {
+  return output.replace(
     /(error loading config file "[^"]*": )(.*)/g,
     (_, begin: string, reason: string) => begin + reason.replace(/(['"`]).*\1/g, "…"),
   );

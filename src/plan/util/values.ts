@@ -26,10 +26,10 @@ export function mapValues<From, To>(
 }
 
 /** A copy in which every string, at any depth, is replaced. */
-export function mapTexts(value: unknown, map: (text: string) => unknown): unknown {
+export function mapStrings(value: unknown, map: (text: string) => unknown): unknown {
   if (typeof value === "string") return map(value);
-  if (Array.isArray(value)) return value.map((item) => mapTexts(item, map));
-  return isMapping(value) ? mapValues(value, (item) => mapTexts(item, map)) : value;
+  if (Array.isArray(value)) return value.map((item) => mapStrings(item, map));
+  return isMapping(value) ? mapValues(value, (item) => mapStrings(item, map)) : value;
 }
 
 /** A copy without the given keys. */
@@ -59,12 +59,12 @@ export function attempt<Result>(work: () => Result): Result | undefined {
 
 /** A mapping without its undefined values. */
 export function present<Value extends object>(value: Value): { [Key in keyof Value]?: Exclude<Value[Key], undefined> } {
-  return Object.fromEntries(Object.entries(value).filter(([, one]) => one !== undefined)) as object;
+  return Object.fromEntries(Object.entries(value).filter(([, item]) => item !== undefined)) as object;
 }
 
 /** Every string within a value, at any depth, with the path of keys to it. */
-export function textsIn(value: unknown, path: readonly string[] = []): { path: readonly string[]; text: string }[] {
+export function stringsIn(value: unknown, path: readonly string[] = []): { path: readonly string[]; text: string }[] {
   if (typeof value === "string") return [{ path, text: value }];
   if (typeof value !== "object" || value === null) return [];
-  return Object.entries(value).flatMap(([key, one]) => textsIn(one, [...path, key]));
+  return Object.entries(value).flatMap(([key, item]) => stringsIn(item, [...path, key]));
 }

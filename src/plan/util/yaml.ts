@@ -140,14 +140,14 @@ export function yamlValue(
 
 function refuseFaults(document: Document.Parsed, text: string, what: string): void {
   const refuse = (at: number, reason: string) => {
-    const meant = causeAround(text, at);
-    throw new UnreadableText(what, "YAML", text, meant?.at ?? at, meant?.reason ?? reason);
+    const intended = likelyCause(text, at);
+    throw new UnreadableText(what, "YAML", text, intended?.at ?? at, intended?.reason ?? reason);
   };
   const [error] = document.errors;
   const duplicate = duplicateKeyAt(document);
   if (duplicate !== undefined && duplicate < (error?.pos[0] ?? Infinity))
     refuse(duplicate, "this key is a duplicate; remove one");
-  if (error !== undefined) refuse(placeOf(error, text), reasonOf(error));
+  if (error !== undefined) refuse(errorOffset(error, text), reasonOf(error));
   const tag = document.warnings.find(({ code }) => code === "TAG_RESOLVE_FAILED");
   if (tag !== undefined) refuse(tag.pos[0], "this tag (!) is unknown; remove it");
   for (const [alias, target] of aliasTargets(document))
@@ -158,7 +158,7 @@ function refuseFaults(document: Document.Parsed, text: string, what: string): vo
  * Common causes of a syntax error: invisible characters that were copied, or a value that starts with a character that has
  * a meaning in YAML. If the error's line has one, it is usually the cause, even if the parser reports another position.
  */
-export function causeAround(text: string, at: number): { at: number; reason: string } | undefined {
+export function likelyCause(text: string, at: number): { at: number; reason: string } | undefined {
   const start = text.lastIndexOf("\n", at - 1) + 1;
   const line = /.*/.exec(text.slice(start))?.[0] ?? "";
   if (line.startsWith("```"))
@@ -177,7 +177,7 @@ export function causeAround(text: string, at: number): { at: number; reason: str
 }
 
 /** The parser reports an unclosed quote at the end of the input; users need the position where it was opened. */
-function placeOf({ code, message, pos }: YAMLError, text: string): number {
+function errorOffset({ code, message, pos }: YAMLError, text: string): number {
   const quote = code === "MISSING_CHAR" ? /closing (["'])/.exec(message)?.[1] : undefined;
   return quote === undefined ? pos[0] : Math.max(0, text.lastIndexOf(quote, pos[0] - 1));
 }

@@ -1,4 +1,10 @@
-import { type Additions, objectsOf, type Place, placeOf, type SecuredPods } from "../calls/index.ts";
+import {
+  type ManifestSources,
+  objectsOf,
+  type NamespaceRole,
+  namespaceRoleOf,
+  type SecuredPods,
+} from "../calls/index.ts";
 import { groupOf, type Selector, selects } from "../objects/index.ts";
 import { type OtherAutoscaler, podSelector, type Scale, type ScaleSettings, versionedName } from "../services/index.ts";
 
@@ -22,8 +28,8 @@ interface ScaledBy {
 const kedaDefaults = { minReplicaCount: 0, maxReplicaCount: 100 };
 
 /** Every HorizontalPodAutoscaler and every ScaledObject of KEDA. */
-export function autoscalersOf(additions: Additions): Autoscaler[] {
-  return Object.values(additions)
+export function autoscalersOf(sources: ManifestSources): Autoscaler[] {
+  return Object.values(sources)
     .flatMap(objectsOf)
     .flatMap(({ apiVersion, kind, metadata, spec }): Autoscaler[] => {
       const isKeda = kind === "ScaledObject" && groupOf(apiVersion) === "keda.sh";
@@ -44,12 +50,12 @@ export function scaledBy(
   { kind, name, namespace, scale }: Omit<Autoscaler, "scale"> & { readonly scale: Scale | undefined },
 ): Scale | undefined {
   const [first, ...others] = autoscalers.filter(
-    (one) => one.kind === kind && one.name === name && one.namespace === namespace,
+    (autoscaler) => autoscaler.kind === kind && autoscaler.name === name && autoscaler.namespace === namespace,
   );
   if (scale === undefined || first === undefined) return scale;
   return {
     minReplicas: first.scale.minReplicas,
-    maxReplicas: Math.max(scale.maxReplicas, ...[first, ...others].map((one) => one.scale.maxReplicas)),
+    maxReplicas: Math.max(scale.maxReplicas, ...[first, ...others].map((item) => item.scale.maxReplicas)),
   };
 }
 
@@ -59,9 +65,9 @@ interface ScaledService extends SecuredPods, Pick<ScaleSettings, "kind" | "repli
 }
 
 interface ScaleSources {
-  readonly namespaces: Readonly<Record<Place, string>>;
+  readonly namespaces: Readonly<Record<NamespaceRole, string>>;
   readonly services: Readonly<Record<string, ScaledService>>;
-  readonly additions?: Additions | undefined;
+  readonly additions?: ManifestSources | undefined;
 }
 
 /** The autoscalers that manifests and charts have for a service, by the name of its workload: each version has one. */
@@ -70,18 +76,22 @@ export function autoscalersOfService(
   { namespaces, services, additions = {} }: ScaleSources,
 ): Record<string, OtherAutoscaler> {
   const { kind = "Deployment", labels, versions, ...service } = services[name] ?? {};
-  const namespace = namespaces[placeOf(service)];
-  const autoscalers = autoscalersOf(additions).filter((one) => one.kind === kind && one.namespace === namespace);
+  const namespace = namespaces[namespaceRoleOf(service)];
+  const autoscalers = autoscalersOf(additions).filter(
+    (autoscaler) => autoscaler.kind === kind && autoscaler.namespace === namespace,
+  );
   const budgets = Object.values(additions)
     .flatMap(objectsOf)
-    .filter((one) => one.kind === "PodDisruptionBudget" && one.metadata.namespace === namespace)
+    .filter((item) => item.kind === "PodDisruptionBudget" && item.metadata.namespace === namespace)
     .map(({ spec }) => (spec as { readonly selector?: Selector } | undefined)?.selector);
   return Object.fromEntries(
     (versions === undefined ? [undefined] : Object.keys(versions)).flatMap((version) => {
       const workload = versionedName(name, version);
       const pods = { ...labels, ...podSelector(name, version) } as Record<string, string>;
       const hasBudget = budgets.some((selector) => selector !== undefined && selects(selector, pods));
-      return autoscalers.filter((one) => one.name === workload).map(({ scale }) => [workload, { ...scale, hasBudget }]);
+      return autoscalers
+        .filter((autoscaler) => autoscaler.name === workload)
+        .map(({ scale }) => [workload, { ...scale, hasBudget }]);
     }),
   );
 }

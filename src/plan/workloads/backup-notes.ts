@@ -13,9 +13,9 @@ export function backupNotes(sources: Parameters<typeof stackBackups>[0]): {
 } {
   const { services, additions = {}, backup } = sources;
   const volumes = new Map(
-    stackBackups({ services, backup }).map((one) => [
-      `quorum:services.${one.service}.volumes.${one.volume}.backup`,
-      one,
+    stackBackups({ services, backup }).map((item) => [
+      `quorum:services.${item.service}.volumes.${item.volume}.backup`,
+      item,
     ]),
   );
   const locked = [...volumes].filter(([, { dump }]) => dump?.database === "mongodb");
@@ -27,9 +27,9 @@ export function backupNotes(sources: Parameters<typeof stackBackups>[0]): {
   );
   const unchosen = copied.filter(([, { service, volume }]) => services[service]?.volumes?.[volume]?.backup === true);
   const added = Object.values(additions).filter(
-    (addition) =>
-      addition.backup === true &&
-      objectsOf(addition)
+    (source) =>
+      source.backup === true &&
+      objectsOf(source)
         .filter(({ kind }) => kind === "Deployment" || kind === "StatefulSet")
         .flatMap((object) => podsOf(object)?.spec?.containers ?? [])
         .some(

@@ -1,8 +1,8 @@
 import {
-  type Addition,
-  type Additions,
+  type ManifestSource,
+  type ManifestSources,
   objectsOf,
-  placeOf,
+  namespaceRoleOf,
   podsOf,
   type PodSecurityLevel,
   type PodTemplate,
@@ -10,7 +10,7 @@ import {
 import type { ChartObject } from "../objects/index.ts";
 import { type BackedUpService, claimBackup, type VolumeBackupPlan, volumeBackups } from "../platform/index.ts";
 import type { TolerationSettings } from "../services/index.ts";
-import { type AddedSpec, storageOf } from "./manifest-workloads.ts";
+import { type ManifestSpec, storageOf } from "./manifest-workloads.ts";
 
 /** Every claim that is backed up: those of services, and those of manifests and charts with `backup: true`. */
 export function stackBackups({
@@ -20,30 +20,35 @@ export function stackBackups({
 }: {
   readonly backup?: { readonly clone?: boolean | undefined } | undefined;
   readonly services: Readonly<Record<string, BackedUpService>>;
-  readonly additions?: Additions | undefined;
+  readonly additions?: ManifestSources | undefined;
 }): VolumeBackupPlan[] {
-  const added = Object.values(additions).filter((addition) => addition.backup === true);
+  const added = Object.values(additions).filter((source) => source.backup === true);
   return [...volumeBackups(services, backup?.clone), ...added.flatMap(backupsOf)];
 }
 
-function backupsOf(addition: Addition): VolumeBackupPlan[] {
-  return objectsOf(addition).flatMap((object) => {
-    if (object.kind === "PersistentVolumeClaim") return [backupOfClaim(addition, object)];
-    return object.kind === "StatefulSet" ? backupsOfTemplates(addition, object) : [];
+function backupsOf(source: ManifestSource): VolumeBackupPlan[] {
+  return objectsOf(source).flatMap((object) => {
+    if (object.kind === "PersistentVolumeClaim") return [backupOfClaim(source, object)];
+    return object.kind === "StatefulSet" ? backupsOfTemplates(source, object) : [];
   });
 }
 
-function backupOfClaim(addition: Addition, declared: ChartObject): VolumeBackupPlan {
+function backupOfClaim(source: ManifestSource, declared: ChartObject): VolumeBackupPlan {
   const { name: claim, namespace } = declared.metadata;
-  const users = objectsOf(addition).filter(
-    (one) => one.metadata.namespace === namespace && volumeOf(podsOf(one), claim) !== undefined,
+  const users = objectsOf(source).filter(
+    (object) => object.metadata.namespace === namespace && volumeOf(podsOf(object), claim) !== undefined,
   );
   // The pods of jobs are gone most of the time, so a backup cannot wait for one.
   const owner = users.find(({ kind }) => kind !== "Job" && kind !== "CronJob");
   const pods = users.length === 0 ? undefined : podsOf(owner ?? (users[0] as ChartObject));
   return {
     ...claimBackup({ service: owner?.metadata.name ?? claim, volume: claim, claim, ordinal: undefined }),
-    ...factsOf(addition, namespace, { pods, volume: volumeOf(pods, claim) }, declared["spec"] as AddedSpec | undefined),
+    ...factsOf(
+      source,
+      namespace,
+      { pods, volume: volumeOf(pods, claim) },
+      declared["spec"] as ManifestSpec | undefined,
+    ),
     beside: owner === undefined ? {} : (pods?.metadata?.labels ?? {}),
     mountedBy: users.flatMap(({ kind, metadata: { name } }): NonNullable<VolumeBackupPlan["mountedBy"]> => {
       if (kind === "Deployment") return [{ kind: "deployment", name }];
@@ -53,9 +58,9 @@ function backupOfClaim(addition: Addition, declared: ChartObject): VolumeBackupP
   };
 }
 
-function backupsOfTemplates(addition: Addition, set: ChartObject): VolumeBackupPlan[] {
+function backupsOfTemplates(source: ManifestSource, set: ChartObject): VolumeBackupPlan[] {
   const { name: service, namespace } = set.metadata;
-  const { replicas = 1, ordinals: { start = 0 } = {}, volumeClaimTemplates = [] } = (set["spec"] ?? {}) as AddedSpec;
+  const { replicas = 1, ordinals: { start = 0 } = {}, volumeClaimTemplates = [] } = (set["spec"] ?? {}) as ManifestSpec;
   const pods = podsOf(set);
   return volumeClaimTemplates.flatMap(({ metadata: { name: volume }, spec }) =>
     Array.from({ length: replicas }, (_, index) => {
@@ -63,7 +68,7 @@ function backupsOfTemplates(addition: Addition, set: ChartObject): VolumeBackupP
       const pod = `${service}-${ordinal}`;
       return {
         ...claimBackup({ service, volume, claim: `${volume}-${pod}`, ordinal }),
-        ...factsOf(addition, namespace, { pods, volume }, spec),
+        ...factsOf(source, namespace, { pods, volume }, spec),
         beside: { ...pods?.metadata?.labels, "statefulset.kubernetes.io/pod-name": pod },
       };
     }),
@@ -85,12 +90,12 @@ interface Mount {
 }
 
 /** The settings that a claim's backup inherits from the pods that use it. */
-function factsOf(addition: Addition, namespace: string | undefined, mount: Mount, claim: AddedSpec = {}) {
+function factsOf(source: ManifestSource, namespace: string | undefined, mount: Mount, claim: ManifestSpec = {}) {
   const { tolerations, nodeSelector } = mount.pods?.spec ?? {};
-  const podSecurity = levelOf(addition, namespace);
+  const podSecurity = levelOf(source, namespace);
   return {
-    place: placeOf(addition),
-    namespace: namespace === addition.namespace ? undefined : namespace,
+    place: namespaceRoleOf(source),
+    namespace: namespace === source.namespace ? undefined : namespace,
     podSecurity,
     user: userOfFiles(mount, podSecurity),
     tolerations: (tolerations ?? []) as readonly TolerationSettings[],
@@ -101,11 +106,11 @@ function factsOf(addition: Addition, namespace: string | undefined, mount: Mount
 }
 
 /** The level of an entry's namespace, or of one among its objects, whose labels may say it. */
-function levelOf(addition: Addition, namespace: string | undefined): PodSecurityLevel {
-  if (namespace === addition.namespace) return addition.podSecurity ?? "restricted";
-  const own = objectsOf(addition).find(({ kind, metadata }) => kind === "Namespace" && metadata.name === namespace);
+function levelOf(source: ManifestSource, namespace: string | undefined): PodSecurityLevel {
+  if (namespace === source.namespace) return source.podSecurity ?? "restricted";
+  const own = objectsOf(source).find(({ kind, metadata }) => kind === "Namespace" && metadata.name === namespace);
   const labels = (own?.metadata["labels"] ?? {}) as Readonly<Record<string, PodSecurityLevel | undefined>>;
-  return labels["pod-security.kubernetes.io/enforce"] ?? addition.podSecurity ?? "baseline";
+  return labels["pod-security.kubernetes.io/enforce"] ?? source.podSecurity ?? "baseline";
 }
 
 /** @returns undefined if neither the pods nor the container that mounts the volume set a user, and it cannot be root */

@@ -39,7 +39,9 @@ export function claimUsers(objects: readonly ChartObject[], known: KnownImages):
       .map((container): ClaimUser => {
         const image = textOf(container["image"]);
         const [command, args] = [listOf(container["command"]).map(textOf), listOf(container["args"]).map(textOf)];
-        const variables = listOf(container["env"]).map((one) => [textOf(at(one, "name")), at(one, "value")] as const);
+        const variables = listOf(container["env"]).map(
+          (item) => [textOf(at(item, "name")), at(item, "value")] as const,
+        );
         const database = databaseServer({ image, command, args, env: Object.fromEntries(variables) });
         const all = listOf(container["volumeMounts"]).map((mount) => mountOf(workload, mount));
         const directory = database?.dataDirectory ?? knownDirectory(image, [...command, ...args], all, known);
@@ -48,7 +50,8 @@ export function claimUsers(objects: readonly ChartObject[], known: KnownImages):
             ? undefined
             : mountHolding({ dataDirectory: directory, imageVolume: database?.imageVolume }, all);
         const mounts = all.filter(({ claims }) => claims.length > 0);
-        const data = directory === undefined ? undefined : { directory, mount: mounts.find((one) => one === holder) };
+        const data =
+          directory === undefined ? undefined : { directory, mount: mounts.find((mount) => mount === holder) };
         return { workload, container: textOf(container["name"]), image, mounts, database, data };
       }),
   );
@@ -68,17 +71,17 @@ function knownDirectory(
 }
 
 /** More pods than this add nothing to a message. */
-const mostPods = 100;
+const maxPods = 100;
 
 function mountOf(workload: ChartObject, mount: unknown): ClaimMount {
   const volume = textOf(at(mount, "name"));
   const isTemplate = listOf(at(workload, "spec.volumeClaimTemplates")).some(
     (template) => at(template, "metadata.name") === volume,
   );
-  const source = listOf(at(workload, "spec.template.spec.volumes")).find((one) => at(one, "name") === volume);
+  const source = listOf(at(workload, "spec.template.spec.volumes")).find((item) => at(item, "name") === volume);
   const numberAt = (path: string) => [at(workload, path)].find((value) => typeof value === "number");
   // A StatefulSet that is scaled to zero still has its first claim.
-  const pods = Math.min(mostPods, Math.max(1, numberAt("spec.replicas") ?? 1));
+  const pods = Math.min(maxPods, Math.max(1, numberAt("spec.replicas") ?? 1));
   const first = numberAt("spec.ordinals.start") ?? 0;
   const claims = isTemplate
     ? Array.from({ length: pods }, (_, index) => `${volume}-${workload.metadata.name}-${first + index}`)

@@ -1,15 +1,15 @@
 import { type ContainerLimits, defaultLimits } from "../manifests/index.ts";
-import { type ContainerNeeds, parseQuantity } from "../objects/index.ts";
+import { type ContainerRequests, parseQuantity } from "../objects/index.ts";
 import { mapOf } from "../util/index.ts";
 
 /** Requests and limits of a container without its own, by the LimitRange of its namespace. */
-export function defaultNeeds(limits?: ContainerLimits): ContainerNeeds {
+export function defaultRequests(limits?: ContainerLimits): ContainerRequests {
   return { cpuMillis: 50, memoryMiB: defaultLimits(limits).memoryMiB, ephemeralMiB: 0 };
 }
 
 /** Resource requests and limits of a container from a third-party spec. */
-export function needsOfContainer({ resources }: { readonly resources?: unknown }, limitsOf?: ContainerLimits) {
-  const otherwise = defaultNeeds(limitsOf);
+export function requestsOfContainer({ resources }: { readonly resources?: unknown }, limitsOf?: ContainerLimits) {
+  const otherwise = defaultRequests(limitsOf);
   const { requests, limits } = mapOf(resources);
   const amountOf = (amounts: unknown, name: string) => parseQuantity(mapOf(amounts)[name]);
   const mebibytes = (bytes: number) => Math.ceil(bytes / 2 ** 20);
@@ -18,7 +18,7 @@ export function needsOfContainer({ resources }: { readonly resources?: unknown }
   // The quota counts limits, and a container with only a request gets the default one.
   const memory =
     amountOf(limits, "memory") ?? Math.max(amountOf(requests, "memory") ?? 0, otherwise.memoryMiB * 2 ** 20);
-  const needs: ContainerNeeds = {
+  const needs: ContainerRequests = {
     cpuMillis: cpu === undefined ? otherwise.cpuMillis : Math.ceil(cpu * 1000),
     ...(cpuLimit !== undefined && { cpuLimitMillis: Math.ceil(cpuLimit * 1000) }),
     memoryMiB: mebibytes(memory),

@@ -1,13 +1,13 @@
 import type { ContainerLimits } from "../manifests/index.ts";
-import { type ContainerNeeds, type Mapping, parseQuantity } from "../objects/index.ts";
+import { type ContainerRequests, type Mapping, parseQuantity } from "../objects/index.ts";
 import type { Scale } from "../services/index.ts";
 import { isMapping } from "../util/index.ts";
-import { defaultNeeds, needsOfContainer } from "./container-needs.ts";
+import { defaultRequests, requestsOfContainer } from "./container-needs.ts";
 
 /** Pods and volumes that an operator creates for a custom resource. */
 export interface CustomWorkload {
   readonly scale: Scale;
-  readonly containers: readonly ContainerNeeds[];
+  readonly containers: readonly ContainerRequests[];
   readonly claimsGiB: readonly number[];
 }
 
@@ -27,10 +27,10 @@ const noVolume = /(max|min|shm|retention|memory|buffer|cache|segment)/i;
 export function customWorkloads(spec: unknown, limits?: ContainerLimits): CustomWorkload[] {
   const found = partOf(spec, limits);
   const all = [...(found.own.length > 0 ? [workloadOf(1, found.own)] : []), ...found.workloads];
-  return all.map((one) => (one.containers.length > 0 ? one : { ...one, containers: [defaultNeeds(limits)] }));
+  return all.map((item) => (item.containers.length > 0 ? item : { ...item, containers: [defaultRequests(limits)] }));
 }
 
-type Need = { readonly container: ContainerNeeds } | { readonly claimGiB: number };
+type Need = { readonly container: ContainerRequests } | { readonly claimGiB: number };
 
 interface Part {
   /** Without a number of pods of their own. */
@@ -39,7 +39,7 @@ interface Part {
 }
 
 function partOf(value: unknown, limits?: ContainerLimits): Part {
-  if (Array.isArray(value)) return joined(value.map((one) => partOf(one, limits)));
+  if (Array.isArray(value)) return joined(value.map((item) => partOf(item, limits)));
   if (!isMapping(value)) return { own: [], workloads: [] };
   const below = joined(Object.entries(value).map(([name, field]) => fieldOf(name, field, limits)));
   const replicas = countFields.map((name) => value[name]).find((count) => typeof count === "number");
@@ -60,7 +60,7 @@ function needsOfResources(resources: Mapping, defaults?: ContainerLimits): Need[
   const storage = parseQuantity(requests["storage"]);
   if (storage !== undefined) return [{ claimGiB: Math.ceil(storage / 2 ** 30) }];
   const isContainer = [requests, limits].some((amounts) => "cpu" in amounts || "memory" in amounts);
-  return isContainer ? [{ container: needsOfContainer({ resources }, defaults) }] : [];
+  return isContainer ? [{ container: requestsOfContainer({ resources }, defaults) }] : [];
 }
 
 function workloadOf(replicas: number, needs: readonly Need[]): CustomWorkload {

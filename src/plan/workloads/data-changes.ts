@@ -45,8 +45,8 @@ export function replacedWorkloads<One extends ChartObject>(
   after: readonly ChartObject[],
 ): One[] {
   const [old, kept] = [new Set(before.map(titleOf)), new Set(after.map(titleOf))];
-  const taken = new Set(usedClaims(after.filter((one) => !old.has(titleOf(one)))));
-  return before.filter((one) => !kept.has(titleOf(one)) && usedClaims([one]).some((id) => taken.has(id)));
+  const taken = new Set(usedClaims(after.filter((item) => !old.has(titleOf(item)))));
+  return before.filter((item) => !kept.has(titleOf(item)) && usedClaims([item]).some((id) => taken.has(id)));
 }
 
 /** The changes that would leave a workload without its data, each with the way out. */
@@ -76,7 +76,7 @@ function successorsOf(from: ClaimUser, old: readonly ClaimUser[], next: readonly
     (to) => allIds(to).some((id) => allIds(from).includes(id)),
     (to) => to.mounts.length > 0 && hasName(to),
     (to) => to.database?.isCertain === true && to.database.engine === from.database?.engine,
-    (to) => to.mounts.some(({ mountPath }) => from.mounts.some((one) => one.mountPath === mountPath)),
+    (to) => to.mounts.some(({ mountPath }) => from.mounts.some((mount) => mount.mountPath === mountPath)),
     (to) => to.mounts.length > 0 && repositoryOf(to) !== undefined && repositoryOf(to) === repositoryOf(from),
   ];
   const candidates = same.length > 0 ? same : added;
@@ -108,8 +108,8 @@ function strandedClaims(pair: Pair): DataChange[] {
   return unused.flatMap((old, index) => {
     const mount = empty.find(({ mountPath }) => mountPath === old.mountPath) ?? empty[index];
     if (mount === undefined) return [];
-    const [left, made] = [list(idsOf(from, [old])), list(idsOf(to, [mount]))];
-    const text = `would start with the new, empty claim ${made}, but the data are in ${left}; ${keepingFix(pair, old, mount)}`;
+    const [left, created] = [list(idsOf(from, [old])), list(idsOf(to, [mount]))];
+    const text = `would start with the new, empty claim ${created}, but the data are in ${left}; ${keepingFix(pair, old, mount)}`;
     return [{ key: keyOf(pair, `.volumes.${volumeNameOf(mount)}`), text, startsEmpty: true }];
   });
 }
@@ -193,7 +193,7 @@ function movedDirectory(pair: Pair): DataChange | undefined {
   // Another claim with data is the way back from an upgrade.
   if (!isSameClaim && mount !== undefined && idsOf(to, [mount]).some((id) => full.has(id))) return undefined;
   if (isSameClaim && pathOnClaim(from) === pathOnClaim(to)) return undefined;
-  const isSameMount = to.mounts.some((one) => one.mountPath === old.mountPath && one.claims[0] === old.claims[0]);
+  const isSameMount = to.mounts.some((item) => item.mountPath === old.mountPath && item.claims[0] === old.claims[0]);
   // Without a version in one of the tags, the directory below PostgreSQL's mount is unknown.
   if (isSameMount && [from, to].some(hasUnknownDirectory) && ![from, to].some(hasOwnDirectory)) return undefined;
   const variable = from.database?.engine === "postgres" ? " and PGDATA" : "";

@@ -7,7 +7,7 @@ import {
   postgresData,
   postgresHome,
 } from "../images/index.ts";
-import { formatProblem, type Problem, textsIn } from "../util/index.ts";
+import { formatProblem, type Problem, stringsIn } from "../util/index.ts";
 import type { ServiceKeys, Slice } from "../../config/schema/slice.ts";
 import { scaleOf, type ScaleSettings } from "../services/index.ts";
 
@@ -74,7 +74,7 @@ function mistakesOf({ services, images, patches }: DatabaseSources): Mistake[] {
 const replication = /repl(?!icas\b)|wsrep|galera|primary|standby|server[-_]id|initContainers/i;
 
 function mentions(settings: unknown, pattern: RegExp): boolean {
-  return textsIn(settings).some(({ path, text }) => [...path, text].some((one) => pattern.test(one)));
+  return stringsIn(settings).some(({ path, text }) => [...path, text].some((item) => pattern.test(item)));
 }
 
 function directoryMistakes(

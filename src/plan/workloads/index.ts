@@ -1,4 +1,4 @@
-export { workloadsOfAddition } from "./manifest-workloads.ts";
+export { manifestWorkloads } from "./manifest-workloads.ts";
 export { autoscalersOfService, ignoredReplicaWarnings } from "./autoscalers.ts";
 export { backupNotes } from "./backup-notes.ts";
 export { stackBackups } from "./claim-backups.ts";

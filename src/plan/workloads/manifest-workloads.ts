@@ -1,14 +1,14 @@
 import type { ContainerLimits } from "../manifests/index.ts";
-import { type Addition, type AppPlace, objectsOf, podsOf } from "../calls/index.ts";
+import { type ManifestSource, type AppNamespaceRole, objectsOf, podsOf } from "../calls/index.ts";
 import { type ChartObject, isBuiltIn, parseQuantity } from "../objects/index.ts";
 import { type RunTimes, scheduleProblem, timeZoneProblem } from "../jobs/index.ts";
 import type { Scale } from "../services/index.ts";
-import { needsOfContainer } from "./container-needs.ts";
+import { requestsOfContainer } from "./container-needs.ts";
 import { customWorkloads } from "./custom-workloads.ts";
 import type { StackWorkload } from "./workloads.ts";
 
 /** The fields of a workload's or a claim's spec that are used here. */
-export interface AddedSpec {
+export interface ManifestSpec {
   readonly ordinals?: { readonly start?: number };
   readonly storageClassName?: string;
   readonly replicas?: number;
@@ -17,26 +17,26 @@ export interface AddedSpec {
   readonly timeZone?: string;
   readonly startingDeadlineSeconds?: number;
   readonly activeDeadlineSeconds?: number;
-  readonly jobTemplate?: { readonly spec?: AddedSpec };
+  readonly jobTemplate?: { readonly spec?: ManifestSpec };
   readonly resources?: { readonly requests?: { readonly storage?: string } };
   readonly volumeClaimTemplates?: readonly {
     readonly metadata: { readonly name: string };
-    readonly spec?: AddedSpec;
+    readonly spec?: ManifestSpec;
   }[];
 }
 
 /**
  * Workloads and PersistentVolumeClaims among the objects of a manifest or a chart, and those that operators create for its custom resources.
  *
- * @param placeOf purpose of a namespace; undefined if it is not one of the services' namespaces
+ * @param locationOf purpose of a namespace; undefined if it is not one of the services' namespaces
  */
-export function workloadsOfAddition(
-  addition: Addition,
-  placeOf: (namespace: string) => AppPlace | undefined,
+export function manifestWorkloads(
+  source: ManifestSource,
+  locationOf: (namespace: string) => AppNamespaceRole | undefined,
   limits?: ContainerLimits,
 ): StackWorkload[] {
-  const { page = true } = addition;
-  return objectsOf(addition).flatMap((object) => {
+  const { page = true } = source;
+  return objectsOf(source).flatMap((object) => {
     const { kind, metadata } = object;
     const { name, namespace = "" } = metadata;
     const identity = {
@@ -46,12 +46,12 @@ export function workloadsOfAddition(
       service: name,
       page,
       namespace,
-      place: placeOf(namespace),
+      place: locationOf(namespace),
     } as const;
     const operated = isBuiltIn(object) || podsOf(object) !== undefined ? [] : customWorkloads(object["spec"], limits);
-    return [...ownWorkload(object, limits), ...operated].map((one) => ({
+    return [...ownWorkload(object, limits), ...operated].map((item) => ({
       ...identity,
-      ...one,
+      ...item,
     }));
   });
 }
@@ -60,22 +60,23 @@ type Needs = Pick<StackWorkload, "scale" | "times" | "containers" | "claimsGiB">
 
 function ownWorkload(object: ChartObject, limits?: ContainerLimits): Needs[] {
   const { kind } = object;
-  const spec = (object["spec"] ?? {}) as AddedSpec;
+  const spec = (object["spec"] ?? {}) as ManifestSpec;
   const pods = podsOf(object);
-  const claims = kind === "PersistentVolumeClaim" ? [spec] : (spec.volumeClaimTemplates ?? []).map((one) => one.spec);
+  const claims =
+    kind === "PersistentVolumeClaim" ? [spec] : (spec.volumeClaimTemplates ?? []).map((template) => template.spec);
   if (pods === undefined && (claims.length === 0 || !isBuiltIn(object))) return [];
   const { containers = [], initContainers = [] } = pods?.spec ?? {};
   return [
     {
       scale: scaleOf(kind, spec),
       times: kind === "CronJob" ? timesOf(spec) : undefined,
-      containers: [...containers, ...initContainers].map((one) => needsOfContainer(one, limits)),
+      containers: [...containers, ...initContainers].map((item) => requestsOfContainer(item, limits)),
       claimsGiB: claims.map((claim) => storageOf(claim)),
     },
   ];
 }
 
-function scaleOf(kind: string, spec: AddedSpec): Scale | undefined {
+function scaleOf(kind: string, spec: ManifestSpec): Scale | undefined {
   if (kind === "DaemonSet") return undefined;
   const replicas = spec.replicas ?? spec.parallelism ?? spec.jobTemplate?.spec?.parallelism ?? 1;
   return { minReplicas: replicas, maxReplicas: replicas };
@@ -85,7 +86,7 @@ function scaleOf(kind: string, spec: AddedSpec): Scale | undefined {
 const assumedDeadlines = { startingDeadlineSeconds: 200, activeDeadlineSeconds: 12 * 3600 };
 
 /** @returns undefined for a schedule or a time zone that Kubernetes rejects */
-function timesOf({ schedule = "", timeZone = "Etc/UTC", startingDeadlineSeconds, jobTemplate }: AddedSpec) {
+function timesOf({ schedule = "", timeZone = "Etc/UTC", startingDeadlineSeconds, jobTemplate }: ManifestSpec) {
   if (timeZoneProblem(timeZone) !== undefined || scheduleProblem(schedule, timeZone) !== undefined) return undefined;
   const times: RunTimes = {
     schedule,
@@ -97,6 +98,6 @@ function timesOf({ schedule = "", timeZone = "Etc/UTC", startingDeadlineSeconds,
 }
 
 /** The size of a claim in GiB. */
-export function storageOf({ resources }: AddedSpec = {}): number {
+export function storageOf({ resources }: ManifestSpec = {}): number {
   return Math.ceil((parseQuantity(resources?.requests?.storage) ?? 0) / 2 ** 30);
 }

@@ -10,7 +10,7 @@ export function workloadEntries<Service extends object, Job extends object>({
   readonly jobs?: Readonly<Record<string, Job>> | undefined;
 }): WorkloadEntry<Service | Job>[] {
   return [
-    ...Object.entries(services).map(([name, one]) => ({ ...one, key: `quorum:services.${name}` })),
-    ...Object.entries(jobs).map(([name, one]) => ({ ...one, key: `quorum:jobs.${name}` })),
+    ...Object.entries(services).map(([name, item]) => ({ ...item, key: `quorum:services.${name}` })),
+    ...Object.entries(jobs).map(([name, item]) => ({ ...item, key: `quorum:jobs.${name}` })),
   ];
 }

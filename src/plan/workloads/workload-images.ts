@@ -1,5 +1,5 @@
 import { imagesOfPods } from "../manifests/index.ts";
-import { type Additions, objectsOf, podsOf } from "../calls/index.ts";
+import { type ManifestSources, objectsOf, podsOf } from "../calls/index.ts";
 import { type Mapping, podImages } from "../objects/index.ts";
 import { workloadEntries } from "./workload-entries.ts";
 
@@ -16,7 +16,7 @@ export interface ImageSections {
   /** A job with `call` names no image. */
   readonly jobs?: Readonly<Record<string, ServiceImages & { readonly call?: string | undefined }>> | undefined;
   /** Manifests and charts, as they were written. @default none */
-  readonly additions?: Additions | undefined;
+  readonly additions?: ManifestSources | undefined;
 }
 
 /** An image as the user wrote it. */
@@ -31,12 +31,12 @@ interface WorkloadImage {
 export function workloadImages({ services, jobs, additions = {} }: ImageSections): WorkloadImage[] {
   return [
     ...workloadEntries({ services, jobs })
-      .flatMap((one) => [...imagesByKey(one.key, one), ...containerImages(one.key, one)])
+      .flatMap((item) => [...imagesByKey(item.key, item), ...containerImages(item.key, item)])
       .map(([key, written]) => ({ key, written, isAdded: false })),
-    ...Object.values(additions).flatMap((one) =>
-      objectsOf(one)
+    ...Object.values(additions).flatMap((source) =>
+      objectsOf(source)
         .flatMap((object) => imagesOfPods(podsOf(object) ?? {}))
-        .map((written) => ({ key: one.key, written, isAdded: true })),
+        .map((written) => ({ key: source.key, written, isAdded: true })),
     ),
   ];
 }

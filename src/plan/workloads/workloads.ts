@@ -1,6 +1,13 @@
 import type { ContainerLimits } from "../manifests/index.ts";
-import { type Additions, type AppPlace, appPlaces, type Place, placeOf, type SecuredPods } from "../calls/index.ts";
-import { containerNeeds, type ContainerNeeds, type PodChanges } from "../objects/index.ts";
+import {
+  type ManifestSources,
+  type AppNamespaceRole,
+  appNamespaceRoles,
+  type NamespaceRole,
+  namespaceRoleOf,
+  type SecuredPods,
+} from "../calls/index.ts";
+import { containerRequests, type ContainerRequests, type PodChanges } from "../objects/index.ts";
 import type { RunTimes } from "../jobs/index.ts";
 import { type BackedUpService, drillOf, type DrillSettings, volumeBackupTimes } from "../platform/index.ts";
 import {
@@ -11,7 +18,7 @@ import {
   type VersionSettings,
   workloadsOf,
 } from "../services/index.ts";
-import { workloadsOfAddition } from "./manifest-workloads.ts";
+import { manifestWorkloads } from "./manifest-workloads.ts";
 import { autoscalersOf, scaledBy } from "./autoscalers.ts";
 import { stackBackups } from "./claim-backups.ts";
 
@@ -30,7 +37,7 @@ export interface StackWorkload {
   readonly page: boolean;
   readonly namespace: string;
   /** Purpose of the namespace; undefined if it is not one of the services' namespaces. */
-  readonly place: AppPlace | undefined;
+  readonly place: AppNamespaceRole | undefined;
   /** Minimum and maximum number of pods; undefined: one on each node. */
   readonly scale: Scale | undefined;
   /** Schedule and deadlines of a job or a backup that runs as a CronJob. */
@@ -39,7 +46,7 @@ export interface StackWorkload {
    * Requests and limits of the containers of a pod; none for a PersistentVolumeClaim, and for a backup, for which every
    * quota has headroom.
    */
-  readonly containers: readonly ContainerNeeds[];
+  readonly containers: readonly ContainerRequests[];
   /** Sizes of its PersistentVolumeClaims in GiB; each pod of a StatefulSet has its own. */
   readonly claimsGiB: readonly number[];
 }
@@ -47,13 +54,13 @@ export interface StackWorkload {
 interface PodSettings extends PodChanges, SecuredPods {
   /** @default true */
   readonly page?: boolean | undefined;
-  readonly resources: ContainerNeeds;
+  readonly resources: ContainerRequests;
   readonly volumes?: Readonly<Record<string, { readonly storageGiB: number }>> | undefined;
 }
 
 /** The sections of a configuration that workloads come from. */
 export interface WorkloadSources {
-  readonly namespaces: Readonly<Record<Place, string>>;
+  readonly namespaces: Readonly<Record<NamespaceRole, string>>;
   readonly services: Readonly<
     Record<
       string,
@@ -81,7 +88,7 @@ export interface WorkloadSources {
       })
     | undefined;
   /** Manifests and charts. @default none */
-  readonly additions?: Additions | undefined;
+  readonly additions?: ManifestSources | undefined;
   readonly security?: { readonly containerLimits?: ContainerLimits | undefined } | undefined;
 }
 
@@ -91,16 +98,17 @@ const onePod: Scale = { minReplicas: 1, maxReplicas: 1 };
 export function stackWorkloads(sources: WorkloadSources): StackWorkload[] {
   const { namespaces, services, jobs, backup, additions = {}, security } = sources;
   const factsOf = (settings: PodSettings) => ({
-    namespace: namespaces[placeOf(settings)],
-    place: placeOf(settings),
+    namespace: namespaces[namespaceRoleOf(settings)],
+    place: namespaceRoleOf(settings),
     page: settings.page ?? true,
-    containers: containerNeeds(settings.resources, settings),
+    containers: containerRequests(settings.resources, settings),
     claimsGiB: Object.values(settings.volumes ?? {}).map(({ storageGiB }) => storageGiB),
   });
-  const placeOfNamespace = (name: string) => Object.values(appPlaces).find((place) => namespaces[place] === name);
+  const namespaceRoleOfName = (name: string) =>
+    Object.values(appNamespaceRoles).find((place) => namespaces[place] === name);
   const workloads = [
-    ...Object.entries(services).flatMap(([service, one]) =>
-      workloadsOf(one).map(({ version, settings }): StackWorkload => {
+    ...Object.entries(services).flatMap(([service, item]) =>
+      workloadsOf(item).map(({ version, settings }): StackWorkload => {
         const { kind = "Deployment" } = settings;
         const name = versionedName(service, version);
         return { source: "service", kind, name, service, scale: scaleOf(settings), ...factsOf(settings) };
@@ -121,11 +129,13 @@ export function stackWorkloads(sources: WorkloadSources): StackWorkload[] {
       };
     }),
     ...(backup === undefined ? [] : backupWorkloads(backup, sources)),
-    ...Object.values(additions).flatMap((one) => workloadsOfAddition(one, placeOfNamespace, security?.containerLimits)),
+    ...Object.values(additions).flatMap((source) =>
+      manifestWorkloads(source, namespaceRoleOfName, security?.containerLimits),
+    ),
   ];
   // An autoscaler in a manifest can also scale a service.
   const autoscalers = autoscalersOf(additions);
-  return workloads.map((one) => ({ ...one, scale: scaledBy(autoscalers, one) }));
+  return workloads.map((workload) => ({ ...workload, scale: scaledBy(autoscalers, workload) }));
 }
 
 function backupWorkloads(

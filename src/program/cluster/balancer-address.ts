@@ -9,7 +9,7 @@ export interface BalancedService {
 }
 
 /** Clouds take up to a minute; a cluster without load balancers never assigns an address. */
-const usualPatience = 60_000;
+const defaultPatience = 60_000;
 const pauseMilliseconds = 3000;
 
 /**
@@ -21,16 +21,16 @@ const pauseMilliseconds = 3000;
  */
 export async function balancerAddress(
   read: () => Promise<BalancedService | undefined>,
-  patience = usualPatience,
+  patience = defaultPatience,
   waiting: () => void = () => undefined,
 ): Promise<string | undefined> {
-  const began = Date.now();
+  const startedAt = Date.now();
   for (let first = true; ; first = false) {
     const service = await read();
     const [found] = service?.status?.loadBalancer?.ingress ?? [];
     if (found !== undefined) return found.hostname ?? found.ip;
     const created = Date.parse(service?.metadata.creationTimestamp ?? "1970-01-01");
-    if (Date.now() - Math.min(began, created) > patience) return undefined;
+    if (Date.now() - Math.min(startedAt, created) > patience) return undefined;
     if (first) waiting();
     await pause(pauseMilliseconds);
   }

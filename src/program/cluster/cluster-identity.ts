@@ -1,4 +1,4 @@
-import type { RecordedCluster } from "../../config/record-file.ts";
+import type { ClusterRecordFile } from "../../config/record-file.ts";
 import { KubectlError } from "../../system/kubectl.ts";
 import type { ReadApiPath } from "./scrape-targets.ts";
 
@@ -9,7 +9,7 @@ export async function readClusterId(read: ReadApiPath): Promise<string | undefin
 
 /** The settings of a stack that name its cluster. */
 interface ClusterSettings {
-  readonly cluster?: RecordedCluster | undefined;
+  readonly cluster?: ClusterRecordFile | undefined;
   readonly controlPlane: { readonly mode: string; readonly context?: string | undefined };
 }
 

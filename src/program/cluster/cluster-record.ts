@@ -4,7 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { change } from "../../../components/platform/managed-labels.ts";
 import { differencesOf, type Metadata } from "../../plan/cluster/index.ts";
 import { loadConfig, overwriteConfig, type StackConfig } from "../load-config.ts";
-import { fileOfRecord, type RecordedCluster, recordFile, recordText, withRecord } from "../../config/record-file.ts";
+import { fileOfRecord, type ClusterRecordFile, recordFile, recordText, withRecord } from "../../config/record-file.ts";
 import { runnerOf } from "../../config/runner.ts";
 import { isCi } from "../../system/machine-facts.ts";
 import { root } from "../../system/paths.ts";
@@ -51,7 +51,7 @@ export async function loadWithRecord(stack: string): Promise<StackConfig> {
 }
 
 /** Undefined if the stack is already running, or the cluster does not respond: later steps that need the cluster report that. */
-async function recordOfNewStack(stack: string, config: StackConfig): Promise<RecordedCluster | undefined> {
+async function recordOfNewStack(stack: string, config: StackConfig): Promise<ClusterRecordFile | undefined> {
   const { controlPlane, namespaces } = config;
   if (controlPlane.mode !== "existing") return undefined;
   const { context, kubeconfig } = controlPlane;
@@ -94,7 +94,11 @@ export function markRecorded(): pulumi.ResourceTransformation {
 }
 
 /** Reports how the cluster differs from its record. Anything that cannot be read counts as unchanged. */
-export async function compareRecord(read: ReadApiPath, record: RecordedCluster, context: StackContext): Promise<void> {
+export async function compareRecord(
+  read: ReadApiPath,
+  record: ClusterRecordFile,
+  context: StackContext,
+): Promise<void> {
   const { stack, config } = context;
   const { record: live } = await readCluster(read, stack, monitoredNamespaces(config), {
     owner: config.owner,

@@ -2,9 +2,9 @@ import * as pulumi from "@pulumi/pulumi";
 import {
   type CountedList,
   countOf,
-  type FoundCluster,
-  type KubeletAnswer,
-  signsItself,
+  type DetectedCluster,
+  type KubeletConfigz,
+  isSelfSigned,
 } from "../../plan/monitoring/scrape/index.ts";
 import { planConnections } from "../../plan/connections/index.ts";
 import { withLayout } from "../../plan/control-plane/balancer/index.ts";
@@ -13,7 +13,7 @@ import { isWritten, loadConfig, type StackConfig } from "../load-config.ts";
 import { readPath, withCluster } from "./cluster-reads.ts";
 import { compareRecord } from "./cluster-record.ts";
 import type { StackContext } from "../context.ts";
-import { readFound } from "./detected-annotation.ts";
+import { readDetected } from "./detected-annotation.ts";
 import { knownCluster } from "../known-value.ts";
 import { findPrograms, findTargets, monitoredNamespaces, type ReadApiPath } from "./scrape-targets.ts";
 
@@ -25,7 +25,7 @@ const listedNodes = 10;
  * its kubelets, and existing metrics components. If one cannot be read, the value from the last `up` is kept. A render sends
  * no requests, and without a record neither does a stack that does not monitor the cluster.
  */
-export async function withFoundCluster(context: StackContext): Promise<StackContext> {
+export async function withDetectedCluster(context: StackContext): Promise<StackContext> {
   const { config, access } = context;
   if (config.offline || isKnown(config)) return context;
   if (config.cluster === undefined && (config.platform === "shared" || !config.monitoring.prometheus.enabled))
@@ -60,18 +60,18 @@ interface Failure {
 }
 
 /** The detected value, or the one from the last `up` if it cannot be read. */
-type OrLast = <Fact extends keyof FoundCluster>(
+type OrLast = <Fact extends keyof DetectedCluster>(
   fact: Fact,
   key: string,
-  answer: () => Promise<FoundCluster[Fact]>,
-) => Promise<FoundCluster[Fact] | undefined>;
+  response: () => Promise<DetectedCluster[Fact]>,
+) => Promise<DetectedCluster[Fact] | undefined>;
 
-async function findCluster(read: ReadApiPath, config: StackConfig): Promise<FoundCluster> {
+async function findCluster(read: ReadApiPath, config: StackConfig): Promise<DetectedCluster> {
   const { controlPlane, namespaces } = config;
-  const last = readFound(read, namespaces.monitoring).catch((): Partial<FoundCluster> => ({}));
+  const last = readDetected(read, namespaces.monitoring).catch((): Partial<DetectedCluster> => ({}));
   const failures: Failure[] = [];
-  const orLast: OrLast = async (fact, key, answer) =>
-    answer().catch(async (error: unknown) => {
+  const orLast: OrLast = async (fact, key, response) =>
+    response().catch(async (error: unknown) => {
       const known = (await last)[fact];
       failures.push({ key, reason: (error as Error).message, kept: known !== undefined });
       return known;
@@ -88,19 +88,20 @@ async function findCluster(read: ReadApiPath, config: StackConfig): Promise<Foun
 
 async function findSize(
   read: ReadApiPath,
-  last: Promise<Partial<FoundCluster>>,
+  last: Promise<Partial<DetectedCluster>>,
   orLast: OrLast,
-): Promise<Omit<FoundCluster, "scrape">> {
+): Promise<Omit<DetectedCluster, "scrape">> {
   const nodes = read<CountedList>(`/api/v1/nodes?limit=${listedNodes}`);
   // Never awaited if the stack file sets all values.
   nodes.catch(() => undefined);
   const counted = (listed: CountedList | undefined) => listed && countOf(listed);
-  const unlessWritten: OrLast = async (fact, key, answer) => (isWritten(key) ? undefined : orLast(fact, key, answer));
+  const unlessWritten: OrLast = async (fact, key, response) =>
+    isWritten(key) ? undefined : orLast(fact, key, response);
   const [nodeCount, podCount, kubeletsSignThemselves] = await Promise.all([
     unlessWritten("nodes", "quorum:controlPlane.nodes", () => nodes.then(counted)),
     unlessWritten("pods", "quorum:controlPlane.pods", () => read<CountedList>("/api/v1/pods?limit=1").then(counted)),
     unlessWritten("kubeletsSignThemselves", "quorum:monitoring.metricsServer.kubeletInsecureTls", () =>
-      nodes.then((listed) => askKubelets(read, listed, last)),
+      nodes.then((listed) => queryKubelets(read, listed, last)),
     ),
   ]);
   return { nodes: nodeCount, pods: podCount, kubeletsSignThemselves };
@@ -121,22 +122,23 @@ function warnOf(failures: readonly Failure[]): void {
  * The first kubelet's configuration is used. If it does not respond, the result of the last `up` takes precedence over
  * other nodes: they may be of another type.
  */
-async function askKubelets(
+async function queryKubelets(
   read: ReadApiPath,
   nodes: CountedList | undefined,
-  last: Promise<Partial<FoundCluster>>,
+  last: Promise<Partial<DetectedCluster>>,
 ): Promise<boolean | undefined> {
-  const ask = async ({ metadata: { name } }: CountedList["items"][number]) => {
-    const answer = await read<KubeletAnswer>(`/api/v1/nodes/${name}/proxy/configz`);
-    if (answer === undefined) throw new Error(`node ${name} has no kubelet that returns its configuration`);
-    return signsItself(answer);
+  const query = async ({ metadata: { name } }: CountedList["items"][number]) => {
+    const response = await read<KubeletConfigz>(`/api/v1/nodes/${name}/proxy/configz`);
+    if (response === undefined) throw new Error(`node ${name} has no kubelet that returns its configuration`);
+    return isSelfSigned(response);
   };
   const [first, ...others] = nodes?.items ?? [];
   return (
     first &&
-    ask(first).catch(
+    query(first).catch(
       async (error: unknown) =>
-        (await last).kubeletsSignThemselves ?? Promise.any(others.map(ask)).catch(() => Promise.reject(error as Error)),
+        (await last).kubeletsSignThemselves ??
+        Promise.any(others.map(query)).catch(() => Promise.reject(error as Error)),
     )
   );
 }

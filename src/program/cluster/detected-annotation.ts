@@ -1,5 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
-import type { FoundCluster, ScrapeJob } from "../../plan/monitoring/scrape/index.ts";
+import type { DetectedCluster, ScrapeJob } from "../../plan/monitoring/scrape/index.ts";
 import { change } from "../../../components/platform/managed-labels.ts";
 import type { ReadApiPath } from "./scrape-targets.ts";
 import { parseJson, parseYaml } from "../../plan/util/index.ts";
@@ -11,7 +11,7 @@ const annotation = "quorum.dev/found-cluster";
 type Metadata = { readonly annotations?: pulumi.Input<Readonly<Record<string, string>>> };
 
 /** Records the cluster facts that the plan used on one of the stack's objects. */
-export function recordFound(found: FoundCluster): pulumi.ResourceTransformation {
+export function annotateDetected(found: DetectedCluster): pulumi.ResourceTransformation {
   const record = { [annotation]: JSON.stringify(found) };
   const annotate = (metadata: Metadata) => ({
     ...metadata,
@@ -25,10 +25,10 @@ export function recordFound(found: FoundCluster): pulumi.ResourceTransformation 
 }
 
 /** The facts that the last `up` used, as far as its objects record them. */
-export async function readFound(read: ReadApiPath, namespace: string): Promise<Partial<FoundCluster>> {
+export async function readDetected(read: ReadApiPath, namespace: string): Promise<Partial<DetectedCluster>> {
   const live = await read<LiveConfig>(`/api/v1/namespaces/${namespace}/configmaps/${configMap}`);
   const recorded = live?.metadata?.annotations?.[annotation];
-  if (recorded !== undefined) return parseJson(recorded, `the annotation ${annotation}`) as Partial<FoundCluster>;
+  if (recorded !== undefined) return parseJson(recorded, `the annotation ${annotation}`) as Partial<DetectedCluster>;
   // Releases without the annotation only show how kubelet certificates are verified.
   const text = live?.data?.["prometheus.yml"];
   const jobs = text === undefined ? [] : (parseYaml(text, configMap) as { scrape_configs: ScrapeJob[] }).scrape_configs;

@@ -14,10 +14,10 @@ export async function kubernetesVersionOf({
 }: StackConfig): Promise<string | undefined> {
   const ofRecord = recorded?.kubernetes === undefined ? undefined : `${recorded.kubernetes}.0`;
   const { kubernetesVersion = ofRecord } = controlPlane as { readonly kubernetesVersion?: string };
-  const isAsked = controlPlane.mode === "existing" && !offline && Object.keys(charts).length > 0;
-  if (kubernetesVersion !== undefined || !isAsked) return kubernetesVersion;
+  const isRequested = controlPlane.mode === "existing" && !offline && Object.keys(charts).length > 0;
+  if (kubernetesVersion !== undefined || !isRequested) return kubernetesVersion;
   const { context, kubeconfig } = controlPlane;
-  const answer = await withCluster({ context, kubeconfig }, (kubectl) =>
+  const response = await withCluster({ context, kubeconfig }, (kubectl) =>
     readPath<{ readonly gitVersion: string }>(kubectl, "/version"),
   ).catch((error: unknown) => {
     void pulumi.log.warn(
@@ -26,5 +26,5 @@ export async function kubernetesVersionOf({
     return undefined;
   });
   // Distributions add a suffix, such as +k3s1, which the conditions of charts do not expect.
-  return /\d+\.\d+\.\d+/.exec(answer?.gitVersion ?? "")?.[0];
+  return /\d+\.\d+\.\d+/.exec(response?.gitVersion ?? "")?.[0];
 }

@@ -8,21 +8,21 @@ import type { KubectlClient } from "../../system/kubectl.ts";
 import { readObject } from "./cluster-reads.ts";
 
 /** Location of Prometheus, and how its certificate is verified. */
-export interface PrometheusPlace {
+export interface PrometheusEndpoint {
   readonly namespace: string;
   readonly tls: { readonly serverName: string; readonly secret: string } | undefined;
 }
 
-const answerMilliseconds = 15_000;
+const responseMilliseconds = 15_000;
 
 /**
  * Queries Prometheus for one number per expression, through the API server and the kubelet, so that no NetworkPolicy has to allow it.
  *
  * @throws if Prometheus is unreachable or rejects an expression
  */
-export async function askPrometheus(
+export async function queryPrometheus(
   kubectl: KubectlClient,
-  place: PrometheusPlace,
+  place: PrometheusEndpoint,
   expressions: readonly string[],
 ): Promise<(number | undefined)[]> {
   const authority = place.tls && (await readAuthority(kubectl, place.namespace, place.tls.secret));
@@ -55,42 +55,42 @@ async function withForward<Result>(
 
 function forwardedPort(child: ReturnType<KubectlClient["start"]>): Promise<number> {
   return new Promise((resolve, reject) => {
-    const said = { out: "", err: "" };
+    const output = { out: "", err: "" };
     const timer = setTimeout(
-      () => reject(new Error(`no connection within ${answerMilliseconds / 1000} s`)),
-      answerMilliseconds,
+      () => reject(new Error(`no connection within ${responseMilliseconds / 1000} s`)),
+      responseMilliseconds,
     );
     const end = (error: Error) => {
       clearTimeout(timer);
       reject(error);
     };
     child.stdout.setEncoding("utf8").on("data", (text: string) => {
-      said.out += text;
-      const port = /Forwarding from 127\.0\.0\.1:(\d+)/.exec(said.out)?.[1];
+      output.out += text;
+      const port = /Forwarding from 127\.0\.0\.1:(\d+)/.exec(output.out)?.[1];
       if (port === undefined) return;
       clearTimeout(timer);
       resolve(Number(port));
     });
-    child.stderr.setEncoding("utf8").on("data", (text: string) => (said.err += text));
+    child.stderr.setEncoding("utf8").on("data", (text: string) => (output.err += text));
     child.once("error", end);
-    child.once("close", () => end(new Error(withoutKubeconfig(said.err).trim() || "kubectl port-forward exited")));
+    child.once("close", () => end(new Error(withoutKubeconfig(output.err).trim() || "kubectl port-forward exited")));
   });
 }
 
 async function query(
   port: number,
   expression: string,
-  { tls }: PrometheusPlace,
+  { tls }: PrometheusEndpoint,
   authority: string | undefined,
 ): Promise<unknown> {
   const path = `/api/v1/query?${new URLSearchParams({ query: expression }).toString()}`;
-  const options = { host: "127.0.0.1", port, path, timeout: answerMilliseconds, agent: false as const };
+  const options = { host: "127.0.0.1", port, path, timeout: responseMilliseconds, agent: false as const };
   const response = await new Promise<IncomingMessage>((resolve, reject) => {
     const request =
       tls === undefined
         ? plainRequest(options)
         : secureRequest({ ...options, servername: tls.serverName, ...(authority !== undefined && { ca: authority }) });
-    request.once("timeout", () => request.destroy(new Error(`no answer within ${answerMilliseconds / 1000} s`)));
+    request.once("timeout", () => request.destroy(new Error(`no answer within ${responseMilliseconds / 1000} s`)));
     request.once("error", reject);
     request.once("response", resolve).end();
   });

@@ -23,8 +23,8 @@ import {
   platformOf,
 } from "../../plan/cluster/index.ts";
 import type { InjectionWebhook } from "../../plan/mesh/index.ts";
-import { countOf, signsItself } from "../../plan/monitoring/scrape/index.ts";
-import { type RecordedCluster, recordFormat } from "../../config/record-file.ts";
+import { countOf, isSelfSigned } from "../../plan/monitoring/scrape/index.ts";
+import { type ClusterRecordFile, recordFormat } from "../../config/record-file.ts";
 import { knownApis } from "../../plan/enums/index.ts";
 import { readClusterId } from "./cluster-identity.ts";
 import { findMonitoring } from "../existing-monitoring.ts";
@@ -45,13 +45,13 @@ export interface UnreadFact {
   readonly reason: string;
 }
 
-type Fact = Exclude<keyof RecordedCluster, "format">;
+type Fact = Exclude<keyof ClusterRecordFile, "format">;
 
 interface ReadOptions {
   /** `quorum:owner`, which distinguishes the stack from another repository's with the same name. */
   readonly owner?: string | undefined;
   /** The record whose values are kept if the cluster does not respond. */
-  readonly last?: RecordedCluster | undefined;
+  readonly last?: ClusterRecordFile | undefined;
   readonly warn: (warning: string) => void;
 }
 
@@ -60,7 +60,7 @@ const admission = "/apis/admissionregistration.k8s.io/v1";
 const personalPlatforms = ["docker-desktop", "k3d", "kind", "minikube"];
 const listedNodes = 50;
 /** Maximum number of node pools whose kubelet is queried: one per pool, as they share their configuration. */
-const mostPools = 10;
+const maxPools = 10;
 /** Nodes of a pool that are tried until one responds. */
 const triedNodes = 3;
 
@@ -73,7 +73,7 @@ export async function readCluster(
   stack: string,
   monitored: MonitoredNamespaces,
   { owner, last, warn }: ReadOptions,
-): Promise<{ readonly record: RecordedCluster; readonly unread: readonly UnreadFact[] }> {
+): Promise<{ readonly record: ClusterRecordFile; readonly unread: readonly UnreadFact[] }> {
   const unread: UnreadFact[] = [];
   // If either side has no owner, the name decides.
   const isOwn = ({ labels = {} }: Pick<Metadata, "labels"> = {}) =>
@@ -89,7 +89,7 @@ export async function readCluster(
     webhooks: once(() => items<LiveWebhooks>(`${admission}/validatingwebhookconfigurations`)),
   };
   const programs = once(() => findPrograms(read));
-  const kubelets = once(async () => askKubelets(read, (await lists.nodes()).items));
+  const kubelets = once(async () => queryKubelets(read, (await lists.nodes()).items));
   const platform = once(async () =>
     platformOf({
       gitVersion: await lists.version(),
@@ -106,7 +106,7 @@ export async function readCluster(
   const volumeClasses = once(async () =>
     classesOf(await items<LiveClass>("/apis/storage.k8s.io/v1/storageclasses"), "storageclass"),
   );
-  const finders: { readonly [Key in Fact]: () => Promise<RecordedCluster[Key]> } = {
+  const finders: { readonly [Key in Fact]: () => Promise<ClusterRecordFile[Key]> } = {
     id: async () =>
       personalPlatforms.includes((await platform().catch(() => last?.platform)) ?? "")
         ? undefined
@@ -117,7 +117,7 @@ export async function readCluster(
     pods: async () => sizeOf(await read<ObjectList<LivePod>>("/api/v1/pods?limit=1")),
     kubeletsSignThemselves: async () => {
       const [first] = await kubelets();
-      return first && signsItself({ kubeletconfig: first });
+      return first && isSelfSigned({ kubeletconfig: first });
     },
     dockerLogs: async () => hasDockerLogs((await lists.nodes()).items) || undefined,
     dns: async () => findDns(read, await kubelets()),
@@ -156,7 +156,7 @@ export async function readCluster(
       const configurations = await items<{ webhooks?: InjectionWebhook[] }>(
         `${admission}/mutatingwebhookconfigurations`,
       );
-      const webhooks = configurations.flatMap((one) => one.webhooks ?? []);
+      const webhooks = configurations.flatMap((configuration) => configuration.webhooks ?? []);
       return findIstio(read, webhooks);
     },
     scrape: async () => findTargets(read, await programs(), monitored, warn),
@@ -169,16 +169,16 @@ export async function readCluster(
     });
     return [key, value];
   });
-  const facts = Object.fromEntries(await Promise.all(found)) as Partial<RecordedCluster>;
+  const facts = Object.fromEntries(await Promise.all(found)) as Partial<ClusterRecordFile>;
   const { dns = { pods: [], addresses: [], onNode: false }, apiPorts = [], apis = [], scrape = [] } = facts;
-  const record: RecordedCluster = { format: recordFormat, ...facts, dns, apiPorts, apis, scrape };
+  const record: ClusterRecordFile = { format: recordFormat, ...facts, dns, apiPorts, apis, scrape };
   return { record, unread };
 }
 
 /** Caches a response that several facts are read from. */
 function once<Value>(read: () => Promise<Value>): () => Promise<Value> {
-  let answer: Promise<Value> | undefined;
-  return () => (answer ??= read());
+  let response: Promise<Value> | undefined;
+  return () => (response ??= read());
 }
 
 const systemConfigMap = (name: string) => `/api/v1/namespaces/kube-system/configmaps/${name}`;
@@ -196,22 +196,22 @@ const sizeOf = (list: ObjectList<{ readonly metadata: Metadata }> | undefined) =
   list && countOf({ metadata: list.metadata ?? {}, items: list.items });
 
 /** The configuration of one kubelet of each pool. @throws if a pool has none that responds */
-async function askKubelets(read: ReadApiPath, nodes: readonly LiveNode[]): Promise<KubeletConfig[]> {
-  const ask = async ({ metadata: { name } }: LiveNode) => {
-    const answer = await read<{ kubeletconfig?: KubeletConfig }>(`/api/v1/nodes/${name}/proxy/configz`);
-    if (answer?.kubeletconfig === undefined)
+async function queryKubelets(read: ReadApiPath, nodes: readonly LiveNode[]): Promise<KubeletConfig[]> {
+  const query = async ({ metadata: { name } }: LiveNode) => {
+    const response = await read<{ kubeletconfig?: KubeletConfig }>(`/api/v1/nodes/${name}/proxy/configz`);
+    if (response?.kubeletconfig === undefined)
       throw new Error(`the kubelet of node ${name} does not show its configuration`);
-    return answer.kubeletconfig;
+    return response.kubeletconfig;
   };
   return Promise.all(
     nodePools(nodes)
-      .slice(0, mostPools)
+      .slice(0, maxPools)
       .map(async ([first, ...others]) => {
         if (first === undefined) throw new Error("the cluster has no nodes");
-        return ask(first).catch(async (error: unknown) => {
+        return query(first).catch(async (error: unknown) => {
           for (const other of others.slice(0, triedNodes - 1)) {
-            const answer = await ask(other).catch(() => undefined);
-            if (answer !== undefined) return answer;
+            const response = await query(other).catch(() => undefined);
+            if (response !== undefined) return response;
           }
           throw error;
         });
@@ -219,7 +219,7 @@ async function askKubelets(read: ReadApiPath, nodes: readonly LiveNode[]): Promi
   );
 }
 
-async function findDns(read: ReadApiPath, kubelets: readonly KubeletConfig[]): Promise<RecordedCluster["dns"]> {
+async function findDns(read: ReadApiPath, kubelets: readonly KubeletConfig[]): Promise<ClusterRecordFile["dns"]> {
   const addresses = [...new Set(kubelets.flatMap(({ clusterDNS = [] }) => clusterDNS))];
   const at = (address: string) =>
     readItems<LiveService>(read, `/api/v1/services?fieldSelector=spec.clusterIP%3D${address}`);
@@ -236,7 +236,7 @@ async function findApis(
   read: ReadApiPath,
   groups: readonly string[],
   isOwn: (metadata?: Metadata) => boolean,
-): Promise<RecordedCluster["apis"]> {
+): Promise<ClusterRecordFile["apis"]> {
   const found = knownApis.filter((api) => groups.includes(api));
   if (!found.includes(gatewayApi)) return found;
   // A user who cannot read the CRD has not created it either.

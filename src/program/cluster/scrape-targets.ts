@@ -1,6 +1,6 @@
 import {
   followMonitors,
-  type FoundPod,
+  type DetectedPod,
   knownPrograms,
   knownTargets,
   type Monitor,
@@ -47,19 +47,19 @@ export function monitoredNamespaces({
 }
 
 /** Finds pods of common cluster add-ons. */
-export async function findPrograms(read: ReadApiPath): Promise<readonly FoundPod[]> {
+export async function findPrograms(read: ReadApiPath): Promise<readonly DetectedPod[]> {
   return readItems(read, `/api/v1/pods?labelSelector=${encodeURIComponent(knownPrograms)}`);
 }
 
 /** The ingress controllers among these pods. */
-export function ingressPods(programs: readonly FoundPod[]): readonly FoundPod[] {
+export function ingressPods(programs: readonly DetectedPod[]): readonly DetectedPod[] {
   return programs.filter(({ metadata }) => metadata.labels?.["app.kubernetes.io/name"] !== "cert-manager");
 }
 
 /** Finds existing workloads that expose metrics. */
 export async function findTargets(
   read: ReadApiPath,
-  programs: readonly FoundPod[],
+  programs: readonly DetectedPod[],
   { own, serviceMonitors, ownExporters }: MonitoredNamespaces,
   warn: (warning: string) => void,
 ): Promise<readonly OwnTarget[]> {
@@ -67,7 +67,7 @@ export async function findTargets(
   const isDouble = ({ pods }: OwnTarget) => ownExporters.includes(pods?.labels?.["app.kubernetes.io/name"] ?? "");
   for (const { job } of monitored.filter(isDouble))
     warn(`ServiceMonitor of ${job} is ignored: the stack has its own, and each series would exist twice`);
-  return named([...knownTargets(programs, own), ...monitored.filter((one) => !isDouble(one))]);
+  return named([...knownTargets(programs, own), ...monitored.filter((item) => !isDouble(item))]);
 }
 
 async function findMonitored(
@@ -77,7 +77,7 @@ async function findMonitored(
 ): Promise<readonly OwnTarget[]> {
   if (namespaces.length === 0) return [];
   const all = async <Value>(path: string) =>
-    (await Promise.all(namespaces.map((one) => readItems<Value>(read, path.replace("*", one))))).flat();
+    (await Promise.all(namespaces.map((namespace) => readItems<Value>(read, path.replace("*", namespace))))).flat();
   const group = "/apis/monitoring.coreos.com/v1/namespaces/*";
   const [serviceMonitors, podMonitors, services, pods] = await Promise.all([
     all<Omit<Monitor, "kind">>(`${group}/servicemonitors`),
@@ -86,8 +86,8 @@ async function findMonitored(
     all<MonitoredPod>("/api/v1/namespaces/*/pods"),
   ]);
   const monitors: Monitor[] = [
-    ...serviceMonitors.map((one) => ({ ...one, kind: "ServiceMonitor" as const })),
-    ...podMonitors.map((one) => ({ ...one, kind: "PodMonitor" as const })),
+    ...serviceMonitors.map((monitor) => ({ ...monitor, kind: "ServiceMonitor" as const })),
+    ...podMonitors.map((monitor) => ({ ...monitor, kind: "PodMonitor" as const })),
   ];
   const { targets, warnings } = followMonitors(monitors, services, pods);
   for (const warning of warnings) warn(warning);

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { Alertmanager, type ReceiverArgs } from "../../../components/monitoring/alertmanager.ts";
-import { calledService, placeOf } from "../../plan/calls/index.ts";
+import { calledService, namespaceRoleOf } from "../../plan/calls/index.ts";
 import { callUrl } from "../../plan/jobs/index.ts";
 import { alertmanagerWarnings, availabilityWarnings } from "../../plan/monitoring/rules/index.ts";
 import { stackUrls } from "../../plan/urls/index.ts";
@@ -11,7 +11,7 @@ import { partArgs } from "./part-args.ts";
 import { mapValues } from "../../plan/util/index.ts";
 
 /** Creates Alertmanager with its receivers. */
-export function makeAlerting(context: StackContext, platform: Platform): void {
+export function createAlerting(context: StackContext, platform: Platform): void {
   const { config, provider } = context;
   const { alertmanager } = config.monitoring;
   const kind = stackKind(config);
@@ -49,7 +49,8 @@ function addressOf(
   { url, call }: { readonly url?: pulumi.Output<string> | undefined; readonly call?: string | undefined },
   { services, namespaces }: StackConfig,
 ): pulumi.Input<string> {
-  if (call !== undefined) return callUrl(call, services, namespaces[placeOf(services[calledService(call)] ?? {})]);
+  if (call !== undefined)
+    return callUrl(call, services, namespaces[namespaceRoleOf(services[calledService(call)] ?? {})]);
   if (url === undefined) throw new Error("a webhook has neither url nor call; set one");
   return url;
 }

@@ -4,7 +4,7 @@ import type { StackContext } from "../context.ts";
 import type { Platform } from "../platform.ts";
 
 /** Certificates for TLS between the components, and for services that send traces to the gateway. */
-export function makeCertificates({ config, provider }: StackContext, platform: Platform): void {
+export function createCertificates({ config, provider }: StackContext, platform: Platform): void {
   const { tls } = config.monitoring;
   if (tls === undefined) return;
   for (const { place, ...planned } of planCertificates(config)) {

@@ -6,7 +6,7 @@ import { insideUrl, pageImage, partPriorityClass, partTls } from "../../plan/cat
 import { datasourceUids } from "../../plan/monitoring/index.ts";
 import { scrapeJobs, steadyInterval } from "../../plan/monitoring/scrape/index.ts";
 import { seriesPresence } from "../../plan/monitoring/rules/index.ts";
-import { placeOf } from "../../plan/calls/index.ts";
+import { namespaceRoleOf } from "../../plan/calls/index.ts";
 import { pageUrls } from "../../plan/urls/index.ts";
 import type { StackContext } from "../context.ts";
 import type { Platform } from "../platform.ts";
@@ -15,17 +15,17 @@ import { rulesOf } from "./metrics.ts";
 import { partArgs } from "./part-args.ts";
 
 /** Creates the dashboards for all metrics. */
-export function makeDashboards(context: StackContext, platform: Platform): void {
+export function createDashboards(context: StackContext, platform: Platform): void {
   const { grafana, dashboards } = context.config.monitoring;
   if (!grafana.enabled && !dashboards.enabled) return;
-  const canHave = measured(context.config);
-  if (grafana.enabled) makeGrafana(context, platform, canHave);
-  if (dashboards.enabled) makePage(context, platform, canHave);
+  const canHave = hasSeries(context.config);
+  if (grafana.enabled) createGrafana(context, platform, canHave);
+  if (dashboards.enabled) createPage(context, platform, canHave);
 }
 
-type Presence = ReturnType<typeof measured>;
+type Presence = ReturnType<typeof hasSeries>;
 
-function makePage({ config, provider, images, stack }: StackContext, platform: Platform, canHave: Presence): void {
+function createPage({ config, provider, images, stack }: StackContext, platform: Platform, canHave: Presence): void {
   const { monitoring } = config;
   const { dashboards, prometheus } = monitoring;
   const urls = pageUrls(config);
@@ -58,7 +58,7 @@ function makePage({ config, provider, images, stack }: StackContext, platform: P
   );
 }
 
-function makeGrafana(context: StackContext, platform: Platform, canHave: Presence): void {
+function createGrafana(context: StackContext, platform: Platform, canHave: Presence): void {
   const { config, provider } = context;
   const { monitoring } = config;
   const { grafana, signIn } = monitoring;
@@ -78,7 +78,7 @@ function makeGrafana(context: StackContext, platform: Platform, canHave: Presenc
       }),
       datasources: Object.fromEntries(datasources.map((uid) => [uid, insideUrl(uid, monitoring.tls !== undefined)])),
       ownDatasources: grafana.datasources,
-      serviceNamespaces: mapValues(config.services, (one) => config.namespaces[placeOf(one)]),
+      serviceNamespaces: mapValues(config.services, (item) => config.namespaces[namespaceRoleOf(item)]),
       scrapeIntervalSeconds: steadyInterval(monitoring.prometheus.scrapeIntervalSeconds),
       signIn,
       retainVolume: config.storage.retain,
@@ -88,7 +88,7 @@ function makeGrafana(context: StackContext, platform: Platform, canHave: Presenc
 }
 
 /** Returns whether an expression can ever have a result in this stack's Prometheus. */
-export function measured(config: StackContext["config"]): (expression: string) => boolean {
+export function hasSeries(config: StackContext["config"]): (expression: string) => boolean {
   const jobs = scrapeJobs(withLayout(config));
   return seriesPresence({ jobs: jobs.map(({ job_name }) => job_name), rules: rulesOf(config, jobs) });
 }

@@ -2,7 +2,7 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { grafanaDashboards } from "../../../components/monitoring/dashboards.ts";
 import { ExistingPrometheus } from "../../../components/monitoring/existing-prometheus.ts";
-import { type Labels, placeOf } from "../../plan/calls/index.ts";
+import { type Labels, namespaceRoleOf } from "../../plan/calls/index.ts";
 import {
   gatewayMonitorSpec,
   podMonitors,
@@ -19,18 +19,18 @@ import type { Platform } from "../platform.ts";
 import { rulesOf } from "./metrics.ts";
 
 /** Folder of the workload dashboards; node and control plane dashboards are left to the cluster's own monitoring. */
-const shownFolder = "applications";
+const shownDirectory = "applications";
 /** Scrape jobs that the cluster's Prometheus is expected to have. */
-const usualJobs = ["business-metrics", "cadvisor", "kube-state-metrics"];
+const defaultJobs = ["business-metrics", "cadvisor", "kube-state-metrics"];
 
 /** Creates the objects that the cluster's existing Prometheus and Grafana need to monitor the stack. */
-export function makeForExisting(context: StackContext, platform: Platform): void {
+export function createForExisting(context: StackContext, platform: Platform): void {
   const { prometheus, dashboards } = context.config.monitoring.existing ?? {};
-  if (prometheus !== undefined) makeMonitors(context, platform, prometheus.labels);
-  if (dashboards !== undefined) makeConfigMaps(context, platform, dashboards.labels);
+  if (prometheus !== undefined) createMonitors(context, platform, prometheus.labels);
+  if (dashboards !== undefined) createConfigMaps(context, platform, dashboards.labels);
 }
 
-function makeMonitors({ config, provider }: StackContext, platform: Platform, labels: Labels): void {
+function createMonitors({ config, provider }: StackContext, platform: Platform, labels: Labels): void {
   const { monitoring } = config;
   const { gateway } = monitoring.collector;
   const namespace = platform.nameOf("monitoring");
@@ -45,12 +45,12 @@ function makeMonitors({ config, provider }: StackContext, platform: Platform, la
     {
       labels,
       monitors: [
-        ...podMonitors(config, (service) => platform.nameOf(placeOf(service))),
+        ...podMonitors(config, (service) => platform.nameOf(namespaceRoleOf(service))),
         ...(isScraped ? [{ name: parts.gateway.pods.app, namespace, spec: gatewayMonitorSpec() }] : []),
       ],
       namespace,
       groups: prometheusRuleGroups(rulesOf(config, []), {
-        namespaces: [config.namespaces.apps, ...workloads.map((one) => one.namespace)],
+        namespaces: [config.namespaces.apps, ...workloads.map((workload) => workload.namespace)],
         quiet: quietRelabelling(workloads, ingressBackends(config)),
         runbooksUrl: monitoring.alertmanager.runbooksUrl,
       }),
@@ -59,11 +59,11 @@ function makeMonitors({ config, provider }: StackContext, platform: Platform, la
   );
 }
 
-function makeConfigMaps({ config, provider }: StackContext, platform: Platform, labels: Labels): void {
+function createConfigMaps({ config, provider }: StackContext, platform: Platform, labels: Labels): void {
   const namespace = platform.nameOf("monitoring");
-  const canHave = seriesPresence({ jobs: usualJobs, rules: rulesOf(config, []) });
+  const canHave = seriesPresence({ jobs: defaultJobs, rules: rulesOf(config, []) });
   const shown = grafanaDashboards([], { datasources: ["prometheus"], canHave })
-    .filter(({ folder }) => folder === shownFolder)
+    .filter(({ folder }) => folder === shownDirectory)
     .map((file) => ({ ...file, text: withKubeletJob(file.text) }));
   for (const { name, data } of planDashboards(shown).flatMap(({ configMaps }) => configMaps))
     new k8s.core.v1.ConfigMap(`existing-${name}`, { metadata: { name, namespace, labels }, data }, { provider });

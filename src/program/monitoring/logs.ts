@@ -11,7 +11,7 @@ import type { Platform } from "../platform.ts";
 import { partArgs } from "./part-args.ts";
 
 /** Logs of pods and nodes, and events of the cluster. */
-export function makeLogs(context: StackContext, platform: Platform): void {
+export function createLogs(context: StackContext, platform: Platform): void {
   const { config, provider, images } = context;
   const { loki, victoriaLogs, collector } = config.monitoring;
   const retainVolume = config.storage.retain;

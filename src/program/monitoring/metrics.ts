@@ -4,7 +4,7 @@ import { KubeStateMetrics } from "../../../components/monitoring/kube-state-metr
 import { MetricsServer } from "../../../components/monitoring/metrics-server.ts";
 import { NodeExporter } from "../../../components/monitoring/node-exporter.ts";
 import { Prometheus, type PrometheusArgs } from "../../../components/monitoring/prometheus.ts";
-import { careRules } from "../../plan/control-plane/etcd-jobs/index.ts";
+import { etcdJobRules } from "../../plan/control-plane/etcd-jobs/index.ts";
 import { withLayout } from "../../plan/control-plane/balancer/index.ts";
 import { jobRules } from "../../plan/jobs/index.ts";
 import { podInjectionLabels } from "../../plan/catalog/index.ts";
@@ -28,16 +28,16 @@ import type { Platform } from "../platform.ts";
 import { partArgs } from "./part-args.ts";
 
 /** Creates the metrics components. */
-export function makeMetrics(context: StackContext, platform: Platform): void {
+export function createMetrics(context: StackContext, platform: Platform): void {
   const { config, provider, images } = context;
   const { prometheus, metricsServer } = config.monitoring;
-  if (prometheus.enabled) makePrometheus(context, platform);
+  if (prometheus.enabled) createPrometheus(context, platform);
   if (metricsServer.enabled)
     new MetricsServer("metrics-server", { ...metricsServer, image: images.thirdParty("metrics-server") }, { provider });
-  makeExporters(context, platform);
+  createExporters(context, platform);
 }
 
-function makePrometheus(context: StackContext, platform: Platform): void {
+function createPrometheus(context: StackContext, platform: Platform): void {
   const { stack, config, provider } = context;
   const { prometheus, alertmanager } = config.monitoring;
   const size = sizing(config);
@@ -53,11 +53,11 @@ function makePrometheus(context: StackContext, platform: Platform): void {
       credentials: {
         ...credentialFiles(
           "scrape",
-          prometheus.scrape.map((one) => ({ ...one, name: one.job })),
+          prometheus.scrape.map((item) => ({ ...item, name: item.job })),
         ),
         ...credentialFiles(
           "remote-write",
-          prometheus.remoteWrite.map((one, index) => ({ ...one, name: remoteName(one, index) })),
+          prometheus.remoteWrite.map((item, index) => ({ ...item, name: remoteName(item, index) })),
         ),
       },
       namespace: platform.inMesh("monitoring"),
@@ -84,7 +84,7 @@ export function rulesOf(config: StackContext["config"], jobs: readonly ScrapeJob
   return {
     ...alertRules(prometheus.rules, prometheus),
     "configured-jobs": jobRules(stackWorkloads(config)),
-    "configured-care": careRules(config.controlPlane),
+    "configured-care": etcdJobRules(config.controlPlane),
     "configured-services": serviceRules(config.namespaces, config.services),
     "configured-workloads": workloadRules(stackWorkloads(config), ingressBackends(config)),
     "configured-scrapes": scrapeRules({
@@ -121,7 +121,7 @@ function clusterOf({ controlPlane }: StackContext["config"]): string {
 }
 
 /** Creates the exporters for node and cluster object metrics. */
-function makeExporters(context: StackContext, platform: Platform): void {
+function createExporters(context: StackContext, platform: Platform): void {
   const { config, provider } = context;
   const { kubeStateMetrics, nodeExporter } = config.monitoring;
   if (kubeStateMetrics.enabled) {
@@ -135,7 +135,7 @@ function makeExporters(context: StackContext, platform: Platform): void {
           config.platform === "shared"
             ? Object.fromEntries([
                 ...context.connections.places.map((place) => [place, platform.nameOf(place)] as const),
-                ...Object.entries(platform.added ?? {}).map(([name, there]) => [`added-${name}`, there] as const),
+                ...Object.entries(platform.added ?? {}).map(([name, exists]) => [`added-${name}`, exists] as const),
               ])
             : undefined,
       },

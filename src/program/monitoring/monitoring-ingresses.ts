@@ -22,14 +22,14 @@ import type { StackContext } from "../context.ts";
 import type { Platform } from "../platform.ts";
 
 /** Ingresses of the monitoring's components, with a sign-in proxy for those without authentication. */
-export function makeIngresses(
+export function createIngresses(
   context: StackContext,
   platform: Platform,
   controller: IngressController | undefined,
 ): void {
   const { config, provider } = context;
   const { monitoring, ingress } = config;
-  const proxied: readonly string[] = makeProxies(context, platform);
+  const proxied: readonly string[] = createProxies(context, platform);
   const addresses = partsWithIngress(monitoring).flatMap((part) => {
     const { ingress: address } = monitoring[part];
     return address === undefined ? [] : [{ part, address }];
@@ -39,10 +39,10 @@ export function makeIngresses(
       addresses.map(({ part, address }) => [serviceOf(part), { ingress: { ...address, path: "/", api: "Ingress" } }]),
     ),
   );
-  for (const { hostnames, ...one } of shared)
+  for (const { hostnames, ...item } of shared)
     certificate(
-      `monitoring-${one.secretName}`,
-      { ...one, dnsNames: hostnames, namespace: platform.nameOf("monitoring") },
+      `monitoring-${item.secretName}`,
+      { ...item, dnsNames: hostnames, namespace: platform.nameOf("monitoring") },
       { provider },
     );
   const secrets = shared.map(({ secretName }) => secretName);
@@ -74,7 +74,7 @@ function withoutShared<Tls extends { readonly secretName: string }>(tls: Tls, sh
 }
 
 /** @returns the components that have a sign-in proxy */
-function makeProxies({ config, provider, images }: StackContext, platform: Platform): ProxiedPart[] {
+function createProxies({ config, provider, images }: StackContext, platform: Platform): ProxiedPart[] {
   const { signIn } = config.monitoring;
   if (signIn === undefined) return [];
   const urls = stackUrls(config);

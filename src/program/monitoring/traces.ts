@@ -10,7 +10,7 @@ import type { Platform } from "../platform.ts";
 import { partArgs } from "./part-args.ts";
 
 /** Creates the trace storage, and the gateway that receives the applications' traces and logs. */
-export function makeTraces(context: StackContext, platform: Platform): void {
+export function createTraces(context: StackContext, platform: Platform): void {
   const { config, provider, images } = context;
   const { zipkin, loki, victoriaLogs, collector } = config.monitoring;
   const logsUrl = stackUrls(config)["victoriaLogs"];
@@ -35,7 +35,7 @@ export function makeTraces(context: StackContext, platform: Platform): void {
         victoriaLogs: victoriaLogs.enabled,
         samplePercent: collector.samplePercent,
         redact: collector.redact,
-        metrics: takesMetrics(config.monitoring) ? metricsStore(config) : undefined,
+        metrics: acceptsMetrics(config.monitoring) ? metricsStore(config) : undefined,
       },
       { provider },
     );
@@ -43,7 +43,7 @@ export function makeTraces(context: StackContext, platform: Platform): void {
 }
 
 /** Whether the gateway has a Prometheus for the metrics of applications: the stack's, or the cluster's. */
-export function takesMetrics(monitoring: StackContext["config"]["monitoring"]): boolean {
+export function acceptsMetrics(monitoring: StackContext["config"]["monitoring"]): boolean {
   return monitoring.prometheus.otlpReceiver === true || scrapesGateway(monitoring);
 }
 

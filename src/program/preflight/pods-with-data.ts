@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { placeOf } from "../../plan/calls/index.ts";
+import { namespaceRoleOf } from "../../plan/calls/index.ts";
 import { type LiveStatefulSet, podsWithDataProblems, uncountedStatefulSets } from "../../plan/services/index.ts";
 import { autoscalersOfService } from "../../plan/workloads/index.ts";
 import { refuse } from "../../plan/util/index.ts";
@@ -23,7 +23,7 @@ export async function keepPodsWithData({ config, access }: StackContext): Promis
     const found = names.map(async (name) => {
       const identity = { apiVersion: "apps/v1", kind: "StatefulSet", name };
       const service = config.services[name];
-      const namespace = config.namespaces[placeOf(service ?? {})];
+      const namespace = config.namespaces[namespaceRoleOf(service ?? {})];
       const live = await readObject<LiveStatefulSet>(kubectl, identity, namespace);
       return podsWithDataProblems(name, Object.keys(service?.volumes ?? {}), live);
     });

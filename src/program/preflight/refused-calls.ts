@@ -1,13 +1,13 @@
 import * as pulumi from "@pulumi/pulumi";
-import { callsElsewhere, type IngressPolicy, refusalOf } from "../../plan/connections/index.ts";
+import { remoteCalls, type IngressPolicy, refusalOf } from "../../plan/connections/index.ts";
 import { readAll, readObject, withCluster } from "../cluster/cluster-reads.ts";
 import type { KubectlClient } from "../../system/kubectl.ts";
 import type { StackContext } from "../context.ts";
 import { knownCluster } from "../known-value.ts";
 
 /** Reports policies of other namespaces that deny the stack's connections. Only a warning: their owner may be about to change them. */
-export async function warnOfRefusedCalls({ config, access, connections }: StackContext): Promise<void> {
-  const calls = callsElsewhere(connections);
+export async function warnAboutDeniedCalls({ config, access, connections }: StackContext): Promise<void> {
+  const calls = remoteCalls(connections);
   if (config.offline || calls.length === 0) return;
   const cluster = await knownCluster(access);
   if (cluster === undefined) return;

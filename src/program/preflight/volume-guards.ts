@@ -3,7 +3,7 @@ import { ownerLabel, stackLabel } from "../../../components/platform/managed-lab
 import type { Config } from "../../config/parse.ts";
 import { knownImages } from "../../config/read-known-images.ts";
 import { runnerOf } from "../../config/runner.ts";
-import { placeOf } from "../../plan/calls/index.ts";
+import { namespaceRoleOf } from "../../plan/calls/index.ts";
 import type { ChartObject } from "../../plan/objects/index.ts";
 import { formatProblem, listOf, mapOf, type Problem, valueAt } from "../../plan/util/index.ts";
 import { podVolumeName, scaleOf, sharedClaimOf } from "../../plan/services/index.ts";
@@ -20,7 +20,7 @@ type Service = Config["services"][string];
  *
  * @throws with each change and its way out
  */
-export async function guardVolumesByHand({ config, access, stack }: StackContext): Promise<void> {
+export async function guardVolumesOfPlainPulumi({ config, access, stack }: StackContext): Promise<void> {
   const hasClaims = Object.values(config.services).some(({ volumes }) => Object.keys(volumes).length > 0);
   if (runnerOf(pulumi.runtime.allConfig()) !== undefined || config.offline || !hasClaims) return;
   const cluster = await knownCluster(access);
@@ -28,30 +28,30 @@ export async function guardVolumesByHand({ config, access, stack }: StackContext
   // Variables and arguments are outputs if their section has a secret.
   const plain = await knownValue(pulumi.output<unknown>(config.services));
   const services = Object.entries(plain as Readonly<Record<string, Service>>);
-  const namespaceOf = (service: Service) => config.namespaces[placeOf(service)];
+  const namespaceOf = (service: Service) => config.namespaces[namespaceRoleOf(service)];
   const namespaces = new Set(services.map(([, service]) => namespaceOf(service)));
   const kinds = "deployments,statefulsets,daemonsets,persistentvolumeclaims";
   const live = await withCluster(cluster, async (kubectl) =>
-    (await Promise.all([...namespaces].map((one) => readAll<ChartObject>(kubectl, kinds, one)))).flat(),
+    (await Promise.all([...namespaces].map((namespace) => readAll<ChartObject>(kubectl, kinds, namespace)))).flat(),
   ).catch((error: unknown) => {
     if (!pulumi.runtime.isDryRun()) throw error;
     void pulumi.log.warn(`changes of volumes are not checked: ${(error as Error).message}`);
     return [];
   });
-  const before = live.filter((one) => {
-    const { app, [stackLabel]: of, [ownerLabel]: owner = config.owner } = mapOf(one.metadata["labels"]);
-    return isServing(one) && app === one.metadata.name && of === stack && owner === config.owner;
+  const before = live.filter((item) => {
+    const { app, [stackLabel]: of, [ownerLabel]: owner = config.owner } = mapOf(item.metadata["labels"]);
+    return isServing(item) && app === item.metadata.name && of === stack && owner === config.owner;
   });
   const after = services.map(([name, service]) => {
     const workload = workloadOf(name, namespaceOf(service), service);
     // Kubernetes' own fields may move the data directory; its settings alone would then always differ from the cluster.
-    const main = listOf(service.pod?.["containers"]).filter((one) => mapOf(one)["name"] === name);
+    const main = listOf(service.pod?.["containers"]).filter((item) => mapOf(item)["name"] === name);
     const patches = Object.entries(config.patches).filter(([target]) => target.includes(name) || target.includes("*"));
     const fields = JSON.stringify([main, service.container, patches]);
     const mayDiffer = /PGDATA|volumeMounts|"(args|command|image)"/.test(fields);
-    return (mayDiffer ? before.find((one) => isSame(one, workload)) : undefined) ?? workload;
+    return (mayDiffer ? before.find((item) => isSame(item, workload)) : undefined) ?? workload;
   });
-  const bound = live.filter((one) => valueAt(one, ["spec", "volumeName"]) !== undefined);
+  const bound = live.filter((item) => valueAt(item, ["spec", "volumeName"]) !== undefined);
   const problems: Problem[] = [
     ...dataChanges({
       before,
@@ -79,12 +79,12 @@ const isSame = (a: ChartObject, b: ChartObject): boolean =>
 function workloadOf(name: string, namespace: string, service: Service): ChartObject {
   const { kind, image, command, args, env, volumes, mounts, annotations } = service;
   const all = [
-    ...Object.entries(volumes).map(([volume, one]) => {
-      const claimName = sharedClaimOf(name, kind, volume, one);
+    ...Object.entries(volumes).map(([volume, item]) => {
+      const claimName = sharedClaimOf(name, kind, volume, item);
       const source = claimName === undefined ? undefined : { persistentVolumeClaim: { claimName } };
-      return { name: source === undefined ? volume : podVolumeName(volume), mountPath: one.mountPath, source };
+      return { name: source === undefined ? volume : podVolumeName(volume), mountPath: item.mountPath, source };
     }),
-    ...Object.entries(mounts).map(([volume, one]) => ({ ...one, name: podVolumeName(volume) })),
+    ...Object.entries(mounts).map(([volume, item]) => ({ ...item, name: podVolumeName(volume) })),
   ];
   const variables = Object.entries(env).map(([variable, value]) => ({ name: variable, value }));
   return {
@@ -93,11 +93,11 @@ function workloadOf(name: string, namespace: string, service: Service): ChartObj
     metadata: { name, namespace, annotations },
     spec: {
       replicas: scaleOf(service)?.minReplicas,
-      volumeClaimTemplates: all.filter(({ source }) => source === undefined).map((one) => ({ metadata: one })),
+      volumeClaimTemplates: all.filter(({ source }) => source === undefined).map((item) => ({ metadata: item })),
       template: {
         spec: {
           containers: [{ name, image, command, args, env: variables, volumeMounts: all }],
-          volumes: all.map((one) => ({ name: one.name, ...one.source })),
+          volumes: all.map((item) => ({ name: item.name, ...item.source })),
         },
       },
     },

@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeEach, describe, expect, it } from "vitest";
-import { newPasswords, postgresFolder, postgresRelease, volumeIdFile } from "../../../src/plan/platform/index.ts";
+import { newPasswords, postgresDirectory, postgresRelease, volumeIdFile } from "../../../src/plan/platform/index.ts";
 import { shellText } from "../../../src/plan/util/index.ts";
 import { runProcess } from "../../../src/system/process.ts";
 import { openFillSource } from "../../../src/cli/backup/fill-source.ts";
@@ -130,7 +130,7 @@ describe("a database", () => {
     ["pgvector/pgvector:pg17", {}, "/var/lib/postgresql/data", undefined],
     ["redis:8", {}, "/data", undefined],
   ])("%s has its data in the right directory", (image, env, mountPath, folder) =>
-    expect(postgresFolder({ image, env }, mountPath)).toBe(folder),
+    expect(postgresDirectory({ image, env }, mountPath)).toBe(folder),
   );
 
   it("keeps the password of its data", () => {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { ArchiveVolume } from "../../../components/control-plane/archive-store.ts";
-import type { CareJobArgs } from "../../../components/control-plane/etcd-job.ts";
+import type { EtcdJobArgs } from "../../../components/control-plane/etcd-job.ts";
 import { backupFiles, EtcdBackup } from "../../../components/control-plane/etcd-backup.ts";
 import { EtcdMaintenance, maintenanceFiles } from "../../../components/control-plane/etcd-maintenance.ts";
 import { drillFiles, RestoreDrill } from "../../../components/control-plane/restore-drill.ts";
@@ -12,7 +12,7 @@ import { root } from "../../../src/system/paths.ts";
 
 /* eslint-disable @typescript-eslint/no-explicit-any -- recorded inputs have no types of their own */
 
-const common: CareJobArgs = {
+const common: EtcdJobArgs = {
   namespace: "agents",
   image: "node:0",
   etcdImage: "etcd:0",

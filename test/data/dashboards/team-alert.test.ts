@@ -10,7 +10,7 @@ import { stringify } from "yaml";
 import { alertmanagerConfig } from "../../../src/plan/monitoring/rules/alertmanager-config.ts";
 import {
   alertmanagerCredentials,
-  credentialsFolder,
+  credentialsDirectory,
 } from "../../../src/plan/monitoring/rules/alertmanager-credentials.ts";
 import { prometheusConfig } from "../../../src/plan/monitoring/scrape/prometheus.ts";
 import { binaryPath } from "../../../src/local/toolchain/programs.ts";
@@ -50,7 +50,7 @@ it.skipIf(!areBuilt)("a user-defined alert reaches only its team", async () => {
     everybody: { webhook: webhook("everybody") },
   };
   const often = { groupWaitSeconds: 0, groupIntervalSeconds: 1, repeatHours: 1 };
-  const config = alertmanagerConfig({ receivers, ...often }).replaceAll(credentialsFolder, folder);
+  const config = alertmanagerConfig({ receivers, ...often }).replaceAll(credentialsDirectory, folder);
   writeFileSync(join(folder, "alertmanager.yml"), config);
   for (const [name, text] of Object.entries(alertmanagerCredentials({ receivers })))
     writeFileSync(join(folder, name), text);

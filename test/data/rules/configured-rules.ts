@@ -1,7 +1,7 @@
 import { cpSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { alertRules } from "../../../components/monitoring/alert-rules.ts";
-import { careRules } from "../../../src/plan/control-plane/etcd-jobs/etcd-jobs.ts";
+import { etcdJobRules } from "../../../src/plan/control-plane/etcd-jobs/etcd-jobs.ts";
 import { jobRules } from "../../../src/plan/jobs/job-rules.ts";
 import { scrapeRules } from "../../../src/plan/monitoring/scrape/prometheus.ts";
 import { volumeBackupTimes } from "../../../src/plan/platform/volume-backup.ts";
@@ -57,7 +57,7 @@ const scraped = scrapeRules({
 });
 
 /** The etcd backup and maintenance settings that the tests use. */
-const cared = careRules({
+const cared = etcdJobRules({
   mode: "kubeadm",
   etcd: {
     backup: { schedule: "17 * * * *", timeZone: "Etc/UTC", recipients: [], store: {}, keep: { last: 1, days: 1 } },

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { describe, expect, test } from "vitest";
 import { withRecord } from "../../../src/config/record-file.ts";
-import { ranBy } from "../../../src/config/runner.ts";
+import { withRunner } from "../../../src/config/runner.ts";
 import type { Workspace } from "../../../src/system/files.ts";
 import { parse } from "yaml";
 import type { PushedImage } from "../../../src/engine/images/image.ts";
@@ -30,7 +30,7 @@ const secret = { QUORUM_SECRET_TOKEN: "hush" };
 
 /** The values that its program gets in addition to the stack's. */
 const asRun = ({ root }: Workspace, values: object) =>
-  ranBy("cli", withRecord({ ...values }, join(root, "cluster.dev.yaml")));
+  withRunner("cli", withRecord({ ...values }, join(root, "cluster.dev.yaml")));
 
 describe("where the Pulumi CLI runs", () => {
   test("without the user's own backend, in a separate directory, with local state and a passphrase that is generated once", () => {

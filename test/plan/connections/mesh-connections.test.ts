@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
-import { meshPart, type MeshConnectionNeeds } from "../../../src/plan/connections/mesh-connections.ts";
-import { type Endpoint, isParty } from "../../../src/plan/calls/peers.ts";
+import { meshGraph, type MeshConnectionInputs } from "../../../src/plan/connections/mesh-connections.ts";
+import { type Endpoint, isPeer } from "../../../src/plan/calls/peers.ts";
 
 const network = { inside: [], apiServers: ["10.0.0.1"], nodes: ["10.0.0.1"], apiPorts: [6443] };
-const needs: MeshConnectionNeeds = {
+const needs: MeshConnectionInputs = {
   mesh: { mode: "install" },
   namespaces: { mesh: "istio-system" },
   services: { web: {}, legacy: { mesh: false } },
@@ -11,15 +11,15 @@ const needs: MeshConnectionNeeds = {
   monitoring: { prometheus: { enabled: true } },
 };
 const name = (one: Endpoint) =>
-  isParty(one)
+  isPeer(one)
     ? one.app
     : one.kind === "everyone"
       ? `all of ${one.place}`
       : one.kind === "controller"
         ? `in ${one.namespace}`
         : one.kind;
-const shown = (more: Partial<MeshConnectionNeeds>) => {
-  const graph = meshPart({ ...needs, ...more }, network);
+const shown = (more: Partial<MeshConnectionInputs>) => {
+  const graph = meshGraph({ ...needs, ...more }, network);
   return {
     parties: graph.parties.map(({ place, app }) => `${place}/${app}`),
     connections: graph.connections.map(({ from, to, port }) => `${name(from)} → ${name(to)}:${port}`).sort(),
@@ -66,7 +66,7 @@ describe("connections of the mesh's components", () => {
 
   test("let istiod fetch the keys of token issuers, and connect to no other address", () => {
     const reached = (jwt: object) =>
-      meshPart({ ...needs, mesh: { mode: "install", jwt } }, network).connections.flatMap(({ from, to, port }) =>
+      meshGraph({ ...needs, mesh: { mode: "install", jwt } }, network).connections.flatMap(({ from, to, port }) =>
         to.kind === "subnet" ? [`${name(from)} → ${to.subnet}:${port}`] : [],
       );
     expect(reached({ jwksUri: "https://id.example.com/keys" })).toEqual(["istiod → 0.0.0.0/0:443"]);

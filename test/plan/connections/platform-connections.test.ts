@@ -1,13 +1,13 @@
 import { describe, expect, test } from "vitest";
-import { type Endpoint, isParty } from "../../../src/plan/calls/peers.ts";
-import { tablePart } from "../../../src/plan/connections/platform-connections.ts";
-import type { PlatformNeeds } from "../../../src/plan/catalog/platform-parts.ts";
+import { type Endpoint, isPeer } from "../../../src/plan/calls/peers.ts";
+import { catalogGraph } from "../../../src/plan/connections/platform-connections.ts";
+import type { PlatformInputs } from "../../../src/plan/catalog/platform-parts.ts";
 
 const network = { inside: [], apiServers: ["10.0.0.1"], nodes: ["10.0.0.1"], apiPorts: [6443] };
-const name = (one: Endpoint) => (isParty(one) ? one.app : one.kind);
-const connectionsOf = (stack: Partial<PlatformNeeds>, prometheus = true) => {
+const name = (one: Endpoint) => (isPeer(one) ? one.app : one.kind);
+const connectionsOf = (stack: Partial<PlatformInputs>, prometheus = true) => {
   const needs = { ingress: { controller: "existing" }, monitoring: { prometheus: { enabled: prometheus } } } as const;
-  const { parties, connections } = tablePart({ ...needs, ...stack }, network);
+  const { parties, connections } = catalogGraph({ ...needs, ...stack }, network);
   return {
     parties: parties.map(({ place, app }) => `${place}/${app}`),
     connections: connections.map(({ from, to, port }) => `${name(from)} → ${name(to)}: ${port}`),
@@ -44,7 +44,7 @@ describe("connections of the components in the platform table", () => {
       ["kiali → api-server: 6443", "outside → kiali: 20001"],
     ],
     ["registry/registry", { registry: { kind: "distribution" } }, ["outside → registry: 5000"]],
-  ] satisfies [string, Partial<PlatformNeeds>, string[]][])("of %s match its row", (party, stack, connections) => {
+  ] satisfies [string, Partial<PlatformInputs>, string[]][])("of %s match its row", (party, stack, connections) => {
     expect(connectionsOf(stack)).toEqual({ parties: [party], connections });
   });
 

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { planConnections } from "../../../src/plan/connections/connections.ts";
-import { callsElsewhere, type IngressPolicy, refusalOf } from "../../../src/plan/connections/refused-calls.ts";
+import { remoteCalls, type IngressPolicy, refusalOf } from "../../../src/plan/connections/refused-calls.ts";
 import { aService, connectionSettings } from "./connection-settings.ts";
 
 const settings = connectionSettings({ services: { shop: aService({ calls: ["redis.data:6379"] }) } });
-const [call] = callsElsewhere(planConnections(settings));
+const [call] = remoteCalls(planConnections(settings));
 const policy = (
   ingress: IngressPolicy["spec"]["ingress"],
   more: Partial<IngressPolicy["spec"]> = {},

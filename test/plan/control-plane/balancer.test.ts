@@ -35,7 +35,7 @@ import { controlPlaneLayout } from "../../../src/plan/control-plane/balancer/bal
 import { imageCatalog } from "../../../src/config/parse.ts";
 import { ensureCheckers, findProgram } from "../../../src/local/packages.ts";
 import { members, settings } from "./settings.ts";
-import { placeComponents } from "../../../src/plan/control-plane/layout/topology.ts";
+import { assignComponents } from "../../../src/plan/control-plane/layout/topology.ts";
 
 const haproxy: BalancerSettings = { kind: "haproxy", address: "192.0.2.200", port: 8443 };
 const kubeVip: BalancerSettings = { kind: "kube-vip", address: "192.0.2.200" };
@@ -150,7 +150,7 @@ describe("the plan of a control plane behind its own load balancer", () => {
 
 describe("invalid load balancer settings", () => {
   const textsOf = (input: KubeadmSettings) =>
-    balancerProblems(input, placeComponents(input)).map(({ key, text }) => `${key} ${text}`);
+    balancerProblems(input, assignComponents(input)).map(({ key, text }) => `${key} ${text}`);
   const key = "quorum:controlPlane.balancer";
   const free = "set a free address of the hosts' network";
 

@@ -3,14 +3,14 @@ import { describe, expect, it } from "vitest";
 import { compareCluster } from "../../../src/plan/control-plane/cluster-differences.ts";
 import {
   clusterLines,
-  clusterNews,
-  planBeside,
-  reportCluster,
+  driftLines,
+  planWithLiveMembers,
+  controlPlaneDrift,
 } from "../../../src/plan/control-plane/cluster-report.ts";
-import type { ClusterState } from "../../../src/plan/control-plane/operations/cluster-state.ts";
+import type { ControlPlaneStatus } from "../../../src/plan/control-plane/operations/cluster-state.ts";
 import { planControlPlane } from "../../../src/plan/control-plane/control-plane.ts";
 import type { KubeadmSettings } from "../../../src/plan/control-plane/layout/host-settings.ts";
-import { asFound } from "../../../src/plan/control-plane/plan-change.ts";
+import { statusOfPlan } from "../../../src/plan/control-plane/plan-change.ts";
 import { etcd, haproxy, layout, ownEvents, redundant } from "./layouts.ts";
 
 const worker = { role: "worker" as const };
@@ -33,7 +33,7 @@ interface Case {
 
 const plans = ({ from, to, dead = [] }: Omit<Case, "expected">) => {
   const plan = planControlPlane(to);
-  return { plan, found: asFound(planControlPlane(from), dead) };
+  return { plan, found: statusOfPlan(planControlPlane(from), dead) };
 };
 
 describe("a running cluster compared with its plan", () => {
@@ -190,9 +190,9 @@ describe("a running cluster compared with its plan", () => {
   });
 });
 
-const reportOf = (change: Omit<Case, "expected">, more: Partial<ClusterState> = {}) => {
+const reportOf = (change: Omit<Case, "expected">, more: Partial<ControlPlaneStatus> = {}) => {
   const { plan, found } = plans(change);
-  return { plan, report: reportCluster(plan, { ...found, ...more }) };
+  return { plan, report: controlPlaneDrift(plan, { ...found, ...more }) };
 };
 const linesOf = (change: Omit<Case, "expected">) => {
   const { plan, report } = reportOf(change);
@@ -205,7 +205,7 @@ describe("the status of a running cluster", () => {
     expect(clusterLines(plan, { value: report })).toEqual([
       "cluster test now: 3 etcd members (a b c), all healthy, 1 can fail",
     ]);
-    expect(clusterNews(plan, { value: report })).toEqual([]);
+    expect(driftLines(plan, { value: report })).toEqual([]);
   });
 
   it("is shown next to the file's plan, with the command that reconciles them", () => {
@@ -226,7 +226,7 @@ describe("the status of a running cluster", () => {
 
   it("is the reason if the cluster is unreachable", () => {
     const { plan } = reportOf({ from: layout(three), to: layout(three) });
-    expect(clusterNews(plan, { reason: "no response within 5 s" })).toEqual([
+    expect(driftLines(plan, { reason: "no response within 5 s" })).toEqual([
       "cluster test is unreachable: no response within 5 s; etcd members: the file plans 3 (a b c), 1 can fail",
     ]);
   });
@@ -235,7 +235,7 @@ describe("the status of a running cluster", () => {
 describe("a plan never shows more failure tolerance than the cluster has", () => {
   const lost = (change: Omit<Case, "expected">, ...hosts: string[]) => {
     const { plan, report } = reportOf(change);
-    const { tolerance, losses } = planBeside(plan, report);
+    const { tolerance, losses } = planWithLiveMembers(plan, report);
     return [tolerance, ...hosts.map((host) => losses.find(({ what }) => what === host)?.writes)];
   };
 

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { clusterScript, parseCluster } from "../../../src/plan/control-plane/operations/cluster-state.ts";
+import { clusterScript, parseControlPlaneStatus } from "../../../src/plan/control-plane/operations/cluster-state.ts";
 import { planControlPlane } from "../../../src/plan/control-plane/control-plane.ts";
 import { wholeScript } from "../../../src/cli/control-plane/run-operation.ts";
 import { BareHost } from "./bare-host.ts";
@@ -49,7 +49,7 @@ describe("a host's report on its cluster", () => {
 
   it("is parsed completely, including unreachable members", () => {
     const member = { cluster: "main", learner: false, answers: true, leads: false };
-    expect(parseCluster(plan, ask())).toEqual({
+    expect(parseControlPlaneStatus(plan, ask())).toEqual({
       value: {
         hosts: [
           {
@@ -97,33 +97,35 @@ describe("a host's report on its cluster", () => {
 
   it("has only the members while no API server responds", () => {
     host.program("kubectl", "exit 1");
-    expect(parseCluster(plan, ask())).toMatchObject({ value: { nodes: [], members: { length: 4 } } });
+    expect(parseControlPlaneStatus(plan, ask())).toMatchObject({ value: { nodes: [], members: { length: 4 } } });
   });
 
   it("is an error reason once the quorum is lost", () => {
     host.program("etcdctl", "exit 1");
-    expect(parseCluster(plan, ask())).toEqual({
+    expect(parseControlPlaneStatus(plan, ask())).toEqual({
       reason: "no etcd member reports the others, as after a lost quorum",
     });
   });
 
   it("counts only for the host's own cluster", () => {
     host.write(`${folder}/cluster`, "other\n");
-    expect(parseCluster(plan, ask())).toEqual({ reason: "h0 belongs to other" });
+    expect(parseControlPlaneStatus(plan, ask())).toEqual({ reason: "h0 belongs to other" });
   });
 });
 
 it("a new machine belongs to no cluster", () => {
-  expect(parseCluster(plan, ask())).toBeUndefined();
+  expect(parseControlPlaneStatus(plan, ask())).toBeUndefined();
 });
 
 it("a node has no address until its cloud provider sets it", () => {
   const answer = `cluster test\nmain-member ${memberList.split("\n")[0] ?? ""}\nnode h0\t\t\t\tFalse\t\tv1.37.2\nhost h0`;
-  expect(parseCluster(plan, new Map([["h0", answer]]))).toMatchObject({ value: { nodes: [{ addresses: [] }] } });
+  expect(parseControlPlaneStatus(plan, new Map([["h0", answer]]))).toMatchObject({
+    value: { nodes: [{ addresses: [] }] },
+  });
 });
 
 it("a truncated response is rejected", () => {
-  expect(() => parseCluster(plan, new Map([["h0", "cluster test\nmain-member 29"]]))).toThrow(
+  expect(() => parseControlPlaneStatus(plan, new Map([["h0", "cluster test\nmain-member 29"]]))).toThrow(
     "the report of h0 is incomplete",
   );
 });

@@ -4,7 +4,7 @@ import { expect } from "vitest";
 import { parse } from "yaml";
 import { planControlPlane } from "../../../src/plan/control-plane/control-plane.ts";
 import {
-  beginEncryption,
+  startEncryption,
   firstReads,
   memberReads,
   sealEncryption,
@@ -77,7 +77,7 @@ export class World {
   begin(encryption: EncryptionSettings): void {
     const context = this.#context(encryption);
     const [first, ...others] = this.members as [Member, ...Member[]];
-    first.host.run(lines(prelude, beginEncryption(context)));
+    first.host.run(lines(prelude, startEncryption(context)));
     const ticket = first.host.run(this.#sealing(context));
     for (const [index, member] of others.entries()) member.host.run(this.#joining(context, index + 1, false), ticket);
     this.#live();

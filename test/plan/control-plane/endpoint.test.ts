@@ -4,7 +4,7 @@ import { planControlPlane } from "../../../src/plan/control-plane/control-plane.
 import { endpointProblems } from "../../../src/plan/control-plane/endpoint-problems.ts";
 import type { KubeadmSettings } from "../../../src/plan/control-plane/layout/host-settings.ts";
 import { endpointOperation, previousEndpoint } from "../../../src/plan/control-plane/operations/endpoint.ts";
-import { asFound } from "../../../src/plan/control-plane/plan-change.ts";
+import { statusOfPlan } from "../../../src/plan/control-plane/plan-change.ts";
 import { FakeHost } from "./fake-host.ts";
 import { haproxy, layout } from "./layouts.ts";
 
@@ -14,7 +14,7 @@ const balanced = layout(hosts, haproxy);
 
 function changeOf(from: KubeadmSettings, settings: KubeadmSettings, dead: readonly string[] = []) {
   const plan = planControlPlane(settings);
-  const found = asFound(planControlPlane(from), dead);
+  const found = statusOfPlan(planControlPlane(from), dead);
   const context = { settings, plan, images: { haproxy: "haproxy:1", keepalived: "keepalived:1" } };
   return [context, found, previousEndpoint(plan, found) ?? ""] as const;
 }

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { planControlPlane } from "../../../src/plan/control-plane/control-plane.ts";
 import { findingsScript, parseFindings } from "../../../src/plan/control-plane/members/host-findings.ts";
-import { mendProblems } from "../../../src/plan/control-plane/operations/repair-member.ts";
+import { repairProblems } from "../../../src/plan/control-plane/operations/repair-member.ts";
 import { etcdFunctions, etcdUtility, spareLine } from "../../../src/plan/control-plane/members/operation.ts";
 import { lines, prelude } from "../../../src/plan/util/shell.ts";
 import { wholeScript } from "../../../src/cli/control-plane/run-operation.ts";
@@ -73,7 +73,7 @@ describe("with an alarm", () => {
     const plan = planControlPlane(members(3));
     const findings = ["h0", "h1", "h2"].map((name) => parseFindings(name, host.run(findingsScript(name)).stdout));
     expect(findings.map(({ etcd, alarm }) => [etcd, alarm])).toEqual(three.map(() => ["answers", "CORRUPT"]));
-    expect(mendProblems(plan, "h1", findings)).toEqual([]);
+    expect(repairProblems(plan, "h1", findings)).toEqual([]);
   });
 });
 

@@ -1,19 +1,19 @@
 import { describe, expect, it } from "vitest";
 import { makeIdentity } from "../../../components/programs/etcd-care/age.mjs";
 import {
-  careEndpoints,
-  careImages,
-  careOf,
-  carePart,
-  careRules,
-  type CareSettings,
-  careWarnings,
+  etcdJobEndpoints,
+  etcdJobImages,
+  etcdJobsOf,
+  etcdJobGraph,
+  etcdJobRules,
+  type EtcdJobSettings,
+  etcdJobWarnings,
   certificateServers,
   type EtcdBackupSettings,
   storePort,
-  withoutCare,
+  withoutEtcdJobs,
 } from "../../../src/plan/control-plane/etcd-jobs/etcd-jobs.ts";
-import { careProblems } from "../../../src/plan/control-plane/etcd-jobs/etcd-job-checks.ts";
+import { etcdJobProblems } from "../../../src/plan/control-plane/etcd-jobs/etcd-job-checks.ts";
 import type { KubeadmSettings } from "../../../src/plan/control-plane/layout/host-settings.ts";
 import { members, settings } from "./settings.ts";
 
@@ -31,14 +31,14 @@ const care = {
   backup: { ...timed, recipients: [recipient], store: { s3 }, keep: { last: 24, days: 30 } },
   maintenance: { ...timed, enabled: true, quotaPercent: 80, freeMiB: 200, dryRun: false },
   drill: { ...timed, enabled: true, memoryMiB: 1024 },
-} satisfies CareSettings;
+} satisfies EtcdJobSettings;
 
 /** A control plane with these etcd backup and maintenance settings. */
-function cared(more: CareSettings = care, of: KubeadmSettings = settings()) {
+function cared(more: EtcdJobSettings = care, of: KubeadmSettings = settings()) {
   return { mode: "kubeadm" as const, ...of, etcd: { ...of.etcd, ...more } };
 }
 
-const to = ({ connections }: ReturnType<typeof carePart>, app: string) =>
+const to = ({ connections }: ReturnType<typeof etcdJobGraph>, app: string) =>
   connections
     .filter(({ from }) => "app" in from && from.app === app)
     .map(
@@ -49,29 +49,29 @@ const to = ({ connections }: ReturnType<typeof carePart>, app: string) =>
 
 describe("etcd backup and maintenance", () => {
   it("includes every requested task, and a restore drill only with a backup", () => {
-    expect(Object.values(careOf(cared())).every((one) => one !== undefined)).toBe(true);
-    expect(careOf(cared({ drill: care.drill }))).toEqual({
+    expect(Object.values(etcdJobsOf(cared())).every((one) => one !== undefined)).toBe(true);
+    expect(etcdJobsOf(cared({ drill: care.drill }))).toEqual({
       backup: undefined,
       maintenance: undefined,
       drill: undefined,
     });
-    expect(careOf(cared({ maintenance: { ...care.maintenance, enabled: false } })).maintenance).toBeUndefined();
-    expect(careOf({ mode: "existing" })).toEqual({});
+    expect(etcdJobsOf(cared({ maintenance: { ...care.maintenance, enabled: false } })).maintenance).toBeUndefined();
+    expect(etcdJobsOf({ mode: "existing" })).toEqual({});
   });
 
   it("queries every member of the plan, and checks every certificate", () => {
     const three = cared(care, members(3, { endpoint: "k8s.example.com:6443" }));
-    expect(careEndpoints(three)).toEqual({
+    expect(etcdJobEndpoints(three)).toEqual({
       main: ["https://192.0.2.1:2379", "https://192.0.2.2:2379", "https://192.0.2.3:2379"],
       events: [],
     });
     expect(certificateServers(three)).toHaveLength(9);
     const own = cared(care, settings({ etcd: { events: "own", quotaMiB: 2048, roundTripMillis: 10 } }));
-    expect(careEndpoints(own).events).toEqual(["https://192.0.2.11:2479"]);
+    expect(etcdJobEndpoints(own).events).toEqual(["https://192.0.2.11:2479"]);
   });
 
   it("connects only to etcd and its store", () => {
-    const part = carePart(cared());
+    const part = etcdJobGraph(cared());
     expect(part.parties.map(({ place, app }) => `${place}/${app}`)).toEqual([
       "agents/etcd-backup",
       "agents/etcd-maintenance",
@@ -80,13 +80,13 @@ describe("etcd backup and maintenance", () => {
     expect(to(part, "etcd-backup")).toEqual(["0.0.0.0/0:443", "192.0.2.11:2379"]);
     expect(to(part, "etcd-maintenance")).toEqual(["192.0.2.11:2379", "192.0.2.11:2380", "192.0.2.11:6443"]);
     expect(to(part, "restore-drill")).toEqual(["0.0.0.0/0:443"]);
-    const folder = carePart(cared({ ...care, backup: { ...care.backup, store: { folder: "/mnt" } } }));
+    const folder = etcdJobGraph(cared({ ...care, backup: { ...care.backup, store: { folder: "/mnt" } } }));
     expect(to(folder, "restore-drill")).toEqual([]);
     const near = { ...s3, outbound: { subnet: "192.0.2.0/24", port: 9000, protocol: "TCP" as const } };
-    expect(to(carePart(cared({ ...care, backup: { ...care.backup, store: { s3: near } } })), "restore-drill")).toEqual([
-      "192.0.2.0/24:9000",
-    ]);
-    expect(carePart({ mode: "existing" }).parties).toEqual([]);
+    expect(
+      to(etcdJobGraph(cared({ ...care, backup: { ...care.backup, store: { s3: near } } })), "restore-drill"),
+    ).toEqual(["192.0.2.0/24:9000"]);
+    expect(etcdJobGraph({ mode: "existing" }).parties).toEqual([]);
   });
 
   it.each([
@@ -96,14 +96,14 @@ describe("etcd backup and maintenance", () => {
   ])("finds the port of %s", (endpoint, port) => expect(storePort(endpoint)).toBe(port));
 
   it("needs rclone only for an object store", () => {
-    expect(careImages(cared())).toEqual(["node", "etcd", "rclone"]);
-    expect(careImages(cared({ maintenance: care.maintenance }))).toEqual(["node", "etcd"]);
-    expect(careImages(cared({}))).toEqual([]);
-    expect(careImages(withoutCare(cared(), { backup: true }))).toEqual(["node", "etcd"]);
+    expect(etcdJobImages(cared())).toEqual(["node", "etcd", "rclone"]);
+    expect(etcdJobImages(cared({ maintenance: care.maintenance }))).toEqual(["node", "etcd"]);
+    expect(etcdJobImages(cared({}))).toEqual([]);
+    expect(etcdJobImages(withoutEtcdJobs(cared(), { backup: true }))).toEqual(["node", "etcd"]);
   });
 
   it("records each task's maximum age for its alerts", () => {
-    const rules = careRules(cared({ ...care, drill: { ...care.drill, schedule: "47 3 * * *" } }));
+    const rules = etcdJobRules(cared({ ...care, drill: { ...care.drill, schedule: "47 3 * * *" } }));
     expect(rules).toMatch(/max_age_seconds\n\s+expr: vector\(7800\)\n\s+labels:\n\s+task: backup/);
     // One day, plus an hour to start and an hour to run.
     expect(rules).toMatch(/max_age_seconds\n\s+expr: vector\(93600\)\n\s+labels:\n\s+task: drill/);
@@ -121,19 +121,19 @@ describe("warnings", () => {
     ["no restore drill", cared({ ...care, drill: { ...care.drill, enabled: false } }), true, /drill is off/],
     ["no monitoring of its metrics", cared(), false, /is not monitored/],
   ])("report %s", (_, controlPlane, watched, text) => {
-    expect(careWarnings(controlPlane, watched)).toEqual([expect.stringMatching(text)]);
+    expect(etcdJobWarnings(controlPlane, watched)).toEqual([expect.stringMatching(text)]);
   });
 
   it("are empty if everything is configured, on local hosts and on an existing cluster", () => {
-    expect(careWarnings(cared(), true)).toEqual([]);
-    expect(careWarnings(cared({}, settings({ local: true })), true)).toEqual([]);
-    expect(careWarnings({ mode: "existing" }, false)).toEqual([]);
+    expect(etcdJobWarnings(cared(), true)).toEqual([]);
+    expect(etcdJobWarnings(cared({}, settings({ local: true })), true)).toEqual([]);
+    expect(etcdJobWarnings({ mode: "existing" }, false)).toEqual([]);
   });
 });
 
 describe("validation", () => {
   const problems = (more: Partial<EtcdBackupSettings>, local = false, localPath = true) =>
-    careProblems({ local, etcd: { ...care, backup: { ...care.backup, ...more } } }, { localPath }).map(
+    etcdJobProblems({ local, etcd: { ...care, backup: { ...care.backup, ...more } } }, { localPath }).map(
       ({ key, text }) => `${key} ${text}`,
     );
 
@@ -189,6 +189,6 @@ describe("validation", () => {
       maintenance: { ...care.maintenance, schedule: "y" },
       drill: { ...care.drill, schedule: "z" },
     };
-    expect(careProblems({ local: false, etcd }, { localPath: true })).toHaveLength(5);
+    expect(etcdJobProblems({ local: false, etcd }, { localPath: true })).toHaveLength(5);
   });
 });

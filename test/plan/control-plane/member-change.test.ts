@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import {
   type MemberChange,
   planMemberChange,
-  standingOf,
+  healthOf,
 } from "../../../src/plan/control-plane/members/member-change.ts";
 import { formatProblem } from "../../../src/plan/util/problems.ts";
 
@@ -90,7 +90,7 @@ describe("any change of members", () => {
       fc.property(change, (one) => {
         const { steps, problems } = planMemberChange(one);
         const alive = one.from.filter((member) => !one.dead.includes(member)).length;
-        if (standingOf(one.from.length, alive).tolerance < 0) {
+        if (healthOf(one.from.length, alive).tolerance < 0) {
           expect(problems).toHaveLength(1);
           return;
         }
@@ -100,7 +100,7 @@ describe("any change of members", () => {
         const living = new Set(one.from.filter((member) => !one.dead.includes(member)));
         const learners = new Set<string>();
         for (const { action, member, before, after } of steps) {
-          expect(before).toEqual(standingOf(voters.size, living.size));
+          expect(before).toEqual(healthOf(voters.size, living.size));
           expect(learners.size).toBeLessThanOrEqual(1);
           if (action === "add learner") learners.add(member);
           if (action === "promote learner") {
@@ -112,7 +112,7 @@ describe("any change of members", () => {
             expect(voters.delete(member)).toBe(true);
             living.delete(member);
           }
-          expect(after).toEqual(standingOf(voters.size, living.size));
+          expect(after).toEqual(healthOf(voters.size, living.size));
           expect(living.size).toBeGreaterThanOrEqual(after.quorum);
           expect(voters.size).toBeLessThanOrEqual(Math.max(one.from.length, one.to.length) + 1);
         }
@@ -126,7 +126,7 @@ describe("any change of members", () => {
     fc.assert(
       fc.property(change, ({ from, to }) => {
         const { steps } = planMemberChange({ from, to, dead: [] });
-        const ends = [from, to].map(({ length }) => standingOf(length, length).tolerance);
+        const ends = [from, to].map(({ length }) => healthOf(length, length).tolerance);
         for (const { after } of steps) expect(after.tolerance).toBeGreaterThanOrEqual(Math.min(...ends));
       }),
     );

@@ -11,7 +11,7 @@ import {
   wrongClocks,
 } from "../../../src/plan/control-plane/members/host-findings.ts";
 import type { KubeadmSettings } from "../../../src/plan/control-plane/layout/host-settings.ts";
-import { mendOperation, mendProblems } from "../../../src/plan/control-plane/operations/repair-member.ts";
+import { repairOperation, repairProblems } from "../../../src/plan/control-plane/operations/repair-member.ts";
 import { joinedOperation, recoverOperation } from "../../../src/plan/control-plane/operations/recover.ts";
 import { recoverProblems, sourceProblems } from "../../../src/plan/control-plane/operations/recover-problems.ts";
 import {
@@ -293,7 +293,7 @@ Healthy voters of all voters of etcd, and how many more can fail without stoppin
     ["other running hosts", recoverOperation({ ...recovery, findings: [found("h0"), found("h1"), gone("h2")] })],
     ["several members on a host", recoverOperation({ ...recovery, context: several, findings: [found("a")] })],
     ["the end", joinedOperation(three.plan)],
-    ["a member", mendOperation(three.plan, three.plan.hosts[1]!, three.plan.hosts[0]!, "i")],
+    ["a member", repairOperation(three.plan, three.plan.hosts[1]!, three.plan.hosts[0]!, "i")],
   ])("consists of shell scripts: %s", (_, { steps }) => {
     for (const { script } of steps) execFileSync("bash", ["-n"], { input: script, stdio: "pipe" });
   });
@@ -475,7 +475,7 @@ describe("a broken member", () => {
   ];
 
   it("copies the data from the others, and votes only once it has caught up", () => {
-    const operation = mendOperation(three.plan, three.plan.hosts[1]!, three.plan.hosts[0]!, "i");
+    const operation = repairOperation(three.plan, three.plan.hosts[1]!, three.plan.hosts[0]!, "i");
     expect(
       operation.steps.map(({ host, standing }) => [host, standing?.after.voters, standing?.after.tolerance]),
     ).toEqual([
@@ -506,7 +506,7 @@ describe("a broken member", () => {
       /the other members \(h0 and h2\) have no quorum; run .*recover/,
     ],
   ])("of %s", (_, plan, name, findings, expected) => {
-    const problems = shown(mendProblems(plan, name, findings));
+    const problems = shown(repairProblems(plan, name, findings));
     expect(problems).toHaveLength(expected === undefined ? 0 : 1);
     if (expected !== undefined) expect(problems[0]).toMatch(expected);
   });

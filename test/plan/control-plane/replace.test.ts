@@ -6,7 +6,7 @@ import {
   parseFindings,
   unreachableHost,
 } from "../../../src/plan/control-plane/members/host-findings.ts";
-import { isBeingLetIn, replaceOperation } from "../../../src/plan/control-plane/operations/replace.ts";
+import { isJoining, replaceOperation } from "../../../src/plan/control-plane/operations/replace.ts";
 import { FakeHost } from "./fake-host.ts";
 import { members } from "./settings.ts";
 
@@ -76,20 +76,20 @@ describe("a new machine that an earlier run has started to add", () => {
   };
 
   it("is detected while it joins, as a member and as a worker", () => {
-    expect(isBeingLetIn(plan, hostOf("h2"), found("h2"))).toBe(false);
-    expect(isBeingLetIn(plan, hostOf("h2"), found("h2", "join.started"))).toBe(true);
-    expect(isBeingLetIn(plan, hostOf("w"), found("w"))).toBe(true);
+    expect(isJoining(plan, hostOf("h2"), found("h2"))).toBe(false);
+    expect(isJoining(plan, hostOf("h2"), found("h2", "join.started"))).toBe(true);
+    expect(isJoining(plan, hostOf("w"), found("w"))).toBe(true);
   });
 
   it("is detected by its etcd once it has joined as a member; a worker has none", () => {
     expect(found("h2", "join.started", "join.done").joined).toBe("whole");
-    expect(isBeingLetIn(plan, hostOf("h2"), found("h2"))).toBe(false);
-    expect(isBeingLetIn(plan, hostOf("w"), found("w"))).toBe(true);
+    expect(isJoining(plan, hostOf("h2"), found("h2"))).toBe(false);
+    expect(isJoining(plan, hostOf("w"), found("w"))).toBe(true);
   });
 
   it("excludes a machine of another cluster, and an unreachable one", () => {
     const other = { ...found("h2", "join.started"), cluster: "other" };
-    expect(isBeingLetIn(plan, hostOf("h2"), other)).toBe(false);
-    expect(isBeingLetIn(plan, hostOf("h2"), unreachableHost("h2", "no route to host"))).toBe(false);
+    expect(isJoining(plan, hostOf("h2"), other)).toBe(false);
+    expect(isJoining(plan, hostOf("h2"), unreachableHost("h2", "no route to host"))).toBe(false);
   });
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { requirementsOf, reservedOf } from "../../../src/plan/control-plane/layout/requirements.ts";
-import { placeComponents } from "../../../src/plan/control-plane/layout/topology.ts";
+import { assignComponents } from "../../../src/plan/control-plane/layout/topology.ts";
 import { settings } from "./settings.ts";
 
 describe("the resources that are reserved on a machine", () => {
@@ -21,20 +21,20 @@ it("a host's table row: minimum, recommended, and what remains if the size is kn
     a: { address: "192.0.2.11", role: "control-plane" as const, cpus: 4, memoryMiB: 16_384 },
     w: { address: "192.0.2.12", role: "worker" as const },
   };
-  expect(requirementsOf(placeComponents(settings({ hosts })), hosts)).toEqual([
+  expect(requirementsOf(assignComponents(settings({ hosts })), hosts)).toEqual([
     {
       host: "a",
-      cpus: { least: 2, usual: 4 },
-      memoryMiB: { least: 2048, usual: 8192 },
-      diskGiB: { least: 8, usual: 20 },
+      cpus: { least: 2, defaults: 4 },
+      memoryMiB: { least: 2048, defaults: 8192 },
+      diskGiB: { least: 8, defaults: 20 },
       reserved: { cpuMillis: 80, memoryMiB: 2663 },
       allocatable: { cpuMillis: 3920, memoryMiB: 13_557 },
     },
     {
       host: "w",
-      cpus: { least: 1, usual: 2 },
-      memoryMiB: { least: 1024, usual: 4096 },
-      diskGiB: { least: 10, usual: 40 },
+      cpus: { least: 1, defaults: 2 },
+      memoryMiB: { least: 1024, defaults: 4096 },
+      diskGiB: { least: 10, defaults: 40 },
       reserved: undefined,
       allocatable: undefined,
     },

@@ -2,7 +2,7 @@ import { rmSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { planControlPlane } from "../../../src/plan/control-plane/control-plane.ts";
 import type { KubeadmSettings } from "../../../src/plan/control-plane/layout/host-settings.ts";
-import type { ClusterState } from "../../../src/plan/control-plane/operations/cluster-state.ts";
+import type { ControlPlaneStatus } from "../../../src/plan/control-plane/operations/cluster-state.ts";
 import {
   afterUp,
   joiningHosts,
@@ -10,7 +10,7 @@ import {
   resizeBefore,
   upOutline,
 } from "../../../src/plan/control-plane/operations/resize.ts";
-import { asFound } from "../../../src/plan/control-plane/plan-change.ts";
+import { statusOfPlan } from "../../../src/plan/control-plane/plan-change.ts";
 import { resizeProblems } from "../../../src/plan/control-plane/resize-problems.ts";
 import { FakeHost } from "./fake-host.ts";
 import { etcd, haproxy, layout, ownEvents, redundant } from "./layouts.ts";
@@ -24,13 +24,13 @@ interface Change {
   readonly from: KubeadmSettings;
   readonly to: KubeadmSettings;
   readonly dead?: readonly string[];
-  readonly found?: Partial<ClusterState>;
+  readonly found?: Partial<ControlPlaneStatus>;
 }
 
 const inputOf = ({ from, to, dead = [], found }: Change) => ({
   settings: to,
   plan: planControlPlane(to),
-  found: { ...asFound(planControlPlane(from), dead), ...found },
+  found: { ...statusOfPlan(planControlPlane(from), dead), ...found },
   dead,
   abandoned: [],
 });
@@ -172,7 +172,7 @@ describe("the steps", () => {
 
   it("stop a host's additional members that an interrupted run has left", () => {
     const to = layout(three, haproxy);
-    const { hosts } = asFound(planControlPlane(to), []);
+    const { hosts } = statusOfPlan(planControlPlane(to), []);
     const left = hosts.map((one) => (one.host === "a" ? { ...one, pods: [...one.pods, "etcd", "etcd2"] } : one));
     expect(steps({ from: to, to, found: { hosts: left } })).toEqual(["all: up", "a: ends etcd2"]);
   });
@@ -190,7 +190,7 @@ describe("the steps", () => {
 
 describe("a host with a changed address", () => {
   const down = (name: string) => {
-    const { nodes, members } = asFound(planControlPlane(layout(three)), [name]);
+    const { nodes, members } = statusOfPlan(planControlPlane(layout(three)), [name]);
     return { nodes, members };
   };
   const moved = (name: string, more: Partial<KubeadmSettings> = {}): Change => ({
@@ -267,7 +267,7 @@ describe("is rejected", () => {
     ],
     [
       "a remaining host is down",
-      { ...smaller, found: asFound(planControlPlane(layout(five)), ["c"]) },
+      { ...smaller, found: statusOfPlan(planControlPlane(layout(five)), ["c"]) },
       /^quorum:controlPlane\.hosts\.c: its etcd member is down, .*; start it, or run `npm run control-plane -- replace c`$/,
     ],
     ["etcd accepts no writes", { ...smaller, found: { alarms: ["NOSPACE"] } }, /^etcd has the alarm NOSPACE/],

@@ -2,22 +2,22 @@ import { rmSync } from "node:fs";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { planControlPlane } from "../../../src/plan/control-plane/control-plane.ts";
 import type { KubeadmSettings } from "../../../src/plan/control-plane/layout/host-settings.ts";
-import type { ClusterState } from "../../../src/plan/control-plane/operations/cluster-state.ts";
+import type { ControlPlaneStatus } from "../../../src/plan/control-plane/operations/cluster-state.ts";
 import {
   hasRestarted,
   needsRestartScript,
   restartOperation,
   restartProblems,
 } from "../../../src/plan/control-plane/operations/restart.ts";
-import { asFound } from "../../../src/plan/control-plane/plan-change.ts";
+import { statusOfPlan } from "../../../src/plan/control-plane/plan-change.ts";
 import { FakeHost } from "./fake-host.ts";
 import { layout } from "./layouts.ts";
 
 const worker = { role: "worker" as const };
 const three = layout({ a: {}, b: {}, c: {}, w: worker });
-const restartOf = (settings: KubeadmSettings, hosts: readonly string[], more: Partial<ClusterState> = {}) => {
+const restartOf = (settings: KubeadmSettings, hosts: readonly string[], more: Partial<ControlPlaneStatus> = {}) => {
   const plan = planControlPlane(settings);
-  return { plan, found: { ...asFound(plan, []), ...more }, hosts };
+  return { plan, found: { ...statusOfPlan(plan, []), ...more }, hosts };
 };
 
 describe("a restart", () => {
@@ -47,7 +47,7 @@ describe("a restart", () => {
   it("is rejected for unknown hosts, and while another host is down", () => {
     const plan = planControlPlane(three);
     const problems = (hosts: readonly string[], dead: readonly string[]) =>
-      restartProblems({ plan, found: asFound(plan, dead), hosts }).map(({ key, text }) => `${key} ${text}`);
+      restartProblems({ plan, found: statusOfPlan(plan, dead), hosts }).map(({ key, text }) => `${key} ${text}`);
     expect(problems(["a", "other"], [])).toEqual([
       'restart lists "other", but it must be a host of the stack file; use a, b, c or w',
     ]);

@@ -5,7 +5,7 @@ import { controlPlaneProblems } from "../../../src/plan/control-plane/control-pl
 import type { HostSettings, KubeadmSettings } from "../../../src/plan/control-plane/layout/host-settings.ts";
 import { effectOf } from "../../../src/plan/control-plane/layout/failure-impact.ts";
 import { formatProblem } from "../../../src/plan/util/problems.ts";
-import { beyondKubeadm, countParts, placeComponents } from "../../../src/plan/control-plane/layout/topology.ts";
+import { beyondKubeadm, countParts, assignComponents } from "../../../src/plan/control-plane/layout/topology.ts";
 import { settings } from "./settings.ts";
 
 type Hosts = Record<string, Partial<HostSettings>>;
@@ -21,7 +21,7 @@ function layout(hosts: Hosts, more: Partial<KubeadmSettings> = {}): KubeadmSetti
 /** host: etcd members, API servers, schedulers, controller managers */
 const counts = (input: KubeadmSettings) =>
   Object.fromEntries(
-    placeComponents(input).map(({ host, etcd, apiServers, schedulers, controllerManagers }) => [
+    assignComponents(input).map(({ host, etcd, apiServers, schedulers, controllerManagers }) => [
       host,
       [etcd, apiServers, schedulers, controllerManagers],
     ]),
@@ -53,7 +53,7 @@ describe("the layouts of the production guide, from least to most production-rea
     it("control-plane redundancy: three members and two of each other component, more than kubeadm creates", () => {
       const input = layout({ a: mirrored }, redundant);
       expect(counts(input)).toEqual({ a: [3, 2, 2, 2] });
-      expect(beyondKubeadm(placeComponents(input))).toEqual(["3 etcd members on a", "2 API servers on a"]);
+      expect(beyondKubeadm(assignComponents(input))).toEqual(["3 etcd members on a", "2 API servers on a"]);
       expect(effects(input)).toEqual({ "a disk of a": ["all", true, "safe"], a: ["none", false, "gone"] });
     });
 
@@ -114,8 +114,8 @@ describe("the layouts of the production guide, from least to most production-rea
     it("without an endpoint: the API is on the first host, regardless of its name", () => {
       const input = layout({ a: { reliability: 40 }, b: { reliability: 80 } }, { endpoint: undefined });
       expect(planControlPlane(input)).toMatchObject({ first: { name: "b" }, endpoint: "192.0.2.2:6443" });
-      expect(effectOf(placeComponents(input), new Set(["a"]))).toMatchObject({ reads: "all", writes: true });
-      expect(effectOf(placeComponents(input), new Set(["b"]))).toMatchObject({ reads: "none", writes: false });
+      expect(effectOf(assignComponents(input), new Set(["a"]))).toMatchObject({ reads: "all", writes: true });
+      expect(effectOf(assignComponents(input), new Set(["b"]))).toMatchObject({ reads: "none", writes: false });
     });
 
     it("warns when only the host names decide the placement", () => {
@@ -181,7 +181,7 @@ describe("the layouts of the production guide, from least to most production-rea
 
   it("events in a separate etcd cluster, which can fail without affecting the rest", () => {
     const input = layout({ a: {}, b: {}, c: {} }, { etcd: { events: "own", quotaMiB: 2048, roundTripMillis: 10 } });
-    expect(placeComponents(input).map(({ events }) => events)).toEqual([1, 1, 1]);
+    expect(assignComponents(input).map(({ events }) => events)).toEqual([1, 1, 1]);
     expect(planControlPlane(input).beyondKubeadm).toHaveLength(3);
   });
 });

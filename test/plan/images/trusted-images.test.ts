@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { beginsWithHost, hasDigest, isTrusted, repositoryOf } from "../../../src/plan/images/trusted-images.ts";
+import { startsWithHost, hasDigest, isTrusted, repositoryOf } from "../../../src/plan/images/trusted-images.ts";
 
 const digest = `sha256:${"a".repeat(64)}`;
 
@@ -60,7 +60,7 @@ it.each([
   ["registry/app", false],
   ["app", false],
 ])("%s starts with a host: %s", (reference, expected) => {
-  expect(beginsWithHost(reference)).toBe(expected);
+  expect(startsWithHost(reference)).toBe(expected);
 });
 
 it.each([

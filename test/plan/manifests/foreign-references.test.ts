@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import type { Addition } from "../../../src/plan/calls/manifest-source.ts";
+import type { ManifestSource } from "../../../src/plan/calls/manifest-source.ts";
 import { foreignReferenceWarnings } from "../../../src/plan/manifests/foreign-references.ts";
 
 const object = (kind: string, metadata: object, fields: object = {}) => ({
@@ -9,7 +9,7 @@ const object = (kind: string, metadata: object, fields: object = {}) => ({
   ...fields,
 });
 const warningsOf = (...rest: ReturnType<typeof object>[]) => {
-  const ops: Addition = {
+  const ops: ManifestSource = {
     key: "quorum:manifests.ops",
     namespace: "apps",
     calls: [],

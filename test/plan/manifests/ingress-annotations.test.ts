@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import type { Addition } from "../../../src/plan/calls/manifest-source.ts";
+import type { ManifestSource } from "../../../src/plan/calls/manifest-source.ts";
 import { annotationProblems } from "../../../src/plan/manifests/manifest-annotations.ts";
 
 const ingress = (ingressClassName?: string) => ({
@@ -14,7 +14,7 @@ const ingress = (ingressClassName?: string) => ({
 });
 const said = (controller: string, className?: string) => {
   const objects = { first: [], rest: [ingress(className)] };
-  const addition = { key: "quorum:manifests.reports", namespace: "apps", objects } as unknown as Addition;
+  const addition = { key: "quorum:manifests.reports", namespace: "apps", objects } as unknown as ManifestSource;
   return annotationProblems(addition, { controller }).map(({ key, text }) => `${key} ${text}`);
 };
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { Addition } from "../../../src/plan/calls/manifest-source.ts";
-import { additionJobs } from "../../../src/plan/monitoring/scrape/scraping.ts";
+import type { ManifestSource } from "../../../src/plan/calls/manifest-source.ts";
+import { manifestJobs } from "../../../src/plan/monitoring/scrape/scraping.ts";
 import { planConnections } from "../../../src/plan/connections/connections.ts";
 import { planNetworkPolicies } from "../../../src/plan/connections/network-policies.ts";
 import type { ChartObject } from "../../../src/plan/objects/chart.ts";
@@ -26,7 +26,7 @@ const pods = (annotations: object, ...more: object[]) => ({
   },
 });
 const metrics = { name: "http-metrics", containerPort: 9402 };
-const cache = (...rest: ChartObject[]): { cache: Addition } => ({
+const cache = (...rest: ChartObject[]): { cache: ManifestSource } => ({
   cache: { key: "quorum:charts.cache", namespace: "shop", objects: { first: [], rest }, calls: [], outbound: [] },
 });
 
@@ -62,7 +62,7 @@ describe("manifests and charts are scraped", () => {
       [],
     ],
   ])("%s", (_, objects, expected) => {
-    const jobs = additionJobs(cache(...objects));
+    const jobs = manifestJobs(cache(...objects));
     expect(jobs.map((job) => [job.job_name, job.relabel_configs[0]?.replacement, job.metrics_path])).toEqual(expected);
   });
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { Addition } from "../../../src/plan/calls/manifest-source.ts";
+import type { ManifestSource } from "../../../src/plan/calls/manifest-source.ts";
 import { calledServices, entriesOf, servicesOfApiServers } from "../../../src/plan/manifests/manifest-services.ts";
 import type { ChartObject } from "../../../src/plan/objects/chart.ts";
 
@@ -9,7 +9,7 @@ const object = (kind: string, name: string, spec: object, namespace = "apps"): C
   metadata: { name, namespace },
   spec,
 });
-const addition = (...rest: ChartObject[]): Addition => ({
+const addition = (...rest: ChartObject[]): ManifestSource => ({
   key: "quorum:charts.cache",
   namespace: "apps",
   objects: { first: [], rest },
@@ -64,7 +64,7 @@ describe("a manifest or a chart is accessible", () => {
   const route = object("HTTPRoute", "a", { rules: [{ backendRefs: [{ name: "web" }] }] });
   const [web, db] = [service("web", [{ port: 80 }]), service("db", [{ port: 5432 }])];
   const open = service("open", [{ port: 80 }], { type: "NodePort" });
-  it.each<[string, Addition, string[]]>([
+  it.each<[string, ManifestSource, string[]]>([
     ["by no one", addition(pods, web, db), []],
     ["through an Ingress", addition(ingress, web, db), ["ingress web"]],
     ["through an HTTPRoute", addition(route, web, db), ["ingress web"]],

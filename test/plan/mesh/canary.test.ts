@@ -2,12 +2,12 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   type Canary,
-  figureQueries,
-  figuresOf,
-  judge,
-  judgedCanaries,
+  metricQueries,
+  metricsOf,
+  evaluateCanary,
+  analyzedCanaries,
   livePercent,
-  needsJudging,
+  needsAnalysis,
   numberOf,
 } from "../../../src/plan/mesh/routes/canary.ts";
 import { gatewayRoute } from "../../../src/plan/mesh/routes/gateway-routes.ts";
@@ -20,7 +20,7 @@ const versions = { "v0.1": { weight: 100 }, "v0.2": {} };
 const staged = (at: number, more: Partial<TrafficService> = {}) =>
   aService({ versions, canary: aCanary({ at }), ...more });
 const canaryOf = (service: TrafficService): Canary => {
-  const [canary] = judgedCanaries({ svcb: service });
+  const [canary] = analyzedCanaries({ svcb: service });
   if (canary === undefined) throw new Error("there is no canary");
   return canary;
 };
@@ -40,7 +40,7 @@ describe("judgedCanaries", () => {
       free: staged(1, { canary: aCanary({ judged: false }) }),
       plain: aService(),
     };
-    expect(judgedCanaries(services).map(({ service, route }) => [service, route.kind, route.name])).toEqual([
+    expect(analyzedCanaries(services).map(({ service, route }) => [service, route.kind, route.name])).toEqual([
       ["svcb", "VirtualService", "svcb"],
       ["gate", "HTTPRoute", "gate.mesh"],
     ]);
@@ -80,7 +80,7 @@ describe("a step", () => {
     [2, 100, false],
     [0, 50, false],
   ])("to %i from a share of %i is analyzed: %s", (at, now, judged) => {
-    expect(needsJudging(canaryOf(staged(at)), now)).toBe(judged);
+    expect(needsAnalysis(canaryOf(staged(at)), now)).toBe(judged);
   });
 });
 
@@ -94,7 +94,7 @@ describe("judge", () => {
   const canary = canaryOf(staged(2));
 
   it("proceeds if the new version is no worse, and reports the numbers", () => {
-    expect(judge(canary, 10, { new: figures(60, 0.5, 0.11), old: figures(540, 0.2, 0.1) })).toEqual({
+    expect(evaluateCanary(canary, 10, { new: figures(60, 0.5, 0.11), old: figures(540, 0.2, 0.1) })).toEqual({
       allowed: true,
       lines: [
         "canary svcb v0.2 from 10 % to 50 %: continues, as its metrics are as good",
@@ -126,19 +126,19 @@ describe("judge", () => {
       "the other versions had 0 requests, but at least 50 are needed",
     ],
   ])("rejects a version that %s", (_, fresh, old, reason) => {
-    const { allowed, lines } = judge(canary, 10, { new: fresh, old });
+    const { allowed, lines } = evaluateCanary(canary, 10, { new: fresh, old });
     expect([allowed, lines[0]]).toEqual([false, `canary svcb v0.2 from 10 % to 50 %: refused, as ${reason}`]);
     expect(lines).toHaveLength(4);
   });
 
   it("reports all reasons at once", () => {
-    const { lines } = judge(canary, 10, { new: figures(1, 100, 9), old: figures(2, 0, 0.1) });
+    const { lines } = evaluateCanary(canary, 10, { new: figures(1, 100, 9), old: figures(2, 0, 0.1) });
     expect(lines[0]?.split("; ")).toHaveLength(4);
   });
 
   it("ignores negligible differences and missing latency data", () => {
-    expect(judge(canary, 10, { new: figures(100, 0, 0.009), old: figures(100, 0, 0.004) }).allowed).toBe(true);
-    expect(judge(canary, 10, { new: figures(100, 0), old: figures(100, 0, 0.1) }).allowed).toBe(true);
+    expect(evaluateCanary(canary, 10, { new: figures(100, 0, 0.009), old: figures(100, 0, 0.004) }).allowed).toBe(true);
+    expect(evaluateCanary(canary, 10, { new: figures(100, 0), old: figures(100, 0, 0.1) }).allowed).toBe(true);
   });
 
   it("never rejects a version for being better", () => {
@@ -154,7 +154,7 @@ describe("judge", () => {
           errorPercent: Math.min(a.errorPercent, b.errorPercent),
           p95Seconds: Math.min(a.p95Seconds, b.p95Seconds),
         };
-        expect(judge(canary, 10, { new: better, old: b }).allowed).toBe(true);
+        expect(evaluateCanary(canary, 10, { new: better, old: b }).allowed).toBe(true);
       }),
     );
   });
@@ -166,16 +166,16 @@ describe("metrics", () => {
     expect(numberOf(answer("12.5"))).toBe(12.5);
     for (const none of [answer("NaN"), answer("+Inf"), { data: { result: [] } }, {}])
       expect(numberOf(none)).toBeUndefined();
-    expect(figuresOf(200, 3, 0.2)).toEqual({ requests: 200, errorPercent: 1.5, p95Seconds: 0.2 });
-    expect(figuresOf(undefined, undefined, undefined)).toEqual({ requests: 0, errorPercent: 0, p95Seconds: undefined });
+    expect(metricsOf(200, 3, 0.2)).toEqual({ requests: 200, errorPercent: 1.5, p95Seconds: 0.2 });
+    expect(metricsOf(undefined, undefined, undefined)).toEqual({ requests: 0, errorPercent: 0, p95Seconds: undefined });
   });
 
   it("are queried by version, from Istio's counters or the application's", () => {
     const canary = canaryOf(staged(2));
-    expect(figureQueries(canary, "apps", "app", "new").errors).toBe(
+    expect(metricQueries(canary, "apps", "app", "new").errors).toBe(
       'sum(increase(application_api{namespace="apps", service="svcb", version!="", version="v0.2", response=~"5.."}[5m]))',
     );
-    expect(figureQueries(canary, "apps", "istio", "old").requests).toBe(
+    expect(metricQueries(canary, "apps", "istio", "old").requests).toBe(
       'sum(increase(istio_requests_total{reporter="destination", destination_service_namespace="apps", destination_service_name="svcb", destination_version!="v0.2"}[5m]))',
     );
   });

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { planConnections } from "../../../src/plan/connections/connections.ts";
 import { planNetworkPolicies } from "../../../src/plan/connections/network-policies.ts";
 import { egressPortOf } from "../../../src/plan/catalog/mesh-parts.ts";
-import { planTraffic, type TrafficNeeds } from "../../../src/plan/mesh/traffic.ts";
+import { planTraffic, type TrafficInputs } from "../../../src/plan/mesh/traffic.ts";
 import type { ExternalHost } from "../../../src/plan/mesh/routes/traffic-settings.ts";
 import { connectionSettings } from "../connections/connection-settings.ts";
 import { anExternal, aService, namespaces, outliers } from "./settings.ts";
@@ -13,7 +13,7 @@ const gatewayHost = "istio-egress.istio-system.svc.cluster.local";
 const gatewayPods = { istio: "istio-egress" };
 
 /** Services by the hosts that each calls. */
-function planned(calls: Readonly<Record<string, readonly string[]>>, external: TrafficNeeds["mesh"]["external"]) {
+function planned(calls: Readonly<Record<string, readonly string[]>>, external: TrafficInputs["mesh"]["external"]) {
   const mesh = { mode: "install" as const, trustDomain: "example.org", external };
   const services = Object.fromEntries(
     Object.entries(calls).map(([name, names]) => [
@@ -24,7 +24,7 @@ function planned(calls: Readonly<Record<string, readonly string[]>>, external: T
   const settings = connectionSettings({ services: services as never, jobs: {}, mesh, namespaces });
   const connections = planConnections(settings);
   const needs = { ...settings, mesh, namespaces, ingress: { controller: "existing" }, jobs: {} };
-  const traffic = planTraffic(connections, needs as unknown as TrafficNeeds);
+  const traffic = planTraffic(connections, needs as unknown as TrafficInputs);
   if (traffic === undefined) throw new Error("there is no mesh");
   const find = (kind: string, name: string): any =>
     [...traffic.reach, ...traffic.egress].find((one) => one.kind === kind && one.name === name)?.spec;

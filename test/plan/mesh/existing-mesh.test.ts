@@ -1,15 +1,15 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import {
-  type ExistingMeshNeeds,
+  type ExistingMeshInputs,
   existingMeshProblems,
-  type FoundMesh,
+  type DetectedMesh,
   neededKinds,
   revisionEnding,
 } from "../../../src/plan/mesh/existing-mesh.ts";
 import { selects } from "../../../src/plan/objects/selector.ts";
 
-const needs: ExistingMeshNeeds = {
+const needs: ExistingMeshInputs = {
   mesh: { mode: "existing", trustDomain: "cluster.local" },
   services: { web: {} },
   namespaces: { mesh: "istio-system" },
@@ -22,7 +22,7 @@ const others = [
   { ...service("certificates"), namespaceSelector: {} },
   { ...service("istio-system"), objectSelector: { matchLabels: { "sidecar.istio.io/inject": "true" } } },
 ];
-const found: FoundMesh = {
+const found: DetectedMesh = {
   kinds: {
     "networking.istio.io/v1": ["DestinationRule", "Gateway", "ServiceEntry", "Sidecar", "VirtualService"],
     "security.istio.io/v1": ["AuthorizationPolicy", "PeerAuthentication", "RequestAuthentication"],
@@ -31,7 +31,7 @@ const found: FoundMesh = {
   meshConfig: {},
   refusedImages: [],
 };
-const lines = (more: Partial<ExistingMeshNeeds>, seen: Partial<FoundMesh> = {}) =>
+const lines = (more: Partial<ExistingMeshInputs>, seen: Partial<DetectedMesh> = {}) =>
   existingMeshProblems({ ...needs, ...more }, { ...found, ...seen }).map(({ key, text }) => `${key} ${text}`);
 const withRevision = { mesh: { ...needs.mesh, revision: "stable" } };
 
@@ -43,7 +43,7 @@ describe("an existing mesh", () => {
     expect(lines({}, { webhooks: [{ namespaceSelector: byInjection }], meshConfig: undefined })).toEqual([]);
   });
 
-  test.each<[string, Partial<ExistingMeshNeeds>, Partial<FoundMesh>, string[]]>([
+  test.each<[string, Partial<ExistingMeshInputs>, Partial<DetectedMesh>, string[]]>([
     [
       "without its kinds, all of which are listed",
       {},

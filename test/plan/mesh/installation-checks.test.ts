@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { type InstallationNeeds, installationProblems } from "../../../src/plan/mesh/installation-checks.ts";
+import { type InstallationInputs, installationProblems } from "../../../src/plan/mesh/installation-checks.ts";
 
 const mesh = {
   mode: "install",
@@ -7,14 +7,14 @@ const mesh = {
   proxy: { cpuMillis: 50, cpuLimitMillis: 1000, memoryMiB: 128, memoryLimitMiB: 256 },
   kiali: { enabled: false },
 } as const;
-const needs: InstallationNeeds = {
+const needs: InstallationInputs = {
   mesh,
   ingress: { controller: "existing" },
   services: { web: {} },
   monitoring: { prometheus: { enabled: true } },
   local: false,
 };
-const lines = (more: Partial<InstallationNeeds>) =>
+const lines = (more: Partial<InstallationInputs>) =>
   installationProblems({ ...needs, ...more }).map(({ key, text }) => `${key} ${text}`);
 const ingress = { api: "Ingress" };
 
@@ -27,7 +27,7 @@ describe("Istio installation settings", () => {
     expect(lines({ mesh: { ...mesh, build: "stock" }, local: true })).toEqual([]);
   });
 
-  test.each<[string, Partial<InstallationNeeds>, RegExp[]]>([
+  test.each<[string, Partial<InstallationInputs>, RegExp[]]>([
     [
       "a sampling rate if proxies send no traces",
       {

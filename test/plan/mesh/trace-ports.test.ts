@@ -1,9 +1,9 @@
 /* eslint-disable @typescript-eslint/no-explicit-any -- a transformation takes props of any resource */
 import * as pulumi from "@pulumi/pulumi";
 import { describe, expect, test } from "vitest";
-import { leavePastProxy } from "../../../components/mesh/outside-mesh.ts";
+import { bypassProxy } from "../../../components/mesh/outside-mesh.ts";
 import { planConnections } from "../../../src/plan/connections/connections.ts";
-import type { SidecarNeeds } from "../../../src/plan/mesh/sidecars.ts";
+import type { SidecarInputs } from "../../../src/plan/mesh/sidecars.ts";
 import { tracePorts } from "../../../src/plan/mesh/trace-ports.ts";
 import { connectionSettings } from "../connections/connection-settings.ts";
 import { anExternal, aService } from "./settings.ts";
@@ -29,7 +29,7 @@ function portsOf(services: Readonly<Record<string, object>>, external = {}, coll
       },
     },
   });
-  return Object.fromEntries(tracePorts(planConnections(settings), { ...settings, mesh } as unknown as SidecarNeeds));
+  return Object.fromEntries(tracePorts(planConnections(settings), { ...settings, mesh } as unknown as SidecarInputs));
 }
 
 describe("an application's span exports", () => {
@@ -54,7 +54,7 @@ describe("an application's span exports", () => {
   });
 
   test("are annotated on the sending pods, alongside their existing annotations", async () => {
-    const change = leavePastProxy(new Map([["web", [4317, 4318]]]));
+    const change = bypassProxy(new Map([["web", [4317, 4318]]]));
     const run = async (type: string, app: string) => {
       const template = { metadata: { labels: { app }, annotations: pulumi.output({ kept: "yes" }) } };
       const result = change({ type, name: "x", props: { spec: { template } }, opts: {}, resource: {} as never });

@@ -3,20 +3,20 @@ import { type ConnectionSettings, planConnections } from "../../../src/plan/conn
 import { within } from "../../../src/plan/calls/cluster-network.ts";
 import { planNetworkPolicies } from "../../../src/plan/connections/network-policies.ts";
 import { istioRoutes } from "../../../src/plan/mesh/routes/istio-routes.ts";
-import { planTraffic, type TrafficNeeds } from "../../../src/plan/mesh/traffic.ts";
+import { planTraffic, type TrafficInputs } from "../../../src/plan/mesh/traffic.ts";
 import { connectionSettings } from "../connections/connection-settings.ts";
 import { anExternal, aService, namespaces } from "./settings.ts";
 
 /* eslint-disable @typescript-eslint/no-explicit-any -- Istio's objects are untyped here */
-type Service = TrafficNeeds["services"][string] & Partial<ConnectionSettings["services"][string]>;
+type Service = TrafficInputs["services"][string] & Partial<ConnectionSettings["services"][string]>;
 interface Wanted {
   readonly services: Readonly<Record<string, Service>>;
   readonly jobs?: Readonly<Record<string, object>>;
-  readonly external?: TrafficNeeds["mesh"]["external"];
+  readonly external?: TrafficInputs["mesh"]["external"];
   readonly mode?: "install" | "existing" | "off";
   readonly controller?: "traefik" | "istio" | "existing";
-  readonly jwt?: TrafficNeeds["mesh"]["jwt"];
-  readonly ingress?: Partial<TrafficNeeds["ingress"]>;
+  readonly jwt?: TrafficInputs["mesh"]["jwt"];
+  readonly ingress?: Partial<TrafficInputs["ingress"]>;
 }
 
 function plan({ services, jobs = {}, external = {}, mode = "install", controller = "existing", jwt, ingress }: Wanted) {
@@ -30,7 +30,13 @@ function plan({ services, jobs = {}, external = {}, mode = "install", controller
     namespaces,
   });
   const connections = planConnections(settings);
-  const needs = { ...settings, mesh, namespaces, ingress: { controller, ...ingress }, jobs } as unknown as TrafficNeeds;
+  const needs = {
+    ...settings,
+    mesh,
+    namespaces,
+    ingress: { controller, ...ingress },
+    jobs,
+  } as unknown as TrafficInputs;
   const traffic = planTraffic(connections, needs);
   return { traffic, connections, policies: planNetworkPolicies(connections, namespaces) };
 }

@@ -1,13 +1,9 @@
 import { describe, expect, it } from "vitest";
-import {
-  accessProblems,
-  type AccessSurroundings,
-  type AccessWanted,
-} from "../../../src/plan/monitoring/access-checks.ts";
+import { accessProblems, type AccessContext, type AccessOptions } from "../../../src/plan/monitoring/access-checks.ts";
 import { formatProblem } from "../../../src/plan/util/problems.ts";
 
 const there = { enabled: true };
-const parts: AccessWanted = {
+const parts: AccessOptions = {
   prometheus: there,
   alertmanager: there,
   grafana: there,
@@ -15,7 +11,7 @@ const parts: AccessWanted = {
   victoriaLogs: there,
   zipkin: there,
 };
-const surroundings: AccessSurroundings = {
+const surroundings: AccessContext = {
   local: false,
   ingress: { controller: "traefik", gateway: {}, expose: { httpPort: 80, httpsPort: 443 } },
   hostnames: { shop: "shop.example.com" },
@@ -31,7 +27,7 @@ const at = (hostname: string, tls: object | undefined = {}) => ({ enabled: true,
 const prometheus = at("prometheus.example.com");
 
 describe("access to monitoring components", () => {
-  it.each<[string, Partial<AccessWanted>, Partial<AccessSurroundings>, string[]]>([
+  it.each<[string, Partial<AccessOptions>, Partial<AccessContext>, string[]]>([
     ["none", {}, {}, []],
     ["with a sign-in and certificates", { prometheus, grafana: at("grafana.example.com"), signIn }, {}, []],
     ["of Grafana, which has its own sign-in", { grafana: at("grafana.example.com") }, {}, []],

@@ -2,10 +2,10 @@ import { describe, expect, it } from "vitest";
 import {
   alertmanagerProblems,
   alertmanagerWarnings,
-  type AlertmanagerWanted,
+  type AlertmanagerOptions,
 } from "../../../src/plan/monitoring/rules/alertmanager-checks.ts";
 
-type Settings = AlertmanagerWanted["alertmanager"];
+type Settings = AlertmanagerOptions["alertmanager"];
 type Receiver = Settings["receivers"][string];
 
 const pager: Receiver = { pagerduty: { routingKey: "k" } };
@@ -18,7 +18,7 @@ const usual: Settings = {
   repeatHours: 12,
 };
 const real = { platform: "owned", local: false, complete: false, services: ["pager", "shop"] } as const;
-const wanted = (alertmanager: Partial<Settings>, prometheus = true): AlertmanagerWanted => ({
+const wanted = (alertmanager: Partial<Settings>, prometheus = true): AlertmanagerOptions => ({
   prometheus: { enabled: prometheus },
   alertmanager: { ...usual, ...alertmanager },
 });

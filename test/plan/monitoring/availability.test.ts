@@ -1,13 +1,13 @@
 import { describe, expect, it, vi } from "vitest";
-import { availabilityWarnings, type AvailabilityWanted } from "../../../src/plan/monitoring/rules/availability.ts";
+import { availabilityWarnings, type AvailabilityOptions } from "../../../src/plan/monitoring/rules/availability.ts";
 import { runProgram } from "../../support/run-program.ts";
 import { runnableSections } from "../../support/stack-sections.ts";
 
-const single: AvailabilityWanted = {
+const single: AvailabilityOptions = {
   prometheus: { enabled: true, replicas: 1 },
   alertmanager: { enabled: true, replicas: 1, unattended: false },
 };
-const keysOf = (wanted: AvailabilityWanted, local = false) =>
+const keysOf = (wanted: AvailabilityOptions, local = false) =>
   availabilityWarnings(wanted, { local }).map((warning) => warning.split(" ")[0]);
 
 describe("a monitoring component with one replica", () => {

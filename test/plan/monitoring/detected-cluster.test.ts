@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
 import {
   countOf,
-  type FoundPod,
-  foundTarget,
+  type DetectedPod,
+  detectedTarget,
   knownTargets,
-  signsItself,
-  withFound,
+  isSelfSigned,
+  withDetected,
 } from "../../../src/plan/monitoring/scrape/detected-cluster.ts";
 
 const listed = (count: number) => ({
@@ -38,11 +38,11 @@ describe("a kubelet", () => {
     ["AKS without rotation of such certificates", { tlsCertFile: "/etc/kubernetes/certs/kubeletserver.crt" }, true],
     ["AKS with it", { tlsCertFile: "/etc/kubernetes/certs/kubeletserver.crt", serverTLSBootstrap: true }, false],
   ])("of %s", (_, kubeletconfig, itself) => {
-    expect(signsItself({ kubeletconfig })).toBe(itself);
+    expect(isSelfSigned({ kubeletconfig })).toBe(itself);
   });
 });
 
-const pod = (name: string, namespace: string, ports: object[], annotations = {}): FoundPod => ({
+const pod = (name: string, namespace: string, ports: object[], annotations = {}): DetectedPod => ({
   metadata: { namespace, labels: { "app.kubernetes.io/name": name }, annotations },
   spec: { containers: [{ ports: ports as { name: string; containerPort: number }[] }] },
 });
@@ -85,15 +85,15 @@ describe("values found in the cluster", () => {
   const stack = {
     controlPlane: { mode: "existing" as const, context: "x", nodes: undefined as number | undefined },
     monitoring: {
-      prometheus: { scrape: [] as ReturnType<typeof foundTarget>[] },
+      prometheus: { scrape: [] as ReturnType<typeof detectedTarget>[] },
       metricsServer: { kubeletInsecureTls: false },
     },
   };
-  const traefik = foundTarget("traefik", { namespace: "kube-system", port: 9100 });
+  const traefik = detectedTarget("traefik", { namespace: "kube-system", port: 9100 });
   const found = { nodes: 50, pods: 1500, kubeletsSignThemselves: true, scrape: [traefik] };
 
   it("apply if the stack file does not set them", () => {
-    const { controlPlane, monitoring } = withFound(stack, found, { given: {}, jobs: ["traefik"] });
+    const { controlPlane, monitoring } = withDetected(stack, found, { given: {}, jobs: ["traefik"] });
     expect(controlPlane).toEqual({ mode: "existing", context: "x", nodes: 50, pods: 1500 });
     expect(monitoring.metricsServer.kubeletInsecureTls).toBe(true);
     // The stack has a job of that name.
@@ -107,7 +107,7 @@ describe("values found in the cluster", () => {
       monitoring: { ...stack.monitoring, prometheus: { scrape: [own] } },
     };
     const given = { metricsServer: ["kubeletInsecureTls"] };
-    const { controlPlane, monitoring } = withFound(said, found, { given, jobs: [] });
+    const { controlPlane, monitoring } = withDetected(said, found, { given, jobs: [] });
     expect(controlPlane).toMatchObject({ nodes: 20 });
     expect(monitoring.metricsServer.kubeletInsecureTls).toBe(false);
     expect(monitoring.prometheus.scrape).toEqual([own]);

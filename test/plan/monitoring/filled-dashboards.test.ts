@@ -3,7 +3,7 @@ import { shippedDashboards } from "../../../components/monitoring/dashboards.ts"
 import { datasourceUids } from "../../../src/plan/monitoring/dashboards.ts";
 import { filledDashboards } from "../../../src/plan/monitoring/filled-dashboards.ts";
 import { parseConfig } from "../../../src/config/parse.ts";
-import { measured } from "../../../src/program/monitoring/dashboards.ts";
+import { hasSeries } from "../../../src/program/monitoring/dashboards.ts";
 import { formProblems, readDashboards } from "../../data/dashboards/panels.ts";
 import { stackSections } from "../../support/stack-sections.ts";
 
@@ -54,7 +54,7 @@ describe("a stack has no dashboards or panels for what it does not measure:", ()
   const shown = (sections: object) => {
     const config = parseConfig(sections as never);
     const datasources = datasourceUids.filter((uid) => config.monitoring[uid].enabled);
-    return readDashboards(filledDashboards(files, { datasources, canHave: measured(config as never) }));
+    return readDashboards(filledDashboards(files, { datasources, canHave: hasSeries(config as never) }));
   };
 
   const missing: Readonly<Record<keyof typeof stacks, readonly string[]>> = {
@@ -95,7 +95,7 @@ describe("a stack has no dashboards or panels for what it does not measure:", ()
 
   test("dev, whose traces are viewed elsewhere, has no trace ID variable", () => {
     const config = parseConfig(stackSections("dev"));
-    const here = filledDashboards(files, { datasources: ["prometheus"], canHave: measured(config as never) });
+    const here = filledDashboards(files, { datasources: ["prometheus"], canHave: hasSeries(config as never) });
     const variables = readDashboards(here).map(({ uid, templating }) => [uid, templating.list.map(({ name }) => name)]);
     expect(Object.fromEntries(variables)).toMatchObject({ "quorum-traces": [], "quorum-nodes": ["node"] });
   });

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
-  type LogNeeds,
+  type LogInputs,
   logSizing,
   logSizingProblems,
   logSizingText,
@@ -14,12 +14,12 @@ const loki = { enabled: true, retentionDays: 14, storageGiB: 10, cpuMillis: 100,
 const off = { enabled: false, cpuMillis: 0, memoryMiB: 0 };
 const on = { ...off, enabled: true };
 
-function logs(more: Partial<LogNeeds["monitoring"]["loki"]> = {}, stack: Parameters<typeof needs>[0] = {}): LogNeeds {
+function logs(more: Partial<LogInputs["monitoring"]["loki"]> = {}, stack: Parameters<typeof needs>[0] = {}): LogInputs {
   const collector = { agent: stack?.platform === "shared" ? off : on, gateway: on };
   const { monitoring, ...rest } = needs(stack, { collector });
   return { ...rest, monitoring: { ...monitoring, loki: { ...loki, ...more } } };
 }
-const linesOf = (wanted: LogNeeds) => logSizing(wanted).mebibytesPerDay;
+const linesOf = (wanted: LogInputs) => logSizing(wanted).mebibytesPerDay;
 
 describe("the daily log volume", () => {
   it("is the user's estimate, if set", () => {

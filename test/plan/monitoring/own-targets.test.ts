@@ -12,7 +12,7 @@ import {
   remoteWriteConfig,
   remoteWriteConnections,
 } from "../../../src/plan/monitoring/scrape/remote-write.ts";
-import { scrapeRights } from "../../../src/plan/monitoring/scrape/scrape-permissions.ts";
+import { scrapePermissions } from "../../../src/plan/monitoring/scrape/scrape-permissions.ts";
 import { namespaces } from "./scrape-needs.ts";
 
 const usual = {
@@ -48,7 +48,7 @@ describe("a target outside the stack", () => {
     const [other] = ownTargetJobs([{ ...windows, bearerToken: "correct horse" }]);
     expect(JSON.stringify([job, other])).not.toContain("correct");
     // A separate token needs no cluster permissions.
-    expect(scrapeRights([other!])).toEqual({ namespaces: {}, cluster: [] });
+    expect(scrapePermissions([other!])).toEqual({ namespaces: {}, cluster: [] });
   });
 
   it("can be pods of another namespace, which Prometheus can discover only there", () => {
@@ -56,7 +56,7 @@ describe("a target outside the stack", () => {
     expect(job?.relabel_configs).toContainEqual({ target_label: "price", replacement: "$$1" });
     expect(job?.kubernetes_sd_configs[0]?.selectors?.[0]?.label).toBe("app=redis");
     const pods = { apiGroups: [""], resources: ["pods"], verbs: ["get", "list", "watch"] };
-    expect(scrapeRights([job!])).toEqual({ namespaces: { data: [pods] }, cluster: [] });
+    expect(scrapePermissions([job!])).toEqual({ namespaces: { data: [pods] }, cluster: [] });
   });
 
   it("is allowed by network policy, only on its port", () => {

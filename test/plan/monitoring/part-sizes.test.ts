@@ -10,7 +10,7 @@ import { allParts, needs } from "./scrape-needs.ts";
 const usual = Object.fromEntries(
   (["prometheus", "kubeStateMetrics", "metricsServer", "loki", "victoriaLogs"] as const).map((name) => [
     name,
-    { ...parts[name].usual, enabled: true, kubeletInsecureTls: false },
+    { ...parts[name].defaults, enabled: true, kubeletInsecureTls: false },
   ]),
 ) as never;
 

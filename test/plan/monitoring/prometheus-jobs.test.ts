@@ -4,13 +4,13 @@ import {
   expectedJobs,
   scrapeJobs,
   scrapedTypes,
-  type ScrapeNeeds,
+  type ScrapeInputs,
 } from "../../../src/plan/monitoring/scrape/scrape-jobs.ts";
-import { scrapeRights } from "../../../src/plan/monitoring/scrape/scrape-permissions.ts";
+import { scrapePermissions } from "../../../src/plan/monitoring/scrape/scrape-permissions.ts";
 import { allParts, namespaces, needs } from "./scrape-needs.ts";
 
-const namesOf = (settings: ScrapeNeeds) => scrapeJobs(settings).map(({ job_name }) => job_name);
-const jobOf = (settings: ScrapeNeeds, name: string): ScrapeJob => {
+const namesOf = (settings: ScrapeInputs) => scrapeJobs(settings).map(({ job_name }) => job_name);
+const jobOf = (settings: ScrapeInputs, name: string): ScrapeJob => {
   const found = scrapeJobs(settings).find(({ job_name }) => job_name === name);
   if (found === undefined) throw new Error(`no job ${name}`);
   return found;
@@ -76,7 +76,7 @@ describe("the scrape configuration", () => {
   it("covers only the stack on a shared platform, with permissions only in its namespaces", () => {
     const shared = needs({ platform: "shared" }, { loki: { enabled: true, cpuMillis: 0, memoryMiB: 0 } });
     expect(namesOf(shared)).toEqual(["prometheus", "loki", "business-metrics"]);
-    expect(scrapeRights(scrapeJobs(shared))).toEqual({
+    expect(scrapePermissions(scrapeJobs(shared))).toEqual({
       namespaces: { [namespaces.apps]: services, [namespaces.monitoring]: [pods] },
       cluster: [],
     });
@@ -111,7 +111,7 @@ describe("the scrape configuration", () => {
 
 describe("the permissions for scraping", () => {
   it("are pods for pod discovery, services for slice discovery, nodes, and metrics", () => {
-    expect(scrapeRights(scrapeJobs(needs({ ingress: { controller: "traefik" } }, allParts)))).toEqual({
+    expect(scrapePermissions(scrapeJobs(needs({ ingress: { controller: "traefik" } }, allParts)))).toEqual({
       namespaces: {
         default: services,
         [namespaces.ingress]: [pods],

@@ -5,7 +5,7 @@ import {
   redacted,
   redactionStatements,
   secretKeys,
-  secretTexts,
+  secretStrings,
 } from "../../../src/plan/monitoring/logs/redaction.ts";
 import { redactedLines } from "./redacted-lines.ts";
 
@@ -18,7 +18,7 @@ function expression(pattern: string): RegExp {
 }
 
 function kept(line: string): string {
-  return [...secretTexts, { pattern: own, replacement: redacted }].reduce(
+  return [...secretStrings, { pattern: own, replacement: redacted }].reduce(
     (text, { pattern, replacement }) => text.replace(expression(pattern), replacement.replace("${1}", "$1")),
     line,
   );
@@ -50,8 +50,8 @@ describe("the collectors' statements", () => {
     const statements = redactionStatements("log", [own]);
     const bodies = statements.filter((statement) => statement.startsWith("replace_pattern(log.body, "));
     const attributes = statements.filter((statement) => statement.startsWith("replace_all_patterns(log.attributes, "));
-    expect(bodies).toHaveLength(secretTexts.length + 1);
-    expect(attributes).toHaveLength(secretTexts.length + 1);
+    expect(bodies).toHaveLength(secretStrings.length + 1);
+    expect(attributes).toHaveLength(secretStrings.length + 1);
     expect(bodies.at(-1)).toBe('replace_pattern(log.body, "cust-[0-9]{8}", "[redacted]")');
   });
 

@@ -1,7 +1,7 @@
-import type { ScrapeNeeds } from "../../../src/plan/monitoring/scrape/scrape-jobs.ts";
-import type { SizingNeeds } from "../../../src/plan/monitoring/sizing/sizing.ts";
+import type { ScrapeInputs } from "../../../src/plan/monitoring/scrape/scrape-jobs.ts";
+import type { SizingInputs } from "../../../src/plan/monitoring/sizing/sizing.ts";
 
-type Needs = ScrapeNeeds & SizingNeeds;
+type Needs = ScrapeInputs & SizingInputs;
 
 import { everyPart } from "../../support/monitoring-settings.ts";
 

@@ -3,8 +3,8 @@ import { parse } from "yaml";
 import { insideUrl } from "../../../src/plan/catalog/inside-url.ts";
 import { clusterTlsConfig } from "../../../src/plan/monitoring/rules/alertmanager-tls.ts";
 import { scrapeJobs } from "../../../src/plan/monitoring/scrape/scrape-jobs.ts";
-import { tlsProblems, type TlsWanted } from "../../../src/plan/monitoring/tls-checks.ts";
-import { partTls, planCertificates, type TlsNeeds } from "../../../src/plan/catalog/tls.ts";
+import { tlsProblems, type TlsOptions } from "../../../src/plan/monitoring/tls-checks.ts";
+import { partTls, planCertificates, type TlsInputs } from "../../../src/plan/catalog/tls.ts";
 import { formatProblem } from "../../../src/plan/util/problems.ts";
 import { stackUrls, type UrlSettings } from "../../../src/plan/urls/urls.ts";
 import { everyPart } from "../../support/monitoring-settings.ts";
@@ -15,9 +15,9 @@ const there = { enabled: true };
 const tls = { issuer: "cluster-ca" };
 const none = everyPart(off);
 const every = { tls, ...everyPart(there) };
-const plan = (monitoring: TlsNeeds["monitoring"], services: TlsNeeds["services"] = { web: { traces: true } }) =>
+const plan = (monitoring: TlsInputs["monitoring"], services: TlsInputs["services"] = { web: { traces: true } }) =>
   planCertificates({ monitoring, namespaces, services });
-const names = (monitoring: TlsNeeds["monitoring"], services?: TlsNeeds["services"]) =>
+const names = (monitoring: TlsInputs["monitoring"], services?: TlsInputs["services"]) =>
   plan(monitoring, services).map(({ place, secretName }) => `${place}/${secretName}`);
 
 describe("certificates", () => {
@@ -189,7 +189,7 @@ describe("Alertmanager replicas", () => {
 
 describe("a conflict with `tls`", () => {
   const ingress = (secretName?: string) => ({ enabled: true, ingress: { tls: { secretName } } });
-  it.each<[string, Partial<TlsWanted>, string[]]>([
+  it.each<[string, Partial<TlsOptions>, string[]]>([
     ["absent for valid settings", every, []],
     ["absent without it", { ...none, prometheus: ingress() }, []],
     [

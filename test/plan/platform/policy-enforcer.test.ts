@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { bringsPolicyEnforcer, policyEnforcerWarnings } from "../../../src/plan/platform/policy-enforcer.ts";
+import { installsPolicyEnforcer, policyEnforcerWarnings } from "../../../src/plan/platform/policy-enforcer.ts";
 import { parseConfig } from "../../../src/config/parse.ts";
 import { runnableSections } from "../../support/stack-sections.ts";
 
@@ -21,12 +21,12 @@ describe("the NetworkPolicy enforcer", () => {
     ["prod", {}, true],
     ["prod", { enforcePolicies: false }, false],
   ] as const)("of %s with %j comes with the stack: %s", (stack, network, brought) => {
-    expect(bringsPolicyEnforcer(withNetwork(stack, network).controlPlane)).toBe(brought);
+    expect(installsPolicyEnforcer(withNetwork(stack, network).controlPlane)).toBe(brought);
   });
 
   it("is missing on non-local hosts before edition 2, with a warning", () => {
     const { controlPlane } = withNetwork("prod", {}, [], 1);
-    expect(bringsPolicyEnforcer(controlPlane)).toBe(false);
+    expect(installsPolicyEnforcer(controlPlane)).toBe(false);
     expect(policyEnforcerWarnings(controlPlane)[0]).toContain(
       "set quorum:controlPlane.network.enforcePolicies to true",
     );
@@ -35,7 +35,7 @@ describe("the NetworkPolicy enforcer", () => {
   });
 
   it("is not installed on an existing cluster", () => {
-    expect(bringsPolicyEnforcer({ mode: "existing" })).toBe(false);
+    expect(installsPolicyEnforcer({ mode: "existing" })).toBe(false);
   });
 
   it("is rejected with a third-party CNI plugin", () => {
@@ -49,6 +49,6 @@ describe("the NetworkPolicy enforcer", () => {
     expect(config.skipped).toEqual([
       { name: "enforcement of NetworkPolicies", reason: "image kube-network-policies is unavailable here" },
     ]);
-    expect(bringsPolicyEnforcer(config.controlPlane)).toBe(false);
+    expect(installsPolicyEnforcer(config.controlPlane)).toBe(false);
   });
 });

@@ -6,7 +6,7 @@ import {
   namespaceRules,
   type Rule,
 } from "../../../src/plan/security/access-roles.ts";
-import type { Place } from "../../../src/plan/calls/peers.ts";
+import type { NamespaceRole } from "../../../src/plan/calls/peers.ts";
 
 /** Every single permission of the rules, as group/resource/verb. */
 function rightsOf(rules: readonly Rule[]): Set<string> {
@@ -19,7 +19,8 @@ function rightsOf(rules: readonly Rule[]): Set<string> {
   );
 }
 
-const rights = (role: AccessRole, place: Place = "apps", owned = true) => rightsOf(namespaceRules(role, place, owned));
+const rights = (role: AccessRole, place: NamespaceRole = "apps", owned = true) =>
+  rightsOf(namespaceRules(role, place, owned));
 
 describe("the roles", () => {
   it("each include all permissions of the previous one, and more", () => {

@@ -1,10 +1,10 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { containerRange, needOf, quotaOf, type QuotaNeeds } from "../../../src/plan/security/quota.ts";
+import { containerRange, needOf, quotaOf, type QuotaInputs } from "../../../src/plan/security/quota.ts";
 import { namespaces } from "../monitoring/scrape-needs.ts";
 import { noMonitoring } from "../../support/monitoring-settings.ts";
 
-type Service = QuotaNeeds["services"][string];
+type Service = QuotaInputs["services"][string];
 
 const resources = { cpuMillis: 100, memoryMiB: 128, ephemeralMiB: 256 };
 const job = { resources, timeZone: "Etc/UTC", startingDeadlineSeconds: 100, activeDeadlineSeconds: 600 };
@@ -16,7 +16,7 @@ const service = (more: Partial<Service> = {}): Service => ({
   ...more,
 });
 
-function needs(services: Record<string, Service>, more: Partial<QuotaNeeds> = {}): QuotaNeeds {
+function needs(services: Record<string, Service>, more: Partial<QuotaInputs> = {}): QuotaInputs {
   return {
     namespaces,
     services,

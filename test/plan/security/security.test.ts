@@ -4,7 +4,7 @@ import { admissionWarnings } from "../../../src/plan/security/admission-warnings
 import { generators, planGeneratedSecrets } from "../../../src/plan/platform/generated-secrets.ts";
 import { lessRestricted } from "../../../src/plan/security/namespaces.ts";
 import { requiredImages } from "../../../src/plan/features/required-images.ts";
-import { admits, planSecurity, refusalsElsewhere } from "../../../src/plan/security/security.ts";
+import { admits, planSecurity, remoteDenials } from "../../../src/plan/security/security.ts";
 
 const key = "-----BEGIN PUBLIC KEY-----\nMFkw\n-----END PUBLIC KEY-----\n";
 const volume = { mountPath: "/data", storageGiB: 1 };
@@ -90,12 +90,12 @@ describe("admission", () => {
 describe("images in foreign namespaces", () => {
   it("are rejected if their registry is not trusted and the namespace is not exempt", () => {
     const settings = parseConfig({ ...raw, security: { exemptNamespaces: ["cert-manager"] } });
-    const refuses = refusalsElsewhere(settings, ["apps"]);
+    const refuses = remoteDenials(settings, ["apps"]);
     const calico = "quay.io/calico/node:v3.31.0";
     expect(refuses?.("calico-system", calico)).toBe(true);
     for (const namespace of ["kube-system", "cert-manager", "apps"]) expect(refuses?.(namespace, calico)).toBe(false);
     expect(refuses?.("calico-system", "registry.example.com/calico:1")).toBe(false);
-    expect(refusalsElsewhere(parseConfig({ ...raw, platform: "shared" }), ["apps"])).toBeUndefined();
+    expect(remoteDenials(parseConfig({ ...raw, platform: "shared" }), ["apps"])).toBeUndefined();
   });
 });
 

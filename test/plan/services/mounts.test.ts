@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { sourceProblems } from "../../../src/plan/objects/source-problems.ts";
-import { type MountedFolders, mountProblems } from "../../../src/plan/services/mount-checks.ts";
+import { type MountedDirectories, mountProblems } from "../../../src/plan/services/mount-checks.ts";
 
 const key = "quorum:jobs.web";
-const said = (one: MountedFolders, checked = false) =>
+const said = (one: MountedDirectories, checked = false) =>
   mountProblems(key, "web", one, checked).map((problem) => `${problem.key} ${problem.text}`);
 
 describe("a container's mounts", () => {

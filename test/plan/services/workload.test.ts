@@ -3,7 +3,7 @@ import { planWorkload, workloadWarnings, type WorkloadSettings } from "../../../
 import {
   type CheckedWorkload,
   workloadProblems,
-  type WorkloadSurroundings,
+  type WorkloadContext,
 } from "../../../src/plan/services/workload-checks.ts";
 
 const volume = (mountPath: string, more: object = {}) => ({ mountPath, storageGiB: 1, ...more });
@@ -68,7 +68,7 @@ describe("workloadWarnings", () => {
   });
 });
 
-const surroundings: WorkloadSurroundings = {
+const surroundings: WorkloadContext = {
   hosts: undefined,
   local: false,
   metrics: undefined,
@@ -76,14 +76,14 @@ const surroundings: WorkloadSurroundings = {
   generated: {},
 };
 
-function problems(service: Partial<CheckedWorkload>, more: Partial<WorkloadSurroundings> = {}): string[] {
+function problems(service: Partial<CheckedWorkload>, more: Partial<WorkloadContext> = {}): string[] {
   const found = workloadProblems({ shop: { port: 8080, ...service } }, { ...surroundings, ...more });
   return found.map(({ key, text }) => `${key} ${text}`);
 }
 
 describe("a service is rejected", () => {
   const k = "quorum:services.shop";
-  it.each<[string, Partial<CheckedWorkload>, string[], Partial<WorkloadSurroundings>?]>([
+  it.each<[string, Partial<CheckedWorkload>, string[], Partial<WorkloadContext>?]>([
     [
       "replicas together with autoscale",
       { replicas: 3, autoscale: { maxReplicas: 4 } },

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { entrances, type EntranceSettings } from "../../../src/plan/urls/endpoints.ts";
+import { accessPoints, type AccessPointSettings } from "../../../src/plan/urls/endpoints.ts";
 import { noMonitoring } from "../../support/monitoring-settings.ts";
 
 const existing = { mode: "existing", context: "lab" } as const;
 const hosts = { a: { address: "192.0.2.11" } };
-const settings = (more: Partial<EntranceSettings>): EntranceSettings => ({
+const settings = (more: Partial<AccessPointSettings>): AccessPointSettings => ({
   services: {},
   monitoring: noMonitoring,
   ingress: { controller: "existing", expose: { httpPort: 80, httpsPort: 443 } },
@@ -24,8 +24,8 @@ const settings = (more: Partial<EntranceSettings>): EntranceSettings => ({
   },
   ...more,
 });
-const reached = (more: Partial<EntranceSettings>) =>
-  entrances(settings(more), "prod").map(({ name, url, balanced, portForward }) => ({
+const reached = (more: Partial<AccessPointSettings>) =>
+  accessPoints(settings(more), "prod").map(({ name, url, balanced, portForward }) => ({
     name,
     ...(url !== undefined && { url }),
     ...(balanced && { [`${balanced.namespace}/${balanced.service}`]: balanced.urlAt("lb.example.com") }),
@@ -34,7 +34,7 @@ const reached = (more: Partial<EntranceSettings>) =>
 const forward = "kubectl --context lab port-forward -n";
 
 describe("user-facing entry points", () => {
-  it.each<[string, Partial<EntranceSettings>, object[]]>([
+  it.each<[string, Partial<AccessPointSettings>, object[]]>([
     [
       "a service at the address of its load balancer",
       { services: { web: { role: "web", port: 3000, expose: { port: 80 } } } },

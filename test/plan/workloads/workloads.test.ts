@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import type { Addition } from "../../../src/plan/calls/manifest-source.ts";
+import type { ManifestSource } from "../../../src/plan/calls/manifest-source.ts";
 import { stackWorkloads, type WorkloadSources } from "../../../src/plan/workloads/workloads.ts";
 import { volumeHolders } from "../../../src/plan/workloads/volumes.ts";
 import { namespaces } from "../monitoring/scrape-needs.ts";
@@ -7,7 +7,7 @@ import { namespaces } from "../monitoring/scrape-needs.ts";
 const resources = { cpuMillis: 100, memoryMiB: 128, ephemeralMiB: 256 };
 const job = { resources, timeZone: "Etc/UTC", startingDeadlineSeconds: 100, activeDeadlineSeconds: 600 };
 
-const addition = (...objects: Addition["objects"]["rest"]): Addition => ({
+const addition = (...objects: ManifestSource["objects"]["rest"]): ManifestSource => ({
   key: "quorum:manifests.orders",
   namespace: "shop",
   calls: [],

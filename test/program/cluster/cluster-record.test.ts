@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeEach, expect, it, vi } from "vitest";
-import { type RecordedCluster, readRecord } from "../../../src/config/record-file.ts";
+import { type ClusterRecordFile, readRecord } from "../../../src/config/record-file.ts";
 import { record } from "../../support/recorder.ts";
 import { runnableSections } from "../../support/stack-sections.ts";
 
@@ -46,7 +46,7 @@ afterEach(() => {
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 let runs = 0;
-const run = (preview: boolean, recorded?: RecordedCluster) =>
+const run = (preview: boolean, recorded?: ClusterRecordFile) =>
   record(() => import(/* @vite-ignore */ `../../../index.ts?record=${++runs}`), {
     stack: "dev",
     preview,

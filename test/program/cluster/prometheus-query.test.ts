@@ -3,7 +3,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
 import type { KubectlClient } from "../../../src/system/kubectl.ts";
-import { askPrometheus } from "../../../src/program/cluster/prometheus-query.ts";
+import { queryPrometheus } from "../../../src/program/cluster/prometheus-query.ts";
 
 /** Queries a server that gives this answer, behind a fake port-forward. */
 async function answered(status: number, body: string) {
@@ -12,7 +12,7 @@ async function answered(status: number, body: string) {
   onTestFinished(() => void server.close());
   const forward = `echo "Forwarding from 127.0.0.1:${(server.address() as AddressInfo).port}"; exec sleep 60`;
   const kubectl = { start: () => spawn("sh", ["-c", forward]) } as unknown as KubectlClient;
-  return askPrometheus(kubectl, { namespace: "monitoring", tls: undefined }, ["up"]);
+  return queryPrometheus(kubectl, { namespace: "monitoring", tls: undefined }, ["up"]);
 }
 
 test("a query returns the number in Prometheus' answer", async () => {

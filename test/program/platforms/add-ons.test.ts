@@ -2,19 +2,19 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { type RecordedCluster, readRecord, recordText } from "../../../src/config/record-file.ts";
+import { type ClusterRecordFile, readRecord, recordText } from "../../../src/config/record-file.ts";
 import { parseConfig } from "../../../src/config/parse.ts";
 import { clusterWarnings, differencesOf } from "../../../src/plan/cluster/index.ts";
 import { paths } from "./answers.ts";
 import { recordOf, sheetOf, stack } from "./sheets.ts";
 
 /** The record as a later command reads it from its file. */
-async function recorded(platform: string, more: Readonly<Record<string, object>>): Promise<RecordedCluster> {
+async function recorded(platform: string, more: Readonly<Record<string, object>>): Promise<ClusterRecordFile> {
   const folder = mkdtempSync(join(tmpdir(), "quorum-record-"));
   try {
     const file = join(folder, "cluster.test.yaml");
     writeFileSync(file, recordText(await recordOf(sheetOf(platform), more), "test"));
-    return readRecord(file) as RecordedCluster;
+    return readRecord(file) as ClusterRecordFile;
   } finally {
     rmSync(folder, { recursive: true });
   }
@@ -84,7 +84,7 @@ describe("an existing Istio", () => {
       ...settings("1.30", true),
       ...settings("1.31", false),
     });
-  const plan = (cluster: RecordedCluster, mesh: object, more: object = {}) =>
+  const plan = (cluster: ClusterRecordFile, mesh: object, more: object = {}) =>
     parseConfig({ ...stack, mesh, ...more }, { cluster });
 
   it("gives the stack its namespace, trust domain and proxy image, and its only revision", async () => {

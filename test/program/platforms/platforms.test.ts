@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { type Config, parseConfig } from "../../../src/config/parse.ts";
 import { clusterWarnings } from "../../../src/plan/cluster/index.ts";
 import {
-  type Peer,
+  type PolicyPeer,
   planConnections,
   planNetworkPolicies,
   type PolicySpec,
@@ -32,9 +32,9 @@ const specOf = (config: Config, name: string): PolicySpec => {
 /** Whether pods can resolve DNS names under the platform's policy enforcer. */
 function resolves({ egress = [] }: PolicySpec, { dns }: Platform): boolean {
   const { service, cache, asked, allowedBy } = dns;
-  const has = (port: number, fits: (peer: Peer) => boolean) =>
+  const has = (port: number, fits: (peer: PolicyPeer) => boolean) =>
     egress.some(({ ports = [], to }) => ports.some((one) => one.port === port) && (to === undefined || to.some(fits)));
-  const selects = (namespace: string, labels: Readonly<Record<string, string>>) => (peer: Peer) =>
+  const selects = (namespace: string, labels: Readonly<Record<string, string>>) => (peer: PolicyPeer) =>
     peer.namespaceSelector?.matchLabels?.["kubernetes.io/metadata.name"] === namespace &&
     Object.entries(peer.podSelector?.matchLabels ?? {}).every(([key, value]) => labels[key] === value);
   if (allowedBy === "port") return has(53, () => false);

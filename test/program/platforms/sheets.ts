@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse } from "yaml";
-import type { RecordedCluster } from "../../../src/config/record-file.ts";
+import type { ClusterRecordFile } from "../../../src/config/record-file.ts";
 import { readCluster } from "../../../src/program/cluster/read-cluster.ts";
 import { answerAt, answersOf, type Sheet } from "./answers.ts";
 
@@ -40,7 +40,10 @@ export function sheetOf(name: string): Platform {
 }
 
 /** @param more responses by path, which override those of the sheet */
-export async function recordOf(sheet: Platform, more: Readonly<Record<string, object>> = {}): Promise<RecordedCluster> {
+export async function recordOf(
+  sheet: Platform,
+  more: Readonly<Record<string, object>> = {},
+): Promise<ClusterRecordFile> {
   const answers = { ...answersOf(sheet), ...more };
   const read = <Value>(path: string) => Promise.resolve(answerAt(answers, path) as Value | undefined);
   const namespaces = { own: ["apps", "monitoring"], serviceMonitors: [], ownExporters: [] };

@@ -1,9 +1,9 @@
-import { additionProblems, createdNamespaces, referredNamespace } from "../../../plan/manifests/index.ts";
+import { manifestProblems, createdNamespaces, referredNamespace } from "../../../plan/manifests/index.ts";
 import {
-  type Addition,
-  type Additions,
+  type ManifestSource,
+  type ManifestSources,
   objectsOf,
-  placeOf,
+  namespaceRoleOf,
   podsOf,
   type PodSecurityLevel,
 } from "../../../plan/calls/index.ts";
@@ -11,7 +11,7 @@ import { type ChartObject, describe } from "../../../plan/objects/index.ts";
 import { formatProblem, list } from "../../../plan/util/index.ts";
 import { type Config, parseConfig } from "../../../config/parse.ts";
 import { knownImages } from "../../../config/read-known-images.ts";
-import { readAdditions } from "../../../program/read-manifests.ts";
+import { readManifestSources } from "../../../program/read-manifests.ts";
 import { withUsedBuilds } from "./manifest-builds.ts";
 import { labelOf } from "../label-names.ts";
 import { neededLevel } from "../pod-level.ts";
@@ -37,7 +37,7 @@ export async function withFittedEntries(sections: Sections): Promise<{ sections:
   );
   if (entries.length === 0) return { sections, notes: [] };
   const config = parseConfig(sections);
-  const { additions, problems } = await readAdditions(config);
+  const { additions, problems } = await readManifestSources(config);
   refuse(problems);
   const notes: string[] = [];
   const fitted = entries.map(({ section, name, entry }) => {
@@ -54,9 +54,9 @@ export async function withFittedEntries(sections: Sections): Promise<{ sections:
   return { sections: built.sections, notes: [...notes, ...built.notes] };
 }
 
-async function checkedAdditions(config: Config): Promise<Additions> {
-  const { additions, problems } = await readAdditions(config);
-  refuse([...problems, ...additionProblems(additions, config, { complete: problems.length === 0 })]);
+async function checkedAdditions(config: Config): Promise<ManifestSources> {
+  const { additions, problems } = await readManifestSources(config);
+  refuse([...problems, ...manifestProblems(additions, config, { complete: problems.length === 0 })]);
   return additions;
 }
 
@@ -65,10 +65,10 @@ function refuse(problems: readonly Parameters<typeof formatProblem>[0][]): void 
     throw new Error(`the objects cannot become part of a stack yet:\n  ${problems.map(formatProblem).join("\n  ")}`);
 }
 
-function settingsOf(name: string, addition: Addition, { namespaces }: Config): EntrySettings {
+function settingsOf(name: string, addition: ManifestSource, { namespaces }: Config): EntrySettings {
   const objects = objectsOf(addition);
   const level = neededLevel(objects, knownImages());
-  const services = namespaces[placeOf({ podSecurity: level })];
+  const services = namespaces[namespaceRoleOf({ podSecurity: level })];
   const inside = [addition.namespace, ...createdNamespaces({ [name]: addition })];
   const specified = objects.flatMap(({ metadata: { namespace = addition.namespace } }) =>
     inside.includes(namespace) || namespace.startsWith("kube-") ? [] : [namespace],
@@ -95,7 +95,11 @@ function operatorNamespace(name: string, objects: readonly ChartObject[]): strin
   return isOperator && !objects.some(({ kind }) => kind === "Namespace") ? labelOf(name) : undefined;
 }
 
-function notesOn(key: string, addition: Addition, { namespace, clusterWide, podSecurity }: EntrySettings): string[] {
+function notesOn(
+  key: string,
+  addition: ManifestSource,
+  { namespace, clusterWide, podSecurity }: EntrySettings,
+): string[] {
   const beyond = objectsOf(addition).filter(
     ({ kind, metadata }) => kind !== "Namespace" && metadata.namespace === undefined,
   );

@@ -1,4 +1,4 @@
-import { type Container, objectsOf, podsOf, type Additions } from "../../../plan/calls/index.ts";
+import { type Container, objectsOf, podsOf, type ManifestSources } from "../../../plan/calls/index.ts";
 import { buildNamed, parseImage } from "../../../plan/images/index.ts";
 import { type ChartObject, titleOf } from "../../../plan/objects/index.ts";
 import { labelOf } from "../label-names.ts";
@@ -12,7 +12,10 @@ type Builds = Readonly<Record<string, unknown>>;
  *
  * @returns the sections without the build if no container runs it
  */
-export function withUsedBuilds(sections: Sections, additions: Additions): { sections: Sections; notes: string[] } {
+export function withUsedBuilds(
+  sections: Sections,
+  additions: ManifestSources,
+): { sections: Sections; notes: string[] } {
   const { builds, ...images } = (sections["images"] ?? {}) as { readonly builds?: Builds };
   const [name] = Object.keys(builds ?? {});
   if (builds === undefined || name === undefined || sections["manifests"] === undefined) return { sections, notes: [] };

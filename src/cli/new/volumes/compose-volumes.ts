@@ -1,4 +1,4 @@
-import { postgresData, postgresHome, postgresNeeds } from "../../../plan/images/index.ts";
+import { postgresData, postgresHome, postgresRequirements } from "../../../plan/images/index.ts";
 import { podVolumeName } from "../../../plan/services/index.ts";
 import type { ComposeService, ProjectFiles, Tell } from "../app.ts";
 import { hasFilesAt, publicImage } from "../images/builds.ts";
@@ -86,7 +86,7 @@ export function storageOf(services: readonly ComposeService[], around: VolumeCon
 /** Volumes that the image of a service declares. If its configuration could not be read, the data directory of a known image. */
 function volumesOfImage({ keys, image: facts }: ComposeService, files: ProjectFiles): readonly string[] {
   const image = publicImage(keys, files);
-  return facts?.volumes ?? (postgresNeeds(image ?? "") === "folder" ? [postgresData] : dataOf(image));
+  return facts?.volumes ?? (postgresRequirements(image ?? "") === "folder" ? [postgresData] : dataOf(image));
 }
 
 /** The container runtime puts an empty directory over each volume of an image, unless something is mounted at exactly that path. */

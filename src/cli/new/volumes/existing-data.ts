@@ -1,5 +1,5 @@
 import { join, resolve } from "node:path/posix";
-import { parseImage, postgresData, postgresHome, postgresNeeds } from "../../../plan/images/index.ts";
+import { parseImage, postgresData, postgresHome, postgresRequirements } from "../../../plan/images/index.ts";
 import { root } from "../../../system/paths.ts";
 import type { ComposeService, ProjectFiles } from "../app.ts";
 import { type ExternalVolume, isNamed, isWithin, type Mount } from "../compose/mounts.ts";
@@ -55,7 +55,7 @@ export function existingDataOf(
 export function forPostgres(image: string | undefined, volumes: Storage["volumes"]): PostgresVolumes {
   const { tag = "latest" } = parseImage(image ?? "") ?? {};
   const ofOthers = likeKnown(image) === "postgres" ? `own/postgres:${tag}` : "";
-  const needs = postgresNeeds(image ?? "") ?? postgresNeeds(ofOthers);
+  const needs = postgresRequirements(image ?? "") ?? postgresRequirements(ofOthers);
   const [name, volume] = Object.entries(volumes).find(([, { mountPath }]) => mountPath === postgresData) ?? [];
   const isKept =
     name !== undefined || Object.values(volumes).some(({ mountPath }) => isWithin(postgresData, mountPath));

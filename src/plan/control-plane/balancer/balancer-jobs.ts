@@ -5,7 +5,7 @@ import {
   etcdMembers,
   etcdModeOf,
   type KubeadmSettings,
-  placeComponents,
+  assignComponents,
 } from "../layout/index.ts";
 import { balancerMetricsPort, planBalancer } from "./balancer.ts";
 
@@ -20,11 +20,11 @@ export const eventsJob = "etcd-events";
 export const balancerJob = "haproxy";
 
 export function controlPlaneLayout(settings: KubeadmSettings): ControlPlaneLayout {
-  const placements = placeComponents(settings);
+  const placements = assignComponents(settings);
   const members = etcdMembers(settings, placements);
   const of = (cluster: "main" | "events"): ControlPlaneTarget[] =>
     members
-      .filter((one) => one.cluster === cluster)
+      .filter((member) => member.cluster === cluster)
       .map(({ address, ports, host, pod }) => ({
         address: `${address}:${ports.metrics}`,
         node: host,
@@ -42,15 +42,15 @@ export function controlPlaneLayout(settings: KubeadmSettings): ControlPlaneLayou
     })),
   ]) satisfies (readonly [string, ControlPlaneTarget[]])[];
   const balancer = settings.balancer?.kind === "haproxy" ? [settings.balancer.port] : [];
-  const figures = planBalancer(settings, placements);
+  const metrics = planBalancer(settings, placements);
   return {
     targets: {
       ...(external ? { etcd: of("main") } : {}),
       ...(settings.etcd.events === "own" ? { [eventsJob]: of("events") } : {}),
       ...(several ? Object.fromEntries(sets) : {}),
-      ...(figures?.metrics === true
+      ...(metrics?.metrics === true
         ? {
-            [balancerJob]: figures.hosts.map(({ name, address }) => ({
+            [balancerJob]: metrics.hosts.map(({ name, address }) => ({
               address: `${address}:${balancerMetricsPort}`,
               node: name,
               pod: `haproxy-${name}`,

@@ -6,7 +6,7 @@ import type { BalancerPlan } from "../layout/index.ts";
 import { kubeconfigPlaceholder } from "./balancer-files.ts";
 
 /** Any user but root, as HAProxy's port is above 1023. */
-const nobody = 65534;
+const unprivilegedUser = 65534;
 
 type Mount = Pick<Volume, "name" | "hostPath" | "mountPath">;
 
@@ -50,8 +50,8 @@ function staticPod(
   return stringify(pod, { lineWidth: 0 });
 }
 
-/** @param folder of haproxy.cfg and ca.crt on the host */
-export function haproxyManifest(image: string, folder: string): string {
+/** @param directory of haproxy.cfg and ca.crt on the host */
+export function haproxyManifest(image: string, directory: string): string {
   const probe = { httpGet: { host: "127.0.0.1", port: balancerHealthPort, path: "/healthz" }, timeoutSeconds: 5 };
   return staticPod(
     "haproxy",
@@ -62,22 +62,22 @@ export function haproxyManifest(image: string, folder: string): string {
       startupProbe: { ...probe, periodSeconds: 2, failureThreshold: 30 },
       resources: { requests: { cpu: "25m", memory: "64Mi" }, limits: { memory: "512Mi" } },
       securityContext: {
-        runAsUser: nobody,
-        runAsGroup: nobody,
+        runAsUser: unprivilegedUser,
+        runAsGroup: unprivilegedUser,
         runAsNonRoot: true,
         allowPrivilegeEscalation: false,
         readOnlyRootFilesystem: true,
         capabilities: { drop: ["ALL"] },
       },
     },
-    [{ name: "config", hostPath: folder, mountPath: "/etc/haproxy" }],
+    [{ name: "config", hostPath: directory, mountPath: "/etc/haproxy" }],
     // SIGTERM stops it immediately; some images default to a soft stop, which would wait for watches that last hours.
     { terminationGracePeriodSeconds: 5 },
   );
 }
 
-/** @param folder of keepalived.conf and check.sh on the host */
-export function keepalivedManifest(image: string, folder: string): string {
+/** @param directory of keepalived.conf and check.sh on the host */
+export function keepalivedManifest(image: string, directory: string): string {
   return staticPod(
     "keepalived",
     image,
@@ -102,7 +102,7 @@ export function keepalivedManifest(image: string, folder: string): string {
         capabilities: { drop: ["ALL"], add: ["NET_ADMIN", "NET_BROADCAST", "NET_RAW"] },
       },
     },
-    [{ name: "config", hostPath: folder, mountPath: "/etc/keepalived" }],
+    [{ name: "config", hostPath: directory, mountPath: "/etc/keepalived" }],
   );
 }
 

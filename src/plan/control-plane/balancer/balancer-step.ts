@@ -2,9 +2,9 @@ import {
   type BalancerHost,
   type BalancerPlan,
   type ControlPlanePlan,
-  hostFolder,
+  hostDirectory,
   manifests,
-  onlyRun,
+  waitForKubeadmLines,
   pki,
   type PlannedHost,
   type StepContext,
@@ -21,13 +21,13 @@ import {
 import { haproxyManifest, keepalivedManifest, kubeVipManifest } from "./balancer-pods.ts";
 import { lines, prelude, putFile, shellText } from "../../util/index.ts";
 
-const folder = `${hostFolder}/balancer`;
+const directory = `${hostDirectory}/balancer`;
 /** Seconds for HAProxy or keepalived to load a changed configuration, including the image pull. */
 const balancerSeconds = 180;
 /** quorum's static pods on a host; the names distinguish them from the user's. */
 const podFile = (name: string) => `${manifests}/quorum-${name}.yaml`;
 /** Where keepalived's manifest is kept on a worker until it joins as a control-plane host. */
-const waitingKeepalived = `${folder}/keepalived.yaml`;
+const waitingKeepalived = `${directory}/keepalived.yaml`;
 const pods = { haproxy: ["haproxy", "keepalived"], "kube-vip": ["kube-vip"] } as const;
 
 /** A file of the load balancer on a host. */
@@ -54,7 +54,7 @@ export function balancerFiles(
     return [
       { path: podFile("kube-vip"), mode: "600", text: kubeVipManifest(balancer, image("kube-vip"), device, host.name) },
     ];
-  const [haproxy, keepalived] = [`${folder}/haproxy`, `${folder}/keepalived`];
+  const [haproxy, keepalived] = [`${directory}/haproxy`, `${directory}/keepalived`];
   return [
     { path: `${haproxy}/haproxy.cfg`, mode: "644", text: haproxyConfig(balancer, host) },
     { path: `${keepalived}/check.sh`, mode: "755", text: checkScript },
@@ -75,39 +75,39 @@ export function balancerScript({ plan, images }: StepContext, host: PlannedHost)
     throw new Error(`${host.name} does not run the load balancer of its plan`);
   return lines(
     prelude,
-    onlyRun(host),
+    waitForKubeadmLines(host),
     ...interfaceLines(balancer, host),
     ...(host.name === plan.first.name
-      ? [unusedLines(balancer, `${hostFolder}/init.started`, ", or firstHost to the host that created the cluster")]
+      ? [unusedLines(balancer, `${hostDirectory}/init.started`, ", or firstHost to the host that created the cluster")]
       : []),
     `conf=/etc/kubernetes/admin.conf`,
     // kubeadm creates the administrator's permissions through the address that kube-vip has yet to set, so the first
     // host uses super-admin.conf.
     ...(host.name === plan.first.name
-      ? [`[ -e ${hostFolder}/init.done ] || conf=/etc/kubernetes/super-admin.conf`]
+      ? [`[ -e ${hostDirectory}/init.done ] || conf=/etc/kubernetes/super-admin.conf`]
       : []),
     `mkdir -p ${manifests}`,
     // The pods' users are not root.
     `umask 022`,
-    `mkdir -p ${folder}`,
+    `mkdir -p ${directory}`,
     shellText("hosts/balancer-files.sh", {
-      folder,
+      folder: directory,
       interface: interfacePlaceholder,
       kubeconfig: kubeconfigPlaceholder,
     }),
-    ...(balancer.kind === "haproxy" ? [`was=$(sum ${folder}/keepalived/keepalived.conf)`] : []),
+    ...(balancer.kind === "haproxy" ? [`was=$(sum ${directory}/keepalived/keepalived.conf)`] : []),
     authorityLine(balancer),
     ...Object.entries(pods).flatMap(([kind, names]) =>
       kind === balancer.kind ? [] : [`rm -f ${names.map(podFile).join(" ")}`],
     ),
     ...balancerFiles(balancer, own, images ?? {}).flatMap(({ path, mode, text }) => [
-      putFile(`${folder}/new`, "600", text),
+      putFile(`${directory}/new`, "600", text),
       // A worker's kubelet would start it at once, before all others send to it, and it would claim the address.
       path === podFile("keepalived")
-        ? `if [ -e ${hostFolder}/join.started ] && [ ! -e ${hostFolder}/join.done ] && [ ! -e ${path} ]; then fill ${waitingKeepalived} ${mode}; else fill ${path} ${mode}; fi`
+        ? `if [ -e ${hostDirectory}/join.started ] && [ ! -e ${hostDirectory}/join.done ] && [ ! -e ${path} ]; then fill ${waitingKeepalived} ${mode}; else fill ${path} ${mode}; fi`
         : `fill ${path} ${mode}`,
     ]),
-    `[ -e ${hostFolder}/init.done ] || [ -e ${hostFolder}/join.done ] || exit 0`,
+    `[ -e ${hostDirectory}/init.done ] || [ -e ${hostDirectory}/join.done ] || exit 0`,
     ...(balancer.kind === "haproxy" ? takeUpLines(balancer, own) : []),
     `reached() { timeout 2 bash -c ': </dev/tcp/${balancer.address}/${balancer.port}' 2>/dev/null; }`,
     `wait_for ${balancerSeconds} reached || fail "quorum:controlPlane.balancer.address ${balancer.address} does not respond at port ${balancer.port} on ${host.name}; check the logs of ${pods[balancer.kind].join(" and ")} on ${host.address}"`,
@@ -121,7 +121,7 @@ function unusedLines({ address }: BalancerPlan, marker: string, otherFix = ""): 
 
 /** Rejects a new address for a running cluster if another machine has it. It passes once it has passed, as the address is then in use. */
 export function unusedAddressScript(balancer: BalancerPlan): string {
-  const marker = `${hostFolder}/balancer.claimed`;
+  const marker = `${hostDirectory}/balancer.claimed`;
   return lines(
     prelude,
     `[ "$(cat ${marker} 2>/dev/null)" = ${balancer.address} ] || rm -f ${marker}`,
@@ -141,7 +141,7 @@ export function balancerAuthorityLines(plan: ControlPlanePlan, host: PlannedHost
 
 function authorityLine({ kind }: BalancerPlan): string {
   if (kind !== "haproxy") return ":";
-  const copy = `${folder}/haproxy/ca.crt`;
+  const copy = `${directory}/haproxy/ca.crt`;
   return `if [ -e ${pki}/ca.crt ]; then (umask 022; put ${copy} 644 < ${pki}/ca.crt); fi`;
 }
 
@@ -156,9 +156,9 @@ export function balancerBegunLines({ balancer }: ControlPlanePlan): string[] {
   if (balancer?.kind !== "kube-vip") return [];
   const file = podFile("kube-vip");
   return [
-    `sed 's|/super-admin.conf|/admin.conf|' ${file} > ${folder}/begun`,
-    `chmod 600 ${folder}/begun`,
-    `mv -f ${folder}/begun ${file}`,
+    `sed 's|/super-admin.conf|/admin.conf|' ${file} > ${directory}/begun`,
+    `chmod 600 ${directory}/begun`,
+    `mv -f ${directory}/begun ${file}`,
   ];
 }
 
@@ -166,7 +166,7 @@ export function balancerBegunLines({ balancer }: ControlPlanePlan): string[] {
 export function noBalancerLines(plan: ControlPlanePlan, host: PlannedHost): string[] {
   if (balancerHost(plan.balancer, host) !== undefined) return [];
   const files = Object.values(pods).flat().map(podFile);
-  return [`[ ! -d ${folder} ] || rm -rf ${files.join(" ")} ${folder}`];
+  return [`[ ! -d ${directory} ] || rm -rf ${files.join(" ")} ${directory}`];
 }
 
 /**
@@ -217,7 +217,7 @@ function takeUpLines(balancer: BalancerPlan, host: BalancerHost): string[] {
   const values = {
     host: host.name,
     address: host.address,
-    folder,
+    folder: directory,
     hash: haproxyConfigHash(balancer, host),
     healthPort: balancerHealthPort,
     seconds: balancerSeconds,

@@ -149,8 +149,8 @@ function addressProblems(settings: KubeadmSettings, address: string): Problem[] 
 function portProblems(settings: KubeadmSettings, balancer: OwnBalancer, placements: readonly Placement[]): Problem[] {
   if (balancer.kind !== "haproxy") return [];
   const { port } = balancer;
-  const problem = (why: string): Problem[] =>
-    oneProblem(`${key}.port`, `is ${port}, but ${why}; set another, for example 8443`);
+  const problem = (reason: string): Problem[] =>
+    oneProblem(`${key}.port`, `is ${port}, but ${reason}; set another, for example 8443`);
   if (port === apiPort || apiInstances(settings, placements).some(({ ports }) => ports.api === port))
     return problem(`HAProxy shares its hosts with API servers, which listen on port ${port} of all their addresses`);
   if (port >= nodePortRange.from && port <= nodePortRange.to)
@@ -162,14 +162,14 @@ function portProblems(settings: KubeadmSettings, balancer: OwnBalancer, placemen
 function endpointProblems({ endpoint, balancer }: KubeadmSettings): Problem[] {
   if (endpoint === undefined || balancer === undefined || balancer.kind === "given") return [];
   const [host = "", port = ""] = endpoint.split(":");
-  const wanted = balancerPort(balancer);
+  const desired = balancerPort(balancer);
   const other = [
     ...(parseAddress(host) !== undefined && host !== balancer.address ? [`its address is ${balancer.address}`] : []),
-    ...(Number(port) === wanted ? [] : [`its port is ${wanted}`]),
+    ...(Number(port) === desired ? [] : [`its port is ${desired}`]),
   ];
   if (other.length === 0) return [];
   return oneProblem(
     "quorum:controlPlane.endpoint",
-    `is ${endpoint}, but it must be the address of the load balancer, and ${list(other)}; remove it, or set it to ${balancer.address}:${wanted} or a DNS name for that address with port ${wanted}`,
+    `is ${endpoint}, but it must be the address of the load balancer, and ${list(other)}; remove it, or set it to ${balancer.address}:${desired} or a DNS name for that address with port ${desired}`,
   );
 }

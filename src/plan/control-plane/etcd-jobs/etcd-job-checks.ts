@@ -1,12 +1,12 @@
 import { isRecipient, looksPrivate } from "../../../../components/programs/etcd-care/age.mjs";
 import { scheduleTextProblems } from "../../jobs/index.ts";
 import { oneProblem, type Problem } from "../../util/index.ts";
-import type { ArchiveStore, CareSettings, EtcdBackupSettings } from "./etcd-jobs.ts";
+import type { ArchiveStore, EtcdJobSettings, EtcdBackupSettings } from "./etcd-jobs.ts";
 
 /** Settings that etcd's backups, maintenance and restore drills are checked against. */
-export interface CheckedCare {
+export interface CheckedEtcdJobs {
   readonly local: boolean;
-  readonly etcd: CareSettings;
+  readonly etcd: EtcdJobSettings;
 }
 
 const key = "quorum:controlPlane.etcd";
@@ -16,7 +16,7 @@ const stores = ["folder", "nfs", "claim", "s3"] as const;
  * Problems in the settings of etcd's backups, maintenance and restore drills. Types are already checked. Keys that may
  * be private are never shown.
  */
-export function careProblems({ local, etcd }: CheckedCare, storage: { readonly localPath: boolean }): Problem[] {
+export function etcdJobProblems({ local, etcd }: CheckedEtcdJobs, storage: { readonly localPath: boolean }): Problem[] {
   const { backup, maintenance, drill } = etcd;
   const timed = Object.entries({ backup, maintenance, drill }).flatMap(([task, settings]) =>
     settings === undefined

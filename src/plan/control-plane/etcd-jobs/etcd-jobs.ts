@@ -1,16 +1,16 @@
 import {
-  anywhereAt,
+  anyAddressAt,
   type Connection,
   type Graph,
-  nobody,
+  emptyGraph,
   outboundOf,
   type OutboundSettings,
   part,
-  type Party,
+  type Peer,
   tcp,
 } from "../../calls/index.ts";
 import { maxAgeSeconds } from "../../jobs/index.ts";
-import { apiInstances, etcdMembers, type KubeadmSettings, placeComponents } from "../layout/index.ts";
+import { apiInstances, etcdMembers, type KubeadmSettings, assignComponents } from "../layout/index.ts";
 import { constantRule, constantRuleFile } from "../../catalog/index.ts";
 
 interface Timed {
@@ -78,22 +78,22 @@ export interface RestoreDrillSettings extends Timed {
 }
 
 /** Settings of etcd's maintenance, under `quorum:controlPlane.etcd`. */
-export interface CareSettings<Text = string> {
+export interface EtcdJobSettings<Text = string> {
   readonly backup?: EtcdBackupSettings<Text> | undefined;
   readonly maintenance?: EtcdMaintenanceSettings | undefined;
   readonly drill?: RestoreDrillSettings | undefined;
 }
 
 /** Settings of etcd's backups, maintenance and restore drills. The owner of an existing cluster maintains its etcd. */
-export type CareControlPlane<Text = unknown> =
-  { readonly mode: "existing" } | { readonly mode: "kubeadm"; readonly etcd?: CareSettings<Text> | undefined };
+export type EtcdJobControlPlane<Text = unknown> =
+  { readonly mode: "existing" } | { readonly mode: "kubeadm"; readonly etcd?: EtcdJobSettings<Text> | undefined };
 
 /** The maintenance jobs: the names of their CronJobs, which are also the label `app` of their pods. */
-export const careNames = { backup: "etcd-backup", maintenance: "etcd-maintenance", drill: "restore-drill" } as const;
-export type CareTask = keyof typeof careNames;
+export const etcdJobNames = { backup: "etcd-backup", maintenance: "etcd-maintenance", drill: "restore-drill" } as const;
+export type EtcdJobName = keyof typeof etcdJobNames;
 
 /** The settings of the enabled tasks; undefined for the others. A drill without a backup has nothing to restore. */
-export function careOf<Text>(controlPlane: CareControlPlane<Text>): CareSettings<Text> {
+export function etcdJobsOf<Text>(controlPlane: EtcdJobControlPlane<Text>): EtcdJobSettings<Text> {
   if (controlPlane.mode === "existing") return {};
   const { backup, maintenance, drill } = controlPlane.etcd ?? {};
   return {
@@ -104,7 +104,7 @@ export function careOf<Text>(controlPlane: CareControlPlane<Text>): CareSettings
 }
 
 /** A control plane without some of its maintenance tasks. */
-export function withoutCare<ControlPlane extends CareControlPlane>(
+export function withoutEtcdJobs<ControlPlane extends EtcdJobControlPlane>(
   controlPlane: ControlPlane,
   out: { readonly backup?: boolean; readonly maintenance?: boolean },
 ): ControlPlane {
@@ -117,7 +117,7 @@ export function withoutCare<ControlPlane extends CareControlPlane>(
 }
 
 /** Client URLs of the members of each etcd cluster. Events are not backed up: they expire after an hour anyway. */
-export function careEndpoints(settings: KubeadmSettings): { readonly main: string[]; readonly events: string[] } {
+export function etcdJobEndpoints(settings: KubeadmSettings): { readonly main: string[]; readonly events: string[] } {
   const members = etcdMembers(settings);
   const of = (cluster: "main" | "events") =>
     members.filter((member) => member.cluster === cluster).map(({ clientUrl }) => clientUrl);
@@ -126,7 +126,7 @@ export function careEndpoints(settings: KubeadmSettings): { readonly main: strin
 
 /** The servers whose certificates are checked, with their addresses. */
 export function certificateServers(settings: KubeadmSettings) {
-  const placements = placeComponents(settings);
+  const placements = assignComponents(settings);
   return [
     ...apiInstances(settings, placements).map(({ address, ports }) => ({
       certificate: "API server",
@@ -141,22 +141,22 @@ export function certificateServers(settings: KubeadmSettings) {
 }
 
 /** Disk space for a snapshot and for one file or directory of the same size. */
-export function workMiB({ etcd: { quotaMiB } }: { readonly etcd: { readonly quotaMiB: number } }): number {
+export function scratchMiB({ etcd: { quotaMiB } }: { readonly etcd: { readonly quotaMiB: number } }): number {
   return 2 * quotaMiB + 512;
 }
 
-export const careTimes = {
+export const etcdJobTimes = {
   backup: { startingDeadlineSeconds: 600, activeDeadlineSeconds: 3600 },
   maintenance: { startingDeadlineSeconds: 600, activeDeadlineSeconds: 3600 },
   drill: { startingDeadlineSeconds: 3600, activeDeadlineSeconds: 3600 },
 } as const;
 
 /** Resources of each maintenance pod. */
-export function careResources(
-  task: CareTask,
-  settings: { readonly etcd: { readonly quotaMiB: number } & CareSettings<unknown> },
+export function etcdJobResources(
+  task: EtcdJobName,
+  settings: { readonly etcd: { readonly quotaMiB: number } & EtcdJobSettings<unknown> },
 ) {
-  const disk = workMiB(settings);
+  const disk = scratchMiB(settings);
   switch (task) {
     case "backup":
       return { cpuMillis: 50, memoryMiB: 512, ephemeralMiB: disk };
@@ -168,24 +168,26 @@ export function careResources(
 }
 
 /** Resources of the maintenance pods that a configuration enables. */
-export function careNeeds(controlPlane: CareControlPlane) {
-  const care = careOf(controlPlane);
-  const settings = controlPlane as unknown as { readonly etcd: { readonly quotaMiB: number } & CareSettings<unknown> };
-  return (Object.keys(careNames) as CareTask[])
-    .filter((task) => care[task] !== undefined)
-    .map((task) => careResources(task, settings));
+export function etcdJobRequests(controlPlane: EtcdJobControlPlane) {
+  const etcdJobs = etcdJobsOf(controlPlane);
+  const settings = controlPlane as unknown as {
+    readonly etcd: { readonly quotaMiB: number } & EtcdJobSettings<unknown>;
+  };
+  return (Object.keys(etcdJobNames) as EtcdJobName[])
+    .filter((task) => etcdJobs[task] !== undefined)
+    .map((task) => etcdJobResources(task, settings));
 }
 
 /** Third-party images of the maintenance jobs. */
-export function careImages(controlPlane: CareControlPlane): string[] {
-  const care = careOf(controlPlane);
-  if (care.backup === undefined && care.maintenance === undefined) return [];
-  return ["node", "etcd", ...(care.backup?.store.s3 === undefined ? [] : ["rclone"])];
+export function etcdJobImages(controlPlane: EtcdJobControlPlane): string[] {
+  const etcdJobs = etcdJobsOf(controlPlane);
+  if (etcdJobs.backup === undefined && etcdJobs.maintenance === undefined) return [];
+  return ["node", "etcd", ...(etcdJobs.backup?.store.s3 === undefined ? [] : ["rclone"])];
 }
 
 /** Pods of a task. */
-export function careParty(task: CareTask): Party {
-  return part("agents", careNames[task]);
+export function etcdJobPeer(task: EtcdJobName): Peer {
+  return part("agents", etcdJobNames[task]);
 }
 
 /** Port of a store's endpoint. */
@@ -198,28 +200,30 @@ export function storePort(endpoint: string): number {
  * Connections of the maintenance jobs: etcd's members, API servers, whose certificates are checked, and the backup
  * store. The pods use the pod network, not the hosts', so that NetworkPolicies apply.
  */
-export function carePart(controlPlane: CareControlPlane): Graph {
-  const care = careOf(controlPlane);
-  const { backup, maintenance, drill } = care;
-  if (controlPlane.mode === "existing" || (backup === undefined && maintenance === undefined)) return nobody;
+export function etcdJobGraph(controlPlane: EtcdJobControlPlane): Graph {
+  const etcdJobs = etcdJobsOf(controlPlane);
+  const { backup, maintenance, drill } = etcdJobs;
+  if (controlPlane.mode === "existing" || (backup === undefined && maintenance === undefined)) return emptyGraph;
   const settings = controlPlane as unknown as KubeadmSettings;
-  const placements = placeComponents(settings);
+  const placements = assignComponents(settings);
   const members = etcdMembers(settings, placements);
   const key = "quorum:controlPlane.etcd";
-  const toMembers = (task: CareTask, clusters: readonly string[], ports: readonly ("client" | "peer")[]) =>
+  const toMembers = (task: EtcdJobName, clusters: readonly string[], ports: readonly ("client" | "peer")[]) =>
     members
       .filter(({ cluster }) => clusters.includes(cluster))
       .flatMap((member) =>
-        ports.map((port) => tcp(careParty(task), host(member.address), member.ports[port], `${key}.${task}`)),
+        ports.map((port) => tcp(etcdJobPeer(task), host(member.address), member.ports[port], `${key}.${task}`)),
       );
-  const toStore = (task: CareTask): Connection[] => {
+  const toStore = (task: EtcdJobName): Connection[] => {
     const s3 = backup?.store.s3;
     if (s3 === undefined) return [];
-    const out = s3.outbound ?? anywhereAt(storePort(s3.endpoint));
-    return outboundOf(careParty(task), [out], `${key}.backup.store.s3`);
+    const out = s3.outbound ?? anyAddressAt(storePort(s3.endpoint));
+    return outboundOf(etcdJobPeer(task), [out], `${key}.backup.store.s3`);
   };
   return {
-    parties: (Object.keys(careNames) as CareTask[]).filter((task) => care[task] !== undefined).map(careParty),
+    parties: (Object.keys(etcdJobNames) as EtcdJobName[])
+      .filter((task) => etcdJobs[task] !== undefined)
+      .map(etcdJobPeer),
     connections: [
       ...(backup === undefined ? [] : [...toMembers("backup", ["main"], ["client"]), ...toStore("backup")]),
       ...(drill === undefined ? [] : toStore("drill")),
@@ -228,7 +232,7 @@ export function carePart(controlPlane: CareControlPlane): Graph {
         : [
             ...toMembers("maintenance", ["main", "events"], ["client", "peer"]),
             ...apiInstances(settings, placements).map(({ address, ports }) =>
-              tcp(careParty("maintenance"), host(address), ports.api, `${key}.maintenance`),
+              tcp(etcdJobPeer("maintenance"), host(address), ports.api, `${key}.maintenance`),
             ),
           ]),
     ],
@@ -242,26 +246,26 @@ function host(address: string) {
 /**
  * A rule file with parameters for the alerts of data/rules/etcd-care.yaml: the enabled tasks, and the maximum age of their last success.
  */
-export function careRules(controlPlane: CareControlPlane): string {
-  const care = careOf(controlPlane);
-  const rules = (Object.keys(careNames) as CareTask[]).flatMap((task) => {
-    const timed = care[task];
+export function etcdJobRules(controlPlane: EtcdJobControlPlane): string {
+  const etcdJobs = etcdJobsOf(controlPlane);
+  const rules = (Object.keys(etcdJobNames) as EtcdJobName[]).flatMap((task) => {
+    const timed = etcdJobs[task];
     if (timed === undefined) return [];
     return [
       constantRule("quorum:etcd_care_info", 1, { task }),
-      constantRule("quorum:etcd_care_max_age_seconds", maxAgeSeconds({ ...timed, ...careTimes[task] }), { task }),
+      constantRule("quorum:etcd_care_max_age_seconds", maxAgeSeconds({ ...timed, ...etcdJobTimes[task] }), { task }),
     ];
   });
   return constantRuleFile("etcd-care", rules);
 }
 
 /** Warnings about etcd's backups and maintenance. */
-export function careWarnings(
-  controlPlane: CareControlPlane & { readonly local?: boolean },
+export function etcdJobWarnings(
+  controlPlane: EtcdJobControlPlane & { readonly local?: boolean },
   watched: boolean,
 ): string[] {
   if (controlPlane.mode === "existing") return [];
-  const { backup, drill } = careOf(controlPlane);
+  const { backup, drill } = etcdJobsOf(controlPlane);
   const key = "quorum:controlPlane.etcd";
   const warnings: string[] = [];
   if (backup === undefined && controlPlane.local !== true)

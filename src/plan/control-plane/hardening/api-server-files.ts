@@ -1,14 +1,14 @@
-import { auditFolder, auditPolicy } from "./audit.ts";
+import { auditDirectory, auditPolicy } from "./audit.ts";
 import { authenticationDocument } from "./authentication.ts";
 import type { HardeningSettings } from "../layout/index.ts";
 import { contentHash, putFile } from "../../util/index.ts";
 import { stringify } from "yaml";
 
 /** Directory on each member with files that its API server reads at startup, in addition to its certificates. */
-export const apiServerFolder = "/etc/kubernetes/quorum/api-server";
+export const apiServerDirectory = "/etc/kubernetes/quorum/api-server";
 /** Directory on each member with the encryption keys, and the configuration generated from them. */
-export const encryptionFolder = "/etc/kubernetes/quorum/encryption";
-export const encryptionConfig = `${encryptionFolder}/config.yaml`;
+export const encryptionDirectory = "/etc/kubernetes/quorum/encryption";
+export const encryptionConfig = `${encryptionDirectory}/config.yaml`;
 
 interface MemberFile {
   readonly path: string;
@@ -30,7 +30,7 @@ export interface Volume {
 function hashed(name: string, document: unknown): MemberFile {
   // Kubernetes reads an unquoted `yes` as a boolean.
   const text = stringify(document, { lineWidth: 0, compat: "yaml-1.1" });
-  return { path: `${apiServerFolder}/${name}-${contentHash({ text })}.yaml`, text };
+  return { path: `${apiServerDirectory}/${name}-${contentHash({ text })}.yaml`, text };
 }
 
 export const auditPolicyFile = (): MemberFile => hashed("audit-policy", auditPolicy());
@@ -45,8 +45,8 @@ function memberFiles(settings: HardeningSettings): MemberFile[] {
 /** Lines that write a member's files; existing files that a running API server reads are not changed. */
 export function memberFileLines(settings: HardeningSettings): string[] {
   return [
-    `mkdir -p ${encryptionFolder}`,
-    ...(settings.audit.enabled ? [`mkdir -p ${auditFolder}`] : []),
+    `mkdir -p ${encryptionDirectory}`,
+    ...(settings.audit.enabled ? [`mkdir -p ${auditDirectory}`] : []),
     ...memberFiles(settings).map(({ path, text }) => putFile(path, "600", text)),
   ];
 }
@@ -54,12 +54,12 @@ export function memberFileLines(settings: HardeningSettings): string[] {
 /** Lines that remove the files of earlier settings, once nothing reads them. */
 export function oldFileLines(settings: HardeningSettings): string[] {
   const kept = memberFiles(settings).map(({ path }) => `! -path ${path}`);
-  return [`find ${apiServerFolder} -type f ${kept.join(" ")} -delete`];
+  return [`find ${apiServerDirectory} -type f ${kept.join(" ")} -delete`];
 }
 
 /** Host paths that are mounted into the API server's pod. */
 export function apiServerVolumes({ audit }: HardeningSettings): Volume[] {
-  const folder = (name: string, path: string, readOnly: boolean, pathType: Volume["pathType"]): Volume => ({
+  const directory = (name: string, path: string, readOnly: boolean, pathType: Volume["pathType"]): Volume => ({
     name,
     hostPath: path,
     mountPath: path,
@@ -67,8 +67,8 @@ export function apiServerVolumes({ audit }: HardeningSettings): Volume[] {
     pathType,
   });
   return [
-    folder("quorum-api-server", apiServerFolder, true, "Directory"),
-    folder("quorum-encryption", encryptionFolder, true, "Directory"),
-    ...(audit.enabled ? [folder("quorum-audit", auditFolder, false, "DirectoryOrCreate")] : []),
+    directory("quorum-api-server", apiServerDirectory, true, "Directory"),
+    directory("quorum-encryption", encryptionDirectory, true, "Directory"),
+    ...(audit.enabled ? [directory("quorum-audit", auditDirectory, false, "DirectoryOrCreate")] : []),
   ];
 }

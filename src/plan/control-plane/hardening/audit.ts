@@ -1,5 +1,5 @@
 /** Directory on each member with the audit log and its rotated files. */
-export const auditFolder = "/var/log/kubernetes/audit";
+export const auditDirectory = "/var/log/kubernetes/audit";
 
 type Rule = Readonly<Record<string, unknown>>;
 

@@ -3,23 +3,23 @@ import {
   type ControlPlanePlan,
   type KubeadmSettings,
   manifests,
-  onlyRun,
+  waitForKubeadmLines,
   type PlannedHost,
   type StepContext,
 } from "../layout/index.ts";
-import { encryptionConfig, encryptionFolder } from "./api-server-files.ts";
+import { encryptionConfig, encryptionDirectory } from "./api-server-files.ts";
 import { lines, prelude, shellText } from "../../util/index.ts";
 
 /** One key per line: its name, which is also stored in every object that it encrypts, and the key in base64. */
-const keys = `${encryptionFolder}/keys`;
+const keys = `${encryptionDirectory}/keys`;
 /** One line: the key used for all writes, then the encrypted kinds. */
-const settled = `${encryptionFolder}/settled`;
+const settled = `${encryptionDirectory}/settled`;
 /** Kinds that a rotation in progress may have written differently from what `settled` records. */
-const touched = `${encryptionFolder}/touched`;
+const touched = `${encryptionDirectory}/touched`;
 /** Files that other members need, and that the first one uses for writing. */
 const shared = "keys settled touched config.yaml";
 /** On the first host: changes whenever a key rotation starts. */
-const change = `${encryptionFolder}/change`;
+const change = `${encryptionDirectory}/change`;
 
 /** An API server checks the file once a minute. */
 const reloadSeconds = 150;
@@ -35,7 +35,7 @@ function encryptionFunctions({ encryption: { provider, resources, keyGeneration 
   // A key's name has a random suffix, as `secretbox-1` may be generated twice in the life of a cluster.
   const wanted = provider === "identity" ? "identity" : `${provider}-${keyGeneration}`;
   const kinds = [...resources].sort().join(" ");
-  return `${shellText("hosts/encryption.sh", { folder: encryptionFolder, wanted, kinds })}\n`;
+  return `${shellText("hosts/encryption.sh", { folder: encryptionDirectory, wanted, kinds })}\n`;
 }
 
 /** Functions that need the host's API server. */
@@ -56,10 +56,10 @@ type Context = Pick<StepContext, "settings" | "plan">;
  * On the host that bootstraps the cluster, before its API server starts: generates the key, and the configuration that
  * writes with it.
  */
-export function beginEncryption({ settings }: Context): string {
+export function startEncryption({ settings }: Context): string {
   return lines(
     encryptionFunctions(settings),
-    makeKey,
+    createKey,
     // Nothing is stored yet, so nothing needs to be rewritten. Keys that were copied from another cluster can stay.
     `[ -e ${settled} ] || echo "$(wanted_key) $kinds" | put ${settled} 600`,
     remember,
@@ -75,7 +75,7 @@ export function firstReads({ settings, plan }: Context): string {
   return lines(
     encryptionFunctions(settings),
     reloadFunctions(plan, plan.first),
-    makeKey,
+    createKey,
     remember,
     // Later rounds read this: an engine that has recorded them for earlier settings must not skip them.
     `is_settled || rm -f ${change}`,
@@ -98,7 +98,7 @@ export function memberReads({ settings, plan }: Context, host: PlannedHost, tick
   const take = `if ! is_settled || [ -z "$(wanted_key)" ] || [ ! -e ${encryptionConfig} ]; then
 ${running ? "  open_ticket\n" : ""}  [ -e ${from}/keys ] || fail "the ticket of ${host.name} has no keys for quorum:controlPlane.encryption; run up again"
   { grep -vxF -f ${from}/keys ${keys} || true; cat ${from}/keys; } | put ${keys} 600
-  [ -e ${encryptionConfig} ] || for file in ${shared}; do [ $file = keys ] || [ ! -e ${from}/$file ] || put ${encryptionFolder}/$file 600 < ${from}/$file; done
+  [ -e ${encryptionConfig} ] || for file in ${shared}; do [ $file = keys ] || [ ! -e ${from}/$file ] || put ${encryptionDirectory}/$file 600 < ${from}/$file; done
   [ -n "$(wanted_key)" ] || fail "the ticket of ${host.name} is older than its key for quorum:controlPlane.encryption; run up again"
 fi`;
   return lines(
@@ -110,11 +110,11 @@ fi`;
 }
 
 /** Lines that put the keys and the rotation in progress into a ticket, on the host that seals it. */
-export function sealEncryption({ settings }: Context, folder: string): string[] {
+export function sealEncryption({ settings }: Context, directory: string): string[] {
   return [
     encryptionFunctions(settings),
-    `mkdir "${folder}/encryption"`,
-    `for file in ${shared}; do [ ! -e ${encryptionFolder}/$file ] || cp ${encryptionFolder}/$file "${folder}/encryption/$file"; done`,
+    `mkdir "${directory}/encryption"`,
+    `for file in ${shared}; do [ ! -e ${encryptionDirectory}/$file ] || cp ${encryptionDirectory}/$file "${directory}/encryption/$file"; done`,
   ];
 }
 
@@ -131,7 +131,7 @@ export function settleScript(context: Context, host: PlannedHost): string {
 function roundScript({ settings, plan }: Context, host: PlannedHost, rounds: readonly string[]): string {
   return lines(
     prelude,
-    onlyRun(host),
+    waitForKubeadmLines(host),
     `export KUBECONFIG=${adminKubeconfig}`,
     encryptionFunctions(settings),
     reloadFunctions(plan, host),
@@ -147,7 +147,7 @@ function configured(round: "read" | "write"): string {
   return `{ is_settled && [ -e ${encryptionConfig} ]; } || { configure ${round}; reloaded; }`;
 }
 
-const makeKey = `if [ -z "$(wanted_key)" ]; then
+const createKey = `if [ -z "$(wanted_key)" ]; then
   { cat ${keys}; printf '%s-%s %s\\n' "$wanted" "$(openssl rand -hex 4)" "$(openssl rand -base64 32)"; } | put ${keys} 600
 fi`;
 
@@ -160,4 +160,4 @@ const encrypt = `if ! is_settled; then
   reloaded
 fi`;
 
-const settle = shellText("hosts/encryption-settle.sh", { folder: encryptionFolder });
+const settle = shellText("hosts/encryption-settle.sh", { folder: encryptionDirectory });

@@ -36,8 +36,8 @@ const coreGroups = new Set(["core", "v1"]);
 
 function encryptionProblems({ encryption: { resources } }: KubeadmSettings): Problem[] {
   return resources.flatMap((resource, index): Problem[] => {
-    const problem = (why: string, fix: string) =>
-      oneProblem(`${root}.encryption.resources[${index}]`, `is ${resource}, but ${why}; ${fix}`);
+    const problem = (reason: string, fix: string) =>
+      oneProblem(`${root}.encryption.resources[${index}]`, `is ${resource}, but ${reason}; ${fix}`);
     const dot = resource.indexOf(".");
     const [kind, group] = dot < 0 ? [resource, ""] : [resource.slice(0, dot), resource.slice(dot + 1)];
     if (resources.indexOf(resource) < index) return problem("it is listed twice", "remove one of them");
@@ -51,23 +51,23 @@ function encryptionProblems({ encryption: { resources } }: KubeadmSettings): Pro
 }
 
 /** Maximum total size of the current and the rotated files. */
-const mostAuditGiB = 100;
+const maxAuditGiB = 100;
 
 function auditProblems({ audit: { enabled, maxBackups, maxSizeMiB }, hosts }: KubeadmSettings): Problem[] {
   if (!enabled) return [];
   const mebibytes = (maxBackups + 1) * maxSizeMiB;
-  const most = Math.round(mebibytes / 102.4) / 10;
+  const max = Math.round(mebibytes / 102.4) / 10;
   const fix = "reduce maxBackups or maxSizeMiB";
-  if (mebibytes > mostAuditGiB * 1024) {
-    const text = `can use ${most} GiB with maxBackups ${maxBackups} and maxSizeMiB ${maxSizeMiB}, but the maximum is ${mostAuditGiB} GiB; ${fix}`;
+  if (mebibytes > maxAuditGiB * 1024) {
+    const text = `can use ${max} GiB with maxBackups ${maxBackups} and maxSizeMiB ${maxSizeMiB}, but the maximum is ${maxAuditGiB} GiB; ${fix}`;
     return [{ key: `${root}.audit`, text }];
   }
   return Object.entries(hosts).flatMap(([name, { role, diskGiB }]): Problem[] =>
-    role !== "control-plane" || diskGiB === undefined || most <= diskGiB / 4
+    role !== "control-plane" || diskGiB === undefined || max <= diskGiB / 4
       ? []
       : oneProblem(
           `${root}.audit`,
-          `can use ${most} GiB, but the maximum is a quarter of the ${diskGiB} GiB of ${name}; ${fix}`,
+          `can use ${max} GiB, but the maximum is a quarter of the ${diskGiB} GiB of ${name}; ${fix}`,
         ),
   );
 }
@@ -145,8 +145,8 @@ const refused: Readonly<Record<keyof KubeadmSettings["flags"], readonly (readonl
 function flagProblems({ flags }: KubeadmSettings): Problem[] {
   return (Object.keys(refused) as (keyof typeof refused)[]).flatMap((part) =>
     Object.entries(flags[part]).flatMap(([name, value]): Problem[] => {
-      const why = refused[part].find(([pattern]) => pattern.test(name))?.[1];
-      if (why !== undefined) return [{ key: `${root}.flags.${part}.${name}`, text: why }];
+      const reason = refused[part].find(([pattern]) => pattern.test(name))?.[1];
+      if (reason !== undefined) return [{ key: `${root}.flags.${part}.${name}`, text: reason }];
       if (name === "authorization-mode" && /AlwaysAllow/.test(value))
         return oneProblem(
           `${root}.flags.${part}.${name}`,

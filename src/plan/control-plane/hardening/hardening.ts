@@ -1,5 +1,5 @@
 import { auditPolicyFile, authenticationFile, encryptionConfig } from "./api-server-files.ts";
-import { auditFolder } from "./audit.ts";
+import { auditDirectory } from "./audit.ts";
 import type { ExtraFlags, KubeadmSettings } from "../layout/index.ts";
 
 export interface Flag {
@@ -32,7 +32,7 @@ export const everyAddress = "0.0.0.0";
  *
  * @param auditLog file of the audit log; each of several API servers on a host needs its own
  */
-export function apiServerFlags(settings: KubeadmSettings, auditLog = `${auditFolder}/audit.log`): Flag[] {
+export function apiServerFlags(settings: KubeadmSettings, auditLog = `${auditDirectory}/audit.log`): Flag[] {
   const { audit, apiServer, flags } = settings;
   const reads = apiServer.maxRequestsInFlight ?? requestsInFlight(settings);
   const writes = apiServer.maxMutatingRequestsInFlight ?? (reads && Math.ceil(reads / 2));
@@ -145,10 +145,10 @@ export function signsKubelets({ kubelet, hosts }: KubeadmSettings): boolean {
 }
 
 /** Concurrent requests of an API server on a host of typical size; Kubernetes' own default. */
-const usual = { requests: 400, memoryMiB: 8192 };
+const defaults = { requests: 400, memoryMiB: 8192 };
 const fewestRequests = 100;
 /** The value of kube-up's largest clusters. @see kubernetes/cluster/gce/gci/configure-helper.sh */
-const mostRequests = 3000;
+const maxRequests = 3000;
 
 /**
  * Scales with memory, which each request uses. All API servers have the same flags, so the smallest host determines it.
@@ -159,8 +159,8 @@ function requestsInFlight({ hosts, local }: KubeadmSettings): number | undefined
     .map(({ memoryMiB }) => memoryMiB);
   const known = sizes.filter((size) => size !== undefined);
   if (local || known.length < sizes.length) return undefined;
-  const scaled = Math.round((usual.requests * Math.min(...known)) / usual.memoryMiB);
-  return Math.min(mostRequests, Math.max(fewestRequests, scaled));
+  const scaled = Math.round((defaults.requests * Math.min(...known)) / defaults.memoryMiB);
+  return Math.min(maxRequests, Math.max(fewestRequests, scaled));
 }
 
 /** If this address is set, kubeadm's probes use the pod's address, which is the host's. */

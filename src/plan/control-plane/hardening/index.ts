@@ -1,5 +1,5 @@
-export { encryptionFolder, memberFileLines, oldFileLines, type Volume } from "./api-server-files.ts";
-export { beginEncryption, encryptScript, firstReads, memberReads, sealEncryption, settleScript } from "./encryption.ts";
+export { encryptionDirectory, memberFileLines, oldFileLines, type Volume } from "./api-server-files.ts";
+export { startEncryption, encryptScript, firstReads, memberReads, sealEncryption, settleScript } from "./encryption.ts";
 export { hardeningProblems } from "./hardening-checks.ts";
 export { hardeningOf, hardeningWarnings } from "./hardening-summary.ts";
 export { etcdFlags, type Flag } from "./hardening.ts";

@@ -8,7 +8,7 @@ import {
   criSocket,
   discoveryFile,
   type KubeadmSettings,
-  patchesFolder,
+  patchesDirectory,
   type PlannedHost,
 } from "../layout/index.ts";
 import {
@@ -43,7 +43,7 @@ export function initDocuments(
       bootstrapTokens: [{ ttl: unusedTokenLifetime }],
       localAPIEndpoint: { advertiseAddress: host.address, bindPort: apiPort },
       nodeRegistration: nodeRegistration(settings, host),
-      patches: { directory: patchesFolder },
+      patches: { directory: patchesDirectory },
     },
     clusterDocument(settings, plan, mirror),
     kubeletDocument(settings),
@@ -63,7 +63,7 @@ export function joinDocument(settings: KubeadmSettings, host: PlannedHost): Docu
     kind: "JoinConfiguration",
     discovery: { file: { kubeConfigPath: discoveryFile } },
     nodeRegistration: nodeRegistration(settings, host),
-    patches: { directory: patchesFolder },
+    patches: { directory: patchesDirectory },
     ...(host.role === "control-plane"
       ? { controlPlane: { localAPIEndpoint: { advertiseAddress: host.address, bindPort: apiPort } } }
       : {}),

@@ -1,10 +1,10 @@
-import { type ControlPlanePlan, hostFolder, nodeSeconds, pki, type PlannedHost } from "../layout/index.ts";
+import { type ControlPlanePlan, hostDirectory, nodeSeconds, pki, type PlannedHost } from "../layout/index.ts";
 import { lines, parseAddress, putFile, shellText } from "../../util/index.ts";
 
 /** Signs the CSRs of kubelets. It runs on the first host, with the list of all nodes that have joined. */
-const signer = `${hostFolder}/sign-kubelets.sh`;
+const signer = `${hostDirectory}/sign-kubelets.sh`;
 /** A file for each node: the names that its kubelet's certificate may have. */
-const namesFolder = `${hostFolder}/kubelets`;
+const namesDirectory = `${hostDirectory}/kubelets`;
 const unit = "quorum-sign-kubelets";
 /** A kubelet waits this long for each CSR, and then creates a new one. */
 const everyMinutes = 15;
@@ -13,11 +13,11 @@ const everyMinutes = 15;
 export function servingLines(host: PlannedHost): string[] {
   const { name, address, sshAddress = "", addresses = [] } = host;
   const known = [address, ...(parseAddress(sshAddress) === undefined ? [] : [sshAddress]), ...addresses];
-  const own = [`DNS:${name}`, ...known.map((one) => `IPAddress:${asOpenssl(one)}`)];
+  const own = [`DNS:${name}`, ...known.map((item) => `IPAddress:${asOpenssl(item)}`)];
   const problem = `the kubelet of ${name} asks for a certificate for $foreign, which is not its own; look into ${address}, or, where a cloud gave it that address, add it to quorum:controlPlane.hosts.${name}.addresses`;
   return [
-    putFile(`${namesFolder}/${name}`, "644", lines(...own)),
-    putFile(signer, "755", shellText("hosts/sign-kubelets.sh", { names: namesFolder })),
+    putFile(`${namesDirectory}/${name}`, "644", lines(...own)),
+    putFile(signer, "755", shellText("hosts/sign-kubelets.sh", { names: namesDirectory })),
     `serves() { openssl s_client -connect ${address}:10250 -CAfile ${pki}/ca.crt -verify_ip ${address} -verify_return_error </dev/null >/dev/null 2>&1; }`,
     `secured() { foreign=$(${signer} | sed -n 's/^${name} //p' | tail -n 1); serves || [ -n "$foreign" ]; }`,
     `wait_for ${nodeSeconds} secured || fail "the kubelet of ${name} (${address}) has no certificate of this cluster after ${nodeSeconds} s; check 'kubectl get csr'"`,

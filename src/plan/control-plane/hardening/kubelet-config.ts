@@ -69,8 +69,8 @@ const reservedKeys = ["kubeReserved", "systemReserved", "evictionHard"];
 const systemPids = 1000;
 
 /** Lines that write a host's reserved resources, by the configured size of the machine or else by the measured one. */
-export function reservedLines(settings: KubeadmSettings, host: PlannedHost, folder: string): string[] {
-  const path = `${folder}/kubeletconfigurationreserved+merge.yaml`;
+export function reservedLines(settings: KubeadmSettings, host: PlannedHost, directory: string): string[] {
+  const path = `${directory}/kubeletconfigurationreserved+merge.yaml`;
   const { cpus, memoryMiB } = settings.hosts[host.name] ?? {};
   const given = { ...settings.kubelet, ...host.kubelet };
   // If any reservation is set by hand, all of them are. A local host shares its machine, so measured values would be wrong.

@@ -1,6 +1,6 @@
 import { apiPort, byName, type KubeadmSettings } from "./host-settings.ts";
 import type { Placement } from "./failure-impact.ts";
-import { placeComponents } from "./topology.ts";
+import { assignComponents } from "./topology.ts";
 import { manifests } from "./host-paths.ts";
 
 /** The etcd cluster of a member: the main one, or the one for events. */
@@ -54,13 +54,13 @@ export function etcdModeOf(placements: readonly Placement[]): "stacked" | "exter
 /** Every voting member of every etcd cluster of the plan: those of main first, by host within each. */
 export function etcdMembers(
   settings: KubeadmSettings,
-  placements: readonly Placement[] = placeComponents(settings),
+  placements: readonly Placement[] = assignComponents(settings),
 ): EtcdMember[] {
-  const made = etcdModeOf(placements) === "stacked" ? "kubeadm" : "quorum";
+  const created = etcdModeOf(placements) === "stacked" ? "kubeadm" : "quorum";
   const of = (cluster: EtcdCluster) =>
     placements.flatMap(({ host, ...counts }) =>
       Array.from({ length: cluster === "main" ? counts.etcd : counts.events }, (_, index) =>
-        member(cluster, host, settings.hosts[host]?.address ?? "", index + 1, cluster === "main" ? made : "quorum"),
+        member(cluster, host, settings.hosts[host]?.address ?? "", index + 1, cluster === "main" ? created : "quorum"),
       ),
     );
   return [...of("main"), ...of("events")];
@@ -96,7 +96,7 @@ function member(
 /** Every API server of the plan, by host. */
 export function apiInstances(
   settings: KubeadmSettings,
-  placements: readonly Placement[] = placeComponents(settings),
+  placements: readonly Placement[] = assignComponents(settings),
 ): ApiInstance[] {
   const placed = new Map(placements.map(({ host, apiServers }) => [host, apiServers]));
   return byName(settings).flatMap(([host, { address }]) =>

@@ -67,15 +67,15 @@ export function effectOf(placements: readonly Placement[], lost: ReadonlySet<str
   const reached = placements.every(
     ({ host, holdsEndpoint, leasesEndpoint }) => (!holdsEndpoint || !lost.has(host)) && (!leasesEndpoint || hasQuorum),
   );
-  const answers = reached && sum(({ apiServers }) => apiServers) > 0;
+  const responses = reached && sum(({ apiServers }) => apiServers) > 0;
   const acts = sum(({ schedulers }) => schedulers) > 0 && sum(({ controllerManagers }) => controllerManagers) > 0;
   return {
-    reads: !answers ? "none" : hasQuorum ? "all" : "cached",
-    writes: answers && hasQuorum,
-    scheduling: answers && hasQuorum && acts && left.some(({ takesPods }) => takesPods),
+    reads: !responses ? "none" : hasQuorum ? "all" : "cached",
+    writes: responses && hasQuorum,
+    scheduling: responses && hasQuorum && acts && left.some(({ takesPods }) => takesPods),
     data: hasQuorum ? "safe" : alive > 0 ? "partial" : "gone",
-    events: answers && hasQuorum && keepsEvents,
-    apiRestarts: answers && hasQuorum && keepsEvents,
+    events: responses && hasQuorum && keepsEvents,
+    apiRestarts: responses && hasQuorum && keepsEvents,
   };
 }
 

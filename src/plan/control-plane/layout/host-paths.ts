@@ -1,7 +1,7 @@
 /** Directory on each host for quorum's files. It is inside kubeadm's own, so that a backup of one includes the other. */
-export const hostFolder = "/etc/kubernetes/quorum";
-export const patchesFolder = `${hostFolder}/patches`;
-export const discoveryFile = `${hostFolder}/join/discovery.conf`;
+export const hostDirectory = "/etc/kubernetes/quorum";
+export const patchesDirectory = `${hostDirectory}/patches`;
+export const discoveryFile = `${hostDirectory}/join/discovery.conf`;
 export const criSocket = "unix:///run/containerd/containerd.sock";
 /** Annotation of a node with the address that SSH connects to: the node itself has only its InternalIP. */
 export const sshAnnotation = "quorum.dev/ssh-address";
@@ -21,6 +21,6 @@ export const pki = "/etc/kubernetes/pki";
  * A host's certificate that tickets are sealed to. It persists after the join, so that the step's output is the same in
  * every run.
  */
-export const sealCertificate = `${hostFolder}/seal.crt`;
+export const sealCertificate = `${hostDirectory}/seal.crt`;
 /** Private key for sealed tickets. Members keep it, as later tickets bring new keys of the cluster. */
-export const sealKey = `${hostFolder}/seal.key`;
+export const sealKey = `${hostDirectory}/seal.key`;

@@ -1,6 +1,6 @@
 import type { PlannedHost } from "./planned.ts";
-import { hostFolder } from "./host-paths.ts";
-import { soleRun } from "../../util/index.ts";
+import { hostDirectory } from "./host-paths.ts";
+import { exclusiveLockLines } from "../../util/index.ts";
 
 /** Seconds to wait for a kubeadm process that kept running after its connection closed. */
 const kubeadmSeconds = 600;
@@ -8,7 +8,7 @@ const kubeadmSeconds = 600;
 export const nodeSeconds = 300;
 
 /** Lines that wait for an earlier kubeadm process that kept running after its connection closed. */
-export function onlyRun(host: Pick<PlannedHost, "name" | "address">): string {
+export function waitForKubeadmLines(host: Pick<PlannedHost, "name" | "address">): string {
   const failure = `kubeadm of an earlier run is still active on ${host.name} (${host.address}) after ${kubeadmSeconds} s; check 'ps' on that host`;
-  return soleRun(hostFolder, kubeadmSeconds, failure);
+  return exclusiveLockLines(hostDirectory, kubeadmSeconds, failure);
 }

@@ -20,7 +20,7 @@ export function layoutProblems(settings: KubeadmSettings, placements: readonly P
 /** Roles and counts that would have no effect. */
 function roleProblems(settings: KubeadmSettings): Problem[] {
   const hosts = byName(settings);
-  const of = (role: HostSettings["role"]) => hosts.filter((one) => one[1].role === role).map(([name]) => name);
+  const of = (role: HostSettings["role"]) => hosts.filter((host) => host[1].role === role).map(([name]) => name);
   const [dedicated, forEvents] = [of("etcd"), of("events")];
   const problems: Problem[] = [];
   if (forEvents.length > 0 && settings.etcd.events === "shared") {
@@ -91,10 +91,10 @@ function firstHostProblems(settings: KubeadmSettings, placements: readonly Place
 function balancerProblems(settings: KubeadmSettings, placements: readonly Placement[]): Problem[] {
   const instances = apiInstances(settings, placements);
   const further = instances.filter(({ number }) => number > 1);
-  const [one] = further;
-  if (one === undefined) return [];
+  const [item] = further;
+  if (item === undefined) return [];
   const { balancer } = settings;
-  const several = `${further.filter(({ host }) => host === one.host).length + 1} API servers on ${one.host}`;
+  const several = `${further.filter(({ host }) => host === item.host).length + 1} API servers on ${item.host}`;
   if (balancer?.kind === "kube-vip") {
     return oneProblem(
       `${key}.balancer.kind`,
@@ -104,7 +104,7 @@ function balancerProblems(settings: KubeadmSettings, placements: readonly Placem
   if (balancer?.kind === "haproxy") return [];
   const ports = instances.map(({ ports: { api } }) => api);
   const endpoint = givenEndpoint(settings);
-  if (endpoint !== undefined && !ports.some((port) => endpoint === `${one.address}:${port}`)) return [];
+  if (endpoint !== undefined && !ports.some((port) => endpoint === `${item.address}:${port}`)) return [];
   return oneProblem(
     `${key}.balancer`,
     `is not set, but goal control-plane-redundancy has ${several}, at ports ${list(ports.map(String))}, which need a load balancer; set it to {kind: haproxy, address: a free address}, set endpoint to your own load balancer in front of both, or set goal to minimal`,

@@ -17,9 +17,9 @@ const oldestRelease = "1.34.0";
 const servicePrefix = { least: 12, most: 28 };
 /** Maximum difference between the prefix lengths of the pod subnet and a node's part of it. @see ValidatePodSubnetNodeMask there */
 const nodePartBits = 16;
-const usualNodePrefix = 24;
+const defaultNodePrefix = 24;
 /** Maximum size of a plan, which lists the effect of losing any two hosts. */
-export const mostHosts = 1000;
+export const maxHosts = 1000;
 
 /**
  * Settings that kubeadm or a Kubernetes component would only reject on the hosts, or for which no plan can be computed.
@@ -39,8 +39,8 @@ function versionProblems({ kubernetesVersion }: KubeadmSettings): Problem[] {
 
 function hostCountProblems(settings: KubeadmSettings): Problem[] {
   const count = byName(settings).length;
-  if (count <= mostHosts) return [];
-  return oneProblem(`${key}.hosts`, `has ${count} hosts, but the maximum is ${mostHosts}; create several clusters`);
+  if (count <= maxHosts) return [];
+  return oneProblem(`${key}.hosts`, `has ${count} hosts, but the maximum is ${maxHosts}; create several clusters`);
 }
 
 function rangeProblems({ network, flags }: KubeadmSettings): Problem[] {
@@ -56,7 +56,7 @@ function rangeProblems({ network, flags }: KubeadmSettings): Problem[] {
   const pods = parseSubnet(network.podSubnet);
   // Ranges that the plan assigns itself are checked where it assigns them.
   if (pods === undefined || network.plugin === "routed" || given["allocate-node-cidrs"] === "false") return problems;
-  const node = Number(given["node-cidr-mask-size-ipv4"] ?? given["node-cidr-mask-size"] ?? usualNodePrefix);
+  const node = Number(given["node-cidr-mask-size-ipv4"] ?? given["node-cidr-mask-size"] ?? defaultNodePrefix);
   if (pods.prefix > node || node - pods.prefix > nodePartBits)
     problems.push({
       key: `${key}.network.podSubnet`,

@@ -22,7 +22,7 @@ interface Goal {
  * splitting them 2+1 only adds a second host whose failure stops everything. With three or more hosts, each has one
  * member. Hosts are sorted by name.
  */
-export function placeComponents(settings: KubeadmSettings): Placement[] {
+export function assignComponents(settings: KubeadmSettings): Placement[] {
   const hosts = byName(settings);
   const { members, events, instances } = countsByHost(settings);
   const workers = hosts.some(([, { role }]) => role === "worker");
@@ -74,7 +74,7 @@ export interface CountedSettings extends Goal {
   readonly etcd?: Pick<KubeadmSettings["etcd"], "events"> | undefined;
 }
 
-/** The totals of `placeComponents`, computed from only the settings that determine them. */
+/** The totals of `assignComponents`, computed from only the settings that determine them. */
 export function countParts(settings: CountedSettings): PartCounts {
   const { controlPlane, members, events, instances } = countsByHost(settings);
   const apiServers = total(instances);
@@ -90,7 +90,7 @@ export function countParts(settings: CountedSettings): PartCounts {
 
 function countsByHost(settings: CountedSettings) {
   const hosts = Object.entries(settings.hosts).sort(byKey);
-  const of = (wanted: string) => hosts.filter(([, { role }]) => role === wanted);
+  const of = (desired: string) => hosts.filter(([, { role }]) => role === desired);
   const [controlPlane, dedicated, forEvents] = [of("control-plane"), of("etcd"), of("events")];
   const members = memberCounts(dedicated.length > 0 ? dedicated : controlPlane, settings);
   const shared = forEvents.length > 0 ? memberCounts(forEvents, settings) : members;

@@ -1,6 +1,6 @@
 import type { ControlPlanePlan, KubeadmSettings, PlannedHost } from "../layout/index.ts";
 import { etcdData, recoveries } from "./host-findings.ts";
-import { membersFolder } from "./member-functions.ts";
+import { membersDirectory } from "./member-functions.ts";
 
 /**
  * Lines that reject a host with data of another etcd cluster: a member that starts there would restore that cluster. The
@@ -12,13 +12,13 @@ export function foreignDataLines({ etcd }: ControlPlanePlan, { name, address }: 
   return etcd
     .filter(({ host }) => host === name)
     .map(({ pod, manifest, dataDir }) => {
-      const ours = [manifest, `${membersFolder}/${pod}.done`, `${recoveries}/under-way`];
+      const ours = [manifest, `${membersDirectory}/${pod}.done`, `${recoveries}/under-way`];
       return `[ ! -e ${dataDir}/member ] || [ -n "\${recovers:-}" ] || ${ours.map((file) => `[ -e ${file} ]`).join(" || ")} || fail "quorum:controlPlane.hosts.${name} has data of another etcd in ${dataDir}/member, and a new member would start on it; move that directory elsewhere on ${address}, or mount another disk at ${dataDir}; to bring a lost cluster back from it, run 'npm run control-plane -- recover'"`;
     });
 }
 
 /** kubeadm's option to ignore failed preflight checks. kubeadm rejects names in addition to `all`, which the user may have set. */
-export function ignoring({ ignorePreflightErrors }: KubeadmSettings, checks: string): string {
+export function ignorePreflightFlag({ ignorePreflightErrors }: KubeadmSettings, checks: string): string {
   const all = ignorePreflightErrors.some((check) => check.toLowerCase() === "all");
   return all ? "" : `--ignore-preflight-errors=${checks}`;
 }
@@ -28,5 +28,5 @@ export function ignoring({ ignorePreflightErrors }: KubeadmSettings, checks: str
  * lost+found.
  */
 export function firstRunLine(settings: KubeadmSettings): string {
-  return `resumed=; [ -z "$(ls -A ${etcdData} 2>/dev/null)" ] || resumed=${ignoring(settings, "DirAvailable--var-lib-etcd")}`;
+  return `resumed=; [ -z "$(ls -A ${etcdData} 2>/dev/null)" ] || resumed=${ignorePreflightFlag(settings, "DirAvailable--var-lib-etcd")}`;
 }

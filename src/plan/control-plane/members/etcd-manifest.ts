@@ -24,7 +24,7 @@ const probe = { initialDelaySeconds: 10, periodSeconds: 10, timeoutSeconds: 15 }
  */
 export function etcdManifest(settings: KubeadmSettings, member: EtcdMember): string {
   const { pod, cluster, dataDir, clientUrl } = member;
-  const ask = (path: string) => ({ host: "127.0.0.1", path, port: "probe-port", scheme: "HTTP" });
+  const query = (path: string) => ({ host: "127.0.0.1", path, port: "probe-port", scheme: "HTTP" });
   const manifest = {
     apiVersion: "v1",
     kind: "Pod",
@@ -43,9 +43,9 @@ export function etcdManifest(settings: KubeadmSettings, member: EtcdMember): str
           imagePullPolicy: "IfNotPresent",
           command: ["etcd", ...commandLine(settings, member)],
           ports: [{ containerPort: member.ports.metrics, name: "probe-port", protocol: "TCP" }],
-          livenessProbe: { failureThreshold: 8, httpGet: ask("/livez"), ...probe },
-          readinessProbe: { failureThreshold: 3, httpGet: ask("/readyz"), periodSeconds: 1, timeoutSeconds: 15 },
-          startupProbe: { failureThreshold: 24, httpGet: ask("/readyz"), ...probe },
+          livenessProbe: { failureThreshold: 8, httpGet: query("/livez"), ...probe },
+          readinessProbe: { failureThreshold: 3, httpGet: query("/readyz"), periodSeconds: 1, timeoutSeconds: 15 },
+          startupProbe: { failureThreshold: 24, httpGet: query("/readyz"), ...probe },
           resources: { requests: { cpu: "100m", memory: "100Mi" } },
           volumeMounts: [
             { mountPath: dataDir, name: "etcd-data" },

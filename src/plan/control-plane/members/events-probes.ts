@@ -1,8 +1,8 @@
-import { type ControlPlanePlan, patchesFolder } from "../layout/index.ts";
+import { type ControlPlanePlan, patchesDirectory } from "../layout/index.ts";
 import { toYaml } from "../hardening/index.ts";
 import { putFile } from "../../util/index.ts";
 
-const patch = `${patchesFolder}/kube-apiserver0+strategic.yaml`;
+const patch = `${patchesDirectory}/kube-apiserver0+strategic.yaml`;
 /** Names of the API server's health checks for the etcd of events, its only other etcd. */
 const checks = ["etcd-override-0", "etcd-override-readiness-0"];
 

@@ -2,7 +2,7 @@ import {
   type ControlPlanePlan,
   criSocket,
   type EtcdMember,
-  hostFolder,
+  hostDirectory,
   type KubeadmSettings,
   manifests,
   type PlannedHost,
@@ -10,7 +10,7 @@ import {
 } from "../layout/index.ts";
 import { etcdManifest } from "./etcd-manifest.ts";
 import { certificateDocuments, toYaml } from "../hardening/index.ts";
-import { certificatesConfig, memberFunctions, membersFolder } from "./member-functions.ts";
+import { certificatesConfig, memberFunctions, membersDirectory } from "./member-functions.ts";
 import { indent, lines, putFile, shellQuote, shellText, withoutKeys } from "../../util/index.ts";
 
 /** The members on a host that kubeadm does not create. */
@@ -19,18 +19,18 @@ export function generatedMembers(plan: ControlPlanePlan, host: string): EtcdMemb
 }
 
 /** Whether kubeadm cannot configure etcd on this host alone: its members, or its API server's connections to those of other hosts. */
-export function isBeyond(plan: ControlPlanePlan, host: PlannedHost): boolean {
+export function needsOwnEtcdSetup(plan: ControlPlanePlan, host: PlannedHost): boolean {
   return plan.etcdMode === "external" ? host.role !== "worker" : generatedMembers(plan, host.name).length > 0;
 }
 
 /** Lines for the start of a step that has `etcdStepLines`: only files and function definitions. */
 export function etcdDefinitions(context: StepContext, host: PlannedHost): string[] {
   const { settings, plan, mirror } = context;
-  if (!isBeyond(plan, host)) return [];
+  if (!needsOwnEtcdSetup(plan, host)) return [];
   return [
     putFile(certificatesConfig, "600", toYaml(certificateDocuments(settings, plan, mirror, host))),
     ...generatedMembers(plan, host.name).map((member) =>
-      putFile(`${membersFolder}/${member.pod}.yaml`, "600", etcdManifest(settings, member)),
+      putFile(`${membersDirectory}/${member.pod}.yaml`, "600", etcdManifest(settings, member)),
     ),
     ...memberFunctions(host),
   ];
@@ -55,7 +55,7 @@ export function etcdStepLines(
   begun: string,
   phase: "first" | "last" | "both" = "both",
 ): string[] {
-  if (!isBeyond(plan, host)) return [];
+  if (!needsOwnEtcdSetup(plan, host)) return [];
   const members = generatedMembers(plan, host.name);
   return [
     `begun=${begun}`,
@@ -70,7 +70,7 @@ export function etcdStepLines(
 
 /** A single member of events that has lost its data bootstraps an empty cluster: nothing else is lost, and API servers wait for it. */
 function stateOf({ etcd }: ControlPlanePlan, { cluster }: EtcdMember): "new" | "existing" {
-  return cluster === "events" && etcd.filter((one) => one.cluster === "events").length === 1 ? "new" : "existing";
+  return cluster === "events" && etcd.filter((item) => item.cluster === "events").length === 1 ? "new" : "existing";
 }
 
 function shellWord(word: string): string {
@@ -78,8 +78,8 @@ function shellWord(word: string): string {
 }
 
 function memberArguments(plan: ControlPlanePlan, member: EtcdMember): string[] {
-  const cluster = plan.etcd.filter((one) => one.cluster === member.cluster);
-  const others = cluster.filter((one) => one !== member).map(({ clientUrl }) => clientUrl);
+  const cluster = plan.etcd.filter((item) => item.cluster === member.cluster);
+  const others = cluster.filter((item) => item !== member).map(({ clientUrl }) => clientUrl);
   // A second cluster of events would only lose events, and it can be added to a running cluster.
   const begins = member.cluster === "events" ? "always" : "begins";
   const how = beginnerOf(plan, member.cluster)?.name === member.name ? begins : "joins";
@@ -88,7 +88,7 @@ function memberArguments(plan: ControlPlanePlan, member: EtcdMember): string[] {
 
 /** The member that bootstraps its cluster: on the host that bootstraps everything, if it has a member, else the first by name. */
 function beginnerOf({ etcd, first }: ControlPlanePlan, cluster: EtcdMember["cluster"]): EtcdMember | undefined {
-  const members = etcd.filter((one) => one.cluster === cluster);
+  const members = etcd.filter((item) => item.cluster === cluster);
   return members.find(({ host }) => host === first.name) ?? members[0];
 }
 
@@ -97,7 +97,7 @@ function beginnerOf({ etcd, first }: ControlPlanePlan, cluster: EtcdMember["clus
  * the client certificate of its API server. If one half of a pair is missing, as after a kill, both are generated again.
  */
 export function etcdCertificateLines(plan: ControlPlanePlan, host: PlannedHost): string[] {
-  if (!isBeyond(plan, host)) return [];
+  if (!needsOwnEtcdSetup(plan, host)) return [];
   const hasMembers = plan.etcd.some((member) => member.host === host.name);
   const leaves = [
     ...(hasMembers ? ["server", "peer", "healthcheck-client"].map((name) => [`etcd-${name}`, `etcd/${name}`]) : []),
@@ -119,7 +119,7 @@ export const standaloneUnit = "/etc/systemd/system/kubelet.service.d/20-quorum-e
  * @see https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/
  */
 export function standaloneKubeletLines(settings: KubeadmSettings, host: PlannedHost): string[] {
-  const config = `${hostFolder}/kubelet-standalone.yaml`;
+  const config = `${hostDirectory}/kubelet-standalone.yaml`;
   // There is no API server to sign a certificate.
   const fields = withoutKeys({ ...settings.kubelet, ...host.kubelet }, "serverTLSBootstrap");
   const document = {

@@ -1,15 +1,15 @@
-import { hostFolder } from "../layout/index.ts";
+import { hostDirectory } from "../layout/index.ts";
 import { etcdFunctions, etcdUtility } from "./operation.ts";
 import { lines, prelude, shellText } from "../../util/index.ts";
 
 /** Directory on a host with the records of one-time operations. */
-export const recoveries = `${hostFolder}/recoveries`;
+export const recoveries = `${hostDirectory}/recoveries`;
 /** Snapshots that recoveries restore from; next to etcd's data, so that a hard link is enough. */
 export const recoveryCopies = "/var/lib/quorum/recovery";
 export const manifests = "/etc/kubernetes/manifests";
 export const etcdData = "/var/lib/etcd";
 /** Directory with the binaries of a new release, for hosts that have no packages of it. */
-export const releaseFolder = (version: string) => `/var/lib/quorum/kubernetes/v${version}`;
+export const releaseDirectory = (version: string) => `/var/lib/quorum/kubernetes/v${version}`;
 
 /** Findings about a host before an operation starts, from read-only commands. */
 export interface HostFindings {
@@ -64,7 +64,7 @@ export interface HostFindings {
 }
 
 /** Prints the host's membership in a cluster, and defines `say KEY VALUE` for additional `key value` lines. */
-export const membershipText = shellText("hosts/membership.sh", { hostFolder });
+export const membershipText = shellText("hosts/membership.sh", { hostFolder: hostDirectory });
 
 /** A read-only script that prints `key value` lines. */
 export function findingsScript(host: string): string {
@@ -74,34 +74,39 @@ export function findingsScript(host: string): string {
     etcdFunctions,
     etcdUtility,
     membershipText,
-    shellText("hosts/findings.sh", { host, hostFolder, copies: recoveryCopies, releases: releaseFolder("*") }),
+    shellText("hosts/findings.sh", {
+      host,
+      hostFolder: hostDirectory,
+      copies: recoveryCopies,
+      releases: releaseDirectory("*"),
+    }),
   );
 }
 
 /** @throws if the output is incomplete */
-export function parseFindings(host: string, answer: string): HostFindings {
-  const pairs = answer.split("\n").flatMap((line): [string, string][] => {
+export function parseFindings(host: string, response: string): HostFindings {
+  const pairs = response.split("\n").flatMap((line): [string, string][] => {
     const space = line.indexOf(" ");
     return space > 0 ? [[line.slice(0, space), line.slice(space + 1).trim()]] : [];
   });
   const all = (key: string) => pairs.filter(([name]) => name === key).map(([, value]) => value);
-  const one = (key: string) => all(key)[0];
-  if (one("host") !== host) throw new Error(`the report of ${host} is incomplete; run the command again`);
-  const number = (key: string) => (one(key) === undefined ? undefined : Number(one(key)));
-  const version = (key: string) => one(key)?.replace(/^v/, "");
-  const [id, ...source] = (one("recovery") ?? "").split(" ");
-  const etcd = one("etcd");
-  const joined = one("joined");
-  const data = etcd === "anew" ? "none" : one("data");
+  const item = (key: string) => all(key)[0];
+  if (item("host") !== host) throw new Error(`the report of ${host} is incomplete; run the command again`);
+  const number = (key: string) => (item(key) === undefined ? undefined : Number(item(key)));
+  const version = (key: string) => item(key)?.replace(/^v/, "");
+  const [id, ...source] = (item("recovery") ?? "").split(" ");
+  const etcd = item("etcd");
+  const joined = item("joined");
+  const data = etcd === "anew" ? "none" : item("data");
   return {
     host,
     clock: number("clock"),
-    cluster: one("cluster"),
-    authorities: one("authorities") === "yes",
-    keys: one("keys") === "yes",
-    expired: one("expired") === "yes",
+    cluster: item("cluster"),
+    authorities: item("authorities") === "yes",
+    keys: item("keys") === "yes",
+    expired: item("expired") === "yes",
     etcd: etcd === "answers" || etcd === "alone" || etcd === "anew" ? etcd : "off",
-    alarm: one("alarm"),
+    alarm: item("alarm"),
     data: data === "sound" || data === "broken" ? data : "none",
     revision: etcd === "anew" ? undefined : number("revision"),
     raised: number("raised"),
@@ -109,7 +114,7 @@ export function parseFindings(host: string, answer: string): HostFindings {
     recovery:
       id === undefined || id === ""
         ? undefined
-        : { id, source: source.join(" "), restored: one("restored") === "yes", seen: number("seen") },
+        : { id, source: source.join(" "), restored: item("restored") === "yes", seen: number("seen") },
     copies: all("copy"),
     versions: {
       kubeadm: version("kubeadm"),
@@ -118,7 +123,7 @@ export function parseFindings(host: string, answer: string): HostFindings {
       etcd: version("etcdImage"),
     },
     releases: Object.fromEntries(all("release").map((line) => line.replace(/^v/, "").split(" ") as [string, string])),
-    joining: one("joining") === "yes",
+    joining: item("joining") === "yes",
     joined: joined === "begun" || joined === "whole" ? joined : undefined,
   };
 }

@@ -1,13 +1,13 @@
-export { firstRunLine, foreignDataLines, ignoring } from "./etcd-data.ts";
+export { firstRunLine, foreignDataLines, ignorePreflightFlag } from "./etcd-data.ts";
 export { eventsProbeLines, hasOwnEvents, healthPath } from "./events-probes.ts";
 export * from "./external-etcd.ts";
 export * from "./host-findings.ts";
 export { keepProxy, proxyNote } from "./kept-proxy.ts";
-export { type MemberChange, type MemberStep, planMemberChange, type Standing, standingOf } from "./member-change.ts";
+export { type MemberChange, type MemberStep, planMemberChange, type EtcdHealth, healthOf } from "./member-change.ts";
 export { certificatesConfig, memberFunctions } from "./member-functions.ts";
 export { kubeletScript, memberLines, servingCertificateLines } from "./member-lines.ts";
 export {
-  becoming,
+  healthChange,
   etcdClientPort,
   etcdFunctions,
   etcdUtility,
@@ -18,7 +18,7 @@ export {
   restarting,
   silentEtcd,
   spareLine,
-  type StepStanding,
+  type StepHealth,
   unchanged,
 } from "./operation.ts";
 export { apiEndpointLines, secondSetLines } from "./second-set.ts";

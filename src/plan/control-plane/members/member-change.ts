@@ -6,12 +6,12 @@ export interface MemberStep {
   /** A learner does not vote: it catches up before it counts. */
   readonly action: "remove dead member" | "add learner" | "promote learner" | "remove member";
   readonly member: string;
-  readonly before: Standing;
-  readonly after: Standing;
+  readonly before: EtcdHealth;
+  readonly after: EtcdHealth;
 }
 
 /** Health and failure tolerance of an etcd cluster. */
-export interface Standing {
+export interface EtcdHealth {
   /** Members with a vote, alive or not. */
   readonly voters: number;
   readonly alive: number;
@@ -28,7 +28,7 @@ export interface MemberChange {
   readonly dead: readonly string[];
 }
 
-export function standingOf(voters: number, alive: number): Standing {
+export function healthOf(voters: number, alive: number): EtcdHealth {
   const quorum = quorumOf(voters);
   return { voters, alive, quorum, tolerance: alive - quorum };
 }
@@ -42,35 +42,35 @@ export function standingOf(voters: number, alive: number): Standing {
 export function planMemberChange({ from, to, dead }: MemberChange): { steps: MemberStep[]; problems: Problem[] } {
   const gone = from.filter((member) => dead.includes(member));
   const alive = from.filter((member) => !dead.includes(member));
-  const start = standingOf(from.length, alive.length);
+  const start = healthOf(from.length, alive.length);
   if (start.tolerance < 0) return { steps: [], problems: [quorumLost(gone, start)] };
   const staying = gone.filter((member) => to.includes(member));
-  const additions = [...staying, ...to.filter((member) => !from.includes(member))];
+  const sources = [...staying, ...to.filter((member) => !from.includes(member))];
   const removals = alive.filter((member) => !to.includes(member));
   const steps: MemberStep[] = [];
   let now = start;
-  const step = (action: MemberStep["action"], member: string, after: Standing) => {
+  const step = (action: MemberStep["action"], member: string, after: EtcdHealth) => {
     steps.push({ action, member, before: now, after });
     now = after;
   };
-  for (const member of gone) step("remove dead member", member, standingOf(now.voters - 1, now.alive));
-  while (additions.length > 0 || removals.length > 0) {
+  for (const member of gone) step("remove dead member", member, healthOf(now.voters - 1, now.alive));
+  while (sources.length > 0 || removals.length > 0) {
     // An even number of members tolerates no more failures than one member less, so that phase is kept short.
     const grow = now.voters % 2 === 1 || removals.length === 0;
-    const member = additions.length > 0 && (grow || now.voters === 0) ? additions.shift() : undefined;
+    const member = sources.length > 0 && (grow || now.voters === 0) ? sources.shift() : undefined;
     if (member !== undefined) {
       step("add learner", member, now);
-      step("promote learner", member, standingOf(now.voters + 1, now.alive + 1));
+      step("promote learner", member, healthOf(now.voters + 1, now.alive + 1));
       continue;
     }
     const leaving = removals.shift();
-    if (leaving !== undefined) step("remove member", leaving, standingOf(now.voters - 1, now.alive - 1));
+    if (leaving !== undefined) step("remove member", leaving, healthOf(now.voters - 1, now.alive - 1));
   }
   const unsafe = steps.find(({ after }) => after.tolerance < 0 || after.voters === 0);
   return { steps, problems: unsafe === undefined ? [] : [unsafeStep(unsafe)] };
 }
 
-function quorumLost(gone: readonly string[], { voters, alive, quorum }: Standing): Problem {
+function quorumLost(gone: readonly string[], { voters, alive, quorum }: EtcdHealth): Problem {
   return {
     key: "quorum:controlPlane.hosts",
     text: `has lost ${list(gone)}: ${alive} of ${voters} members live, but ${quorum} must agree before any can be changed; bring one back, or run \`npm run control-plane -- recover\``,

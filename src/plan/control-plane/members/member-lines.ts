@@ -1,19 +1,19 @@
 import { contentHash, shellText } from "../../util/index.ts";
 import { kubeletDocument, oldFileLines, reservedLines } from "../hardening/index.ts";
 import {
-  hostFolder,
+  hostDirectory,
   type KubeadmSettings,
   nodeSeconds,
-  patchesFolder,
+  patchesDirectory,
   pki,
   type PlannedHost,
 } from "../layout/index.ts";
 import { keepProxy } from "./kept-proxy.ts";
-import { membersFolder } from "./member-functions.ts";
+import { membersDirectory } from "./member-functions.ts";
 import { etcdClientPort, etcdFunctions, spareLine } from "./operation.ts";
 
 /** Directory with the previous manifests, until a change is verified. */
-const before = `${hostFolder}/before`;
+const before = `${hostDirectory}/before`;
 
 /**
  * Lines that apply changed settings to the API server, controller manager, scheduler and etcd of a member, and wait for them.
@@ -61,8 +61,8 @@ function etcdLines(host: PlannedHost, config: string): string[] {
       config,
       before,
       nodeSeconds,
-      members: membersFolder,
-      made: `${hostFolder}/etcd`,
+      members: membersDirectory,
+      made: `${hostDirectory}/etcd`,
       waitForOthers: spareLine(`etcd of ${name}`, `https://127.0.0.1:${etcdClientPort}`, " with its changed settings"),
     }),
   ];
@@ -70,12 +70,12 @@ function etcdLines(host: PlannedHost, config: string): string[] {
 
 /** Script that applies changed settings to a running kubelet. */
 export function kubeletScript(settings: KubeadmSettings, host: PlannedHost): string {
-  const reserved = reservedLines(settings, host, patchesFolder).join("\n");
+  const reserved = reservedLines(settings, host, patchesDirectory).join("\n");
   return shellText("hosts/kubelet-change.sh", {
     host: host.name,
     address: host.address,
     settings: contentHash({ settings: JSON.stringify(kubeletDocument(settings, host)), reserved }),
-    kept: `${hostFolder}/kubelet-before.yaml`,
-    patches: patchesFolder,
+    kept: `${hostDirectory}/kubelet-before.yaml`,
+    patches: patchesDirectory,
   });
 }

@@ -1,5 +1,5 @@
-import { hostFolder } from "../layout/index.ts";
-import { type Standing, standingOf } from "./member-change.ts";
+import { hostDirectory } from "../layout/index.ts";
+import { type EtcdHealth, healthOf } from "./member-change.ts";
 import { shellText } from "../../util/index.ts";
 
 /** One step of an operation on hosts; it can be rerun after an interruption at any point. */
@@ -13,7 +13,7 @@ export interface OperationStep {
    */
   readonly script: string;
   /** Planned health of etcd before, during and after the step. @default as after the previous step */
-  readonly standing?: StepStanding | undefined;
+  readonly standing?: StepHealth | undefined;
   /** A file that is copied to the host before the script runs. */
   readonly file?: StepFile | undefined;
   /** Whether the script restarts the host, and the next step waits for that. @default false */
@@ -21,10 +21,10 @@ export interface OperationStep {
 }
 
 /** Health of etcd before, during and after a step. */
-export interface StepStanding {
-  readonly before: Standing;
-  readonly during: Standing;
-  readonly after: Standing;
+export interface StepHealth {
+  readonly before: EtcdHealth;
+  readonly during: EtcdHealth;
+  readonly after: EtcdHealth;
 }
 
 /** A file for a step: from the machine that runs the operation, or from another host. */
@@ -41,7 +41,7 @@ export interface Operation {
   /** What an operator must know before the start: what is lost, and what must not happen at the same time. */
   readonly notes?: readonly string[] | undefined;
   /** Health of etcd before the first step. */
-  readonly standing?: Standing | undefined;
+  readonly standing?: EtcdHealth | undefined;
   /**
    * Names of the steps of `up` that it reverts: the next `up` runs them again, although their inputs have not changed. If hosts
    * record completed steps, the scripts update the records themselves; this is for an engine that records them elsewhere.
@@ -61,23 +61,23 @@ export function hostStep(
   host: { readonly name: string },
   what: string,
   script: string,
-  standing: StepStanding,
+  standing: StepHealth,
 ): OperationStep {
   return { host: host.name, what, script, standing };
 }
 
 /** A step that does not change the members. */
-export function unchanged(standing: Standing): StepStanding {
-  return { before: standing, during: standing, after: standing };
+export function unchanged(health: EtcdHealth): StepHealth {
+  return { before: health, during: health, after: health };
 }
 
 /** A step in which one of the healthy members restarts. */
-export function restarting(standing: Standing): StepStanding {
-  return { before: standing, during: standingOf(standing.voters, standing.alive - 1), after: standing };
+export function restarting(health: EtcdHealth): StepHealth {
+  return { before: health, during: healthOf(health.voters, health.alive - 1), after: health };
 }
 
 /** A step that changes the health of etcd. */
-export function becoming(before: Standing, after: Standing, during = before): StepStanding {
+export function healthChange(before: EtcdHealth, after: EtcdHealth, during = before): StepHealth {
   return { before, during, after };
 }
 
@@ -85,7 +85,7 @@ export const etcdClientPort = 2379;
 export const etcdPeerPort = 2380;
 
 /** Attempts, a second apart, before a member counts as down: an election takes a few. */
-const answerTries = 10;
+const responseTries = 10;
 /** The same for its cluster: members that have just lost or gained a connection need a moment to respond again. */
 const spareTries = 60;
 
@@ -102,9 +102,9 @@ export const etcdFunctions = shellText("hosts/etcd.sh");
  *
  * @param member its name in the message, and `why`, which follows "is not restarted"
  */
-export function spareLine(member: string, url: string, why = ""): string {
-  return `! wait_for ${answerTries} answers ${url} || wait_for ${spareTries} etcd_spare ${url} || fail "${member} is not restarted${why}: another member of its cluster is down, and the quorum would be lost; start that one first"`;
+export function spareLine(member: string, url: string, reason = ""): string {
+  return `! wait_for ${responseTries} answers ${url} || wait_for ${spareTries} etcd_spare ${url} || fail "${member} is not restarted${reason}: another member of its cluster is down, and the quorum would be lost; start that one first"`;
 }
 
 /** Shell function `etcd_utl`, which reads and restores etcd's files. */
-export const etcdUtility = shellText("hosts/etcdutl.sh", { hostFolder });
+export const etcdUtility = shellText("hosts/etcdutl.sh", { hostFolder: hostDirectory });

@@ -2,7 +2,7 @@ import {
   adminKubeconfig,
   type ApiInstance,
   type ControlPlanePlan,
-  hostFolder,
+  hostDirectory,
   manifests,
   nodeSeconds,
   type PlannedHost,
@@ -24,7 +24,7 @@ const parts: readonly Part[] = [
   { port: "scheduler", pod: "kube-scheduler", kubeconfig: "scheduler" },
 ];
 
-const folder = `${hostFolder}/second-set`;
+const directory = `${hostDirectory}/second-set`;
 
 /**
  * Lines that create a host's additional API servers, controller managers and schedulers, or update them to match the
@@ -44,11 +44,11 @@ export function secondSetLines(plan: ControlPlanePlan, host: PlannedHost, restar
     shellText("hosts/second-set.sh", {
       host: host.name,
       address: host.address,
-      folder,
+      folder: directory,
       nodeSeconds,
       port: first.ports.api,
       readyPath: healthPath("/readyz", hasOwnEvents(plan)),
-      differs: restart ? "true" : `! cmp -s ${folder}/$1.yaml ${manifests}/$1.yaml`,
+      differs: restart ? "true" : `! cmp -s ${directory}/$1.yaml ${manifests}/$1.yaml`,
     }),
     ...further.flatMap((instance) => [
       ...parts.flatMap((part) => partLines(part, first, instance)),
@@ -60,7 +60,7 @@ export function secondSetLines(plan: ControlPlanePlan, host: PlannedHost, restar
 function partLines({ port, pod, kubeconfig }: Part, first: ApiInstance, instance: ApiInstance): string[] {
   const name = `${pod}${instance.number}`;
   const [from, to] = [first.ports[port], instance.ports[port]];
-  const made = `${folder}/${name}.yaml`;
+  const created = `${directory}/${name}.yaml`;
   const edits = [
     `s/^  name: ${pod}$/  name: ${name}/`,
     `s/^    component: ${pod}$/    component: ${name}/`,
@@ -70,7 +70,7 @@ function partLines({ port, pod, kubeconfig }: Part, first: ApiInstance, instance
   ];
   if (kubeconfig === undefined)
     return [
-      `sed ${edits.map((edit) => `-e '${edit}'`).join(" ")} ${manifests}/${pod}.yaml > ${made}`,
+      `sed ${edits.map((edit) => `-e '${edit}'`).join(" ")} ${manifests}/${pod}.yaml > ${created}`,
       `follow ${name} ${to}`,
     ];
   const [theirs, own] = [`/etc/kubernetes/${kubeconfig}.conf`, `/etc/kubernetes/${kubeconfig}${instance.number}.conf`];
@@ -81,7 +81,7 @@ function partLines({ port, pod, kubeconfig }: Part, first: ApiInstance, instance
   );
   return [
     `sed 's|^\\( *server: .*\\):${first.ports.api}$|\\1:${instance.ports.api}|' ${theirs} | put ${own} 600`,
-    `sed ${edits.map((edit) => `-e '${edit}'`).join(" ")} ${manifests}/${pod}.yaml > ${made}`,
+    `sed ${edits.map((edit) => `-e '${edit}'`).join(" ")} ${manifests}/${pod}.yaml > ${created}`,
     `follow ${name} ${to}`,
   ];
 }

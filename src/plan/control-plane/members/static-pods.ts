@@ -1,4 +1,4 @@
-import { hostFolder, type PlannedHost } from "../layout/index.ts";
+import { hostDirectory, type PlannedHost } from "../layout/index.ts";
 import { shellText } from "../../util/index.ts";
 
 /**
@@ -9,7 +9,7 @@ import { shellText } from "../../util/index.ts";
  */
 export function staticPodFunctions(
   { name, address }: Pick<PlannedHost, "name" | "address">,
-  held = `${hostFolder}/held`,
+  held = `${hostDirectory}/held`,
 ): string {
   return shellText("hosts/static-pods.sh", { host: name, address, held });
 }

@@ -1,24 +1,24 @@
-import { type ControlPlanePlan, type EtcdCluster, hostFolder, sshAnnotation } from "../layout/index.ts";
+import { type ControlPlanePlan, type EtcdCluster, hostDirectory, sshAnnotation } from "../layout/index.ts";
 import {
   etcdFunctions,
   type HostFindings,
   membershipText,
   parseFindings,
-  type Standing,
-  standingOf,
+  type EtcdHealth,
+  healthOf,
 } from "../members/index.ts";
 import { lines, list, parseJson, prelude, shellText } from "../../util/index.ts";
 
 /** A value that was read from a cluster, or the reason why it could not be read. */
-export type Answer<T> = { readonly value: T } | { readonly reason: string };
+export type QueryResult<T> = { readonly value: T } | { readonly reason: string };
 
 /** What the hosts of a running cluster report; reading it changes nothing. */
-export interface ClusterState {
+export interface ControlPlaneStatus {
   /** Hosts of the plan that responded. */
-  readonly hosts: readonly FoundHost[];
+  readonly hosts: readonly LiveHost[];
   /** Empty if no API server responded. */
-  readonly nodes: readonly FoundNode[];
-  readonly members: readonly FoundMember[];
+  readonly nodes: readonly LiveNode[];
+  readonly members: readonly LiveMember[];
   /** Active alarms of etcd, such as `NOSPACE`. */
   readonly alarms: readonly string[];
   /** Nodes with a keepalived, which claims the API's address. */
@@ -43,12 +43,12 @@ export interface LeavingRecord {
 }
 
 /** One host's role in its cluster. */
-export interface FoundHost extends Pick<HostFindings, "host" | "cluster" | "authorities" | "joined" | "pods"> {
+export interface LiveHost extends Pick<HostFindings, "host" | "cluster" | "authorities" | "joined" | "pods"> {
   /** Settings that the cluster was created with, by their keys in `quorum:controlPlane`; only on the host that created it. */
   readonly facts: Readonly<Record<string, string>>;
 }
 
-export interface FoundNode {
+export interface LiveNode {
   readonly name: string;
   /** Its InternalIPs; empty until a cloud controller manager has set them. */
   readonly addresses: readonly string[];
@@ -62,7 +62,7 @@ export interface FoundNode {
   readonly kubelet: string;
 }
 
-export interface FoundMember {
+export interface LiveMember {
   readonly cluster: EtcdCluster;
   /** Empty until its first start. */
   readonly name: string;
@@ -75,13 +75,13 @@ export interface FoundMember {
 }
 
 /** The members of one etcd cluster that have a vote. */
-export const votersOf = (members: readonly FoundMember[], cluster: EtcdCluster = "main") =>
+export const votersOf = (members: readonly LiveMember[], cluster: EtcdCluster = "main") =>
   members.filter((member) => member.cluster === cluster && !member.learner);
 
 /** Health of the main etcd with these members. */
-export function standingWith(members: readonly FoundMember[]): Standing {
+export function healthWith(members: readonly LiveMember[]): EtcdHealth {
   const voters = votersOf(members);
-  return standingOf(voters.length, voters.filter(({ answers }) => answers).length);
+  return healthOf(voters.length, voters.filter(({ answers }) => answers).length);
 }
 
 const nodeFields = [
@@ -109,7 +109,7 @@ export function clusterScript(host: string, requestSeconds = 3): string {
     membershipText,
     shellText("hosts/cluster-state.sh", {
       host,
-      hostFolder,
+      hostFolder: hostDirectory,
       nodes: each(`node ${nodeFields}`),
       addressHolders: each("keepalived {.spec.nodeName}"),
       leavingRecords,
@@ -125,17 +125,17 @@ export function clusterScript(host: string, requestSeconds = 3): string {
  * @returns undefined if none of the hosts belongs to a cluster
  * @throws if an output is incomplete
  */
-export function parseCluster(
+export function parseControlPlaneStatus(
   plan: Pick<ControlPlanePlan, "clusterName" | "hosts" | "etcdHosts">,
-  answers: ReadonlyMap<string, string>,
-): Answer<ClusterState> | undefined {
-  const hosts = [...answers].map(([host, text]) => hostOf(host, text, plan.clusterName));
+  responses: ReadonlyMap<string, string>,
+): QueryResult<ControlPlaneStatus> | undefined {
+  const hosts = [...responses].map(([host, text]) => hostOf(host, text, plan.clusterName));
   const own = hosts.filter(({ cluster }) => cluster === plan.clusterName);
   const others = hosts.flatMap(({ host, cluster }) => (cluster === undefined ? [] : [`${host} belongs to ${cluster}`]));
   if (own.length === 0) return others.length === 0 ? undefined : { reason: list(others) };
   // All report the same cluster, except a member that lost its data and only knows itself.
   const read = (key: string) =>
-    own.map(({ host }) => valuesOf(answers.get(host) ?? "", key)).reduce((a, b) => (b.length > a.length ? b : a), []);
+    own.map(({ host }) => valuesOf(responses.get(host) ?? "", key)).reduce((a, b) => (b.length > a.length ? b : a), []);
   const nodes = read("node").map(nodeOf);
   const places = [
     ...[...plan.hosts, ...plan.etcdHosts].map(({ name, address }) => ({ name, addresses: [address] })),
@@ -176,21 +176,21 @@ function statusesOf(line: string): readonly EndpointStatus[] {
   return (parseJson(line, "etcdctl's answer") as readonly EndpointStatus[] | null) ?? [];
 }
 
-function valuesOf(answer: string, key: string): string[] {
+function valuesOf(response: string, key: string): string[] {
   const start = `${key} `;
-  return answer.split("\n").flatMap((line) => (line.startsWith(start) ? [line.slice(start.length)] : []));
+  return response.split("\n").flatMap((line) => (line.startsWith(start) ? [line.slice(start.length)] : []));
 }
 
-function hostOf(host: string, answer: string, ownCluster: string): FoundHost {
-  const { cluster, authorities, joined, pods } = parseFindings(host, answer);
-  const facts = (cluster === ownCluster ? valuesOf(answer, "fact") : []).map((line) => {
+function hostOf(host: string, response: string, ownCluster: string): LiveHost {
+  const { cluster, authorities, joined, pods } = parseFindings(host, response);
+  const facts = (cluster === ownCluster ? valuesOf(response, "fact") : []).map((line) => {
     const [key = "", ...value] = line.split(" ");
     return [key, value.join(" ")];
   });
-  return { host, cluster, authorities, joined, pods, facts: Object.fromEntries(facts) as FoundHost["facts"] };
+  return { host, cluster, authorities, joined, pods, facts: Object.fromEntries(facts) as LiveHost["facts"] };
 }
 
-function nodeOf(line: string): FoundNode {
+function nodeOf(line: string): LiveNode {
   const [name = "", addresses = "", labels = "", taints = "", ready, unschedulable, kubelet = "", sshAddress = ""] =
     line.split("\t");
   const json = (text: string, empty: string) => parseJson(text === "" ? empty : text, "kubectl's output");
@@ -198,8 +198,8 @@ function nodeOf(line: string): FoundNode {
     name,
     addresses: addresses === "" ? [] : addresses.split(" "),
     ...(sshAddress !== "" && { sshAddress }),
-    labels: json(labels, "{}") as FoundNode["labels"],
-    taints: json(taints, "[]") as FoundNode["taints"],
+    labels: json(labels, "{}") as LiveNode["labels"],
+    taints: json(taints, "[]") as LiveNode["taints"],
     ready: ready === "True",
     unschedulable: unschedulable === "true",
     kubelet: kubelet.replace(/^v/, ""),
@@ -221,7 +221,7 @@ function memberOf(
   line: string,
   statuses: readonly EndpointStatus[],
   places: readonly { readonly name: string; readonly addresses: readonly string[] }[],
-): FoundMember {
+): LiveMember {
   const [, , name = "", peerUrl = "", clientUrl = "", learner] = line.split(", ");
   const status = statuses.find(({ Endpoint }) => Endpoint === clientUrl)?.Status;
   const address = /\/\/(.*):\d+$/.exec(peerUrl)?.[1] ?? "";

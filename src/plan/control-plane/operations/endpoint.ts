@@ -2,8 +2,8 @@ import {
   adminKubeconfig,
   apiPort,
   type ControlPlanePlan,
-  hostFolder,
-  onlyRun,
+  hostDirectory,
+  waitForKubeadmLines,
   type PlannedHost,
   rereadKubeconfig,
   type StepContext,
@@ -18,14 +18,14 @@ import {
   servingCertificateLines,
 } from "../members/index.ts";
 import { kubeconfigStep } from "../steps/index.ts";
-import type { ClusterState } from "./cluster-state.ts";
+import type { ControlPlaneStatus } from "./cluster-state.ts";
 import { indent, lines, prelude, putFile, shellText } from "../../util/index.ts";
 
 /** Attempts, a second apart, for a new endpoint to respond: API servers read a changed certificate within a minute. */
 const endpointSeconds = 90;
 
 /** The endpoint that a cluster has; undefined if it is that of its plan. */
-export function previousEndpoint({ endpoint }: ControlPlanePlan, { hosts }: ClusterState): string | undefined {
+export function previousEndpoint({ endpoint }: ControlPlanePlan, { hosts }: ControlPlaneStatus): string | undefined {
   return hosts.map(({ facts }) => facts["endpoint"]).find((was) => was !== undefined && was !== endpoint);
 }
 
@@ -36,7 +36,7 @@ export const endpointHost = (endpoint: string): string => endpoint.replace(/:\d+
  * Gives a running cluster the endpoint of its plan, without a restart of API servers. No host changes to it before all can connect.
  * The `up` that follows writes it into the settings of kubeadm and kube-proxy.
  */
-export function endpointOperation(context: StepContext, found: ClusterState, previous: string): Operation {
+export function endpointOperation(context: StepContext, found: ControlPlaneStatus, previous: string): Operation {
   const { plan } = context;
   const { endpoint, first, hosts } = plan;
   const serving = hosts.filter(({ role }) => role === "control-plane");
@@ -77,7 +77,7 @@ export function endpointOperation(context: StepContext, found: ClusterState, pre
       what: "records the endpoint",
       script: lines(
         prelude,
-        `sed 's|^endpoint .*|endpoint ${endpoint}|' ${hostFolder}/facts.applied | put ${hostFolder}/facts.applied 644`,
+        `sed 's|^endpoint .*|endpoint ${endpoint}|' ${hostDirectory}/facts.applied | put ${hostDirectory}/facts.applied 644`,
       ),
     })),
   ];
@@ -90,10 +90,10 @@ export function endpointOperation(context: StepContext, found: ClusterState, pre
 }
 
 function certificateScript({ settings, plan, mirror }: StepContext, host: PlannedHost): string {
-  const config = `${hostFolder}/endpoint.yaml`;
+  const config = `${hostDirectory}/endpoint.yaml`;
   return lines(
     prelude,
-    onlyRun(host),
+    waitForKubeadmLines(host),
     putFile(config, "600", toYaml(initDocuments(settings, plan, mirror, host))),
     ...servingCertificateLines(config),
     `rm -f ${config}`,
@@ -123,10 +123,10 @@ function balancerSteps(context: StepContext, previous: string): OperationStep[] 
 /** Controller managers, schedulers and the kubelets of control-plane hosts use the API server of their own host, and stay so. */
 function kubeconfigsScript(host: PlannedHost, endpoint: string): string {
   const kubelet = shellText("hosts/kubelet-endpoint.sh", { endpoint });
-  if (host.role !== "control-plane") return lines(prelude, onlyRun(host), kubelet);
+  if (host.role !== "control-plane") return lines(prelude, waitForKubeadmLines(host), kubelet);
   return lines(
     prelude,
-    onlyRun(host),
+    waitForKubeadmLines(host),
     `for file in ${adminKubeconfig} /etc/kubernetes/super-admin.conf; do`,
     `  [ ! -e "$file" ] || sed 's|^\\( *server: \\).*|\\1https://${endpoint}|' "$file" | put "$file" 600`,
     `done`,

@@ -1,5 +1,11 @@
-import { type ControlPlanePlan, nodeSeconds, onlyRun, pki, type PlannedHost } from "../layout/index.ts";
-import { etcdCertificateLines, generatedMembers, isBeyond, memberFunctions, spareLine } from "../members/index.ts";
+import { type ControlPlanePlan, nodeSeconds, waitForKubeadmLines, pki, type PlannedHost } from "../layout/index.ts";
+import {
+  etcdCertificateLines,
+  generatedMembers,
+  needsOwnEtcdSetup,
+  memberFunctions,
+  spareLine,
+} from "../members/index.ts";
 import { lines, prelude } from "../../util/index.ts";
 
 /**
@@ -7,7 +13,7 @@ import { lines, prelude } from "../../util/index.ts";
  * old ones are moved away first: missing certificates are generated, also by a run that resumes an interrupted one.
  */
 export function renewEtcdCertificates(plan: ControlPlanePlan, host: PlannedHost): string[] {
-  if (plan.etcdMode === "stacked" || !isBeyond(plan, host)) return [];
+  if (plan.etcdMode === "stacked" || !needsOwnEtcdSetup(plan, host)) return [];
   const pairs = ["etcd/server", "etcd/peer", "etcd/healthcheck-client", "apiserver-etcd-client"];
   return [
     `for pair in ${pairs.join(" ")}; do`,
@@ -45,7 +51,7 @@ export function renewEtcdHostScript(plan: ControlPlanePlan, host: PlannedHost): 
   const counts = plan.etcd.some((member) => member.host === host.name && member.cluster === "main");
   return lines(
     prelude,
-    onlyRun(host),
+    waitForKubeadmLines(host),
     ...renewEtcdCertificates(plan, host),
     ...memberRestartLines(plan, host),
     ...(counts ? [`standing`] : []),

@@ -1,11 +1,11 @@
 export {
-  type Answer,
+  type QueryResult,
   clusterScript,
-  type ClusterState,
-  type FoundMember,
-  type FoundNode,
-  parseCluster,
-  standingWith,
+  type ControlPlaneStatus,
+  type LiveMember,
+  type LiveNode,
+  parseControlPlaneStatus,
+  healthWith,
   votersOf,
 } from "./cluster-state.ts";
 export { endpointHost, endpointOperation, previousEndpoint } from "./endpoint.ts";
@@ -21,14 +21,14 @@ export {
   type ResizeInput,
   upOutline,
 } from "./resize.ts";
-export { type LocalVolume, parseResidents, type Residents, residentsScript } from "./residents.ts";
+export { type LocalVolume, parseDrainBlockers, type DrainBlockers, drainBlockersScript } from "./residents.ts";
 export { formatOperation } from "./format-operation.ts";
-export { mendOperation, mendProblems } from "./repair-member.ts";
+export { repairOperation, repairProblems } from "./repair-member.ts";
 export { recoverProblems, sourceProblems } from "./recover-problems.ts";
 export { joinedOperation, recoverOperation } from "./recover.ts";
 export { membersOf, type RecoverySource, survivorOf } from "./recovery.ts";
 export { renewOperation } from "./renew.ts";
-export { isBeingLetIn, machinesOf, replaceOperation, replaceProblems } from "./replace.ts";
+export { isJoining, machinesOf, replaceOperation, replaceProblems } from "./replace.ts";
 export { hasRestarted, needsRestartScript, type Restart, restartOperation, restartProblems } from "./restart.ts";
 export { upgradeProblems, versionProblems } from "./upgrade-checks.ts";
 export { upgradeOf, upgradeOperation, upgradeOutline } from "./upgrade.ts";

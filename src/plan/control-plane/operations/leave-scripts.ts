@@ -1,13 +1,19 @@
-import { adminKubeconfig, type ControlPlanePlan, type EtcdMember, hostFolder, onlyRun } from "../layout/index.ts";
+import {
+  adminKubeconfig,
+  type ControlPlanePlan,
+  type EtcdMember,
+  hostDirectory,
+  waitForKubeadmLines,
+} from "../layout/index.ts";
 import { endSeconds, etcdFunctions, podFunctionsOf } from "../members/index.ts";
-import { leavingRecords, type FoundMember, type FoundNode } from "./cluster-state.ts";
+import { leavingRecords, type LiveMember, type LiveNode } from "./cluster-state.ts";
 import type { LeavingHost } from "./leaving-hosts.ts";
 import type { LocalVolume } from "./residents.ts";
 import { drainLine } from "./upgrade-scripts.ts";
 import { indent, lines, prelude, shellQuote, shellText } from "../../util/index.ts";
 
 /** Directory for a host's removed manifests, until it is reset. */
-const removed = `${hostFolder}/removed`;
+const removed = `${hostDirectory}/removed`;
 
 const inSystem = `kubectl --kubeconfig ${adminKubeconfig} --namespace kube-system`;
 const patchRecords = (data: object) =>
@@ -67,7 +73,7 @@ export function endLeavingScript({ name, to, isNode }: LeavingHost): string {
 }
 
 /** Lines that end a script on a host that an earlier run has already reset. */
-const unlessReset = `[ -e ${hostFolder}/cluster ] || exit 0`;
+const unlessReset = `[ -e ${hostDirectory}/cluster ] || exit 0`;
 
 /**
  * On a host that leaves or becomes a worker: stops its API server.
@@ -79,7 +85,7 @@ export function stopControlPlaneScript(host: LeavingHost, endpoint: string): str
   return lines(
     prelude,
     unlessReset,
-    onlyRun(host),
+    waitForKubeadmLines(host),
     podFunctionsOf(host, removed),
     `mkdir -p ${removed}`,
     ...(to === "worker" ? [shellText("hosts/kubelet-endpoint.sh", { endpoint })] : []),
@@ -93,7 +99,7 @@ export function stopControlPlaneScript(host: LeavingHost, endpoint: string): str
  * @param lost whether they are permanently lost. Otherwise all remaining members must respond, as one less can fail
  *   afterwards.
  */
-export function removeMembersScript(speaker: EtcdMember, members: readonly FoundMember[], lost: boolean): string {
+export function removeMembersScript(speaker: EtcdMember, members: readonly LiveMember[], lost: boolean): string {
   const at = `https://127.0.0.1:${speaker.ports.client}`;
   return lines(
     prelude,
@@ -113,18 +119,23 @@ export function resetScript({ clusterName }: ControlPlanePlan, host: LeavingHost
   return lines(
     prelude,
     unlessReset,
-    onlyRun(host),
-    shellText("hosts/host-reset.sh", { host: name, address, hostFolder, cluster: shellQuote(clusterName) }),
+    waitForKubeadmLines(host),
+    shellText("hosts/host-reset.sh", {
+      host: name,
+      address,
+      hostFolder: hostDirectory,
+      cluster: shellQuote(clusterName),
+    }),
   );
 }
 
 /** The same on a host with a new address, unless that address is a mistake: it leads to another host, or the old one still exists. */
-export function resetMovedScript(plan: ControlPlanePlan, host: LeavingHost, nodes: readonly FoundNode[]): string {
+export function resetMovedScript(plan: ControlPlanePlan, host: LeavingHost, nodes: readonly LiveNode[]): string {
   const { name, address } = host;
   const [previous = ""] = nodes.find((node) => node.name === name)?.addresses ?? [];
   return lines(
     prelude,
-    shellText("hosts/host-moved.sh", { host: name, address, previous, hostFolder }),
+    shellText("hosts/host-moved.sh", { host: name, address, previous, hostFolder: hostDirectory }),
     resetScript(plan, host),
   );
 }
@@ -133,23 +144,36 @@ export function resetMovedScript(plan: ControlPlanePlan, host: LeavingHost, node
 export function becomeWorkerScript(host: LeavingHost): string {
   return lines(
     prelude,
-    onlyRun(host),
+    waitForKubeadmLines(host),
     podFunctionsOf(host, removed),
-    shellText("hosts/become-worker.sh", { host: host.name, address: host.address, hostFolder, endSeconds }),
+    shellText("hosts/become-worker.sh", {
+      host: host.name,
+      address: host.address,
+      hostFolder: hostDirectory,
+      endSeconds,
+    }),
   );
 }
 
 /** On a host that keeps its role: stops additional members and API servers, and deletes their data. */
 export function removePodsScript(plan: ControlPlanePlan, host: LeavingHost, pods: readonly string[]): string {
-  const managed = plan.etcd.filter((one) => one.host === host.name && one.madeBy === "kubeadm").map(({ pod }) => pod);
+  const managed = plan.etcd
+    .filter((item) => item.host === host.name && item.madeBy === "kubeadm")
+    .map(({ pod }) => pod);
   return lines(
     prelude,
-    onlyRun(host),
+    waitForKubeadmLines(host),
     podFunctionsOf(host, removed),
     `mkdir -p ${removed}`,
     // kubeadm manages the member that remains.
-    ...managed.map((pod) => `rm -f ${hostFolder}/members/${pod}.*`),
-    shellText("hosts/pods-remove.sh", { pods: pods.join(" "), hostFolder, held: removed, adminKubeconfig, endSeconds }),
+    ...managed.map((pod) => `rm -f ${hostDirectory}/members/${pod}.*`),
+    shellText("hosts/pods-remove.sh", {
+      pods: pods.join(" "),
+      hostFolder: hostDirectory,
+      held: removed,
+      adminKubeconfig,
+      endSeconds,
+    }),
   );
 }
 
@@ -157,4 +181,4 @@ export function removePodsScript(plan: ControlPlanePlan, host: LeavingHost, pods
  * On a worker that is promoted to a control-plane host: makes the next `up` resume its join, which gives it the new
  * role.
  */
-export const joinAgainScript = lines(prelude, `rm -f ${hostFolder}/join.done`);
+export const joinAgainScript = lines(prelude, `rm -f ${hostDirectory}/join.done`);

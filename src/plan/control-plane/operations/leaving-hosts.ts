@@ -1,5 +1,5 @@
 import type { ControlPlanePlan } from "../layout/index.ts";
-import type { ClusterState, FoundMember } from "./cluster-state.ts";
+import type { ControlPlaneStatus, LiveMember } from "./cluster-state.ts";
 import { machinesOf } from "./replace.ts";
 
 /** A host that leaves a running cluster, loses its control plane, or loses some of its etcd members and API servers. */
@@ -14,7 +14,7 @@ export interface LeavingHost {
   /** Whether it runs an API server. */
   readonly serves: boolean;
   /** Etcd members that it loses. */
-  readonly members: readonly FoundMember[];
+  readonly members: readonly LiveMember[];
   /** Static pods that it loses while it keeps its role. */
   readonly pods: readonly string[];
   /** Only the record of its removal is left, which was interrupted. */
@@ -29,14 +29,14 @@ const controlPlaneLabel = "node-role.kubernetes.io/control-plane";
  * Hosts, roles and members of a running cluster that its plan does not have, in a safe order: hosts that are down and workers
  * first, as their removal costs no tolerance, and the host of etcd's leader last.
  */
-export function leavingHosts(plan: ControlPlanePlan, found: ClusterState): LeavingHost[] {
+export function leavingHosts(plan: ControlPlanePlan, found: ControlPlaneStatus): LeavingHost[] {
   const { nodes, members, leaving } = found;
   const names = new Set([
     ...nodes.map(({ name }) => name),
     ...members.map(({ host }) => host),
     ...leaving.map(({ host }) => host),
   ]);
-  const has = (name: string, some: (member: FoundMember) => boolean) =>
+  const has = (name: string, some: (member: LiveMember) => boolean) =>
     members.some((member) => member.host === name && some(member));
   const rank = (name: string) => Number(has(name, ({ answers }) => answers)) + Number(has(name, ({ leads }) => leads));
   return [...names]
@@ -44,9 +44,9 @@ export function leavingHosts(plan: ControlPlanePlan, found: ClusterState): Leavi
     .flatMap((name) => leavingHost(plan, found, name) ?? []);
 }
 
-function leavingHost(plan: ControlPlanePlan, found: ClusterState, name: string): LeavingHost | undefined {
+function leavingHost(plan: ControlPlanePlan, found: ControlPlaneStatus, name: string): LeavingHost | undefined {
   const planned = machinesOf(plan).find((host) => host.name === name);
-  const node = found.nodes.find((one) => one.name === name);
+  const node = found.nodes.find((item) => item.name === name);
   const record = found.leaving.find(({ host }) => host === name);
   const own = found.members.filter(({ host }) => host === name);
   const serves = node?.labels[controlPlaneLabel] !== undefined;
@@ -64,15 +64,15 @@ function leavingHost(plan: ControlPlanePlan, found: ClusterState, name: string):
   if (planned === undefined) return { ...common, to: "out", members: own, pods: [] };
   if (planned.role === "worker" && (serves || record?.to === "worker"))
     return { ...common, to: "worker", members: own, pods: [] };
-  const members = own.filter((one) => one.name !== "" && !plan.etcd.some(({ name: known }) => known === one.name));
+  const members = own.filter((item) => item.name !== "" && !plan.etcd.some(({ name: known }) => known === item.name));
   const pods = [...new Set([...members.map(podOf), ...stalePods(plan, found, name)])];
   return pods.length === 0 ? undefined : { ...common, to: "fewer", members, pods };
 }
 
 /** Nodes that have another address in the plan, and no etcd member that responds at the old one: they leave, and join again. */
-export function movedHosts({ hosts }: ControlPlanePlan, { nodes, members }: ClusterState): LeavingHost[] {
+export function movedHosts({ hosts }: ControlPlanePlan, { nodes, members }: ControlPlaneStatus): LeavingHost[] {
   return hosts.flatMap(({ name, address, sshAddress }): LeavingHost[] => {
-    const node = nodes.find((one) => one.name === name);
+    const node = nodes.find((item) => item.name === name);
     const own = members.filter(({ host }) => host === name);
     if (node === undefined || node.addresses.length === 0 || node.addresses.includes(address)) return [];
     // A worker's kubelet also connects from the new address, so its node may be Ready.
@@ -96,12 +96,12 @@ export function movedHosts({ hosts }: ControlPlanePlan, { nodes, members }: Clus
 }
 
 /** Static pod of a member, whose name is such as `a`, `a.2`, `a.events` or `a.events.2`. */
-export function podOf({ cluster, name }: FoundMember): string {
+export function podOf({ cluster, name }: LiveMember): string {
   return `${cluster === "main" ? "etcd" : "events-etcd"}${/\.(\d+)$/.exec(name)?.[1] ?? ""}`;
 }
 
 /** Pods of additional members and API servers that run on a host although its plan does not have them. */
-function stalePods({ etcd, apiServers }: ControlPlanePlan, { hosts }: ClusterState, name: string): string[] {
+function stalePods({ etcd, apiServers }: ControlPlanePlan, { hosts }: ControlPlaneStatus, name: string): string[] {
   const servers = apiServers.filter(({ host }) => host === name);
   const planned = new Set([
     ...etcd.filter(({ host }) => host === name).map(({ pod }) => pod),

@@ -1,4 +1,10 @@
-import { adminKubeconfig, type ControlPlanePlan, nodeSeconds, onlyRun, type PlannedHost } from "../layout/index.ts";
+import {
+  adminKubeconfig,
+  type ControlPlanePlan,
+  nodeSeconds,
+  waitForKubeadmLines,
+  type PlannedHost,
+} from "../layout/index.ts";
 import { endSeconds, etcdFunctions, manifests, recoveries, staticPodFunctions } from "../members/index.ts";
 import { forgetSteps, RecoveryScripts } from "./recover-scripts.ts";
 import { restoreScript } from "./restore-script.ts";
@@ -16,7 +22,7 @@ export class RecoverAllScripts extends RecoveryScripts {
       prelude,
       staticPodFunctions,
       `mkdir -p ${this.folder}`,
-      onlyRun(host),
+      waitForKubeadmLines(host),
       `[ ! -e ${this.folder}/restored ] || exit 0`,
       `systemctl is-active --quiet kubelet || systemctl start kubelet >&2 || true`,
       `for file in ${partsOf(plan, host.name)
@@ -33,7 +39,7 @@ export class RecoverAllScripts extends RecoveryScripts {
     return lines(
       prelude,
       staticPodFunctions,
-      onlyRun(host),
+      waitForKubeadmLines(host),
       `for file in ${this.folder}/manifests/*.yaml; do [ ! -e "$file" ] || mv -f "$file" ${manifests}/; done`,
       `started() { ${onEach("listens", portsOf(plan, host.name, "etcd"))}; }`,
       `wait_for ${nodeSeconds} started || fail "etcd of ${host.name} does not start with the restored data; check its log on ${host.address}"`,
@@ -91,6 +97,6 @@ function onEach(test: "closed" | "listens", ports: readonly number[]): string {
 
 function portsOf(plan: ControlPlanePlan, host: string, only?: "etcd"): number[] {
   const members = mainOf(plan).filter((member) => member.host === host);
-  const servers = only === "etcd" ? [] : plan.apiServers.filter((one) => one.host === host);
+  const servers = only === "etcd" ? [] : plan.apiServers.filter((server) => server.host === host);
   return [...members.map(({ ports }) => ports.client), ...servers.map(({ ports }) => ports.api)];
 }

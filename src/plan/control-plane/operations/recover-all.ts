@@ -1,5 +1,5 @@
 import type { PlannedHost } from "../layout/index.ts";
-import { becoming, hostStep, type Operation, type OperationStep, standingOf, unchanged } from "../members/index.ts";
+import { healthChange, hostStep, type Operation, type OperationStep, healthOf, unchanged } from "../members/index.ts";
 import { mainOf, RecoverAllScripts } from "./recover-all-scripts.ts";
 import { notesOf, runningOf, shownSource, stopSteps } from "./recover-notes.ts";
 import { copyOf, membersOf, type Recovery } from "./recovery.ts";
@@ -14,9 +14,9 @@ export function allMembers(recovery: Recovery): Operation {
   const hosts = [...plan.etcdHosts.filter(isHolder), ...plan.hosts.filter(({ role }) => role === "control-plane")];
   const holders = hosts.filter(isHolder);
   const voters = mainOf(plan).length;
-  const before = standingOf(voters, runningOf(membersOf(findings, plan.members)));
-  const stopped = standingOf(voters, 0);
-  const whole = standingOf(voters, voters);
+  const before = healthOf(voters, runningOf(membersOf(findings, plan.members)));
+  const stopped = healthOf(voters, 0);
+  const whole = healthOf(voters, voters);
   const to = copyOf(recovery);
   const fileOf = (host: PlannedHost): OperationStep["file"] => {
     if (source === undefined || (source.kind === "survivor" && source.host === host.name)) return undefined;
@@ -26,7 +26,7 @@ export function allMembers(recovery: Recovery): Operation {
   };
   const started = (count: number) => {
     const names = hosts.slice(0, count).map(({ name }) => name);
-    return standingOf(voters, mainOf(plan).filter(({ host }) => names.includes(host)).length);
+    return healthOf(voters, mainOf(plan).filter(({ host }) => names.includes(host)).length);
   };
   return {
     title: `cluster ${plan.clusterName} is restored from ${shownSource(recovery)}`,
@@ -57,7 +57,12 @@ export function allMembers(recovery: Recovery): Operation {
             file: fileOf(host),
           }))),
       ...hosts.map((host, index) =>
-        hostStep(host, "starts what was stopped", scripts.startAll(host), becoming(started(index), started(index + 1))),
+        hostStep(
+          host,
+          "starts what was stopped",
+          scripts.startAll(host),
+          healthChange(started(index), started(index + 1)),
+        ),
       ),
       ...holders
         .slice(0, 1)

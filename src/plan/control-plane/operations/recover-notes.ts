@@ -1,5 +1,5 @@
 import type { PlannedHost } from "../layout/index.ts";
-import { becoming, type HostFindings, type OperationStep, type Standing } from "../members/index.ts";
+import { healthChange, type HostFindings, type OperationStep, type EtcdHealth } from "../members/index.ts";
 import type { Recovery } from "./recovery.ts";
 import { list } from "../../util/index.ts";
 
@@ -82,14 +82,14 @@ export function notesOf(
 /** One stop for each host; the first one already loses the quorum. */
 export function stopSteps(
   hosts: readonly PlannedHost[],
-  before: Standing,
-  stopped: Standing,
+  before: EtcdHealth,
+  stopped: EtcdHealth,
   script: (host: PlannedHost) => string,
 ): OperationStep[] {
   return hosts.map((host, index) => ({
     host: host.name,
     what: "stops etcd and its clients, so that there are no more writes",
     script: script(host),
-    standing: becoming(index === 0 ? before : stopped, stopped),
+    standing: healthChange(index === 0 ? before : stopped, stopped),
   }));
 }

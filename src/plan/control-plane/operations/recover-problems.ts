@@ -1,4 +1,4 @@
-import { encryptionFolder } from "../hardening/index.ts";
+import { encryptionDirectory } from "../hardening/index.ts";
 import { type ControlPlanePlan, quorumOf, type StepContext } from "../layout/index.ts";
 import type { HostFindings } from "../members/index.ts";
 import { membersOf, type RecoverySource, survivorOf } from "./recovery.ts";
@@ -11,7 +11,7 @@ const hostsKey = "quorum:controlPlane.hosts";
 export function recoverProblems(
   { settings, plan }: StepContext,
   findings: readonly HostFindings[],
-  asked: "survivor" | "snapshot" | undefined,
+  requested: "survivor" | "snapshot" | undefined,
 ): Problem[] {
   const members = membersOf(findings, plan.members);
   const lead = findings.find(({ host }) => host === plan.first.name);
@@ -39,8 +39,8 @@ export function recoverProblems(
       text: `belongs to cluster ${lead.cluster}, but quorum:controlPlane.clusterName is ${settings.clusterName}; set that name, or correct the host's address`,
     });
   }
-  if (asked === undefined && !begun) problems.push(...needlessProblems(members));
-  if (asked !== "snapshot" && lead?.recovery?.restored !== true && survivorOf(members, lead) === undefined) {
+  if (requested === undefined && !begun) problems.push(...needlessProblems(members));
+  if (requested !== "snapshot" && lead?.recovery?.restored !== true && survivorOf(members, lead) === undefined) {
     const seen = members.map(
       ({ host, unreachable, data }) => `${host}: ${unreachable === undefined ? data : "unreachable"}`,
     );
@@ -58,13 +58,13 @@ function layoutProblems(plan: ControlPlanePlan, findings: readonly HostFindings[
   return plan.etcd
     .filter(({ cluster }) => cluster === "main")
     .flatMap(({ host, pod }): Problem[] => {
-      const found = findings.find((one) => one.host === host);
+      const found = findings.find((finding) => finding.host === host);
       if (found?.unreachable === undefined && found?.pods.includes(pod) === true) return [];
-      const why = found?.unreachable ?? `it has no ${pod} in /etc/kubernetes/manifests`;
+      const reason = found?.unreachable ?? `it has no ${pod} in /etc/kubernetes/manifests`;
       return [
         {
           key: `${hostsKey}.${host}`,
-          text: `must run its etcd member ${pod} again, but ${why}; with several members on one host, or etcd on dedicated hosts, recover needs every etcd machine with its /etc/kubernetes (an archive of EtcdBackup has it): start it, or restore the directory`,
+          text: `must run its etcd member ${pod} again, but ${reason}; with several members on one host, or etcd on dedicated hosts, recover needs every etcd machine with its /etc/kubernetes (an archive of EtcdBackup has it): start it, or restore the directory`,
         },
       ];
     });
@@ -98,7 +98,7 @@ export function sourceProblems(
     return [
       {
         key: "--from",
-        text: `has no encryption keys and neither has ${plan.first.name}, but ${list(resources)} are encrypted (quorum:controlPlane.encryption) and would be unreadable; use an archive of EtcdBackup, which contains the keys, or restore ${encryptionFolder} of a lost host`,
+        text: `has no encryption keys and neither has ${plan.first.name}, but ${list(resources)} are encrypted (quorum:controlPlane.encryption) and would be unreadable; use an archive of EtcdBackup, which contains the keys, or restore ${encryptionDirectory} of a lost host`,
       },
     ];
   }

@@ -1,5 +1,13 @@
-import { encryptionFolder } from "../hardening/index.ts";
-import { adminKubeconfig, apiPort, hostFolder, nodeSeconds, onlyRun, pki, type PlannedHost } from "../layout/index.ts";
+import { encryptionDirectory } from "../hardening/index.ts";
+import {
+  adminKubeconfig,
+  apiPort,
+  hostDirectory,
+  nodeSeconds,
+  waitForKubeadmLines,
+  pki,
+  type PlannedHost,
+} from "../layout/index.ts";
 import {
   endSeconds,
   etcdClientPort,
@@ -71,7 +79,7 @@ export class RecoveryScripts {
       prelude,
       staticPodFunctions,
       `mkdir -p ${this.folder}`,
-      onlyRun(host),
+      waitForKubeadmLines(host),
       `[ ! -e ${this.folder}/restored ] && [ ! -e ${this.folder}/aside ] || exit 0`,
       // A kubelet that is not running stops no pods.
       `[ ! -e /var/lib/kubelet/config.yaml ] || systemctl is-active --quiet kubelet || systemctl start kubelet >&2 || true`,
@@ -87,7 +95,7 @@ export class RecoveryScripts {
     const file = copyOf(this.recovery);
     return lines(
       prelude,
-      onlyRun(host),
+      waitForKubeadmLines(host),
       etcdUtility,
       `mkdir -p ${recoveryCopies}`,
       // etcd is stopped, so nothing writes to the file under its other name.
@@ -100,12 +108,12 @@ export class RecoveryScripts {
   putBack(): string {
     return lines(
       prelude,
-      onlyRun(this.recovery.context.plan.first),
+      waitForKubeadmLines(this.recovery.context.plan.first),
       shellText("hosts/put-back.sh", {
         folder: this.folder,
         archive: this.keptFile,
-        encryption: encryptionFolder,
-        own: [pki, ...credentials, ...kubeletState, encryptionFolder].join(" "),
+        encryption: encryptionDirectory,
+        own: [pki, ...credentials, ...kubeletState, encryptionDirectory].join(" "),
       }),
     );
   }
@@ -120,13 +128,13 @@ export class RecoveryScripts {
   start(): string {
     const { context } = this.recovery;
     const { first } = context.plan;
-    const config = `${hostFolder}/init.yaml`;
+    const config = `${hostDirectory}/init.yaml`;
     return lines(
       prelude,
-      onlyRun(first),
+      waitForKubeadmLines(first),
       `if [ ! -e ${this.folder}/begun ]; then`,
-      `  rm -f ${hostFolder}/init.done`,
-      `  : > ${hostFolder}/init.started`,
+      `  rm -f ${hostDirectory}/init.done`,
+      `  : > ${hostDirectory}/init.started`,
       `  if [ -e ${config} ] && [ -e ${pki}/etcd/server.crt ] && ! openssl x509 -checkend 3600 -noout -in ${pki}/etcd/server.crt >/dev/null 2>&1; then`,
       `    kubeadm certs renew all --config ${config} >&2 || fail "kubeadm could not renew the certificates of ${first.name}; its output is above"`,
       ...kubeletCredentialLines(first, config).map((line) => `    ${line}`),
@@ -151,10 +159,10 @@ export class RecoveryScripts {
       prelude,
       staticPodFunctions,
       `mkdir -p ${folder}`,
-      onlyRun(host),
+      waitForKubeadmLines(host),
       shellText("hosts/host-set-aside.sh", {
         folder,
-        hostFolder,
+        hostFolder: hostDirectory,
         id: this.recovery.id,
         forgetSteps,
         own: [pki, manifests, ...credentials, ...kubeletState].join(" "),
@@ -192,7 +200,7 @@ export class RecoveryScripts {
  * address without one. A new machine gets its files, and waits for nothing.
  */
 function unlessServing(script: string): string {
-  return `if [ ! -e ${hostFolder}/init.done ] && [ ! -e ${hostFolder}/join.done ]; then\n${script}\nfi`;
+  return `if [ ! -e ${hostDirectory}/init.done ] && [ ! -e ${hostDirectory}/join.done ]; then\n${script}\nfi`;
 }
 
 /** Makes `up` rerun each of its steps, which only do what is missing. */

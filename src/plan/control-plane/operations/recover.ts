@@ -1,13 +1,13 @@
 import type { ControlPlanePlan } from "../layout/index.ts";
 import {
-  becoming,
+  healthChange,
   etcdFunctions,
   hostStep,
   type Operation,
   type OperationStep,
   recoveries,
-  type Standing,
-  standingOf,
+  type EtcdHealth,
+  healthOf,
   unchanged,
 } from "../members/index.ts";
 import { kubeconfigStep, nodeScript, stepsOf } from "../steps/index.ts";
@@ -41,9 +41,9 @@ function fromOneMember(recovery: Recovery): Operation {
   );
   const scripts = new RecoveryScripts(recovery);
   const restored = source === undefined;
-  const before = restored ? standingOf(1, 1) : standingOf(members.length, runningOf(members));
-  const stopped = restored ? before : standingOf(members.length, 0);
-  const alone = standingOf(1, 1);
+  const before = restored ? healthOf(1, 1) : healthOf(members.length, runningOf(members));
+  const stopped = restored ? before : healthOf(members.length, 0);
+  const alone = healthOf(1, 1);
   return {
     title: `cluster ${plan.clusterName} is restored from ${shownSource(recovery)}`,
     standing: before,
@@ -56,7 +56,7 @@ function fromOneMember(recovery: Recovery): Operation {
         first,
         "starts etcd with one member, then API server, scheduler and controller manager",
         scripts.start(),
-        becoming(restored ? before : standingOf(1, 0), alone, standingOf(1, 0)),
+        healthChange(restored ? before : healthOf(1, 0), alone, healthOf(1, 0)),
       ),
       ...others.map((host) =>
         hostStep(
@@ -94,7 +94,7 @@ export function undoneSteps(plan: ControlPlanePlan): string[] {
 }
 
 /** Steps that copy the file to the first host, and restore it there. */
-function dataSteps(recovery: Recovery, scripts: RecoveryScripts, stopped: Standing): OperationStep[] {
+function dataSteps(recovery: Recovery, scripts: RecoveryScripts, stopped: EtcdHealth): OperationStep[] {
   const { context, source } = recovery;
   const { first } = context.plan;
   if (source === undefined) return [];
@@ -104,7 +104,7 @@ function dataSteps(recovery: Recovery, scripts: RecoveryScripts, stopped: Standi
     what: "restores the data with revisions raised by 1,000,000,000; the old data is moved away",
     script: scripts.restore(summed),
     file,
-    standing: becoming(stopped, standingOf(1, 0)),
+    standing: healthChange(stopped, healthOf(1, 0)),
   });
   if (source.kind === "survivor") {
     const copy: OperationStep = {

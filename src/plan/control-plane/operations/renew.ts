@@ -2,10 +2,10 @@ import {
   adminKubeconfig,
   apiPort,
   type ControlPlanePlan,
-  hostFolder,
+  hostDirectory,
   type KubeadmSettings,
   nodeSeconds,
-  onlyRun,
+  waitForKubeadmLines,
   pki,
   type PlannedHost,
   rereadKubeconfig,
@@ -23,7 +23,7 @@ import {
   secondSetLines,
   servingCertificateLines,
   spareLine,
-  standingOf,
+  healthOf,
   unchanged,
 } from "../members/index.ts";
 import { indent, lines, prelude, shellText } from "../../util/index.ts";
@@ -39,7 +39,7 @@ export function renewOperation(
   const members = plan.hosts.filter(({ role }) => role === "control-plane");
   const holders = [...plan.etcdHosts, ...members].filter(({ name }) => plan.members.includes(name));
   const voters = plan.etcd.filter(({ cluster }) => cluster === "main").length;
-  const whole = standingOf(voters, voters);
+  const whole = healthOf(voters, voters);
   return {
     standing: whole,
     title: `new certificates for the control plane of ${plan.clusterName}, one host at a time`,
@@ -82,11 +82,11 @@ export function renewOperation(
 const isStacked = ({ etcdMode }: ControlPlanePlan) => etcdMode === "stacked";
 
 const configOf = (plan: ControlPlanePlan, host: PlannedHost) =>
-  `${hostFolder}/${host.name === plan.first.name ? "init" : "member"}.yaml`;
+  `${hostDirectory}/${host.name === plan.first.name ? "init" : "member"}.yaml`;
 
 /** The start of both passes: defines how to restart a static pod, and restores what an interrupted run has moved away. */
 const podRestarts = ({ name, address }: PlannedHost) =>
-  shellText("hosts/pod-restarts.sh", { host: name, address, held: `${hostFolder}/held`, nodeSeconds });
+  shellText("hosts/pod-restarts.sh", { host: name, address, held: `${hostDirectory}/held`, nodeSeconds });
 
 const renewLine = (host: PlannedHost, config: string) =>
   `kubeadm certs renew all --config ${config} >&2 || fail "kubeadm could not renew the certificates of ${host.name}; its output is above"`;
@@ -95,7 +95,7 @@ const renewLine = (host: PlannedHost, config: string) =>
 function expiredScript(plan: ControlPlanePlan, host: PlannedHost): string {
   return lines(
     prelude,
-    onlyRun(host),
+    waitForKubeadmLines(host),
     podRestarts(host),
     ...(isStacked(plan) ? [] : memberFunctions(host)),
     `if ! openssl x509 -checkend 60 -noout -in ${pki}/etcd/peer.crt >/dev/null 2>&1 || ! openssl x509 -checkend 60 -noout -in ${pki}/etcd/server.crt >/dev/null 2>&1; then`,
@@ -112,7 +112,7 @@ function renewScript(plan: ControlPlanePlan, host: PlannedHost): string {
   const config = configOf(plan, host);
   return lines(
     prelude,
-    onlyRun(host),
+    waitForKubeadmLines(host),
     etcdFunctions,
     podRestarts(host),
     renewLine(host, config),

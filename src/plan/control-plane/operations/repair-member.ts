@@ -1,6 +1,12 @@
-import { type ControlPlanePlan, etcdModeOf, nodeSeconds, onlyRun, type PlannedHost } from "../layout/index.ts";
 import {
-  becoming,
+  type ControlPlanePlan,
+  etcdModeOf,
+  nodeSeconds,
+  waitForKubeadmLines,
+  type PlannedHost,
+} from "../layout/index.ts";
+import {
+  healthChange,
   endSeconds,
   etcdFunctions,
   type HostFindings,
@@ -8,7 +14,7 @@ import {
   recoveries,
   recoveryCopies,
   silentEtcd,
-  standingOf,
+  healthOf,
   staticPodFunctions,
   unchanged,
 } from "../members/index.ts";
@@ -17,7 +23,7 @@ import { lines, list, prelude, type Problem, shellText } from "../../util/index.
 const hostsKey = "quorum:controlPlane.hosts";
 
 /** Reasons why a member cannot be repaired as requested. */
-export function mendProblems(plan: ControlPlanePlan, name: string, findings: readonly HostFindings[]): Problem[] {
+export function repairProblems(plan: ControlPlanePlan, name: string, findings: readonly HostFindings[]): Problem[] {
   if (!plan.members.includes(name)) {
     return [
       {
@@ -70,10 +76,10 @@ export function mendProblems(plan: ControlPlanePlan, name: string, findings: rea
  * @param helper a host whose member responds
  * @param id names the old data's directory; an interrupted repair keeps its own
  */
-export function mendOperation(plan: ControlPlanePlan, host: PlannedHost, helper: PlannedHost, id: string): Operation {
+export function repairOperation(plan: ControlPlanePlan, host: PlannedHost, helper: PlannedHost, id: string): Operation {
   const voters = plan.members.length;
-  const before = standingOf(voters, voters - 1);
-  const without = standingOf(voters - 1, voters - 1);
+  const before = healthOf(voters, voters - 1);
+  const without = healthOf(voters - 1, voters - 1);
   return {
     title: `the etcd member of ${host.name} is replaced and copies its data from the others`,
     standing: before,
@@ -92,7 +98,7 @@ export function mendOperation(plan: ControlPlanePlan, host: PlannedHost, helper:
         host: helper.name,
         what: `removes the member ${host.name} and adds it again as a learner, which does not vote`,
         script: memberScript(host, helper),
-        standing: becoming(before, without),
+        standing: healthChange(before, without),
       },
       {
         host: host.name,
@@ -105,13 +111,13 @@ export function mendOperation(plan: ControlPlanePlan, host: PlannedHost, helper:
         host: helper.name,
         what: `promotes the learner ${host.name} to a voter once it has caught up`,
         script: promoteScript(host, helper),
-        standing: becoming(without, standingOf(voters, voters)),
+        standing: healthChange(without, healthOf(voters, voters)),
       },
       {
         host: host.name,
         what: "records that its member is repaired",
         script: lines(prelude, etcdFunctions, `rm -f ${mending}`, "standing"),
-        standing: unchanged(standingOf(voters, voters)),
+        standing: unchanged(healthOf(voters, voters)),
       },
     ],
   };
@@ -129,23 +135,23 @@ function setAsideScript(host: PlannedHost, id: string): string {
     staticPodFunctions,
     etcdFunctions,
     `mkdir -p ${recoveries}`,
-    onlyRun(host),
+    waitForKubeadmLines(host),
     shellText("hosts/member-set-aside.sh", { host: name, address, id, recoveries, endSeconds }),
   );
 }
 
 function memberScript({ name: host, address }: PlannedHost, helper: PlannedHost): string {
   const values = { host, address, members: membersFile, silent: silentEtcd(helper.name) };
-  return lines(prelude, onlyRun(helper), etcdFunctions, shellText("hosts/member-replace.sh", values));
+  return lines(prelude, waitForKubeadmLines(helper), etcdFunctions, shellText("hosts/member-replace.sh", values));
 }
 
 function startScript(host: PlannedHost): string {
   const { name, address } = host;
   const values = { host: name, address, recoveries, members: membersFile, nodeSeconds };
-  return lines(prelude, staticPodFunctions, onlyRun(host), shellText("hosts/member-start.sh", values));
+  return lines(prelude, staticPodFunctions, waitForKubeadmLines(host), shellText("hosts/member-start.sh", values));
 }
 
 function promoteScript({ name: host, address }: PlannedHost, helper: PlannedHost): string {
   const values = { host, address, nodeSeconds };
-  return lines(prelude, onlyRun(helper), etcdFunctions, shellText("hosts/member-promote.sh", values));
+  return lines(prelude, waitForKubeadmLines(helper), etcdFunctions, shellText("hosts/member-promote.sh", values));
 }

@@ -2,10 +2,10 @@ import {
   type ControlPlanePlan,
   type EtcdCluster,
   type EtcdMember,
-  onlyRun,
+  waitForKubeadmLines,
   type PlannedHost,
 } from "../layout/index.ts";
-import { becoming, etcdFunctions, type OperationStep, silentEtcd, type Standing } from "../members/index.ts";
+import { healthChange, etcdFunctions, type OperationStep, silentEtcd, type EtcdHealth } from "../members/index.ts";
 import { lines, prelude } from "../../util/index.ts";
 
 /**
@@ -15,12 +15,12 @@ import { lines, prelude } from "../../util/index.ts";
 export function generatedRemovals(
   plan: ControlPlanePlan,
   dead: PlannedHost,
-  before: Standing,
-  after: Standing,
+  before: EtcdHealth,
+  after: EtcdHealth,
 ): OperationStep[] {
   return (["main", "events"] as const).flatMap((cluster): OperationStep[] => {
     const gone = plan.etcd.filter(
-      (one) => one.host === dead.name && one.cluster === cluster && one.madeBy === "quorum",
+      (item) => item.host === dead.name && item.cluster === cluster && item.madeBy === "quorum",
     );
     const speaker = nextHolder(plan, dead.name, cluster);
     // Without another member there is no cluster to remove it from. This is only possible for events, whose cluster `up` bootstraps again.
@@ -30,7 +30,7 @@ export function generatedRemovals(
         host: speaker.name,
         what: `removes the lost ${gone.map(({ name }) => name).join(", ")} from ${cluster === "main" ? "etcd" : "the etcd for events"}`,
         script: removalScript(plan, speaker, gone),
-        standing: cluster === "main" ? becoming(before, after) : becoming(after, after),
+        standing: cluster === "main" ? healthChange(before, after) : healthChange(after, after),
       },
     ];
   });
@@ -38,18 +38,18 @@ export function generatedRemovals(
 
 function nextHolder(plan: ControlPlanePlan, name: string, cluster: EtcdCluster): PlannedHost | undefined {
   const machines = [...plan.hosts, ...plan.etcdHosts].sort((a, b) => (a.name < b.name ? -1 : 1));
-  const at = machines.findIndex((one) => one.name === name);
+  const at = machines.findIndex((machine) => machine.name === name);
   const following = [plan.first, ...machines.slice(at + 1), ...machines.slice(0, at)];
-  return following.find((one) => plan.etcd.some((member) => member.host === one.name && member.cluster === cluster));
+  return following.find((item) => plan.etcd.some((member) => member.host === item.name && member.cluster === cluster));
 }
 
 function removalScript(plan: ControlPlanePlan, speaker: PlannedHost, gone: readonly EtcdMember[]): string {
-  const [one] = gone;
-  const own = plan.etcd.find((member) => member.host === speaker.name && member.cluster === one?.cluster);
+  const [item] = gone;
+  const own = plan.etcd.find((member) => member.host === speaker.name && member.cluster === item?.cluster);
   const at = `https://127.0.0.1:${own?.ports.client ?? 0}`;
   return lines(
     prelude,
-    onlyRun(speaker),
+    waitForKubeadmLines(speaker),
     etcdFunctions,
     ...gone.flatMap(({ name, host, peerUrl, clientUrl, address }) => [
       `mine=$(member_at ${peerUrl} ${at}) || fail "${silentEtcd(speaker.name)}"`,
@@ -58,6 +58,6 @@ function removalScript(plan: ControlPlanePlan, speaker: PlannedHost, gone: reado
       `  etcd_ctl member remove "\${mine%%,*}" --endpoints ${at} >&2 || fail "etcd could not remove ${name}; if the quorum is lost, run 'npm run control-plane -- recover'"`,
       `fi`,
     ]),
-    ...(one?.cluster === "main" && own?.number === 1 ? [`standing`] : []),
+    ...(item?.cluster === "main" && own?.number === 1 ? [`standing`] : []),
   );
 }

@@ -1,19 +1,19 @@
 import {
   adminKubeconfig,
   type ControlPlanePlan,
-  hostFolder,
+  hostDirectory,
   type KubeadmSettings,
-  onlyRun,
+  waitForKubeadmLines,
   type PlannedHost,
   quorumOf,
 } from "../layout/index.ts";
 import {
-  becoming,
+  healthChange,
   etcdFunctions,
   type HostFindings,
   type Operation,
   silentEtcd,
-  standingOf,
+  healthOf,
 } from "../members/index.ts";
 import { factsOf, stepsOf } from "../steps/index.ts";
 import { generatedRemovals } from "./replace-members.ts";
@@ -63,11 +63,11 @@ export function replaceProblems(plan: ControlPlanePlan, name: string): Problem[]
 export function replaceOperation(settings: KubeadmSettings, plan: ControlPlanePlan, host: PlannedHost): Operation {
   const { first } = plan;
   const votes = (name?: string) =>
-    plan.etcd.filter((one) => one.cluster === "main" && (name === undefined || one.host === name)).length;
+    plan.etcd.filter((item) => item.cluster === "main" && (name === undefined || item.host === name)).length;
   const member = votes(host.name) > 0;
   const voters = votes();
-  const before = standingOf(voters, voters - votes(host.name));
-  const after = member ? standingOf(before.alive, before.alive) : before;
+  const before = healthOf(voters, voters - votes(host.name));
+  const after = member ? healthOf(before.alive, before.alive) : before;
   return {
     title: `${host.name} (${host.address}) is replaced by a new machine of its name and address`,
     standing: before,
@@ -93,7 +93,7 @@ export function replaceOperation(settings: KubeadmSettings, plan: ControlPlanePl
               host: first.name,
               what: `removes the lost member ${host.name} from etcd`,
               script: removeScript(first, host),
-              standing: becoming(before, after),
+              standing: healthChange(before, after),
             },
           ]
         : []),
@@ -121,7 +121,7 @@ export function replaceOperation(settings: KubeadmSettings, plan: ControlPlanePl
  * again would stop a member that kubeadm is adding, or delete a node whose kubelet does not register twice. For a
  * member that has joined completely, its etcd shows whether it is up.
  */
-export function isBeingLetIn({ clusterName }: ControlPlanePlan, { role }: PlannedHost, found: HostFindings): boolean {
+export function isJoining({ clusterName }: ControlPlanePlan, { role }: PlannedHost, found: HostFindings): boolean {
   if (found.unreachable !== undefined || found.cluster !== clusterName) return false;
   return found.joined === "begun" || (found.joined === "whole" && role === "worker");
 }
@@ -135,17 +135,17 @@ export function machinesOf({ hosts, etcdHosts }: ControlPlanePlan): PlannedHost[
 export function leadScript(settings: KubeadmSettings, plan: ControlPlanePlan): string {
   return lines(
     prelude,
-    onlyRun(plan.first),
-    putFile(`${hostFolder}/facts`, "644", factsOf(settings, plan)),
-    `if [ ! -e ${hostFolder}/init.done ]; then`,
+    waitForKubeadmLines(plan.first),
+    putFile(`${hostDirectory}/facts`, "644", factsOf(settings, plan)),
+    `if [ ! -e ${hostDirectory}/init.done ]; then`,
     indent(
       lines(
-        `[ -e ${hostFolder}/join.done ] || fail "${plan.first.name} has not joined the cluster, but firstHost must be a host that has; set it to one"`,
-        `cp ${hostFolder}/member.yaml ${hostFolder}/init.yaml`,
-        `cp ${hostFolder}/member.yaml.applied ${hostFolder}/init.applied`,
-        `cp ${hostFolder}/facts ${hostFolder}/facts.applied`,
-        `: > ${hostFolder}/init.started`,
-        `: > ${hostFolder}/init.done`,
+        `[ -e ${hostDirectory}/join.done ] || fail "${plan.first.name} has not joined the cluster, but firstHost must be a host that has; set it to one"`,
+        `cp ${hostDirectory}/member.yaml ${hostDirectory}/init.yaml`,
+        `cp ${hostDirectory}/member.yaml.applied ${hostDirectory}/init.applied`,
+        `cp ${hostDirectory}/facts ${hostDirectory}/facts.applied`,
+        `: > ${hostDirectory}/init.started`,
+        `: > ${hostDirectory}/init.done`,
       ),
     ),
     `fi`,
@@ -154,5 +154,5 @@ export function leadScript(settings: KubeadmSettings, plan: ControlPlanePlan): s
 
 function removeScript(first: PlannedHost, { name, address }: PlannedHost): string {
   const values = { host: name, address, silent: silentEtcd(first.name) };
-  return lines(prelude, onlyRun(first), etcdFunctions, shellText("hosts/member-remove.sh", values));
+  return lines(prelude, waitForKubeadmLines(first), etcdFunctions, shellText("hosts/member-remove.sh", values));
 }

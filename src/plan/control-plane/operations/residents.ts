@@ -12,7 +12,7 @@ export interface LocalVolume {
 }
 
 /** Obstacles to draining the nodes that leave. */
-export interface Residents {
+export interface DrainBlockers {
   readonly volumes: readonly LocalVolume[];
   /** By node, why its pods cannot be evicted, as kubectl reports it. */
   readonly blocked: readonly { readonly node: string; readonly reason: string }[];
@@ -27,7 +27,7 @@ const volumeFields = [
 ].join('{"\\t"}');
 
 /** On a control-plane host: prints the obstacles to draining these nodes. It changes nothing. */
-export function residentsScript(nodes: readonly string[]): string {
+export function drainBlockersScript(nodes: readonly string[]): string {
   return lines(
     prelude,
     shellText("hosts/residents.sh", {
@@ -39,7 +39,7 @@ export function residentsScript(nodes: readonly string[]): string {
 }
 
 /** @throws if the output is incomplete */
-export function parseResidents(nodes: readonly string[], output: string): Residents {
+export function parseDrainBlockers(nodes: readonly string[], output: string): DrainBlockers {
   const rows = output.trim().split("\n");
   if (rows.pop() !== "complete") throw new Error("the list of volumes and pods is incomplete; run the command again");
   const volumes = rows.flatMap((row): LocalVolume[] => {

@@ -6,20 +6,20 @@ import {
   toleranceOf,
 } from "../layout/index.ts";
 import {
-  becoming,
+  healthChange,
   etcdFunctions,
   hostStep,
   type Operation,
   type OperationOutline,
   type OperationStep,
   recoveryCopies,
-  type Standing,
-  standingOf,
+  type EtcdHealth,
+  healthOf,
   unchanged,
 } from "../members/index.ts";
 import { releaseScript } from "../balancer/index.ts";
 import { stepsOf } from "../steps/index.ts";
-import { type ClusterState, type FoundMember, standingWith } from "./cluster-state.ts";
+import { type ControlPlaneStatus, type LiveMember, healthWith } from "./cluster-state.ts";
 import * as scripts from "./leave-scripts.ts";
 import { type LeavingHost, leavingHosts, movedHosts, podOf } from "./leaving-hosts.ts";
 import { leadScript, machinesOf } from "./replace.ts";
@@ -31,7 +31,7 @@ import { lines, list, prelude } from "../../util/index.ts";
 export interface ResizeInput {
   readonly settings: KubeadmSettings;
   readonly plan: ControlPlanePlan;
-  readonly found: ClusterState;
+  readonly found: ControlPlaneStatus;
   /** Names of hosts that are permanently lost. */
   readonly dead: readonly string[];
   /** Volumes on disks of hosts that leave, whose claims are deleted. */
@@ -94,7 +94,7 @@ export function resizeBefore(input: ResizeInput): Operation {
   ];
   return {
     title: `resize of cluster ${plan.clusterName}`,
-    standing: standingWith(found.members),
+    standing: healthWith(found.members),
     undoes: stepsOf(plan, [...promoted, ...moved.map(({ name }) => name)]),
     steps,
   };
@@ -134,7 +134,7 @@ export function joiningHosts(input: ResizeInput): string[] {
   const { plan } = input;
   const { nodes, members } = withoutLost(input);
   const present = new Set([...nodes.map(({ name }) => name), ...members.map(({ host }) => host)]);
-  const missing = plan.etcd.filter(({ name }) => !members.some((one) => one.name === name && !one.learner));
+  const missing = plan.etcd.filter(({ name }) => !members.some((member) => member.name === name && !member.learner));
   return machinesOf(plan).flatMap(({ name }) =>
     present.has(name) && !missing.some(({ host }) => host === name) ? [] : [name],
   );
@@ -148,12 +148,12 @@ export function upOutline(input: ResizeInput): OperationOutline["steps"][number]
   return {
     host: "all hosts",
     what: `up: ${change}; hosts that stay no longer use those that leave`,
-    standing: becoming(standingWith(start.members), standingWith(afterUp(input).members)),
+    standing: healthChange(healthWith(start.members), healthWith(afterUp(input).members)),
   };
 }
 
 /** The expected cluster after the steps before `up` and `up` itself, for a preview. */
-export function afterUp(input: ResizeInput): ClusterState {
+export function afterUp(input: ResizeInput): ControlPlaneStatus {
   const { etcd } = input.plan;
   const start = withoutLost(input);
   const joining = etcd.filter(({ name }) => !start.members.some((member) => member.name === name));
@@ -163,7 +163,7 @@ export function afterUp(input: ResizeInput): ClusterState {
   return { ...start, members: [...start.members, ...joined] };
 }
 
-function withoutLost({ plan, found, dead }: ResizeInput): ClusterState {
+function withoutLost({ plan, found, dead }: ResizeInput): ControlPlaneStatus {
   const gone = leavingHosts(plan, found).filter(({ name, down }) => down && dead.includes(name));
   const lost = [...gone, ...movedHosts(plan, found)].map(({ name }) => name);
   return {
@@ -174,7 +174,7 @@ function withoutLost({ plan, found, dead }: ResizeInput): ClusterState {
 }
 
 /** Workers that the plan has as control-plane hosts. */
-export function promotedWorkers({ hosts }: ControlPlanePlan, found: ClusterState): string[] {
+export function promotedWorkers({ hosts }: ControlPlanePlan, found: ControlPlaneStatus): string[] {
   return hosts.flatMap(({ name, role }) => {
     const worker = found.hosts.some(
       ({ host, joined, authorities, pods }) =>
@@ -186,17 +186,17 @@ export function promotedWorkers({ hosts }: ControlPlanePlan, found: ClusterState
 
 /** Voters of the main etcd, counted from step to step. */
 class Votes {
-  now: Standing;
-  constructor(members: readonly FoundMember[]) {
-    this.now = standingWith(members);
+  now: EtcdHealth;
+  constructor(members: readonly LiveMember[]) {
+    this.now = healthWith(members);
   }
 
   /** The effect of removing these members. */
-  without(members: readonly FoundMember[]) {
+  without(members: readonly LiveMember[]) {
     const before = this.now;
-    const gone = standingWith(members);
-    this.now = standingOf(before.voters - gone.voters, before.alive - gone.alive);
-    return becoming(before, this.now);
+    const gone = healthWith(members);
+    this.now = healthOf(before.voters - gone.voters, before.alive - gone.alive);
+    return healthChange(before, this.now);
   }
 }
 
@@ -209,20 +209,15 @@ function speakerOf({ plan, found }: ResizeInput, cluster: EtcdCluster): EtcdMemb
 }
 
 /** Members of the plan that run already. */
-export function stayingMembers({ etcd }: ControlPlanePlan, { members }: ClusterState): EtcdMember[] {
-  return etcd.filter(({ name }) => members.some((one) => one.name === name && one.answers && !one.learner));
+export function stayingMembers({ etcd }: ControlPlanePlan, { members }: ControlPlaneStatus): EtcdMember[] {
+  return etcd.filter(({ name }) => members.some((member) => member.name === name && member.answers && !member.learner));
 }
 
 /**
  * Removes members from their clusters. If a whole cluster is removed, such as the one for events, its members are not
  * removed individually.
  */
-function removalSteps(
-  input: ResizeInput,
-  members: readonly FoundMember[],
-  count: Votes,
-  lost = false,
-): OperationStep[] {
+function removalSteps(input: ResizeInput, members: readonly LiveMember[], count: Votes, lost = false): OperationStep[] {
   return (["main", "events"] as const).flatMap((cluster): OperationStep[] => {
     const gone = members.filter((member) => member.cluster === cluster);
     if (gone.length === 0 || !input.plan.etcd.some((member) => member.cluster === cluster)) return [];
@@ -312,11 +307,11 @@ function fewerSteps(input: ResizeInput, host: LeavingHost, count: Votes): Operat
 /** Whether the cluster's failure tolerance drops to zero. */
 export function losesTolerance({ plan, found }: ResizeInput): boolean {
   const planned = plan.etcd.filter(({ cluster }) => cluster === "main").length;
-  return toleranceOf(planned) === 0 && standingWith(found.members).tolerance > 0;
+  return toleranceOf(planned) === 0 && healthWith(found.members).tolerance > 0;
 }
 
 /** Machines of the cluster that are not in the plan, with the address for SSH. */
-export function otherAddresses(plan: ControlPlanePlan, found: ClusterState): ReadonlyMap<string, string> {
+export function otherAddresses(plan: ControlPlanePlan, found: ControlPlaneStatus): ReadonlyMap<string, string> {
   const planned = new Set(machinesOf(plan).map(({ name }) => name));
   return new Map(
     leavingHosts(plan, found).flatMap(({ name, address, sshAddress = address }) =>

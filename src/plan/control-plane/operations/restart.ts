@@ -1,14 +1,20 @@
-import { adminKubeconfig, type ControlPlanePlan, nodeSeconds, onlyRun, type PlannedHost } from "../layout/index.ts";
+import {
+  adminKubeconfig,
+  type ControlPlanePlan,
+  nodeSeconds,
+  waitForKubeadmLines,
+  type PlannedHost,
+} from "../layout/index.ts";
 import {
   etcdFunctions,
   type Operation,
   type OperationStep,
   restarting,
   spareLine,
-  type Standing,
+  type EtcdHealth,
   unchanged,
 } from "../members/index.ts";
-import { type ClusterState, standingWith } from "./cluster-state.ts";
+import { type ControlPlaneStatus, healthWith } from "./cluster-state.ts";
 import { machinesOf } from "./replace.ts";
 import { drainLine, readyScriptOf } from "./upgrade-scripts.ts";
 import { lines, list, prelude, type Problem, putFile, shellText, suggestion } from "../../util/index.ts";
@@ -16,7 +22,7 @@ import { lines, list, prelude, type Problem, putFile, shellText, suggestion } fr
 /** The hosts to restart, and the script to run on each first. */
 export interface Restart {
   readonly plan: ControlPlanePlan;
-  readonly found: ClusterState;
+  readonly found: ControlPlaneStatus;
   /** Names; in any order. */
   readonly hosts: readonly string[];
   /** The user's script, such as one that installs updates. */
@@ -47,7 +53,7 @@ export function restartProblems({ plan, found, hosts }: Restart): Problem[] {
 /** Restarts hosts one at a time: workers first, the host of etcd's leader last. */
 export function restartOperation(restart: Restart): Operation {
   const { plan, found, hosts } = restart;
-  const whole = standingWith(found.members);
+  const whole = healthWith(found.members);
   const rank = (name: string) =>
     found.members.some(({ host, leads }) => host === name && leads) ? 2 : Number(plan.members.includes(name));
   const chosen = machinesOf(plan).filter(({ name }) => hosts.includes(name));
@@ -65,7 +71,7 @@ export function restartOperation(restart: Restart): Operation {
   };
 }
 
-function stepsFor(restart: Restart, host: PlannedHost, whole: Standing): OperationStep[] {
+function stepsFor(restart: Restart, host: PlannedHost, whole: EtcdHealth): OperationStep[] {
   const { plan, script } = restart;
   const { name, role } = host;
   const isNode = role !== "etcd";
@@ -138,14 +144,16 @@ const siteScript = "/var/lib/quorum/before-restart";
 
 function restartScript({ plan, script }: Restart, host: PlannedHost): string {
   const { name, address } = host;
-  const member = plan.etcd.find((one) => one.host === name && one.cluster === "main");
-  const others = plan.etcd.filter((one) => one.host !== name && one.cluster === "main").map(({ peerUrl }) => peerUrl);
+  const member = plan.etcd.find((item) => item.host === name && item.cluster === "main");
+  const others = plan.etcd
+    .filter((item) => item.host !== name && item.cluster === "main")
+    .map(({ peerUrl }) => peerUrl);
   const at = `https://127.0.0.1:${member?.ports.client ?? 0}`;
   return lines(
     prelude,
     // An interrupted run has requested it already.
     `[ ! -e ${restartMarker} ] || exit 0`,
-    onlyRun(host),
+    waitForKubeadmLines(host),
     ...(script === undefined
       ? []
       : [

@@ -1,4 +1,4 @@
-import { type EtcdMember, onlyRun, type PlannedHost } from "../layout/index.ts";
+import { type EtcdMember, waitForKubeadmLines, type PlannedHost } from "../layout/index.ts";
 import { etcdUtility, recoveries, staticPodFunctions } from "../members/index.ts";
 import { copyOf, type Recovery, seenRevision } from "./recovery.ts";
 import { lines, prelude, shellText } from "../../util/index.ts";
@@ -25,15 +25,15 @@ export function restoreScript(
   summed: boolean,
 ): string {
   const { id } = recovery;
-  const folder = `${recoveries}/${id}`;
+  const directory = `${recoveries}/${id}`;
   const file = copyOf(recovery);
   const initial = cluster.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join(",");
   return lines(
     prelude,
     staticPodFunctions,
     etcdUtility,
-    onlyRun(host),
-    `[ ! -e ${folder}/restored ] || exit 0`,
+    waitForKubeadmLines(host),
+    `[ ! -e ${directory}/restored ] || exit 0`,
     `status=$(etcd_utl snapshot status ${file} -w json) || fail "the snapshot is damaged; use another one: --from FILE"`,
     `echo "$status" >&2`,
     `revision=$(echo "$status" | sed -n 's|.*"revision":\\([0-9]*\\).*|\\1|p')`,
@@ -46,7 +46,7 @@ export function restoreScript(
     }),
     `sync`,
     `echo $((revision + raise)) | put ${raised} 644`,
-    `: > ${folder}/restored`,
+    `: > ${directory}/restored`,
   );
 }
 

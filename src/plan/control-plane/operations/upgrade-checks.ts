@@ -5,7 +5,7 @@ import {
   parseVersion,
   type Version,
 } from "../layout/index.ts";
-import { type HostFindings, releaseFolder } from "../members/index.ts";
+import { type HostFindings, releaseDirectory } from "../members/index.ts";
 import { list, type Problem } from "../../util/index.ts";
 
 const versionKey = "quorum:controlPlane.kubernetesVersion";
@@ -129,7 +129,7 @@ function binaryProblems({ host, versions, releases }: HostFindings, to: string):
   return [
     {
       key: `${hostsKey}.${host}`,
-      text: `has ${list(have)} and no ${to}; put kubeadm, kubelet and kubectl of ${to} into ${releaseFolder(to)} on it, or install the packages of that version (the running kubelet keeps the old version until it is restarted)`,
+      text: `has ${list(have)} and no ${to}; put kubeadm, kubelet and kubectl of ${to} into ${releaseDirectory(to)} on it, or install the packages of that version (the running kubelet keeps the old version until it is restarted)`,
     },
   ];
 }

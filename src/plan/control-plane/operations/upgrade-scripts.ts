@@ -2,10 +2,10 @@ import {
   adminKubeconfig,
   apiPort,
   type ControlPlanePlan,
-  hostFolder,
+  hostDirectory,
   nodeSeconds,
-  onlyRun,
-  patchesFolder,
+  waitForKubeadmLines,
+  patchesDirectory,
   type PlannedHost,
   rereadKubeconfig,
   type StepContext,
@@ -20,26 +20,26 @@ import {
   healthPath,
   keepProxy,
   recoveryCopies,
-  releaseFolder,
+  releaseDirectory,
   secondSetLines,
 } from "../members/index.ts";
 import { indent, lines, prelude, shellText } from "../../util/index.ts";
 
 /** Records the version that a host's control plane was last upgraded to. */
-const upgraded = `${hostFolder}/upgraded`;
+const upgraded = `${hostDirectory}/upgraded`;
 /** Timeout for draining a host, in seconds. */
 const drainSeconds = 600;
 
 /** Activates binaries of the new release, unless the host's packages already have. */
 function useLines(tools: readonly string[], to: string): string[] {
-  return [shellText("hosts/use-release.sh", { folder: releaseFolder(to) }), ...tools.map((tool) => `use ${tool}`)];
+  return [shellText("hosts/use-release.sh", { folder: releaseDirectory(to) }), ...tools.map((tool) => `use ${tool}`)];
 }
 
 export function saveScript(first: PlannedHost, to: string): string {
   const file = `${recoveryCopies}/before-${to}.db`;
   return lines(
     prelude,
-    onlyRun(first),
+    waitForKubeadmLines(first),
     etcdFunctions,
     `if [ ! -e ${file} ]; then`,
     ...saveLines(first, file).map((line) => indent(line)),
@@ -63,7 +63,7 @@ function kubeadmLines(host: PlannedHost, to: string): string[] {
   return [
     ...useLines(["kubeadm"], to),
     `have=$(kubeadm version -o short)`,
-    `[ "$have" = v${to} ] || fail "${host.name} has kubeadm $have, but the upgrade needs v${to}; copy it to ${releaseFolder(to)} on ${host.address}, or install its package"`,
+    `[ "$have" = v${to} ] || fail "${host.name} has kubeadm $have, but the upgrade needs v${to}; copy it to ${releaseDirectory(to)} on ${host.address}, or install its package"`,
   ];
 }
 
@@ -80,7 +80,7 @@ function wholeLines(plan: ControlPlanePlan, host: PlannedHost): string[] {
 export function membersScript(context: StepContext, host: PlannedHost, to: string): string {
   return lines(
     prelude,
-    onlyRun(host),
+    waitForKubeadmLines(host),
     ...kubeadmLines(host, to),
     ...etcdDefinitions(context, host),
     ...etcdStepLines(context, host, "yes", "last"),
@@ -93,14 +93,14 @@ export function upgradeScript(context: StepContext, host: PlannedHost, to: strin
   const member = host.role === "control-plane";
   const ignored = settings.ignorePreflightErrors;
   const flags = [
-    `--patches ${patchesFolder}`,
+    `--patches ${patchesDirectory}`,
     ...(ignored.length === 0 ? [] : [`--ignore-preflight-errors=${ignored.join(",")}`]),
   ].join(" ");
   const run = host.name === plan.first.name ? `apply v${to} --yes` : "node";
   const failure = `kubeadm could not upgrade ${host.name}; its output is above, and components whose new version did not start still run the previous one`;
   return lines(
     prelude,
-    onlyRun(host),
+    waitForKubeadmLines(host),
     etcdFunctions,
     keepProxy,
     `if [ "$(cat ${upgraded} 2>/dev/null)" != ${to} ]; then`,
@@ -130,7 +130,7 @@ export function readyScriptOf(plan: ControlPlanePlan, { name, address }: Planned
     host: name,
     address,
     port: apiPort,
-    hostFolder,
+    hostFolder: hostDirectory,
     nodeSeconds,
     readyPath,
   });
@@ -148,12 +148,12 @@ export function kubeletScript(host: PlannedHost, to: string): string {
   const stamp = `${upgraded}.kubelet`;
   return lines(
     prelude,
-    onlyRun(host),
+    waitForKubeadmLines(host),
     `[ "$(cat ${stamp} 2>/dev/null)" != ${to} ] || exit 0`,
     // A running binary cannot be overwritten, but another file can be renamed to its path.
     ...useLines(["kubelet", "kubectl"], to),
     `have=$(kubelet --version | cut -d" " -f2)`,
-    `[ "$have" = v${to} ] || fail "${host.name} has kubelet $have, but the upgrade needs v${to}; copy it to ${releaseFolder(to)} on ${host.address}, or install its package"`,
+    `[ "$have" = v${to} ] || fail "${host.name} has kubelet $have, but the upgrade needs v${to}; copy it to ${releaseDirectory(to)} on ${host.address}, or install its package"`,
     `systemctl daemon-reload >&2 || true`,
     `systemctl restart kubelet >&2 || fail "the kubelet of ${host.name} could not be restarted; restart it manually on ${host.address}"`,
     `echo ${to} | put ${stamp} 644`,
@@ -169,7 +169,7 @@ export function settleScript(plan: ControlPlanePlan, to: string): string {
   return lines(
     prelude,
     etcdFunctions,
-    `[ ! -e ${hostFolder}/facts.applied ] || sed 's|^kubernetesVersion .*|kubernetesVersion ${to}|' ${hostFolder}/facts.applied | put ${hostFolder}/facts.applied 644`,
+    `[ ! -e ${hostDirectory}/facts.applied ] || sed 's|^kubernetesVersion .*|kubernetesVersion ${to}|' ${hostDirectory}/facts.applied | put ${hostDirectory}/facts.applied 644`,
     ...rereadKubeconfig,
     ...(plan.members.includes(plan.first.name) ? [`standing`] : []),
   );

@@ -12,7 +12,7 @@ import {
   type OperationOutline,
   type OperationStep,
   restarting,
-  standingOf,
+  healthOf,
   unchanged,
 } from "../members/index.ts";
 import { kubeconfigStep } from "../steps/index.ts";
@@ -78,7 +78,7 @@ export function upgradeOutline(
 ): Omit<OperationOutline, "steps"> & { readonly steps: readonly UpgradeStep[] } {
   const { first } = plan;
   const voters = plan.etcd.filter(({ cluster }) => cluster === "main").length;
-  const whole = standingOf(voters, voters);
+  const whole = healthOf(voters, voters);
   const others = plan.hosts.filter(({ schedulable }) => schedulable).length > 1;
   const step = (host: PlannedHost, does: UpgradeStep["does"], what: string, of = host): UpgradeStep => ({
     host: host.name,
@@ -130,9 +130,9 @@ function holderOf({ first, hosts, etcdHosts, members }: ControlPlanePlan): Plann
 
 /** Static pods of a host that are upgraded after kubeadm's, as kubeadm does not manage them. */
 function furtherWords({ etcd, apiServers }: ControlPlanePlan, { name }: PlannedHost): string {
-  const made = etcd.some(({ host, madeBy }) => host === name && madeBy === "quorum");
+  const created = etcd.some(({ host, madeBy }) => host === name && madeBy === "quorum");
   const several = apiServers.filter(({ host }) => host === name).length > 1;
-  const parts = [...(made ? ["the etcd members"] : []), ...(several ? ["the other API servers"] : [])];
+  const parts = [...(created ? ["the etcd members"] : []), ...(several ? ["the other API servers"] : [])];
   return parts.length === 0 ? "" : `; then ${parts.join(" and ")} that kubeadm does not manage, one at a time`;
 }
 
@@ -150,11 +150,11 @@ const rollingFrom = { "3.7": "3.6.11" } as const;
 function rollingNotes({ etcdFrom = "", etcdTo = "" }: Upgrade): string[] {
   const [was, is] = [parseVersion(plain(etcdFrom)), parseVersion(plain(etcdTo))];
   if (was === undefined || is === undefined || minorOf(was) === minorOf(is)) return [];
-  const least = Object.entries(rollingFrom).find(([minor]) => minor === minorOf(is))?.[1] ?? "";
-  const first = parseVersion(least);
+  const min = Object.entries(rollingFrom).find(([minor]) => minor === minorOf(is))?.[1] ?? "";
+  const first = parseVersion(min);
   if (first === undefined || compareVersions(was, first) >= 0) return [];
   return [
-    `etcd ${plain(etcdFrom)} may be incompatible with members of ${plain(etcdTo)}, which require ${least} or later: to be safe, cancel this upgrade and upgrade every member to ${least} first, as docs/control-plane-operations.md describes under "Upgrade etcd before its next minor version".`,
+    `etcd ${plain(etcdFrom)} may be incompatible with members of ${plain(etcdTo)}, which require ${min} or later: to be safe, cancel this upgrade and upgrade every member to ${min} first, as docs/control-plane-operations.md describes under "Upgrade etcd before its next minor version".`,
   ];
 }
 

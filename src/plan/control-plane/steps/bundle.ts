@@ -49,7 +49,7 @@ const written = /^ *put (\S+) (\d+) <<'(QUORUM_FILE_*)'\n([\s\S]*?)^\3$/gm;
 function hostFiles(plan: ControlPlanePlan, scripts: readonly NumberedScript[]): BundleFile[] {
   return everyHost(plan).flatMap((host) => {
     const files = new Map<string, string>();
-    for (const { script } of scripts.filter((one) => one.host.name === host.name)) {
+    for (const { script } of scripts.filter((item) => item.host.name === host.name)) {
       for (const [, path = "", , , text = ""] of script.matchAll(written)) files.set(path, text);
     }
     return [...files].sort(byKey).map(([path, text]) => ({ path: `hosts/${host.name}${path}`, text }));

@@ -1,4 +1,4 @@
-import { hostFolder, onlyRun, pki, type PlannedHost, type StepContext } from "../layout/index.ts";
+import { hostDirectory, waitForKubeadmLines, pki, type PlannedHost, type StepContext } from "../layout/index.ts";
 import {
   certificatesConfig,
   etcdDefinitions,
@@ -19,12 +19,12 @@ export function authoritiesScript(context: StepContext): string {
   const { first } = context.plan;
   return lines(
     prelude,
-    onlyRun(first),
-    `if [ -e ${hostFolder}/init.done ]; then`,
-    `  grep -q '^etcd own hosts$' ${hostFolder}/facts.applied || fail "quorum:controlPlane.hosts has role etcd, but the cluster was created with its members on control-plane hosts, and up moves none; remove the role"`,
+    waitForKubeadmLines(first),
+    `if [ -e ${hostDirectory}/init.done ]; then`,
+    `  grep -q '^etcd own hosts$' ${hostDirectory}/facts.applied || fail "quorum:controlPlane.hosts has role etcd, but the cluster was created with its members on control-plane hosts, and up moves none; remove the role"`,
     `  exit 0`,
     `fi`,
-    `[ -e ${hostFolder}/init.started ] || {`,
+    `[ -e ${hostDirectory}/init.started ] || {`,
     indent(lines(":", ...endpointLines(context.plan))),
     `}`,
     ...etcdDefinitions(context, first),
@@ -37,7 +37,7 @@ export function authoritiesScript(context: StepContext): string {
  * signs its own certificates, now and when they are renewed; anyone with access to a member's data can read every Secret anyway.
  */
 export function etcdTicketScript(): string {
-  return lines(prelude, shellText("hosts/etcd-ticket.sh", { hostFolder }));
+  return lines(prelude, shellText("hosts/etcd-ticket.sh", { hostFolder: hostDirectory }));
 }
 
 /**
@@ -45,22 +45,22 @@ export function etcdTicketScript(): string {
  * to them.
  */
 export function etcdHostScript(context: StepContext, host: PlannedHost): string {
-  const folder = `${hostFolder}/join`;
+  const directory = `${hostDirectory}/join`;
   return lines(
     prelude,
-    onlyRun(host),
+    waitForKubeadmLines(host),
     noNodeLine(host),
     ...etcdDefinitions(context, host),
     `begun=yes`,
-    `if [ ! -e ${folder}.done ]; then`,
+    `if [ ! -e ${directory}.done ]; then`,
     ...foreignDataLines(context.plan, host).map((line) => indent(line)),
-    indent(openTicketScript(host, folder)),
-    `  begun=$(cat ${folder}/begun)`,
-    `  for file in ca.crt ca.key; do put ${pki}/etcd/$file 600 < ${folder}/etcd/$file; done`,
+    indent(openTicketScript(host, directory)),
+    `  begun=$(cat ${directory}/begun)`,
+    `  for file in ca.crt ca.key; do put ${pki}/etcd/$file 600 < ${directory}/etcd/$file; done`,
     `fi`,
     ...standaloneKubeletLines(context.settings, host),
     ...etcdStepLines(context, host, `$begun`),
-    `: > ${folder}.done`,
-    `rm -rf ${folder}`,
+    `: > ${directory}.done`,
+    `rm -rf ${directory}`,
   );
 }

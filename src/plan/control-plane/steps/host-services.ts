@@ -1,4 +1,4 @@
-import { hostFolder, type KubeadmSettings, type PlannedHost, type StepContext } from "../layout/index.ts";
+import { hostDirectory, type KubeadmSettings, type PlannedHost, type StepContext } from "../layout/index.ts";
 import { lines, putFile } from "../../util/index.ts";
 
 const needrestart = "/etc/needrestart/conf.d";
@@ -26,7 +26,7 @@ export function serviceLines({ local }: Pick<KubeadmSettings, "local">, { name }
 
 const proxyFile = "/etc/systemd/system/containerd.service.d/50-quorum-proxy.conf";
 /** The settings that containerd last started with, so that an interrupted run restarts it again. */
-const applied = `${hostFolder}/proxy.applied`;
+const applied = `${hostDirectory}/proxy.applied`;
 /** Timeout for a restart of containerd, in seconds; containers keep running. */
 const restartSeconds = 60;
 

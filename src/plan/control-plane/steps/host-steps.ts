@@ -4,11 +4,11 @@ import {
   cniConflist,
   type ControlPlanePlan,
   criSocket,
-  hostFolder,
+  hostDirectory,
   type KubeadmSettings,
   networkFile,
   nodeSeconds,
-  patchesFolder,
+  patchesDirectory,
   type PlannedHost,
   sealCertificate,
   sealKey,
@@ -68,17 +68,17 @@ export function prepareScript(context: StepContext, host: PlannedHost): string {
     shellText("hosts/cluster-marker.sh", {
       address: host.address,
       key,
-      marker: `${hostFolder}/cluster`,
+      marker: `${hostDirectory}/cluster`,
       cluster: shellQuote(plan.clusterName),
       name: plan.clusterName,
-      hostFolder,
+      hostFolder: hostDirectory,
     }),
     ...serviceLines(settings, host),
     ...proxyLines(context, host),
     ...kernelLines(settings, key),
     ...(protectsKernel(settings, host) ? protectLines(key) : []),
-    putFile(`${patchesFolder}/kubeletconfiguration0+merge.yaml`, "644", toYaml([kubeletPatch(host)])),
-    ...reservedLines(settings, host, patchesFolder),
+    putFile(`${patchesDirectory}/kubeletconfiguration0+merge.yaml`, "644", toYaml([kubeletPatch(host)])),
+    ...reservedLines(settings, host, patchesDirectory),
     ...(host.role === "control-plane" ? [...memberFileLines(settings), ...eventsProbeLines(plan)] : []),
     ...noBalancerLines(plan, host),
     ...(host.name === plan.first.name ? [] : [sealScript(host)]),
@@ -87,12 +87,12 @@ export function prepareScript(context: StepContext, host: PlannedHost): string {
 
 /** Whether a step adds a member on this host to an existing etcd cluster: while none runs here yet, it uses the host's etcdctl. */
 function joinsEtcd({ etcd }: ControlPlanePlan, { name }: PlannedHost): boolean {
-  return etcd.some((one) => one.host === name && one.madeBy === "quorum") && etcd.some(({ host }) => host !== name);
+  return etcd.some((item) => item.host === name && item.madeBy === "quorum") && etcd.some(({ host }) => host !== name);
 }
 
 /** Sets up a host's pod network: addresses, routes to the other hosts, and outbound traffic. */
 export function networkScript({ settings, plan }: StepContext, host: PlannedHost): string {
-  const script = `${hostFolder}/network.sh`;
+  const script = `${hostDirectory}/network.sh`;
   const unit = "quorum-network.service";
   return lines(
     prelude,
@@ -186,16 +186,16 @@ const keysAnnotation = "quorum.dev/host-keys";
 
 /** The kubelet would exit if a kernel setting does not have the value that it requires. */
 function protectLines(key: string): string[] {
-  const wanted = Object.entries(kernelSettings);
+  const desired = Object.entries(kernelSettings);
   return [
-    ...wanted.map(([name, value]) => {
+    ...desired.map(([name, value]) => {
       const file = `/proc/sys/${name.replaceAll(".", "/")}`;
       return `[ "$(cat ${file})" = ${value} ] || { echo ${value} > ${file}; } 2>/dev/null || fail "${key} has ${name} $(cat ${file}), but the kubelet requires ${value}, which could not be set; set it on the host, or set kubelet.protectKernelDefaults of the host to false"`;
     }),
     putFile(
       "/etc/sysctl.d/90-quorum-kubelet.conf",
       "644",
-      lines(...wanted.map(([name, value]) => `${name} = ${value}`)).trimEnd(),
+      lines(...desired.map(([name, value]) => `${name} = ${value}`)).trimEnd(),
     ),
   ];
 }
@@ -216,7 +216,7 @@ function kernelLines(settings: KubeadmSettings, key: string): string[] {
 }
 
 function sealScript({ name, role }: PlannedHost): string {
-  const joins = role === "control-plane" ? "" : `[ ! -e ${hostFolder}/join.done ] && `;
+  const joins = role === "control-plane" ? "" : `[ ! -e ${hostDirectory}/join.done ] && `;
   const missing = `${joins}[ ! -e ${sealKey} ]`;
   return shellText("hosts/seal.sh", { host: name, missing, key: sealKey, certificate: sealCertificate });
 }

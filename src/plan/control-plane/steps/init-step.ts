@@ -2,9 +2,9 @@ import {
   adminKubeconfig,
   apiPort,
   type ControlPlanePlan,
-  hostFolder,
+  hostDirectory,
   type KubeadmSettings,
-  onlyRun,
+  waitForKubeadmLines,
   type StepContext,
 } from "../layout/index.ts";
 import { balancerAuthorityLines, balancerBegunLines } from "../balancer/index.ts";
@@ -16,14 +16,14 @@ import {
   firstRunLine,
   foreignDataLines,
   generatedMembers,
-  ignoring,
-  isBeyond,
+  ignorePreflightFlag,
+  needsOwnEtcdSetup,
   kubeletScript,
   memberLines,
   proxyNote,
   secondSetLines,
 } from "../members/index.ts";
-import { beginEncryption, firstReads, initDocuments, toYaml } from "../hardening/index.ts";
+import { startEncryption, firstReads, initDocuments, toYaml } from "../hardening/index.ts";
 import { leftoverLines } from "./joined-role.ts";
 import { resumedChecks } from "./host-steps.ts";
 import { indent, lines, prelude, putFile, shellText } from "../../util/index.ts";
@@ -32,33 +32,33 @@ import { indent, lines, prelude, putFile, shellText } from "../../util/index.ts"
 export function initScript(context: StepContext): string {
   const { settings, plan, mirror } = context;
   const { first } = plan;
-  const config = `${hostFolder}/init.yaml`;
+  const config = `${hostDirectory}/init.yaml`;
   const hasOwnDns = settings.imageTags?.coredns !== undefined;
   return lines(
     prelude,
-    onlyRun(first),
+    waitForKubeadmLines(first),
     `export KUBECONFIG=${adminKubeconfig}`,
     putFile(config, "600", toYaml(initDocuments(settings, plan, mirror))),
-    putFile(`${hostFolder}/facts`, "644", factsOf(settings, plan)),
+    putFile(`${hostDirectory}/facts`, "644", factsOf(settings, plan)),
     ...etcdDefinitions(context, first),
-    `if [ -e ${hostFolder}/init.done ]; then`,
+    `if [ -e ${hostDirectory}/init.done ]; then`,
     indent(changeLines(context, config)),
     `fi`,
     ...foreignDataLines(plan, first),
-    `if [ ! -e ${hostFolder}/init.started ]; then`,
+    `if [ ! -e ${hostDirectory}/init.started ]; then`,
     ...endpointLines(plan).map((line) => indent(line)),
     `  ${firstRunLine(settings)}`,
     `else`,
-    `  resumed=${ignoring(settings, resumedChecks)}`,
+    `  resumed=${ignorePreflightFlag(settings, resumedChecks)}`,
     `  for file in admin super-admin kubelet controller-manager scheduler; do`,
     `    conf=/etc/kubernetes/$file.conf`,
     `    [ ! -e "$conf" ] || { kubectl --kubeconfig "$conf" config current-context >/dev/null 2>&1 && grep -q client-key "$conf"; } || mv -f "$conf" "$conf.broken"`,
     `  done`,
     ...(hasOwnDns ? [`  resumed="$resumed --skip-phases=addon/coredns"`] : []),
     `fi`,
-    `: > ${hostFolder}/init.started`,
-    certificatesScript(isBeyond(plan, first) ? certificatesConfig : config),
-    beginEncryption(context),
+    `: > ${hostDirectory}/init.started`,
+    certificatesScript(needsOwnEtcdSetup(plan, first) ? certificatesConfig : config),
+    startEncryption(context),
     ...balancerAuthorityLines(plan, first),
     ...beginningOfEtcd(context, config),
     `kubeadm init --config ${config} --skip-phases=show-join-command $resumed >&2 || fail "kubeadm init failed on ${first.name} (${first.address}); its output is above, and the next run continues from here"`,
@@ -67,9 +67,9 @@ export function initScript(context: StepContext): string {
     ...etcdStepLines(context, first, "yes", "last"),
     ...secondSetLines(plan, first),
     ...apiEndpointLines(plan, first),
-    `cp ${config} ${hostFolder}/init.applied`,
-    `cp ${hostFolder}/facts ${hostFolder}/facts.applied`,
-    `: > ${hostFolder}/init.done`,
+    `cp ${config} ${hostDirectory}/init.applied`,
+    `cp ${hostDirectory}/facts ${hostDirectory}/facts.applied`,
+    `: > ${hostDirectory}/init.done`,
   );
 }
 
@@ -80,7 +80,7 @@ export function initScript(context: StepContext): string {
 export function changeScript(context: StepContext): string {
   const { first } = context.plan;
   return lines(
-    `[ -e ${hostFolder}/init.started ] || { echo "quorum:controlPlane.hosts.${first.name}.address is ${first.address}, but the cluster was not begun on that machine; set the address back, or bring the cluster back with 'npm run control-plane -- recover'" >&2; exit 1; }`,
+    `[ -e ${hostDirectory}/init.started ] || { echo "quorum:controlPlane.hosts.${first.name}.address is ${first.address}, but the cluster was not begun on that machine; set the address back, or bring the cluster back with 'npm run control-plane -- recover'" >&2; exit 1; }`,
     initScript(context),
   );
 }
@@ -134,7 +134,7 @@ function beginningOfEtcd(context: StepContext, config: string): string[] {
     `kubeadm init phase kubeconfig all --config ${config} >&2`,
     `kubeadm init phase kubelet-start --config ${config} >&2`,
     ...etcdStepLines(context, first, "no", "first"),
-    `resumed=${ignoring(settings, `${resumedChecks}${unreached}`)}`,
+    `resumed=${ignorePreflightFlag(settings, `${resumedChecks}${unreached}`)}`,
   ];
 }
 
@@ -148,7 +148,7 @@ function otherEndpoints(plan: ControlPlanePlan): string[] {
 
 /** Script that generates missing certificates with kubeadm. */
 export function certificatesScript(config: string): string {
-  return shellText("hosts/certificates.sh", { config, hostFolder });
+  return shellText("hosts/certificates.sh", { config, hostFolder: hostDirectory });
 }
 
 /** kubeadm fails on a running CoreDNS that is newer than it knows, so one with its own tag is only applied again if its image changes. */
@@ -157,7 +157,7 @@ function addonLines({ imageTags }: KubeadmSettings, config: string): string[] {
   if (imageTags?.coredns === undefined) return [apply("all")];
   return [
     `dns() { grep -A 2 '^dns:' "$1" || true; }`,
-    `[ "$(dns ${config})" = "$(dns ${hostFolder}/init.applied)" ] || ${apply("coredns")}`,
+    `[ "$(dns ${config})" = "$(dns ${hostDirectory}/init.applied)" ] || ${apply("coredns")}`,
     apply("kube-proxy"),
   ];
 }
@@ -174,15 +174,15 @@ function changeLines(context: StepContext, config: string): string {
   const proxyVersion = `kubectl -n kube-system get configmap kube-proxy -o jsonpath='{.metadata.resourceVersion}'`;
   return lines(
     // If no key sets the endpoint, this address is the endpoint too.
-    `was=$(sed -n 's/^ *advertiseAddress: //p' ${hostFolder}/init.applied 2>/dev/null || true)`,
+    `was=$(sed -n 's/^ *advertiseAddress: //p' ${hostDirectory}/init.applied 2>/dev/null || true)`,
     `[ "\${was:-${address}}" = ${address} ] || fail "quorum:controlPlane.hosts.${name}.address is ${address}, but that host is in the cluster at $was, which etcd and certificates use; restore the value, and add that address to the machine again, if necessary as a second one: ip address add $was/PREFIX dev INTERFACE"`,
-    shellText("hosts/facts.sh", { hostFolder, onControlPlane, noProvider }),
+    shellText("hosts/facts.sh", { hostFolder: hostDirectory, onControlPlane, noProvider }),
     ...leftoverLines(plan, plan.first),
     proxyNote(plan.first),
     firstReads(context),
     // kubeadm's configuration does not contain most settings of members that kubeadm does not create.
     ...etcdStepLines(context, plan.first, "yes"),
-    `if ! cmp -s ${config} ${hostFolder}/init.applied; then`,
+    `if ! cmp -s ${config} ${hostDirectory}/init.applied; then`,
     ...[
       ...memberLines(settings, plan.first, config),
       ...secondSetLines(plan, plan.first),
@@ -192,7 +192,7 @@ function changeLines(context: StepContext, config: string): string {
       `was=$(${proxyVersion})`,
       ...addonLines(settings, config),
       `[ "$was" = "$(${proxyVersion})" ] || kubectl -n kube-system rollout restart daemonset/kube-proxy >&2`,
-      `cp ${config} ${hostFolder}/init.applied`,
+      `cp ${config} ${hostDirectory}/init.applied`,
     ].map((line) => indent(line)),
     `fi`,
     // kubeadm's file does not contain this host's own settings.

@@ -1,8 +1,8 @@
 import {
   adminKubeconfig,
   apiPort,
-  hostFolder,
-  onlyRun,
+  hostDirectory,
+  waitForKubeadmLines,
   pki,
   type PlannedHost,
   sealCertificate,
@@ -17,7 +17,7 @@ import {
   etcdStepLines,
   firstRunLine,
   foreignDataLines,
-  ignoring,
+  ignorePreflightFlag,
   kubeletScript,
   memberLines,
   proxyNote,
@@ -39,7 +39,7 @@ export function ticketScript(context: StepContext, host: PlannedHost): string {
     `trap 'rm -rf "$work"' EXIT`,
     `mkdir "$work/ticket"`,
     `cat > "$work/seal.crt"`,
-    `kubeadm kubeconfig user --config ${hostFolder}/init.yaml --client-name system:bootstrap:${host.name} --org system:bootstrappers:kubeadm:default-node-token > "$work/ticket/discovery.conf"`,
+    `kubeadm kubeconfig user --config ${hostDirectory}/init.yaml --client-name system:bootstrap:${host.name} --org system:bootstrappers:kubeadm:default-node-token > "$work/ticket/discovery.conf"`,
     ...(host.role === "control-plane"
       ? [
           `mkdir "$work/ticket/pki"`,
@@ -60,39 +60,39 @@ export function openTicketScript({ name: host }: PlannedHost, folder: string): s
 /** On an additional host: joins with the ticket on stdin, resumes an interrupted join, or applies changed settings. */
 export function joinScript(context: StepContext, host: PlannedHost): string {
   const { settings, plan, mirror } = context;
-  const folder = `${hostFolder}/join`;
-  const config = `${hostFolder}/member.yaml`;
+  const directory = `${hostDirectory}/join`;
+  const config = `${hostDirectory}/member.yaml`;
   const member = host.role === "control-plane";
   return lines(
     prelude,
-    onlyRun(host),
-    putFile(`${hostFolder}/join.yaml`, "600", toYaml([joinDocument(settings, host)])),
+    waitForKubeadmLines(host),
+    putFile(`${hostDirectory}/join.yaml`, "600", toYaml([joinDocument(settings, host)])),
     ...(member ? [putFile(config, "600", toYaml(initDocuments(settings, plan, mirror, host)))] : []),
     ...etcdDefinitions(context, host),
     `open_ticket() {`,
-    indent(openTicketScript(host, folder)),
+    indent(openTicketScript(host, directory)),
     `}`,
-    `if [ -e ${folder}.done ]; then`,
+    `if [ -e ${directory}.done ]; then`,
     ...[...roleLines(host), ...leftoverLines(plan, host)].map((line) => indent(line)),
-    ...(member ? [indent(memberChange(context, host, config, folder))] : []),
+    ...(member ? [indent(memberChange(context, host, config, directory))] : []),
     indent(kubeletScript(settings, host)),
     `  exit 0`,
     `fi`,
     ...foreignDataLines(plan, host),
     `open_ticket`,
-    `if [ -d ${folder}/pki ]; then (cd ${folder}/pki && find . -type f) | while read -r file; do put "${pki}/$file" 600 < "${folder}/pki/$file"; done; fi`,
-    ...(member ? [memberReads(context, host, folder, false)] : []),
+    `if [ -d ${directory}/pki ]; then (cd ${directory}/pki && find . -type f) | while read -r file; do put "${pki}/$file" 600 < "${directory}/pki/$file"; done; fi`,
+    ...(member ? [memberReads(context, host, directory, false)] : []),
     ...balancerAuthorityLines(plan, host),
     ...balancerJoinLines(plan, host),
     ...(member ? etcdCertificateLines(plan, host) : []),
     firstRunLine(settings),
-    `if [ -e ${folder}.started ]; then`,
-    `  resumed=${ignoring(settings, resumedChecks)}`,
+    `if [ -e ${directory}.started ]; then`,
+    `  resumed=${ignorePreflightFlag(settings, resumedChecks)}`,
     // kubeadm rejects a name whose node is Ready; if our own run got that far, the kubelet already has its credentials.
     `  if kubectl --kubeconfig /etc/kubernetes/kubelet.conf get node ${host.name} >/dev/null 2>&1; then resumed="$resumed --skip-phases=kubelet-start,kubelet-wait-bootstrap"; fi`,
     `fi`,
-    `: > ${folder}.started`,
-    `kubeadm join --config ${hostFolder}/join.yaml $resumed >&2 || fail "kubeadm join failed on ${host.name} (${host.address}); its output is above, and the next run continues from here"`,
+    `: > ${directory}.started`,
+    `kubeadm join --config ${hostDirectory}/join.yaml $resumed >&2 || fail "kubeadm join failed on ${host.name} (${host.address}); its output is above, and the next run continues from here"`,
     ...(member
       ? [
           ...etcdStepLines(context, host, "yes"),
@@ -101,9 +101,9 @@ export function joinScript(context: StepContext, host: PlannedHost): string {
           `cp ${config} ${config}.applied`,
         ]
       : []),
-    `: > ${folder}.done`,
+    `: > ${directory}.done`,
     // Only a member receives tickets later.
-    `rm -rf ${folder}${member ? "" : ` ${sealKey}`}`,
+    `rm -rf ${directory}${member ? "" : ` ${sealKey}`}`,
   );
 }
 
@@ -116,12 +116,12 @@ function ownServerLines({ address }: PlannedHost): string[] {
   ];
 }
 
-function memberChange(context: StepContext, host: PlannedHost, config: string, folder: string): string {
+function memberChange(context: StepContext, host: PlannedHost, config: string, directory: string): string {
   return lines(
     `export KUBECONFIG=${adminKubeconfig}`,
     proxyNote(host),
-    memberReads(context, host, folder, true),
-    `rm -rf ${folder}`,
+    memberReads(context, host, directory, true),
+    `rm -rf ${directory}`,
     ...etcdStepLines(context, host, "yes"),
     `if ! cmp -s ${config} ${config}.applied; then`,
     ...memberLines(context.settings, host, config).map((line) => indent(line)),

@@ -12,7 +12,7 @@ const minorWithoutContainerd1 = 38;
 export function machineLines(settings: KubeadmSettings, host: PlannedHost): string[] {
   const key = `quorum:controlPlane.hosts.${host.name}`;
   const { failSwapOn, cgroupDriver = "systemd" } = kubeletDocument(settings, host);
-  const wanted = cgroupDriver === "cgroupfs" ? "false" : "true";
+  const desired = cgroupDriver === "cgroupfs" ? "false" : "true";
   const old = `$(containerd --version | grep -o '[0-9][0-9.]*' | head -n 1)`;
   const tooOld = (parseVersion(settings.kubernetesVersion)?.minor ?? 0) >= minorWithoutContainerd1;
   return [
@@ -30,7 +30,7 @@ export function machineLines(settings: KubeadmSettings, host: PlannedHost): stri
     ...(tooOld
       ? []
       : [
-          `  [ $systemd = ${wanted} ] || fail "${key} has containerd ${old} with SystemdCgroup = $systemd, but the kubelet's cgroupDriver is ${String(cgroupDriver)}; set SystemdCgroup = ${wanted} for runc in /etc/containerd/config.toml on ${host.address}, and restart containerd"`,
+          `  [ $systemd = ${desired} ] || fail "${key} has containerd ${old} with SystemdCgroup = $systemd, but the kubelet's cgroupDriver is ${String(cgroupDriver)}; set SystemdCgroup = ${desired} for runc in /etc/containerd/config.toml on ${host.address}, and restart containerd"`,
         ]),
     `fi`,
   ];

@@ -1,6 +1,12 @@
 import { foreignDataLines } from "../members/index.ts";
 import { kubeletDocument } from "../hardening/index.ts";
-import { hostFolder, type KubeadmSettings, parseVersion, type PlannedHost, type StepContext } from "../layout/index.ts";
+import {
+  hostDirectory,
+  type KubeadmSettings,
+  parseVersion,
+  type PlannedHost,
+  type StepContext,
+} from "../layout/index.ts";
 import { indent, shellText } from "../../util/index.ts";
 
 /** CNI plugins that a pod of the network `routed` needs. */
@@ -13,7 +19,7 @@ const plugins = ["ptp", "host-local", "portmap", "loopback"];
 export function newcomerLines({ settings, plan }: StepContext, host: PlannedHost): string[] {
   const hasPods = host.role !== "etcd" && settings.network.plugin === "routed";
   return [
-    `if [ ! -e ${hostFolder}/init.done ] && [ ! -e ${hostFolder}/join.done ]; then`,
+    `if [ ! -e ${hostDirectory}/init.done ] && [ ! -e ${hostDirectory}/join.done ]; then`,
     ...[
       ...addressLines(host),
       ...runtimeLines(host),

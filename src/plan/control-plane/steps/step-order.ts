@@ -27,9 +27,9 @@ type Ordered = Pick<ControlPlanePlan, "first" | "hosts" | "etcdHosts" | "placeme
  * A host that joins prints a certificate when it is prepared. The first host seals a ticket, with everything that it
  * needs to join, to that certificate.
  *
- * @param standing suffix for the step that adds a host's etcd members. @default the number of members after it
+ * @param health suffix for the step that adds a host's etcd members. @default the number of members after it
  */
-export function orderSteps(plan: Ordered, standing = countingMembers(plan.placements)): OrderedStep[] {
+export function orderSteps(plan: Ordered, health = countingMembers(plan.placements)): OrderedStep[] {
   const { first, hosts, etcdHosts, balancer } = plan;
   const others = hosts.filter((host) => host !== first);
   // keepalived ignores hosts that its configuration lacks, and would claim the address beside one that has just joined.
@@ -41,15 +41,15 @@ export function orderSteps(plan: Ordered, standing = countingMembers(plan.placem
     ...etcdHosts.flatMap((host) => [
       ...preparing(plan, host),
       step("ticket", host, `encrypts the etcd CA for ${host.name}`),
-      step("etcd", host, `runs etcd under a standalone kubelet${standing(host.name)}`),
+      step("etcd", host, `runs etcd under a standalone kubelet${health(host.name)}`),
     ]),
-    step("init", first, `bootstraps the cluster${standing(first.name)}`),
+    step("init", first, `bootstraps the cluster${health(first.name)}`),
     settingUp(first),
     ...peers.flatMap((host) => preparing(plan, host)),
     ...others.flatMap((host) => [
       ...(peers.includes(host) ? [] : preparing(plan, host)),
       step("ticket", host, `encrypts the join credentials for ${host.name}`),
-      step("join", host, host.role === "worker" ? "joins as a worker" : `joins${standing(host.name)}`),
+      step("join", host, host.role === "worker" ? "joins as a worker" : `joins${health(host.name)}`),
       settingUp(host),
     ]),
     ...encryptionRounds(hosts),
@@ -57,8 +57,8 @@ export function orderSteps(plan: Ordered, standing = countingMembers(plan.placem
 }
 
 /** The same for display, with a ticket step listed on the host that seals it. */
-export function shownSteps(plan: Ordered, standing?: (host: string) => string): PlannedStep[] {
-  return orderSteps(plan, standing).map(({ action, of, summary }) => ({
+export function shownSteps(plan: Ordered, health?: (host: string) => string): PlannedStep[] {
+  return orderSteps(plan, health).map(({ action, of, summary }) => ({
     host: action === "ticket" ? plan.first.name : of.name,
     action,
     summary,
@@ -107,7 +107,7 @@ function encryptionRounds(hosts: readonly PlannedHost[]): OrderedStep[] {
 function countingMembers(placements: readonly Placement[]): (host: string) => string {
   let voters = 0;
   return (host) => {
-    const { etcd = 0, events = 0 } = placements.find((one) => one.host === host) ?? {};
+    const { etcd = 0, events = 0 } = placements.find((placement) => placement.host === host) ?? {};
     voters += etcd;
     const members = `${voters} member${voters === 1 ? "" : "s"}`;
     const quorum = voters === 1 ? "" : `, quorum ${quorumOf(voters)}`;

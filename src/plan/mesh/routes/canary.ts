@@ -14,7 +14,7 @@ export interface Canary {
 }
 
 /** Metrics of some versions of a service over a time window. */
-export interface Figures {
+export interface CanaryMetrics {
   readonly requests: number;
   /** Responses of 500 and above, and equivalent gRPC status codes, as a percentage of the requests. */
   readonly errorPercent: number;
@@ -29,7 +29,7 @@ export interface Verdict {
 }
 
 /** The canaries of a stack that `up` evaluates. */
-export function judgedCanaries(services: Readonly<Record<string, TrafficService>>): Canary[] {
+export function analyzedCanaries(services: Readonly<Record<string, TrafficService>>): Canary[] {
   return Object.entries(services).flatMap(([service, { canary, route }]) => {
     if (!(canary?.judged ?? false) || canary === undefined) return [];
     const object =
@@ -77,7 +77,7 @@ function isNarrow(matches: unknown): boolean {
 }
 
 /** Whether a step must be evaluated: not a rollback, a step that changes nothing, or the first step with requests. */
-export function needsJudging({ settings }: Canary, now: number): boolean {
+export function needsAnalysis({ settings }: Canary, now: number): boolean {
   return now > 0 && canaryPercent(settings) > now;
 }
 
@@ -85,7 +85,7 @@ export function needsJudging({ settings }: Canary, now: number): boolean {
 export type MetricSource = "istio" | "app";
 
 /** Expressions that give one number each. */
-export interface FigureQueries {
+export interface MetricQueries {
   readonly requests: string;
   readonly errors: string;
   readonly p95Seconds: string;
@@ -97,12 +97,12 @@ export interface FigureQueries {
  * Istio's proxies count the requests of every service, but only those with Istio's own filters do; the sample app
  * counts its own.
  */
-export function figureQueries(
+export function metricQueries(
   { service, settings }: Canary,
   namespace: string,
   source: MetricSource,
   which: "new" | "old",
-): FigureQueries {
+): MetricQueries {
   const window = `[${settings.windowMinutes}m]`;
   const compare = which === "new" ? "=" : "!=";
   if (source === "istio") {
@@ -126,10 +126,10 @@ export function figureQueries(
 const unnoticedSeconds = 0.01;
 
 /** Decides whether the next step is allowed, with the reasons and the numbers. */
-export function judge(
+export function evaluateCanary(
   { service, settings }: Canary,
   now: number,
-  found: { readonly new: Figures; readonly old: Figures },
+  found: { readonly new: CanaryMetrics; readonly old: CanaryMetrics },
 ): Verdict {
   const { to, windowMinutes, minRequests, moreErrorsPercent, slowerPercent } = settings;
   const numbers = [
@@ -163,31 +163,31 @@ function isSlower(now: number | undefined, before: number | undefined, percent: 
   return now > before * (1 + percent / 100) && now - before > unnoticedSeconds;
 }
 
-function shown({ requests, errorPercent, p95Seconds }: Figures): string {
+function shown({ requests, errorPercent, p95Seconds }: CanaryMetrics): string {
   const slowest = p95Seconds === undefined ? "times not measured" : `95 % within ${Math.round(p95Seconds * 1000)} ms`;
   return `${Math.round(requests)} requests, ${errorPercent.toFixed(1)} % failed, ${slowest}`;
 }
 
 /** The fix for a step that was rejected, or could not be evaluated. */
-export function wayOut({ service }: Canary): string {
+export function canaryFix({ service }: Canary): string {
   return `revert the step or fix the version; to continue without the comparison, set quorum:services.${service}.canary.judged to false`;
 }
 
 /** The value of an instant query; undefined if there is no series, or its value is not a number. */
-export function numberOf(answer: unknown): number | undefined {
-  const { data } = answer as {
+export function numberOf(response: unknown): number | undefined {
+  const { data } = response as {
     readonly data?: { readonly result?: readonly { readonly value?: readonly unknown[] }[] };
   };
   const value = Number(data?.result?.[0]?.value?.[1] ?? Number.NaN);
   return Number.isFinite(value) ? value : undefined;
 }
 
-/** Metrics from the results of `figureQueries`. */
-export function figuresOf(
+/** Metrics from the results of `metricQueries`. */
+export function metricsOf(
   requests: number | undefined,
   errors: number | undefined,
   p95Seconds: number | undefined,
-): Figures {
+): CanaryMetrics {
   const count = requests ?? 0;
   return { requests: count, errorPercent: count === 0 ? 0 : ((errors ?? 0) / count) * 100, p95Seconds };
 }

@@ -67,10 +67,10 @@ function edgeRules(table: RouteTable, rule: Rule, address: EdgeAddress): Mapping
     .flatMap((place) => urisOf(rule.match?.path, place))
     .map(({ uri, rewritten, suffix, pattern }) => {
       const base = matchesOf(rule);
-      const match = (base.length === 0 ? [{}] : base).map((one) => ({
-        ...one,
+      const match = (base.length === 0 ? [{}] : base).map((item) => ({
+        ...item,
         uri,
-        ...(pattern !== undefined && { headers: { ...(one["headers"] as Mapping | undefined), ":path": pattern } }),
+        ...(pattern !== undefined && { headers: { ...(item["headers"] as Mapping | undefined), ":path": pattern } }),
       }));
       return present({
         ...httpRule(table, { ...rule, name: `${table.service}-${rule.name}${suffix}` }, match),
@@ -79,17 +79,20 @@ function edgeRules(table: RouteTable, rule: Rule, address: EdgeAddress): Mapping
     });
 }
 
-interface Place {
+interface RouteTarget {
   readonly asked: { readonly exact: string } | { readonly prefix: string };
   /** Replacement of the matched path; undefined: no rewrite. */
   readonly rewritten: string | undefined;
 }
 
 /** `/shop` matches itself and everything below it, but not `/shopping`. */
-function placesOf({ path, rewritePath }: EdgeAddress): Place[] {
+function placesOf({ path, rewritePath }: EdgeAddress): RouteTarget[] {
   const base = path.replace(/\/$/, "");
   const target = rewritePath?.replace(/\/$/, "");
-  const below: Place = { asked: { prefix: `${base}/` }, rewritten: target === undefined ? undefined : `${target}/` };
+  const below: RouteTarget = {
+    asked: { prefix: `${base}/` },
+    rewritten: target === undefined ? undefined : `${target}/`,
+  };
   if (base === "") return [below];
   return [
     { asked: { exact: base }, rewritten: target === undefined ? undefined : target === "" ? "/" : target },
@@ -98,7 +101,7 @@ function placesOf({ path, rewritePath }: EdgeAddress): Place[] {
 }
 
 /** Whether the service receives the path unchanged. */
-function isSame({ asked, rewritten }: Place): boolean {
+function isSame({ asked, rewritten }: RouteTarget): boolean {
   return rewritten === undefined || rewritten === ("exact" in asked ? asked.exact : asked.prefix);
 }
 
@@ -117,28 +120,28 @@ interface Uri {
 }
 
 /** The edge paths that correspond to a match inside the mesh; empty if no external request can match. */
-function urisOf(inside: TextMatch | undefined, { asked, rewritten }: Place): Uri[] {
-  const whole: Uri = { uri: asked, rewritten, suffix: "exact" in asked ? "-itself" : "" };
-  if (inside === undefined) return [whole];
+function urisOf(inside: TextMatch | undefined, { asked, rewritten }: RouteTarget): Uri[] {
+  const totalWeight: Uri = { uri: asked, rewritten, suffix: "exact" in asked ? "-itself" : "" };
+  if (inside === undefined) return [totalWeight];
   if (inside.regex !== undefined) {
     // A pattern cannot be moved to another path: `trafficWarnings` reports it if the paths differ.
     if (!isSame({ asked, rewritten })) return [];
     if ("prefix" in asked && asked.prefix === "/")
-      return [{ ...whole, uri: { regex: inside.regex }, rewritten: undefined }];
-    return [{ ...whole, rewritten: undefined, pattern: { regex: `(?:${inside.regex})(?:\\?.*)?` } }];
+      return [{ ...totalWeight, uri: { regex: inside.regex }, rewritten: undefined }];
+    return [{ ...totalWeight, rewritten: undefined, pattern: { regex: `(?:${inside.regex})(?:\\?.*)?` } }];
   }
-  const wanted = inside.exact ?? inside.prefix ?? "";
+  const desired = inside.exact ?? inside.prefix ?? "";
   const form = inside.exact === undefined ? "prefix" : "exact";
   if ("exact" in asked) {
     const seen = rewritten ?? asked.exact;
-    const fits = form === "exact" ? seen === wanted : seen.startsWith(wanted);
-    return fits ? [whole] : [];
+    const fits = form === "exact" ? seen === desired : seen.startsWith(desired);
+    return fits ? [totalWeight] : [];
   }
   const seen = rewritten ?? asked.prefix;
-  if (wanted.startsWith(seen)) {
-    const narrowed = { [form]: asked.prefix + wanted.slice(seen.length) };
+  if (desired.startsWith(seen)) {
+    const narrowed = { [form]: asked.prefix + desired.slice(seen.length) };
     // The proxy replaces the whole matched part, so the replacement must include the rest of the internal path.
-    return [{ ...whole, uri: narrowed, rewritten: rewritten === undefined ? undefined : wanted }];
+    return [{ ...totalWeight, uri: narrowed, rewritten: rewritten === undefined ? undefined : desired }];
   }
-  return form === "prefix" && seen.startsWith(wanted) ? [whole] : [];
+  return form === "prefix" && seen.startsWith(desired) ? [totalWeight] : [];
 }

@@ -59,7 +59,7 @@ function denials({ except }: JwtSettings, services: Addresses): object[] {
     together
       .filter(({ free }) => !free)
       .map(({ path }) => {
-        const freed = together.filter((one) => one.free && one.path.length > path.length).map((one) => one.path);
+        const freed = together.filter((item) => item.free && item.path.length > path.length).map((item) => item.path);
         return {
           from: [{ source: { notRequestPrincipals: ["*"] } }],
           to: [
@@ -83,9 +83,9 @@ function denials({ except }: JwtSettings, services: Addresses): object[] {
  * host that is not one of the others, so that a port in the Host header does not bypass it.
  */
 function namedHosts(hostname: string, all: readonly string[]): object {
-  const forms = (one: string) => (one.startsWith("*.") ? [one] : [one, `${one}:*`]);
+  const forms = (item: string) => (item.startsWith("*.") ? [item] : [item, `${item}:*`]);
   if (!hostname.startsWith("*.")) return { hosts: forms(hostname) };
-  const others = all.filter((one) => one !== hostname).flatMap(forms);
+  const others = all.filter((item) => item !== hostname).flatMap(forms);
   return others.length === 0 ? {} : { notHosts: others };
 }
 

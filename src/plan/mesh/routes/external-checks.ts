@@ -8,7 +8,7 @@ import type { ExternalHost } from "./traffic-settings.ts";
 import type { TrafficConfig } from "./traffic-config.ts";
 
 /** Context that the network access settings of quorum:mesh are checked against. */
-export interface ExternalSurroundings {
+export interface ExternalContext {
   /** Names of services and jobs, including invalid ones. */
   readonly services: readonly string[];
   /** The cluster's pod and Service ranges; empty if unknown. */
@@ -25,16 +25,16 @@ interface ExternalCaller extends PortUser {
 type CheckedMesh = TrafficConfig["mesh"];
 
 /** All problems in the settings of external hosts, and of tokens at the mesh's edge. */
-export function externalProblems(mesh: CheckedMesh, surroundings: ExternalSurroundings): Problem[] {
+export function externalProblems(mesh: CheckedMesh, context: ExternalContext): Problem[] {
   return [
     ...Object.entries(mesh.external).flatMap(([name, external]) => [
       ...offProblems(`quorum:mesh.external.${name}`, mesh),
-      ...placeProblems(`quorum:mesh.external.${name}`, external, surroundings),
+      ...locationProblems(`quorum:mesh.external.${name}`, external, context),
       ...wildcardProblems(`quorum:mesh.external.${name}`, external),
       ...tlsProblems(`quorum:mesh.external.${name}`, external),
       ...requestProblems(`quorum:mesh.external.${name}`, external),
       ...gatewayProblems(`quorum:mesh.external.${name}.gateway`, external, mesh),
-      ...(surroundings.services.includes(name)
+      ...(context.services.includes(name)
         ? oneProblem(
             `quorum:mesh.external.${name}`,
             "is a name that is not allowed; it must differ from the names of services, as calls uses both",
@@ -42,11 +42,11 @@ export function externalProblems(mesh: CheckedMesh, surroundings: ExternalSurrou
         : []),
     ]),
     ...clashProblems(mesh.external),
-    ...surroundings.callers.flatMap((caller) => callerProblems(caller, mesh.external)),
-    ...(isMeshed(mesh) ? surroundings.callers.filter(isMember) : []).flatMap((caller) =>
+    ...context.callers.flatMap((caller) => callerProblems(caller, mesh.external)),
+    ...(isMeshed(mesh) ? context.callers.filter(isMember) : []).flatMap((caller) =>
       sharedPortProblems(caller, mesh.external),
     ),
-    ...tokenProblems(mesh, surroundings),
+    ...tokenProblems(mesh, context),
   ];
 }
 
@@ -58,10 +58,10 @@ function offProblems(key: string, mesh: MeshMode): Problem[] {
   );
 }
 
-function placeProblems(
+function locationProblems(
   key: string,
   { host, address, subnets }: ExternalHost,
-  { inside }: ExternalSurroundings,
+  { inside }: ExternalContext,
 ): Problem[] {
   const problems: Problem[] = [];
   if (host === undefined && address === undefined)
@@ -78,7 +78,7 @@ function placeProblems(
     });
   if (address !== undefined && subnets !== undefined)
     problems.push({ key: `${key}.subnets`, text: "is set, but address is set too; remove it" });
-  const own = address === undefined ? undefined : inside.find((one) => within(`${address}/32`, one));
+  const own = address === undefined ? undefined : inside.find((item) => within(`${address}/32`, item));
   if (own !== undefined)
     problems.push({
       key: `${key}.address`,
@@ -107,7 +107,7 @@ function wildcardProblems(key: string, external: ExternalHost): Problem[] {
 /** Ranges of external hosts that are inside the cluster. */
 function insideProblems(key: string, subnets: readonly string[] | undefined, inside: readonly string[]): Problem[] {
   return (subnets ?? []).flatMap((subnet, index): Problem[] => {
-    const range = inside.find((one) => within(subnet, one));
+    const range = inside.find((item) => within(subnet, item));
     if (range === undefined) return [];
     return oneProblem(`${key}.${index}`, `is "${subnet}", but that is within the cluster's own ${range}; remove it`);
   });
@@ -190,7 +190,7 @@ function clashProblems(hosts: Readonly<Record<string, ExternalHost>>): Problem[]
     const same =
       external.host === undefined
         ? undefined
-        : Object.entries(hosts).find(([other, one]) => other < name && one.host === external.host);
+        : Object.entries(hosts).find(([other, item]) => other < name && item.host === external.host);
     const owner = claimName(taken, place, name);
     if (owner === undefined && same !== undefined && (isHandled(external) || isHandled(same[1])))
       return oneProblem(
@@ -205,7 +205,7 @@ function clashProblems(hosts: Readonly<Record<string, ExternalHost>>): Problem[]
   });
 }
 
-function tokenProblems({ jwt, mode }: CheckedMesh, { services, controller, inside }: ExternalSurroundings): Problem[] {
+function tokenProblems({ jwt, mode }: CheckedMesh, { services, controller, inside }: ExternalContext): Problem[] {
   if (jwt === undefined) return [];
   const key = "quorum:mesh.jwt";
   const problems: Problem[] = [];

@@ -152,6 +152,6 @@ function outsideOf(subnet: string, inside: readonly string[]): string[] {
   if (own === undefined || own.prefix === 0) return [subnet];
   return without(
     own,
-    inside.flatMap((one) => parseSubnet(one) ?? []),
+    inside.flatMap((item) => parseSubnet(item) ?? []),
   ).map(formatSubnet);
 }

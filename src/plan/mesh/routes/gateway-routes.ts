@@ -73,10 +73,10 @@ export function gatewayProblems(key: string, route: RouteSettings): Problem[] {
   ];
 }
 
-function inexpressible(key: string, got: string): Problem {
+function inexpressible(key: string, actual: string): Problem {
   return {
     key,
-    text: `${got}, but the Gateway API's standard routes cannot express it; remove it, or remove api: gateway`,
+    text: `${actual}, but the Gateway API's standard routes cannot express it; remove it, or remove api: gateway`,
   };
 }
 
@@ -134,7 +134,7 @@ export function mayMeet(a: MatchSettings, b: MatchSettings): boolean {
   const apart = (x: TextMatch | undefined, y: TextMatch | undefined) =>
     x?.exact !== undefined && y?.exact !== undefined && x.exact !== y.exact;
   if (apart(a.path, b.path)) return false;
-  if (a.methods !== undefined && b.methods !== undefined && !a.methods.some((one) => b.methods?.includes(one)))
+  if (a.methods !== undefined && b.methods !== undefined && !a.methods.some((method) => b.methods?.includes(method)))
     return false;
-  return !Object.entries(a.headers).some(([name, one]) => apart(one, b.headers[name]));
+  return !Object.entries(a.headers).some(([name, item]) => apart(item, b.headers[name]));
 }

@@ -5,8 +5,8 @@ import type { Handling, RetrySettings, TextMatch } from "./traffic-settings.ts";
 export function textMatchProblems(at: string, match: TextMatch): Problem[] {
   const given = (["exact", "prefix", "regex"] as const).filter((form) => match[form] !== undefined);
   if (given.length !== 1) {
-    const got = given.length === 0 ? "says nothing" : `has ${given.join(" and ")}`;
-    return [{ key: at, text: `${got}, but it must have one of exact, prefix and regex; set one` }];
+    const actual = given.length === 0 ? "says nothing" : `has ${given.join(" and ")}`;
+    return [{ key: at, text: `${actual}, but it must have one of exact, prefix and regex; set one` }];
   }
   if (match.regex === undefined) return [];
   try {

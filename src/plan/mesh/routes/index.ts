@@ -11,7 +11,7 @@ export {
   rulesOf,
 } from "./external.ts";
 export { gatewayRoute } from "./gateway-routes.ts";
-export { istioRoutes, type IstioRoutes, neverArrived, retryPolicy } from "./istio-routes.ts";
+export { istioRoutes, type IstioRoutes, connectRetries, retryPolicy } from "./istio-routes.ts";
 export { withKnownPorts } from "./known-ports.ts";
 export { gatewayApi, type MeshObject, networking, seconds, security } from "./mesh-object.ts";
 export { planRoutes, type RouteTable } from "./routes.ts";

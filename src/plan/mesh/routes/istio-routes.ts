@@ -18,13 +18,13 @@ export interface IstioRoutes {
  *
  * @see https://github.com/istio/istio/issues/50506
  */
-const usualCauses = "connect-failure,refused-stream,unavailable,cancelled";
+const defaultCauses = "connect-failure,refused-stream,unavailable,cancelled";
 
 /**
  * Default retries: only of requests that never reached a pod. Istio's own default includes gRPC's UNAVAILABLE, which a
  * service may return after it has processed a request.
  */
-export const neverArrived = { attempts: 2, retryOn: "connect-failure,refused-stream" } as const;
+export const connectRetries = { attempts: 2, retryOn: "connect-failure,refused-stream" } as const;
 
 /**
  * A route table as Istio's own objects. Each version has a separate DestinationRule, and Istio merges them by host, so
@@ -58,7 +58,7 @@ export function istioRoutes(table: RouteTable, visibleIn: readonly string[] = ["
           name: service,
           app: service,
           ...(annotations && { annotations }),
-          spec: { hosts: [host], exportTo, http: table.rules.map((one) => httpRule(table, one)) },
+          spec: { hosts: [host], exportTo, http: table.rules.map((item) => httpRule(table, item)) },
         }
       : undefined,
   };
@@ -89,7 +89,7 @@ function routeOf(table: RouteTable, { shares }: Rule): Mapping[] {
 }
 
 function destination({ host, port, subsets }: RouteTable, version?: string): Mapping {
-  const subset = subsets.find((one) => one.version === version)?.name;
+  const subset = subsets.find((item) => item.version === version)?.name;
   return { host, ...(subset !== undefined && { subset }), port: { number: port } };
 }
 
@@ -104,7 +104,7 @@ export function matchesOf({ match }: Pick<Rule, "match">): Mapping[] {
       headers:
         Object.keys(headers).length === 0
           ? undefined
-          : Object.fromEntries(Object.entries(headers).map(([name, one]) => [name, textMatch(one)])),
+          : Object.fromEntries(Object.entries(headers).map(([name, item]) => [name, textMatch(item)])),
     }),
   );
 }
@@ -118,7 +118,7 @@ export function retryPolicy({ attempts, perTryMillis, on }: RetrySettings): Mapp
   return present({
     attempts,
     perTryTimeout: perTryMillis === undefined ? undefined : seconds(perTryMillis),
-    retryOn: on?.join(",") ?? usualCauses,
+    retryOn: on?.join(",") ?? defaultCauses,
   });
 }
 

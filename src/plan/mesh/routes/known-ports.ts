@@ -1,10 +1,10 @@
-import { protocolAt, type SpokenPorts } from "../../images/index.ts";
+import { protocolAt, type PortProtocols } from "../../images/index.ts";
 import { type ClusteredService, portsOf } from "../../services/index.ts";
 
 /** Settings of a service that determine the protocols of its ports. */
-export interface SpokenService extends ClusteredService {
+export interface ServiceWithProtocols extends ClusteredService {
   /** Known facts about its image. @default nothing */
-  readonly known?: SpokenPorts | undefined;
+  readonly known?: PortProtocols | undefined;
   readonly ingress?: object | undefined;
 }
 
@@ -12,25 +12,25 @@ export interface SpokenService extends ClusteredService {
  * Adds the known protocols of images to services that do not set them. The proxies of a mesh must know the protocol of
  * each port: they would treat a database as HTTP.
  */
-export function withKnownPorts<Service extends SpokenService>(
+export function withKnownPorts<Service extends ServiceWithProtocols>(
   services: Readonly<Record<string, Service>>,
 ): Record<string, Service> {
-  return Object.fromEntries(Object.entries(services).map(([name, one]) => [name, withKnown(one)]));
+  return Object.fromEntries(Object.entries(services).map(([name, item]) => [name, withKnown(item)]));
 }
 
-function withKnown<Service extends SpokenService>(service: Service): Service {
+function withKnown<Service extends ServiceWithProtocols>(service: Service): Service {
   const { ingress, known, ports = {}, protocol } = service;
   const [main] = portsOf(service);
   if (known === undefined || main === undefined) return service;
-  const spoken = Object.entries(ports).map(([name, one]) => {
-    const isTcp = one.protocol !== "UDP" && protocolAt(known, one.port) === "tcp";
-    return [name, isTcp ? { ...one, appProtocol: "tcp" as const } : one];
+  const protocols = Object.entries(ports).map(([name, item]) => {
+    const isTcp = item.protocol !== "UDP" && protocolAt(known, item.port) === "tcp";
+    return [name, isTcp ? { ...item, appProtocol: "tcp" as const } : item];
   });
   return {
     ...service,
     // A service with an ingress uses HTTP, whatever other protocols the image has.
     protocol: protocol ?? (ingress === undefined ? protocolAt(known, main.port) : "http"),
-    ports: Object.fromEntries(spoken) as Service["ports"],
+    ports: Object.fromEntries(protocols) as Service["ports"],
     peerPorts: known.peers,
   };
 }

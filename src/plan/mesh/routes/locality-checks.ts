@@ -1,7 +1,7 @@
 import { oneProblem, type Problem } from "../../util/index.ts";
 import type { LocalityWeights, RouteSettings } from "./traffic-settings.ts";
 
-const whole = 100;
+const totalWeight = 100;
 
 /** Contradictions in the locality settings. @param at the key of the route */
 export function localityProblems(at: string, { locality, outliers }: RouteSettings): Problem[] {
@@ -24,11 +24,11 @@ function weightProblems(key: string, weights: LocalityWeights): Problem[] {
     ...callers.flatMap(([from, to]): Problem[] => {
       const total = Object.values(to).reduce((sum, percent) => sum + percent, 0);
       return [
-        ...(total === whole
+        ...(total === totalWeight
           ? []
           : oneProblem(
               `${key}.${from}`,
-              `has percentages with a sum of ${total}, but it must be ${whole}; change one of them`,
+              `has percentages with a sum of ${total}, but it must be ${totalWeight}; change one of them`,
             )),
         ...overlaps(`${key}.${from}`, Object.keys(to)),
       ];

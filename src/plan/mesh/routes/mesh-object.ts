@@ -18,11 +18,11 @@ export const gatewayApi = "gateway.networking.k8s.io/v1";
  *
  * @see https://gateway-api.sigs.k8s.io/geps/gep-2257/
  */
-const mostDigits = 5;
+const maxDigits = 5;
 
 /** A duration in the format of Istio and the Gateway API. */
 export function seconds(millis: number): string {
-  const whole = Math.floor(millis / 1000);
-  if (millis % 1000 === 0) return `${whole}s`;
-  return String(millis).length <= mostDigits ? `${millis}ms` : `${whole}s${millis % 1000}ms`;
+  const totalWeight = Math.floor(millis / 1000);
+  if (millis % 1000 === 0) return `${totalWeight}s`;
+  return String(millis).length <= maxDigits ? `${millis}ms` : `${totalWeight}s${millis % 1000}ms`;
 }

@@ -1,4 +1,4 @@
-import { anywhere, type Call, calleeOf, type OutboundSettings } from "../../calls/index.ts";
+import { anyAddress, type Call, calleeOf, type OutboundSettings } from "../../calls/index.ts";
 import { oneProblem, overlap, parseSubnet, type Problem } from "../../util/index.ts";
 import { calledPort, isReadable } from "./external.ts";
 import type { ExternalHost } from "./traffic-settings.ts";
@@ -29,25 +29,27 @@ export function sharedPortProblems(
   const byPortAlone = called.filter(({ host }) => host.protocol === "tcp" && host.address === undefined);
   return [
     ...byPortAlone.flatMap(({ name, host, index }): Problem[] => {
-      const first = byPortAlone.find((one) => one.host.port === host.port && one.index < index);
+      const first = byPortAlone.find((item) => item.host.port === host.port && item.index < index);
       if (first === undefined) return [];
       const text = `is "${name}", but port ${host.port} is also that of quorum:mesh.external.${first.name}, and with tcp a proxy would send both to one host; set address instead of host for one of them, or use outbound instead of calls for both`;
       return [{ key: `${key}.calls.${index}`, text }];
     }),
     ...outbound.flatMap(({ subnet, port, protocol }, index): Problem[] => {
       if (protocol !== "TCP") return [];
-      const refuse = (name: string, why: string): Problem[] =>
+      const refuse = (name: string, reason: string): Problem[] =>
         oneProblem(
           `${key}.outbound.${index}`,
-          `is ${subnet} ${port}/TCP, but quorum:mesh.external.${name}, which it calls, has the same port, and ${why}`,
+          `is ${subnet} ${port}/TCP, but quorum:mesh.external.${name}, which it calls, has the same port, and ${reason}`,
         );
-      const hidden = byPortAlone.find(({ host }) => subnet === anywhere && host.port === port);
+      const hidden = byPortAlone.find(({ host }) => subnet === anyAddress && host.port === port);
       if (hidden !== undefined)
         return refuse(
           hidden.name,
           `with tcp a proxy would send both to one address; remove the call, as outbound also allows that host`,
         );
-      const plain = called.find(({ host }) => subnet !== anywhere && calledPort(host) === port && liesIn(host, subnet));
+      const plain = called.find(
+        ({ host }) => subnet !== anyAddress && calledPort(host) === port && liesIn(host, subnet),
+      );
       return plain === undefined
         ? []
         : refuse(plain.name, "its requests would be sent without TLS; set another tls.plainPort there");

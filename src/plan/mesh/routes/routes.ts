@@ -1,6 +1,6 @@
 import { servicePortOf, slugOf } from "../../services/index.ts";
 import { serviceHost } from "../../calls/index.ts";
-import { type Share, sharesOf, whole } from "./shares.ts";
+import { type Share, sharesOf, totalWeight } from "./shares.ts";
 import type {
   ConnectionLimits,
   FaultSettings,
@@ -91,7 +91,7 @@ export function planRoutes(
   atEdge = false,
 ): RouteTable[] {
   return Object.entries(services).flatMap(([name, service]) => {
-    const says = [service.versions, service.route, service.affinitySeconds].some((one) => one !== undefined);
+    const says = [service.versions, service.route, service.affinitySeconds].some((item) => item !== undefined);
     if (!isMember(service) || !says) return [];
     return [tableOf(name, service, { namespace, atEdge })];
   });
@@ -121,22 +121,22 @@ function tableOf(
 }
 
 /** A rule inherits the settings for all requests, except for fault injection: otherwise no rule could be without it. */
-function matchingRule(one: MatchSettings, index: number, route: RouteSettings, shares: readonly Share[]): Rule {
+function matchingRule(item: MatchSettings, index: number, route: RouteSettings, shares: readonly Share[]): Rule {
   const own =
-    one.to !== undefined
-      ? [{ version: one.to, percent: whole }]
-      : one.weights === undefined
+    item.to !== undefined
+      ? [{ version: item.to, percent: totalWeight }]
+      : item.weights === undefined
         ? shares
-        : Object.entries(one.weights).map(([version, percent]) => ({ version, percent }));
-  const { timeoutMillis = route.timeoutMillis, retries = route.retries } = one;
+        : Object.entries(item.weights).map(([version, percent]) => ({ version, percent }));
+  const { timeoutMillis = route.timeoutMillis, retries = route.retries } = item;
   return {
     name: `match-${index}`,
-    match: { headers: one.headers, path: one.path, methods: one.methods },
+    match: { headers: item.headers, path: item.path, methods: item.methods },
     shares: given(own),
     mirror: route.mirror,
     timeoutMillis,
     retries,
-    fault: one.fault,
+    fault: item.fault,
   };
 }
 

@@ -7,12 +7,15 @@ export interface Share {
   readonly percent: number;
 }
 
-export const whole = 100;
+export const totalWeight = 100;
 
 /** The configured weights; a missing one is 0, or 100 for the only version. */
 export function givenWeights(versions: NonNullable<TrafficService["versions"]>): Share[] {
   const entries = Object.entries(versions);
-  return entries.map(([version, { weight }]) => ({ version, percent: weight ?? (entries.length === 1 ? whole : 0) }));
+  return entries.map(([version, { weight }]) => ({
+    version,
+    percent: weight ?? (entries.length === 1 ? totalWeight : 0),
+  }));
 }
 
 /** The share of the new version in a step; 0 before the first. */
@@ -30,7 +33,7 @@ export function sharesOf(versions: NonNullable<TrafficService["versions"]>, cana
   const moved = canaryPercent(canary);
   const others = scaleTo(
     given.filter(({ version }) => version !== canary.to),
-    whole - moved,
+    totalWeight - moved,
   );
   return given.map(({ version }) => ({
     version,

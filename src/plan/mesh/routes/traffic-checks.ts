@@ -1,10 +1,10 @@
 import { localityProblems } from "./locality-checks.ts";
-import { type Call, calleeOf, isLimited, placeOf, type SecuredPods } from "../../calls/index.ts";
+import { type Call, calleeOf, isLimited, namespaceRoleOf, type SecuredPods } from "../../calls/index.ts";
 import { byKey, list, oneProblem, type Problem } from "../../util/index.ts";
 import { gatewayProblems } from "./gateway-routes.ts";
 import { isMember, isMeshed, type MeshMode } from "../../catalog/index.ts";
 import { handlingProblems, textMatchProblems } from "./handling-checks.ts";
-import { givenWeights, whole } from "./shares.ts";
+import { givenWeights, totalWeight } from "./shares.ts";
 import type { MatchSettings, RouteSettings, TrafficService } from "./traffic-settings.ts";
 import { canaryProblems, unknownVersion, versionNameProblems, versionProblems } from "./version-checks.ts";
 
@@ -24,7 +24,7 @@ export interface CheckedTraffic extends TrafficService {
 }
 
 /** Context that the traffic settings of services are checked against. */
-export interface TrafficSurroundings {
+export interface TrafficContext {
   readonly mesh: MeshMode;
   /** Whether the hosts are processes of this machine, where fault injection is allowed. */
   readonly local: boolean;
@@ -36,21 +36,21 @@ export interface TrafficSurroundings {
 /** All contradictions in the services' traffic settings, or with other settings. Types are already checked. */
 export function trafficProblems(
   services: Readonly<Record<string, CheckedTraffic>>,
-  surroundings: TrafficSurroundings,
+  context: TrafficContext,
 ): Problem[] {
   return [
     ...Object.entries(services).flatMap(([name, service]) => {
       const key = `quorum:services.${name}`;
       return [
-        ...absentMeshProblems(key, service, surroundings.mesh),
+        ...absentMeshProblems(key, service, context.mesh),
         ...versionProblems(key, service),
-        ...canaryProblems(key, service, surroundings),
-        ...routeProblems(key, service, surroundings),
-        ...callProblems(key, service, services, surroundings.mesh),
+        ...canaryProblems(key, service, context),
+        ...routeProblems(key, service, context),
+        ...callProblems(key, service, services, context.mesh),
       ];
     }),
-    ...Object.entries(surroundings.jobs).flatMap(([name, job]) =>
-      callProblems(`quorum:jobs.${name}`, job, services, surroundings.mesh),
+    ...Object.entries(context.jobs).flatMap(([name, job]) =>
+      callProblems(`quorum:jobs.${name}`, job, services, context.mesh),
     ),
     ...versionNameProblems(services),
   ];
@@ -81,7 +81,7 @@ function absentMeshProblems(key: string, service: CheckedTraffic, mesh: MeshMode
   return problems;
 }
 
-function routeProblems(key: string, service: CheckedTraffic, { local }: TrafficSurroundings): Problem[] {
+function routeProblems(key: string, service: CheckedTraffic, { local }: TrafficContext): Problem[] {
   const { route, versions = {} } = service;
   if (route === undefined) return [];
   const at = `${key}.route`;
@@ -111,18 +111,14 @@ function mirrorProblems(at: string, { mirror }: RouteSettings, { versions = {}, 
   );
 }
 
-interface MatchSurroundings {
+interface MatchContext {
   readonly names: readonly string[];
   readonly before: readonly MatchSettings[];
   readonly local: boolean;
   readonly route: RouteSettings;
 }
 
-function matchProblems(
-  at: string,
-  match: MatchSettings,
-  { names, before, local, route }: MatchSurroundings,
-): Problem[] {
+function matchProblems(at: string, match: MatchSettings, { names, before, local, route }: MatchContext): Problem[] {
   const { headers, path, methods, to, weights } = match;
   const problems: Problem[] = [];
   if (Object.keys(headers).length === 0 && path === undefined && methods === undefined) {
@@ -137,10 +133,10 @@ function matchProblems(
   for (const version of Object.keys(weights ?? {}))
     if (!names.includes(version)) problems.push(unknownVersion(`${at}.weights.${version}`, version, names));
   const total = Object.values(weights ?? {}).reduce((sum, weight) => sum + weight, 0);
-  if (weights !== undefined && total !== whole)
+  if (weights !== undefined && total !== totalWeight)
     problems.push({
       key: `${at}.weights`,
-      text: `have a sum of ${total}, but it must be ${whole}; change one of them`,
+      text: `have a sum of ${total}, but it must be ${totalWeight}; change one of them`,
     });
   const same = before.findIndex((other) => conditions(other) === conditions(match));
   if (same >= 0)
@@ -151,7 +147,7 @@ function matchProblems(
   const { timeoutMillis = route.timeoutMillis, retries = route.retries } = match;
   return [
     ...problems,
-    ...Object.entries(headers).flatMap(([name, one]) => textMatchProblems(`${at}.headers.${name}`, one)),
+    ...Object.entries(headers).flatMap(([name, item]) => textMatchProblems(`${at}.headers.${name}`, item)),
     ...(path === undefined ? [] : textMatchProblems(`${at}.path`, path)),
     ...(match.timeoutMillis === undefined && match.retries === undefined && match.fault === undefined
       ? []
@@ -164,7 +160,7 @@ function conditions({ headers, path, methods }: MatchSettings): string {
   return JSON.stringify([sorted, path ?? null, methods === undefined ? null : [...methods].sort()]);
 }
 
-type Caller = SecuredPods & TrafficSurroundings["jobs"][string];
+type Caller = SecuredPods & TrafficContext["jobs"][string];
 
 function callProblems(
   key: string,
@@ -178,10 +174,10 @@ function callProblems(
     const at = `${key}.calls.${index}`;
     if (callee === undefined) return [];
     if (isLimited(call) && (!isMeshed(mesh) || !isMember(callee))) {
-      const why = isMeshed(mesh) ? `${name} is outside the mesh` : "quorum:mesh.mode is off";
+      const reason = isMeshed(mesh) ? `${name} is outside the mesh` : "quorum:mesh.mode is off";
       return oneProblem(
         at,
-        `restricts requests to ${name}, but ${why}, and NetworkPolicies cannot do that; write only its name`,
+        `restricts requests to ${name}, but ${reason}, and NetworkPolicies cannot do that; write only its name`,
       );
     }
     if (isLimited(call) && callee.protocol === "tcp")
@@ -189,7 +185,7 @@ function callProblems(
     if (isMeshed(mesh) && isMember(callee) && !isMember(caller)) {
       return oneProblem(
         at,
-        `is "${name}", which is in the mesh and requires mutual TLS, but ${key} is outside it, as ${placeOf(caller) === "apps" ? "mesh is false; remove mesh, or" : `podSecurity is ${caller.podSecurity ?? ""};`} set quorum:services.${name}.mesh to false too`,
+        `is "${name}", which is in the mesh and requires mutual TLS, but ${key} is outside it, as ${namespaceRoleOf(caller) === "apps" ? "mesh is false; remove mesh, or" : `podSecurity is ${caller.podSecurity ?? ""};`} set quorum:services.${name}.mesh to false too`,
       );
     }
     return [];

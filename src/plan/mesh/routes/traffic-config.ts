@@ -5,7 +5,7 @@ import type { Slice, StackKeys } from "../../../config/schema/slice.ts";
 import { externalProblems } from "./external-checks.ts";
 import { withKnownPorts } from "./known-ports.ts";
 import { isMeshed, type MeshMode } from "../../catalog/index.ts";
-import { type CheckedTraffic, trafficProblems, type TrafficSurroundings } from "./traffic-checks.ts";
+import { type CheckedTraffic, trafficProblems, type TrafficContext } from "./traffic-checks.ts";
 import type { ExternalHost, JwtSettings } from "./traffic-settings.ts";
 
 /** The parts of a configuration that determine traffic between services. */
@@ -15,7 +15,7 @@ export interface TrafficConfig extends Slice<StackKeys, "ingress.controller" | "
     readonly jwt?: JwtSettings | undefined;
   };
   readonly services: Readonly<Record<string, CheckedTraffic>>;
-  readonly jobs: TrafficSurroundings["jobs"];
+  readonly jobs: TrafficContext["jobs"];
   readonly controlPlane: NetworkSettings & { readonly local?: boolean };
 }
 

@@ -11,20 +11,20 @@ import type {
 } from "./traffic-settings.ts";
 
 /** Settings that can request traffic behavior that the mesh does not provide. */
-export interface TrafficWishes {
+export interface TrafficRequests {
   readonly mesh: MeshMode & { readonly external: Readonly<Record<string, ExternalHost>> };
-  readonly services: Readonly<Record<string, SpokenService>>;
+  readonly services: Readonly<Record<string, ServiceWithProtocols>>;
   readonly ingress: { readonly controller: "traefik" | "istio" | "existing" };
 }
 
-interface SpokenService extends TrafficService, Slice<ServiceKeys, "kind" | "replicas?" | "image"> {
+interface ServiceWithProtocols extends TrafficService, Slice<ServiceKeys, "kind" | "replicas?" | "image"> {
   readonly known?: object | undefined;
   readonly scrape: boolean;
   readonly probes?: ProbeArgs | false | undefined;
 }
 
 /** Keys that are accepted, as stack files contain them, but have no effect or another one than expected. */
-export function trafficWarnings({ mesh, services, ingress }: TrafficWishes): string[] {
+export function trafficWarnings({ mesh, services, ingress }: TrafficRequests): string[] {
   if (!isMeshed(mesh)) return [];
   return [
     ...Object.entries(services).flatMap(([name, service]) => [
@@ -35,23 +35,23 @@ export function trafficWarnings({ mesh, services, ingress }: TrafficWishes): str
       ...affinityWarnings(`quorum:services.${name}`, service),
       ...faultWarnings(`quorum:services.${name}.route`, service.route),
     ]),
-    ...Object.entries(mesh.external).flatMap(([name, one]) => zeroWarnings(`quorum:mesh.external.${name}`, one)),
+    ...Object.entries(mesh.external).flatMap(([name, item]) => zeroWarnings(`quorum:mesh.external.${name}`, item)),
   ];
 }
 
 /** A service that may not serve HTTP, as no setting indicates that it does. */
-function protocolWarnings(key: string, service: SpokenService): string[] {
+function protocolWarnings(key: string, service: ServiceWithProtocols): string[] {
   const { image, ingress, probes, protocol, role, route, scrape, versions } = service;
   const { path, readinessPath, livenessPath } = probes === false || probes === undefined ? {} : probes;
   const signs = [protocol, role, ingress, route, versions, path, readinessPath, livenessPath];
-  if (scrape || signs.some((one) => one !== undefined) || portsOf(service).length === 0) return [];
+  if (scrape || signs.some((item) => item !== undefined) || portsOf(service).length === 0) return [];
   return [
     `${key}.protocol is missing, so the mesh assumes that ${image} uses HTTP, and other protocols would fail; set it to http, grpc or tcp`,
   ];
 }
 
 /** Pods that may need to connect to each other on ports that their proxies do not know. */
-function peerWarnings(key: string, service: SpokenService): string[] {
+function peerWarnings(key: string, service: ServiceWithProtocols): string[] {
   const { image, kind, known, ports = {}, replicas = 1, role } = service;
   const named = role !== undefined || known !== undefined || Object.keys(ports).length > 0;
   if (kind !== "StatefulSet" || replicas < 2 || named || !isMember(service)) return [];

@@ -1,8 +1,8 @@
 import { claimName, list, oneProblem, type Problem, suggestion } from "../../util/index.ts";
 import { hasOutsideService, slugOf, versionedName, workloadNames } from "../../services/index.ts";
 import { isMeshed } from "../../catalog/index.ts";
-import { givenWeights, whole } from "./shares.ts";
-import type { CheckedTraffic, TrafficSurroundings } from "./traffic-checks.ts";
+import { givenWeights, totalWeight } from "./shares.ts";
+import type { CheckedTraffic, TrafficContext } from "./traffic-checks.ts";
 import type { CanarySettings } from "./traffic-settings.ts";
 
 /** Contradictions in a service's versions. */
@@ -43,10 +43,13 @@ function totalProblems(
   // The canary's step determines its share; the weights distribute the rest.
   const counted = canary === undefined ? given : given.filter(({ version }) => version !== canary.to);
   const total = counted.reduce((sum, { percent }) => sum + percent, 0);
-  if (counted.length === 0 || total === whole) return [];
+  if (counted.length === 0 || total === totalWeight) return [];
   const shown = counted.map(({ version, percent }) => `${version} ${percent}`).join(", ");
   const of = canary === undefined ? "weights" : `weights of the versions except ${canary.to}`;
-  return oneProblem(at, `has ${of} with a sum of ${total} (${shown}), but it must be ${whole}; change one of them`);
+  return oneProblem(
+    at,
+    `has ${of} with a sum of ${total} (${shown}), but it must be ${totalWeight}; change one of them`,
+  );
 }
 
 type Versions = NonNullable<CheckedTraffic["versions"]>;
@@ -71,7 +74,7 @@ function workloadVersionProblems(at: string, versions: Versions): Problem[] {
 export function canaryProblems(
   key: string,
   { versions = {}, canary }: CheckedTraffic,
-  { prometheus, mesh }: TrafficSurroundings,
+  { prometheus, mesh }: TrafficContext,
 ): Problem[] {
   if (canary === undefined) return [];
   const at = `${key}.canary`;
@@ -125,8 +128,8 @@ export function unknownVersion(key: string, version: string, versions: readonly 
 export function versionNameProblems(services: Readonly<Record<string, CheckedTraffic>>): Problem[] {
   const owners = new Map(
     Object.entries(services).flatMap(([name, service]) =>
-      [name, ...(hasOutsideService(service) ? [workloadNames(name).outside] : [])].map((made) => [
-        made,
+      [name, ...(hasOutsideService(service) ? [workloadNames(name).outside] : [])].map((created) => [
+        created,
         `quorum:services.${name}`,
       ]),
     ),
@@ -134,12 +137,12 @@ export function versionNameProblems(services: Readonly<Record<string, CheckedTra
   return Object.entries(services).flatMap(([name, { versions = {} }]) =>
     Object.keys(versions).flatMap((version): Problem[] => {
       const key = `quorum:services.${name}.versions.${version}`;
-      const made = versionedName(name, version);
-      const owner = claimName(owners, made, key);
+      const created = versionedName(name, version);
+      const owner = claimName(owners, created, key);
       if (owner === undefined) return [];
       return oneProblem(
         key,
-        `is a name that is not allowed: its objects would have the name ${made} (${slugOf(version)} for the version), like those of ${owner}; rename one of them`,
+        `is a name that is not allowed: its objects would have the name ${created} (${slugOf(version)} for the version), like those of ${owner}; rename one of them`,
       );
     }),
   );

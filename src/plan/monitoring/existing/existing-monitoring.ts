@@ -7,7 +7,7 @@ import type { existingMonitoring } from "../../../config/schema/existing-monitor
 export type ExistingMonitoring = ValueOf<typeof existingMonitoring>;
 
 /** Settings of a stack that determine how it uses that monitoring. */
-export interface ExistingNeeds {
+export interface ExistingInputs {
   readonly prometheus: { readonly enabled: boolean };
   readonly collector: { readonly gateway: { readonly enabled: boolean; readonly replicas?: number | undefined } };
   readonly existing?: ExistingMonitoring | undefined;
@@ -21,7 +21,7 @@ export function existingScraper({ prometheus, agent }: ExistingMonitoring = {}):
 }
 
 /** Whether the cluster's Prometheus scrapes the applications' metrics from the gateway: with several, a pod's counters would alternate. */
-export function scrapesGateway({ existing, collector: { gateway } }: ExistingNeeds): boolean {
+export function scrapesGateway({ existing, collector: { gateway } }: ExistingInputs): boolean {
   return existing?.prometheus !== undefined && gateway.enabled && (gateway.replicas ?? 1) === 1;
 }
 
@@ -39,7 +39,7 @@ export function scrapeAnnotations(port: number, path = "/metrics"): Labels {
 }
 
 /** Contradictions between the stack's own components and those that it uses instead. */
-export function existingProblems({ prometheus, collector, existing }: ExistingNeeds): Problem[] {
+export function existingProblems({ prometheus, collector, existing }: ExistingInputs): Problem[] {
   const key = "quorum:monitoring.existing";
   if (existing === undefined) return [];
   // Both would send the same alerts.

@@ -1,4 +1,4 @@
-import { additionLabel, type Additions, type Labels, type SecuredPods } from "../../calls/index.ts";
+import { manifestLabel, type ManifestSources, type Labels, type SecuredPods } from "../../calls/index.ts";
 import { parts, ports } from "../../catalog/index.ts";
 import { portsOf } from "../../services/index.ts";
 import { scrapedPods, type ScrapedService } from "../scrape/index.ts";
@@ -13,7 +13,7 @@ export interface PodMonitorPlan<Namespace> {
 /** The parts of a stack that are scraped. */
 export interface MonitoredStack {
   readonly services: Readonly<Record<string, ScrapedService>>;
-  readonly additions?: Additions | undefined;
+  readonly additions?: ManifestSources | undefined;
 }
 
 /**
@@ -26,16 +26,16 @@ export function podMonitors<Namespace>(
   { services, additions = {} }: MonitoredStack,
   namespaceOf: (service: SecuredPods) => Namespace,
 ): PodMonitorPlan<Namespace>[] {
-  const own = Object.entries(services).flatMap(([name, one]): PodMonitorPlan<Namespace>[] => {
-    const { path = "/metrics", port = portsOf(one)[0]?.port } = one.scrapeAt ?? {};
-    if (!one.scrape || port === undefined) return [];
+  const own = Object.entries(services).flatMap(([name, item]): PodMonitorPlan<Namespace>[] => {
+    const { path = "/metrics", port = portsOf(item)[0]?.port } = item.scrapeAt ?? {};
+    if (!item.scrape || port === undefined) return [];
     const labels = { job: "business-metrics", service: name };
-    return [{ name, namespace: namespaceOf(one), spec: podMonitorSpec({ app: name }, port, { path }, labels) }];
+    return [{ name, namespace: namespaceOf(item), spec: podMonitorSpec({ app: name }, port, { path }, labels) }];
   });
   const others = scrapedPods(additions).map(({ job, addition, namespace, labels, port, path }) => ({
     name: job,
     namespace,
-    spec: podMonitorSpec({ [additionLabel]: addition, ...labels }, port, { path }, { job }),
+    spec: podMonitorSpec({ [manifestLabel]: addition, ...labels }, port, { path }, { job }),
   }));
   return [...own, ...others];
 }

@@ -13,7 +13,7 @@ export interface MetricsStore {
  * reads no other.
  */
 const serverMetrics = "^http[.]server[.](request[.])?duration$$";
-const usualHealthPaths = [
+const defaultHealthPaths = [
   "healthz?",
   "livez?",
   "readyz?",
@@ -163,5 +163,5 @@ function exporterTo(url: string, tls: boolean) {
 
 function healthPattern(own: readonly string[]): string {
   const escaped = own.map((path) => path.replace(/^\//, "").replace(/[^\w/-]/g, "."));
-  return `^/(${[...new Set([...usualHealthPaths, ...escaped])].join("|")})$$`;
+  return `^/(${[...new Set([...defaultHealthPaths, ...escaped])].join("|")})$$`;
 }

@@ -4,7 +4,7 @@ export { agentConfig, agentSince, agentState, eventsConfig, hostLogs } from "./l
 export { streamLabels } from "./log-fields.ts";
 export { type LogStore, logStores } from "./log-stores.ts";
 export { lokiConfig, lokiData, type LokiSettings } from "./loki.ts";
-export { redactionProblems, type RedactionWanted } from "./redaction-checks.ts";
+export { redactionProblems, type RedactionOptions } from "./redaction-checks.ts";
 export {
   linesOfTrace,
   victoriaLogsData,
@@ -12,5 +12,5 @@ export {
   victoriaLogsKey,
   victoriaLogsPage,
 } from "./victoria-logs.ts";
-export { zipkinProblems, type ZipkinWanted } from "./zipkin-checks.ts";
+export { zipkinProblems, type ZipkinOptions } from "./zipkin-checks.ts";
 export { type ElasticsearchSettings, zipkinEnvironment } from "./zipkin.ts";

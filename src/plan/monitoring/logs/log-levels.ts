@@ -2,7 +2,9 @@ import { quoted } from "./redaction.ts";
 
 /** Syslog's severities as programs write them: `<11>` is an error of the facility "user". */
 const priorities = (...severities: number[]) =>
-  severities.flatMap((one) => Array.from({ length: 24 }, (_, facility) => `<${facility * 8 + one}>`)).join("|");
+  severities
+    .flatMap((severity) => Array.from({ length: 24 }, (_, facility) => `<${facility * 8 + severity}>`))
+    .join("|");
 
 /**
  * The names that programs use for each level. Frequent levels are first, as the first match decides. The single characters are
@@ -47,7 +49,7 @@ const before = [
  * Positions of the level in lines that are not JSON, the most frequent first. Go's regular expressions are much slower
  * with more than 500 instructions, so the first one stays within that.
  */
-const levelPlaces = [
+const namespaceRolesByLevel = [
   // Only a time before capitals: the most frequent case, in a tenth of the next one's time
   String.raw`^[^A-Za-z]*(?:T[\d:.,+-]+Z?[^A-Za-z]+)?(?P<level>${capitals})(?:[\s\]|:]|$)`,
   // After a prefix: capitals, or any case with a colon or in brackets. The last alternative is an exception's name.
@@ -94,7 +96,7 @@ export function readLevel(): string[] {
     `set(${level}, "info") where ${inLine} and ${line}["@t"] != nil`,
     // logfmt
     `merge_maps(log.cache, ExtractPatterns(log.body, ${quoted(String.raw`(?:^|\s)(?:level|lvl|severity|LEVEL)="?(?P<level>\w+)`)}), "upsert") where ${inText} and (Index(log.body, "l=") > 0 or Index(log.body, "severity=") >= 0 or Index(log.body, "LEVEL=") >= 0)`,
-    ...levelPlaces.map(
+    ...namespaceRolesByLevel.map(
       (pattern) => `merge_maps(log.cache, ExtractPatterns(log.body, ${quoted(pattern)}), "upsert") where ${inText}`,
     ),
     ...levels.map(

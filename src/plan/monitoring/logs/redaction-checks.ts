@@ -1,8 +1,8 @@
 import type { Problem } from "../../util/index.ts";
-import { matchesEmpty, re2Fault } from "../promql/index.ts";
+import { matchesEmpty, re2Error } from "../promql/index.ts";
 
 /** Settings of the monitoring that determine what is redacted from logs and traces. */
-export interface RedactionWanted {
+export interface RedactionOptions {
   readonly collector: { readonly redact: readonly string[] };
 }
 
@@ -12,7 +12,7 @@ const everywhere = "matches the empty string, and so everything; it must match a
 /** Patterns that the Collector cannot parse, or that would redact everything. */
 export function redactionProblems(patterns: readonly string[]): Problem[] {
   return patterns.flatMap((pattern, index) => {
-    const fault = re2Fault(pattern) ?? (matchesEmpty(pattern) ? everywhere : undefined);
+    const fault = re2Error(pattern) ?? (matchesEmpty(pattern) ? everywhere : undefined);
     return fault === undefined
       ? []
       : [{ key: `${key}[${index}]`, text: `is ${JSON.stringify(pattern)}, but it ${fault}` }];

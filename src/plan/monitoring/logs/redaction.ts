@@ -31,7 +31,7 @@ export const secretKeys: readonly string[] = [`(?i)(?:^|[._-])(?:${keyEnds})$`];
  * Patterns that are redacted from every string, in this order: the surrounding text that identifies the secret is kept,
  * and JSON stays valid.
  */
-export const secretTexts: readonly SecretText[] = [
+export const secretStrings: readonly SecretText[] = [
   // A PEM block in one string, even if its end is cut off; in a block over several log lines, each line of its body is
   // redacted.
   {
@@ -92,25 +92,25 @@ type Context = "log" | "span" | "spanevent" | "resource";
  * @param patterns additional regular expressions from `collector.redact`
  */
 export function redactionStatements(context: Context, patterns: readonly string[]): string[] {
-  const texts: SecretText[] = [...secretTexts, ...patterns.map((pattern) => ({ pattern, replacement: redacted }))];
+  const strings: SecretText[] = [...secretStrings, ...patterns.map((pattern) => ({ pattern, replacement: redacted }))];
   const attributes = `${context}.attributes`;
   const inAttributes = [
     // No statement can access strings inside lists and mappings.
     `flatten(${attributes})`,
     ...secretKeys.map((pattern) => `delete_matching_keys(${attributes}, ${quoted(pattern)})`),
-    ...texts.map(
+    ...strings.map(
       ({ pattern, replacement }) =>
         `replace_all_patterns(${attributes}, "value", ${quoted(pattern)}, ${quoted(replacement)})`,
     ),
   ];
   const inText = (field: string) =>
-    texts.map(({ pattern, replacement }) => `replace_pattern(${field}, ${quoted(pattern)}, ${quoted(replacement)})`);
+    strings.map(({ pattern, replacement }) => `replace_pattern(${field}, ${quoted(pattern)}, ${quoted(replacement)})`);
   if (context === "span") return [...inText("span.name"), ...inText("span.status.message"), ...inAttributes];
   if (context !== "log") return inAttributes;
   return [
     `set(log.body, String(log.body)) where log.body != nil and not IsString(log.body)`,
     `set(${lower}, ToLowerCase(log.body)) where log.body != nil`,
-    ...texts.flatMap(inBody),
+    ...strings.flatMap(inBody),
     ...inAttributes,
   ];
 }
@@ -131,7 +131,7 @@ function inBody({ pattern, replacement, contains, unless, cards = false }: Secre
   }
   const conditions = [
     ...(contains
-      ? [`${lower} != nil`, `(${contains.map((one) => `Index(${lower}, "${one}") >= 0`).join(" or ")})`]
+      ? [`${lower} != nil`, `(${contains.map((item) => `Index(${lower}, "${item}") >= 0`).join(" or ")})`]
       : []),
     ...(unless === undefined ? [] : [`not IsMatch(log.body, ${quoted(unless)})`]),
   ];

@@ -3,7 +3,7 @@ import type { Slice, StackKeys } from "../../../config/schema/slice.ts";
 import { memoryFor, spansIn, type ZipkinSettings } from "./zipkin.ts";
 
 /** The part of the monitoring that is checked here. */
-export interface ZipkinWanted {
+export interface ZipkinOptions {
   readonly zipkin: ZipkinSettings &
     Slice<
       StackKeys["monitoring"]["zipkin"],
@@ -12,7 +12,7 @@ export interface ZipkinWanted {
 }
 
 /** Contradictions in the settings of Zipkin's span storage. */
-export function zipkinProblems({ zipkin }: ZipkinWanted, complete: boolean): Problem[] {
+export function zipkinProblems({ zipkin }: ZipkinOptions, complete: boolean): Problem[] {
   const { enabled, maxSpans, memoryMiB, elasticsearch } = zipkin;
   if (!enabled) return [];
   if (elasticsearch !== undefined) return [...urlProblems(elasticsearch), ...signInProblems(elasticsearch, complete)];
@@ -25,7 +25,7 @@ export function zipkinProblems({ zipkin }: ZipkinWanted, complete: boolean): Pro
 }
 
 /** The URL is never shown: it may contain a password. */
-function urlProblems({ url }: NonNullable<ZipkinWanted["zipkin"]["elasticsearch"]>): Problem[] {
+function urlProblems({ url }: NonNullable<ZipkinOptions["zipkin"]["elasticsearch"]>): Problem[] {
   const parsed = URL.parse(url);
   if (parsed === null || (parsed.username === "" && parsed.password === "")) return [];
   const text =
@@ -34,7 +34,7 @@ function urlProblems({ url }: NonNullable<ZipkinWanted["zipkin"]["elasticsearch"
 }
 
 function signInProblems(
-  { username, password }: NonNullable<ZipkinWanted["zipkin"]["elasticsearch"]>,
+  { username, password }: NonNullable<ZipkinOptions["zipkin"]["elasticsearch"]>,
   complete: boolean,
 ): Problem[] {
   const key = "quorum:monitoring.zipkin.elasticsearch";

@@ -21,7 +21,7 @@ export function unquoted(literal: string): string {
 }
 
 /** The error in a string literal, if any. */
-export function stringFault(literal: string): string | undefined {
+export function stringError(literal: string): string | undefined {
   if (literal.startsWith("`")) return undefined;
   const quote = literal[0] ?? '"';
   for (let at = 1; at < literal.length - 1; at++) {

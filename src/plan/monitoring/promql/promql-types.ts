@@ -1,7 +1,7 @@
 import type { SyntaxNode } from "@lezer/common";
 import { type Kind, parametersOf, resultOf } from "./promql-functions.ts";
-import { stringFault, unquoted } from "./promql-strings.ts";
-import { matchesEmpty, re2Fault } from "./re2.ts";
+import { stringError, unquoted } from "./promql-strings.ts";
+import { matchesEmpty, re2Error } from "./re2.ts";
 
 const comparisons = ["==", "!=", ">", "<", ">=", "<="];
 const setOperators = ["and", "or", "unless"];
@@ -22,7 +22,7 @@ const words: Readonly<Record<Kind, string>> = {
 };
 
 /** An error at a character offset in an expression. */
-export interface Fault {
+export interface PromqlError {
   readonly at: number;
   readonly text: string;
 }
@@ -30,11 +30,11 @@ export interface Fault {
 /** An expression that is being checked, and the errors found so far. */
 interface Look {
   readonly source: string;
-  readonly faults: Fault[];
+  readonly faults: PromqlError[];
 }
 
 /** Type errors in a syntactically valid expression: a rule must be a vector or a scalar, and operands must match. */
-export function typeProblems(tree: SyntaxNode, source: string): Fault[] {
+export function typeProblems(tree: SyntaxNode, source: string): PromqlError[] {
   const look: Look = { source, faults: [] };
   const [whole] = expressions(tree);
   if (whole) expect(look, whole, ["vector", "scalar"], "a rule");
@@ -46,7 +46,7 @@ function expressions(node: SyntaxNode | null): SyntaxNode[] {
   return node ? node.getChildren("Expr") : [];
 }
 
-function fault({ faults }: Look, { from }: SyntaxNode, text: string): void {
+function error({ faults }: Look, { from }: SyntaxNode, text: string): void {
   faults.push({ at: from, text });
 }
 
@@ -55,17 +55,17 @@ function textOf({ source }: Look, node: SyntaxNode | null): string {
 }
 
 /** The type of a node; undefined if it is not allowed there, which is reported as an error. */
-function expect(look: Look, node: SyntaxNode, wanted: readonly Kind[], where: string): Kind | undefined {
+function expect(look: Look, node: SyntaxNode, desired: readonly Kind[], where: string): Kind | undefined {
   const kind = kindOf(look, node);
-  if (kind === undefined || wanted.includes(kind)) return kind;
+  if (kind === undefined || desired.includes(kind)) return kind;
   const fix =
-    kind === "matrix" && wanted.includes("vector")
+    kind === "matrix" && desired.includes("vector")
       ? aroundRange
-      : kind === "vector" && wanted.includes("matrix")
+      : kind === "vector" && desired.includes("matrix")
         ? "add a range, such as [5m]"
-        : `write ${words[wanted[0] ?? "vector"]}`;
-  const allowed = wanted.map((one) => words[one]).join(" or ");
-  fault(look, node, `${excerpt(look, node)} is ${words[kind]}, but ${where} takes ${allowed}; ${fix}`);
+        : `write ${words[desired[0] ?? "vector"]}`;
+  const allowed = desired.map((item) => words[item]).join(" or ");
+  error(look, node, `${excerpt(look, node)} is ${words[kind]}, but ${where} takes ${allowed}; ${fix}`);
   return undefined;
 }
 
@@ -103,7 +103,7 @@ function kindOf(look: Look, node: SyntaxNode): Kind | undefined {
     case "BinaryExpr":
       return binaryKind(look, node);
     default:
-      fault(look, node, `${textOf(look, node)} ${experimental}`);
+      error(look, node, `${textOf(look, node)} ${experimental}`);
       return undefined;
   }
 }
@@ -122,12 +122,12 @@ function rangeKind(look: Look, node: SyntaxNode, inner: SyntaxNode | undefined):
   if (last !== inner) {
     const range = look.source.slice(last.from, node.to);
     kindOf(look, inner);
-    fault(look, last, `${range} is a range vector, which operators do not accept; ${aroundRange}`);
+    error(look, last, `${range} is a range vector, which operators do not accept; ${aroundRange}`);
     return undefined;
   }
   if (node.name === "SubqueryExpr") expect(look, inner, ["vector"], "a subquery");
   else if (inner.name !== "VectorSelector") {
-    fault(
+    error(
       look,
       inner,
       `${excerpt(look, inner)} is not a selector, so it needs a subquery; write [5m:] instead of [5m]`,
@@ -142,7 +142,7 @@ function shiftedKind(look: Look, node: SyntaxNode, inner: SyntaxNode | undefined
   const shiftable = ["VectorSelector", "MatrixSelector", "SubqueryExpr", "OffsetExpr", "StepInvariantExpr"];
   if (!shiftable.includes(last.name)) {
     const modifier = node.name === "OffsetExpr" ? "offset" : "@";
-    fault(look, last, `${excerpt(look, last)} is not a selector, but has ${modifier}; put it after each selector`);
+    error(look, last, `${excerpt(look, last)} is not a selector, but has ${modifier}; put it after each selector`);
   }
   return kindOf(look, inner);
 }
@@ -151,9 +151,9 @@ function aggregateKind(look: Look, node: SyntaxNode): Kind {
   const name = textOf(look, node.getChild("AggregateOp")).toLowerCase();
   const parameter = aggregationParameters[name];
   const args = expressions(node.getChild("FunctionCallBody"));
-  if (name.startsWith("limit")) fault(look, node, `${name} ${experimental}`);
+  if (name.startsWith("limit")) error(look, node, `${name} ${experimental}`);
   else if (args.length !== (parameter ? 2 : 1)) {
-    fault(look, node, `${name} has ${args.length} arguments, but takes ${parameter ? 2 : 1}; give it as many`);
+    error(look, node, `${name} has ${args.length} arguments, but takes ${parameter ? 2 : 1}; give it as many`);
   } else {
     const kinds: Kind[] = parameter ? [parameter, "vector"] : ["vector"];
     args.forEach((arg, index) => expect(look, arg, [kinds[index] ?? "vector"], name));
@@ -165,11 +165,11 @@ function callKind(look: Look, node: SyntaxNode): Kind {
   const name = textOf(look, node.getChild("FunctionIdentifier"));
   const args = expressions(node.getChild("FunctionCallBody"));
   const taken = parametersOf(name);
-  if (!taken) fault(look, node, `${name} ${experimental}`);
+  if (!taken) error(look, node, `${name} ${experimental}`);
   else if (args.length < taken.least || args.length > (taken.most ?? args.length)) {
-    const most = taken.most ?? "more";
-    const range = taken.least === most ? String(most) : `${taken.least} to ${most}`;
-    fault(look, node, `${name} has ${args.length} arguments, but takes ${range}; give it as many`);
+    const max = taken.most ?? "more";
+    const range = taken.least === max ? String(max) : `${taken.least} to ${max}`;
+    error(look, node, `${name} has ${args.length} arguments, but takes ${range}; give it as many`);
   } else {
     args.forEach((arg, index) => expect(look, arg, [taken.kinds[index] ?? taken.kinds.at(-1) ?? "vector"], name));
   }
@@ -186,12 +186,12 @@ function binaryKind(look: Look, node: SyntaxNode): Kind | undefined {
   const matching = node.getChild("MatchingModifierClause");
   const comparison = comparisons.includes(operator);
   const numbers = kinds.filter((kind) => kind === "scalar").length;
-  if (bool && !comparison) fault(look, bool, `bool after ${operator}, which is not a comparison; remove it`);
+  if (bool && !comparison) error(look, bool, `bool after ${operator}, which is not a comparison; remove it`);
   if (comparison && !bool && numbers === 2) {
-    fault(look, operation, `${operator} compares two scalars; write ${operator} bool`);
+    error(look, operation, `${operator} compares two scalars; write ${operator} bool`);
   }
   if (numbers > 0 && setOperators.includes(operator)) {
-    fault(look, operation, `${operator} is for instant vectors, but one side is a number; wrap it in vector()`);
+    error(look, operation, `${operator} is for instant vectors, but one side is a number; wrap it in vector()`);
   }
   if (matching) checkMatching(look, { matching, operator, numbers });
   return numbers === 2 ? "scalar" : "vector";
@@ -210,25 +210,25 @@ function checkMatching(look: Look, { matching, operator, numbers }: Matching): v
     return labels.getChildren("LabelName").map((name) => textOf(look, name));
   });
   if (numbers > 0 && (by ?? []).length > 0) {
-    fault(look, matching, "matches labels, but one side is a number; remove on or ignoring");
+    error(look, matching, "matches labels, but one side is a number; remove on or ignoring");
   }
   if (grouped && setOperators.includes(operator)) {
-    fault(look, grouped, `${textOf(look, grouped)} is not supported with ${operator}; remove it`);
+    error(look, grouped, `${textOf(look, grouped)} is not supported with ${operator}; remove it`);
   }
   const both = matching.getChild("On") ? (include ?? []).find((name) => by?.includes(name)) : undefined;
-  if (both !== undefined) fault(look, matching, `${both} is in on and in ${textOf(look, grouped)}; remove one`);
+  if (both !== undefined) error(look, matching, `${both} is in on and in ${textOf(look, grouped)}; remove one`);
 }
 
 /** Checks names, strings and durations anywhere in the expression. */
 function checkLiterals(look: Look, tree: SyntaxNode): void {
   tree.cursor().iterate(({ node, name }) => {
     if (name === "StringLiteral") {
-      const wrong = stringFault(textOf(look, node));
-      if (wrong !== undefined) fault(look, node, wrong);
+      const wrong = stringError(textOf(look, node));
+      if (wrong !== undefined) error(look, node, wrong);
     }
     if (name === "VectorSelector") checkSelector(look, node);
     if (name === "MatrixSelector" || name === "SubqueryExpr") checkTimes(look, node);
-    if (name === "FillModifier") fault(look, node, `${textOf(look, node)} ${experimental}`);
+    if (name === "FillModifier") error(look, node, `${textOf(look, node)} ${experimental}`);
   });
 }
 
@@ -237,7 +237,7 @@ function checkTimes(look: Look, node: SyntaxNode): void {
     const text = textOf(look, time);
     // Only Prometheus can evaluate a computed duration, as in [2 * step()].
     if (/^(-.*|[0.a-z]+)$/.test(text))
-      fault(look, time, `${text} is not a valid duration; write one above 0, such as 5m`);
+      error(look, time, `${text} is not a valid duration; write one above 0, such as 5m`);
   }
 }
 
@@ -253,16 +253,16 @@ function checkSelector(look: Look, node: SyntaxNode): void {
   for (const matcher of matchers) {
     const value = unquoted(textOf(look, matcher.getChild("StringLiteral")));
     const operator = textOf(look, matcher.getChild("MatchOp"));
-    const wrong = operator.includes("~") ? re2Fault(value) : undefined;
-    if (wrong !== undefined) fault(look, matcher, `${value} ${wrong}`);
+    const wrong = operator.includes("~") ? re2Error(value) : undefined;
+    if (wrong !== undefined) error(look, matcher, `${value} ${wrong}`);
     if (named && textOf(look, matcher.getChild("LabelName")) === "__name__") {
-      fault(look, matcher, "sets the metric name twice; remove one");
+      error(look, matcher, "sets the metric name twice; remove one");
     }
     const empty = operator.includes("~") ? matchesEmpty(value) : value === "";
     if (operator.startsWith("=") ? !empty : empty) chosen++;
   }
   if (names.length > 1 || (names.length > 0 && node.getChild("Identifier"))) {
-    fault(look, node, "sets the metric name twice; remove one");
+    error(look, node, "sets the metric name twice; remove one");
   }
-  if (chosen === 0) fault(look, node, "would select all series; add a metric name or a label matcher");
+  if (chosen === 0) error(look, node, "would select all series; add a metric name or a label matcher");
 }

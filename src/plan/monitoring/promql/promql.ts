@@ -2,7 +2,7 @@ import type { SyntaxNode } from "@lezer/common";
 import { parser } from "@prometheus-io/lezer-promql";
 import { didYouMean } from "../../util/index.ts";
 import { functionNames } from "./promql-functions.ts";
-import { type Fault, typeProblems } from "./promql-types.ts";
+import { type PromqlError, typeProblems } from "./promql-types.ts";
 
 /** A problem in an expression: its position, from 1, and a message with the fix after a semicolon. */
 export interface ExpressionProblem {
@@ -16,7 +16,7 @@ export function expressionProblems(expression: string): ExpressionProblem[] {
   const tree = parser.parse(expression).topNode;
   const broken = firstError(tree);
   const glued = broken ? undefined : (foreignSpace(expression) ?? gluedNumber(tree, expression));
-  const faults = broken ? [syntaxFault(expression, broken)] : glued ? [glued] : typeProblems(tree, expression);
+  const faults = broken ? [syntaxError(expression, broken)] : glued ? [glued] : typeProblems(tree, expression);
   return faults.map(({ at, text }) => {
     const before = expression.slice(0, at).split("\n");
     return { line: before.length, column: (before.at(-1) ?? "").length + 1, text };
@@ -33,7 +33,7 @@ function firstError(tree: SyntaxNode): SyntaxNode | undefined {
 }
 
 /** Non-ASCII spaces, copied from web pages or word processors: the grammar ignores them, but Prometheus rejects the whole file. */
-function foreignSpace(expression: string): Fault | undefined {
+function foreignSpace(expression: string): PromqlError | undefined {
   const tokens = /"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'|`[^`]*`|#.*|[^\S \t\r\n]/g;
   const found = [...expression.matchAll(tokens)].find(([token]) => token.trim() === "");
   return (
@@ -45,8 +45,8 @@ function foreignSpace(expression: string): Fault | undefined {
 }
 
 /** Prometheus reads `0unless` as one token; the grammar reads it as two. */
-function gluedNumber(tree: SyntaxNode, expression: string): Fault | undefined {
-  let found: Fault | undefined;
+function gluedNumber(tree: SyntaxNode, expression: string): PromqlError | undefined {
+  let found: PromqlError | undefined;
   tree.cursor().iterate(({ name, from, to }) => {
     const word = name.startsWith("Number") ? /^[A-Za-z_]\w*/.exec(expression.slice(to)) : null;
     if (word !== null && found === undefined) {
@@ -60,13 +60,13 @@ function gluedNumber(tree: SyntaxNode, expression: string): Fault | undefined {
   return found;
 }
 
-function syntaxFault(expression: string, { from }: SyntaxNode): Fault {
+function syntaxError(expression: string, { from }: SyntaxNode): PromqlError {
   if (expression.trim() === "") return { at: 0, text: "is empty; write an expression" };
   const called = /([A-Za-z_]\w*)\s*$/.exec(expression.slice(0, from))?.[1];
   const rest = /^\s*([A-Za-z_:][\w:]*|\S)/.exec(expression.slice(from));
   if (called !== undefined && rest?.[1] === "(") {
-    const meant = didYouMean(called, functionNames);
-    const fix = meant === undefined ? "use one that Prometheus has" : `did you mean ${meant}?`;
+    const intended = didYouMean(called, functionNames);
+    const fix = intended === undefined ? "use one that Prometheus has" : `did you mean ${intended}?`;
     return { at: expression.lastIndexOf(called, from), text: `${called} is not a function; ${fix}` };
   }
   const token = rest?.[1];

@@ -10,7 +10,7 @@ const notInRe2: readonly (readonly [RegExp, string])[] = [
 ];
 
 /** The error in an RE2 expression, if any, as far as another engine can detect it. */
-export function re2Fault(pattern: string): string | undefined {
+export function re2Error(pattern: string): string | undefined {
   const signs = pattern.replaceAll(/\\[^1-9k]/g, "_").replaceAll(/\[\^?\]?(?:\[:\^?[a-z]+:\]|[^\]])*\]/g, "_");
   const foreign = notInRe2.find(([expression]) => expression.test(signs));
   if (foreign !== undefined) return foreign[1];
@@ -27,7 +27,7 @@ export function re2Fault(pattern: string): string | undefined {
  * Whether it matches the empty string: in a label matcher that is a missing label; in a search it matches everywhere.
  */
 export function matchesEmpty(pattern: string): boolean {
-  return re2Fault(pattern) === undefined && inJavaScript(pattern).test("");
+  return re2Error(pattern) === undefined && inJavaScript(pattern).test("");
 }
 
 /** The closest JavaScript equivalent: named groups and anchors have another syntax, and flags do not matter here. */

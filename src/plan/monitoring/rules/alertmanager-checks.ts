@@ -7,7 +7,7 @@ import { severities } from "./alertmanager-config.ts";
 type Settings = StackKeys["monitoring"]["alertmanager"];
 type Target = Slice<NonNullable<Settings["deadMansSwitch"]>, "url?" | "call?">;
 
-interface ReceiverWanted extends Slice<
+interface ReceiverOptions extends Slice<
   Settings["receivers"][string],
   | "email?.smarthost"
   | "email?.username?"
@@ -21,15 +21,15 @@ interface ReceiverWanted extends Slice<
 }
 
 /** Settings of the monitoring that determine the receivers of alerts. */
-export interface AlertmanagerWanted {
+export interface AlertmanagerOptions {
   readonly prometheus: Present;
   readonly alertmanager: Slice<Settings, "enabled" | "unattended" | "groupIntervalSeconds" | "repeatHours"> & {
-    readonly receivers: Readonly<Record<string, ReceiverWanted>>;
+    readonly receivers: Readonly<Record<string, ReceiverOptions>>;
     readonly deadMansSwitch?: Target | undefined;
   };
 }
 
-export interface AlertmanagerSurroundings {
+export interface AlertmanagerContext {
   readonly platform: "owned" | "shared";
   /** Whether the stack's cluster runs on local hosts. */
   readonly local: boolean;
@@ -45,35 +45,35 @@ const key = "quorum:monitoring.alertmanager";
 const kinds = ["webhook", "email", "slack", "pagerduty"] as const;
 
 /** Problems that would prevent notifications of alerts. */
-export function alertmanagerProblems(wanted: AlertmanagerWanted, around: AlertmanagerSurroundings): Problem[] {
-  const { receivers, deadMansSwitch, groupIntervalSeconds, repeatHours } = wanted.alertmanager;
+export function alertmanagerProblems(desired: AlertmanagerOptions, context: AlertmanagerContext): Problem[] {
+  const { receivers, deadMansSwitch, groupIntervalSeconds, repeatHours } = desired.alertmanager;
   const problems = Object.entries(receivers).flatMap(([name, receiver]) =>
-    receiverProblems(`${key}.receivers.${name}`, receiver, around),
+    receiverProblems(`${key}.receivers.${name}`, receiver, context),
   );
-  if (deadMansSwitch !== undefined) problems.push(...targetProblems(`${key}.deadMansSwitch`, deadMansSwitch, around));
+  if (deadMansSwitch !== undefined) problems.push(...targetProblems(`${key}.deadMansSwitch`, deadMansSwitch, context));
   if (repeatHours * 3600 < groupIntervalSeconds) {
     problems.push({
       key: `${key}.groupIntervalSeconds`,
       text: `is ${groupIntervalSeconds}, but it must be at most the ${repeatHours * 3600} of repeatHours; set it lower`,
     });
   }
-  return [...problems, ...(mustReach(wanted, around) ? silence(wanted.alertmanager) : [])];
+  return [...problems, ...(mustReach(desired, context) ? silence(desired.alertmanager) : [])];
 }
 
 /** Warnings for valid settings of Alertmanager. */
 export function alertmanagerWarnings(
-  wanted: Pick<AlertmanagerWanted, "prometheus"> & {
+  desired: Pick<AlertmanagerOptions, "prometheus"> & {
     readonly alertmanager: {
       readonly unattended: boolean;
-      readonly receivers: Readonly<Record<string, Heard>>;
+      readonly receivers: Readonly<Record<string, ReceiverFilter>>;
       readonly deadMansSwitch?: object | undefined;
     };
   },
-  around: Pick<AlertmanagerSurroundings, "platform" | "local">,
+  context: Pick<AlertmanagerContext, "platform" | "local">,
 ): string[] {
-  if (!mustReach(wanted, around)) return [];
-  const { receivers, deadMansSwitch } = wanted.alertmanager;
-  const unheard = severities.filter((severity) => !isHeard(severity, receivers));
+  if (!mustReach(desired, context)) return [];
+  const { receivers, deadMansSwitch } = desired.alertmanager;
+  const unheard = severities.filter((severity) => !hasReceiver(severity, receivers));
   return [
     ...(unheard.length === 0
       ? []
@@ -86,7 +86,7 @@ export function alertmanagerWarnings(
   ];
 }
 
-function receiverProblems(at: string, receiver: ReceiverWanted, around: AlertmanagerSurroundings): Problem[] {
+function receiverProblems(at: string, receiver: ReceiverOptions, context: AlertmanagerContext): Problem[] {
   const given = kinds.filter((kind) => receiver[kind] !== undefined);
   const problems: Problem[] = [];
   if (given.length !== 1) {
@@ -95,51 +95,51 @@ function receiverProblems(at: string, receiver: ReceiverWanted, around: Alertman
       text: `has ${given.length === 0 ? "no kind" : list(given)}, but it must have exactly one of ${list(kinds)}; ${given.length === 0 ? "set one" : "make a receiver of each"}`,
     });
   }
-  const { webhook, email, slack, pagerduty, severities: wanted } = receiver;
-  if (wanted?.length === 0) {
+  const { webhook, email, slack, pagerduty, severities: desired } = receiver;
+  if (desired?.length === 0) {
     problems.push({
       key: `${at}.severities`,
       text: `is an empty list, but it must have one of ${list(severities)}; omit it for all of them`,
     });
   }
-  const known = [...severities, ...(around.ownSeverities ?? [])];
-  for (const [index, severity] of (wanted ?? []).entries()) {
+  const known = [...severities, ...(context.ownSeverities ?? [])];
+  for (const [index, severity] of (desired ?? []).entries()) {
     if (known.includes(severity)) continue;
     const fix = suggestion(severity, known, `use ${list(known, "or")}`);
     const text = `is "${severity}", but no alert has that severity; ${fix}`;
     problems.push({ key: `${at}.severities.${index}`, text });
   }
   if (webhook !== undefined) {
-    problems.push(...targetProblems(`${at}.webhook`, webhook, around));
-    problems.push(...unsetProblems(`${at}.webhook.bearerToken`, webhook.bearerToken, around));
+    problems.push(...targetProblems(`${at}.webhook`, webhook, context));
+    problems.push(...unsetProblems(`${at}.webhook.bearerToken`, webhook.bearerToken, context));
   }
-  if (email !== undefined) problems.push(...emailProblems(`${at}.email`, email, around));
-  if (slack !== undefined) problems.push(...urlProblems(`${at}.slack.apiUrl`, slack.apiUrl, around));
+  if (email !== undefined) problems.push(...emailProblems(`${at}.email`, email, context));
+  if (slack !== undefined) problems.push(...urlProblems(`${at}.slack.apiUrl`, slack.apiUrl, context));
   if (pagerduty !== undefined)
-    problems.push(...unsetProblems(`${at}.pagerduty.routingKey`, pagerduty.routingKey, around));
+    problems.push(...unsetProblems(`${at}.pagerduty.routingKey`, pagerduty.routingKey, context));
   return problems;
 }
 
-function targetProblems(at: string, { url, call }: Target, around: AlertmanagerSurroundings): Problem[] {
+function targetProblems(at: string, { url, call }: Target, context: AlertmanagerContext): Problem[] {
   if (url === undefined && call === undefined) {
     return [{ key: at, text: "has no address, but it must have url or call; set one of them" }];
   }
   if (url !== undefined && call !== undefined) {
     return [{ key: `${at}.call`, text: `is "${call}", but url is also set; remove one of them` }];
   }
-  if (url !== undefined) return urlProblems(`${at}.url`, url, around);
+  if (url !== undefined) return urlProblems(`${at}.url`, url, context);
   const name = calledService(call ?? "");
-  if (around.services.includes(name)) return [];
-  const fix = suggestion(name, around.services, "declare it in quorum:services");
+  if (context.services.includes(name)) return [];
+  const fix = suggestion(name, context.services, "declare it in quorum:services");
   return [{ key: `${at}.call`, text: `is "${call ?? ""}", but there is no service "${name}"; ${fix}` }];
 }
 
 function emailProblems(
   at: string,
-  { smarthost, username, password }: NonNullable<ReceiverWanted["email"]>,
-  around: AlertmanagerSurroundings,
+  { smarthost, username, password }: NonNullable<ReceiverOptions["email"]>,
+  context: AlertmanagerContext,
 ): Problem[] {
-  const problems = unsetProblems(`${at}.password`, password, around);
+  const problems = unsetProblems(`${at}.password`, password, context);
   const port = Number(smarthost.slice(smarthost.lastIndexOf(":") + 1));
   if (port < 1 || port > 65_535) {
     problems.push({
@@ -148,18 +148,18 @@ function emailProblems(
     });
   }
   if ((username === undefined) !== (password === undefined)) {
-    const [missing, there] = username === undefined ? ["username", "password"] : ["password", "username"];
+    const [missing, exists] = username === undefined ? ["username", "password"] : ["password", "username"];
     problems.push({
       key: `${at}.${missing}`,
-      text: `is missing, but ${there} is set, which needs it; set both or neither`,
+      text: `is missing, but ${exists} is set, which needs it; set both or neither`,
     });
   }
   return problems;
 }
 
 /** The value may be a secret, so no message shows it. */
-function urlProblems(at: string, url: string, around: AlertmanagerSurroundings): Problem[] {
-  if (url.startsWith(unset)) return unsetProblems(at, url, around);
+function urlProblems(at: string, url: string, context: AlertmanagerContext): Problem[] {
+  if (url.startsWith(unset)) return unsetProblems(at, url, context);
   if (URL.canParse(url) && !url.includes("{{")) return [];
   return [{ key: at, text: "is not a URL; set it, for example to https://alerts.example.com/hook" }];
 }
@@ -167,7 +167,7 @@ function urlProblems(at: string, url: string, around: AlertmanagerSurroundings):
 /** Prefix of a secret's placeholder in a render. */
 const unset = "unset:";
 
-function unsetProblems(at: string, secret: string | undefined, { complete }: AlertmanagerSurroundings): Problem[] {
+function unsetProblems(at: string, secret: string | undefined, { complete }: AlertmanagerContext): Problem[] {
   if (!complete || secret?.startsWith(unset) !== true) return [];
   return [{ key: at, text: "is not set, but required for notifications; set the secret" }];
 }
@@ -175,14 +175,14 @@ function unsetProblems(at: string, secret: string | undefined, { complete }: Ale
 /** A stack with its own real cluster must be able to send notifications. */
 function mustReach(
   { prometheus, alertmanager }: Slice<StackKeys["monitoring"], "prometheus.enabled" | "alertmanager.unattended">,
-  { platform, local }: Pick<AlertmanagerSurroundings, "platform" | "local">,
+  { platform, local }: Pick<AlertmanagerContext, "platform" | "local">,
 ): boolean {
   return platform === "owned" && !local && prometheus.enabled && !alertmanager.unattended;
 }
 
 const unattended = "unattended: true if no notifications are needed";
 
-function silence({ enabled, receivers }: AlertmanagerWanted["alertmanager"]): Problem[] {
+function silence({ enabled, receivers }: AlertmanagerOptions["alertmanager"]): Problem[] {
   if (!enabled) {
     return [{ key: `${key}.enabled`, text: `is false, but alerts need a receiver; remove it, or set ${unattended}` }];
   }
@@ -192,8 +192,8 @@ function silence({ enabled, receivers }: AlertmanagerWanted["alertmanager"]): Pr
       `is empty, but alerts need a receiver; add a receiver, for example oncall: {webhook: {url: https://alerts.example.com/hook}}, or set ${unattended}`,
     );
   }
-  if (isHeard("critical", receivers)) return [];
-  const some = Object.entries(receivers).filter(([, one]) => one.severities?.includes("critical") ?? true);
+  if (hasReceiver("critical", receivers)) return [];
+  const some = Object.entries(receivers).filter(([, item]) => item.severities?.includes("critical") ?? true);
   if (some.length > 0) {
     const text = `has ${list(some.map(([name]) => name))} for critical alerts, but each of them only receives alerts of its match, and all critical alerts need a receiver; add a receiver without match`;
     return [{ key: `${key}.receivers`, text }];
@@ -204,11 +204,11 @@ function silence({ enabled, receivers }: AlertmanagerWanted["alertmanager"]): Pr
   );
 }
 
-export type Heard = Pick<ReceiverWanted, "severities" | "match">;
+export type ReceiverFilter = Pick<ReceiverOptions, "severities" | "match">;
 
 /** Whether a receiver gets every alert of a severity. */
-export function isHeard(severity: string, receivers: Readonly<Record<string, Heard>>): boolean {
+export function hasReceiver(severity: string, receivers: Readonly<Record<string, ReceiverFilter>>): boolean {
   return Object.values(receivers).some(
-    ({ severities: wanted, match = {} }) => Object.keys(match).length === 0 && (wanted?.includes(severity) ?? true),
+    ({ severities: desired, match = {} }) => Object.keys(match).length === 0 && (desired?.includes(severity) ?? true),
   );
 }

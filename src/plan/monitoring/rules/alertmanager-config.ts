@@ -58,7 +58,7 @@ export const alertmanagerFiles = {
 /** The alert that always fires (data/rules/watchdog.yaml). */
 export const watchdog = "Watchdog";
 // The user's receivers have lower-case names.
-const nobody = "Nobody";
+const nullReceiver = "Nobody";
 
 /** Labels that notifications are grouped by. They include the severity, as PagerDuty and Slack show only one for the whole notification. */
 const groupBy = ["alertname", "severity", "namespace", "service"];
@@ -96,16 +96,16 @@ export function alertmanagerConfig(settings: AlertmanagerSettings): string {
   return stringify({
     templates: [`${alertmanagerFiles.folder}/*.tmpl`],
     route: {
-      receiver: nobody,
+      receiver: nullReceiver,
       group_by: groupBy,
       group_wait: `${groupWaitSeconds}s`,
       group_interval: `${groupIntervalSeconds}s`,
       repeat_interval: `${repeatHours}h`,
       routes: [
         watchdogRoute(settings),
-        ...Object.entries(receivers).map(([receiver, { severities: wanted, match = {} }]) => ({
+        ...Object.entries(receivers).map(([receiver, { severities: desired, match = {} }]) => ({
           receiver,
-          matchers: [...severityMatchers(wanted, namedSeverities(receivers)), ...labelMatchers(match)],
+          matchers: [...severityMatchers(desired, namedSeverities(receivers)), ...labelMatchers(match)],
           // Each receiver's route is evaluated, even if an earlier one matched.
           continue: true,
         })),
@@ -113,7 +113,7 @@ export function alertmanagerConfig(settings: AlertmanagerSettings): string {
     },
     inhibit_rules: inhibitions,
     receivers: [
-      { name: nobody },
+      { name: nullReceiver },
       ...(settings.deadMansSwitch ? [heartbeat] : []),
       ...Object.entries(receivers).map(([name, receiver]) => ({ name, ...integrations(name, receiver) })),
     ],
@@ -123,7 +123,7 @@ export function alertmanagerConfig(settings: AlertmanagerSettings): string {
 /** The Watchdog alert is only sent to the dead man's switch. */
 function watchdogRoute({ deadMansSwitch: settings }: AlertmanagerSettings) {
   const route = { matchers: [`alertname="${watchdog}"`] };
-  if (settings === undefined) return { receiver: nobody, ...route };
+  if (settings === undefined) return { receiver: nullReceiver, ...route };
   const { intervalSeconds } = settings;
   return {
     receiver: deadMansSwitch,
@@ -138,15 +138,15 @@ function watchdogRoute({ deadMansSwitch: settings }: AlertmanagerSettings) {
 }
 
 /** Receivers of critical alerts also get those with an unknown severity, so that an unexpected alert is never lost. */
-function severityMatchers(wanted: readonly string[] | undefined, named: readonly string[]): string[] {
-  if (wanted === undefined) return [];
-  if (!wanted.includes("critical")) return [`severity=~"${wanted.join("|")}"`];
-  const others = named.filter((severity) => !wanted.includes(severity));
+function severityMatchers(desired: readonly string[] | undefined, named: readonly string[]): string[] {
+  if (desired === undefined) return [];
+  if (!desired.includes("critical")) return [`severity=~"${desired.join("|")}"`];
+  const others = named.filter((severity) => !desired.includes(severity));
   return others.length === 0 ? [] : [`severity!~"${others.join("|")}"`];
 }
 
 function namedSeverities(receivers: Readonly<Record<string, Receiver>>): string[] {
-  return [...new Set([...severities, ...Object.values(receivers).flatMap((one) => one.severities ?? [])])];
+  return [...new Set([...severities, ...Object.values(receivers).flatMap((receiver) => receiver.severities ?? [])])];
 }
 
 function labelMatchers(match: NonNullable<Receiver["match"]>): string[] {

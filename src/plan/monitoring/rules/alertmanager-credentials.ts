@@ -1,5 +1,5 @@
 /** Directory of the files that Alertmanager reads credentials from, so that its configuration has none. */
-export const credentialsFolder = "/etc/alertmanager-credentials";
+export const credentialsDirectory = "/etc/alertmanager-credentials";
 
 interface WithCredentials<Text> {
   readonly receivers: Readonly<
@@ -22,7 +22,7 @@ const fileName = (receiver: string, kind: Kind) => `${receiver}.${kind}`;
 
 /** Path of the file with a credential of a receiver. */
 export const credentialPath = (receiver: string, kind: Kind): string =>
-  `${credentialsFolder}/${fileName(receiver, kind)}`;
+  `${credentialsDirectory}/${fileName(receiver, kind)}`;
 
 /** The user's receivers have lower-case names. */
 export const deadMansSwitch = "DeadMansSwitch";
@@ -31,14 +31,14 @@ export const deadMansSwitch = "DeadMansSwitch";
 export function alertmanagerCredentials<Text>(settings: WithCredentials<Text>): Record<string, Text> {
   const { receivers, deadMansSwitch: heartbeat } = settings;
   const files = Object.entries(receivers).flatMap(([name, { webhook, email, slack, pagerduty }]) => {
-    const texts: [Kind, Text | undefined][] = [
+    const strings: [Kind, Text | undefined][] = [
       ["webhook-url", webhook?.url],
       ["webhook-token", webhook?.bearerToken],
       ["email-password", email?.username === undefined ? undefined : email.password],
       ["slack-url", slack?.apiUrl],
       ["pagerduty-key", pagerduty?.routingKey],
     ];
-    return texts.flatMap(([kind, text]) => (text === undefined ? [] : [[fileName(name, kind), text] as const]));
+    return strings.flatMap(([kind, text]) => (text === undefined ? [] : [[fileName(name, kind), text] as const]));
   });
   const switchFile = heartbeat === undefined ? [] : [[fileName(deadMansSwitch, "webhook-url"), heartbeat.url] as const];
   return Object.fromEntries([...switchFile, ...files]);

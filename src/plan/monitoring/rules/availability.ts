@@ -1,5 +1,5 @@
 /** Settings that determine whether the monitoring survives the failure of one pod. */
-export interface AvailabilityWanted {
+export interface AvailabilityOptions {
   readonly prometheus: { readonly enabled: boolean; readonly replicas: number };
   readonly alertmanager: { readonly enabled: boolean; readonly replicas: number; readonly unattended: boolean };
 }
@@ -11,7 +11,7 @@ const key = "quorum:monitoring";
  * failure. There are none for local hosts, and for stacks without receivers of alerts.
  */
 export function availabilityWarnings(
-  { prometheus, alertmanager }: AvailabilityWanted,
+  { prometheus, alertmanager }: AvailabilityOptions,
   { local }: { readonly local: boolean },
 ): string[] {
   if (local || alertmanager.unattended) return [];

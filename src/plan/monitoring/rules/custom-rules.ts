@@ -20,7 +20,7 @@ interface RuleFile {
 
 const key = "quorum:monitoring.prometheus";
 const nameOf = ({ alert, labels }: ParsedRule) => `${alert ?? ""}/${labels?.["severity"] ?? ""}`;
-const isMeant = (name: string, rule: ParsedRule) => name === rule.alert || name === nameOf(rule);
+const isIntended = (name: string, rule: ParsedRule) => name === rule.alert || name === nameOf(rule);
 
 /**
  * Rule files of data/rules with this stack's overrides. A file without changes is kept verbatim, including its
@@ -31,11 +31,11 @@ export function changedRules(files: readonly RuleText[], changes: RuleChanges): 
   if (names.length === 0) return [...files];
   return files.map((file) => {
     const { groups } = parseYaml(file.text, file.file) as RuleFile;
-    if (!groups.some(({ rules }) => rules.some((rule) => names.some((name) => isMeant(name, rule))))) return file;
+    if (!groups.some(({ rules }) => rules.some((rule) => names.some((name) => isIntended(name, rule))))) return file;
     const changed = groups.map((group) => ({
       ...group,
       rules: group.rules
-        .filter((rule) => !changes.disabledRules.some((name) => isMeant(name, rule)))
+        .filter((rule) => !changes.disabledRules.some((name) => isIntended(name, rule)))
         .map((rule) => customized(rule, changes.customRules)),
     }));
     return { ...file, text: stringify({ groups: changed }, { lineWidth: 0, aliasDuplicateObjects: false }) };
@@ -44,10 +44,10 @@ export function changedRules(files: readonly RuleText[], changes: RuleChanges): 
 
 function customized(rule: ParsedRule, all: RuleChanges["customRules"]): ParsedRule {
   const custom = Object.entries(all)
-    .filter(([name]) => isMeant(name, rule))
+    .filter(([name]) => isIntended(name, rule))
     // An entry that also specifies the severity takes precedence.
     .sort(([a], [b]) => a.length - b.length)
-    .reduce<CustomRule>((sum, [, one]) => ({ ...sum, ...one }), {});
+    .reduce<CustomRule>((sum, [, item]) => ({ ...sum, ...item }), {});
   const { threshold, severity } = custom;
   return {
     ...rule,
@@ -63,7 +63,7 @@ export function ruleChangeProblems(files: readonly RuleText[], { disabledRules, 
   if (disabledRules.length === 0 && Object.keys(customRules).length === 0) return [];
   const alerts = files.flatMap(({ file, text }) => rulesIn(text, file)).filter(({ alert }) => alert !== undefined);
   const unknown = (at: string, name: string): Problem[] => {
-    if (alerts.some((rule) => isMeant(name, rule))) return [];
+    if (alerts.some((rule) => isIntended(name, rule))) return [];
     const fix = suggestion(
       name,
       [...new Set(alerts.flatMap((rule) => [rule.alert ?? "", nameOf(rule)]))],
@@ -79,16 +79,16 @@ export function ruleChangeProblems(files: readonly RuleText[], { disabledRules, 
     }),
     ...Object.entries(customRules).flatMap(([name, { threshold }]) => {
       const at = `${key}.customRules.${name}`;
-      const meant = alerts.filter((rule) => isMeant(name, rule));
-      if (threshold === undefined || meant.length === 0) return unknown(at, name);
-      if (meant.length > 1) {
-        const each = meant.map(nameOf);
+      const intended = alerts.filter((rule) => isIntended(name, rule));
+      if (threshold === undefined || intended.length === 0) return unknown(at, name);
+      if (intended.length > 1) {
+        const each = intended.map(nameOf);
         return oneProblem(
           `${at}.threshold`,
           `is ${threshold}, but each severity has a different one; write ${list(each, "or")}`,
         );
       }
-      if (withThreshold(meant[0]?.expr ?? "", threshold) !== undefined) return [];
+      if (withThreshold(intended[0]?.expr ?? "", threshold) !== undefined) return [];
       const text = `is ${threshold}, but this alert has no threshold; remove it, or replace the alert with your own rule`;
       return [{ key: `${at}.threshold`, text }];
     }),

@@ -7,7 +7,7 @@ export {
   type Receiver,
   retentionHours,
 } from "./alertmanager-config.ts";
-export { alertmanagerCredentials, credentialsFolder } from "./alertmanager-credentials.ts";
+export { alertmanagerCredentials, credentialsDirectory } from "./alertmanager-credentials.ts";
 export { clusterTlsConfig, clusterTlsFile } from "./alertmanager-tls.ts";
 export { availabilityWarnings } from "./availability.ts";
 export { changedRules, ruleChangeProblems, type RuleChanges } from "./custom-rules.ts";

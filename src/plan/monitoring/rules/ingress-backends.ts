@@ -1,9 +1,9 @@
 import {
-  type Addition,
-  type Additions,
+  type ManifestSource,
+  type ManifestSources,
   objectsOf,
-  type Place,
-  placeOf,
+  type NamespaceRole,
+  namespaceRoleOf,
   podsOf,
   type SecuredPods,
 } from "../../calls/index.ts";
@@ -22,22 +22,22 @@ export interface IngressBackend {
 
 /** The fields of services and manifests that determine their routes from the ingress controller. */
 export interface RoutedStack {
-  readonly namespaces: Readonly<Record<Place, string>>;
+  readonly namespaces: Readonly<Record<NamespaceRole, string>>;
   readonly services: Readonly<Record<string, ReachedService & SecuredPods & Slice<ServiceKeys, "ingress?.api">>>;
   /** @default none */
-  readonly additions?: Additions | undefined;
+  readonly additions?: ManifestSources | undefined;
 }
 
 export function ingressBackends({ namespaces, services, additions = {} }: RoutedStack): IngressBackend[] {
-  const own = Object.entries(services).flatMap(([service, one]): IngressBackend[] => {
-    if (one.ingress === undefined) return [];
-    const namespace = namespaces[placeOf(one)];
-    const backend = backendName(one.ingress.api, namespace, service, servicePortOf(one));
+  const own = Object.entries(services).flatMap(([service, item]): IngressBackend[] => {
+    if (item.ingress === undefined) return [];
+    const namespace = namespaces[namespaceRoleOf(item)];
+    const backend = backendName(item.ingress.api, namespace, service, servicePortOf(item));
     return [{ backend, namespace, service }];
   });
-  const all = [...own, ...Object.values(additions).flatMap(backendsOfAddition)];
+  const all = [...own, ...Object.values(additions).flatMap(manifestBackends)];
   // Several Ingresses may route to one Service.
-  return [...new Map(all.map((one) => [one.backend, one])).values()];
+  return [...new Map(all.map((item) => [item.backend, item])).values()];
 }
 
 /**
@@ -51,12 +51,12 @@ function backendName(api: "Ingress" | "HTTPRoute", namespace: string, service: s
   return `${parts.join("-").replace(/[^a-z0-9]+/gi, "-")}@${provider}`;
 }
 
-function backendsOfAddition(addition: Addition): IngressBackend[] {
-  const objects = objectsOf(addition);
+function manifestBackends(source: ManifestSource): IngressBackend[] {
+  const objects = objectsOf(source);
   return objects.flatMap((object): IngressBackend[] => {
     const { kind, metadata } = object;
     if (kind !== "Ingress" && kind !== "HTTPRoute") return [];
-    const { namespace = addition.namespace } = metadata;
+    const { namespace = source.namespace } = metadata;
     return ruleBackends(object).flatMap(({ name, port }) =>
       typeof name !== "string" || port === undefined
         ? []
@@ -74,9 +74,11 @@ function backendsOfAddition(addition: Addition): IngressBackend[] {
 /** The workload whose pods a Service selects, or the Service where that is unknown. */
 function workloadOf(service: string, namespace: string, objects: readonly ChartObject[]): string {
   const isHere = ({ metadata }: ChartObject) => metadata.namespace === undefined || metadata.namespace === namespace;
-  const found = objects.find((one) => one.kind === "Service" && one.metadata.name === service && isHere(one));
+  const found = objects.find(
+    (object) => object.kind === "Service" && object.metadata.name === service && isHere(object),
+  );
   const { selector = {} } = found === undefined ? {} : serviceSpecOf(found);
   if (Object.keys(selector).length === 0) return service;
-  const workload = objects.find((one) => isHere(one) && isSelected(podsOf(one) ?? {}, selector));
+  const workload = objects.find((object) => isHere(object) && isSelected(podsOf(object) ?? {}, selector));
   return workload?.metadata.name ?? service;
 }

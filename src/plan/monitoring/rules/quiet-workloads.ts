@@ -8,8 +8,8 @@ export function quietRelabelling(
   backends: readonly IngressBackend[],
 ): Relabelling[] {
   const quiet = workloads.filter(({ page }) => !page);
-  const isQuiet = (one: IngressBackend) =>
-    quiet.some(({ namespace, service }) => namespace === one.namespace && service === one.service);
+  const isQuiet = (item: IngressBackend) =>
+    quiet.some(({ namespace, service }) => namespace === item.namespace && service === item.service);
   const subjects = [
     ...quiet.map(({ kind, namespace, name, service }) =>
       kind === "CronJob" ? { namespace, cronjob: name } : { namespace, service },
@@ -23,5 +23,5 @@ export function quietRelabelling(
     target_label: "severity",
     replacement: "warning",
   }));
-  return [...new Map(found.map((one) => [one.regex, one])).values()];
+  return [...new Map(found.map((item) => [item.regex, item])).values()];
 }

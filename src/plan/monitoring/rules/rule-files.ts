@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { claimName, kindOf, oneProblem, parseYaml, type Problem, type UnreadableText } from "../../util/index.ts";
 import { expressionProblems } from "../promql/index.ts";
-import { templateFault } from "./rule-templates.ts";
+import { templateError } from "./rule-templates.ts";
 
 /** A rule file, before it is checked. */
 export interface RuleText {
@@ -130,8 +130,8 @@ function readGroups(source: RuleText, problems: Problem[]): RuleGroup[] {
     const found: Rule[] = [];
     rules.forEach((rule, index) => {
       const at = `${source.file}: group ${name}, rule ${index + 1}`;
-      const one = readRule(rule, source, at, problems);
-      if (one) found.push(one);
+      const item = readRule(rule, source, at, problems);
+      if (item) found.push(item);
     });
     return { name, rules: found };
   });
@@ -141,8 +141,8 @@ function readRule(value: unknown, source: RuleText, place: string, problems: Pro
   const fields = typeof value === "object" && value !== null ? Object.keys(value) : [];
   const kinds = fields.filter((field) => field === "alert" || field === "record");
   if (kinds.length !== 1) {
-    const got = kinds.length === 0 ? "neither record nor alert" : "both record and alert";
-    problems.push({ key: place, text: `has ${got}, but a rule needs exactly one of them; remove or add one` });
+    const actual = kinds.length === 0 ? "neither record nor alert" : "both record and alert";
+    problems.push({ key: place, text: `has ${actual}, but a rule needs exactly one of them; remove or add one` });
     return undefined;
   }
   const alert = source.shipped ? shippedAlert : alerting;
@@ -160,8 +160,8 @@ function contentProblems(rule: Readonly<Record<string, unknown>>, at: string): P
   const templates = ["labels", "annotations"].flatMap((field) => {
     if (!("alert" in rule)) return [];
     return Object.entries(rule[field] ?? {}).flatMap(([name, template]) => {
-      const fault = typeof template === "string" ? templateFault(template) : undefined;
-      return fault === undefined ? [] : [{ key: `${at}, ${field}.${name}`, text: fault }];
+      const error = typeof template === "string" ? templateError(template) : undefined;
+      return error === undefined ? [] : [{ key: `${at}, ${field}.${name}`, text: error }];
     });
   });
   return [...wrong.map(({ line, column, text }) => ({ key: `${at}, expr at ${line}:${column}:`, text })), ...templates];
@@ -178,9 +178,9 @@ function formProblems(issues: readonly z.core.$ZodIssue[], key: string, value: u
     }
     const names = issue.code === "invalid_key" ? issue.issues.map(({ message }) => message) : [issue.message];
     const path = issue.path.map(String).join(".");
-    const got = issue.path.reduce<unknown>((node, part) => (node as Record<PropertyKey, unknown>)[part], value);
-    const found = typeof got === "object" && got !== null ? kindOf(got) : JSON.stringify(got)?.slice(0, 60);
-    const shown = got === undefined ? "is missing" : `is ${found}`;
+    const actual = issue.path.reduce<unknown>((node, part) => (node as Record<PropertyKey, unknown>)[part], value);
+    const found = typeof actual === "object" && actual !== null ? kindOf(actual) : JSON.stringify(actual)?.slice(0, 60);
+    const shown = actual === undefined ? "is missing" : `is ${found}`;
     return names.map((message) => ({ key, text: `${path} ${shown}, but must be ${message}`.trim() }));
   });
 }

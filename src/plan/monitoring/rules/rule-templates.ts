@@ -25,7 +25,7 @@ const given = ["labels", "externalLabels", "externalURL", "value"];
 const opening = /^(?:if|range|with|define|block)\b/;
 
 /** An error in the template of a label or an annotation, for which Prometheus would reject the whole file. */
-export function templateFault(text: string): string | undefined {
+export function templateError(text: string): string | undefined {
   const variables = [...given];
   let open = 0;
   for (let from = text.indexOf("{{"); from !== -1; from = text.indexOf("{{", from)) {
@@ -35,7 +35,7 @@ export function templateFault(text: string): string | undefined {
     if (!action) return `has a {{ without }} at "${text.slice(from, from + 30)}"; close it`;
     from += action[0].length;
     const code = (action[1] ?? "").replace(/"(?:\\.|[^"\\])*"|`[^`]*`|\/\*.*?\*\//gs, '""');
-    const wrong = codeFault(code, variables);
+    const wrong = codeError(code, variables);
     if (wrong !== undefined) return `${wrong} in ${action[0]}`.replace(/^(.*); (.*) in (\{\{.*)$/s, "$1 in $3; $2");
     if (opening.test(code)) open++;
     if (/^end\b/.test(code)) open--;
@@ -45,7 +45,7 @@ export function templateFault(text: string): string | undefined {
 }
 
 /** Also appends the variables that the code declares to `variables`. */
-function codeFault(code: string, variables: string[]): string | undefined {
+function codeError(code: string, variables: string[]): string | undefined {
   if (code === "") return "is empty; add an expression";
   if (/[^\S \t\r\n]/.test(code)) return "has a special space character; retype it";
   const [, before, label] = /([$\w.]+)\.([A-Za-z_]\w*-[\w-]*)/.exec(code) ?? [];

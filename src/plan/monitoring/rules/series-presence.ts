@@ -1,10 +1,10 @@
 import type { SyntaxNode } from "@lezer/common";
 import { parser } from "@prometheus-io/lezer-promql";
 import { parseYaml } from "../../util/index.ts";
-import { inJavaScript, re2Fault, unquoted } from "../promql/index.ts";
+import { inJavaScript, re2Error, unquoted } from "../promql/index.ts";
 
 /** The sources of a stack's series. */
-export interface SeriesMakers {
+export interface SeriesSources {
   /** Names of its scrape jobs. */
   readonly jobs: readonly string[];
   /** Its rule files, by name: those of data/rules, the user's, and generated ones. They are already checked. */
@@ -31,7 +31,7 @@ interface Matcher {
 }
 
 /** Series whose selectors need no job, by name prefix, each with an expression that has a result if they exist. */
-const makersByName: Readonly<Record<string, string>> = {
+const providersByName: Readonly<Record<string, string>> = {
   application_: 'up{job="business-metrics"}',
   certmanager_: 'up{job=~".*cert-?manager.*"}',
   istio_: 'up{job="istio-proxy"}',
@@ -54,7 +54,7 @@ function remembered<Value>(all: Map<string, Value>, text: string, read: (text: s
 }
 
 /** Returns a test for whether an expression can ever have a result in a stack, based on the sources of its series. */
-export function seriesPresence({ jobs, rules }: SeriesMakers): (expression: string) => boolean {
+export function seriesPresence({ jobs, rules }: SeriesSources): (expression: string) => boolean {
   const all = Object.entries(rules).flatMap(([file, text]) => remembered(readRules, text, () => rulesIn(text, file)));
   const recorded = Map.groupBy(all, ({ record }) => record);
   const known = new Map<string, boolean>();
@@ -76,7 +76,7 @@ export function seriesPresence({ jobs, rules }: SeriesMakers): (expression: stri
 
   const selected = (expression: string, node: SyntaxNode, outer: readonly Matcher[]): boolean => {
     const { name, matchers } = selectorOf(expression, node);
-    const isMeant = ({ labels = {} }: ParsedRule) =>
+    const isIntended = ({ labels = {} }: ParsedRule) =>
       [...matchers, ...outer].every(({ label, fits }) => labels[label] === undefined || fits(labels[label]));
     if (name === "ALERTS") {
       const named = matchers.filter(({ label }) => label === "alertname");
@@ -84,29 +84,29 @@ export function seriesPresence({ jobs, rules }: SeriesMakers): (expression: stri
         (rule) =>
           rule.alert !== undefined &&
           named.every(({ fits }) => fits(rule.alert ?? "")) &&
-          isMeant(rule) &&
+          isIntended(rule) &&
           canBe(rule.expr),
       );
     }
     const rulesOfName = recorded.get(name);
     if (rulesOfName !== undefined)
-      return rulesOfName.some((rule) => isMeant(rule) && canBe(rule.expr, [...matchers, ...outer]));
+      return rulesOfName.some((rule) => isIntended(rule) && canBe(rule.expr, [...matchers, ...outer]));
     // Series that are only recorded from the configuration do not exist if it has no rule for them.
     if (name.startsWith("quorum:")) return false;
     const ofJob = matchers.filter(({ label }) => label === "job");
     if (ofJob.length > 0) return jobs.some((job) => ofJob.every(({ fits }) => fits(job)));
-    const maker = Object.entries(makersByName).find(([prefix]) => name.startsWith(prefix))?.[1];
-    return maker === undefined || isThere(maker);
+    const maker = Object.entries(providersByName).find(([prefix]) => name.startsWith(prefix))?.[1];
+    return maker === undefined || exists(maker);
   };
 
-  const isThere = (expression: string): boolean => {
+  const exists = (expression: string): boolean => {
     const before = known.get(expression);
     if (before !== undefined) return before;
     const result = canBe(expression);
     known.set(expression, result);
     return result;
   };
-  return isThere;
+  return exists;
 }
 
 function childrenOf(node: SyntaxNode): SyntaxNode[] {
@@ -120,12 +120,12 @@ function selectorOf(expression: string, selector: SyntaxNode): { name: string; m
   const matchers = (selector.getChild("LabelMatchers")?.getChildren("UnquotedLabelMatcher") ?? []).map(
     (matcher): Matcher => {
       const operator = textOf(matcher.getChild("MatchOp"));
-      const wanted = unquoted(textOf(matcher.getChild("StringLiteral")));
+      const desired = unquoted(textOf(matcher.getChild("StringLiteral")));
       const isPattern = operator.endsWith("~");
       // A dashboard variable can have any value.
-      const isOpen = /\$\{?\w/.test(wanted) || (isPattern && re2Fault(wanted) !== undefined);
-      const pattern = isPattern && !isOpen ? inJavaScript(`^(?:${wanted})$`) : undefined;
-      const isSame = (value: string) => pattern?.test(value) ?? value === wanted;
+      const isOpen = /\$\{?\w/.test(desired) || (isPattern && re2Error(desired) !== undefined);
+      const pattern = isPattern && !isOpen ? inJavaScript(`^(?:${desired})$`) : undefined;
+      const isSame = (value: string) => pattern?.test(value) ?? value === desired;
       return {
         label: textOf(matcher.getChild("LabelName")),
         fits: (value) => isOpen || isSame(value) !== operator.startsWith("!"),

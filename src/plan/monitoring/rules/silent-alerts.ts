@@ -1,5 +1,5 @@
 import type { Problem } from "../../util/index.ts";
-import { type Heard, isHeard } from "./alertmanager-checks.ts";
+import { type ReceiverFilter, hasReceiver } from "./alertmanager-checks.ts";
 
 /** Settings of a stack that determine whether its alerts reach someone. */
 interface AlertPath {
@@ -12,7 +12,7 @@ interface AlertPath {
     readonly alertmanager: {
       readonly enabled: boolean;
       readonly unattended: boolean;
-      readonly receivers: Readonly<Record<string, Heard>>;
+      readonly receivers: Readonly<Record<string, ReceiverFilter>>;
     };
   };
 }
@@ -31,7 +31,9 @@ function missingStep({ monitoring: { prometheus, existing, alertmanager } }: Ale
   if (Object.keys(alertmanager.receivers).length === 0)
     return `add ${key}.alertmanager.receivers, such as oncall: { webhook: { url: https://alerts.example.com/hook } }`;
   if (!alertmanager.enabled) return `enable ${key}.alertmanager`;
-  return isHeard("critical", alertmanager.receivers) ? undefined : "add a receiver for all alerts of severity critical";
+  return hasReceiver("critical", alertmanager.receivers)
+    ? undefined
+    : "add a receiver for all alerts of severity critical";
 }
 
 /** Set if a stack has alerts or receivers, but notifies no one. An owned cluster with a Prometheus is rejected for that. */

@@ -3,11 +3,11 @@ import { balancerJob, eventsJob } from "../../control-plane/balancer/index.ts";
 import type { ControlPlaneLayout, ControlPlaneTarget } from "../../control-plane/layout/index.ts";
 import {
   apiServerFamilies,
-  apiServerLeftOutBuckets,
+  apiServerDroppedBuckets,
   balancerFamilies,
   containerFamilies,
   controllerManagerFamilies,
-  etcdLeftOut,
+  etcdDropped,
   kubeletFamilies,
   kubeProxyFamilies,
   machineFamilies,
@@ -15,10 +15,10 @@ import {
   schedulerFamilies,
 } from "./kept-series.ts";
 import {
-  accountFolder,
+  accountDirectory,
   accountToken,
   keep,
-  leaveOut,
+  dropMetrics,
   oneOf,
   podJob,
   type Relabelling,
@@ -26,7 +26,7 @@ import {
 } from "./scrape-job.ts";
 
 /** Settings that determine how the cluster itself is scraped. */
-export interface ClusterNeeds {
+export interface ClusterInputs {
   readonly monitoring: { readonly metricsServer: { readonly kubeletInsecureTls: boolean } };
   readonly controlPlane:
     | { readonly mode: "existing" }
@@ -41,14 +41,14 @@ export interface ClusterNeeds {
 const systemNamespace = "kube-system";
 const apiServerNamespace = "default";
 const token = { authorization: { credentials_file: accountToken } };
-const clusterAuthority = { ca_file: `${accountFolder}/ca.crt` };
+const clusterAuthority = { ca_file: `${accountDirectory}/ca.crt` };
 const nodeLabel = { source_labels: ["__meta_kubernetes_node_name"], target_label: "node" };
 
 /**
  * Scrape jobs for a cluster that the stack owns: its nodes, API servers and DNS, and the rest of its control plane if
  * it is reachable.
  */
-export function clusterJobs(needs: ClusterNeeds): ScrapeJob[] {
+export function clusterJobs(needs: ClusterInputs): ScrapeJob[] {
   const { controlPlane } = needs;
   const targets = controlPlane.mode === "kubeadm" ? (controlPlane.layout?.targets ?? {}) : {};
   const jobs = [
@@ -65,7 +65,7 @@ function layoutJobs(targets: ControlPlaneLayout["targets"]): ScrapeJob[] {
   const undiscovered = { kubernetes_sd_configs: [], relabel_configs: [] };
   return [
     // The etcd of events has its own job: in a common one its members would count towards the other cluster's quorum.
-    { job_name: eventsJob, ...undiscovered, metric_relabel_configs: [leaveOut(etcdLeftOut)] },
+    { job_name: eventsJob, ...undiscovered, metric_relabel_configs: [dropMetrics(etcdDropped)] },
     // The API servers' HAProxy on each host: a host that is down stays a target.
     { job_name: balancerJob, ...undiscovered, metric_relabel_configs: [keep(balancerFamilies)] },
   ].filter(({ job_name }) => targets[job_name]?.[0] !== undefined);
@@ -89,7 +89,7 @@ function atTargets(job: ScrapeJob, targets: readonly ControlPlaneTarget[] | unde
 }
 
 /** Kubelets and their container metrics. Their certificates are signed by the cluster's CA, unless configured otherwise. */
-function nodeJobs({ monitoring, controlPlane }: ClusterNeeds): ScrapeJob[] {
+function nodeJobs({ monitoring, controlPlane }: ClusterInputs): ScrapeJob[] {
   const unsigned =
     monitoring.metricsServer.kubeletInsecureTls ||
     (controlPlane.mode === "kubeadm" && controlPlane.kubelet["serverTLSBootstrap"] === false);
@@ -141,7 +141,7 @@ function apiServerJobs(): ScrapeJob[] {
         {
           action: "drop",
           source_labels: ["__name__", "le"],
-          regex: `apiserver_request_sli_duration_seconds_bucket;${leftOutBuckets()}`,
+          regex: `apiserver_request_sli_duration_seconds_bucket;${skippedBuckets()}`,
         },
       ],
     },
@@ -149,9 +149,9 @@ function apiServerJobs(): ScrapeJob[] {
 }
 
 /** Prometheus normalizes integer bounds, as in 3.0. */
-function leftOutBuckets(): string {
+function skippedBuckets(): string {
   return oneOf(
-    apiServerLeftOutBuckets.map((bound) => `${bound.replace(".", "\\.")}${bound.includes(".") ? "" : "(\\.0)?"}`),
+    apiServerDroppedBuckets.map((bound) => `${bound.replace(".", "\\.")}${bound.includes(".") ? "" : "(\\.0)?"}`),
   );
 }
 
@@ -159,7 +159,7 @@ function leftOutBuckets(): string {
  * Ports that kubeadm binds to loopback are only reachable with `quorum:controlPlane.metrics`, so never on an existing
  * cluster.
  */
-function isReachable({ controlPlane }: ClusterNeeds): boolean {
+function isReachable({ controlPlane }: ClusterInputs): boolean {
   return controlPlane.mode === "kubeadm" && controlPlane.metrics;
 }
 
@@ -174,7 +174,7 @@ function controlPlaneJobs(): ScrapeJob[] {
   const member = (component: string, port: number) =>
     podJob(component, systemNamespace, { component, tier: "control-plane" }, port);
   return [
-    { ...member("etcd", nodePorts.etcd), metric_relabel_configs: [leaveOut(etcdLeftOut)] },
+    { ...member("etcd", nodePorts.etcd), metric_relabel_configs: [dropMetrics(etcdDropped)] },
     {
       ...member("kube-controller-manager", nodePorts.controllerManager),
       ...secure,

@@ -3,7 +3,7 @@ import type { KubeletConfig, ObjectList } from "../../cluster/index.ts";
 import type { OwnTarget } from "./own-targets.ts";
 
 /** Properties of a cluster that are detected if the stack file does not set them. */
-export interface FoundCluster {
+export interface DetectedCluster {
   readonly nodes?: number | undefined;
   readonly pods?: number | undefined;
   /** Whether its kubelets have self-signed serving certificates. */
@@ -24,7 +24,7 @@ export function countOf({ metadata, items }: CountedList): number {
 }
 
 /** The fields of a kubelet's configuration that determine its certificate, from /configz. */
-export interface KubeletAnswer {
+export interface KubeletConfigz {
   readonly kubeletconfig?: KubeletConfig;
 }
 
@@ -32,7 +32,7 @@ export interface KubeletAnswer {
  * Whether a kubelet's certificate is self-signed. It is, unless the kubelet requests one from the cluster or is configured with
  * one: clusters of kubeadm, and so kind and minikube, do neither. Azure configures its older nodes with a self-signed one.
  */
-export function signsItself({ kubeletconfig = {} }: KubeletAnswer): boolean {
+export function isSelfSigned({ kubeletconfig = {} }: KubeletConfigz): boolean {
   const { serverTLSBootstrap = false, tlsCertFile = "" } = kubeletconfig;
   if (serverTLSBootstrap) return false;
   return tlsCertFile === "" || tlsCertFile === "/etc/kubernetes/certs/kubeletserver.crt";
@@ -51,13 +51,13 @@ const known: Readonly<Record<string, string>> = {
   contour: "metrics",
 };
 /** Prefix of annotations with which their pods can declare it themselves, such as `prometheus.io/port`. */
-const said = "prometheus.io/";
+const output = "prometheus.io/";
 
 const nameLabel = "app.kubernetes.io/name";
 /** Label selector for their pods. */
 export const knownPrograms = `${nameLabel} in (${Object.keys(known).join(",")})`;
 
-export interface FoundPod {
+export interface DetectedPod {
   readonly metadata: {
     readonly namespace: string;
     readonly labels?: Readonly<Record<string, string>>;
@@ -74,40 +74,41 @@ export interface FoundPod {
  *
  * @param others the stack's namespaces, whose targets are already configured
  */
-export function knownTargets(pods: readonly FoundPod[], others: readonly string[]): OwnTarget[] {
+export function knownTargets(pods: readonly DetectedPod[], others: readonly string[]): OwnTarget[] {
   const found = pods.flatMap(({ metadata, spec }): OwnTarget[] => {
     const { namespace, labels = {}, annotations = {} } = metadata;
     const name = labels[nameLabel] ?? "";
     const ports = spec.containers.flatMap((container) => container.ports ?? []);
-    const declared = ports.find((one) => one.name === known[name])?.containerPort;
-    const port = annotations[`${said}scrape`] === "true" ? Number(annotations[`${said}port`] ?? declared) : declared;
+    const declared = ports.find((item) => item.name === known[name])?.containerPort;
+    const port =
+      annotations[`${output}scrape`] === "true" ? Number(annotations[`${output}port`] ?? declared) : declared;
     if (port === undefined || Number.isNaN(port) || others.includes(namespace)) return [];
-    const path = annotations[`${said}path`] ?? "/metrics";
+    const path = annotations[`${output}path`] ?? "/metrics";
     // Their metrics describe objects in other namespaces.
-    return [foundTarget(name, { namespace, labels: { [nameLabel]: name }, port }, { path, honorLabels: true })];
+    return [detectedTarget(name, { namespace, labels: { [nameLabel]: name }, port }, { path, honorLabels: true })];
   });
   return named(found);
 }
 
 /** A detected target that is not configured. */
-export function foundTarget(
+export function detectedTarget(
   job: string,
   pods: NonNullable<OwnTarget["pods"]>,
   more: Partial<Omit<OwnTarget, "job" | "pods" | "targets">> = {},
 ): OwnTarget {
   const unsaid = { params: {}, labels: {}, insecureSkipVerify: false, honorLabels: false };
-  const usual = { path: "/metrics", scheme: "http", ...unsaid } as const;
-  return { job, pods, ...usual, ...more, found: true };
+  const defaults = { path: "/metrics", scheme: "http", ...unsaid } as const;
+  return { job, pods, ...defaults, ...more, found: true };
 }
 
 /** Removes duplicates, and gives each target a unique name. */
 export function named(targets: readonly OwnTarget[]): OwnTarget[] {
-  const once = [...new Map(targets.map((one) => [JSON.stringify(one), one])).values()];
+  const once = [...new Map(targets.map((target) => [JSON.stringify(target), target])).values()];
   const jobs = Map.groupBy(once, ({ job }) => job);
   return [...jobs.values()].flatMap((same) =>
     same.length === 1
       ? same
-      : same.map((one) => ({ ...one, job: `${one.job}-${one.pods?.namespace ?? ""}-${one.pods?.port ?? ""}` })),
+      : same.map((item) => ({ ...item, job: `${item.job}-${item.pods?.namespace ?? ""}-${item.pods?.port ?? ""}` })),
   );
 }
 
@@ -127,9 +128,9 @@ interface Known {
  * @param given names of the monitoring's settings in the stack file, by component
  * @param jobs names of the stack's existing jobs
  */
-export function withFound<Stack extends Known>(
+export function withDetected<Stack extends Known>(
   { controlPlane, monitoring }: Stack,
-  found: FoundCluster,
+  found: DetectedCluster,
   { given, jobs }: { readonly given: Readonly<Record<string, readonly string[]>>; readonly jobs: readonly string[] },
 ): Pick<Stack, "controlPlane" | "monitoring"> {
   const { prometheus, metricsServer } = monitoring;
@@ -138,8 +139,8 @@ export function withFound<Stack extends Known>(
   );
   const scrape = found.scrape
     .filter(({ pods }) => !watched.includes(`${pods?.namespace ?? ""}:${pods?.port ?? ""}`))
-    .map((one) => (jobs.includes(one.job) ? { ...one, job: `${one.job}-${one.pods?.namespace ?? ""}` } : one));
-  const saidOfKubelets = given["metricsServer"]?.includes("kubeletInsecureTls") === true;
+    .map((item) => (jobs.includes(item.job) ? { ...item, job: `${item.job}-${item.pods?.namespace ?? ""}` } : item));
+  const kubeletMessage = given["metricsServer"]?.includes("kubeletInsecureTls") === true;
   const { nodes, pods, kubeletsSignThemselves = metricsServer.kubeletInsecureTls } = found;
   return {
     controlPlane:
@@ -149,7 +150,7 @@ export function withFound<Stack extends Known>(
     monitoring: {
       ...monitoring,
       prometheus: { ...prometheus, scrape: [...prometheus.scrape, ...scrape] },
-      metricsServer: saidOfKubelets ? metricsServer : { ...metricsServer, kubeletInsecureTls: kubeletsSignThemselves },
+      metricsServer: kubeletMessage ? metricsServer : { ...metricsServer, kubeletInsecureTls: kubeletsSignThemselves },
     },
   };
 }

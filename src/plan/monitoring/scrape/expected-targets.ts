@@ -1,4 +1,4 @@
-import { apiInstances, etcdMembers, type KubeadmSettings, placeComponents } from "../../control-plane/layout/index.ts";
+import { apiInstances, etcdMembers, type KubeadmSettings, assignComponents } from "../../control-plane/layout/index.ts";
 
 /**
  * Expected number of targets for the jobs of a control plane that the stack creates: a component that disappears is no
@@ -10,7 +10,7 @@ export function expectedTargets({
   readonly controlPlane: { readonly mode: "existing" } | ({ readonly mode: "kubeadm" } & KubeadmSettings);
 }): Readonly<Record<string, number>> {
   if (controlPlane.mode === "existing") return {};
-  const placements = placeComponents(controlPlane);
+  const placements = assignComponents(controlPlane);
   const members = etcdMembers(controlPlane, placements).filter(({ cluster }) => cluster === "main");
   const sets = apiInstances(controlPlane, placements).length;
   return {

@@ -1,16 +1,16 @@
-export { credentialFiles, credentialsFolder } from "./scrape-credentials.ts";
+export { credentialFiles, credentialsDirectory } from "./scrape-credentials.ts";
 export { expectedTargets } from "./expected-targets.ts";
 export {
   type CountedList,
   countOf,
-  type FoundCluster,
-  type FoundPod,
+  type DetectedCluster,
+  type DetectedPod,
   knownPrograms,
   knownTargets,
-  type KubeletAnswer,
+  type KubeletConfigz,
   named,
-  signsItself,
-  withFound,
+  isSelfSigned,
+  withDetected,
 } from "./detected-cluster.ts";
 export { steadyInterval } from "./intervals.ts";
 export { containerFamilies, kubeletFamilies, machineFamilies, podFamilies } from "./kept-series.ts";
@@ -21,6 +21,6 @@ export { type OwnTarget, ownTargetConnections } from "./own-targets.ts";
 export * from "./prometheus.ts";
 export { remoteName, type RemoteWrite, remoteWriteConnections } from "./remote-write.ts";
 export { oneOf, type Relabelling, type ScrapeJob } from "./scrape-job.ts";
-export { expectedJobs, type ScrapedService, scrapeJobs, type ScrapeNeeds } from "./scrape-jobs.ts";
-export { scrapeRights } from "./scrape-permissions.ts";
+export { expectedJobs, type ScrapedService, scrapeJobs, type ScrapeInputs } from "./scrape-jobs.ts";
+export { scrapePermissions } from "./scrape-permissions.ts";
 export { scrapedPods } from "./scraping.ts";

@@ -54,7 +54,7 @@ export const apiServerFamilies = [
  *
  * @see https://github.com/kubernetes/community/blob/master/sig-scalability/slos/api_call_latency.md
  */
-export const apiServerLeftOutBuckets = [
+export const apiServerDroppedBuckets = [
   "0.05",
   "0.2",
   "0.6",
@@ -151,7 +151,7 @@ export const kubeProxyFamilies = [
 ];
 
 /** Metrics of etcd that are dropped: they are for its developers, or details of the Go runtime. */
-export const etcdLeftOut = [
+export const etcdDropped = [
   "etcd_debugging_.*_bucket",
   "go_(cpu|gc|godebug|memory|sched|sync)_.*",
   "grpc_server_msg_(received|sent)_total",

@@ -1,4 +1,4 @@
-import type { Party } from "../../calls/index.ts";
+import type { Peer } from "../../calls/index.ts";
 import {
   cniAgent,
   egressGateway,
@@ -14,7 +14,7 @@ import { cniFamilies, istiodFamilies, proxyFamilies } from "./kept-series.ts";
 import { keep, podJob, type Relabelling, type ScrapeJob, selectedJob } from "./scrape-job.ts";
 
 /** Settings of a stack that determine which parts of its mesh are scraped. */
-export interface MeshJobNeeds extends Slice<StackKeys, "namespaces.*" | "ingress.controller"> {
+export interface MeshJobInputs extends Slice<StackKeys, "namespaces.*" | "ingress.controller"> {
   readonly mesh?: MeshOfJobs | undefined;
 }
 
@@ -53,7 +53,7 @@ export const securePods: Relabelling = {
  * Scrape jobs for the proxies of services and for Istio's components. Proxies of Jobs are excluded, as they end before
  * their metrics are meaningful.
  */
-export function meshJobs({ ingress, mesh, namespaces }: MeshJobNeeds): ScrapeJob[] {
+export function meshJobs({ ingress, mesh, namespaces }: MeshJobInputs): ScrapeJob[] {
   if (!isMeshed(mesh)) return [];
   const selector = `${meshedLabel},!batch.kubernetes.io/job-name`;
   const proxies: ScrapeJob = {
@@ -64,7 +64,7 @@ export function meshJobs({ ingress, mesh, namespaces }: MeshJobNeeds): ScrapeJob
     metric_relabel_configs: [keep(proxyFamilies)],
   };
   if (mesh.mode === "existing") return [proxies];
-  const gatewayJob = ({ app, place }: Party): ScrapeJob => ({
+  const gatewayJob = ({ app, place }: Peer): ScrapeJob => ({
     ...podJob(app, namespaces[place], { app }, meshPorts.proxyStats),
     metrics_path: proxyStatsPath,
     metric_relabel_configs: [keep(proxyFamilies)],

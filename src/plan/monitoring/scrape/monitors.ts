@@ -1,7 +1,7 @@
 import { type Selector, selects } from "../../objects/index.ts";
 import type { Container, Labels } from "../../calls/index.ts";
 import type { ServiceSpec } from "../../manifests/index.ts";
-import { foundTarget } from "./detected-cluster.ts";
+import { detectedTarget } from "./detected-cluster.ts";
 import type { OwnTarget } from "./own-targets.ts";
 
 interface Metadata {
@@ -77,8 +77,8 @@ function follow(
   const { kind, metadata, spec } = monitor;
   const name = `${kind} ${metadata.namespace}/${metadata.name}`;
   const { any = false, matchNames = [metadata.namespace] } = spec.namespaceSelector ?? {};
-  const isChosen = (one: { readonly metadata: Metadata }) =>
-    (any || matchNames.includes(one.metadata.namespace)) && selects(spec.selector, one.metadata.labels ?? {});
+  const isChosen = (item: { readonly metadata: Metadata }) =>
+    (any || matchNames.includes(item.metadata.namespace)) && selects(spec.selector, item.metadata.labels ?? {});
   const { fallbackScrapeProtocol } = spec;
   const endpoints = (kind === "ServiceMonitor" ? spec.endpoints : spec.podMetricsEndpoints) ?? [];
   const open = endpoints.filter((endpoint) => credentials.every((field) => endpoint[field] === undefined));
@@ -88,7 +88,7 @@ function follow(
     places.flatMap(({ job, namespace, labels, portOf }): OwnTarget[] => {
       const port = portOf(endpoint, pods);
       const fields = { ...fieldsOf(endpoint), ...(fallbackScrapeProtocol !== undefined && { fallbackScrapeProtocol }) };
-      return port === undefined ? [] : [foundTarget(job, { namespace, labels, port }, fields)];
+      return port === undefined ? [] : [detectedTarget(job, { namespace, labels, port }, fields)];
     }),
   );
   return {
@@ -114,7 +114,7 @@ function fieldsOf({ path = "/metrics", scheme, params = {}, tlsConfig, honorLabe
   };
 }
 
-interface Place {
+interface MonitorLocation {
   readonly job: string;
   readonly namespace: string;
   readonly labels: Labels;
@@ -122,25 +122,25 @@ interface Place {
 }
 
 /** As in the operator, the job is named after the Service. */
-function ofService({ metadata: { name, namespace }, spec }: MonitoredService): Place {
+function ofService({ metadata: { name, namespace }, spec }: MonitoredService): MonitorLocation {
   const labels = spec.selector ?? {};
   return {
     job: name,
     namespace,
     labels,
     portOf: ({ port, targetPort }, pods) => {
-      const named = spec.ports?.find((one) => one.name === port);
-      const wanted = targetPort ?? named?.targetPort ?? named?.port;
-      if (typeof wanted !== "string") return wanted;
+      const named = spec.ports?.find((item) => item.name === port);
+      const desired = targetPort ?? named?.targetPort ?? named?.port;
+      if (typeof desired !== "string") return desired;
       const behind = pods.filter(
         (pod) => pod.metadata.namespace === namespace && selects({ matchLabels: labels }, pod.metadata.labels ?? {}),
       );
-      return declaredPort(behind, wanted);
+      return declaredPort(behind, desired);
     },
   };
 }
 
-function ofPods({ metadata: { name }, spec }: Monitor, pods: readonly MonitoredPod[]): Place[] {
+function ofPods({ metadata: { name }, spec }: Monitor, pods: readonly MonitoredPod[]): MonitorLocation[] {
   const labels = spec.selector?.matchLabels ?? {};
   return [...Map.groupBy(pods, (pod) => pod.metadata.namespace)].map(([namespace, own]) => ({
     job: name,
@@ -155,5 +155,5 @@ function declaredPort(pods: readonly MonitoredPod[], name: string | undefined): 
   return pods
     .flatMap(({ spec }) => spec.containers)
     .flatMap(({ ports = [] }) => ports)
-    .find((one) => one.name === name)?.containerPort;
+    .find((item) => item.name === name)?.containerPort;
 }

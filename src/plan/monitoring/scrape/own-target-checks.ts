@@ -1,15 +1,15 @@
-import { type Place, placeNamed } from "../../calls/index.ts";
+import { type NamespaceRole, roleOfNamespace } from "../../calls/index.ts";
 import type { Problem } from "../../util/index.ts";
 import type { Credentials } from "./scrape-credentials.ts";
 import type { OwnTarget } from "./own-targets.ts";
 import type { RemoteWrite } from "./remote-write.ts";
 
 /** Context that the user's own targets are checked against. */
-export interface TargetSurroundings {
+export interface TargetContext {
   readonly platform: "owned" | "shared";
   /** Rejects placeholders for unset values. */
   readonly complete: boolean;
-  readonly namespaces: Readonly<Record<Place, string>>;
+  readonly namespaces: Readonly<Record<NamespaceRole, string>>;
   /** Names of all jobs of the stack's Prometheus, including those of these targets. */
   readonly jobs: readonly string[];
 }
@@ -19,31 +19,31 @@ const key = "quorum:monitoring.prometheus";
 /** Problems in additional scrape targets, and in remote write endpoints. */
 export function ownTargetProblems(
   { scrape, remoteWrite }: { readonly scrape: readonly OwnTarget[]; readonly remoteWrite: readonly RemoteWrite[] },
-  around: TargetSurroundings,
+  context: TargetContext,
 ): Problem[] {
   return [
-    ...scrape.flatMap((one, index) => targetProblems(`${key}.scrape.${index}`, one, around)),
-    ...remoteWrite.flatMap((one, index) => credentialProblems(`${key}.remoteWrite.${index}`, one, around)),
+    ...scrape.flatMap((item, index) => targetProblems(`${key}.scrape.${index}`, item, context)),
+    ...remoteWrite.flatMap((item, index) => credentialProblems(`${key}.remoteWrite.${index}`, item, context)),
   ];
 }
 
-function targetProblems(at: string, target: OwnTarget, around: TargetSurroundings): Problem[] {
+function targetProblems(at: string, target: OwnTarget, context: TargetContext): Problem[] {
   const { job, targets, pods } = target;
-  const problems = credentialProblems(at, target, around);
+  const problems = credentialProblems(at, target, context);
   if ((targets === undefined) === (pods === undefined)) {
-    const got = targets === undefined ? "has neither targets nor pods" : "has both targets and pods";
-    problems.push({ key: at, text: `${got}, but exactly one of them is required; set one` });
+    const actual = targets === undefined ? "has neither targets nor pods" : "has both targets and pods";
+    problems.push({ key: at, text: `${actual}, but exactly one of them is required; set one` });
   }
   if (targets?.length === 0) problems.push({ key: `${at}.targets`, text: "is empty; add an address, or remove it" });
-  if (around.jobs.filter((name) => name === job).length > 1)
+  if (context.jobs.filter((name) => name === job).length > 1)
     problems.push({ key: `${at}.job`, text: `is "${job}", but another job has that name; rename it` });
   if (pods === undefined) return problems;
-  const place = placeNamed(pods.namespace, around.namespaces);
+  const place = roleOfNamespace(pods.namespace, context.namespaces);
   if (place !== undefined) {
     const text = `is "${pods.namespace}", but that is quorum:namespaces.${place}, whose services are scraped with their setting scrape; use that`;
     problems.push({ key: `${at}.pods.namespace`, text });
   }
-  if (around.platform === "shared") {
+  if (context.platform === "shared") {
     const text =
       "is set, but on a shared platform Prometheus does not discover pods in other namespaces; set their addresses as targets";
     problems.push({ key: `${at}.pods`, text });
@@ -51,7 +51,7 @@ function targetProblems(at: string, target: OwnTarget, around: TargetSurrounding
   return problems;
 }
 
-function credentialProblems(at: string, credentials: Credentials, { complete }: TargetSurroundings): Problem[] {
+function credentialProblems(at: string, credentials: Credentials, { complete }: TargetContext): Problem[] {
   const { username, password, bearerToken } = credentials;
   const problems = Object.entries({ password, bearerToken }).flatMap(([name, value]): Problem[] =>
     complete && typeof value === "string" && value.startsWith("unset:")

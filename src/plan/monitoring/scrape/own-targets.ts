@@ -1,4 +1,4 @@
-import { type Connection, type Party, tcp, toAddress } from "../../calls/index.ts";
+import { type Connection, type Peer, tcp, toAddress } from "../../calls/index.ts";
 import type { ValueOf } from "../../../config/schema/slice.ts";
 import type { scrape } from "../../../config/schema/prometheus.ts";
 import { credentialFields, type Credentials } from "./scrape-credentials.ts";
@@ -14,18 +14,18 @@ export interface OwnTarget
 }
 
 /** Scrape jobs for these targets. */
-export function ownTargetJobs(wanted: readonly OwnTarget[]): ScrapeJob[] {
-  return wanted.map((one): ScrapeJob => {
-    const { job, targets = [], pods, path, scheme, params, labels, insecureSkipVerify, honorLabels } = one;
+export function ownTargetJobs(desired: readonly OwnTarget[]): ScrapeJob[] {
+  return desired.map((item): ScrapeJob => {
+    const { job, targets = [], pods, path, scheme, params, labels, insecureSkipVerify, honorLabels } = item;
     const common = {
       job_name: job,
       ...(path !== "/metrics" && { metrics_path: path }),
       ...(scheme === "https" && { scheme }),
       ...(honorLabels && ({ honor_labels: true } as const)),
-      ...(one.fallbackScrapeProtocol !== undefined && { fallback_scrape_protocol: one.fallbackScrapeProtocol }),
+      ...(item.fallbackScrapeProtocol !== undefined && { fallback_scrape_protocol: item.fallbackScrapeProtocol }),
       ...(Object.keys(params).length > 0 && { params }),
       ...(insecureSkipVerify && { tls_config: { insecure_skip_verify: true } as const }),
-      ...credentialFields("scrape", job, one),
+      ...credentialFields("scrape", job, item),
     };
     if (pods === undefined)
       return { ...common, kubernetes_sd_configs: [], static_configs: [{ targets, labels }], relabel_configs: [] };
@@ -39,12 +39,12 @@ export function ownTargetJobs(wanted: readonly OwnTarget[]): ScrapeJob[] {
 }
 
 /** Connections from Prometheus to these targets. */
-export function ownTargetConnections(from: Party, wanted: readonly OwnTarget[], why: string): Connection[] {
-  return wanted.flatMap(({ job, targets = [], pods }): Connection[] => {
-    const key = `${why} (${job})`;
+export function ownTargetConnections(from: Peer, desired: readonly OwnTarget[], reason: string): Connection[] {
+  return desired.flatMap(({ job, targets = [], pods }): Connection[] => {
+    const key = `${reason} (${job})`;
     if (pods !== undefined) {
-      const { port, ...there } = pods;
-      return [tcp(from, { kind: "elsewhere", ...there }, port, key)];
+      const { port, ...exists } = pods;
+      return [tcp(from, { kind: "elsewhere", ...exists }, port, key)];
     }
     return targets.map((target) => toAddress(from, target, key));
   });

@@ -1,4 +1,4 @@
-import { type Connection, type OutboundSettings, type Party, toUrl } from "../../calls/index.ts";
+import { type Connection, type OutboundSettings, type Peer, toUrl } from "../../calls/index.ts";
 import { credentialFields, type Credentials } from "./scrape-credentials.ts";
 import { oneOf } from "./scrape-job.ts";
 
@@ -28,21 +28,21 @@ const queue = { retry_on_http_429: true };
  * `remote_write` of Prometheus' configuration. An endpoint that was down receives everything when it is back, from the
  * write-ahead log.
  */
-export function remoteWriteConfig(wanted: readonly RemoteWrite[]): readonly Readonly<Record<string, unknown>>[] {
-  return wanted.map((one, index) => ({
-    name: remoteName(one, index),
-    url: one.url,
-    ...(Object.keys(one.headers).length > 0 && { headers: one.headers }),
-    ...(one.insecureSkipVerify && { tls_config: { insecure_skip_verify: true } }),
-    ...credentialFields("remote-write", remoteName(one, index), one),
+export function remoteWriteConfig(desired: readonly RemoteWrite[]): readonly Readonly<Record<string, unknown>>[] {
+  return desired.map((item, index) => ({
+    name: remoteName(item, index),
+    url: item.url,
+    ...(Object.keys(item.headers).length > 0 && { headers: item.headers }),
+    ...(item.insecureSkipVerify && { tls_config: { insecure_skip_verify: true } }),
+    ...credentialFields("remote-write", remoteName(item, index), item),
     queue_config: queue,
-    ...(one.keep.length > 0 && {
-      write_relabel_configs: [{ action: "keep", source_labels: ["__name__"], regex: oneOf(one.keep) }],
+    ...(item.keep.length > 0 && {
+      write_relabel_configs: [{ action: "keep", source_labels: ["__name__"], regex: oneOf(item.keep) }],
     }),
   }));
 }
 
 /** Connections from Prometheus to these endpoints. */
-export function remoteWriteConnections(from: Party, wanted: readonly RemoteWrite[], why: string): Connection[] {
-  return wanted.flatMap(({ url, outbound }) => toUrl(from, url, outbound, why));
+export function remoteWriteConnections(from: Peer, desired: readonly RemoteWrite[], reason: string): Connection[] {
+  return desired.flatMap(({ url, outbound }) => toUrl(from, url, outbound, reason));
 }

@@ -6,13 +6,13 @@ export interface Credentials<Text = unknown> {
 }
 
 /** Their directory; Prometheus rereads them for each request. */
-export const credentialsFolder = "/etc/prometheus-credentials";
+export const credentialsDirectory = "/etc/prometheus-credentials";
 
 type Purpose = "scrape" | "remote-write";
 
 /** Fields of a job or a remote write that point to its credentials. */
 export function credentialFields(purpose: Purpose, name: string, { username, password, bearerToken }: Credentials) {
-  const at = (kind: string) => `${credentialsFolder}/${fileOf(purpose, name, kind)}`;
+  const at = (kind: string) => `${credentialsDirectory}/${fileOf(purpose, name, kind)}`;
   return {
     ...(username !== undefined && {
       basic_auth: { username, ...(password !== undefined && { password_file: at("password") }) },
@@ -24,9 +24,9 @@ export function credentialFields(purpose: Purpose, name: string, { username, pas
 /** The files that those fields refer to, with their content. */
 export function credentialFiles<Text>(
   purpose: Purpose,
-  wanted: readonly (Credentials<Text> & { readonly name: string })[],
+  desired: readonly (Credentials<Text> & { readonly name: string })[],
 ): Record<string, Text> {
-  const files = wanted.flatMap(({ name, password, bearerToken }): [string, Text][] => [
+  const files = desired.flatMap(({ name, password, bearerToken }): [string, Text][] => [
     ...(password === undefined ? [] : [[fileOf(purpose, name, "password"), password] as [string, Text]]),
     ...(bearerToken === undefined ? [] : [[fileOf(purpose, name, "token"), bearerToken] as [string, Text]]),
   ]);

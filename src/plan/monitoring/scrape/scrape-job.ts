@@ -33,8 +33,8 @@ export interface ScrapeJob {
  * ServiceAccount directory of Prometheus' pod, and the token in it, with which it authenticates to the cluster's own
  * components.
  */
-export const accountFolder = "/var/run/secrets/kubernetes.io/serviceaccount";
-export const accountToken = `${accountFolder}/token`;
+export const accountDirectory = "/var/run/secrets/kubernetes.io/serviceaccount";
+export const accountToken = `${accountDirectory}/token`;
 
 /** Kubernetes service discovery of targets. */
 export interface Discovery {
@@ -103,7 +103,7 @@ export function keep(families: readonly string[]): Relabelling {
 }
 
 /** Drops these families of a target's series. */
-export function leaveOut(families: readonly string[]): Relabelling {
+export function dropMetrics(families: readonly string[]): Relabelling {
   return { action: "drop", source_labels: ["__name__"], regex: oneOf(families) };
 }
 

@@ -1,6 +1,6 @@
-import { type Additions, placeOf, type SecuredPods } from "../../calls/index.ts";
+import { type ManifestSources, namespaceRoleOf, type SecuredPods } from "../../calls/index.ts";
 import type { ServiceKeys, Slice, StackKeys } from "../../../config/schema/slice.ts";
-import { additionJobs } from "./scraping.ts";
+import { manifestJobs } from "./scraping.ts";
 import {
   isMeshed,
   isServer,
@@ -8,7 +8,7 @@ import {
   parts,
   platformParts,
   type PlatformRow,
-  type ScrapedNeeds,
+  type ScrapedInputs,
   scrapedParts,
   serverName,
   serves,
@@ -17,22 +17,22 @@ import {
   type TlsServer,
 } from "../../catalog/index.ts";
 import { type PortedService, portsOf } from "../../services/index.ts";
-import { clusterJobs, type ClusterNeeds } from "./cluster-jobs.ts";
+import { clusterJobs, type ClusterInputs } from "./cluster-jobs.ts";
 import { steadyInterval } from "./intervals.ts";
 import { declaredPorts, meshJobs, meshTls, securePods } from "./mesh-jobs.ts";
 import { type OwnTarget, ownTargetJobs } from "./own-targets.ts";
 import { labelled, podJob, podLabels, type Relabelling, type ScrapeJob } from "./scrape-job.ts";
 
 /** Settings of a stack that determine what is scraped. */
-export interface ScrapeNeeds extends Slice<StackKeys, "platform" | "namespaces.*" | "ingress.controller"> {
+export interface ScrapeInputs extends Slice<StackKeys, "platform" | "namespaces.*" | "ingress.controller"> {
   readonly services: Readonly<
     Record<string, ScrapedService & { readonly type: string } & Slice<ServiceKeys, "versions?.{}">>
   >;
   /** The user's own manifests, and charts. @default none */
-  readonly additions?: Additions | undefined;
+  readonly additions?: ManifestSources | undefined;
   readonly mesh?: MeshMode | undefined;
-  readonly monitoring: ClusterNeeds["monitoring"] &
-    ScrapedNeeds & {
+  readonly monitoring: ClusterInputs["monitoring"] &
+    ScrapedInputs & {
       readonly tls?: object | undefined;
       readonly prometheus: {
         readonly scrapeIntervalSeconds: number;
@@ -40,7 +40,7 @@ export interface ScrapeNeeds extends Slice<StackKeys, "platform" | "namespaces.*
       };
       readonly grafana: { readonly enabled: boolean; readonly ingress?: object | undefined };
     };
-  readonly controlPlane: ClusterNeeds["controlPlane"];
+  readonly controlPlane: ClusterInputs["controlPlane"];
 }
 
 /** Settings of a service that determine whether and where it is scraped. */
@@ -59,7 +59,7 @@ const serviceLabels = {
  * All scrape jobs of a stack's Prometheus: services that are scraped, the stack's own components, and the cluster, if
  * it belongs to the stack. For an existing cluster, only the stack's own namespaces are scraped.
  */
-export function scrapeJobs(needs: ScrapeNeeds): ScrapeJob[] {
+export function scrapeJobs(needs: ScrapeInputs): ScrapeJob[] {
   const { scrape = [], scrapeIntervalSeconds } = needs.monitoring.prometheus;
   const steadily = steadyInterval(scrapeIntervalSeconds);
   const steady = (jobs: readonly ScrapeJob[]) =>
@@ -67,7 +67,7 @@ export function scrapeJobs(needs: ScrapeNeeds): ScrapeJob[] {
   return [
     ...steady(partJobs(needs)),
     ...serviceJobs(needs),
-    ...additionJobs(needs.additions),
+    ...manifestJobs(needs.additions),
     ...steady(meshJobs(needs)),
     ...ownTargetJobs(scrape),
     ...(needs.platform === "shared" ? [] : steady(clusterJobs(needs))),
@@ -80,9 +80,9 @@ export function scrapeJobs(needs: ScrapeNeeds): ScrapeJob[] {
  */
 export function expectedJobs(
   jobs: readonly ScrapeJob[],
-  { controlPlane, monitoring }: Pick<ScrapeNeeds, "controlPlane" | "monitoring">,
+  { controlPlane, monitoring }: Pick<ScrapeInputs, "controlPlane" | "monitoring">,
 ): string[] {
-  const found = (monitoring.prometheus.scrape ?? []).flatMap((one) => (one.found === true ? [one.job] : []));
+  const found = (monitoring.prometheus.scrape ?? []).flatMap((item) => (item.found === true ? [item.job] : []));
   const optional = [stateSelfJob, ...found, ...(controlPlane.mode === "kubeadm" ? [] : ["coredns"])];
   return jobs
     .map(({ job_name }) => job_name)
@@ -94,8 +94,8 @@ export function expectedJobs(
 export function scrapedTypes(
   services: Readonly<Record<string, { readonly scrape: boolean; readonly type: string }>>,
 ): string[] {
-  const wanted = Object.values(services).filter((service) => service.scrape);
-  return [...new Set(wanted.map((service) => service.type))].sort();
+  const desired = Object.values(services).filter((service) => service.scrape);
+  return [...new Set(desired.map((service) => service.type))].sort();
 }
 
 /** Each pod's interface has a link-local address, whose series come and go with pods and carry no information. */
@@ -104,7 +104,7 @@ const noLinkAddresses: Relabelling = {
   source_labels: ["__name__", "scope"],
   regex: "node_network_address_info;link-local",
 };
-function partJobs(needs: ScrapeNeeds): ScrapeJob[] {
+function partJobs(needs: ScrapeInputs): ScrapeJob[] {
   const { monitoring, namespaces } = needs;
   const own = scrapedParts(monitoring).map(({ name, job, party, port, path, plain }) =>
     withoutTeller({
@@ -115,7 +115,7 @@ function partJobs(needs: ScrapeNeeds): ScrapeJob[] {
     }),
   );
   const others = Object.values<PlatformRow>(platformParts)
-    .filter(({ scraped, there }) => scraped && there(needs))
+    .filter(({ scraped, enabledWhen }) => scraped && enabledWhen(needs))
     .map(({ pods: { app, place }, port }) => podJob(app, namespaces[place], { app }, port));
   return [...own, ...others];
 }
@@ -125,7 +125,7 @@ function partJobs(needs: ScrapeNeeds): ScrapeJob[] {
  */
 function secure(
   part: TlsServer,
-  { monitoring, namespaces }: ScrapeNeeds,
+  { monitoring, namespaces }: ScrapeInputs,
 ): Pick<ScrapeJob, "scheme" | "tls_config"> | undefined {
   if (!serves(part, monitoring)) return undefined;
   return {
@@ -158,12 +158,12 @@ function isAddress({ target_label }: Relabelling): boolean {
 
 const versionLabel = { version: "__meta_kubernetes_pod_label_version" };
 
-function serviceJobs({ mesh, namespaces, services }: ScrapeNeeds): ScrapeJob[] {
+function serviceJobs({ mesh, namespaces, services }: ScrapeInputs): ScrapeJob[] {
   const types = scrapedTypes(services);
   // A job with an empty list of service types would keep the services without a type.
   if (types.length === 0) return [];
   const scraped = Object.values(services).filter(({ scrape }) => scrape);
-  const names = [...new Set(scraped.map((service) => namespaces[placeOf(service)]))].sort();
+  const names = [...new Set(scraped.map((service) => namespaces[namespaceRoleOf(service)]))].sort();
   return [
     {
       job_name: "business-metrics",
@@ -178,7 +178,7 @@ function serviceJobs({ mesh, namespaces, services }: ScrapeNeeds): ScrapeJob[] {
         ...labelled(serviceLabels),
         // If services run several versions side by side, each has its own metrics.
         ...(Object.values(services).some(({ versions }) => versions !== undefined) ? labelled(versionLabel) : []),
-        ...ownPlaces(services),
+        ...ownNamespaceRoles(services),
         ...(isMeshed(mesh) ? [declaredPorts, securePods] : []),
       ],
       ...(isMeshed(mesh) && meshTls),
@@ -186,7 +186,7 @@ function serviceJobs({ mesh, namespaces, services }: ScrapeNeeds): ScrapeJob[] {
   ];
 }
 
-const oneOf = (texts: readonly string[]) => (texts.length === 1 ? (texts[0] ?? "") : `(${texts.join("|")})`);
+const oneOf = (strings: readonly string[]) => (strings.length === 1 ? (strings[0] ?? "") : `(${strings.join("|")})`);
 
 const serviceNameLabel = "__meta_kubernetes_service_name";
 
@@ -194,14 +194,14 @@ const serviceNameLabel = "__meta_kubernetes_service_name";
  * Services with metrics at a non-default path or port, and those with several ports: discovery returns a target for
  * each port, and identical targets are deduplicated.
  */
-function ownPlaces(services: ScrapeNeeds["services"]): Relabelling[] {
+function ownNamespaceRoles(services: ScrapeInputs["services"]): Relabelling[] {
   return Object.entries(services).flatMap(([name, service]) => {
     const ports = portsOf(service);
     const { path, port = ports[0]?.port } = service.scrapeAt ?? {};
     if (!service.scrape || port === undefined) return [];
-    const isElsewhere = ports.length > 1 || port !== ports[0]?.port;
+    const isRemote = ports.length > 1 || port !== ports[0]?.port;
     return [
-      ...(isElsewhere
+      ...(isRemote
         ? [
             {
               source_labels: [serviceNameLabel, "__meta_kubernetes_pod_ip"],

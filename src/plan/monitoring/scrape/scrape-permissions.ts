@@ -1,7 +1,7 @@
 import { accountToken, type ScrapeJob } from "./scrape-job.ts";
 
 /** A rule of a Role or ClusterRole. */
-export interface RightsRule {
+export interface PermissionRule {
   readonly apiGroups?: string[];
   readonly resources?: string[];
   readonly nonResourceURLs?: string[];
@@ -9,21 +9,21 @@ export interface RightsRule {
 }
 
 /** RBAC permissions that scraping needs. */
-export interface ScrapeRights {
+export interface ScrapePermissions {
   /** Rules for each namespace in which targets are discovered, by its name. */
-  readonly namespaces: Readonly<Record<string, readonly RightsRule[]>>;
+  readonly namespaces: Readonly<Record<string, readonly PermissionRule[]>>;
   /** Cluster-wide rules; empty if discovery is limited to namespaces. */
-  readonly cluster: readonly RightsRule[];
+  readonly cluster: readonly PermissionRule[];
 }
 
 const lookUp = ["get", "list", "watch"];
 
 /** The minimum permissions for these jobs, derived from them so that the two always match. */
-export function scrapeRights(jobs: readonly ScrapeJob[]): ScrapeRights {
+export function scrapePermissions(jobs: readonly ScrapeJob[]): ScrapePermissions {
   const discoveries = jobs.flatMap((job) => job.kubernetes_sd_configs);
   const names = [...new Set(discoveries.flatMap(({ namespaces }) => namespaces?.names ?? []))].sort();
-  const namespaces = names.map((name): [string, RightsRule[]] => {
-    const here = discoveries.filter((one) => one.namespaces?.names.includes(name));
+  const namespaces = names.map((name): [string, PermissionRule[]] => {
+    const here = discoveries.filter((discovery) => discovery.namespaces?.names.includes(name));
     // EndpointSlices only contain the pods' names; labels of the pods and the Service are looked up separately.
     if (here.some(({ role }) => role === "endpointslice"))
       return [
@@ -38,11 +38,11 @@ export function scrapeRights(jobs: readonly ScrapeJob[]): ScrapeRights {
   return { namespaces: Object.fromEntries(namespaces), cluster: clusterRules(jobs) };
 }
 
-function clusterRules(jobs: readonly ScrapeJob[]): RightsRule[] {
-  const asked = jobs.filter(({ authorization }) => authorization?.credentials_file === accountToken);
+function clusterRules(jobs: readonly ScrapeJob[]): PermissionRule[] {
+  const requested = jobs.filter(({ authorization }) => authorization?.credentials_file === accountToken);
   const [ofNodes, ofPrograms] = [
-    asked.filter((job) => isOfNodes(job)),
-    asked.filter((job) => !isOfNodes(job)),
+    requested.filter((job) => isOfNodes(job)),
+    requested.filter((job) => !isOfNodes(job)),
   ] as const;
   return [
     ...(ofNodes.length === 0

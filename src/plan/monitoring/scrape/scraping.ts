@@ -1,7 +1,7 @@
 import type { ServiceSpec } from "../../manifests/index.ts";
 import { podJob, type ScrapeJob } from "./scrape-job.ts";
 import type { ChartObject } from "../../objects/index.ts";
-import { additionLabel, type Additions, type Labels, objectsOf, podsOf } from "../../calls/index.ts";
+import { manifestLabel, type ManifestSources, type Labels, objectsOf, podsOf } from "../../calls/index.ts";
 
 /** Pods of a manifest or chart that are annotated for scraping. */
 export interface ScrapedPods {
@@ -25,21 +25,21 @@ const metricsPorts = ["metrics", "http-metrics", "prometheus"];
 const passing = ["Job", "CronJob"];
 
 /** Pods that request scraping, by their own annotations or by their Service's. */
-export function scrapedPods(additions: Additions): ScrapedPods[] {
-  return Object.entries(additions).flatMap(([addition, one]) => {
-    const found = objectsOf(one)
-      .filter(({ kind, metadata }) => metadata.namespace === one.namespace && !passing.includes(kind))
+export function scrapedPods(sources: ManifestSources): ScrapedPods[] {
+  return Object.entries(sources).flatMap(([addition, item]) => {
+    const found = objectsOf(item)
+      .filter(({ kind, metadata }) => metadata.namespace === item.namespace && !passing.includes(kind))
       .flatMap((object) => targetOf(object) ?? [])
-      .map(({ name, ...target }) => ({ ...target, addition, namespace: one.namespace, job: `${addition}-${name}` }));
+      .map(({ name, ...target }) => ({ ...target, addition, namespace: item.namespace, job: `${addition}-${name}` }));
     // A Service and its pods may both be annotated.
     const byPods = new Map(found.map((target) => [JSON.stringify([target.labels, target.port]), target]));
     return [...byPods.values()];
   });
 }
 
-export function additionJobs(additions: Additions = {}): ScrapeJob[] {
-  return scrapedPods(additions).map(({ job, addition, namespace, labels, port, path }) => ({
-    ...podJob(job, namespace, { [additionLabel]: addition, ...labels }, port),
+export function manifestJobs(sources: ManifestSources = {}): ScrapeJob[] {
+  return scrapedPods(sources).map(({ job, addition, namespace, labels, port, path }) => ({
+    ...podJob(job, namespace, { [manifestLabel]: addition, ...labels }, port),
     metrics_path: path,
   }));
 }
@@ -57,8 +57,8 @@ function targetOf(object: ChartObject): Target | undefined {
   const ports =
     pods === undefined ? (spec.ports ?? []).map(({ port, targetPort = port }) => targetPort) : portsOf(pods);
   const [named] = pods === undefined ? [] : portsOf(pods, metricsPorts);
-  const isAsked = annotations[`${asks}scrape`] ?? String(named !== undefined);
-  if (isAsked !== "true") return undefined;
+  const isRequested = annotations[`${asks}scrape`] ?? String(named !== undefined);
+  if (isRequested !== "true") return undefined;
   const port = Number(annotations[`${asks}port`] ?? named ?? ports[0]);
   const labels = pods === undefined ? spec.selector : (spec.selector?.matchLabels ?? pods.metadata?.labels);
   if (!Number.isInteger(port) || labels === undefined) return undefined;

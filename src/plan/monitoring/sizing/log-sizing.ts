@@ -1,6 +1,6 @@
 import { oneProblem, type Problem } from "../../util/index.ts";
 import type { Slice, StackKeys } from "../../../config/schema/slice.ts";
-import { type CountNeeds, nodesOf, podsOfCluster, servingPods } from "./pod-counts.ts";
+import { type CountInputs, nodesOf, podsOfCluster, servingPods } from "./pod-counts.ts";
 
 /** Loki's storage settings. */
 export interface LogStorage extends Slice<
@@ -12,7 +12,7 @@ export interface LogStorage extends Slice<
 }
 
 /** Settings of a stack that determine its log volume. */
-export type LogNeeds = CountNeeds & { readonly monitoring: { readonly loki: LogStorage } };
+export type LogInputs = CountInputs & { readonly monitoring: { readonly loki: LogStorage } };
 
 /** Storage requirements of a stack's logs. */
 export interface LogSizing {
@@ -44,7 +44,7 @@ const mebibytesPerGibibyte = 1024;
 const key = "quorum:monitoring.loki";
 
 /** The amount of logs of a stack, and the storage that they need: from its configuration, or from `expectedMiBPerDay`. */
-export function logSizing(needs: LogNeeds): LogSizing {
+export function logSizing(needs: LogInputs): LogSizing {
   const { expectedMiBPerDay, retentionDays: wantedDays, storageGiB, s3 } = needs.monitoring.loki;
   // With object storage, the volume only has logs that are not uploaded yet, and a cache.
   const retentionDays = s3 === undefined ? wantedDays : 1;
@@ -73,7 +73,7 @@ export function logSizingText({ mebibytesPerDay, diskGiB, days }: LogSizing, sto
  * Checks whether Loki's volume is large enough for the retention period: Loki deletes nothing earlier, and a full
  * volume accepts no more logs.
  */
-export function logSizingProblems(needs: LogNeeds): Problem[] {
+export function logSizingProblems(needs: LogInputs): Problem[] {
   const { loki } = needs.monitoring;
   if (!loki.enabled) return [];
   const size = logSizing(needs);
@@ -88,12 +88,12 @@ export function logSizingProblems(needs: LogNeeds): Problem[] {
 const streamsPerPod = 4;
 
 /** Active streams of a log storage: at least one for each pod. */
-export function streamsOf(needs: CountNeeds): number {
+export function streamsOf(needs: CountInputs): number {
   return Math.max(10_000, streamsPerPod * podsOfCluster(needs, nodesOf(needs)));
 }
 
 /** In MiB. Without the log agent, as on a shared platform, there are only logs that services send themselves. */
-export function linesPerDay(needs: CountNeeds): number {
+export function linesPerDay(needs: CountInputs): number {
   const nodes = nodesOf(needs);
   const servicePods = servingPods(needs, nodes);
   const services = servicePods * mebibytesOf.servicePod;

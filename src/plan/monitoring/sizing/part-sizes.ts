@@ -1,10 +1,10 @@
 import { linesPerDay } from "./log-sizing.ts";
 import { parts } from "../../catalog/index.ts";
-import { type CountNeeds, nodesOf, podsOfCluster } from "./pod-counts.ts";
-import { sizing, type SizingNeeds } from "./sizing.ts";
+import { type CountInputs, nodesOf, podsOfCluster } from "./pod-counts.ts";
+import { sizing, type SizingInputs } from "./sizing.ts";
 
 /** Inputs for sizing a stack's components: the size of its cluster, and its workloads. */
-export type PartSizeNeeds = SizingNeeds & CountNeeds;
+export type PartSizeInputs = SizingInputs & CountInputs;
 
 const hoursPerDay = 24;
 /** Maximum hours for which Loki keeps a line in memory (its max_chunk_age). */
@@ -36,7 +36,7 @@ const needed = {
   metricsServer: (needs) => ({ memoryMiB: 2 * nodesOf(needs) }),
   loki: (needs) => ({ memoryMiB: 256 + (linesPerDay(needs) * lokiHours) / hoursPerDay }),
   victoriaLogs: (needs) => ({ memoryMiB: 128 + 0.02 * podsOfCluster(needs, nodesOf(needs)) }),
-} as const satisfies Readonly<Record<string, (needs: PartSizeNeeds) => Size>>;
+} as const satisfies Readonly<Record<string, (needs: PartSizeInputs) => Size>>;
 
 type Growing = keyof typeof needed;
 
@@ -49,18 +49,18 @@ type Growing = keyof typeof needed;
 export function withSizes<Monitoring extends Readonly<Record<Growing, Required<Size>>>>(
   monitoring: Monitoring,
   given: Readonly<Record<string, readonly string[]>>,
-  needs: PartSizeNeeds,
+  needs: PartSizeInputs,
 ): Monitoring {
   const sized = (Object.keys(needed) as Growing[]).map((name) => {
-    const usual: Required<Size> = parts[name].usual;
+    const defaults: Required<Size> = parts[name].defaults;
     const sizes = (Object.entries(needed[name](needs)) as [keyof Size, number][])
       .filter(([size]) => given[name]?.includes(size) !== true)
-      .map(([size, least]) => [size, doubled(usual[size], least)]);
+      .map(([size, min]) => [size, doubled(defaults[size], min)]);
     return [name, { ...monitoring[name], ...(Object.fromEntries(sizes) as Partial<Size>) }];
   });
   return { ...monitoring, ...(Object.fromEntries(sized) as Partial<Monitoring>) };
 }
 
-function doubled(usual: number, least: number): number {
-  return usual * 2 ** Math.max(0, Math.ceil(Math.log2(least / usual)));
+function doubled(defaults: number, min: number): number {
+  return defaults * 2 ** Math.max(0, Math.ceil(Math.log2(min / defaults)));
 }

@@ -5,7 +5,7 @@ import { sum } from "../../util/index.ts";
 import { type MonitoringPods, nodePods, ownPods } from "./pods.ts";
 
 /** Settings of a stack that determine how many pods and hosts it has. */
-export interface CountNeeds extends Omit<WorkloadSources, "backup"> {
+export interface CountInputs extends Omit<WorkloadSources, "backup"> {
   readonly platform: "owned" | "shared";
   readonly services: Readonly<Record<string, WorkloadSources["services"][string] & { readonly scrape: boolean }>>;
   readonly monitoring: MonitoringPods;
@@ -31,53 +31,53 @@ const assumed = { nodes: 3, podsPerNode: 30 };
 const assumedParts: PartCounts = { apiServers: 1, members: 1, events: 0, staticPods: 4 };
 
 /** Pods of a cluster that the stack owns. */
-export function podsOfCluster(needs: CountNeeds, nodes: number): number {
+export function podsOfCluster(needs: CountInputs, nodes: number): number {
   const system = nodes * (systemPods.node + otherPodsPerNode) + partsOf(needs).staticPods;
   return Math.max(podsOfStack(needs, nodes) + system + systemPods.cluster, knownPods(needs));
 }
 
 /** The detected number of pods in an existing cluster includes the stack's own, if they already exist. */
-function knownPods({ controlPlane }: CountNeeds): number {
+function knownPods({ controlPlane }: CountInputs): number {
   if (controlPlane.mode !== "existing") return 0;
   return controlPlane.pods ?? (controlPlane.nodes ?? 0) * assumed.podsPerNode;
 }
 
 /** Pods of the stack itself. */
-export function podsOfStack(needs: CountNeeds, nodes: number): number {
+export function podsOfStack(needs: CountInputs, nodes: number): number {
   const { monitoring } = needs;
   return (
     servingPods(needs, nodes) +
-    workloadsWithPods(needs).filter(endsByItself).length * runsPerJob +
+    workloadsWithPods(needs).filter(runsToCompletion).length * runsPerJob +
     sum(ownPods(monitoring).map(({ replicas = 1 }) => replicas)) +
     nodePods(monitoring).length * nodes
   );
 }
 
 /** Maximum number of pods of services, manifests and charts, without those of jobs. */
-export function servingPods(needs: CountNeeds, nodes: number): number {
-  const serving = workloadsWithPods(needs).filter((one) => !endsByItself(one));
+export function servingPods(needs: CountInputs, nodes: number): number {
+  const serving = workloadsWithPods(needs).filter((workload) => !runsToCompletion(workload));
   return sum(serving.map(({ scale }) => scale?.maxReplicas ?? nodes));
 }
 
 /** Without backups, whose pods are few and short-lived. */
-function workloadsWithPods({ namespaces, services, jobs, additions }: CountNeeds): StackWorkload[] {
+function workloadsWithPods({ namespaces, services, jobs, additions }: CountInputs): StackWorkload[] {
   return stackWorkloads({ namespaces, services, jobs, additions }).filter(({ containers }) => containers.length > 0);
 }
 
-const endsByItself = ({ kind }: StackWorkload) => kind === "Job" || kind === "CronJob";
+const runsToCompletion = ({ kind }: StackWorkload) => kind === "Job" || kind === "CronJob";
 
 /** Maximum number of pods of a service. */
-export function podsOf(service: CountNeeds["services"][string], nodes: number): number {
+export function podsOf(service: CountInputs["services"][string], nodes: number): number {
   return sum(workloadsOf(service).map(({ settings }) => scaleOf(settings)?.maxReplicas ?? nodes));
 }
 
 /** Number of the cluster's nodes, which dedicated etcd hosts are not. */
-export function nodesOf({ controlPlane }: CountNeeds): number {
+export function nodesOf({ controlPlane }: CountInputs): number {
   if (controlPlane.mode === "existing") return controlPlane.nodes ?? assumed.nodes;
   return Object.values(controlPlane.hosts).filter(({ role }) => role === "control-plane" || role === "worker").length;
 }
 
 /** Number of control-plane components; an existing cluster may have several of each, of which only one API server responds. */
-export function partsOf({ controlPlane }: CountNeeds): PartCounts {
+export function partsOf({ controlPlane }: CountInputs): PartCounts {
   return controlPlane.mode === "existing" ? assumedParts : countParts(controlPlane);
 }

@@ -3,7 +3,7 @@ import {
   type PartSettings,
   partsWith,
   type PartWith,
-  type ProxiedNeeds,
+  type ProxiedInputs,
   proxyNeeds,
   rows,
   settingsOf,
@@ -22,7 +22,7 @@ export interface MonitoringPart {
 
 /** Settings of the monitoring that determine how much its pods need. */
 export type MonitoringPods = PartSettings<MonitoringPart, PartWith<"pods">> &
-  ProxiedNeeds & { readonly signIn?: { readonly replicas: number } | undefined };
+  ProxiedInputs & { readonly signIn?: { readonly replicas: number } | undefined };
 
 /** The components in the monitoring's own namespace. */
 export function ownPods(monitoring: MonitoringPods): MonitoringPart[] {

@@ -1,19 +1,19 @@
 import { parts } from "../../catalog/index.ts";
 import { type Problem, problemsBelow } from "../../util/index.ts";
-import { sizing, type SizingNeeds } from "./sizing.ts";
+import { sizing, type SizingInputs } from "./sizing.ts";
 
 const key = "quorum:monitoring.prometheus";
 
 /** Checks whether the volume and the memory of Prometheus are large enough for the stack's series. */
-export function prometheusProblems(needs: SizingNeeds): Problem[] {
+export function prometheusProblems(needs: SizingInputs): Problem[] {
   const { prometheus } = needs.monitoring;
   if (!prometheus.enabled) return [];
   const size = sizing(needs);
   const { retentionDays, storageGiB, memoryMiB, scrapeIntervalSeconds } = prometheus;
   const series = `about ${size.series} series`;
-  const { usual } = parts.prometheus;
+  const { defaults } = parts.prometheus;
   // With the default retention, Prometheus keeps the days that fit: its volume limits the retention, too.
-  const isDefault = retentionDays === usual.retentionDays && storageGiB === usual.storageGiB;
+  const isDefault = retentionDays === defaults.retentionDays && storageGiB === defaults.storageGiB;
   return problemsBelow(key, [
     size.storageGiB > storageGiB &&
       !isDefault && [

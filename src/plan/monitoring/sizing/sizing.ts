@@ -1,24 +1,24 @@
 import type { Slice, StackKeys } from "../../../config/schema/slice.ts";
 import { sum } from "../../util/index.ts";
-import { type CountNeeds, nodesOf, partsOf, podsOf, podsOfCluster, podsOfStack, runsPerJob } from "./pod-counts.ts";
+import { type CountInputs, nodesOf, partsOf, podsOf, podsOfCluster, podsOfStack, runsPerJob } from "./pod-counts.ts";
 import { type Call, calleeOf } from "../../calls/index.ts";
 import { hasEgressGateway, isMeshed, type MeshMode, type Replicated } from "../../catalog/index.ts";
 import type { MonitoringPods } from "./pods.ts";
-import { blockShare, type ScrapeNeeds } from "../scrape/index.ts";
+import { blockShare, type ScrapeInputs } from "../scrape/index.ts";
 
 /** Settings of a stack that determine how many series it has. */
-export interface SizingNeeds extends CountNeeds {
+export interface SizingInputs extends CountInputs {
   readonly services: Readonly<
     Record<
       string,
-      CountNeeds["services"][string] & {
+      CountInputs["services"][string] & {
         readonly calls?: readonly Call[] | undefined;
         readonly mesh?: boolean | undefined;
         readonly ingress?: unknown;
       }
     >
   >;
-  readonly ingress: ScrapeNeeds["ingress"] & { readonly replicas?: number | undefined };
+  readonly ingress: ScrapeInputs["ingress"] & { readonly replicas?: number | undefined };
   readonly mesh?: MeshOfSizing | undefined;
   readonly monitoring: MonitoringPods & {
     readonly prometheus: MonitoringPods["prometheus"] &
@@ -123,7 +123,7 @@ const secondsPerDay = 86_400;
 /**
  * A stack's number of series and their resource requirements: from its configured workloads, or from `expectedSeries`.
  */
-export function sizing(needs: SizingNeeds): Sizing {
+export function sizing(needs: SizingInputs): Sizing {
   const { prometheus } = needs.monitoring;
   const series = prometheus.expectedSeries ?? roundUp(estimatedSeries(needs) * growth);
   return sizeOf(series, prometheus, needs.platform === "owned" ? partsOf(needs).apiServers : 0);
@@ -160,7 +160,7 @@ export function sizingText(size: Sizing, { retentionDays, storageGiB, memoryMiB 
 }
 
 /** Series of all targets of a stack's Prometheus, without growth. */
-export function estimatedSeries(needs: SizingNeeds): number {
+export function estimatedSeries(needs: SizingInputs): number {
   const { monitoring, ingress } = needs;
   const scraped = Object.values(needs.services).filter(({ scrape }) => scrape);
   const replicasOf = ({ enabled, replicas = 1 }: Replicated) => (enabled ? replicas : 0);
@@ -190,12 +190,12 @@ export function estimatedSeries(needs: SizingNeeds): number {
 }
 
 /** Series of the proxies, for each service that they call, and of the mesh's own components. */
-function meshSeries({ ingress, mesh, services }: SizingNeeds, nodes: number): number {
+function meshSeries({ ingress, mesh, services }: SizingInputs, nodes: number): number {
   if (!isMeshed(mesh)) return 0;
   const destinations = (name: string) => 1 + Object.keys(services[name]?.versions ?? {}).length;
   const proxy = (callees: readonly string[]) => seriesOf.proxy + sum(callees.map(destinations)) * seriesOf.proxyCallee;
-  const members = Object.values(services).filter((one) => one.mesh ?? true);
-  const sidecars = members.map((one) => podsOf(one, nodes) * proxy((one.calls ?? []).map(calleeOf)));
+  const members = Object.values(services).filter((service) => service.mesh ?? true);
+  const sidecars = members.map((member) => podsOf(member, nodes) * proxy((member.calls ?? []).map(calleeOf)));
   if (mesh.mode === "existing") return sum(sidecars);
   const reached = Object.keys(services).filter((name) => services[name]?.ingress !== undefined);
   const left = Object.entries(mesh.external ?? {}).flatMap(([name, { gateway }]) => (gateway === true ? [name] : []));
@@ -209,7 +209,7 @@ function meshSeries({ ingress, mesh, services }: SizingNeeds, nodes: number): nu
 }
 
 /** Series of the cluster itself, which only its owner scrapes. */
-function clusterSeries(needs: SizingNeeds, nodes: number): number {
+function clusterSeries(needs: SizingInputs, nodes: number): number {
   const { apiServers, members, events } = partsOf(needs);
   const reached = needs.controlPlane.mode === "kubeadm" && needs.controlPlane.metrics;
   const { apiServer, etcd, controllerManager, scheduler, kubelet, kubeProxy, coreDns, cadvisor } = seriesOf;
@@ -223,7 +223,7 @@ function clusterSeries(needs: SizingNeeds, nodes: number): number {
 }
 
 /** Series of kube-state-metrics; on a shared platform, only for the stack's own objects. */
-function stateSeries(needs: SizingNeeds, nodes: number): number {
+function stateSeries(needs: SizingInputs, nodes: number): number {
   if (!needs.monitoring.kubeStateMetrics.enabled) return 0;
   const owned = needs.platform === "owned";
   const pods = owned ? podsOfCluster(needs, nodes) : podsOfStack(needs, nodes);
