@@ -1,7 +1,7 @@
 import * as k8s from "@pulumi/kubernetes";
 import { expect, test } from "vitest";
 import { deploy, type DeployOptions } from "../../src/program/deploy.ts";
-import { objectsOf } from "../support/program-objects.ts";
+import { objectsOf } from "../support/run-program.ts";
 import { record } from "../support/recorder.ts";
 
 const config = {
