@@ -6,7 +6,7 @@ import { formatExisting, reportExisting } from "../control-plane/existing-report
 import { loadStack, workspace } from "../../engine/stack-file/load-stack.ts";
 import { type Options, readOptions } from "../options/options.ts";
 import { withCluster } from "../options/choose-cluster.ts";
-import { beginRound, type ClusterRound } from "../control-plane/cluster-round.ts";
+import { beginRound, type ClusterRound } from "../control-plane/host-check.ts";
 import { announceEngine, enforceRender, openCli, openSession, ownerOf, usesLocalRegistry } from "../open-engine.ts";
 import { type Log, outputLines, say } from "../output.ts";
 import type { EngineChoice, EngineName } from "../../engine/choose-engine.ts";

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { beginRound } from "../../../src/cli/control-plane/cluster-round.ts";
+import { beginRound } from "../../../src/cli/control-plane/host-check.ts";
 import { failureOf } from "../../support/failure.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
 import { temporaryFolder, temporaryWorkspace } from "../../support/temporary-files.ts";
