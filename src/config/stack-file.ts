@@ -8,6 +8,7 @@ import { rememberStackFile } from "./stack-lines.ts";
 
 /** A stack's file as the user wrote it. */
 export interface StackFile {
+  readonly text: string;
   /** The content of `config:`. */
   readonly config: Readonly<Record<string, unknown>>;
   /** Values that would silently be lost or changed. */
@@ -24,5 +25,5 @@ export function readStackFile(file: string, projectName: string): StackFile {
   const value = asMap(yamlValue(document, { text, what }) ?? {}, what);
   const config = asMap(value["config"] ?? {}, `${what}: config`);
   const problems = [...stackKeyProblems(value, config, projectName), ...retypedValues(document)];
-  return { config, problems, hasEnvironment: (value["environment"] ?? null) !== null };
+  return { text, config, problems, hasEnvironment: (value["environment"] ?? null) !== null };
 }

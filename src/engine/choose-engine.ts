@@ -11,7 +11,7 @@ export interface EngineChoice {
   readonly reason: string;
 }
 
-export interface EngineSurroundings {
+export interface SearchContext {
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly platform: NodeJS.Platform;
 }
@@ -21,51 +21,51 @@ export interface EngineSurroundings {
  *
  * @throws if the CLI is requested but not installed
  */
-export function chooseEngine(asked: EngineName | undefined, surroundings: EngineSurroundings = process): EngineChoice {
-  if (asked === "direct") return { engine: "direct", reason: "set by --engine" };
-  const found = findPulumi(surroundings);
+export function chooseEngine(requested: EngineName | undefined, context: SearchContext = process): EngineChoice {
+  if (requested === "direct") return { engine: "direct", reason: "set by --engine" };
+  const found = findPulumi(context);
   if (found !== undefined) {
-    const how = asked === "cli" ? "set by --engine" : "found";
+    const how = requested === "cli" ? "set by --engine" : "found";
     return { engine: "cli", pulumi: found, reason: `${how}: ${found}` };
   }
-  const places = `neither on the PATH nor in ${versionsFolder(surroundings)}`;
-  if (asked === "cli") {
+  const locations = `neither on the PATH nor in ${versionsDirectory(context)}`;
+  if (requested === "cli") {
     throw new Error(
-      `--engine is cli, but the Pulumi CLI is ${places}; install it (pulumi.com/docs/install) or use --engine direct`,
+      `--engine is cli, but the Pulumi CLI is ${locations}; install it (pulumi.com/docs/install) or use --engine direct`,
     );
   }
-  return { engine: "direct", reason: `the Pulumi CLI is ${places}` };
+  return { engine: "direct", reason: `the Pulumi CLI is ${locations}` };
 }
 
 export function describeEngine(choice: EngineChoice): string {
   return `engine: ${choice.engine === "cli" ? "Pulumi CLI" : "direct"} (${choice.reason})`;
 }
 
-function findPulumi(surroundings: EngineSurroundings): string | undefined {
-  const names = surroundings.platform === "win32" ? ["pulumi.exe", "pulumi.cmd"] : ["pulumi"];
-  const versions = versionsFolder(surroundings);
+function findPulumi(context: SearchContext): string | undefined {
+  const names = context.platform === "win32" ? ["pulumi.exe", "pulumi.cmd"] : ["pulumi"];
+  const versions = versionsDirectory(context);
   const installed = existsSync(versions) ? readdirSync(versions).sort(newestFirst) : [];
-  const folders = [
-    ...(surroundings.env["PATH"] ?? "").split(delimiter).filter((folder) => folder !== ""),
+  const directories = [
+    ...(context.env["PATH"] ?? "").split(delimiter).filter((directory) => directory !== ""),
     ...installed.map((version) => join(versions, version, "bin")),
   ];
-  for (const folder of folders) {
+  for (const directory of directories) {
     for (const name of names) {
       // npm puts a package's own programs on the PATH; its `pulumi` would only download the real one.
-      const path = join(folder, name);
-      if (!folder.includes("node_modules") && existsSync(path)) return path;
+      const path = join(directory, name);
+      if (!directory.includes("node_modules") && existsSync(path)) return path;
     }
   }
   return undefined;
 }
 
-function versionsFolder({ env }: EngineSurroundings): string {
+function versionsDirectory({ env }: SearchContext): string {
   return join(pulumiHome(env), "versions");
 }
 
-export function pulumiHome(env: EngineSurroundings["env"]): string {
-  const { PULUMI_HOME: own = "", HOME: home = homedir() } = env;
-  return own === "" ? join(home, ".pulumi") : own;
+export function pulumiHome(env: SearchContext["env"]): string {
+  const { PULUMI_HOME: custom = "", HOME: home = homedir() } = env;
+  return custom === "" ? join(home, ".pulumi") : custom;
 }
 
 function newestFirst(a: string, b: string): number {

@@ -11,13 +11,13 @@ import { annotationsOf, specOf } from "../../engine/kubernetes/live-fields.ts";
 import { getOne, getPermitted } from "../../engine/kubernetes/read-objects.ts";
 import { openStackCluster } from "../open-cluster.ts";
 import { entryOf } from "../gitops/entries.ts";
-import type { Options } from "../options/options.ts";
 import type { Log } from "../output.ts";
+import type { Run } from "../run.ts";
 import { withObjects } from "../../engine/stack-file/with-objects.ts";
 import { JobTimeoutError } from "../jobs/job-end.ts";
 import { type BackupRun, nameOf, namespaceOf, runTask } from "./volume-backups.ts";
 
-type Run = Pick<BackupRun, "config" | "kubectl" | "options">;
+type FirstBackupRun = Pick<BackupRun, "config" | "kubectl" | "options">;
 
 /** Annotation of a backup's CronJob: a hash of the settings and the claim with which a backup has succeeded. */
 const provenAnnotation = "quorum.dev/backup-proven";
@@ -28,8 +28,8 @@ const provenAnnotation = "quorum.dev/backup-proven";
  *
  * @throws if a backup fails
  */
-export async function runFirstBackups(options: Options, log: Log): Promise<void> {
-  const run = { ...(await openStackCluster(options)), options };
+export async function runFirstBackups({ options, stack, log }: Run): Promise<void> {
+  const run = { ...(await openStackCluster(stack)), options };
   const backups = stackBackups(await withObjects(run.config));
   const failures: string[] = [];
   // One at a time, as the quota has room for few of these pods.
@@ -41,7 +41,7 @@ export async function runFirstBackups(options: Options, log: Log): Promise<void>
 }
 
 /** @returns the lines of a failure */
-async function runFirstBackup(run: Run, each: VolumeBackupPlan, log: Log): Promise<string[]> {
+async function runFirstBackup(run: FirstBackupRun, each: VolumeBackupPlan, log: Log): Promise<string[]> {
   const { kubectl, config, options } = run;
   const namespace = namespaceOf(config, each);
   const [cronJob, secret, claim] = await Promise.all([
@@ -99,7 +99,7 @@ async function runFirstBackup(run: Run, each: VolumeBackupPlan, log: Log): Promi
 }
 
 async function warnOfRetainedVolumes(
-  { kubectl, config }: Run,
+  { kubectl, config }: FirstBackupRun,
   each: VolumeBackupPlan,
   ofClaim: string | undefined,
   log: Log,

@@ -17,6 +17,7 @@ import { pause, refuseIfInterrupted } from "../../system/process.ts";
 import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import { getMany, getOne } from "../../engine/kubernetes/read-objects.ts";
 import { openStackCluster } from "../open-cluster.ts";
+import { createRun } from "../run.ts";
 import { say } from "../output.ts";
 import type { Options } from "../options/options.ts";
 import { specOf, statusOf, templateOf } from "../../engine/kubernetes/live-fields.ts";
@@ -46,7 +47,7 @@ export interface FillTarget {
  * files have arrived.
  */
 export async function fillVolume(target: FillTarget, source: string, options: Options): Promise<number> {
-  const { config, kubectl } = await openStackCluster(options);
+  const { config, kubectl } = await openStackCluster(createRun(options).stack);
   const { claim, mountPath } = claimOf(target, config);
   const service = config.services[target.service] as Config["services"][string];
   const files = await openFillSource(source);

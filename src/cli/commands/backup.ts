@@ -3,6 +3,7 @@ import { list } from "../../plan/util/index.ts";
 import { stackBackups } from "../../plan/workloads/index.ts";
 import { type Options, readWords } from "../options/options.ts";
 import { openStackCluster } from "../open-cluster.ts";
+import { createRun } from "../run.ts";
 import { restoreVolumes } from "../backup/volume-restore.ts";
 import { typedPath } from "../options/typed-path.ts";
 import { withObjects } from "../../engine/stack-file/with-objects.ts";
@@ -34,7 +35,7 @@ export async function backup(argv: string[]): Promise<number> {
   if (verb === "open") return open(target && typedPath(target), key, to);
   if (target === "etcd") {
     if (verb === "drill" && from !== undefined) return drillHere(typedPath(from), key);
-    const run = { ...(await openStackCluster(options)), options };
+    const run = { ...(await openStackCluster(createRun(options).stack)), options };
     if (verb === "list") return listArchives(run);
     if (verb === "run") return runTask(run, "backup");
     if (verb === "drill") return runTask(run, "drill");
@@ -43,7 +44,7 @@ export async function backup(argv: string[]): Promise<number> {
   }
   if ((more ?? key ?? to) !== undefined) throw new Error(`"${more ?? "--key, --to"}" is only for etcd; ${usage}`);
   refuseOptions(verb, target, options);
-  const { config, kubectl } = await openStackCluster(options);
+  const { config, kubectl } = await openStackCluster(createRun(options).stack);
   const all = config.backup === undefined ? [] : stackBackups(await withObjects(config));
   const backups = chosen(all, target === "all" ? undefined : target);
   const run = { config, kubectl, options, namespace: namespaceOf(config, backups[0] as VolumeBackupPlan), backups };

@@ -1,8 +1,7 @@
-import { loadStack, workspace } from "../../engine/stack-file/load-stack.ts";
+import { workspace } from "../../engine/stack-file/load-stack.ts";
 import { readOptions } from "../options/options.ts";
-import { readStack } from "../../engine/stack-file/read-stack.ts";
 import { count, list } from "../../plan/util/index.ts";
-import { stackOptions } from "../open-engine.ts";
+import { createRun } from "../run.ts";
 import { say } from "../output.ts";
 import { programFile } from "../../engine/runtime/entry-point.ts";
 
@@ -13,10 +12,10 @@ export async function bundle(argv: string[]): Promise<number> {
   if (out === undefined) throw new Error("bundle needs --out FILE, the output file, such as dev.tar");
   const { makeBundle } = await import("../bundle/air-gap-bundle.ts");
   const { writeTar } = await import("../bundle/write-tar.ts");
-  const asked = { ...stackOptions(options), secrets: "placeholder" as const };
-  const config = loadStack(options.stack, asked);
+  const stack = createRun(options).stack.onThisMachine();
+  const config = stack.config();
   const { entries, images, secrets } = await makeBundle({
-    stack: readStack(workspace, asked),
+    stack: stack.values(),
     config,
     program: programFile(workspace),
     log: () => undefined,

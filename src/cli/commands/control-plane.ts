@@ -11,7 +11,7 @@ import {
   replaceProblems,
 } from "../../plan/control-plane/operations/index.ts";
 import { ExitError } from "../../system/errors.ts";
-import { loadStack, workspace } from "../../engine/stack-file/load-stack.ts";
+import { workspace } from "../../engine/stack-file/load-stack.ts";
 import type { OptionName } from "../options/option-table.ts";
 import { readWords } from "../options/options.ts";
 import { presentCluster } from "../control-plane/query-cluster.ts";
@@ -22,7 +22,8 @@ import { carryOut, type OperationContext } from "../control-plane/operation-cont
 import { recover } from "../control-plane/recover.ts";
 import { resize } from "../control-plane/resize.ts";
 import { restart } from "../control-plane/restart.ts";
-import { bringUp, provideOwnParts } from "./up.ts";
+import { createRun, runSteps } from "../run.ts";
+import { deploySteps, fillLocalRegistry } from "../steps.ts";
 import { upgrade } from "../control-plane/upgrade.ts";
 
 interface Action {
@@ -74,7 +75,8 @@ export async function controlPlane(argv: string[]): Promise<number> {
   const common = ["stack", "config-file", "engine", "timeout", "show", "markdown"] as const;
   const allowed = [...common, ...(action.options ?? [])];
   const { options } = readWords(`control-plane ${operation}`, argv, allowed);
-  const { controlPlane, images } = loadStack(options.stack, { configFile: options.configFile, secrets: "required" });
+  const run = createRun(options);
+  const { controlPlane, images } = run.stack.config({ secrets: "required" });
   if (controlPlane.mode === "existing")
     throw new ExitError(
       `stack ${options.stack} uses an existing cluster, whose control plane quorum does not manage`,
@@ -84,7 +86,7 @@ export async function controlPlane(argv: string[]): Promise<number> {
   const settings = { workspace, controlPlane, log: say };
   const references = balancerReferences(controlPlane.balancer, images);
   const steps = { settings: controlPlane, plan, mirror: images.mirror, images: references };
-  await action.run({ options, plan, settings, steps }, words);
+  await action.run({ ...run, plan, settings, steps }, words);
   return 0;
 }
 
@@ -95,11 +97,11 @@ async function changeEndpoint(context: OperationContext): Promise<void> {
   if (previous !== undefined) {
     refuse("the change of the endpoint", endpointProblems(steps, found, previous));
     // A load balancer on local hosts pulls its images before `up` would provide them.
-    if (!options.show) await provideOwnParts(options, say);
+    if (!options.show) await fillLocalRegistry(context);
     if (!(await carryOut(endpointOperation(steps, found, previous), context))) return;
   }
   // Also without a change: an earlier run may have ended during its `up`.
-  if (!options.show) await bringUp(options, say);
+  if (!options.show) await runSteps(context, deploySteps);
   say(`cluster ${plan.clusterName} has the endpoint ${plan.endpoint}`);
 }
 
@@ -124,5 +126,5 @@ async function replace(context: OperationContext, [name = ""]: readonly string[]
     say(`${name} is removed; up adds the new machine at ${host.address}`);
   } else if (options.show) return;
   // After an interruption during `up`, the member responds and nothing is left to remove, but `up` still has to finish.
-  await bringUp(options, say);
+  await runSteps(context, deploySteps);
 }

@@ -1,66 +1,79 @@
 import { resolve } from "node:path";
-import { withCluster } from "../options/choose-cluster.ts";
-import { describeFailure, Interrupted } from "../../system/errors.ts";
-import { loadStack, workspace } from "../../engine/stack-file/load-stack.ts";
-import { type Options, readOptions } from "../options/options.ts";
-import { pause } from "../../system/process.ts";
-import { list } from "../../plan/util/index.ts";
-import { refuseDelivered } from "../gitops/refuse-delivered.ts";
-import { openStackCluster } from "../open-cluster.ts";
 import type { LiveImages } from "../../engine/images/live-images.ts";
+import { workspace } from "../../engine/stack-file/load-stack.ts";
 import { minReadySeconds } from "../../plan/services/index.ts";
-import { watchFolders } from "../images/watch-directories.ts";
+import { list } from "../../plan/util/index.ts";
+import { describeFailure, Interrupted } from "../../system/errors.ts";
+import { pause } from "../../system/process.ts";
 import { withBalancedUrls } from "../access-hints.ts";
+import { refuseDelivered } from "../gitops/refuse-delivered.ts";
+import { watchFolders } from "../images/watch-directories.ts";
+import { openStackCluster } from "../open-cluster.ts";
 import { openSession } from "../open-engine.ts";
+import { agreement } from "../options/agreement.ts";
+import { chooseCluster } from "../options/choose-cluster.ts";
+import { readOptions } from "../options/options.ts";
 import { outputLines, say } from "../output.ts";
-import { bringUpToDevelop } from "./up.ts";
+import { createRun, type Run, runSteps } from "../run.ts";
+import * as steps from "../steps.ts";
 
 /** An editor writes several files for one change. */
 const settleMilliseconds = 50;
 
 /** `npm run dev`: deploys a stack, then deploys each change in an image's directory within seconds. */
 export async function dev(argv: string[]): Promise<number> {
-  const asked = readOptions("dev", argv);
   // Only the direct engine can update one image without planning the whole stack.
-  const options = await withCluster(asked, say);
-  await refuseDelivered(
-    options,
-    () =>
-      `it would revert each change of dev; use another stack, or npm run handover -- quorum --stack ${options.stack}`,
-  );
-  const { outputs, evaluation } = await bringUpToDevelop(options, say);
-  const [{ openCluster }, { buildFolders, LiveImages }] = await Promise.all([
-    import("../../engine/runtime/session.ts"),
-    import("../../engine/images/live-images.ts"),
+  await runSteps(createRun({ ...readOptions("dev", argv), engine: "direct" }), [
+    chooseCluster,
+    refuseHandedOver,
+    steps.fillLocalRegistry,
+    steps.ensureOwner,
+    steps.printEngine,
+    steps.verifySignatures,
+    steps.checkHosts,
+    steps.printHostDifferences,
+    applyAndWatch,
   ]);
-  const session = await openSession(options, () => undefined);
-  const folders = buildFolders(evaluation);
-  if (folders.length === 0 || evaluation.cluster === undefined)
-    throw new Error(
-      `stack ${options.stack} builds no image, so there is nothing to watch; add your app's directory to quorum:images.builds`,
-    );
-  const live = new LiveImages(session, evaluation, await openCluster(session, evaluation.cluster));
-  for (const line of outputLines({ urls: await urlsOf(outputs, options) })) say(line);
-  await follow(folders, live);
   return 0;
 }
 
-/** The stack's URLs, including those that its load balancers report. */
-async function urlsOf(outputs: Readonly<Record<string, unknown>>, options: Options): Promise<unknown> {
-  const config = loadStack(options.stack, options);
-  const { kubectl } = await openStackCluster(options);
-  return (await withBalancedUrls(outputs, config, options.stack, kubectl, say))["urls"] ?? {};
+function refuseHandedOver({ stack }: Run): Promise<void> {
+  const handBack = `npm run handover -- quorum --stack ${stack.name}`;
+  return refuseDelivered(stack, () => `it would revert each change of dev; use another stack, or ${handBack}`);
+}
+
+async function applyAndWatch(run: Run): Promise<void> {
+  const { options, stack, log } = run;
+  const [{ DirectEngine }, { openCluster }, { buildFolders, LiveImages }] = await Promise.all([
+    import("../../engine/direct/index.ts"),
+    import("../../engine/runtime/session.ts"),
+    import("../../engine/images/live-images.ts"),
+  ]);
+  const agree = agreement("up", options, log);
+  const engine = new DirectEngine({ ...(await openSession(run)), agree, develops: true });
+  const { outputs, evaluation } = await engine.up(steps.upHooks(run));
+  const directories = buildFolders(evaluation);
+  if (directories.length === 0 || evaluation.cluster === undefined)
+    throw new Error(
+      `stack ${stack.name} builds no image, so there is nothing to watch; add your app's directory to quorum:images.builds`,
+    );
+  const session = await openSession({ ...run, log: () => undefined });
+  const live = new LiveImages(session, evaluation, await openCluster(session, evaluation.cluster));
+  const { kubectl } = await openStackCluster(stack);
+  const { urls = {} } = await withBalancedUrls(outputs, stack.config(), stack.name, kubectl, log);
+  for (const line of outputLines({ urls })) log(line);
+  await watch(directories, live);
 }
 
 /** Runs until Ctrl-C. */
-async function follow(folders: readonly string[], live: LiveImages): Promise<void> {
+async function watch(directories: readonly string[], live: LiveImages): Promise<void> {
   // A file may have been saved while the stack was being deployed.
   let changed = true;
   const soon = () => performance.now() + minReadySeconds * 1000;
   let checksAt = soon();
-  const places = folders.map((folder) => resolve(workspace.root, folder));
-  const endWatching = await watchFolders(places, () => (changed = true));
-  say(`watching ${list(folders)}; stop with Ctrl-C, then run npm run up to check and deploy the whole stack`);
+  const paths = directories.map((directory) => resolve(workspace.root, directory));
+  const stopWatching = await watchFolders(paths, () => (changed = true));
+  say(`watching ${list(directories)}; stop with Ctrl-C, then run npm run up to check and deploy the whole stack`);
   try {
     for (;;) {
       await pause(settleMilliseconds);
@@ -72,11 +85,11 @@ async function follow(folders: readonly string[], live: LiveImages): Promise<voi
       if (!changed) continue;
       await pause(settleMilliseconds);
       changed = false;
-      const began = performance.now();
+      const startedAt = performance.now();
       try {
         const running = await live.refresh();
         if (running.length === 0) continue;
-        say(`${list(running)}: the change is running after ${seconds(began)}`);
+        say(`${list(running)}: the change is running after ${seconds(startedAt)}`);
         checksAt = soon();
       } catch (error) {
         if (error instanceof Interrupted) throw error;
@@ -86,8 +99,8 @@ async function follow(folders: readonly string[], live: LiveImages): Promise<voi
   } catch (error) {
     if (!(error instanceof Interrupted)) throw error;
   } finally {
-    await endWatching();
+    await stopWatching();
   }
 }
 
-const seconds = (began: number): string => `${((performance.now() - began) / 1000).toFixed(1)} s`;
+const seconds = (startedAt: number): string => `${((performance.now() - startedAt) / 1000).toFixed(1)} s`;

@@ -1,22 +1,23 @@
-import { agreement } from "../options/agreement.ts";
-import { withCluster } from "../options/choose-cluster.ts";
 import { refuseDelivered } from "../gitops/refuse-delivered.ts";
+import { openEngine } from "../open-engine.ts";
+import { agreement } from "../options/agreement.ts";
+import { chooseCluster } from "../options/choose-cluster.ts";
 import { readOptions } from "../options/options.ts";
-import { announceEngine, openCli, openSession } from "../open-engine.ts";
-import { say } from "../output.ts";
+import { createRun, type Run, runSteps } from "../run.ts";
+import { printEngine } from "../steps.ts";
 
 /** `npm run down`: deletes all objects that a stack created, except for protected and retained ones. */
 export async function down(argv: string[]): Promise<number> {
-  const options = await withCluster(readOptions("down", argv), say);
-  const choice = announceEngine(options, say);
-  const back = `npm run handover -- quorum --stack ${options.stack}`;
-  await refuseDelivered(options, () => `return it first with ${back}, then run down again`);
-  const agree = agreement("down", options, say);
-  if (choice.engine === "cli") {
-    await (await openCli(choice, options, say, { agree })).down();
-    return 0;
-  }
-  const { down: direct } = await import("../../engine/direct/index.ts");
-  await direct({ ...(await openSession(options, say)), agree });
+  await runSteps(createRun(readOptions("down", argv)), [chooseCluster, printEngine, refuseHandedOver, destroy]);
   return 0;
+}
+
+function refuseHandedOver({ stack }: Run): Promise<void> {
+  const handBack = `npm run handover -- quorum --stack ${stack.name}`;
+  return refuseDelivered(stack, () => `return it first with ${handBack}, then run down again`);
+}
+
+async function destroy(run: Run): Promise<void> {
+  const engine = await openEngine(run, agreement("down", run.options, run.log));
+  await engine.down();
 }

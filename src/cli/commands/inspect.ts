@@ -7,7 +7,7 @@ import { readClusterId } from "../../program/cluster/cluster-identity.ts";
 import { readPath, withCluster } from "../../program/cluster/cluster-reads.ts";
 import { readCluster, type UnreadFact } from "../../program/cluster/read-cluster.ts";
 import { monitoredNamespaces, type ReadApiPath } from "../../program/cluster/scrape-targets.ts";
-import { accessOf } from "../open-cluster.ts";
+import { stackAccess } from "../../engine/kubernetes/cluster-access.ts";
 import { type Options, readOptions } from "../options/options.ts";
 import { loadStack, workspace } from "../../engine/stack-file/load-stack.ts";
 import { clusterRecord } from "../../engine/stack-file/read-stack.ts";
@@ -41,7 +41,7 @@ export async function inspectStack(options: Options, log: Log): Promise<void> {
   const config = loadStack(stack, { ...asked, withoutRecord: true });
   const file = clusterRecord(workspace, asked);
   const before = readRecord(file);
-  const { record, unread, last } = await withCluster(accessOf(config, stack), async (kubectl) => {
+  const { record, unread, last } = await withCluster(stackAccess(config, workspace, stack), async (kubectl) => {
     const read: ReadApiPath = (at) => readPath(kubectl, at);
     await read("/version");
     const id = await readClusterId(read).catch(() => before?.id);

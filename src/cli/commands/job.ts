@@ -1,12 +1,13 @@
 import { type JobRun, listJobs, runJob } from "../jobs/job-runs.ts";
 import { openStackCluster } from "../open-cluster.ts";
+import { createRun } from "../run.ts";
 import { readVerb } from "../options/verbs.ts";
 import { say } from "../output.ts";
 
 /** `npm run job -- list | run NAME`: the jobs of a stack. */
 export async function job(argv: string[]): Promise<number> {
   const { verb, target, options } = readVerb("job", argv);
-  const { config, kubectl } = await openStackCluster(options);
+  const { config, kubectl } = await openStackCluster(createRun(options).stack);
   const run: JobRun = {
     kubectl,
     jobs: config.jobs,

@@ -19,7 +19,7 @@ import { askStack, clusterJson } from "../control-plane/query-cluster.ts";
 import { kubeconfigFile } from "../../engine/kubernetes/cluster-access.ts";
 import { writeBundle } from "../control-plane/plan-bundle.ts";
 import { formatExisting, reportExisting } from "../control-plane/existing-report.ts";
-import { loadStack, workspace } from "../../engine/stack-file/load-stack.ts";
+import { loadStack, Stack, workspace } from "../../engine/stack-file/load-stack.ts";
 import { type Options, readOptions } from "../options/options.ts";
 import { runProcess } from "../../system/process.ts";
 import { inTemporaryFolder } from "../../system/files.ts";
@@ -39,7 +39,8 @@ export async function plan(argv: string[]): Promise<number> {
     throw new Error("--dead needs --base, the revision whose plan includes the lost hosts");
   if (base !== undefined && bundle !== undefined)
     throw new Error("--bundle writes a complete plan and --base only compares two; use one of them");
-  const config = loadStack(stack, { configFile });
+  const loaded = new Stack({ stack, configFile });
+  const config = loaded.config();
   const { controlPlane, images } = config;
   if (controlPlane.mode === "existing") {
     const { context } = controlPlane;
@@ -67,7 +68,7 @@ export async function plan(argv: string[]): Promise<number> {
   }
   if (base === undefined) {
     const made = existsSync(kubeconfigFile(workspace, stack));
-    const cluster = made && options.offline !== true ? await askStack(options) : undefined;
+    const cluster = made && options.offline !== true ? await askStack(loaded) : undefined;
     const answer = cluster?.answer;
     const beside = answer !== undefined && "value" in answer ? planWithLiveMembers(planned, answer.value) : planned;
     const standing = answer && clusterLines(planned, answer);

@@ -1,6 +1,6 @@
 import { policyMarkdown, policyText } from "../../../policy/format.ts";
 import { refusals } from "../../../policy/check-policy.ts";
-import { loadStack } from "../../engine/stack-file/load-stack.ts";
+import { Stack } from "../../engine/stack-file/load-stack.ts";
 import { readOptions } from "../options/options.ts";
 import { judgeRender, policyExitCode } from "../../engine/stack-file/enforce-policy.ts";
 import { say, sayAside } from "../output.ts";
@@ -9,8 +9,7 @@ import { say, sayAside } from "../output.ts";
 export async function policy(argv: string[]): Promise<number> {
   const options = readOptions("policy", argv);
   const { stack, configFile, context, json, markdown } = options;
-  const config = loadStack(stack, { configFile, context });
-  const report = await judgeRender(config, { stack, configFile, context }, sayAside);
+  const report = await judgeRender(new Stack({ stack, configFile, context }), sayAside);
   if (json) say(JSON.stringify(report, null, 2));
   else say(markdown ? policyMarkdown(report) : policyText(report));
   return refusals(report).length === 0 ? 0 : policyExitCode;

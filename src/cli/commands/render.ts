@@ -1,9 +1,9 @@
 import type { ExpectedSecret } from "../../plan/delivery/index.ts";
-import { loadStack, workspace } from "../../engine/stack-file/load-stack.ts";
+import { workspace } from "../../engine/stack-file/load-stack.ts";
 import { type Options, readOptions } from "../options/options.ts";
-import { readStack } from "../../engine/stack-file/read-stack.ts";
 import { count } from "../../plan/util/index.ts";
-import { type Log, say, sayAside } from "../output.ts";
+import { say, sayAside } from "../output.ts";
+import { createRun, type Run } from "../run.ts";
 import { programFile } from "../../engine/runtime/entry-point.ts";
 
 /** `npm run render`: the stack as manifests, to review or to apply. */
@@ -11,26 +11,28 @@ export async function render(argv: string[]): Promise<number> {
   const options = readOptions("render", argv);
   const { out, push, check } = options;
   if (out === undefined) throw new Error("render needs --out DIR, the output directory");
-  if (options.deliveryTool !== undefined || push === true || check === true) return deliver(options, out, say);
-  await review(options, out);
+  if (options.deliveryTool !== undefined || push === true || check === true) return deliver(options, out);
+  await review(createRun(options), out);
   return 0;
 }
 
 /** Renders manifests for review, with placeholders for values that are only known during `up`. */
-async function review({ stack, configFile, context }: Options, out: string): Promise<void> {
-  const config = readStack(workspace, { stack, configFile, context, secrets: "placeholder" });
-  const { render: direct } = await import("../../engine/runtime/render-program.ts");
-  const unfit = await direct({ config, program: programFile(workspace), log: say }, out);
-  if (unfit > 0)
+async function review({ stack, log }: Run, out: string): Promise<void> {
+  const config = stack.values();
+  const { render } = await import("../../engine/runtime/render-program.ts");
+  const withPlaceholders = await render({ config, program: programFile(workspace), log }, out);
+  if (withPlaceholders > 0)
     sayAside(
-      `warning: do not apply these manifests: ${count(unfit, "object")} with placeholders (unset:… or sha256:000…) for secrets or image digests; deploy with npm run up, or render with --for`,
+      `warning: do not apply these manifests: ${count(withPlaceholders, "object")} with placeholders (unset:… or sha256:000…) for secrets or image digests; deploy with npm run up, or render with --for`,
     );
 }
 
-async function deliver(options: Options, out: string, log: Log): Promise<number> {
-  const { stack, configFile, context, push = false, check = false } = options;
+async function deliver(options: Options, out: string): Promise<number> {
+  const { push = false, check = false } = options;
   if (push && check) throw new Error("--check writes nothing, so it cannot be used with --push; remove one of them");
-  const tool = options.deliveryTool ?? loadStack(stack, { configFile, context }).delivery.tool;
+  const run = createRun(options);
+  const { stack, log } = run;
+  const tool = options.deliveryTool ?? stack.config().delivery.tool;
   if (tool === undefined)
     throw new Error(
       `--${push ? "push" : "check"} needs the tool that applies the manifests; add --for argocd, flux or kubectl, or set quorum:delivery.tool`,
@@ -39,10 +41,10 @@ async function deliver(options: Options, out: string, log: Log): Promise<number>
     [import("../gitops/deployable-problems.ts"), import("../gitops/deployable.ts"), import("../gitops/write.ts")],
   );
   if (push) {
-    const { bringStackImages } = await import("../images/mirror-images.ts");
-    await bringStackImages(options, log);
+    const { mirrorImages } = await import("../images/mirror-images.ts");
+    await mirrorImages(run);
   }
-  const deployable = await renderDeployable(options, { tool, push, out }, log);
+  const deployable = await renderDeployable(run, { tool, push, out });
   const contents = contentsOf(deployable);
   if (check) {
     const differing = differingFiles(out, contents);
@@ -57,7 +59,7 @@ async function deliver(options: Options, out: string, log: Log): Promise<number>
   writeContents(out, contents);
   log(`${count(deployable.files.length, "object")} rendered to ${out}`);
   for (const line of expectedLines(deployable.expected)) log(line);
-  for (const line of deliveryWarnings(loadStack(stack, { configFile, context }), tool)) sayAside(`warning: ${line}`);
+  for (const line of deliveryWarnings(stack.config(), tool)) sayAside(`warning: ${line}`);
   return 0;
 }
 

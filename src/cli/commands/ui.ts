@@ -1,5 +1,6 @@
 import { stackUrls } from "../../plan/urls/index.ts";
 import { openStackCluster } from "../open-cluster.ts";
+import { createRun } from "../run.ts";
 import { tokenMinutes, uiToken } from "../ui-token.ts";
 import { readVerb } from "../options/verbs.ts";
 import { say, sayAside } from "../output.ts";
@@ -8,7 +9,7 @@ import { say, sayAside } from "../output.ts";
 export async function ui(argv: string[]): Promise<number> {
   const { options } = readVerb("ui", argv);
   const minutes = tokenMinutes(options.duration ?? "1h");
-  const { config, kubectl } = await openStackCluster(options);
+  const { config, kubectl } = await openStackCluster(createRun(options).stack);
   say(await uiToken(kubectl, config, minutes));
   const url = stackUrls(config)["headlamp"];
   const forward = `kubectl port-forward -n ${config.namespaces.ui} service/headlamp 8080:80, then http://localhost:8080`;

@@ -8,45 +8,40 @@ import { refuseUnreachableHosts } from "./reach-hosts.ts";
 import { addressAt, addressOf, type OperationSettings, runOn } from "./run-operation.ts";
 
 /** Longer than the timeout of `plan`: without a response, `up` would not stop keepalived on a removed host, nor detect what blocks it. */
-const roundSeconds = 45;
+const timeoutSeconds = 45;
 
-/** How `up` handles hosts that were removed from its plan or have a new role. */
-export interface ClusterRound {
+/** How the hosts differ from their plan: those that were removed from it, or have a new role. */
+export interface HostCheck {
+  /** As lines for the user. */
+  readonly differences: readonly string[];
   /** Releases the API's virtual IP on these hosts, before the hosts that share it change. */
   readonly releaseAddress: () => Promise<void>;
-  /** Reports at the end what `up` has left unchanged. */
-  readonly tellLeft: (log: OperationSettings["log"]) => Promise<void>;
+  /** Queries the cluster again, for the differences that `up` has left. */
+  readonly remainingDifferences: () => Promise<readonly string[]>;
 }
 
 /**
  * Compares the cluster with its plan, before any host is changed.
  *
- * @param entersAll whether each host must accept the SSH login
- * @param quiet whether only differences that block `up` are reported
+ * @param requiresLogin whether each host must accept the SSH login
  * @throws with each host that denies the login, or each difference that blocks `up`
  */
-export async function beginRound(
-  settings: OperationSettings,
-  entersAll: boolean,
-  quiet = false,
-): Promise<ClusterRound> {
-  const { controlPlane, log } = settings;
-  const plan = planControlPlane(controlPlane);
+export async function compareHosts(settings: OperationSettings, requiresLogin: boolean): Promise<HostCheck> {
+  const plan = planControlPlane(settings.controlPlane);
   const [answer] = await Promise.all([
-    askCluster(settings, plan, roundSeconds),
-    entersAll ? refuseUnreachableHosts(settings) : undefined,
+    askCluster(settings, plan, timeoutSeconds),
+    requiresLogin ? refuseUnreachableHosts(settings) : undefined,
   ]);
   const report = answer !== undefined && "value" in answer ? answer.value : undefined;
-  const lines = answer === undefined ? [] : driftLines(plan, answer);
-  if (report?.differences.some(({ blocks }) => blocks) === true) throw new Error(lines.join("\n"));
-  if (!quiet) for (const line of lines) log(line);
+  const differences = answer === undefined ? [] : driftLines(plan, answer);
+  if (report?.differences.some(({ blocks }) => blocks) === true) throw new Error(differences.join("\n"));
   return {
+    differences,
     releaseAddress: async () => (report === undefined ? undefined : releaseAddress(settings, plan, report)),
-    tellLeft: async (last) => {
-      if (quiet || report === undefined || lines.length === 0) return;
-      const after = await askCluster(settings, plan, roundSeconds);
-      const told = after !== undefined && "value" in after ? after : { value: report };
-      for (const line of driftLines(plan, told)) last(line);
+    remainingDifferences: async () => {
+      if (report === undefined || differences.length === 0) return [];
+      const after = await askCluster(settings, plan, timeoutSeconds);
+      return driftLines(plan, after !== undefined && "value" in after ? after : { value: report });
     },
   };
 }

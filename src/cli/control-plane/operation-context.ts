@@ -2,14 +2,13 @@ import type { ControlPlanePlan, StepContext } from "../../plan/control-plane/lay
 import { formatOperation } from "../../plan/control-plane/operations/index.ts";
 import type { Operation } from "../../plan/control-plane/members/index.ts";
 import { chooseEngine } from "../../engine/choose-engine.ts";
-import type { Options } from "../options/options.ts";
 import { type OperationSettings, runOperation } from "./run-operation.ts";
-import { openCli } from "../open-engine.ts";
+import { openPulumiState } from "../open-engine.ts";
+import type { Run } from "../run.ts";
 import { say } from "../output.ts";
 
-/** Options of an operation on hosts, and the control plane that it is for. */
-export interface OperationContext {
-  readonly options: Options;
+/** The run of an operation on hosts, and the control plane that it is for. */
+export interface OperationContext extends Run {
   readonly plan: ControlPlanePlan;
   readonly settings: OperationSettings;
   /** Inputs for the steps of `up`. */
@@ -17,11 +16,12 @@ export interface OperationContext {
 }
 
 /** Prints an operation, and runs it unless `--show` is set. @returns whether to continue afterwards */
-export async function carryOut(operation: Operation, { options, settings }: OperationContext): Promise<boolean> {
+export async function carryOut(operation: Operation, context: OperationContext): Promise<boolean> {
+  const { options, settings } = context;
   say(formatOperation(operation, options.markdown ? "markdown" : "text"));
   if (options.show) return false;
   // Before anything is undone, so that an interrupted run leaves no step that `up` would treat as done.
-  await forgetSteps(operation, options);
+  await forgetSteps(operation, context);
   return runOperation(operation, settings);
 }
 
@@ -31,12 +31,12 @@ export async function carryOut(operation: Operation, { options, settings }: Oper
  */
 export async function forgetSteps(
   { undoes: steps = [], rewinds = false }: Pick<Operation, "undoes" | "rewinds">,
-  options: Options,
+  run: Run,
 ): Promise<void> {
-  const choice = chooseEngine(options.engine);
+  const choice = chooseEngine(run.options.engine);
   if (steps.length === 0 || choice.engine !== "cli") return;
   try {
-    await (await openCli(choice, options, say, { runsProgram: false })).forget(steps, rewinds);
+    await (await openPulumiState(run)).forget(steps, rewinds);
   } catch (cause) {
     throw new Error(
       `the steps to repeat cannot be recorded in the Pulumi CLI's state, so nothing was done; fix that, or deploy the stack with the direct engine afterwards (--engine direct): ${(cause as Error).message}`,

@@ -9,8 +9,7 @@ import type { ControlPlanePlan } from "../../plan/control-plane/layout/index.ts"
 import { ExitError, Interrupted } from "../../system/errors.ts";
 import { pause } from "../../system/process.ts";
 import { Ssh } from "../../engine/hosts/ssh.ts";
-import { loadStack, workspace } from "../../engine/stack-file/load-stack.ts";
-import type { Options } from "../options/options.ts";
+import { type Stack, workspace } from "../../engine/stack-file/load-stack.ts";
 import { addressOf, type OperationSettings, runOn } from "./run-operation.ts";
 
 /** Timeout of the query. */
@@ -102,14 +101,12 @@ export interface AskedStack {
 }
 
 /** Queries a stack's cluster for read-only commands. @returns undefined if the stack has no cluster yet */
-export async function askStack(
-  options: Pick<Options, "stack" | "configFile" | "context">,
-): Promise<AskedStack | undefined> {
-  const { controlPlane: planned } = loadStack(options.stack, options);
+export async function askStack(stack: Stack): Promise<AskedStack | undefined> {
+  const { controlPlane: planned } = stack.config();
   if (planned.mode === "existing") return undefined;
   const plan = planControlPlane(planned);
   try {
-    const { controlPlane } = loadStack(options.stack, { ...options, secrets: "available" });
+    const { controlPlane } = stack.config({ secrets: "available" });
     const answer = controlPlane.mode === "kubeadm" ? await askCluster({ workspace, controlPlane }, plan) : undefined;
     return answer && { plan, answer };
   } catch (error) {

@@ -21,7 +21,8 @@ import { readSnapshotFile } from "../backup/snapshot-file.ts";
 import { runProcess } from "../../system/process.ts";
 import { say } from "../output.ts";
 import { carryOut, type OperationContext } from "./operation-context.ts";
-import { bringUp } from "../commands/up.ts";
+import { runSteps } from "../run.ts";
+import { deploySteps } from "../steps.ts";
 import { inTemporaryFolder } from "../../system/files.ts";
 
 /** `control-plane recover`: restores a lost quorum, or with `--member` a single member whose host is up. */
@@ -110,7 +111,7 @@ async function recoverQuorum(context: OperationContext, findings: readonly HostF
 
 /** The other control plane hosts join through `up`, once all machines are available. */
 async function letOthersIn(context: OperationContext): Promise<void> {
-  const { plan, settings, options } = context;
+  const { plan, settings } = context;
   const found = await askHosts(
     plan.hosts.map(({ name }) => name),
     settings,
@@ -124,7 +125,7 @@ async function letOthersIn(context: OperationContext): Promise<void> {
     return;
   }
   say("etcd is restored; up restores the stack and lets the other hosts join");
-  await bringUp(options, say);
+  await runSteps(context, deploySteps);
   await runOperation(joinedOperation(plan), settings);
 }
 

@@ -20,7 +20,8 @@ import {
 } from "../../plan/control-plane/operations/index.ts";
 import { refuse } from "../../plan/util/index.ts";
 import { say } from "../output.ts";
-import { bringUp } from "../commands/up.ts";
+import { runSteps } from "../run.ts";
+import { deploySteps, printHostDifferences, printRemainingDifferences } from "../steps.ts";
 import { ExitError } from "../../system/errors.ts";
 import { forgetHostKey } from "../../system/host-keys.ts";
 import { lastLines } from "../../system/process.ts";
@@ -30,6 +31,9 @@ import { presentCluster } from "./query-cluster.ts";
 import { forgetSteps, type OperationContext } from "./operation-context.ts";
 import { addressAt, addressOf, runOn, runOperation } from "./run-operation.ts";
 import { HostUnreachable, Ssh } from "../../engine/hosts/ssh.ts";
+
+/** The outline of a resize already lists how the cluster differs from its plan. */
+const upSteps = deploySteps.filter((step) => step !== printHostDifferences && step !== printRemainingDifferences);
 
 /** `control-plane resize`: changes a running cluster to the hosts and roles in the stack file. */
 export async function resize(context: OperationContext): Promise<void> {
@@ -45,10 +49,9 @@ export async function resize(context: OperationContext): Promise<void> {
   const before = resizeBefore(input);
   const leaving = leavingHosts(plan, found);
   const done = `cluster ${plan.clusterName} has the hosts, roles and etcd members of the stack file`;
-  const up = () => bringUp(options, say, { resizes: true });
   if (leaving.length === 0 && before.steps.length === 1 && joiningHosts(input).length === 0) {
     // An earlier run may have ended during its `up`, after the last host had joined or left.
-    if (!options.show) await up();
+    if (!options.show) await runSteps(context, upSteps);
     say(`${done}; there is nothing to resize`);
     return;
   }
@@ -65,14 +68,14 @@ export async function resize(context: OperationContext): Promise<void> {
   ]);
   for (const { name, address, sshAddress = address } of leaving)
     if (dead.includes(name)) forgetHostKey(workspace, sshAddress, settings.controlPlane.ssh.port);
-  await forgetSteps(before, options);
+  await forgetSteps(before, context);
   await runOperation(before, { ...settings, others: otherAddresses(plan, found) });
-  await up();
+  const run = await runSteps(context, upSteps);
   const joined = await present(context);
   refuse("the resize", resizeProblems(plan, joined, [], { volumes: [], blocked: [] }));
   await runOperation(resizeAfter({ ...input, found: joined }), { ...settings, others: otherAddresses(plan, joined) });
   // A claim that belongs to the stack is created again, without its data.
-  if (abandoned.length > 0) await up();
+  if (abandoned.length > 0) await runSteps(run, upSteps);
   say(done);
 }
 

@@ -20,15 +20,13 @@ import {
   withoutHook,
 } from "../../plan/delivery/index.ts";
 import { cloneUrl } from "../../program/build-labels.ts";
-import { openSession, stackOptions } from "../open-engine.ts";
-import type { Log } from "../output.ts";
-import type { Options } from "../options/options.ts";
+import { openSession } from "../open-engine.ts";
+import type { Run } from "../run.ts";
 import { toManifest } from "../../engine/runtime/manifest.ts";
 import { collectObjects, type DesiredObject } from "../../engine/runtime/objects.ts";
 import { evaluateWith } from "../../engine/runtime/session.ts";
-import { loadStack, workspace } from "../../engine/stack-file/load-stack.ts";
+import { workspace } from "../../engine/stack-file/load-stack.ts";
 import { enforce, judge } from "../../engine/stack-file/enforce-policy.ts";
-import { readStack } from "../../engine/stack-file/read-stack.ts";
 import type { DeliveryTool } from "../../plan/enums/index.ts";
 import { objectProblems, pathProblems, stackProblems } from "./deployable-problems.ts";
 import { deliverSecret } from "./deliver-secret.ts";
@@ -72,13 +70,13 @@ interface Settings {
  *
  * @throws with every reason why the manifests could not be applied
  */
-export async function renderDeployable(options: Options, settings: Settings, log: Log): Promise<Deployable> {
+export async function renderDeployable(run: Run, settings: Settings): Promise<Deployable> {
   const { tool, out } = settings;
-  const { stack } = options;
-  const config = loadStack(stack, { ...stackOptions(options), deliveryTool: tool });
-  const program = await runStack(options, config, settings, log);
+  const stack = run.stack.name;
+  const config = run.stack.onThisMachine().config({ deliveryTool: tool });
+  const program = await runStack(run, config, settings);
   const { objects, placeholders } = program;
-  enforce(judge(config, stack, objects), log);
+  enforce(judge(config, stack, objects), run.log);
   const { secrets } = config.delivery;
   const hasValues = isEncrypting(secrets);
   const isEncrypted = (desired: DesiredObject) => hasValues && isSecretWithValues(desired);
@@ -128,11 +126,12 @@ const withoutRepository =
   "quorum:delivery.source.repository is missing, but Argo CD needs the repository of the manifests; set it, for example to https://git.example.com/shop/deploy.git";
 
 /** Runs the stack's program without a cluster. */
-async function runStack(options: Options, config: Config, { tool, push }: Settings, log: Log) {
+async function runStack(run: Run, config: Config, { tool, push }: Settings) {
+  const { stack, log } = run;
   // Without the values of secrets, the output does not depend on who renders it.
   const secrets = isEncrypting(config.delivery.secrets) ? "required" : "placeholder";
-  const { values, ...others } = readStack(workspace, { ...stackOptions(options), deliveryTool: tool, secrets });
-  const images = new DeliveryImages(await openSession(options, log, "available"), push);
+  const { values, ...others } = stack.onThisMachine().values({ deliveryTool: tool, secrets });
+  const images = new DeliveryImages(await openSession(run, "available"), push);
   const omitted: string[] = [];
   const leaveOut = (what: string) => void omitted.push(what);
   const { resources } = await evaluateWith(
@@ -140,7 +139,7 @@ async function runStack(options: Options, config: Config, { tool, push }: Settin
     { ...placeholderMakers, image: (resource) => images.make(resource) },
     true,
   );
-  const objects = collectObjects(resources, options.stack, leaveOut);
+  const objects = collectObjects(resources, stack.name, leaveOut);
   return {
     objects,
     placeholders: new Placeholders(placeholderKeys(Object.values(values).map(parseValue))),

@@ -3,7 +3,7 @@ import { takeLock } from "../../system/lock.ts";
 import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import { openStackCluster } from "../open-cluster.ts";
 import { openSession } from "../open-engine.ts";
-import type { Log } from "../output.ts";
+import type { Run } from "../run.ts";
 import { findLabelled, liveEntry, needsTransfer, replaceAll, transferFields } from "../../engine/inventory/adopt.ts";
 import { deliveredBy, isMarker } from "../../engine/inventory/delivered.ts";
 import { findHome } from "../../engine/inventory/find-home.ts";
@@ -21,7 +21,6 @@ import { type DesiredObject, identityOf, keyOf, type KubeObject } from "../../en
 import { renderObjects } from "../../engine/runtime/render-program.ts";
 import { claimOf } from "../../engine/runtime/session.ts";
 import { workspace } from "../../engine/stack-file/load-stack.ts";
-import { readStack } from "../../engine/stack-file/read-stack.ts";
 import type { DeliveryTool } from "../../plan/enums/index.ts";
 import { count } from "../../plan/util/index.ts";
 import { type Deployable, renderDeployable } from "./deployable.ts";
@@ -37,7 +36,6 @@ export interface HandOverSettings {
   readonly agree: () => Promise<void>;
   /** Removes the objects from the state of the Pulumi CLI. @default the direct engine has deployed the stack */
   readonly release?: (() => Promise<void>) | undefined;
-  readonly log: Log;
 }
 
 /** A stack's objects in the cluster, and who applies them. */
@@ -49,11 +47,15 @@ interface Present {
 }
 
 /** Transfers a stack to a tool. An interrupted run can be resumed. */
-export async function handOverTo(options: Options, tool: DeliveryTool, settings: HandOverSettings): Promise<void> {
-  const { log, show, agree, release } = settings;
-  const deployable = await renderDeployable(options, { tool, push: false, out: workspace.root }, () => undefined);
-  const { kubectl } = await openStackCluster(options);
-  const present = await findPresent(options, kubectl, wantedOf(deployable));
+export async function handOverTo(run: Run, tool: DeliveryTool, settings: HandOverSettings): Promise<void> {
+  const { options, log } = run;
+  const { show, agree, release } = settings;
+  const deployable = await renderDeployable(
+    { ...run, log: () => undefined },
+    { tool, push: false, out: workspace.root },
+  );
+  const { kubectl } = await openStackCluster(run.stack);
+  const present = await findPresent(run, kubectl, wantedOf(deployable));
   const title = toolTitles[tool];
   if (present.objects.length === 0)
     throw new Error(
@@ -84,22 +86,14 @@ export async function handOverTo(options: Options, tool: DeliveryTool, settings:
  * @param toCli whether the Pulumi CLI deploys it next: it has none of the objects in its state, and adopts those of an inventory. The direct
  * engine finds them by their labels
  */
-export async function handBack(
-  options: Options,
-  settings: Omit<HandOverSettings, "release">,
-  toCli: boolean,
-): Promise<void> {
-  const { log, show, agree } = settings;
+export async function handBack(run: Run, settings: Omit<HandOverSettings, "release">, toCli: boolean): Promise<void> {
+  const { options, log } = run;
+  const { show, agree } = settings;
   const { stack } = options;
-  const config = readStack(workspace, {
-    stack,
-    configFile: options.configFile,
-    context: options.context,
-    secrets: "placeholder",
-  });
+  const config = run.stack.values();
   const wanted = await renderObjects({ config, program: programFile(workspace), log: () => undefined });
-  const { kubectl } = await openStackCluster(options);
-  const present = await findPresent(options, kubectl, wanted);
+  const { kubectl } = await openStackCluster(run.stack);
+  const present = await findPresent(run, kubectl, wanted);
   if (present.tool === undefined) return log(`stack ${stack} is not handed over: npm run up deploys it`);
   await refuseEntries(kubectl, present.tool, present.objects);
   const title = toolTitles[present.tool];
@@ -136,8 +130,8 @@ async function allowSealing(kubectl: Kubectl, { files }: Deployable, present: re
 
 const wantedOf = ({ files }: Deployable): DesiredObject[] => files.map(({ desired }) => desired);
 
-async function findPresent(options: Options, kubectl: Kubectl, wanted: readonly DesiredObject[]): Promise<Present> {
-  const session = await openSession(options, () => undefined, "available");
+async function findPresent(run: Run, kubectl: Kubectl, wanted: readonly DesiredObject[]): Promise<Present> {
+  const session = await openSession({ ...run, log: () => undefined }, "available");
   const home = await findHome(kubectl, claimOf(session), wanted);
   const [stored] = await kubectl.get([inventoryIdentity(home.name)]);
   const labelled = await findLabelled(kubectl, home.stack, wanted);

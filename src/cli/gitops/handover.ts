@@ -2,8 +2,9 @@ import { canAsk, confirm } from "../options/ask.ts";
 import { chooseEngine } from "../../engine/choose-engine.ts";
 import type { Options } from "../options/options.ts";
 import { readVerb } from "../options/verbs.ts";
-import { openCli } from "../open-engine.ts";
+import { openPulumiState } from "../open-engine.ts";
 import { say } from "../output.ts";
+import { createRun } from "../run.ts";
 import { type DeliveryTool, deliveryTools } from "../../plan/enums/index.ts";
 
 /** `npm run handover -- argocd | flux | kubectl | quorum`: transfers a running stack to another tool, or back. */
@@ -16,12 +17,13 @@ export async function handover(argv: string[]): Promise<number> {
   };
   const tool = deliveryTools.find((one) => one === verb);
   const choice = chooseEngine(options.engine);
+  const run = createRun(options);
   if (tool === undefined) {
-    await handBack(options, { show, agree, log: say }, choice.engine === "cli");
+    await handBack(run, { show, agree }, choice.engine === "cli");
     return 0;
   }
-  const release = async () => (await openCli(choice, options, say, { runsProgram: false })).release();
-  await handOverTo(options, tool, { show, agree, log: say, ...(choice.engine === "cli" && { release }) });
+  const release = async () => (await openPulumiState(run)).release();
+  await handOverTo(run, tool, { show, agree, ...(choice.engine === "cli" && { release }) });
   if (!show) for (const line of nextSteps(options, tool)) say(line);
   return 0;
 }

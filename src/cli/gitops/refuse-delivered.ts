@@ -1,6 +1,6 @@
 import { openStackCluster } from "../open-cluster.ts";
 import { DeliveredError, readDelivery } from "../../engine/inventory/delivered.ts";
-import type { Options } from "../options/options.ts";
+import type { Stack } from "../../engine/stack-file/load-stack.ts";
 import type { DeliveryTool } from "../../plan/enums/index.ts";
 
 /**
@@ -9,10 +9,10 @@ import type { DeliveryTool } from "../../plan/enums/index.ts";
  * @param fix what to do instead
  * @throws DeliveredError if the stack was handed over to a tool
  */
-export async function refuseDelivered(options: Options, fix: (tool: DeliveryTool) => string): Promise<void> {
+export async function refuseDelivered(stack: Stack, fix: (tool: DeliveryTool) => string): Promise<void> {
   // A cluster that does not respond, or does not exist yet, is reported by the command itself.
-  const tool = await openStackCluster(options)
-    .then(({ config, kubectl }) => readDelivery(kubectl, options.stack, config.namespaces.apps))
+  const tool = await openStackCluster(stack)
+    .then(({ config, kubectl }) => readDelivery(kubectl, stack.name, config.namespaces.apps))
     .catch(() => undefined);
-  if (tool !== undefined) throw new DeliveredError(options.stack, tool, fix(tool));
+  if (tool !== undefined) throw new DeliveredError(stack.name, tool, fix(tool));
 }

@@ -3,23 +3,22 @@ import { type CatalogImage, imageReference } from "../../plan/images/index.ts";
 import type { Config } from "../../config/parse.ts";
 import { machinePlatform } from "../../local/local-images.ts";
 import { ImagesHere } from "../../local/image-sources.ts";
-import { loadStack } from "../../engine/stack-file/load-stack.ts";
+import type { Stack } from "../../engine/stack-file/load-stack.ts";
 import { withObjects } from "../../engine/stack-file/with-objects.ts";
-import type { Options } from "../options/options.ts";
 import { bringImages, type ImageToPull } from "../../oci/mirror.ts";
 import type { RegistryCredentials } from "../../oci/credentials.ts";
 import { openStackCluster } from "../open-cluster.ts";
-import { stackOptions, usesLocalRegistry } from "../open-engine.ts";
-import type { Log } from "../output.ts";
+import { usesLocalRegistry } from "../../local/local-registry.ts";
+import type { Run } from "../run.ts";
 
 /**
  * Copies the workloads' images to the registry that the cluster pulls from; with a mirror, also those of the stack's own components.
  *
  * @throws if an image is unavailable, as its pods could never start
  */
-export async function bringStackImages(options: Options, log: Log): Promise<void> {
+export async function mirrorImages({ stack, log }: Run): Promise<void> {
   // Load the stack as it is deployed: on another cluster, a stack for local hosts does not use the local mirror.
-  const config = loadStack(options.stack, { ...stackOptions(options), secrets: "available" });
+  const config = stack.onThisMachine().config({ secrets: "available" });
   const local = usesLocalRegistry(config);
   const { registry, mirror, archives, builds } = config.images;
   const wanted: ImageToPull[] = [
@@ -31,7 +30,7 @@ export async function bringStackImages(options: Options, log: Log): Promise<void
     ours: [registry, ...(mirror === undefined ? [] : [mirror])],
     here: new ImagesHere(archives),
     credentials: (host) => credentialsFor(host, config),
-    platforms: local ? [machinePlatform] : mirror === undefined ? undefined : await nodePlatforms(options),
+    platforms: local ? [machinePlatform] : mirror === undefined ? undefined : await nodePlatforms(stack),
     log,
   });
   if (problems.length > 0) throw new Error(problems.join("\n"));
@@ -56,10 +55,10 @@ export function credentialsFor(host: string, { images }: Config): RegistryCreden
 }
 
 /** The platforms of the cluster's nodes; undefined if unknown, as before the cluster exists. */
-async function nodePlatforms(options: Options): Promise<string[] | undefined> {
+async function nodePlatforms(stack: Stack): Promise<string[] | undefined> {
   const path = '{range .items[*]}{.status.nodeInfo.operatingSystem}/{.status.nodeInfo.architecture}{"\\n"}{end}';
   try {
-    const { kubectl } = await openStackCluster(options);
+    const { kubectl } = await openStackCluster(stack);
     const said = await kubectl.call(["get", "nodes", "--request-timeout=10s", "-o", `jsonpath=${path}`]);
     const platforms = [...new Set(said.split("\n").filter((line) => line !== ""))];
     return platforms.length === 0 ? undefined : platforms;

@@ -4,11 +4,8 @@ import { hasDigest, type NamedImage } from "../../plan/images/index.ts";
 import { list } from "../../plan/util/index.ts";
 import { defaultsOf } from "../../config/schema/editions.ts";
 import type { Config } from "../../config/parse.ts";
-import { usesLocalRegistry } from "../open-engine.ts";
-import type { Log } from "../output.ts";
-import type { Options } from "../options/options.ts";
-import { loadStack, workspace } from "../../engine/stack-file/load-stack.ts";
-import { readStack, stackFile } from "../../engine/stack-file/read-stack.ts";
+import { usesLocalRegistry } from "../../local/local-registry.ts";
+import type { Run } from "../run.ts";
 import {
   imagesIn,
   type PlacedImage,
@@ -24,10 +21,11 @@ import {
  * Writes the digest of each image of services and jobs that has only a tag into the stack file. The plan is then made from the file, so the
  * same commit runs the same images everywhere. An image whose digest cannot be read stays as it is.
  */
-export async function pinTags(options: Options, log: Log): Promise<void> {
-  const { file, pinned, unresolved } = await resolveTags(options);
+export async function pinTags(run: Run): Promise<Run> {
+  const { options, log } = run;
+  const { file, pinned, unresolved } = await resolveTags(run);
   for (const line of unresolved) log(line);
-  if (pinned.length === 0) return;
+  if (pinned.length === 0) return run;
   const names = list([...new Set(pinned.map(({ tagged, digest }) => `${tagged} to ${shortDigest(digest)}`))]);
   try {
     writeDigests(file, pinned);
@@ -35,11 +33,13 @@ export async function pinTags(options: Options, log: Log): Promise<void> {
   } catch (error) {
     log(`${basename(file)} cannot be written (${(error as Error).message}), so ${names} is not pinned`);
   }
+  return { ...run, stack: run.stack.reload() };
 }
 
 /** Says what `pinTags` would write, as the changes of a preview do not include it. */
-export async function previewPins(options: Options, log: Log): Promise<void> {
-  const { file, pinned } = await resolveTags(options);
+export async function previewPins(run: Run): Promise<void> {
+  const { options, log } = run;
+  const { file, pinned } = await resolveTags(run);
   if (pinned.length === 0) return;
   const names = list([...new Set(pinned.map(({ tagged }) => tagged))]);
   log(
@@ -54,18 +54,18 @@ interface Pins {
   readonly unresolved: readonly string[];
 }
 
-async function resolveTags(options: Options): Promise<Pins> {
-  const file = stackFile(workspace, options);
-  const read = { ...options, allowsTags: true };
-  const config = loadStack(options.stack, read);
-  const { "quorum:edition": edition = "1" } = readStack(workspace, { ...read, secrets: "placeholder" }).values;
+async function resolveTags(run: Run): Promise<Pins> {
+  const stack = run.stack.with({ allowsTags: true });
+  const { file } = stack.options.source;
+  const config = stack.config();
+  const { "quorum:edition": edition = "1" } = stack.values().values;
   // With targets, all other workloads stay as they are.
-  const isWanted = defaultsOf(Number(edition)).pinsTags && options.targets === undefined;
+  const isWanted = defaultsOf(Number(edition)).pinsTags && run.options.targets === undefined;
   const named = namedImages(config, { ...config.images, builds: Object.keys(config.images.builds) });
   const open = named.filter(({ written }) => !hasDigest(written));
   const unique = new Map(open.map((one) => [one.written, one]));
   if (!isWanted || open.length === 0) return { file, pinned: [], unresolved: [] };
-  const signedIn = loadStack(options.stack, { ...read, secrets: "available" });
+  const signedIn = stack.config({ secrets: "available" });
   const answers = await Promise.all([...unique.values()].map((image) => digestToRun(image, signedIn)));
   const resolved = new Map(
     [...unique.keys()].flatMap((written, index) => (answers[index] === undefined ? [] : [[written, answers[index]]])),

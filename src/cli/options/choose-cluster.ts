@@ -13,39 +13,40 @@ import { expectedClusterId } from "../../program/cluster/cluster-identity.ts";
 import { kubectlFor } from "../open-cluster.ts";
 import type { Log } from "../output.ts";
 import { ask, canAsk } from "./ask.ts";
-import { loadStack } from "../../engine/stack-file/load-stack.ts";
-import type { Options } from "./options.ts";
+import type { Run } from "../run.ts";
 
 /**
- * Adds the target cluster to a command's options: if this machine cannot run local hosts, a stack for local hosts is deployed to the
+ * Selects the target cluster: if this machine cannot run local hosts, a stack for local hosts is deployed to the
  * cluster of a local tool such as kind, which loads images without a registry.
  *
  * @throws if it is another cluster than the stack's record has
  */
-export async function withCluster(options: Options, log: Log): Promise<Options> {
-  const { controlPlane } = loadStack(options.stack, options);
+export async function chooseCluster(run: Run): Promise<Run> {
+  const { controlPlane } = run.stack.config();
   const goesElsewhere = controlPlane.mode === "kubeadm" && controlPlane.local && unfitReasons(thisMachine()).length > 0;
-  if (controlPlane.mode === "kubeadm" && !goesElsewhere) return options;
-  const own = controlPlane.mode === "existing" ? controlPlane : undefined;
-  const view = await readKubeconfig(own?.kubeconfig && fromHome(own.kubeconfig));
-  const context = own === undefined ? await choose(options.stack, view, log) : (own.context ?? view["current-context"]);
+  if (controlPlane.mode === "kubeadm" && !goesElsewhere) return run;
+  const existing = controlPlane.mode === "existing" ? controlPlane : undefined;
+  const view = await readKubeconfig(existing?.kubeconfig && fromHome(existing.kubeconfig));
+  const context =
+    existing === undefined
+      ? await chooseContext(run.stack.name, view, run.log)
+      : (existing.context ?? view["current-context"]);
   // The command itself reports missing options.
-  if (context === undefined) return options;
-  const placed = own === undefined ? { ...options, context } : options;
-  const config = loadStack(options.stack, placed);
-  if (expectedClusterId(config) !== undefined) await kubectlFor(config, options.stack);
-  const cluster = toolCluster(context, view);
-  if (cluster === undefined) return placed;
-  const { images } = loadStack(options.stack, { ...placed, loadsInto: cluster });
-  return (await needsLoading(cluster, images)) ? { ...placed, loadsInto: cluster } : placed;
+  if (context === undefined) return run;
+  const stack = existing === undefined ? run.stack.with({ context }) : run.stack;
+  const config = stack.config();
+  if (expectedClusterId(config) !== undefined) await kubectlFor(config, stack.name);
+  const loadsInto = toolCluster(context, view);
+  const loads = loadsInto !== undefined && (await needsLoading(loadsInto, stack.config({ loadsInto }).images));
+  return { ...run, stack: loads ? stack.with({ loadsInto }) : stack };
 }
 
-async function choose(stack: string, view: KubeconfigView, log: Log): Promise<string | undefined> {
-  const before = rememberedContext(stack, view);
-  if (before !== undefined) return before;
+async function chooseContext(stack: string, view: KubeconfigView, log: Log): Promise<string | undefined> {
+  const remembered = rememberedContext(stack, view);
+  if (remembered !== undefined) return remembered;
   const context =
     surelyMeant(view) ??
-    (await askFor(
+    (await promptForContext(
       stack,
       (view.contexts ?? []).map(({ name }) => name),
     ));
@@ -59,7 +60,7 @@ async function choose(stack: string, view: KubeconfigView, log: Log): Promise<st
 }
 
 /** Undefined without a terminal, or if there is nothing to choose from. */
-async function askFor(stack: string, contexts: readonly string[]): Promise<string | undefined> {
+async function promptForContext(stack: string, contexts: readonly string[]): Promise<string | undefined> {
   if (contexts.length === 0 || !canAsk()) return undefined;
   const lines = contexts.map((name, index) => `  ${index + 1}  ${name}`);
   const answer = await ask(

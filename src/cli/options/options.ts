@@ -7,7 +7,6 @@ import type { ExistingAnswer } from "../../engine/inventory/find-home.ts";
 import { type OptionName, optionTable } from "./option-table.ts";
 import { readTarget, type Target } from "../../engine/targets.ts";
 import { typedPath } from "./typed-path.ts";
-import type { ToolCluster } from "../../local/tool-clusters.ts";
 
 /** The value of each option that was given, as its row in the table declares it. */
 type Values = ReturnType<typeof parse>["values"];
@@ -48,8 +47,6 @@ interface ConvertedOptions {
   readonly existing: ExistingAnswer | undefined;
   /** Restricts the change to these targets. @default the whole stack */
   readonly targets?: readonly Target[] | undefined;
-  /** Cluster that loads the stack's images from the local Docker. Detected, not an option. */
-  readonly loadsInto?: ToolCluster | undefined;
 }
 
 const defaultTimeoutSeconds = 300;

@@ -70,10 +70,10 @@ export async function carryOut(
   await releaseReplicas(kubectl, plan.changes);
   const goodStates = await readGoodStates(kubectl, goingBack(plan.changes));
   const changes = new Map(plan.changes.map((change) => [change.desired, change]));
-  const mayGoOn = () => lease.assertHeld();
+  const assertLease = () => lease.assertHeld();
   const restore = restoreByApply(kubectl, plan.changes);
   const jobs = new OneOffJobs(kubectl, home, plan.changes, during);
-  const waiting = { kubectl, log, timeoutSeconds, mayGoOn, jobs, before: goodStates, restore };
+  const waiting = { kubectl, log, timeoutSeconds, assertLease, jobs, before: goodStates, restore };
   const wait = (objects: readonly DesiredObject[]) => {
     const { ended } = jobs;
     const there = objects.filter(({ key }) => !ended.has(key));
@@ -90,7 +90,7 @@ export async function carryOut(
   await removeAll(scalers, settings);
   await stopReplaced(plan.replaced ?? [], settings);
   for (const [index, wave] of waves.entries()) {
-    mayGoOn();
+    assertLease();
     const work = wave.objects
       .map((desired) => changes.get(desired))
       .filter((change) => change !== undefined && change.action !== "same");
@@ -103,7 +103,7 @@ export async function carryOut(
     if (later) await wait(wave.gates);
   }
   await Promise.all([wait(waves.flatMap((wave) => wave.objects)), settings.applied?.()]);
-  mayGoOn();
+  assertLease();
   await keepClaims(others, settings);
   await removeAll(others, settings);
   const kept = plan.removals

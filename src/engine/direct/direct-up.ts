@@ -1,4 +1,5 @@
 import { takeLock } from "../../system/lock.ts";
+import type { Outputs } from "../engine.ts";
 import { carryOut, isEmptyPlan, recordInventory } from "./apply.ts";
 import { type ChangePlan, planChanges } from "./changes.ts";
 import { DeliveredError } from "../inventory/delivered.ts";
@@ -19,8 +20,7 @@ import { pendingOf } from "../kubernetes/wait.ts";
 
 /** The result of deploying a stack. */
 export interface UpResult {
-  /** Stack outputs that are safe to show to users. */
-  readonly outputs: Readonly<Record<string, unknown>>;
+  readonly outputs: Outputs;
   /** The result of running the program. */
   readonly evaluation: Evaluation;
 }
@@ -89,10 +89,10 @@ async function applyObjects(
   if (pending.length > 0) {
     // An earlier run's change may only fail now; only the cluster still has the state from before that run.
     const restore = restoreByApply(kubectl, plan.changes);
-    const mayGoOn = () => lease.assertHeld();
+    const assertLease = () => lease.assertHeld();
     const jobs = new OneOffJobs(kubectl, home, plan.changes, inventory);
     const awaited = live.filter((object) => servingKinds.has(object.kind) || pending.includes(object));
-    await waitOrGoBack(awaited, { kubectl, log, timeoutSeconds, mayGoOn, jobs, before: new Map(), restore });
+    await waitOrGoBack(awaited, { kubectl, log, timeoutSeconds, assertLease, jobs, before: new Map(), restore });
   }
   const hasMade =
     evaluation.images.some(({ built }) => built) || evaluation.steps.some(({ action }) => action !== "same");

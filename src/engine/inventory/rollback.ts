@@ -38,7 +38,7 @@ async function goBack(failed: readonly KubeObject[], settings: RollbackSettings)
   const { kubectl, log, restore } = settings;
   const lines: string[] = [];
   for (const workload of failed) {
-    settings.mayGoOn?.();
+    settings.assertLease?.();
     const name = describe(identityOf(workload));
     const good = await lastGood(workload, settings);
     if (typeof good === "string") {

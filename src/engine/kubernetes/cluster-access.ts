@@ -1,4 +1,6 @@
 import { join } from "node:path";
+import { fromHome } from "../../config/home-path.ts";
+import type { Config } from "../../config/parse.ts";
 import { type Workspace, writePrivate } from "../../system/files.ts";
 import { isKubernetesObject, type LeaveOut } from "../runtime/monitor.ts";
 import type { KubectlTarget } from "./kubectl.ts";
@@ -89,3 +91,10 @@ export function kubeconfigFile(workspace: Workspace, stack: string): string {
 
 /** Directory for kubectl's and quorum's cluster caches; safe to delete. */
 export const kubeCache = ({ stateDir }: Workspace): string => join(stateDir, "kube-cache");
+
+/** kubectl's connection settings for a stack's cluster. */
+export function stackAccess({ controlPlane }: Config, workspace: Workspace, stack: string): KubectlTarget {
+  if (controlPlane.mode === "kubeadm") return { kubeconfig: kubeconfigFile(workspace, stack) };
+  const { context, kubeconfig } = controlPlane;
+  return { context, kubeconfig: kubeconfig && fromHome(kubeconfig) };
+}

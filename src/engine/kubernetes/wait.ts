@@ -21,8 +21,8 @@ export interface WaitSettings {
   readonly kubectl: Kubectl;
   readonly log: (line: string) => void;
   readonly timeoutSeconds: number;
-  /** Throws if the run must stop. */
-  readonly mayGoOn?: () => void;
+  /** Throws if this run no longer holds the stack's lease. */
+  readonly assertLease?: () => void;
   /** Jobs that are observed while waiting for other objects. @default none */
   readonly jobs?: OneOffJobs;
 }
@@ -75,7 +75,7 @@ export async function waitUntilReady(objects: readonly KubeObject[], settings: W
   let podsSeen = started;
   let unscheduled: ReadonlyMap<string, string> = new Map();
   while (asked.length > 0) {
-    settings.mayGoOn?.();
+    settings.assertLease?.();
     const live = await look(asked, settings);
     if (live.some(({ kind }) => kind === "PersistentVolumeClaim")) context ??= await readContext(kubectl);
     const unready = pendingOf(live, context).map(({ object, reason }) => {

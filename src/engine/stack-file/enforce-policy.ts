@@ -8,8 +8,7 @@ import type { PolicyResource } from "../../../policy/rule-types.ts";
 import type { DesiredObject } from "../runtime/objects.ts";
 import { renderObjects } from "../runtime/render-program.ts";
 import { ExitError } from "../../system/errors.ts";
-import { workspace } from "./load-stack.ts";
-import { readStack, type StackOptions } from "./read-stack.ts";
+import { type Stack, workspace } from "./load-stack.ts";
 import { programFile } from "../runtime/entry-point.ts";
 
 /** Exit code if a stack violates a mandatory rule: distinct from that of a failed command. */
@@ -39,15 +38,10 @@ export function judge(config: Config, stack: string, objects: readonly DesiredOb
  * @param log receives the program's output
  * @param tell receives the line that lists resources without a policy check
  */
-export async function judgeRender(
-  config: Config,
-  options: StackOptions,
-  log: (line: string) => void,
-  tell = log,
-): Promise<PolicyReport> {
-  const values = readStack(workspace, { ...options, secrets: "placeholder" });
-  const objects = await renderObjects({ config: values, program: programFile(workspace), log }, tell);
-  return judge(config, options.stack, objects);
+export async function judgeRender(stack: Stack, log: (line: string) => void, tell = log): Promise<PolicyReport> {
+  const config = stack.config();
+  const objects = await renderObjects({ config: stack.values(), program: programFile(workspace), log }, tell);
+  return judge(config, stack.name, objects);
 }
 
 /**

@@ -6,19 +6,67 @@ import { onLocalRelease } from "../../local/local-kubernetes.ts";
 import { reachDirectly } from "../../local/proxy.ts";
 import type { Workspace } from "../../system/files.ts";
 import { sectionPrefix } from "../../config/stack-keys.ts";
-import { readStack, type StackOptions } from "./read-stack.ts";
+import { serviceState } from "../../local/background-service.ts";
+import { usesLocalRegistry } from "../../local/local-registry.ts";
+import { type PulumiConfig, readStack, readStackSource, type StackOptions, type StackSource } from "./read-stack.ts";
+import { readUnavailable } from "./unavailable.ts";
 
 /** This checkout. */
 export const workspace: Workspace = { root, stateDir };
 
+type StackOverrides = Omit<StackOptions, "stack" | "source">;
+
 /**
- * A stack's checked configuration, for commands that do not run its program. Secrets are replaced with placeholders
- * unless they are requested.
- *
- * @throws with all problems at once
+ * A stack whose files are read once, so that all steps of a command work with the same content. Only the cluster record is read at each
+ * use, as the program writes it during `up`.
  */
-export function loadStack(stack: string, options: Omit<StackOptions, "stack"> = {}): Config {
-  const { values, secretKeys } = readStack(workspace, { secrets: "placeholder", ...options, stack });
+export class Stack {
+  readonly name: string;
+  readonly options: StackOptions & { readonly source: StackSource };
+
+  /** @throws naming the file, if it is missing or has problems */
+  constructor(options: StackOptions) {
+    this.name = options.stack;
+    this.options = { ...options, source: options.source ?? readStackSource(workspace, options) };
+  }
+
+  /**
+   * The validated configuration. Secrets are replaced with placeholders unless they are requested.
+   *
+   * @throws with all problems at once
+   */
+  config(overrides: StackOverrides = {}): Config {
+    return parseValues(this.values(overrides));
+  }
+
+  /** The same values as the program gets them, not validated yet. */
+  values(overrides: StackOverrides = {}): PulumiConfig {
+    return readStack(workspace, { secrets: "placeholder", ...this.options, ...overrides });
+  }
+
+  with(overrides: StackOverrides): Stack {
+    return new Stack({ ...this.options, ...overrides });
+  }
+
+  /** The stack as it is deployed from here: without the local registry if that is stopped, and without the images that it lacks. */
+  onThisMachine(): Stack {
+    const stack = this.with({ localRegistryRuns: serviceState("registry") === "running" });
+    if (!usesLocalRegistry(stack.config())) return stack;
+    return stack.with({ unavailableImages: readUnavailable(workspace, this.name) });
+  }
+
+  /** Reads the files again, after a step has written to one. */
+  reload(): Stack {
+    return new Stack({ ...this.options, source: undefined });
+  }
+}
+
+/** The validated configuration of a stack, for code that needs it only once. */
+export function loadStack(stack: string, overrides: StackOverrides = {}): Config {
+  return parseValues(readStack(workspace, { secrets: "placeholder", ...overrides, stack }));
+}
+
+function parseValues({ values, secretKeys }: PulumiConfig): Config {
   const prefix = `${sectionPrefix}:`;
   const ours = Object.entries(values).filter(([key]) => key.startsWith(prefix));
   const raw = Object.fromEntries(ours.map(([key, value]) => [key.slice(prefix.length), parseValue(value)]));

@@ -5,6 +5,7 @@ import { applyOverrides, asMap, flatten, type Overrides } from "../../config/ove
 import { recordFile, withRecord } from "../../config/record-file.ts";
 import { encryptedPaths, mapSecrets, type ValuePath, withEncrypted } from "../../config/encrypted.ts";
 import type { Workspace } from "../../system/files.ts";
+import type { ToolCluster } from "../../local/tool-clusters.ts";
 import { openEnvironments } from "./stack-environments.ts";
 import { sectionPrefix } from "../../config/stack-keys.ts";
 import { readStackFile } from "../../config/stack-file.ts";
@@ -26,6 +27,7 @@ export interface PulumiConfig {
 
 export interface StackOptions extends Overrides {
   readonly stack: string;
+  readonly loadsInto?: ToolCluster | undefined;
   /** Read instead of Pulumi.<stack>.yaml. */
   readonly configFile?: string | undefined;
   /** `placeholder` reads no secrets and uses `unset:<key>` for all; `available` uses it only for missing ones. @default required */
@@ -33,14 +35,30 @@ export interface StackOptions extends Overrides {
   readonly env?: Readonly<Record<string, string | undefined>> | undefined;
   /** Whether to ignore the cluster record, as it may be wrong. @default false */
   readonly withoutRecord?: boolean | undefined;
+  /** The stack's files, if they were read before. @default they are read now */
+  readonly source?: StackSource | undefined;
+}
+
+/** The content of Pulumi.yaml and of a stack's file, without secrets and overrides. */
+export interface StackSource {
+  readonly project: Project;
+  readonly file: string;
+  readonly text: string;
+  /** The content of `config:`, each key with its prefix. */
+  readonly values: Readonly<Record<string, unknown>>;
+}
+
+interface Project {
+  readonly name: string;
+  readonly defaults: Readonly<Record<string, string>>;
 }
 
 /** Reads Pulumi.yaml and the stack's file. @throws naming the file, and every secret that is missing */
 export function readStack(workspace: Workspace, options: StackOptions): PulumiConfig {
-  const project = readProject(workspace);
-  const inFile = readStackValues(workspace, options);
-  const opened = openEnvironments(workspace, stackFile(workspace, options), options);
-  const raw = applyOverrides({ ...inFile, ...opened?.values }, options);
+  const { source = readStackSource(workspace, options) } = options;
+  const { project } = source;
+  const opened = openEnvironments(workspace, source, options);
+  const raw = applyOverrides({ ...source.values, ...opened?.values }, options);
   const secrets = secretReader(workspace, sectionPrefix, options);
   const values: Record<string, string> = { ...project.defaults };
   const secretKeys: string[] = [...(opened?.secretKeys ?? [])];
@@ -70,12 +88,13 @@ export function readCliStack(
   options: StackOptions,
   encryptedByBackend = false,
 ): { document: Record<string, unknown>; encrypted: readonly ValuePath[]; secrets: StackSecret[] } {
-  const document = readYaml(stackFile(workspace, options));
-  const config = applyOverrides(readStackValues(workspace, options), options);
+  const { source = readStackSource(workspace, options) } = options;
+  const document = parseMap(source.text, source.file);
+  const config = applyOverrides(source.values, options);
   // Which values of an environment (Pulumi ESC) are encrypted is unknown here.
   const encrypted = document["environment"] === undefined ? encryptedPaths(config) : [];
   if (document["encryptionsalt"] !== undefined || document["encryptedkey"] !== undefined) {
-    refuseUnsetSecrets(workspace, options);
+    refuseUnsetSecrets(workspace, { ...options, source });
     return { document: { ...document, config }, encrypted, secrets: [] };
   }
   const reader = secretReader(workspace, sectionPrefix, options);
@@ -97,12 +116,13 @@ export function readCliStack(
 export function refuseUnsetSecrets(workspace: Workspace, options: StackOptions): void {
   const unset: string[] = [];
   const note = (encrypted: unknown, path: string) => void (encrypted === "unset" && unset.push(path));
-  const values = applyOverrides(readStackValues(workspace, options), options);
+  const { source = readStackSource(workspace, options) } = options;
+  const values = applyOverrides(source.values, options);
   for (const [key, value] of Object.entries(values)) mapSecrets(value, key, note);
   if (unset.length === 0) return;
   const commands = unset.map((path) => `  pulumi config set --secret --path '${path}' --stack ${options.stack}`);
   throw new Error(
-    `secrets of stack ${options.stack} are { secure: unset } in ${basename(stackFile(workspace, options))}, but the Pulumi CLI needs each encrypted; run:\n${commands.join("\n")}`,
+    `secrets of stack ${options.stack} are { secure: unset } in ${basename(source.file)}, but the Pulumi CLI needs each encrypted; run:\n${commands.join("\n")}`,
   );
 }
 
@@ -118,8 +138,10 @@ export function clusterRecord(workspace: Workspace, options: StackOptions): stri
   return recordFile(stackFile(workspace, options), options.stack);
 }
 
-function readProject(workspace: Workspace): { name: string; defaults: Record<string, string> } {
-  const document = readYaml(join(workspace.root, "Pulumi.yaml"));
+function readProject(workspace: Workspace): Project {
+  const file = join(workspace.root, "Pulumi.yaml");
+  if (!existsSync(file)) throw new Error(`${file} was not found; run the command in the checkout of the project`);
+  const document = parseMap(readTextFile(file), file);
   const name = document["name"];
   if (typeof name !== "string") throw new Error("Pulumi.yaml has no name, but a Pulumi project must have one");
   const defaults: Record<string, string> = {};
@@ -130,7 +152,9 @@ function readProject(workspace: Workspace): { name: string; defaults: Record<str
   return { name, defaults };
 }
 
-function readStackValues(workspace: Workspace, options: StackOptions): Record<string, unknown> {
+/** @throws naming the file, if it is missing or has problems */
+export function readStackSource(workspace: Workspace, options: StackOptions): StackSource {
+  const project = readProject(workspace);
   const file = stackFile(workspace, options);
   if (!existsSync(file)) {
     if (options.configFile !== undefined)
@@ -145,14 +169,14 @@ function readStackValues(workspace: Workspace, options: StackOptions): Record<st
       meant === undefined ? `${others}create one with npm run new -- ${options.stack}` : `did you mean ${meant}?`;
     throw new Error(`${basename(file)} was not found, so there is no stack "${options.stack}"; ${fix}`);
   }
-  const { config, problems } = readStackFile(file, readProject(workspace).name);
+  const { text, config, problems } = readStackFile(file, project.name);
   refuse(basename(file), problems);
   const values: Record<string, unknown> = {};
   for (const [key, value] of Object.entries(config)) {
     values[key.includes(":") ? key : `${sectionPrefix}:${key}`] = value;
   }
   refuseTemplateSecrets(values);
-  return values;
+  return { project, file, text, values };
 }
 
 /** Windows hides file extensions, and not every system is case-sensitive. */
@@ -162,7 +186,6 @@ const plainName = (file: string): string =>
     .replace(/\.txt$/, "")
     .replace(/\.yml$/, ".yaml");
 
-function readYaml(file: string): Record<string, unknown> {
-  if (!existsSync(file)) throw new Error(`${file} was not found; run the command in the checkout of the project`);
-  return asMap(parseYaml(readTextFile(file), basename(file)) ?? {}, basename(file));
+function parseMap(text: string, file: string): Record<string, unknown> {
+  return asMap(parseYaml(text, basename(file)) ?? {}, basename(file));
 }

@@ -5,8 +5,7 @@ import { chooseEngine } from "../choose-engine.ts";
 import { findBackend } from "../pulumi-cli/backend.ts";
 import type { Workspace } from "../../system/files.ts";
 import { lastLines } from "../../system/process.ts";
-import type { StackOptions } from "./read-stack.ts";
-import { readTextFile } from "../../config/text-file.ts";
+import type { StackOptions, StackSource } from "./read-stack.ts";
 
 /** A stack's configuration as the Pulumi CLI knows it. */
 interface OpenedConfig {
@@ -30,8 +29,11 @@ const opened = new Map<string, OpenedConfig>();
  *
  * @throws if the CLI is missing, or cannot open them
  */
-export function openEnvironments(workspace: Workspace, file: string, options: StackOptions): OpenedConfig | undefined {
-  const text = readTextFile(file);
+export function openEnvironments(
+  workspace: Workspace,
+  { file, text }: StackSource,
+  options: StackOptions,
+): OpenedConfig | undefined {
   if (!/^environment:/m.test(text)) return undefined;
   const { environment } = parseYaml(text, basename(file)) as { environment?: unknown };
   if (environment === undefined || environment === null) return undefined;

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { beginRound } from "../../../src/cli/control-plane/host-check.ts";
+import { compareHosts } from "../../../src/cli/control-plane/host-check.ts";
 import { failureOf } from "../../support/failure.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
 import { temporaryFolder, temporaryWorkspace } from "../../support/temporary-files.ts";
@@ -40,8 +40,8 @@ const joined = (host: string) => ["cluster test", "authorities yes", "joined who
 async function begin() {
   const lines: string[] = [];
   const log = (line: string) => void lines.push(line);
-  const round = await beginRound({ workspace: temporaryWorkspace(), controlPlane: threeHosts(), log }, true);
-  return { round, lines };
+  const check = await compareHosts({ workspace: temporaryWorkspace(), controlPlane: threeHosts(), log }, true);
+  return { check, lines };
 }
 
 describe("before up changes a host", () => {
@@ -51,18 +51,16 @@ describe("before up changes a host", () => {
       2: joined("b"),
       3: joined("c"),
     });
-    const { round, lines } = await begin();
-    expect(lines).toEqual([
+    const { check, lines } = await begin();
+    expect(check.differences).toEqual([
       "cluster test now: 5 etcd members (a b c d e), all healthy, 2 can fail; the file plans 3 (a b c), 1 can fail",
       expect.stringMatching(/^`up` does not change these/),
       expect.stringMatching(/^- d: .*\n- e: /),
     ]);
-    await round.releaseAddress();
+    await check.releaseAddress();
     expect(released()).toEqual(["4"]);
-    expect(lines.at(-1)).toBe("d is no longer part of the load balancer at 192.0.2.200: its keepalived is stopped");
-    const last: string[] = [];
-    await round.tellLeft((line) => void last.push(line));
-    expect(last).toEqual(lines.slice(0, 3));
+    expect(lines).toEqual(["d is no longer part of the load balancer at 192.0.2.200: its keepalived is stopped"]);
+    expect(await check.remainingDifferences()).toEqual(check.differences);
   });
 
   test("it refuses to change the other hosts while a removed host would also claim the address", async () => {
@@ -70,8 +68,8 @@ describe("before up changes a host", () => {
       { 1: [...first, ...cluster, "keepalived d", "host a"], 2: joined("b"), 3: joined("c") },
       "echo 'Permission denied (publickey).' >&2; exit 255",
     );
-    const { round } = await begin();
-    expect(await failureOf(() => round.releaseAddress())).toMatch(
+    const { check } = await begin();
+    expect(await failureOf(() => check.releaseAddress())).toMatch(
       /^d would claim 192\.0\.2\.200, which other hosts now serve, .* Permission denied .*; run 'rm \/etc\/kubernetes\/manifests\/quorum-keepalived\.yaml' on d, then up again$/,
     );
   });
@@ -96,6 +94,6 @@ describe("before up changes a host", () => {
     ],
   ])("it %s", async (_, answers, expected) => {
     sshTo(answers);
-    expect((await begin()).lines).toEqual(expected);
+    expect((await begin()).check.differences).toEqual(expected);
   });
 });

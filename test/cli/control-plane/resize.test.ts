@@ -1,6 +1,7 @@
 import { afterEach, expect, test, vi } from "vitest";
 import type { OperationContext } from "../../../src/cli/control-plane/operation-context.ts";
 import { resize } from "../../../src/cli/control-plane/resize.ts";
+import { createRun } from "../../../src/cli/run.ts";
 import { readWords } from "../../../src/cli/options/options.ts";
 import { planControlPlane } from "../../../src/plan/control-plane/control-plane.ts";
 import { failureOf } from "../../support/failure.ts";
@@ -49,7 +50,7 @@ async function show(): Promise<string> {
   const plan = planControlPlane(controlPlane);
   const { options } = readWords("control-plane", ["resize", "--show"]);
   const settings = { workspace: temporaryWorkspace(), controlPlane, log: () => undefined };
-  const context: OperationContext = { options, plan, settings, steps: { settings: controlPlane, plan } };
+  const context: OperationContext = { ...createRun(options), plan, settings, steps: { settings: controlPlane, plan } };
   await resize(context);
   return said;
 }

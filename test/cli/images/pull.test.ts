@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { pinTags, previewPins } from "../../../src/cli/images/pin-tags.ts";
 import { pull } from "../../../src/cli/images/pull.ts";
+import { createRun, type Step } from "../../../src/cli/run.ts";
 import { readOptions } from "../../../src/cli/options/options.ts";
 import { loadStack } from "../../../src/engine/stack-file/load-stack.ts";
 import { FakeRegistry, user } from "../../support/fake-registry.ts";
@@ -87,7 +88,7 @@ describe("pull", () => {
     ["big-endian UTF-16", (text) => utf16(text).swap16()],
   ])("pins every image of a file with %s, as up does, and keeps all other bytes", async (_, encode) => {
     const digest = hub.image("web", "1", ["a"]);
-    for (const pin of [run, () => pinTags(readOptions("up", ["--config-file", file]), () => undefined)]) {
+    for (const pin of [run, () => pinTags(createRun(readOptions("up", ["--config-file", file]), () => undefined))]) {
       writeFileSync(file, encode(spellings("")));
       await pin();
       expect(readFileSync(file).toString("latin1")).toBe(encode(spellings(`@${digest}`)).toString("latin1"));
@@ -111,7 +112,7 @@ describe("pull", () => {
       "no digest can be written for quorum:services.web.image: not a plain value of the stack file; set it where it is defined";
     expect(await run()).toBe(`${line}\n${file} is unchanged\n`);
     const log = vi.fn();
-    await pinTags(readOptions("up", ["--config-file", file]), log);
+    await pinTags(createRun(readOptions("up", ["--config-file", file]), log));
     expect(log.mock.calls).toEqual([[line]]);
   });
 
@@ -134,9 +135,9 @@ describe("pull", () => {
 });
 
 describe("a tag without a digest", () => {
-  async function run(step = pinTags, ...more: string[]): Promise<string[]> {
+  async function run(step: Step = pinTags, ...more: string[]): Promise<string[]> {
     const said: string[] = [];
-    await step(readOptions("up", ["--config-file", file, ...more]), (line) => said.push(line));
+    await step(createRun(readOptions("up", ["--config-file", file, ...more]), (line) => said.push(line)));
     return said;
   }
   const services = (digest = "") => `

@@ -5,8 +5,9 @@ import { expect, it, onTestFinished } from "vitest";
 import { stringify } from "yaml";
 import { imageReference } from "../../../src/plan/images/images.ts";
 import { parseImage } from "../../../src/plan/images/parse-image.ts";
-import { bringStackImages } from "../../../src/cli/images/mirror-images.ts";
+import { mirrorImages } from "../../../src/cli/images/mirror-images.ts";
 import { loadStack } from "../../../src/engine/stack-file/load-stack.ts";
+import { createRun } from "../../../src/cli/run.ts";
 import { readOptions } from "../../../src/cli/options/options.ts";
 import { FakeRegistry, user } from "../../support/fake-registry.ts";
 import { failureOf } from "../../support/failure.ts";
@@ -40,7 +41,7 @@ it("up fills a stack's mirror with the stack's credentials, and fails immediatel
     mirror.image(repository, tag, [name]);
   }
   const said: string[] = [];
-  expect(await failureOf(() => bringStackImages(options, (line) => said.push(line)))).toBe(
+  expect(await failureOf(() => mirrorImages(createRun(options, (line) => said.push(line))))).toBe(
     `image ${hub.host}/library/redis:8 cannot be pulled: registry ${hub.host} does not have it; correct its name, or load it into Docker on this machine, or add an archive of it to quorum:images.archives`,
   );
   expect(said).toEqual([expect.stringContaining("library/postgres:18 copied from its registry")]);
@@ -50,6 +51,6 @@ it("up fills a stack's mirror with the stack's credentials, and fails immediatel
 it("a stack with local hosts that targets another cluster has no mirror, so nothing is copied", async () => {
   const options = readOptions("up", ["--context", "kind"], ["stack", "context"]);
   const said: string[] = [];
-  await bringStackImages(options, (line) => said.push(line));
+  await mirrorImages(createRun(options, (line) => said.push(line)));
   expect(said).toEqual([]);
 });

@@ -1,7 +1,8 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { preview, up } from "../../../src/engine/direct/index.ts";
+import { preview } from "../../../src/engine/direct/direct-preview.ts";
+import { up } from "../../../src/engine/direct/direct-up.ts";
 import type { Session } from "../../../src/engine/runtime/session.ts";
 import { readStack } from "../../../src/engine/stack-file/read-stack.ts";
 import { failureOf } from "../../support/failure.ts";

@@ -1,0 +1,132 @@
+import { chooseEngine, describeEngine } from "../engine/choose-engine.ts";
+import type { UpOptions } from "../engine/engine.ts";
+import { deliveryFix } from "../engine/inventory/delivered.ts";
+import { workspace } from "../engine/stack-file/load-stack.ts";
+import { newOwner, writeOwner } from "../engine/stack-file/owner.ts";
+import { writeUnavailable } from "../engine/stack-file/unavailable.ts";
+import { serviceState } from "../local/background-service.ts";
+import { usesLocalRegistry } from "../local/local-registry.ts";
+import { requiredImages } from "../plan/features/index.ts";
+import { accessHints, withBalancedUrls } from "./access-hints.ts";
+import { compareHosts } from "./control-plane/host-check.ts";
+import { refuseDelivered } from "./gitops/refuse-delivered.ts";
+import { openStackCluster } from "./open-cluster.ts";
+import { openEngine } from "./open-engine.ts";
+import { agreement } from "./options/agreement.ts";
+import { outputLines } from "./output.ts";
+import type { Run, Step } from "./run.ts";
+
+/*
+ * The steps that several commands share, in the order in which commands/up.ts lists them.
+ */
+
+/**
+ * Adds the third-party images of a stack to the registry that this checkout runs, if the stack pulls from it. For local hosts
+ * `start` has done so, as they need some before the stack exists; images that a changed configuration needs are added here.
+ */
+export async function fillLocalRegistry({ stack, log }: Run): Promise<void> {
+  const config = stack.config();
+  if (!usesLocalRegistry(config) || serviceState("registry") !== "running") return;
+  const { ensureImages } = await import("../local/local-images.ts");
+  writeUnavailable(workspace, stack.name, await ensureImages([...new Set(requiredImages(config))], log));
+}
+
+/** Before a repository's first deployment, writes the ID that identifies its stacks into Pulumi.yaml. */
+export function ensureOwner(run: Run): Run {
+  if (run.stack.config().owner !== undefined) return run;
+  run.log(writeOwner(workspace, newOwner(workspace)));
+  return { ...run, stack: run.stack.reload() };
+}
+
+/** @throws if the Pulumi CLI is requested but not installed */
+export function printEngine({ options, log }: Run): void {
+  log(describeEngine(chooseEngine(options.engine)));
+}
+
+/** If the stack has a key, verifies that images built elsewhere are signed. */
+export async function verifySignatures({ stack, log }: Run): Promise<void> {
+  if (stack.config().security.signatures === undefined) return;
+  const { refuseUnsigned } = await import("./supply-chain/stack-images.ts");
+  await refuseUnsigned(stack.config({ secrets: "available" }), stack.name, log);
+}
+
+/** Compares the hosts with their plan. @throws with each host that denies the login, or each difference that blocks `up` */
+export async function checkHosts(run: Run): Promise<Run> {
+  // The Pulumi CLI has secrets that are not known here, and reports failed SSH logins itself.
+  const isDirect = usesDirectEngine(run);
+  const { controlPlane } = run.stack.config({ secrets: isDirect ? "required" : "available" });
+  if (controlPlane.mode !== "kubeadm") return run;
+  return { ...run, hosts: await compareHosts({ workspace, controlPlane, log: run.log }, isDirect) };
+}
+
+export function printHostDifferences({ hosts, log }: Run): void {
+  for (const line of hosts?.differences ?? []) log(line);
+}
+
+/** After a handover to a GitOps tool, the direct engine still updates images and hosts. The Pulumi CLI cannot leave out the objects. */
+export async function checkHandover(run: Run): Promise<void> {
+  if (!usesDirectEngine(run)) await refuseDelivered(run.stack, (tool) => deliveryFix(run.stack.name, tool));
+}
+
+/** The engine mirrors and builds images, enforces the policy, runs the host steps, applies the objects and waits for them. */
+export async function apply(run: Run, options: Partial<UpOptions> = {}): Promise<Run> {
+  const engine = await openEngine(run, agreement("up", run.options, run.log));
+  const { outputs } = await engine.up({ ...upHooks(run), ...options });
+  return { ...run, outputs };
+}
+
+/** What an engine calls during `up`, as only it knows when. */
+export function upHooks(run: Run): UpOptions {
+  return {
+    mirrorImages: async () => (await import("./images/mirror-images.ts")).mirrorImages(run),
+    beforeHostSteps: async () => run.hosts?.releaseAddress(),
+  };
+}
+
+/** Adds the URLs that the cluster's load balancers report to the outputs. Those of local hosts are known in advance. */
+export async function resolveUrls(run: Run): Promise<Run> {
+  const { stack, outputs = {}, log } = run;
+  if (hasLocalHosts(run)) return run;
+  const { kubectl } = await openStackCluster(stack);
+  return { ...run, outputs: await withBalancedUrls(outputs, stack.config(), stack.name, kubectl, log) };
+}
+
+export function printOutputs({ outputs = {}, log }: Run): void {
+  for (const line of outputLines(outputs)) log(line);
+}
+
+export async function printAccessHints({ stack, log }: Run): Promise<void> {
+  const { config, kubectl } = await openStackCluster(stack);
+  for (const line of await accessHints(config, kubectl)) log(line);
+}
+
+/** Reports what the cluster still has but its plan does not. */
+export async function printRemainingDifferences({ hosts, log }: Run): Promise<void> {
+  for (const line of (await hosts?.remainingDifferences()) ?? []) log(line);
+}
+
+/** Runs the first backup of volumes with new settings, after a deployment of the whole stack. */
+export async function verifyBackups(run: Run): Promise<void> {
+  if (run.stack.config().backup === undefined || run.options.targets !== undefined) return;
+  await (await import("./backup/first-backups.ts")).runFirstBackups(run);
+}
+
+/** The steps of `up` that `start` and the operations on the control plane run too. */
+export const deploySteps: readonly Step[] = [
+  fillLocalRegistry,
+  ensureOwner,
+  printEngine,
+  verifySignatures,
+  checkHosts,
+  printHostDifferences,
+  checkHandover,
+  apply,
+  printRemainingDifferences,
+];
+
+export function hasLocalHosts({ stack }: Run): boolean {
+  const { controlPlane } = stack.config();
+  return controlPlane.mode === "kubeadm" && controlPlane.local;
+}
+
+const usesDirectEngine = ({ options }: Run): boolean => chooseEngine(options.engine).engine === "direct";

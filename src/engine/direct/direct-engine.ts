@@ -1,0 +1,35 @@
+import type { Engine, UpOptions } from "../engine.ts";
+import type { Session } from "../runtime/session.ts";
+import { down } from "./direct-down.ts";
+import { preview } from "./direct-preview.ts";
+import { up, type UpResult } from "./direct-up.ts";
+import { lookAhead } from "./look-ahead.ts";
+import { readAhead } from "./read-ahead.ts";
+
+/** Runs the program in this process, and applies its objects with kubectl. */
+export class DirectEngine implements Engine {
+  readonly #session: Session;
+
+  constructor(session: Session) {
+    this.#session = session;
+  }
+
+  async up({ mirrorImages, beforeHostSteps, expectsNoChange = false, applied, ready }: UpOptions): Promise<UpResult> {
+    const session = this.#session;
+    const { agree, targets = [] } = session;
+    const seen = agree !== undefined || targets.length > 0 || expectsNoChange ? await lookAhead(session) : {};
+    if (targets.length === 0) await beforeHostSteps();
+    if (seen.settled !== undefined) return seen.settled;
+    const recent = seen.recent ?? (await readAhead(session));
+    await mirrorImages();
+    return up({ ...session, applied, ready, recent });
+  }
+
+  preview(json: boolean): Promise<object | undefined> {
+    return preview(this.#session, json);
+  }
+
+  down(): Promise<void> {
+    return down(this.#session);
+  }
+}

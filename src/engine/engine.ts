@@ -1,0 +1,22 @@
+import type { Session } from "./runtime/session.ts";
+
+/** Stack outputs that are safe to show to users. */
+export type Outputs = Readonly<Record<string, unknown>>;
+
+/** Deploys one stack. The direct engine and the Pulumi CLI implement it, and both enforce the policy. */
+export interface Engine {
+  up(options: UpOptions): Promise<{ readonly outputs: Outputs }>;
+  /** Prints what `up` would change. With `json`, returns that as a document, unless the engine has printed its own. */
+  preview(json: boolean): Promise<object | undefined>;
+  /** Deletes the stack's objects, except for protected and retained ones. */
+  down(): Promise<void>;
+}
+
+export interface UpOptions extends Pick<Session, "applied" | "ready"> {
+  /** Copies the workloads' images to their registry. An engine that finds nothing to change need not call it. */
+  readonly mirrorImages: () => Promise<void>;
+  /** Called after the engine's checks, before it changes a host; not with targets, which change no host. */
+  readonly beforeHostSteps: () => Promise<void>;
+  /** Whether the stack is probably up to date, so that comparing it first saves time. @default false */
+  readonly expectsNoChange?: boolean;
+}
