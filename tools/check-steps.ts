@@ -98,7 +98,7 @@ export const checkSteps: readonly CheckStep[] = [
     name: "secrets",
     what: "secrets in files and in the Git history, with gitleaks",
     parts: ["gitleaks"],
-    runs: () => [vitest("test/tools/secret-scan.test.ts")],
+    runs: () => [vitest("test/tools/secret-scan.integration.test.ts")],
   },
   {
     name: "dependencies",
@@ -126,7 +126,7 @@ export const checkSteps: readonly CheckStep[] = [
     name: "mesh",
     what: "manifests of dev and prod with a mesh, with istioctl and kube-score",
     parts: ["helm", "istioctl", "kubeconform", "kube-score"],
-    runs: () => [vitest("test/program/conformance/mesh-analysis.test.ts", "test/program/conformance/mesh.test.ts")],
+    runs: () => [vitest("test/program/conformance/mesh-analysis.integration.test.ts", "test/program/conformance/mesh.integration.test.ts")],
   },
   { name: "unit", what: "unit tests", runs: () => [node(join(root, "tools/main.ts"), "test", "unit")] },
   {

@@ -102,7 +102,7 @@ export const proofs: readonly Proof[] = [
   {
     // The Pulumi CLI copies the files; the test checks that the result works.
     command: /^pulumi new \S+ --generate-only --name \S+ --dir \S+$/,
-    by: { "test/tools/template.test.ts": /made from this one as a template/ },
+    by: { "test/tools/template.integration.test.ts": /made from this one as a template/ },
   },
   {
     command: /^npm run new -- test --from app --context \S+ --registry \S+$/,
@@ -129,7 +129,7 @@ export const proofs: readonly Proof[] = [
   { command: /^npm run render -- --stack prod --out \S+$/, by: { [own]: /runs/ } },
   {
     command: /^npm run render -- --stack prod --for (argocd|kubectl) --push --out \S+$/,
-    by: { "test/program/conformance/deployable.test.ts": /"render", "--stack", stack, .*"--for", tool, "--out"/ },
+    by: { "test/program/conformance/deployable.integration.test.ts": /"render", "--stack", stack, .*"--for", tool, "--out"/ },
   },
   {
     command: /^npm run handover -- (argocd|quorum|kubectl) --stack prod/,

@@ -4,11 +4,11 @@ import { createServer, request } from "node:http";
 import { connect, createServer as createHttp2Server } from "node:http2";
 import { setTimeout as wait } from "node:timers/promises";
 import { beforeAll, describe, expect, it, vi } from "vitest";
-import { appProtocolOf } from "../../../src/plan/services/protocol.ts";
-import type { IngressesArgs } from "../../../components/workload/ingresses.ts";
-import { serviceArgs } from "../../../components/workload/service.ts";
-import { ask, listen, namespace, startTraefik, told, traefik } from "../../support/real-traefik.ts";
-import { hangMillis } from "../../support/hang-timeout.ts";
+import { appProtocolOf } from "../../src/plan/services/protocol.ts";
+import type { IngressesArgs } from "../../components/workload/ingresses.ts";
+import { serviceArgs } from "../../components/workload/service.ts";
+import { ask, listen, namespace, startTraefik, told, traefik } from "./support/real-traefik.ts";
+import { hangMillis } from "../support/hang-timeout.ts";
 
 type Services = IngressesArgs["services"];
 type Ingress = NonNullable<Services[string]["ingress"]>;

@@ -8,7 +8,7 @@ import { keptProxySeries } from "../../../src/plan/mesh/proxy-series.ts";
 import { rootPolicies } from "../../../src/plan/mesh/root-policies.ts";
 import { freePort } from "../../support/free-port.ts";
 import { envoy } from "../../support/real-envoy.ts";
-import { ask, listen } from "../../support/real-traefik.ts";
+import { ask, listen } from "../../soak/support/real-traefik.ts";
 import { hangMillis } from "../../support/hang-timeout.ts";
 
 const callee = "outbound|80||pricing.apps.svc.cluster.local";

@@ -3,11 +3,11 @@ import { once } from "node:events";
 import { createServer, type IncomingMessage, request, type Server as HttpServer, type RequestOptions } from "node:http";
 import type { AddressInfo, Server } from "node:net";
 import { afterAll } from "vitest";
-import { IngressController } from "../../components/platform/ingress-controller.ts";
-import { Ingresses, type IngressesArgs } from "../../components/workload/ingresses.ts";
-import { binaryPath } from "../../src/local/toolchain/programs.ts";
-import { freePort } from "./free-port.ts";
-import { record } from "./recorder.ts";
+import { IngressController } from "../../../components/platform/ingress-controller.ts";
+import { Ingresses, type IngressesArgs } from "../../../components/workload/ingresses.ts";
+import { binaryPath } from "../../../src/local/toolchain/programs.ts";
+import { freePort } from "../../support/free-port.ts";
+import { record } from "../../support/recorder.ts";
 
 export const traefik = binaryPath("traefik", "traefik");
 export const namespace = "shop";

@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import { createServer } from "node:http";
 import { beforeAll, describe, expect, it, vi } from "vitest";
-import { listen, startTraefik, told, traefik } from "../../support/real-traefik.ts";
-import { hangMillis } from "../../support/hang-timeout.ts";
+import { listen, startTraefik, told, traefik } from "./support/real-traefik.ts";
+import { hangMillis } from "../support/hang-timeout.ts";
 
 const host = "a.example.com";
 
