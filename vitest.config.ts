@@ -13,13 +13,13 @@ const lastStory = storyFiles("reset");
 /** Tests of stack dev's components that must run in this order. */
 const partStories = storyFiles("security", "logs", "queries", "dashboards", "otlp-metrics");
 
-/** Unit tests that mostly wait for real processes: they run first, while the clusters need the CPUs. */
+/** Integration tests that mostly wait for real processes: they run first, while the clusters need the CPUs. */
 const waitingTests = [
   "components/programs/etcd-care/etcd-care",
   "data/dashboards/proof",
   "plan/monitoring/log-agent",
   ...["encryption", "host-steps", "member-functions"].map((name) => `plan/control-plane/${name}`),
-].map((name) => `test/${name}.test.ts`);
+].map((name) => `test/${name}.integration.test.ts`);
 
 /**
  * Node loads these directories itself, once per worker; vitest would load them again after each `vi.resetModules()`, and
@@ -82,6 +82,7 @@ export default defineConfig({
           name: "unit",
           include: ["test/**/*.test.ts", "app/test/**/*.test.ts"],
           exclude: ["test/e2e/**", "test/soak/**", ...integrationTests],
+          globalSetup: ["test/support/hide-programs.ts"],
           ...withoutCluster,
         },
       },

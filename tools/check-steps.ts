@@ -53,7 +53,7 @@ export const checkSteps: readonly CheckStep[] = [
   {
     name: "lint",
     what: "lint rules, and shell scripts with shellcheck",
-    runs: () => [module("eslint/bin/eslint.js", "."), vitest("test/tools/shell-scripts.test.ts")],
+    runs: () => [module("eslint/bin/eslint.js", "."), vitest("test/tools/shell-scripts.integration.test.ts")],
   },
   {
     name: "wording",
@@ -92,7 +92,7 @@ export const checkSteps: readonly CheckStep[] = [
     name: "workflows",
     what: "GitHub workflows, with actionlint",
     parts: ["actionlint"],
-    runs: () => [vitest("test/tools/workflows.test.ts")],
+    runs: () => [vitest("test/tools/workflows.")],
   },
   {
     name: "secrets",
@@ -126,7 +126,12 @@ export const checkSteps: readonly CheckStep[] = [
     name: "mesh",
     what: "manifests of dev and prod with a mesh, with istioctl and kube-score",
     parts: ["helm", "istioctl", "kubeconform", "kube-score"],
-    runs: () => [vitest("test/program/conformance/mesh-analysis.integration.test.ts", "test/program/conformance/mesh.integration.test.ts")],
+    runs: () => [
+      vitest(
+        "test/program/conformance/mesh-analysis.integration.test.ts",
+        "test/program/conformance/mesh.integration.test.ts",
+      ),
+    ],
   },
   { name: "unit", what: "unit tests", runs: () => [node(join(root, "tools/main.ts"), "test", "unit")] },
   {

@@ -43,11 +43,18 @@ const searchPath = windows
   ? []
   : ["/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin", "/usr/local/go/bin"];
 
-/** Path of a binary on this machine: from PATH, or from the system's directories. */
+/** Where binaries are looked for: the PATH, then the system's directories. */
+export const programFolders = (): string[] => [
+  ...(process.env["PATH"] ?? "").split(delimiter).filter((folder) => folder !== ""),
+  ...searchPath,
+];
+
+/** Path of a binary on this machine. */
 export function findProgram(name: string): string | undefined {
-  const folders = [...(process.env["PATH"] ?? "").split(delimiter).filter((folder) => folder !== ""), ...searchPath];
   const names = windows ? [`${name}.exe`, `${name}.cmd`] : [name];
-  return folders.flatMap((folder) => names.map((file) => join(folder, file))).find((path) => existsSync(path));
+  return programFolders()
+    .flatMap((folder) => names.map((file) => join(folder, file)))
+    .find((path) => existsSync(path));
 }
 
 export function missingPackages(exists: (file: string) => boolean = existsSync): string[] {

@@ -1,4 +1,3 @@
-import { spawnSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
@@ -12,7 +11,6 @@ import { readOptions, readWords } from "../../src/cli/options/options.ts";
 import { readVerb } from "../../src/cli/options/verbs.ts";
 import { failureOf } from "../support/failure.ts";
 import { temporaryFolder } from "../support/temporary-files.ts";
-import { root } from "../../src/system/paths.ts";
 
 const all: OptionName[] = ["stack", "config-file", "context", "engine", "out", "json", "timeout"];
 
@@ -191,86 +189,5 @@ describe("options that npm consumes", () => {
       npm_config_registry: "https://registry.example.com",
       npm_config_context: "kind",
     });
-  });
-});
-
-describe("the command line", () => {
-  const cli = join(root, "src/cli/main.ts");
-  const runWith = (env: Readonly<Record<string, string>>, ...args: string[]) =>
-    spawnSync(process.execPath, [cli, ...args], {
-      encoding: "utf8",
-      env: { ...process.env, QUORUM_DEBUG: "", ...env },
-    });
-  const run = (...args: string[]) => runWith({}, ...args);
-
-  test.each([
-    [["--help"], /^ {2}start /],
-    [["up", "-h"], /^deploy a stack\n\n {2}npm run up -- \[OPTIONS\]\n\n {2}-s, --stack NAME /],
-    [["backup", "restore", "--help"], /--overwrite /],
-  ])("%j prints help and exits with 0", (args, text) => {
-    expect(run(...args)).toMatchObject({ status: 0, stderr: "", stdout: expect.stringMatching(text) });
-  });
-
-  test("a closed output pipe is not a failure", () => {
-    const { status, stderr } = spawnSync(
-      "bash",
-      ["-c", 'set -o pipefail; "$0" "$1" --help | true', process.execPath, cli],
-      {
-        encoding: "utf8",
-      },
-    );
-    expect([status, stderr]).toEqual([0, ""]);
-  });
-
-  test("paths are relative to the user's directory, and ~ expands to the home directory", () => {
-    const home = temporaryFolder();
-    const env = { HOME: home, QUORUM_CALLED_FROM: join(home, "here") };
-    const missing = (file: string) =>
-      `quorum: --config-file is ${file}, but that file does not exist; set it to the stack file\n`;
-    expect(runWith(env, "plan", "--config-file", "none.yaml").stderr).toBe(missing(join(home, "here/none.yaml")));
-    expect(runWith(env, "plan", "--config-file=~/none.yaml").stderr).toBe(missing(join(home, "none.yaml")));
-  });
-
-  test.each([
-    [[], 1, /^quorum: no command; the commands are:\n {2}start/],
-    [["deploy"], 1, /^quorum: "deploy" is not a command; there are:/],
-    [["rendr"], 1, /^quorum: "rendr" is not a command; did you mean npm run render\?\n$/],
-    [
-      ["plan", "--stack", "prdo"],
-      1,
-      /^quorum: Pulumi\.prdo\.yaml was not found, so there is no stack "prdo"; did you mean prod\?\n$/,
-    ],
-    [["up", "--stak", "x"], 1, /^quorum: --stak is not an option; did you mean --stack\?\n$/],
-    [
-      ["up", "--colour"],
-      1,
-      /^quorum: --colour is not an option; up takes --stack, --config-file, --context, --engine, --timeout, --existing, --yes, --allow-empty-volumes, --target\n$/,
-    ],
-    [["render"], 1, /^quorum: render needs --out DIR/],
-    [["plan", "--config-file", "."], 1, /^quorum: \. is a directory, but must be a file; use a file\n$/],
-    [
-      ["backup", "keygen", "/none/x.key"],
-      1,
-      /^quorum: \/none\/x\.key does not exist, or its directory does not; create it, or use another\n$/,
-    ],
-    [["control-plane", "renew", "--from", "x"], 1, /^quorum: --from is not an option of control-plane renew; /],
-    [["lint", "--fix"], 1, /^quorum: "--fix" is not expected, as lint/],
-    [
-      ["control-plane", "upgrade", "1.38"],
-      1,
-      /^quorum: the upgrade has 1 problem:\n {2}VERSION is "1\.38", but it must be a full version; set it, for example to 1\.37\.2\n$/,
-    ],
-    [["control-plane", "replace"], 2, /^quorum: usage: npm run control-plane -- replace HOST\n$/],
-    [
-      ["control-plane", "explode"],
-      2,
-      /^quorum: "explode" is not an operation of control-plane; the operations are endpoint, renew, replace HOST, resize .*, recover .*, upgrade VERSION\n$/,
-    ],
-  ])("%j fails with one message", (args, code, message) => {
-    const ended = run(...args);
-    expect(ended.stderr).toMatch(message);
-    expect(ended.stderr).not.toMatch(/^\s+at /m);
-    expect(ended.stdout).toBe("");
-    expect(ended.status).toBe(code);
   });
 });

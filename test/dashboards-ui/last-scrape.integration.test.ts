@@ -1,11 +1,12 @@
 import { execFileSync } from "node:child_process";
-import { existsSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { stringify } from "yaml";
 import { binaryPath } from "../../src/local/toolchain/programs.ts";
 import { asOfScrape, lastScrape } from "../../src/dashboards-ui/src/last-scrape.ts";
 import { temporaryFolder } from "../support/temporary-files.ts";
+import { isMissing } from "../support/missing-program.ts";
 
 const promtool = binaryPath("prometheus", "promtool");
 const metric = "kube_deployment_spec_replicas";
@@ -17,8 +18,7 @@ const series = [
   { series: `${metric}{deployment="web", instance="b"}`, values: "_x25 3 3" },
 ];
 
-// Skipped until the local run has built promtool: building it takes minutes, and unit tests take seconds.
-describe.skipIf(!existsSync(promtool))("the overview's workloads", () => {
+describe.skipIf(isMissing(promtool))("the overview's workloads", () => {
   test.each([
     ["are those of the last scrape", 18, 17, { web: 1, old: 1 }],
     ["do not include one that was just deleted", 34, 34, { web: 1 }],

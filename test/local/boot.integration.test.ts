@@ -1,11 +1,11 @@
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { findProgram } from "../../src/local/packages.ts";
 import { hasNamespaces, isolated } from "../support/linux-namespaces.ts";
 import { root } from "../../src/system/paths.ts";
+import { isMissing } from "../support/missing-program.ts";
 
-const canBoot = hasNamespaces && findProgram("sshd") !== undefined && existsSync("/usr/lib/cni");
+const canBoot = hasNamespaces && !["sshd", "/usr/lib/cni"].some(isMissing);
 
 interface Machine {
   /** The location of the host's directory. @default /media */

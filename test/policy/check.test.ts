@@ -217,19 +217,6 @@ it("the Markdown table stays intact regardless of a finding's content", () => {
   );
 });
 
-describe.each(["dev", "prod", "mesh", "everything"] as const)("stack %s", (stack) => {
-  it("passes every rule, and uses each of its exceptions", async () => {
-    const sections = runnableSections(stack);
-    const config = parseConfig(sections);
-    const recording = await runProgram(sections, { stack });
-    const resources = objectsOf(recording, stack).map((one) => ({ object: one }));
-    const report = checkPolicy({ facts: policyFacts(config, stack), resources }, config.policy, today);
-    expect(report.violations).toEqual([]);
-    expect(report.objects).toBeGreaterThan(150);
-    expect(report.exceptions.filter(({ passed }) => passed.length === 0).map(({ object: name }) => name)).toEqual([]);
-  });
-});
-
 it("stack dev warns about none of its own objects on an existing cluster", async () => {
   const sections = { ...runnableSections("dev"), controlPlane: { mode: "existing", context: "kind-kind" } };
   const resources = objectsOf(await runProgram(sections, { stack: "dev" }), "dev").map((one) => ({ object: one }));

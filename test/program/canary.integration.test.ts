@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { existsSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { stringify } from "yaml";
@@ -7,6 +7,7 @@ import { metricQueries, metricsOf, evaluateCanary, analyzedCanaries } from "../.
 import { binaryPath } from "../../src/local/toolchain/programs.ts";
 import { temporaryFolder } from "../support/temporary-files.ts";
 import { aCanary, aService } from "../plan/mesh/settings.ts";
+import { isMissing } from "../support/missing-program.ts";
 
 const promtool = binaryPath("prometheus", "promtool");
 const versions = { "v0.1": { weight: 100 }, "v0.2": {} };
@@ -18,8 +19,7 @@ const series = (version: string, more: string, each: number) => ({
 });
 const answered = (status: number) => `response_code="200", grpc_response_status="${status}"`;
 
-// Skipped until the local run has built promtool: building it takes minutes, and unit tests take seconds.
-describe.skipIf(!existsSync(promtool))("a canary whose gRPC calls fail with HTTP status 200", () => {
+describe.skipIf(isMissing(promtool))("a canary whose gRPC calls fail with HTTP status 200", () => {
   it("counts as failing, excluding client errors, and the step is rejected", () => {
     if (canary === undefined) throw new Error("there is no canary");
     const expected = (which: "new" | "old", errors: number) => {

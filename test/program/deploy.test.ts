@@ -1,5 +1,4 @@
 import { beforeAll, describe, expect, it, vi } from "vitest";
-import { hasHelm } from "../support/helm.ts";
 import { runProgram } from "../support/run-program.ts";
 import type { Recording } from "../support/recorder.ts";
 import { runnableSections, type Sections } from "../support/stack-sections.ts";
@@ -307,20 +306,6 @@ it("rejects an invalid configuration before anything is registered", async () =>
   await expect(run("dev", false, sections)).rejects.toThrow(
     /quorum:services\.shop\.image is missing[^]*did you mean replicas\?/,
   );
-});
-
-const meshes = hasHelm ? [false, true] : [false];
-
-it.each(meshes)("no service depends on the resources of other services (mesh %s)", async (mesh) => {
-  const dependencies = async (count: number) => {
-    const services = Object.fromEntries(
-      Array.from({ length: count }, (_, index) => [`s${index}`, { image: "app", role: "web", replicas: 1 }]),
-    );
-    const sections = { ...runnableSections("dev"), services, jobs: {}, ...(mesh && { mesh: { mode: "install" } }) };
-    return (await run("dev", false, sections)).get("s0-deployment").dependencies.length;
-  };
-  // Otherwise a stack's time and memory grow with the square of its services.
-  expect(await dependencies(8)).toBe(await dependencies(2));
 });
 
 describe("the warning that etcd's backups are not monitored", () => {

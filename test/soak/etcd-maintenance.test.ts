@@ -3,7 +3,7 @@ import { createInterface } from "node:readline";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { etcdClient } from "../../components/programs/etcd-care/etcd.mjs";
 import { maintain } from "../../components/programs/etcd-care/maintenance.mjs";
-import { hasEtcd, programs, RealEtcd } from "../components/programs/etcd-care/real-etcd.ts";
+import { lacksEtcd, programs, RealEtcd } from "../components/programs/etcd-care/real-etcd.ts";
 
 /** Writes keys sequentially through all members as fast as they are accepted, and records failures. */
 class Writer {
@@ -49,7 +49,7 @@ function put(endpoints: readonly string[], key: string): Promise<string | undefi
   return new Promise((resolve) => child.on("close", (code) => resolve(code === 0 ? undefined : said.join(" | "))));
 }
 
-describe.skipIf(!hasEtcd)(
+describe.skipIf(lacksEtcd())(
   "defragmentation of three members, each with more than 50 MiB unused, under constant writes",
   () => {
     let etcd: RealEtcd;

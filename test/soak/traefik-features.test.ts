@@ -1,5 +1,4 @@
 import { once } from "node:events";
-import { existsSync } from "node:fs";
 import { createServer, request } from "node:http";
 import { connect, createServer as createHttp2Server } from "node:http2";
 import { setTimeout as wait } from "node:timers/promises";
@@ -7,8 +6,9 @@ import { beforeAll, describe, expect, it, vi } from "vitest";
 import { appProtocolOf } from "../../src/plan/services/protocol.ts";
 import type { IngressesArgs } from "../../components/workload/ingresses.ts";
 import { serviceArgs } from "../../components/workload/service.ts";
-import { ask, listen, namespace, startTraefik, told, traefik } from "./support/real-traefik.ts";
+import { ask, listen, namespace, startTraefik, told } from "./support/real-traefik.ts";
 import { hangMillis } from "../support/hang-timeout.ts";
+import { ensurePart } from "../../src/local/toolchain/programs.ts";
 
 type Services = IngressesArgs["services"];
 type Ingress = NonNullable<Services[string]["ingress"]>;
@@ -67,7 +67,9 @@ function grpcPod(): Promise<number> {
   return listen(server);
 }
 
-describe.skipIf(!existsSync(traefik))("common ingress features, through Traefik", () => {
+beforeAll(() => ensurePart("traefik", console.log));
+
+describe("common ingress features, through Traefik", () => {
   let port = 0;
 
   beforeAll(async () => {

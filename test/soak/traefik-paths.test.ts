@@ -1,8 +1,8 @@
-import { existsSync } from "node:fs";
 import { createServer } from "node:http";
 import { beforeAll, describe, expect, it, vi } from "vitest";
-import { listen, startTraefik, told, traefik } from "./support/real-traefik.ts";
+import { listen, startTraefik, told } from "./support/real-traefik.ts";
 import { hangMillis } from "../support/hang-timeout.ts";
+import { ensurePart } from "../../src/local/toolchain/programs.ts";
 
 const host = "a.example.com";
 
@@ -18,9 +18,9 @@ const paths: Record<string, { readonly path: string; readonly rewritePath?: stri
 /** Responds with its service name and the path that it receives. */
 const serviceCalled = (name: string) => listen(createServer(({ url }, answer) => answer.end(`${name} ${url ?? ""}`)));
 
-// `npm run test:soak` builds Traefik, which takes minutes the first time; unit tests take seconds, and skip this if it
-// is not built.
-describe.skipIf(!existsSync(traefik))("requests through Traefik, to services whose paths overlap", () => {
+beforeAll(() => ensurePart("traefik", console.log));
+
+describe("requests through Traefik, to services whose paths overlap", () => {
   let port = 0;
 
   beforeAll(async () => {

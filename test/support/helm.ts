@@ -6,4 +6,3 @@ const own = binaryPath("helm", "helm");
 
 /** The helm that the program uses: quorum's own, else the one on the PATH. The file is missing if there is neither. */
 export const helm = existsSync(own) ? own : (findProgram("helm") ?? own);
-export const hasHelm = existsSync(helm);

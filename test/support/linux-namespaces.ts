@@ -6,6 +6,7 @@ const flags = ["--mount", "--uts", "--net", "--pid", "--fork", "--kill-child", "
 
 /** Whether this user can create namespaces on this machine. */
 export const hasNamespaces = process.getuid?.() === 0 && spawnSync("unshare", [...flags, "true"]).status === 0;
+if (!hasNamespaces) console.log("tests that need Linux namespaces are skipped, as only root can create them");
 
 /**
  * Runs a bash script in its own namespaces, where it can mount file systems, create links and set firewall rules; all

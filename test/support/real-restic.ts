@@ -9,10 +9,8 @@ const version = imageCatalog()["restic"]?.tag ?? "";
 /** Directory with restic in the version that stacks run; it may not exist yet. */
 export const resticFolder = join(cacheDir, "tools", `restic-v${version}`);
 
-export const hasRestic = (): boolean => existsSync(join(resticFolder, "restic"));
-
 export async function ensureRestic(log: (line: string) => void): Promise<void> {
-  if (hasRestic()) return;
+  if (existsSync(join(resticFolder, "restic"))) return;
   const missing = await fetchFromCondaForge(["restic"], version, ["restic"], ensureDir(resticFolder));
   if (missing !== undefined) log(`no restic, so the tests of the backup script are skipped: ${missing}`);
 }

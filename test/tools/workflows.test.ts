@@ -3,9 +3,6 @@ import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
 import { checkSteps } from "../../tools/check-steps.ts";
-import { runProcess } from "../../src/system/process.ts";
-import { findProgram } from "../../src/local/packages.ts";
-import { binaryPath, ensurePart } from "../../src/local/toolchain/programs.ts";
 import { root } from "../../src/system/paths.ts";
 
 const folder = join(root, ".github/workflows");
@@ -50,31 +47,6 @@ const jobs = [...workflows].flatMap(([file, { jobs: all }]) =>
   Object.entries(all).map(([name, job]) => ({ place: `${file} ${name}`, job })),
 );
 const isPulumi = (command: string) => (step: Step) => step.with?.["command"] === command;
-
-test("actionlint accepts every workflow", async () => {
-  await ensurePart("actionlint", console.log);
-  const shellcheck = findProgram("shellcheck");
-  if (shellcheck === undefined)
-    console.log("shellcheck is not installed: the scripts in the workflows are not checked by it");
-  const flags = ["-no-color", "-pyflakes=", `-shellcheck=${shellcheck ?? ""}`];
-  const { code, stdout, stderr } = await runProcess(
-    binaryPath("actionlint", "actionlint"),
-    [...flags, ...files.map((name) => join(folder, name))],
-    { cwd: root },
-  );
-  expect(`${stdout}${stderr}`).toBe("");
-  expect(code).toBe(0);
-});
-
-test("actionlint rejects an invalid workflow (negative control)", async () => {
-  await ensurePart("actionlint", console.log);
-  const faulty = (sources.get("drift.yml") ?? "").replace("timeout-minutes", "timeout-minuets");
-  const { code, stdout } = await runProcess(binaryPath("actionlint", "actionlint"), ["-no-color", "-"], {
-    input: faulty,
-  });
-  expect(code).toBe(1);
-  expect(stdout).toContain("timeout-minuets");
-});
 
 describe("the steps of `npm run check`", () => {
   test("match those of the pull request workflow, in the same order", () => {

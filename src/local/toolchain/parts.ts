@@ -10,7 +10,7 @@ import { root } from "../../system/paths.ts";
  *
  * For Kubernetes these are the dependencies of the release. Other components use the dependencies that they share
  * with Kubernetes (its libraries, gRPC, protobuf, golang.org/x) in the versions of `src/local/toolchain/kubernetes/go.mod`, so
- * that each package is compiled only once: otherwise half of what a first `npm test` compiles would be compiled several times.
+ * that each package is compiled only once: otherwise half of what a first `npm run test:e2e` compiles would be compiled several times.
  * If a release requires a newer version, its go.mod excludes that, as a `replace` would give the package another identity.
  */
 export interface ToolchainPart {

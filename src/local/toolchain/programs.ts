@@ -118,7 +118,7 @@ async function fetchInto(name: ToolchainPartName, work: string, log: Log): Promi
   return undefined;
 }
 
-/** If set to 1, a missing binary is an error instead of minutes of building: for unit tests. */
+/** If set to 1, a missing binary is an error instead of minutes of building: for tests without a cluster. */
 const nothingBuilt = "QUORUM_NOTHING_BUILT";
 
 function refuseUnasked(name: ToolchainPartName): void {

@@ -1,14 +1,8 @@
 import { execFileSync } from "node:child_process";
-import { existsSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
 import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
 import { describe, expect, test } from "vitest";
-import { stringify } from "yaml";
 import { completeArchive } from "../../../src/cli/backup/complete-archive.ts";
-import { root } from "../../../src/system/paths.ts";
-import { runProcess } from "../../../src/system/process.ts";
-import { fakeProgram } from "../../support/fake-program.ts";
 import { temporaryFolder } from "../../support/temporary-files.ts";
 
 /** An archive of the files that a script creates. */
@@ -41,75 +35,5 @@ describe("an archive on standard input", () => {
   test("is rejected if another one follows it", async () => {
     const one = archiveOf(files);
     await expect(pass(Buffer.concat([one, one]))).rejects.toThrow("another archive follows the first");
-  });
-});
-
-describe("fill", () => {
-  /** Runs the command on a fake cluster whose pod runs the script here. The volume has the file `old`. */
-  async function fill(input: Buffer, { wasKilled = false } = {}) {
-    const folder = temporaryFolder();
-    const at = (name: string) => join(folder, name);
-    mkdirSync(at("data"));
-    writeFileSync(at("data/old"), "");
-    if (wasKilled) {
-      writeFileSync(at("pod"), "");
-      mkdirSync(at("data/.quorum-fill/half"), { recursive: true });
-    }
-    const config = {
-      "quorum:controlPlane": { mode: "existing", context: "c" },
-      "quorum:platform": "shared",
-      "quorum:images": { registry: "localhost:5001", digests: "allowed" },
-      "quorum:services": { db: { image: "example.com/db:1", volumes: { data: { mountPath: "/d", storageGiB: 1 } } } },
-    };
-    writeFileSync(at("stack.yaml"), stringify({ config }));
-    const spec = { nodeName: "n", containers: [], volumes: [{ persistentVolumeClaim: { claimName: "db-data" } }] };
-    const db = {
-      kind: "Deployment",
-      metadata: { name: "db" },
-      spec: { template: { spec } },
-      status: { availableReplicas: 1 },
-    };
-    const pod = { metadata: { name: "fill-db-data" }, spec, status: { phase: "Running" } };
-    fakeProgram(
-      "kubectl",
-      `cd ${folder}; shift 4
-case "$1 $2" in
-  "exec "*) script=\${*: -3:1}
-    DIRECTORY= PGDATA_DIRECTORY= RELEASE=17 OVERWRITE=yes OWNERS=own exec sh -c "\${script/data=\\/data/data=$PWD/data}" fill "\${*: -1}";;
-  "create -f") tee made; if grep -q '"kind":"Pod"' made; then touch pod; fi;;
-  "delete pod") rm -f pod;;
-  "get pod") echo '${JSON.stringify(pod)}';;
-  "get pods") if [ -e pod ]; then echo '${JSON.stringify({ items: [pod] })}'; else echo '{"items": []}'; fi;;
-  "get deployments,statefulsets") echo '${JSON.stringify({ items: [db] })}';;
-  "get deployment" | "get pvc") echo '${JSON.stringify(db)}';;
-  "get "*) echo '{"items": []}';;
-esac`,
-    );
-    const words = ["fill", "db/data", "-", "--yes", "--overwrite", "--timeout", "5", "--config-file", at("stack.yaml")];
-    // Without quorum's own kubectl.
-    const env = { XDG_CACHE_HOME: folder };
-    const { code, stderr } = await runProcess(process.execPath, [join(root, "src/cli/main.ts"), ...words], {
-      env,
-      input,
-    });
-    expect(existsSync(at("pod"))).toBe(false);
-    return { code, stderr, files: readdirSync(at("data")).sort() };
-  }
-  const twoFiles = () => archiveOf("echo 1 >a; echo 2 >b");
-
-  test.each([
-    ["is cut between two files", () => twoFiles().subarray(0, 1024), "the archive is incomplete"],
-    ["is cut inside a file", () => archiveOf("head -c 300000 /dev/zero >a").subarray(0, 200_000), "is incomplete"],
-    ["has data of another release", () => archiveOf("echo 16 >PG_VERSION"), "the data are of PostgreSQL 16"],
-  ])("leaves the volume as it was if the archive %s", async (_title, archive, reason) => {
-    expect(await fill(archive())).toEqual({
-      code: 1,
-      stderr: expect.stringContaining(reason) as string,
-      files: ["old"],
-    });
-  });
-
-  test("continues after a run that was killed", async () => {
-    expect(await fill(twoFiles(), { wasKilled: true })).toEqual({ code: 0, stderr: "", files: ["a", "b"] });
   });
 });

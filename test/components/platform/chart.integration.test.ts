@@ -3,15 +3,16 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { Chart } from "../../../components/platform/chart.ts";
-import { hasHelm, helm } from "../../support/helm.ts";
+import { helm } from "../../support/helm.ts";
 import { record } from "../../support/recorder.ts";
 import { root } from "../../../src/system/paths.ts";
+import { isMissing } from "../../support/missing-program.ts";
 
 const chart = join(root, "test/fixtures/chart");
 const make = (values: Record<string, unknown>, preview = false) =>
   record(() => void new Chart("example", { helm, chart, namespace: "tools", values }), { preview });
 
-describe.skipIf(!hasHelm)("a chart", () => {
+describe.skipIf(isMissing(helm))("a chart", () => {
   it.each([true, false])("creates one resource per object (preview %s)", async (preview) => {
     expect((await make({ password: "p" }, preview)).names().slice(1).sort()).toEqual([
       "kubernetes:apiextensions.k8s.io/v1:CustomResourceDefinition::example-customresourcedefinition-widgets.example.com",

@@ -13,8 +13,9 @@ import {
   volumeBackupScript,
 } from "../../../src/plan/platform/index.ts";
 import { temporaryFolder } from "../../support/temporary-files.ts";
-import { hasRestic, resticFolder } from "../../support/real-restic.ts";
+import { resticFolder } from "../../support/real-restic.ts";
 import { root } from "../../../src/system/paths.ts";
+import { isMissing } from "../../support/missing-program.ts";
 
 type Variables = Readonly<Record<string, string>>;
 
@@ -75,8 +76,7 @@ function openRepository(release = "8f6fe22a", parts = ["config", "keys"]) {
   };
 }
 
-// `npm test` installs restic from conda-forge; without a client of that, there is none.
-describe.skipIf(!hasRestic())("the backup script", () => {
+describe.skipIf(isMissing(join(resticFolder, "restic")))("the backup script", () => {
   it("does not let a new volume replace the backups of the old one, until it is restored", async () => {
     const { run, succeed, write, read, replaceVolume, snapshots } = openRepository();
     write("the only copy");

@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { existsSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { stringify } from "yaml";
@@ -7,6 +7,7 @@ import { shippedDashboards } from "../../../components/monitoring/dashboards.ts"
 import { binaryPath } from "../../../src/local/toolchain/programs.ts";
 import { temporaryFolder } from "../../support/temporary-files.ts";
 import { readDashboards } from "./panels.ts";
+import { isMissing } from "../../support/missing-program.ts";
 
 const promtool = binaryPath("prometheus", "promtool");
 const dashboards = readDashboards(shippedDashboards());
@@ -39,8 +40,7 @@ function faultOf(expr: string, series: Readonly<Record<string, number>>, value: 
   }
 }
 
-// Skipped until the local run has built promtool: building it takes minutes, and unit tests take seconds.
-describe.skipIf(!existsSync(promtool))("counts healthy targets against the expected number:", () => {
+describe.skipIf(isMissing(promtool))("counts healthy targets against the expected number:", () => {
   const targets = (job: string) => [job, `quorum:scrape_job_targets{job="${job}"}`] as const;
   it.each([
     ["quorum-etcd", "Members up", ...targets("etcd")],

@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { existsSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
@@ -8,9 +8,10 @@ import { stringify } from "yaml";
 import { temporaryFolder } from "../../support/temporary-files.ts";
 import { prometheusBinary, PrometheusProcess } from "./prometheus-process.ts";
 import { hangMillis } from "../../support/hang-timeout.ts";
+import { isMissing } from "../../support/missing-program.ts";
 
 // A cluster rotates pod tokens every hour, and rejects the old one.
-it.skipIf(!existsSync(prometheusBinary))("a running Prometheus sends each rotated token to its targets", async () => {
+it.skipIf(isMissing(prometheusBinary))("a running Prometheus sends each rotated token to its targets", async () => {
   const shown: (string | undefined)[] = [];
   const server = createServer(({ headers }, answer) => {
     shown.push(headers.authorization);

@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
@@ -19,9 +19,10 @@ import { temporaryFolder } from "../../support/temporary-files.ts";
 import { freePort } from "../../support/free-port.ts";
 import { prometheusBinary, PrometheusProcess } from "./prometheus-process.ts";
 import { hangMillis } from "../../support/hang-timeout.ts";
+import { isMissing } from "../../support/missing-program.ts";
 
 const alertmanagerBinary = binaryPath("alertmanager", "alertmanager");
-const areBuilt = [prometheusBinary, alertmanagerBinary].every((binary) => existsSync(binary));
+const lacksBinary = [prometheusBinary, alertmanagerBinary].some(isMissing);
 
 const rules = {
   groups: [
@@ -32,7 +33,7 @@ const rules = {
   ],
 };
 
-it.skipIf(!areBuilt)("a user-defined alert reaches only its team", async () => {
+it.skipIf(lacksBinary)("a user-defined alert reaches only its team", async () => {
   const told = new Map<string, Message>();
   const hook = createServer((question, answer) => {
     void text(question).then((body) => {

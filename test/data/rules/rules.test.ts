@@ -1,4 +1,3 @@
-import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
@@ -6,13 +5,10 @@ import { parse } from "yaml";
 import { alertRules, ruleProblems, shippedRules } from "../../../components/monitoring/alert-rules.ts";
 import { jobRules, maxAgeSeconds } from "../../../src/plan/jobs/job-rules.ts";
 import { ruleFileProblems, ruleGroups } from "../../../src/plan/monitoring/rules/rule-files.ts";
-import { binaryPath } from "../../../src/local/toolchain/programs.ts";
 import { parseConfig } from "../../../src/config/parse.ts";
 import { stackSections } from "../../support/stack-sections.ts";
-import { configured, folderOfRules, testFiles, times } from "./configured-rules.ts";
+import { configured, testFiles, times } from "./configured-rules.ts";
 import { root } from "../../../src/system/paths.ts";
-
-const promtool = binaryPath("prometheus", "promtool");
 interface RuleTests {
   readonly tests: {
     readonly alert_rule_test?: {
@@ -51,27 +47,6 @@ describe("every alert", () => {
       expect(readFileSync(page, "utf8")).toContain(name);
     },
   );
-});
-
-// Skipped until the local run has built promtool: building it takes minutes, and unit tests take seconds.
-describe.skipIf(!existsSync(promtool))("promtool", () => {
-  const run = (args: readonly string[], cwd: string) =>
-    execFileSync(promtool, args, { cwd, stdio: "pipe", encoding: "utf8" });
-
-  it("accepts every rule, including those generated from the configuration", () => {
-    const folder = folderOfRules();
-    const files = [
-      ...Object.keys(alertRules()).map((file) => `${file}.yaml`),
-      "configured-jobs.yaml",
-      "configured-scrapes.yaml",
-      "configured-care.yaml",
-    ];
-    expect(run(["check", "rules", "--lint=all", "--lint-fatal", ...files], folder)).toMatch(/SUCCESS/);
-  });
-
-  it.each(testFiles)("finds each alert of %s firing and quiet as expected", (file) => {
-    run(["test", "rules", `${file}.test.yaml`], folderOfRules());
-  });
 });
 
 describe("the recorded job configuration", () => {

@@ -54,7 +54,7 @@ export async function prepare(): Promise<void> {
   const { images } = localNeeds(loadStack("dev"), "dev");
   const parts = new Set([
     ...hostParts,
-    // Unit tests check generated files with these.
+    // Integration tests check generated files with these.
     ...(["opentelemetry-collector", "prometheus", "alertmanager", "victoria-logs"] as const),
     ...partsOf(await imagesToBuild(images)),
     ...(compiles || !(await findsHelm()) ? (["helm"] as const) : []),
@@ -75,7 +75,9 @@ export async function prepare(): Promise<void> {
 
 async function fetchForChecks(): Promise<void> {
   // Without it, the tests that need it are skipped, like others whose binaries are missing.
-  await ensureEnvoy().catch((error: unknown) => sayLine(`no Envoy for the unit tests: ${(error as Error).message}`));
+  await ensureEnvoy().catch((error: unknown) =>
+    sayLine(`no Envoy for the integration tests: ${(error as Error).message}`),
+  );
   await ensureRestic(sayLine);
   for (const version of kubernetesVersions) await schemaLocation(version);
 }

@@ -1,8 +1,8 @@
-import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { hasNamespaces, isolated, module } from "../../support/linux-namespaces.ts";
 import { root } from "../../../src/system/paths.ts";
+import { isMissing } from "../../support/missing-program.ts";
 
 const sshd = "/usr/sbin/sshd";
 const ssh = join(root, "src/engine/hosts/ssh.ts");
@@ -20,7 +20,7 @@ for n in 1 2; do
   ${sshd} -f /media/config$n -E /media/log$n
 done`;
 
-it.skipIf(!hasNamespaces || !existsSync(sshd))(
+it.skipIf(!hasNamespaces || isMissing(sshd))(
   "connects through a bastion as a user with sudo, against real sshd",
   () => {
     const code = `import { readFileSync } from "node:fs";
@@ -40,10 +40,8 @@ console.log(code, stdout.trim());`;
   },
 );
 
-it.skipIf(!hasNamespaces || !existsSync(sshd))(
-  "a host and a bastion are accepted only with their own host keys",
-  () => {
-    const code = `import { readFileSync } from "node:fs";
+it.skipIf(!hasNamespaces || isMissing(sshd))("a host and a bastion are accepted only with their own host keys", () => {
+  const code = `import { readFileSync } from "node:fs";
 import { Ssh } from ${JSON.stringify(ssh)};
 const client = new Ssh({ root: "/media", stateDir: "/media/state" });
 const [privateKey, own, other] = ["key", "host.pub", "other.pub"].map((file) => readFileSync("/media/" + file, "utf8").trim());
@@ -54,10 +52,9 @@ const enter = async (hostKey, keyOfBastion) => {
 };
 for (const keys of [[own, own], [other, own], [own, other]]) console.log(await enter(...keys));
 client[Symbol.dispose]();`;
-    expect(isolated(`${servers}\n${module(code)}`).split("\n")).toEqual([
-      "entered",
-      expect.stringContaining("its host key is not the hostKey"),
-      expect.stringContaining("its host key is not the hostKey"),
-    ]);
-  },
-);
+  expect(isolated(`${servers}\n${module(code)}`).split("\n")).toEqual([
+    "entered",
+    expect.stringContaining("its host key is not the hostKey"),
+    expect.stringContaining("its host key is not the hostKey"),
+  ]);
+});

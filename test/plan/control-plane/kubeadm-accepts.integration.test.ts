@@ -1,6 +1,6 @@
 import { discoveryFile } from "../../../src/plan/control-plane/layout/host-paths.ts";
 import { execFileSync } from "node:child_process";
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
@@ -11,8 +11,8 @@ import type { HostSettings, KubeadmSettings } from "../../../src/plan/control-pl
 import { initDocuments, joinDocument, toYaml } from "../../../src/plan/control-plane/hardening/kubeadm-config.ts";
 import { binaryPath } from "../../../src/local/toolchain/programs.ts";
 import { settings } from "./settings.ts";
+import { isMissing } from "../../support/missing-program.ts";
 
-// Skipped until the local run has built kubeadm: building it takes minutes, and unit tests take seconds.
 const kubeadm = binaryPath("kubernetes", "kubeadm");
 
 const host = (role: HostSettings["role"]) =>
@@ -87,7 +87,7 @@ const anySettings: fc.Arbitrary<KubeadmSettings> = fc
   .map((more) => settings(more))
   .filter((input) => controlPlaneProblems(input).length === 0);
 
-describe.skipIf(!existsSync(kubeadm))("the real kubeadm", () => {
+describe.skipIf(isMissing(kubeadm))("the real kubeadm", () => {
   let folder: string;
   beforeAll(() => {
     folder = mkdtempSync(join(tmpdir(), "kubeadm-"));

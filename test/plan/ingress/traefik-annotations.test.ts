@@ -1,13 +1,5 @@
-import { existsSync, readFileSync } from "node:fs";
-import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import {
-  ignoredAnnotationWarnings,
-  ignoredProtection,
-  supportedAnnotations,
-} from "../../../src/plan/ingress/traefik-annotations.ts";
-import { partFolder } from "../../../src/local/toolchain/parts.ts";
-import { tryRun } from "../../../src/system/run.ts";
+import { ignoredAnnotationWarnings, ignoredProtection } from "../../../src/plan/ingress/traefik-annotations.ts";
 
 const nginx = (annotations: Readonly<Record<string, string>>) =>
   Object.fromEntries(
@@ -73,15 +65,4 @@ describe("annotations that the stack's Traefik ignores", () => {
     expect(warned(annotations, "HTTPRoute")).toEqual([expect.stringContaining("proxy-read-timeout has no effect")]);
     expect(refused({ "traefik.ingress.kubernetes.io/router.middlewares": "apps-auth@kubernetescrd" })).toHaveLength(1);
   });
-});
-
-it("the supported ones are those of the shipped version", async ({ skip }) => {
-  const args = ["list", "-m", "-f", "{{.Dir}}", "github.com/traefik/traefik/v3"];
-  const { stdout } = await tryRun("go", args, { cwd: partFolder("traefik") });
-  const file = join(stdout.trim(), "pkg/provider/kubernetes/ingress-nginx/annotations.go");
-  if (stdout.trim() === "" || !existsSync(file)) skip();
-  const read = [...readFileSync(file, "utf8").matchAll(/annotation:"nginx\.ingress\.kubernetes\.io\/([\w-]+)"/g)];
-  // Those are parsed, but have no effect.
-  const followed = read.map(([, name = ""]) => name).filter((name) => !/modsecurity|owasp|snippet$/.test(name));
-  expect(supportedAnnotations.toSorted()).toEqual(followed.toSorted());
 });

@@ -1,97 +1,26 @@
-import { execFileSync } from "node:child_process";
-import { copyFileSync, existsSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { parse } from "yaml";
 import { shippedRules } from "../../../components/monitoring/alert-rules.ts";
 import {
   alertmanagerConfig,
-  alertmanagerFiles,
-  type AlertmanagerSettings,
   consequences,
   linkTemplates,
-  type Receiver,
   retentionHours,
   severities,
   watchdog,
 } from "../../../src/plan/monitoring/rules/alertmanager-config.ts";
 import { alertmanagerCredentials } from "../../../src/plan/monitoring/rules/alertmanager-credentials.ts";
 import { ruleGroups } from "../../../src/plan/monitoring/rules/rule-files.ts";
-import { binaryPath } from "../../../src/local/toolchain/programs.ts";
-import { temporaryFolder } from "../../support/temporary-files.ts";
-import { root } from "../../../src/system/paths.ts";
-
-const amtool = binaryPath("alertmanager", "amtool");
-const messages = join(root, "data/alertmanager/messages.tmpl");
-
-const usual: AlertmanagerSettings = {
-  receivers: {},
-  groupWaitSeconds: 30,
-  groupIntervalSeconds: 300,
-  repeatHours: 12,
-};
-const everyKind: Record<string, Receiver> = {
-  bot: { webhook: { url: "https://bot.example.com/x", bearerToken: `t"o: '{k}\\en` } },
-  mailbox: {
-    severities: ["warning"],
-    email: {
-      to: "oncall@example.com",
-      from: "alerts@example.com",
-      smarthost: "smtp.example.com:587",
-      username: "alerts",
-      password: "#p: ass",
-    },
-  },
-  team: {
-    severities: ["critical", "warning"],
-    slack: { apiUrl: "https://hooks.example.com/s", channel: "#alerts" },
-  },
-  pager: { severities: ["critical"], pagerduty: { routingKey: "0123456789abcdef" } },
-};
-const deadMansSwitch = { url: "https://dms.example.com/x", intervalSeconds: 60 };
-const whole = { ...usual, receivers: everyKind, deadMansSwitch };
-
-interface Route {
-  readonly receiver: string;
-  readonly matchers?: readonly string[];
-  readonly continue?: boolean;
-  readonly [field: string]: unknown;
-}
-interface Inhibition {
-  readonly source_matchers: readonly string[];
-  readonly target_matchers: readonly string[];
-  readonly equal: readonly string[];
-}
-interface Written {
-  readonly route: Route & { readonly routes: readonly Route[] };
-  readonly inhibit_rules: readonly Inhibition[];
-  readonly receivers: readonly { readonly name: string; readonly [kind: string]: unknown }[];
-}
-type Labels = Readonly<Record<string, string>>;
-
-const written = (settings: AlertmanagerSettings) => parse(alertmanagerConfig(settings)) as Written;
-
-/** Evaluates a matcher like Alertmanager; a missing label counts as empty. */
-function matches(labels: Labels, matcher: string): boolean {
-  const [, name = "", operator, value = ""] = /^(\w+)(=~|!~|!=|=)"(.*)"$/.exec(matcher) ?? [];
-  if (operator === undefined) throw new Error(`${matcher} is no matcher`);
-  const found = labels[name] ?? "";
-  const same = operator.includes("~") ? new RegExp(`^(?:${value})$`).test(found) : found === value;
-  return operator.startsWith("!") ? !same : same;
-}
-
-/** The receivers of an alert. */
-function told(settings: AlertmanagerSettings, labels: Labels): string[] {
-  const { route } = written(settings);
-  const receivers: string[] = [];
-  for (const one of route.routes) {
-    if (!(one.matchers ?? []).every((matcher) => matches(labels, matcher))) continue;
-    receivers.push(one.receiver);
-    if (one.continue !== true) return receivers;
-  }
-  return receivers.length === 0 ? [route.receiver] : receivers;
-}
+import {
+  deadMansSwitch,
+  everyKind,
+  matches,
+  told,
+  type Labels,
+  usual,
+  whole,
+  written,
+} from "./alertmanager-samples.ts";
 
 function mutes(source: Labels, target: Labels): boolean {
   return written(usual).inhibit_rules.some(
@@ -346,107 +275,5 @@ describe("links in notifications", () => {
 
   it.each(["https://alerts.example.com", "https://alerts.example.com/"])("point to the alerts of %s", (externalUrl) => {
     expect(linkTemplates({ externalUrl })).toContain('"quorum.link" }}{{ "https://alerts.example.com/#/alerts" }}');
-  });
-});
-
-// Skipped until the local run has built amtool: building it takes a minute, and unit tests take seconds.
-describe.skipIf(!existsSync(amtool))("amtool", () => {
-  const run = (args: readonly string[]) => execFileSync(amtool, args, { stdio: "pipe", encoding: "utf8" });
-
-  /** The pod's configuration, in a local directory. */
-  function folderOf(settings: AlertmanagerSettings, links = {}): { config: string; templates: string } {
-    const folder = temporaryFolder();
-    const config = join(folder, alertmanagerFiles.config);
-    writeFileSync(config, alertmanagerConfig(settings).replace(alertmanagerFiles.folder, folder));
-    copyFileSync(messages, join(folder, alertmanagerFiles.messages));
-    writeFileSync(join(folder, alertmanagerFiles.links), linkTemplates(links));
-    return { config, templates: join(folder, "*.tmpl") };
-  }
-
-  it.each<[string, AlertmanagerSettings]>([
-    ["no receiver", usual],
-    ["every kind of receiver", whole],
-    [
-      "only a dead man's switch, at the shortest interval",
-      { ...usual, deadMansSwitch: { ...deadMansSwitch, intervalSeconds: 10 } },
-    ],
-  ])("accepts a configuration that notifies %s", (_who, settings) => {
-    const { config } = folderOf(settings);
-    expect(run(["check-config", config])).toMatch(/- \d+ inhibit rules[\s\S]*SUCCESS/);
-  });
-
-  it.each(["critical", "warning", "info", "page"])("routes %s as these tests do", (severity) => {
-    const { config } = folderOf(whole);
-    const answer = run(["config", "routes", "test", `--config.file=${config}`, "alertname=A", `severity=${severity}`]);
-    expect(answer.trim().split(",")).toEqual(told(whole, { alertname: "A", severity }));
-  });
-
-  const pod = (name: string, more: object = {}) => ({
-    status: "firing",
-    labels: { alertname: "ServiceDown" },
-    annotations: { summary: `${name} is down`, description: "Why.", runbook_url: "docs/runbooks/service-down.md" },
-    startsAt: "2026-01-01T10:00:00Z",
-    endsAt: "0001-01-01T00:00:00Z",
-    ...more,
-  });
-  const over = { status: "resolved", endsAt: "2026-01-01T11:00:00Z" };
-
-  /** Renders a template for alerts. */
-  function said(template: string, status: string, labels: Labels, alerts: readonly object[]): string {
-    const links = { externalUrl: "https://alerts.example.com", runbooksUrl: "https://git.example.com/x" };
-    const { templates } = folderOf(usual, links);
-    const data = join(temporaryFolder(), "data.json");
-    const common = { groupLabels: labels, commonLabels: labels, commonAnnotations: {}, externalURL: "http://x" };
-    writeFileSync(data, JSON.stringify({ receiver: "team", status, ...common, alerts }));
-    const text = `--template.text={{ template "quorum.${template}" . }}`;
-    return run(["template", "render", `--template.glob=${templates}`, `--template.data=${data}`, text]);
-  }
-
-  const labels = { alertname: "ServiceDown", severity: "critical", namespace: "apps", service: "shop" };
-  it("shows what fires, why, since when, and the runbook", () => {
-    expect(said("text", "firing", labels, [pod("a"), pod("b"), pod("c", over)])).toBe(
-      [
-        "a is down",
-        "Why.",
-        "Runbook: https://git.example.com/x/docs/runbooks/service-down.md",
-        "Since 2026-01-01 10:00:00 UTC",
-        "",
-        "b is down",
-        "Why.",
-        "Runbook: https://git.example.com/x/docs/runbooks/service-down.md",
-        "Since 2026-01-01 10:00:00 UTC",
-        "",
-        "No longer:",
-        "- c is down, 2026-01-01 10:00:00 to 11:00:00 UTC",
-      ].join("\n"),
-    );
-  });
-
-  it("shows what is resolved, and in an email where to look", () => {
-    expect(said("mail", "resolved", labels, [pod("a", over)])).toBe(
-      "No longer:\n- a is down, 2026-01-01 10:00:00 to 11:00:00 UTC\n\nhttps://alerts.example.com/#/alerts\n",
-    );
-  });
-
-  it.each<[string, string, Labels, number]>([
-    ["CRITICAL ServiceDown in apps/shop (2 times)", "firing", labels, 2],
-    ["RESOLVED ServiceDown in apps/shop", "resolved", labels, 0],
-    ["WARNING NodePressure", "firing", { alertname: "NodePressure", severity: "warning" }, 1],
-    ["ALERT Own in apps", "firing", { alertname: "Own", namespace: "apps" }, 1],
-  ])("has the title %s", (title, status, of, firing) => {
-    const alerts = status === "resolved" ? [pod("a", over)] : Array.from({ length: firing }, () => pod("a"));
-    expect(said("title", status, of, alerts)).toBe(title);
-  });
-
-  it.each([
-    ["critical", "critical", "danger"],
-    ["warning", "warning", "warning"],
-    ["info", "info", "#439fe0"],
-    ["page", "critical", "danger"],
-  ])("shows severity %s as %s, in the color %s", (severity, shown, color) => {
-    const of = { alertname: "A", severity };
-    expect(said("severity", "firing", of, [pod("a")])).toBe(shown);
-    expect(said("color", "firing", of, [pod("a")])).toBe(color);
-    expect(said("color", "resolved", of, [pod("a", over)])).toBe("good");
   });
 });

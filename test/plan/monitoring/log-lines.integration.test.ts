@@ -1,8 +1,9 @@
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { collector, criLine, RunningAgent } from "./running-agent.ts";
 import { hangMillis } from "../../support/hang-timeout.ts";
+import { isMissing } from "../../support/missing-program.ts";
 
 const escapes: Readonly<Record<string, string>> = { n: "\n", t: "\t", e: "\u001b", "\\": "\\" };
 
@@ -18,7 +19,7 @@ const entries = readFileSync(join(import.meta.dirname, "log-lines.tsv"), "utf8")
 const container = (pod: string) => `pods/apps_${pod}_2a1b3a5b-29fe-4e55-8a9b-6851b4602554/web/0.log`;
 const written = (text: string) => text.split("\n").map((line) => criLine(line));
 
-describe.skipIf(!existsSync(collector))("log entries of common programs", () => {
+describe.skipIf(isMissing(collector))("log entries of common programs", () => {
   let agent: RunningAgent;
   const recordsOf = (pod: string) => agent.arrived.filter(({ labels }) => labels["pod"] === pod);
 

@@ -1,52 +1,12 @@
-import { execFileSync } from "node:child_process";
-import { existsSync, mkdirSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import {
   alertmanagerTargets,
   prometheusConfig,
-  type PrometheusSettings,
   retentionSize,
   scrapeRules,
 } from "../../../src/plan/monitoring/scrape/prometheus.ts";
-import { meshCertificates } from "../../../src/plan/monitoring/scrape/mesh-jobs.ts";
-import { scrapeJobs } from "../../../src/plan/monitoring/scrape/scrape-jobs.ts";
-import { binaryPath } from "../../../src/local/toolchain/programs.ts";
-import { temporaryFolder } from "../../support/temporary-files.ts";
-import { objectsOf, runProgram } from "../../support/run-program.ts";
-import { runnableSections } from "../../support/stack-sections.ts";
-import { allParts, needs } from "./scrape-needs.ts";
-
-const settings = (more: Partial<PrometheusSettings> = {}): PrometheusSettings => ({
-  jobs: [],
-  scrapeIntervalSeconds: 5,
-  samplesPerTarget: 1000,
-  externalLabels: { cluster: "test", stack: "dev" },
-  alertmanagers: [],
-  ...more,
-});
-// Skipped until the local run has built promtool: building it takes minutes, and unit tests take seconds.
-const promtool = binaryPath("prometheus", "promtool");
-
-/**
- * Runs promtool on a configuration as in a pod: with the files of a service account and a mesh, and rule files next to
- * it.
- */
-function check(config: string, rules: Readonly<Record<string, string>> = {}): void {
-  const folder = temporaryFolder();
-  const account = join(folder, "account");
-  mkdirSync(account);
-  for (const file of ["token", "ca.crt"]) writeFileSync(join(account, file), "");
-  for (const file of ["cert-chain.pem", "key.pem", "root-cert.pem"]) writeFileSync(join(folder, file), "");
-  for (const [name, text] of Object.entries(rules)) writeFileSync(join(folder, name), text);
-  const file = join(folder, "prometheus.yml");
-  const here = config
-    .replaceAll("/var/run/secrets/kubernetes.io/serviceaccount", account)
-    .replaceAll(meshCertificates, folder);
-  writeFileSync(file, here);
-  execFileSync(promtool, ["check", "config", "--lint=all", "--lint-fatal", file], { stdio: "pipe" });
-}
+import { settings } from "./prometheus-settings.ts";
 
 describe("Prometheus' configuration", () => {
   it("sets intervals, limits and external labels", () => {
@@ -84,36 +44,6 @@ describe("Prometheus' configuration", () => {
       },
     });
   });
-
-  it.skipIf(!existsSync(promtool)).each([1, 5, 120])(
-    "is accepted by promtool at an interval of %i s",
-    (scrapeIntervalSeconds) => {
-      const jobs = scrapeJobs(needs({ ingress: { controller: "traefik" } }, allParts));
-      check(
-        prometheusConfig(settings({ jobs, scrapeIntervalSeconds, alertmanagers: alertmanagerTargets(1, "watch") })),
-      );
-    },
-  );
-
-  it.skipIf(!existsSync(promtool))("is rejected by promtool if a job has an unknown field", () => {
-    const jobs = [{ ...scrapeJobs(needs())[0]!, nonsense: true }];
-    expect(() => check(prometheusConfig(settings({ jobs })))).toThrow(/nonsense/);
-  });
-
-  it.skipIf(!existsSync(promtool)).each(["dev", "prod"] as const)(
-    "of the stack %s is accepted by promtool, with its rules",
-    async (stack) => {
-      const objects = objectsOf(await runProgram(runnableSections(stack), { stack }), stack);
-      const data = (name: string) =>
-        objects.find(({ kind, metadata }) => kind === "ConfigMap" && metadata.name === name)?.["data"] as Record<
-          string,
-          string
-        >;
-      const rules = data("prometheus-rules");
-      expect(Object.keys(rules)).toContain("configured-scrapes.rules.yml");
-      check(data("prometheus-config")["prometheus.yml"] ?? "", rules);
-    },
-  );
 });
 
 it("records configured values for alerts to compare with", () => {

@@ -1,20 +1,5 @@
-import { type ChildProcess, spawn } from "node:child_process";
-import { once } from "node:events";
-import { existsSync, mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
-import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
-import {
-  linesOfTrace,
-  victoriaLogsData,
-  victoriaLogsFlags,
-  victoriaLogsKey,
-} from "../../../src/plan/monitoring/logs/victoria-logs.ts";
-import { binaryPath } from "../../../src/local/toolchain/programs.ts";
-import { freePort } from "../../support/free-port.ts";
-import { collector, RunningGateway } from "./running-gateway.ts";
-import { hangMillis } from "../../support/hang-timeout.ts";
+import { describe, expect, test } from "vitest";
+import { linesOfTrace, victoriaLogsFlags } from "../../../src/plan/monitoring/logs/victoria-logs.ts";
 
 const settings = { retentionDays: 14, storageGiB: 10 };
 
@@ -37,82 +22,4 @@ test("Zipkin's link to a trace's logs has a placeholder for the ID", () => {
   expect(linesOfTrace("https://logs.example.com")).toBe(
     "https://logs.example.com/select/vmui/?#/?query=trace_id%3A{traceId}&g0.relative_time=last_7_days",
   );
-});
-
-const program = binaryPath("victoria-logs", "victoria-logs");
-
-// Skipped until the local run has built it: that takes most of a minute, and unit tests take seconds.
-describe.skipIf(![program, collector].every(existsSync))("the real VictoriaLogs", () => {
-  const key = "of-this-pod";
-  const folder = mkdtempSync(join(tmpdir(), "quorum-logs-"));
-  let url = "";
-  let running: ChildProcess;
-
-  beforeAll(async () => {
-    const port = await freePort();
-    url = `http://127.0.0.1:${port}`;
-    const flags = victoriaLogsFlags(port, settings).map((flag) =>
-      flag
-        .replace("-httpListenAddr=", "-httpListenAddr=127.0.0.1")
-        .replace(victoriaLogsData, folder)
-        .replace(`$(${victoriaLogsKey})`, key),
-    );
-    running = spawn(program, flags, { stdio: "ignore" });
-    while (
-      !(await fetch(`${url}/health`).then(
-        ({ ok }) => ok,
-        () => false,
-      ))
-    ) {
-      if (running.exitCode !== null) throw new Error(`it ended with ${running.exitCode}`);
-      await sleep(50);
-    }
-  });
-  afterAll(async () => {
-    const ended = once(running, "exit");
-    running.kill("SIGTERM");
-    await ended;
-    rmSync(folder, { recursive: true });
-  });
-
-  const search = async (query: string) => {
-    const answer = await fetch(`${url}/select/logsql/query?query=${encodeURIComponent(query)}`);
-    return (await answer.text())
-      .split("\n")
-      .flatMap((line) => (line === "" ? [] : [JSON.parse(line) as Record<string, string>]));
-  };
-
-  test("finds an application's logs by namespace, app, level and trace", async () => {
-    const gateway = new RunningGateway();
-    onTestFinished(() => gateway.end());
-    await gateway.start({ zipkin: false, loki: false, victoriaLogs: true }, true, url);
-    const traceId = "4bf92f3577b34da6a3ce929d0e0e4736";
-    const line = JSON.stringify({ level: "warn", msg: "order 7 is paid", traceId });
-    const named = { "service.name": "shop", "k8s.namespace.name": "apps", "k8s.pod.name": "shop-1" };
-    const attributes = Object.entries(named).map(([key, stringValue]) => ({ key, value: { stringValue } }));
-    const logRecords = [{ timeUnixNano: `${Date.now()}000000`, body: { stringValue: line } }];
-    const resourceLogs = [{ resource: { attributes }, scopeLogs: [{ scope: { name: "shop" }, logRecords }] }];
-    expect(await gateway.send("logs", { resourceLogs })).toBe(200);
-    const found = await vi.waitUntil(async () => (await search(`trace_id:${traceId}`))[0], hangMillis);
-    expect(found).toEqual({
-      _msg: line,
-      _stream: '{app="shop",namespace="apps",pod="shop-1",source="apps"}',
-      ...{ source: "apps", namespace: "apps", app: "shop", pod: "shop-1", level: "warn", trace_id: traceId },
-      ...{ _time: expect.any(String), _stream_id: expect.any(String) },
-    });
-    expect(await search('{namespace="apps", app="shop"} level:warn')).toHaveLength(1);
-    expect(await search('{namespace="apps", app="shop"} level:error')).toEqual([]);
-  });
-
-  test("serves its UI, and allows no cross-origin reads", async () => {
-    const page = await fetch(`${url}/select/vmui/`, { headers: { origin: "https://elsewhere.example.com" } });
-    expect(await page.text()).toContain('<div id="root"');
-    expect(page.headers.get("access-control-allow-origin")).toBeNull();
-  });
-
-  test("requires its key for the partition API", async () => {
-    const list = (more: string) => fetch(`${url}/internal/partition/list${more}`);
-    expect((await list("")).status).toBe(401);
-    expect((await list(`?authKey=${key}`)).status).toBe(200);
-  });
 });

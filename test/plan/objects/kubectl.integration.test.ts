@@ -2,11 +2,11 @@ import { existsSync } from "node:fs";
 import { expect, it } from "vitest";
 import { merge } from "../../../src/plan/objects/merge.ts";
 import { runProcess } from "../../../src/system/process.ts";
-import { findProgram } from "../../../src/local/packages.ts";
 import { binaryPath } from "../../../src/local/toolchain/programs.ts";
+import { isMissing } from "../../support/missing-program.ts";
 
 const built = binaryPath("kubernetes", "kubectl");
-const kubectl = existsSync(built) ? built : findProgram("kubectl");
+const kubectl = existsSync(built) ? built : "kubectl";
 
 const ours = {
   terminationGracePeriodSeconds: 30,
@@ -34,7 +34,7 @@ const web = (changes: object) => ({ containers: [{ name: "web", ...changes }] })
 /**
  * quorum's merge differs where kubectl's result would be rejected by the API server; `merge.test.ts` has those cases.
  */
-it.skipIf(kubectl === undefined).each([
+it.skipIf(isMissing(kubectl)).each([
   [
     "fields of the pod",
     { terminationGracePeriodSeconds: 60, nodeSelector: { zone: "a", disk: null }, hostNetwork: true },
@@ -75,7 +75,7 @@ it.skipIf(kubectl === undefined).each([
     "-p",
     JSON.stringify({ spec: change }),
   ];
-  const { stdout, stderr } = await runProcess(kubectl ?? "", args, {
+  const { stdout, stderr } = await runProcess(kubectl, args, {
     input: JSON.stringify(object(ours)),
     env: { KUBECONFIG: "/dev/null" },
   });

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, describe, expect, it } from "vitest";
-import { asRoot, indent, lines, prelude, putFile, shellQuote } from "../../../src/plan/util/shell.ts";
+import { asRoot, indent, lines, prelude, putFile, shellQuote, shellText } from "../../../src/plan/util/shell.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "shell-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -99,4 +99,10 @@ describe("waiting", () => {
 
 it("indents non-empty lines", () => {
   expect(indent("a\n\nb\n")).toBe("  a\n\n  b");
+});
+
+it("a host script reports a missing value", () => {
+  expect(() => shellText("hosts/static-pods.sh", { host: "a" })).toThrow(
+    "hosts/static-pods.sh needs a value for @held@",
+  );
 });

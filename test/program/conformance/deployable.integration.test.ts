@@ -5,12 +5,12 @@ import { parse } from "yaml";
 import { runProcess } from "../../../src/system/process.ts";
 import { run } from "../../../src/system/run.ts";
 import { goProgram } from "../../../src/local/toolchain/programs.ts";
-import { findProgram } from "../../../src/local/packages.ts";
 import type { KubeObject } from "../../../src/engine/runtime/objects.ts";
 import { temporaryFolder } from "../../support/temporary-files.ts";
 import { kubeconform } from "./checkers.ts";
 import { kubernetesVersions } from "./schemas.ts";
 import { root } from "../../../src/system/paths.ts";
+import { isMissing } from "../../support/missing-program.ts";
 
 type Config = Record<string, Record<string, unknown>>;
 
@@ -58,7 +58,7 @@ async function externalSecretKind(): Promise<KubeObject> {
 }
 
 /** The checker and the schemas are built from Go modules. */
-describe.skipIf(findProgram("go") === undefined)("the deployable manifests of", () => {
+describe.skipIf(isMissing("go"))("the deployable manifests of", () => {
   test.each([
     ["dev", "argocd"],
     ["mesh", "flux"],

@@ -1,10 +1,10 @@
 import { expect, it } from "vitest";
-import { findProgram } from "../../../src/local/packages.ts";
 import { objectsOf, runProgram } from "../../support/run-program.ts";
 import { kubeconform } from "./checkers.ts";
 import { kubernetesVersions } from "./schemas.ts";
+import { isMissing } from "../../support/missing-program.ts";
 
-it.skipIf(findProgram("go") === undefined)(
+it.skipIf(isMissing("go"))(
   "objects merged with pod, container and quorum:patches match the strict schemas",
   async () => {
     const sections = {

@@ -1,15 +1,15 @@
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { runProcess } from "../../../src/system/process.ts";
-import { findProgram } from "../../../src/local/packages.ts";
 import { temporaryFolder } from "../../support/temporary-files.ts";
 import { kubeconform } from "./checkers.ts";
 import { readRender } from "./rendered.ts";
 import { kubernetesVersions } from "./schemas.ts";
 import { root } from "../../../src/system/paths.ts";
+import { isMissing } from "../../support/missing-program.ts";
 
 /** The checker and the schemas are built from Go modules. */
-describe.skipIf(findProgram("go") === undefined)("the manifests of", () => {
+describe.skipIf(isMissing("go"))("the manifests of", () => {
   test.each(["dev", "prod"])(
     "%s match the strict schemas of each Kubernetes release",
     async (stack) => {

@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { stringify } from "yaml";
@@ -7,6 +7,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { KubeObject } from "../../../src/engine/runtime/objects.ts";
 import { binaryPath } from "../../../src/local/toolchain/programs.ts";
 import { meshedObjects } from "../../support/meshed-stack.ts";
+import { isMissing } from "../../support/missing-program.ts";
 
 const istioctl = binaryPath("istioctl", "istioctl");
 const folder = mkdtempSync(join(tmpdir(), "mesh-analysis-"));
@@ -30,9 +31,9 @@ function analyze(objects: readonly KubeObject[]): string {
   }
 }
 
-// `npm test` downloads istioctl. Compiling it takes minutes, so only `.ci/run` and `npm run check -- mesh` do that; without it
+// `npm run test:e2e` downloads istioctl. Compiling it takes minutes, so only `.ci/run` and `npm run check -- mesh` do that; without it
 // these tests are skipped.
-describe.skipIf(!existsSync(istioctl)).each(["dev", "prod"] as const)("istioctl, on stack %s with a mesh", (stack) => {
+describe.skipIf(isMissing(istioctl)).each(["dev", "prod"] as const)("istioctl, on stack %s with a mesh", (stack) => {
   let objects: KubeObject[];
   beforeAll(async () => {
     objects = await meshedObjects(stack);

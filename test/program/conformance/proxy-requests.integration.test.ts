@@ -1,6 +1,5 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync } from "node:fs";
 import { createServer } from "node:http";
 import { connect, createServer as createHttp2Server } from "node:http2";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
@@ -10,6 +9,7 @@ import { freePort } from "../../support/free-port.ts";
 import { envoy } from "../../support/real-envoy.ts";
 import { ask, listen } from "../../soak/support/real-traefik.ts";
 import { hangMillis } from "../../support/hang-timeout.ts";
+import { isMissing } from "../../support/missing-program.ts";
 
 const callee = "outbound|80||pricing.apps.svc.cluster.local";
 const extension = (name: string, type: string, more: object = {}) => ({
@@ -97,8 +97,7 @@ function configOf(ports: Ports): object {
   };
 }
 
-// `npm test` downloads the proxy; unit tests on their own skip this if it is missing.
-describe.skipIf(!existsSync(envoy))("a mesh proxy", () => {
+describe.skipIf(isMissing(envoy))("a mesh proxy", () => {
   let [port, admin, written] = [0, 0, ""];
   let hasArrived = false;
   let proxy: ChildProcess | undefined;

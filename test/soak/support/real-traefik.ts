@@ -9,7 +9,7 @@ import { binaryPath } from "../../../src/local/toolchain/programs.ts";
 import { freePort } from "../../support/free-port.ts";
 import { record } from "../../support/recorder.ts";
 
-export const traefik = binaryPath("traefik", "traefik");
+const traefik = binaryPath("traefik", "traefik");
 export const namespace = "shop";
 
 const started: (Server | ChildProcess)[] = [];

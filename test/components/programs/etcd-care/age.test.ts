@@ -1,32 +1,15 @@
-import { execFileSync, spawnSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
-import { writeFileSync } from "node:fs";
-import { join } from "node:path";
 import { Readable } from "node:stream";
 import { describe, expect, it } from "vitest";
 import {
   decryption,
   type DecryptionKeys,
-  encryption,
   isRecipient,
   looksPrivate,
   makeIdentity,
   readIdentities,
 } from "../../../../components/programs/etcd-care/age.mjs";
-import { temporaryFolder } from "../../../support/temporary-files.ts";
-
-const chunk = 64 * 1024;
-/** Sizes around the chunk boundaries. */
-const sizes = [0, 1, chunk - 1, chunk, chunk + 1, 3 * chunk + 5];
-
-async function bytes(stream: Readable): Promise<Buffer> {
-  return Buffer.concat((await stream.toArray()) as Buffer[]);
-}
-
-async function encrypted(plain: Buffer, recipients: readonly string[]) {
-  const { header, body, fileKey } = encryption(recipients);
-  return { file: Buffer.concat([header, await bytes(Readable.from([plain]).compose(body))]), fileKey };
-}
+import { bytes, chunk, encrypted, mine, sizes } from "./age-samples.ts";
 
 /** Decrypts from pieces whose size aligns with nothing. */
 function decrypted(file: Buffer, keys: DecryptionKeys): Promise<Buffer> {
@@ -35,8 +18,6 @@ function decrypted(file: Buffer, keys: DecryptionKeys): Promise<Buffer> {
   );
   return bytes(Readable.from(pieces).compose(decryption(keys)));
 }
-
-const mine = makeIdentity();
 const identities = readIdentities(`# a comment\n\n${mine.identity}\n`);
 
 describe("a file encrypted for several recipients", () => {
@@ -116,16 +97,4 @@ describe("interoperability with age", () => {
     const plain = await decrypted(Buffer.from(madeByAge, "base64"), { identities: readIdentities(known) });
     expect(plain.toString()).toBe("the fixture of age\n");
   });
-
-  it.skipIf(spawnSync("age", ["--version"]).error !== undefined).each(sizes)(
-    "age decrypts a file of %i bytes",
-    async (size) => {
-      const folder = temporaryFolder();
-      const plain = randomBytes(size);
-      writeFileSync(join(folder, "key"), `${mine.identity}\n`);
-      writeFileSync(join(folder, "file"), (await encrypted(plain, [mine.recipient])).file);
-      const opened = execFileSync("age", ["-d", "-i", join(folder, "key"), join(folder, "file")], { maxBuffer: 1e9 });
-      expect(opened.equals(plain)).toBe(true);
-    },
-  );
 });

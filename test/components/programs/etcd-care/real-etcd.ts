@@ -1,6 +1,6 @@
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -8,6 +8,7 @@ import type { EtcdPrograms } from "../../../../components/programs/etcd-care/etc
 import { binaryPath } from "../../../../src/local/toolchain/programs.ts";
 import { freePort } from "../../../support/free-port.ts";
 import { hangMillis } from "../../../support/hang-timeout.ts";
+import { isMissing } from "../../../support/missing-program.ts";
 
 export const programs: EtcdPrograms = {
   etcd: binaryPath("etcd", "etcd"),
@@ -15,8 +16,7 @@ export const programs: EtcdPrograms = {
   etcdutl: binaryPath("etcd", "etcdutl"),
 };
 
-/** False until the local run has built etcd, which takes minutes. */
-export const hasEtcd = Object.values(programs).every((path) => existsSync(path));
+export const lacksEtcd = (): boolean => Object.values(programs).some(isMissing);
 
 /** The members of one etcd cluster, as processes on loopback. */
 export class RealEtcd {

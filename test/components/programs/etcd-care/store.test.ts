@@ -1,8 +1,7 @@
-import { spawnSync } from "node:child_process";
 import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import fc from "fast-check";
-import { describe, expect, it, vi } from "vitest";
+import { describe, expect, it } from "vitest";
 import { archivesOf, nameOf, openStore, surplus } from "../../../../components/programs/etcd-care/store.mjs";
 import { fileSum } from "../../../../components/programs/etcd-care/programs.mjs";
 import { temporaryFolder } from "../../../support/temporary-files.ts";
@@ -60,28 +59,6 @@ describe("archives in a directory", () => {
 
   it("require a configured store", () => {
     expect(() => openStore({})).toThrow("neither STORE_FOLDER nor STORE_REMOTE");
-  });
-});
-
-// Object stores are accessed through rclone, which writes to a directory in this test.
-describe.skipIf(spawnSync("rclone", ["version"]).error !== undefined)("archives stored through rclone", () => {
-  it("are listed, read, written and removed like those in a directory", async () => {
-    vi.stubEnv("RCLONE_CONFIG_STORE_TYPE", "local");
-    const folder = temporaryFolder();
-    const store = openStore({ STORE_REMOTE: `store:${folder}/` });
-    const file = join(temporaryFolder(), "archive");
-    writeFileSync(file, "all of it");
-    const name = nameOf({ cluster: "prod", time: now, revision: 7, encrypted: true });
-    await store.put(name, file, await fileSum(file));
-    await store.put(`${name}.json`, file, await fileSum(file));
-    expect(await archivesOf(store, "prod")).toEqual([{ name, size: 9, time: now, revision: 7 }]);
-    expect(await store.text(name)).toBe("all of it");
-    await expect(store.put("bad.tar", file, "0".repeat(64))).rejects.toThrow("differs after writing it to the store");
-    expect(readdirSync(folder)).not.toContain("bad.tar");
-    await store.remove(name);
-    expect(readdirSync(folder).sort()).toEqual(["bad.tar.part", `${name}.json`]);
-    await expect(store.text(name)).rejects.toThrow(`${name} cannot be read from the store`);
-    vi.unstubAllEnvs();
   });
 });
 

@@ -1,0 +1,48 @@
+import { join } from "node:path";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { Kubectl } from "../../../src/engine/kubernetes/kubectl.ts";
+import { waitOrGoBack } from "../../../src/engine/inventory/rollback.ts";
+import { identityOf } from "../../../src/engine/runtime/objects.ts";
+import { object } from "../../support/engine-objects.ts";
+import { failureOf } from "../../support/failure.ts";
+import { fakeProgram } from "../../support/fake-program.ts";
+import { temporaryFolder } from "../../support/temporary-files.ts";
+
+const settings = object("ConfigMap", "settings", { namespace: "apps" });
+
+describe("an API server that is down", () => {
+  /** The calls with these numbers fail, and each call takes 20 s. */
+  function failing(calls: string, said = "dial tcp 10.0.0.1:6443: connect: connection refused") {
+    const counter = join(temporaryFolder(), "calls");
+    const script = `echo >>${counter}; case $(($(wc -l <${counter}))) in ${calls}) echo '${said}' >&2; exit 1;; esac`;
+    let now = 0;
+    const clock = vi.spyOn(performance, "now").mockImplementation(() => (now += 20_000));
+    onTestFinished(() => clock.mockRestore());
+    return new Kubectl({ path: fakeProgram("kubectl", script), access: { context: "c" } });
+  }
+  const read = (kubectl: Kubectl) => kubectl.get([identityOf(settings)]);
+
+  test("from the start is reported at once", async () => {
+    expect(await failureOf(() => read(failing("1")))).toMatch(/is unreachable at 10\.0\.0\.1:6443/);
+  });
+
+  test("is awaited if it has responded before, as when a control-plane host fails", async () => {
+    const kubectl = failing("2|3|4");
+    await read(kubectl);
+    expect(await read(kubectl)).toEqual([]);
+  });
+
+  test("for over a minute ends the wait, which says that nothing was rolled back", async () => {
+    const kubectl = failing("[2-9]");
+    await read(kubectl);
+    const metadata = { annotations: { "quorum.dev/rollback": "true" } };
+    const web = object("Deployment", "web", { apiVersion: "apps/v1", namespace: "apps", metadata });
+    const wait = { kubectl, log: vi.fn(), timeoutSeconds: 300, before: new Map(), restore: vi.fn() };
+    expect(await failureOf(() => waitOrGoBack([web], wait))).toMatch(/is unreachable .*\n.*nothing was rolled back/);
+  });
+
+  test("is not assumed because of a rejected value", async () => {
+    const said = 'The ConfigMap "c" is invalid: metadata.labels: Invalid value: "unexpected EOF"';
+    expect(await failureOf(() => read(failing("1", said)))).toBe(said);
+  });
+});

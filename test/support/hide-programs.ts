@@ -1,0 +1,43 @@
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
+import { devNull, tmpdir } from "node:os";
+import { delimiter, join } from "node:path";
+import type { TestProject } from "vitest/node";
+import { programFolders } from "../../src/local/packages.ts";
+
+/** What every contributor's machine has: Node, Git, a shell and its utilities. */
+const allowed =
+  `node git sh bash [ awk base64 basename cat chgrp chmod chown cmp comm cp cut date dd df diff dirname du echo env expr false
+  find grep gzip head id install kill ln ls mkdir mkfifo mktemp mv nice od paste printf ps readlink realpath rm rmdir sed seq sha256sum
+  sleep sort stat sync tail tar tee test timeout touch tr true uname uniq wc xargs`.split(/\s+/);
+
+/**
+ * The global setup of the unit tests, which must pass on a machine that has nothing installed or built. They get no build cache, and
+ * every other program of this machine is shadowed by one that fails the run, even if the caller ignores its exit code.
+ */
+export default function hidePrograms({ config }: TestProject): () => void {
+  const folder = mkdtempSync(join(tmpdir(), "quorum-unit-"));
+  const [bin, stub, calls] = [join(folder, "bin"), join(folder, "stub"), join(folder, "calls")];
+  writeFileSync(stub, `#!/bin/sh\necho "a unit test ran \${0##*/} $*" | tee -a '${calls}' >&2\nexit 127\n`, {
+    mode: 0o755,
+  });
+  mkdirSync(bin);
+  const installed = programFolders()
+    .filter((one) => existsSync(one))
+    .flatMap((one) => readdirSync(one));
+  for (const name of new Set(installed)) if (!allowed.includes(name)) symlinkSync(stub, join(bin, name));
+  Object.assign(config.env, { PATH: `${bin}${delimiter}${process.env["PATH"] ?? ""}`, XDG_CACHE_HOME: devNull });
+  return () => {
+    const called = existsSync(calls) ? readFileSync(calls, "utf8") : "";
+    rmSync(folder, { recursive: true });
+    if (called !== "") throw new Error(`${called}use fakeProgram, or move the test to a file *.integration.test.ts`);
+  };
+}
