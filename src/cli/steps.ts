@@ -6,6 +6,7 @@ import { newOwner, writeOwner } from "../engine/stack-file/owner.ts";
 import { writeUnavailable } from "../engine/stack-file/unavailable.ts";
 import { serviceState } from "../local/background-service.ts";
 import { usesLocalRegistry } from "../local/local-registry.ts";
+import { NotCompiledError } from "../local/toolchain/index.ts";
 import { requiredImages } from "../plan/features/index.ts";
 import { accessHints, withBalancedUrls } from "./access-hints.ts";
 import { compareHosts } from "./control-plane/host-check.ts";
@@ -23,12 +24,23 @@ import type { Run, Step } from "./run.ts";
 /**
  * Adds the third-party images of a stack to the registry that this checkout runs, if the stack pulls from it. For local hosts
  * `start` has done so, as they need some before the stack exists; images that a changed configuration needs are added here.
+ *
+ * @throws naming `npm start`, if the program of an image would have to be compiled
  */
-export async function fillLocalRegistry({ stack, log }: Run): Promise<void> {
+export async function fillLocalRegistry({ options, stack, log }: Run): Promise<void> {
   const config = stack.config();
   if (!usesLocalRegistry(config) || serviceState("registry") !== "running") return;
   const { ensureImages } = await import("../local/local-images.ts");
-  writeUnavailable(workspace, stack.name, await ensureImages([...new Set(requiredImages(config))], log));
+  const unavailable = await ensureImages([...new Set(requiredImages(config))], log).catch((error: unknown) => {
+    if (!(error instanceof NotCompiledError)) throw error;
+    const flags = Object.entries({ stack: stack.name, "config-file": options.configFile, context: options.context });
+    const start = flags.flatMap(([name, value]) => (value === undefined ? [] : [`--${name} ${value}`])).join(" ");
+    throw new Error(
+      `the stack needs an image that is not built yet, and ${error.message}; to compile it and deploy the stack: npm start -- ${start}`,
+      { cause: error },
+    );
+  });
+  writeUnavailable(workspace, stack.name, unavailable);
 }
 
 /** Before a repository's first deployment, writes the ID that identifies its stacks into Pulumi.yaml. */

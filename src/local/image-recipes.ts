@@ -9,7 +9,13 @@ import { istioCharts } from "./charts.ts";
 import { debianLayer } from "./debian-layer.ts";
 import { fetchJar, zipkinJar } from "./jars.ts";
 import { localCatalog } from "./local-kubernetes.ts";
-import { fetchFromCondaForge, goProgram, partFolder, type ToolchainPartName } from "./toolchain/index.ts";
+import {
+  assertMayCompile,
+  fetchFromCondaForge,
+  goProgram,
+  partFolder,
+  type ToolchainPartName,
+} from "./toolchain/index.ts";
 import { envoyWheel, fetchProgram } from "./wheels.ts";
 
 /** Content of an image that is built locally: Debian packages, binaries of a component, other files, and its configuration. */
@@ -100,6 +106,7 @@ export const recipes: Readonly<Record<string, Recipe>> = {
   pause: {
     part: "kubernetes",
     prepare: async (image) => {
+      assertMayCompile("pause", "its image is unavailable");
       const download = ["mod", "download", "-json", "k8s.io/kubernetes"];
       const answer = await run(goProgram(), download, { cwd: partFolder("kubernetes") });
       const { Dir: source } = parseJson(answer, "the output of go mod download") as { Dir: string };

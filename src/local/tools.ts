@@ -2,23 +2,50 @@ import { existsSync } from "node:fs";
 import { dockerSocket, startDocker } from "./docker.ts";
 import { findProgram } from "./packages.ts";
 import { tryRun } from "../system/run.ts";
-import { binaryPath, ensureProgram, type ToolchainPartName, parts } from "./toolchain/index.ts";
+import { binaryPath, ensureProgram, partVersion } from "./toolchain/index.ts";
 
 /** Docker's CLI, or Podman's, which accepts the same commands. */
 export const dockerProgram = (find = findProgram): string | undefined => find("docker") ?? find("podman");
 
+/** The programs that quorum provides if they are not installed: their component, conda-forge's latest package, and their manual. */
+const clients = {
+  helm: {
+    part: "helm",
+    conda: { name: "kubernetes-helm", version: "v3.19.0" },
+    instructions: "helm.sh/docs/intro/install",
+  },
+  kubectl: {
+    part: "kubernetes",
+    conda: { name: "kubernetes-client", version: partVersion("kubernetes", true) },
+    instructions: "kubernetes.io/docs/tasks/tools",
+  },
+} as const;
+
+const downloads = new Map<string, Promise<string>>();
+
 /**
- * The path of a binary: from PATH, else from quorum's own components, which are downloaded or built on first use.
- * @throws with the binary's name and how to install it
+ * The path of a program: the one built for the local cluster, else the one on the PATH, else one that is downloaded on first use.
+ *
+ * @throws with the program's name and how to install it
  */
-export async function toolPath(name: string): Promise<string> {
-  const part = (Object.keys(parts) as ToolchainPartName[]).find((key) => name in parts[key].binaries);
-  if (part !== undefined && existsSync(binaryPath(part, name))) return binaryPath(part, name);
-  const found = name === "docker" ? dockerProgram() : findProgram(name);
-  if (found !== undefined) return found;
-  if (part === undefined) throw new Error(`${name} was not found on the PATH; install it`);
-  return ensureProgram(part, name, (line) => console.error(line)).catch((error: unknown) => {
-    throw new Error(`${name} was not found on the PATH; install it (${(error as Error).message})`, { cause: error });
+export async function toolPath(name: "docker" | keyof typeof clients): Promise<string> {
+  if (name === "docker") {
+    const docker = dockerProgram();
+    if (docker === undefined) throw new Error("docker was not found on the PATH; install it");
+    return docker;
+  }
+  const { part, conda, instructions } = clients[name];
+  const installed = existsSync(binaryPath(part, name)) ? binaryPath(part, name) : findProgram(name);
+  if (installed !== undefined) return installed;
+  const download = downloads.get(name) ?? ensureProgram(part, name, conda, (line) => console.error(line));
+  downloads.set(name, download);
+  return download.catch((error: unknown) => {
+    throw new Error(
+      `${name} was not found on the PATH, and ${(error as Error).message}; install it (${instructions})`,
+      {
+        cause: error,
+      },
+    );
   });
 }
 

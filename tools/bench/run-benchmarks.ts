@@ -1,4 +1,5 @@
 import { mkdirSync } from "node:fs";
+import { allowCompiling } from "../../src/local/toolchain/index.ts";
 import { list } from "../../src/plan/util/index.ts";
 import { maintainerCommands } from "../command-table.ts";
 import { readWords } from "../../src/cli/options/options.ts";
@@ -57,6 +58,7 @@ interface MeasuredBeside extends Measured {
 /** `npm run bench`: measures quorum and comparable tools. */
 export async function main(argv: string[]): Promise<number> {
   const { part, ...wanted } = readArguments(argv);
+  allowCompiling();
   mkdirSync(benchDir, { recursive: true });
   const { rows, peers, failed = false } = await measurePart(part, wanted);
   console.log(`${await describeSurroundings(peers)}\n\n${formatReport(rows)}`);

@@ -1,4 +1,5 @@
 import { checkSteps, runStep } from "../check-steps.ts";
+import { allowCompiling } from "../../src/local/toolchain/index.ts";
 import { count } from "../../src/plan/util/index.ts";
 import { say } from "../../src/cli/output.ts";
 
@@ -8,6 +9,7 @@ import { say } from "../../src/cli/output.ts";
  * Exit codes: 0 if all passed, 1 otherwise.
  */
 export async function check(argv: string[]): Promise<number> {
+  allowCompiling();
   const names = checkSteps.map(({ name }) => name);
   if (argv.length === 1 && argv[0] === "--list") {
     for (const { name, what } of checkSteps) say(`${name.padEnd(14)}${what}`);

@@ -12,6 +12,7 @@ import {
 } from "../../local/cluster.ts";
 import { releaseLine } from "../../local/local-kubernetes.ts";
 import { localNeeds } from "../../local/needs.ts";
+import { allowCompiling } from "../../local/toolchain/index.ts";
 import { stateDir } from "../../system/paths.ts";
 
 const usage = "npm run local -- start|stop|status|remove|reset [--stack S] [--json]";
@@ -24,6 +25,7 @@ export async function main(argv: string[]): Promise<number> {
   } = readWords("local", argv);
   switch (action) {
     case "start": {
+      allowCompiling();
       const needs = localNeeds(loadStack(stack), stack);
       await ensureLocal(needs, console.log);
       console.log(releaseLine());

@@ -7,6 +7,7 @@ import type { Outputs, UpOptions } from "../../engine/engine.ts";
 import { workspace } from "../../engine/stack-file/load-stack.ts";
 import { writeUnavailable } from "../../engine/stack-file/unavailable.ts";
 import { releaseLine } from "../../local/local-kubernetes.ts";
+import { allowCompiling, announceParts, hostParts } from "../../local/toolchain/index.ts";
 import { recordAnswer, recordPhases } from "../../system/phases.ts";
 import { interrupt, pause } from "../../system/process.ts";
 import { chooseCluster } from "../options/choose-cluster.ts";
@@ -20,6 +21,7 @@ import * as steps from "../steps.ts";
  */
 export async function start(argv: string[]): Promise<number> {
   recordPhases();
+  allowCompiling();
   const run = await chooseCluster(createRun(readOptions("start", argv)));
   const print = [printOverviewUrl, steps.printOutputs];
   await runSteps(
@@ -47,12 +49,11 @@ async function startLocalCluster(run: Run): Promise<Run> {
   if (options.compile === true) process.env[compileVariable] = "1";
   await chooseRelease(say);
   say(releaseLine());
-  const [local, { localNeeds }, images, { madeHosts }, { announceParts, hostParts }] = await Promise.all([
+  const [local, { localNeeds }, images, { madeHosts }] = await Promise.all([
     import("../../local/cluster.ts"),
     import("../../local/needs.ts"),
     import("../../local/local-images.ts"),
     import("../../local/hosts.ts"),
-    import("../../local/toolchain/index.ts"),
   ]);
   const needs = localNeeds(config, options.stack);
   const existing = madeHosts();

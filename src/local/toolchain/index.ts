@@ -13,6 +13,7 @@ export {
   partKey,
   partNotNeeded,
 } from "./programs.ts";
+export { allowCompiling, assertMayCompile, NotCompiledError } from "./compiling.ts";
 export { notePackaged, runsPackaged } from "./packaged-kubernetes.ts";
 export { istioRelease, publishedFiles } from "./releases.ts";
 export { fetchFromCondaForge } from "./conda-forge.ts";

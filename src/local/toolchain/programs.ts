@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { oneAtATime } from "../../system/lock.ts";
 import { cacheDir, ensureDir } from "../../system/paths.ts";
 import { inTemporaryFolder } from "../../system/files.ts";
+import { assertMayCompile } from "./compiling.ts";
 import { fetchFromCondaForge } from "./conda-forge.ts";
 import { patchedModFile, patchFiles } from "./module-patch.ts";
 import { findProgram } from "../packages.ts";
@@ -81,7 +82,7 @@ export function announceParts(names: Iterable<ToolchainPartName>): void {
 /** Marks a component as not needed, because its published image is available. */
 export const partNotNeeded = (name: ToolchainPartName): void => timeLeft.done(name);
 
-/** Adds a component to the cache: its project's release, else conda-forge's package, else a build from its module. */
+/** Adds a component to the cache: its project's release, else conda-forge's package, else a build from its module if that is allowed. */
 export async function ensurePart(name: ToolchainPartName, log: Log): Promise<void> {
   await inOnePiece(name, (work) => makePart(name, work, log));
 }
@@ -134,6 +135,7 @@ async function makePart(name: ToolchainPartName, work: string, log: Log): Promis
     throw new Error(
       `${name} ${partVersion(name)}, which the local hosts run, is unavailable (${missing}); try again, or delete the hosts (npm run local -- reset) and run: npm start -- --compile`,
     );
+  assertMayCompile(`${name} ${partVersion(name)}`, missing);
   if (findProgram("go") === undefined)
     throw new Error(
       `${name} ${partVersion(name)} can neither be downloaded (${missing}) nor built, as go was not found; install Go 1.26 or newer from go.dev`,
@@ -142,13 +144,33 @@ async function makePart(name: ToolchainPartName, work: string, log: Log): Promis
   return true;
 }
 
-/** Adds a single binary of a component to the cache, without the others if its project publishes them separately. */
-export async function ensureProgram(name: ToolchainPartName, program: string, log: Log): Promise<string> {
-  const folder = ensureDir(join(cacheDir, "tools", `${name}-${partVersion(name)}`));
-  const fetched = join(folder, program);
-  if (existsSync(fetched)) return fetched;
+/** conda-forge's package of a program, which may be older than the program's component. */
+export interface CondaPackage {
+  readonly name: string;
+  /** With the leading v. */
+  readonly version: string;
+}
+
+/** Adds a single binary of a component to the cache: from its project's release, else from conda-forge, else as `ensurePart` does. */
+export async function ensureProgram(
+  name: ToolchainPartName,
+  program: string,
+  conda: CondaPackage,
+  log: Log,
+): Promise<string> {
+  const directoryOf = (version: string) => ensureDir(join(cacheDir, "tools", `${name}-${version}`));
+  const [released, packaged] = [directoryOf(partVersion(name)), directoryOf(conda.version)];
+  const cached = [released, packaged].map((directory) => join(directory, program)).find((path) => existsSync(path));
+  if (cached !== undefined) return cached;
   refuseUnasked(name);
-  if ((await sites.fetch(name, partVersion(name), [program], folder)) === undefined) return fetched;
+  const unpublished = await sites.fetch(name, partVersion(name), [program], released);
+  if (unpublished === undefined) return join(released, program);
+  const unpackaged = await fetchFromCondaForge([conda.name], conda.version.slice(1), [program], packaged);
+  if (unpackaged === undefined) {
+    log(`${program} ${conda.version} downloaded from conda-forge`);
+    return join(packaged, program);
+  }
+  assertMayCompile(`${program} ${partVersion(name)}`, `${unpublished}; ${unpackaged}`);
   await ensurePart(name, log);
   return binaryPath(name, program);
 }

@@ -1,15 +1,16 @@
-import { existsSync, globSync, readFileSync, writeFileSync } from "node:fs";
-import { delimiter, join } from "node:path";
+import { globSync, readFileSync, writeFileSync } from "node:fs";
+import { delimiter, dirname, join } from "node:path";
 import { loadStack } from "../../../src/engine/stack-file/load-stack.ts";
 import { chooseRelease, compileVariable } from "../../../src/local/choose-release.ts";
 import { madeHosts, hostState } from "../../../src/local/hosts.ts";
 import { ensureImages, ensureLayers, imagesToBuild, partsOf } from "../../../src/local/local-images.ts";
 import { localNeeds } from "../../../src/local/needs.ts";
 import { findBrowser } from "../../../tools/docs/browser.ts";
-import { ensureCheckers, ensurePackages, findProgram, install } from "../../../src/local/packages.ts";
-import { fetchFromCondaForge } from "../../../src/local/toolchain/conda-forge.ts";
+import { ensureCheckers, ensurePackages, install } from "../../../src/local/packages.ts";
+import { allowCompiling } from "../../../src/local/toolchain/compiling.ts";
 import { ensureParts, fetchPart, hostParts } from "../../../src/local/toolchain/programs.ts";
-import { cacheDir, ensureDir, stateDir } from "../../../src/system/paths.ts";
+import { toolPath } from "../../../src/local/tools.ts";
+import { stateDir } from "../../../src/system/paths.ts";
 import { ensureEnvoy } from "../../support/real-envoy.ts";
 import { ensureRestic } from "../../support/real-restic.ts";
 import { ensureOfficialImages } from "./official-images/build.ts";
@@ -29,19 +30,9 @@ async function installAll(): Promise<void> {
   await install(() => (findBrowser() === undefined ? ["chromium"] : []), sayLine);
 }
 
-/** The latest Helm 3 of conda-forge. */
-const packagedHelm = "3.19.0";
-
-/** Uses a helm that needs no compiling, as users do: quorum's own, the machine's, or conda-forge's, which is added to the PATH. */
-async function findsHelm(): Promise<boolean> {
-  if ((await fetchPart("helm", sayLine)) || findProgram("helm") !== undefined) return true;
-  const folder = ensureDir(join(cacheDir, "tools", `helm-v${packagedHelm}`));
-  if (!existsSync(join(folder, "helm"))) {
-    if ((await fetchFromCondaForge(["kubernetes-helm"], packagedHelm, ["helm"], folder)) !== undefined) return false;
-    sayLine(`helm v${packagedHelm} downloaded from conda-forge`);
-  }
-  process.env["PATH"] = `${folder}${delimiter}${process.env["PATH"] ?? ""}`;
-  return true;
+/** Adds the helm that users get to the PATH, where the tests look for it. */
+async function provideHelm(): Promise<void> {
+  process.env["PATH"] = `${process.env["PATH"] ?? ""}${delimiter}${dirname(await toolPath("helm"))}`;
 }
 
 /**
@@ -49,15 +40,18 @@ async function findsHelm(): Promise<boolean> {
  * takes CPU time from it.
  */
 export async function prepare(): Promise<void> {
+  // Also for the commands that the tests run: they deploy stacks with images that stack dev does not have.
+  allowCompiling();
   await chooseRelease(sayLine);
   const compiles = process.env[compileVariable] === "1";
+  if (!compiles) await provideHelm();
   const { images } = localNeeds(loadStack("dev"), "dev");
   const parts = new Set([
     ...hostParts,
     // Integration tests check generated files with these.
     ...(["opentelemetry-collector", "prometheus", "alertmanager", "victoria-logs"] as const),
     ...partsOf(await imagesToBuild(images)),
-    ...(compiles || !(await findsHelm()) ? (["helm"] as const) : []),
+    ...(compiles ? (["helm"] as const) : []),
     ...(["cyclonus", "gitleaks", "kube-score", "kubeconform", "actionlint"] as const),
   ]);
   // Compiling needs none of the packages.
