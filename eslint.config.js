@@ -12,9 +12,16 @@ const quotingParsers = [
   },
 ];
 
+/** A message that is one string cannot lose its value, which may be secret. */
+const problemLiteral = {
+  selector: "ObjectExpression[properties.length=2]:has(> Property[key.name='key']):has(> Property[key.name='text'])",
+  message: "Create a problem with problemAt of src/plan/util, from its value, rule and fix.",
+};
+
 /** Components must get these as arguments, so that they behave the same in any program and with any engine. */
 const outsideComponents = [
   ...quotingParsers,
+  problemLiteral,
   {
     selector:
       "MemberExpression[object.name='process'][property.name='env'], MemberExpression[object.name='process'][property.value='env']",
@@ -104,7 +111,7 @@ export default defineConfig(
   {
     files: ["src/**/*.ts"],
     ignores: ["src/dashboards-ui/**"],
-    rules: { "no-restricted-syntax": ["error", ...quotingParsers] },
+    rules: { "no-restricted-syntax": ["error", ...quotingParsers, problemLiteral] },
   },
   {
     files: ["components/**/*.ts"],

@@ -8,7 +8,7 @@ import {
   ruleGroups,
   type RuleText,
 } from "../../src/plan/monitoring/rules/index.ts";
-import { type Problem, refuse } from "../../src/plan/util/index.ts";
+import { type Problem, problemAt, refuse } from "../../src/plan/util/index.ts";
 import { noSuchFile, projectFiles, projectText } from "./project-files.ts";
 
 const directory = "data/rules";
@@ -53,7 +53,13 @@ export function ruleProblems(
   changes = unchanged,
 ): readonly Problem[] {
   if (own.length > 0 && !hasPrometheus) {
-    return [{ key, text: "is a list, but this stack has no Prometheus to read the files; enable it, or remove them" }];
+    return [
+      problemAt(key, {
+        value: "a list",
+        rule: "this stack has no Prometheus to read the files",
+        fix: "enable it, or remove them",
+      }),
+    ];
   }
   return [...checkedRules(own).problems, ...ruleChangeProblems(shippedRules().files, changes)];
 }
@@ -87,11 +93,11 @@ function readOwn(patterns: readonly string[]): { readonly files: RuleText[]; rea
   patterns.forEach((pattern, index) => {
     const at = `${key}[${index}]`;
     const files = projectFiles(pattern);
-    if (files.length === 0) problems.push({ key: at, text: noSuchFile(pattern) });
+    if (files.length === 0) problems.push(problemAt(at, noSuchFile(pattern)));
     for (const file of files) {
       if (found.has(file)) continue;
       const fault = nameError(file, names);
-      if (fault !== undefined) problems.push({ key: at, text: `takes in ${file}, ${fault}` });
+      if (fault !== undefined) problems.push(problemAt(at, `takes in ${file}, ${fault}`));
       else {
         found.add(file);
         names.set(nameOf(file), file);

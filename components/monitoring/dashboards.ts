@@ -6,7 +6,7 @@ import {
   filledDashboards,
   ownFolder,
 } from "../../src/plan/monitoring/index.ts";
-import type { Problem } from "../../src/plan/util/index.ts";
+import { type Problem, problemAt } from "../../src/plan/util/index.ts";
 import { noSuchFile, projectFiles, projectText } from "./project-files.ts";
 
 const shipped = "data/dashboards";
@@ -42,7 +42,7 @@ export function ownDashboards(patterns: readonly string[]): { files: DashboardFi
   const problems: Problem[] = [];
   const found = patterns.flatMap((pattern, index) => {
     const files = projectFiles(pattern);
-    if (files.length === 0) problems.push({ key: `${key}[${index}]`, text: noSuchFile(pattern) });
+    if (files.length === 0) problems.push(problemAt(`${key}[${index}]`, noSuchFile(pattern)));
     return files;
   });
   return { files: [...new Set(found)].map((file) => read(file, ownFolder)), problems };
@@ -70,9 +70,11 @@ export function allDashboardProblems(
   datasources: readonly string[] = [],
 ): Problem[] {
   if (!areShown) {
-    const text =
-      "has files, but this stack has no UI for dashboards; set quorum:monitoring.dashboards.enabled or .grafana.enabled to true, or remove it";
-    return patterns.length === 0 ? [] : [{ key, text }];
+    const details = {
+      rule: "has files, but this stack has no UI for dashboards",
+      fix: "set quorum:monitoring.dashboards.enabled or .grafana.enabled to true, or remove it",
+    };
+    return patterns.length === 0 ? [] : [problemAt(key, details)];
   }
   const { files, problems } = readOnce();
   if (patterns.length === 0) return [...problems];

@@ -1,6 +1,6 @@
 import { at, containersOf, type Fields, finding, type PodAtPath, show, textOf } from "../object-fields.ts";
 import type { Finding } from "../rule-types.ts";
-import { listOf, mapOf } from "../../src/plan/util/index.ts";
+import { listOf, mapOf, problemAt, type ProblemDetails } from "../../src/plan/util/index.ts";
 
 /**
  * Volume types that Pod Security `restricted` allows.
@@ -46,32 +46,43 @@ export const baselineCapabilities: readonly string[] = [
 /** A pod field that `restricted` rejects, and the next level that admits it. */
 export interface PodFinding extends Finding {
   readonly admittedBy: "baseline" | "privileged";
+  readonly details: ProblemDetails;
 }
 
-type Report = (field: string, text: string, admittedBy?: PodFinding["admittedBy"]) => PodFinding;
+type Report = (field: string, details: ProblemDetails, admittedBy?: PodFinding["admittedBy"]) => PodFinding;
 
 /** Fields that Pod Security `restricted` rejects. @see k8s.io/pod-security-admission, policy/ */
 export function podFindings(pod: PodAtPath): PodFinding[] {
   const { object, spec, path } = pod;
   const reportAt =
-    (place: string): Report =>
-    (field, text, admittedBy = "privileged") => ({ ...finding(object, `${place}.${field}`, text), admittedBy });
+    (prefix: string): Report =>
+    (field, details, admittedBy = "privileged") => ({
+      ...finding(object, `${prefix}.${field}`, problemAt(field, details).text),
+      details,
+      admittedBy,
+    });
   const report = reportAt(path);
   const host = ["hostNetwork", "hostPID", "hostIPC"].flatMap((field) =>
-    spec[field] === true ? [report(field, "is true, but pods must not share the host's namespaces; remove it")] : [],
+    spec[field] === true
+      ? [report(field, { value: "true", rule: "pods must not share the host's namespaces", fix: "remove it" })]
+      : [],
   );
   const volumes = listOf(spec["volumes"]).flatMap((value) => {
     const { name, ...sources } = mapOf(value);
     const kind = Object.keys(sources).find((source) => !restrictedVolumes.has(source));
     if (kind === undefined) return [];
-    const text = `is a ${kind} volume, but restricted pods cannot mount the node's file system; use a PersistentVolumeClaim or emptyDir`;
-    return [report(`volumes.${String(name)}`, text, kind === "hostPath" ? "privileged" : "baseline")];
+    const details = {
+      value: `a ${kind} volume`,
+      rule: "restricted pods cannot mount the node's file system",
+      fix: "use a PersistentVolumeClaim or emptyDir",
+    };
+    return [report(`volumes.${String(name)}`, details, kind === "hostPath" ? "privileged" : "baseline")];
   });
   const sysctls = listOf(at(spec, "securityContext", "sysctls")).flatMap((item) => {
     const name = String(at(item, "name"));
     if (ownSysctls.has(name)) return [];
-    const text = "is set, but it also affects other pods; remove it, or set it on the node";
-    return [report(`securityContext.sysctls.${name}`, text)];
+    const details = { value: "set", rule: "it also affects other pods", fix: "remove it, or set it on the node" };
+    return [report(`securityContext.sysctls.${name}`, details)];
   });
   const profiles = profileFindings(mapOf(spec["securityContext"]), report);
   return [
@@ -79,8 +90,8 @@ export function podFindings(pod: PodAtPath): PodFinding[] {
     ...volumes,
     ...sysctls,
     ...profiles,
-    ...containersOf(pod).flatMap(({ container, path: place }) => {
-      const reportHere = reportAt(place);
+    ...containersOf(pod).flatMap(({ container, path: prefix }) => {
+      const reportHere = reportAt(prefix);
       return [...nodeFindings(container, reportHere), ...securityFindings(container, spec, reportHere)];
     }),
   ];
@@ -92,22 +103,30 @@ function profileFindings(security: Fields, report: Report): PodFinding[] {
   return [
     ...(at(security, "appArmorProfile", "type") === "Unconfined"
       ? [
-          report(
-            "securityContext.appArmorProfile.type",
-            "is Unconfined, but every container needs a profile; remove it",
-          ),
+          report("securityContext.appArmorProfile.type", {
+            value: "Unconfined",
+            rule: "every container needs a profile",
+            fix: "remove it",
+          }),
         ]
       : []),
     ...((type !== undefined && !seLinuxTypes.includes(textOf(type) ?? "")) || user !== undefined || role !== undefined
       ? [
-          report(
-            "securityContext.seLinuxOptions",
-            `is ${show(security["seLinuxOptions"])}, but only ${seLinuxTypes.join(", ")} are allowed as type; remove it`,
-          ),
+          report("securityContext.seLinuxOptions", {
+            value: show(security["seLinuxOptions"]),
+            rule: `only ${seLinuxTypes.join(", ")} are allowed as type`,
+            fix: "remove it",
+          }),
         ]
       : []),
     ...(at(security, "windowsOptions", "hostProcess") === true
-      ? [report("securityContext.windowsOptions.hostProcess", "is true, but host processes are not allowed; remove it")]
+      ? [
+          report("securityContext.windowsOptions.hostProcess", {
+            value: "true",
+            rule: "host processes are not allowed",
+            fix: "remove it",
+          }),
+        ]
       : []),
   ];
 }
@@ -117,14 +136,18 @@ function nodeFindings(container: Fields, report: Report): PodFinding[] {
   const ports = listOf(container["ports"]).flatMap((port) => {
     const number = at(port, "hostPort");
     if (number === undefined || number === 0) return [];
-    return [report("ports", `has hostPort ${show(number)}, but host ports are not allowed; use a Service`)];
+    return [
+      report("ports", { rule: `has hostPort ${show(number)}, but host ports are not allowed`, fix: "use a Service" }),
+    ];
   });
   const handlers = ["livenessProbe", "readinessProbe", "startupProbe", "lifecycle.postStart", "lifecycle.preStop"];
   const hosts = handlers.flatMap((handler) =>
     ["httpGet", "tcpSocket"].flatMap((way) => {
       const host = at(container, ...handler.split("."), way, "host");
       if (host === undefined || host === "") return [];
-      return [report(`${handler}.${way}.host`, `is ${show(host)}, but probes must target the pod; remove it`)];
+      return [
+        report(`${handler}.${way}.host`, { value: show(host), rule: "probes must target the pod", fix: "remove it" }),
+      ];
     }),
   );
   return [...ports, ...hosts];
@@ -137,47 +160,59 @@ function securityFindings(container: Fields, spec: Fields, report: Report): PodF
   // kubernetes.io/docs/concepts/workloads/pods/user-namespaces
   const ownUsers = spec["hostUsers"] === false;
   const found = profileFindings(security, report);
-  const log: Report = (field, text, admittedBy) => {
-    const item = report(`securityContext.${field}`, text, admittedBy);
+  const add: Report = (field, details, admittedBy) => {
+    const item = report(`securityContext.${field}`, details, admittedBy);
     found.push(item);
     return item;
   };
   if ((security["procMount"] ?? "Default") !== "Default")
-    log(
+    add(
       "procMount",
-      `is ${show(security["procMount"])}, but /proc must be masked; remove it`,
+      { value: show(security["procMount"]), rule: "/proc must be masked", fix: "remove it" },
       ownUsers ? "baseline" : "privileged",
     );
   if (security["privileged"] === true)
-    log("privileged", "is true, but not allowed; remove it and add only the required capability");
+    add("privileged", { value: "true", rule: "not allowed", fix: "remove it and add only the required capability" });
   if (security["allowPrivilegeEscalation"] !== false)
-    log(
+    add(
       "allowPrivilegeEscalation",
-      `is ${show(security["allowPrivilegeEscalation"])}, but must be false; set it`,
+      { value: show(security["allowPrivilegeEscalation"]), rule: "must be false", fix: "set it" },
       "baseline",
     );
   if (!ownUsers && (security["runAsNonRoot"] ?? ofPod["runAsNonRoot"]) !== true)
-    log(
+    add(
       "runAsNonRoot",
-      "is not true, neither here nor in the pod, but processes must not be root on the node; set it and a runAsUser, or hostUsers: false of the pod",
+      {
+        value: "not true, neither here nor in the pod",
+        rule: "processes must not be root on the node",
+        fix: "set it and a runAsUser, or hostUsers: false of the pod",
+      },
       "baseline",
     );
   if (!ownUsers && (security["runAsUser"] ?? ofPod["runAsUser"]) === 0)
-    log("runAsUser", "is 0, which is root; set another user, or hostUsers: false of the pod", "baseline");
+    add(
+      "runAsUser",
+      { rule: "is 0, which is root", fix: "set another user, or hostUsers: false of the pod" },
+      "baseline",
+    );
   const profile = at(security, "seccompProfile", "type") ?? at(ofPod, "seccompProfile", "type");
   if (profile !== "RuntimeDefault" && profile !== "Localhost")
-    log(
+    add(
       "seccompProfile.type",
-      `is ${show(profile)}, but must be RuntimeDefault or Localhost; set it`,
+      { value: show(profile), rule: "must be RuntimeDefault or Localhost", fix: "set it" },
       profile === undefined ? "baseline" : "privileged",
     );
   if (!listOf(at(security, "capabilities", "drop")).includes("ALL"))
-    log("capabilities.drop", "does not contain ALL, but all capabilities must be dropped; set it to [ALL]", "baseline");
+    add(
+      "capabilities.drop",
+      { rule: "does not contain ALL, but all capabilities must be dropped", fix: "set it to [ALL]" },
+      "baseline",
+    );
   const added = listOf(at(security, "capabilities", "add")).filter((name) => name !== "NET_BIND_SERVICE");
   if (added.length > 0)
-    log(
+    add(
       "capabilities.add",
-      `is ${show(added)}, but only NET_BIND_SERVICE can be added; remove it`,
+      { value: show(added), rule: "only NET_BIND_SERVICE can be added", fix: "remove it" },
       added.every((name) => baselineCapabilities.includes(textOf(name) ?? "")) ? "baseline" : "privileged",
     );
   return found;

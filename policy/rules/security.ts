@@ -1,3 +1,4 @@
+import { problemAt } from "../../src/plan/util/index.ts";
 import { manifestLabel } from "../../src/plan/calls/index.ts";
 import { finding, nameOf, objectsOf, type PodAtPath, podsOf, show, unknownNamespace } from "../object-fields.ts";
 import type { Finding, PolicyInput, StackRule } from "../rule-types.ts";
@@ -70,17 +71,19 @@ function levelFinding({ object }: PodAtPath, own: GivenFields): Finding {
  * @param way how the pod can be allowed to have it anyway
  */
 function withRefusal(
-  { admittedBy, ...item }: PodFinding,
+  { admittedBy, details, ...item }: PodFinding,
   { object }: PodAtPath,
   input: PolicyInput,
   way: string | undefined,
 ): Finding {
   const { namespace } = object.metadata;
-  const exists = objectsOf(input, "Namespace").find(({ metadata }) => metadata.name === namespace);
-  const enforced = levels.findIndex((level) => level === exists?.metadata.labels?.[label]);
+  const declared = objectsOf(input, "Namespace").find(({ metadata }) => metadata.name === namespace);
+  const enforced = levels.findIndex((level) => level === declared?.metadata.labels?.[label]);
   if (enforced === -1 || enforced >= levels.indexOf(admittedBy)) return item;
-  const [what = "", ...fix] = item.text.split("; ");
-  const otherwise = way === undefined ? "" : `, or ${way}`;
-  const text = `${what}, and namespace ${String(namespace)} rejects such pods, as it enforces ${levels[enforced] ?? ""}; ${fix.join("; ")}${otherwise}`;
+  const { text } = problemAt(item.field, {
+    ...details,
+    rule: `${details.rule}, and namespace ${String(namespace)} rejects such pods, as it enforces ${levels[enforced] ?? ""}`,
+    fix: way === undefined ? details.fix : `${details.fix ?? ""}, or ${way}`,
+  });
   return { ...item, text, refused: true };
 }

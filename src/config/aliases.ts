@@ -1,4 +1,4 @@
-import { isMapping, listOf, mapValues, type Problem } from "../plan/util/index.ts";
+import { isMapping, listOf, mapValues, type Problem, problemAt } from "../plan/util/index.ts";
 import type { Mapping } from "../plan/objects/index.ts";
 import { respellResources } from "./resource-spelling.ts";
 
@@ -25,7 +25,10 @@ export function resolveAliases(key: string, value: unknown, known: readonly stri
   for (const [name, item] of Object.entries(value)) {
     const write = known.includes(name) || !Object.hasOwn(composeKeys, name) ? undefined : composeKeys[name];
     if (write === undefined) spelled[name] = inOneForm(`${key}.${name}`, name, item, written);
-    else problems.push({ key: `${key}.${name}`, text: `is not a known key; write ${write(secret ? "…" : item)}` });
+    else
+      problems.push(
+        problemAt(`${key}.${name}`, { rule: "is not a known key", fix: `write ${write(secret ? "…" : item)}` }),
+      );
   }
   return { value: spelled, problems, written };
 }

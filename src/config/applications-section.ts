@@ -29,7 +29,7 @@ export interface ReadingSettings {
   /** Receives the keys of the schema, each with the key as written. */
   readonly written: Map<string, string>;
   /** Whether a section's values may be secret, and must not be shown. */
-  readonly isSecret: (section: string) => boolean;
+  readonly isSecret: (key: string) => boolean;
   /** Names of quorum:images.builds. */
   readonly builds: readonly string[];
 }
@@ -41,7 +41,7 @@ export function readApplications(
 ): { readonly services: Record<string, Service>; readonly jobs: Record<string, Job> } {
   const spelled = (section: "services" | "jobs", known: readonly string[]) =>
     mapEach(raw[section], (name, value) => {
-      const item = resolveAliases(`quorum:${section}.${name}`, value, known, isSecret(section));
+      const item = resolveAliases(`quorum:${section}.${name}`, value, known, isSecret(`quorum:${section}.${name}`));
       note(item.problems);
       for (const [ours, theirs] of item.written) written.set(ours, theirs);
       const service = withoutCommonKeys(`quorum:${section}.${name}`, item.value);

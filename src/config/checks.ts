@@ -23,7 +23,7 @@ import {
   storageProblems,
 } from "../plan/platform/index.ts";
 import { podSecurityProblems, securityProblems } from "../plan/security/index.ts";
-import { isMapping, oneProblem, type Problem, suggestion } from "../plan/util/index.ts";
+import { isMapping, oneProblem, type Problem, problemAt, suggestion } from "../plan/util/index.ts";
 import { ingressProblems } from "../plan/ingress/index.ts";
 import { serviceProblems } from "../plan/features/index.ts";
 import { podHosts, workloadProblems } from "../plan/services/index.ts";
@@ -226,23 +226,30 @@ function imageProblems(images: Images, catalog: ImageCatalog, complete: boolean)
   const names = Object.keys(catalog);
   const problems = images.unavailable.flatMap((name, index): Problem[] => {
     if (names.includes(name)) return [];
-    return oneProblem(
-      `quorum:images.unavailable.${index}`,
-      `is "${name}", but it must be a name of data/images.yaml; ${suggestion(name, names, `set it to one of ${names.join(", ")}`)}`,
-    );
+    return oneProblem(`quorum:images.unavailable.${index}`, {
+      value: `"${name}"`,
+      rule: "it must be a name of data/images.yaml",
+      fix: suggestion(name, names, `set it to one of ${names.join(", ")}`),
+    });
   });
   for (const [name, build] of Object.entries(images.builds)) {
     if (build.digest === undefined && images.unavailable.includes("node")) {
-      problems.push({
-        key: `quorum:images.builds.${name}.digest`,
-        text: "is missing, but without the base image node, which is in images.unavailable, nothing can be built; set the digest of an image that was built elsewhere",
-      });
+      problems.push(
+        problemAt(`quorum:images.builds.${name}.digest`, {
+          value: null,
+          rule: "without the base image node, which is in images.unavailable, nothing can be built",
+          fix: "set the digest of an image that was built elsewhere",
+        }),
+      );
     }
     if (complete && build.digest === zeroDigest) {
-      problems.push({
-        key: `quorum:images.builds.${name}.digest`,
-        text: "is all zeros, but it must be the digest of an image that was pushed; set it, or remove it to build the image",
-      });
+      problems.push(
+        problemAt(`quorum:images.builds.${name}.digest`, {
+          value: "all zeros",
+          rule: "it must be the digest of an image that was pushed",
+          fix: "set it, or remove it to build the image",
+        }),
+      );
     }
   }
   return problems;
@@ -254,29 +261,41 @@ function hostProblems(controlPlane: ControlPlaneConfig, catalog: ImageCatalog): 
   const problems = [...controlPlaneProblems(controlPlane), ...policyEnforcerProblems(controlPlane)];
   const given = ssh.privateKey !== undefined || ssh.privateKeyFile !== undefined;
   if (!given && ssh.agent !== true) {
-    problems.push({
-      key: "quorum:controlPlane.ssh.privateKeyFile",
-      text: "is missing, but host steps need a key; set it, for example to ~/.ssh/id_ed25519, or set the secret privateKey, or agent to true",
-    });
+    problems.push(
+      problemAt("quorum:controlPlane.ssh.privateKeyFile", {
+        value: null,
+        rule: "host steps need a key",
+        fix: "set it, for example to ~/.ssh/id_ed25519, or set the secret privateKey, or agent to true",
+      }),
+    );
   }
   if (given && ssh.agent === true) {
-    problems.push({
-      key: "quorum:controlPlane.ssh.agent",
-      text: "is true, but a private key is set too; remove one of them",
-    });
+    problems.push(
+      problemAt("quorum:controlPlane.ssh.agent", {
+        value: "true",
+        rule: "a private key is set too",
+        fix: "remove one of them",
+      }),
+    );
   }
   if (ssh.privateKey !== undefined && ssh.privateKeyFile !== undefined) {
-    problems.push({
-      key: "quorum:controlPlane.ssh.privateKeyFile",
-      text: `is "${ssh.privateKeyFile}", but privateKey is set too; remove one of them`,
-    });
+    problems.push(
+      problemAt("quorum:controlPlane.ssh.privateKeyFile", {
+        value: `"${ssh.privateKeyFile}"`,
+        rule: "privateKey is set too",
+        fix: "remove one of them",
+      }),
+    );
   }
   const shipped = catalogRelease(catalog);
   if (local && kubernetesVersion !== shipped) {
-    problems.push({
-      key: "quorum:controlPlane.kubernetesVersion",
-      text: `is "${kubernetesVersion}", but local hosts have ${shipped ?? "none"}; set it to that`,
-    });
+    problems.push(
+      problemAt("quorum:controlPlane.kubernetesVersion", {
+        value: `"${kubernetesVersion}"`,
+        rule: `local hosts have ${shipped ?? "none"}`,
+        fix: "set it to that",
+      }),
+    );
   }
   return problems;
 }

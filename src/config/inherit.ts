@@ -1,5 +1,14 @@
 import { isDeepStrictEqual } from "node:util";
-import { isMapping, list, listOf, mapOf, type Problem, withoutEmptyFields, withoutKeys } from "../plan/util/index.ts";
+import {
+  isMapping,
+  list,
+  listOf,
+  mapOf,
+  type Problem,
+  problemAt,
+  withoutEmptyFields,
+  withoutKeys,
+} from "../plan/util/index.ts";
 import type { Mapping } from "../plan/objects/index.ts";
 
 /** Keys that determine how a process is run: not its external access, replicas or data. */
@@ -29,7 +38,7 @@ export function inheritFrom(key: string, given: unknown, services: Mapping, inhe
   const other = Object.hasOwn(services, like) ? services[like] : undefined;
   const refuse = (text: string) => ({
     value: own,
-    problems: [{ key: `${key}.like`, text: `is "${like}", but ${text}` }],
+    problems: [problemAt(`${key}.like`, { value: `"${like}"`, rule: text })],
     warnings: [],
   });
   if (!isMapping(other)) return refuse("it must be the name of another service; declare it, or use another");

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { isMapping, type Problem, valueAt } from "../plan/util/index.ts";
+import { isMapping, type Problem, problemAt, valueAt } from "../plan/util/index.ts";
 import { aliasesIn } from "./schema/shapes.ts";
 import { mapMappings } from "./schema-walk.ts";
 import type { Raw } from "./values.ts";
@@ -35,7 +35,7 @@ export function withOwnKeys(given: Raw, schema: z.ZodType): OwnKeys {
         return withValue(all, path, value);
       }
       const other = written.get(`${at}.${key}`)?.slice(at.length + 1) ?? key;
-      problems.push({ key: `${at}.${name}`, text: `is the same key as ${other}; remove one of them` });
+      problems.push(problemAt(`${at}.${name}`, { rule: `is the same key as ${other}`, fix: "remove one of them" }));
       return all;
     }, own);
   }) as Raw;

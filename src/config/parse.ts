@@ -9,14 +9,15 @@ import { monitoringSecrets, withPageImage } from "../plan/monitoring/index.ts";
 import { withSizes } from "../plan/monitoring/sizing/index.ts";
 import { harborAdminSecret, repositoryPort } from "../plan/platform/index.ts";
 import {
+  formatProblem,
   InputError,
   isMapping,
   mapOf,
   mapValues,
   parseJson,
   type Problem,
+  problemAt,
   refuse,
-  valueAt,
 } from "../plan/util/index.ts";
 import { databaseWarnings } from "../plan/workloads/index.ts";
 import { anyAddressAt } from "../plan/calls/index.ts";
@@ -27,12 +28,13 @@ import { digestsOf, isLocal, provisionerOf, type Sections, crossSectionProblems 
 import { completeNamespaces } from "./complete.ts";
 import { defaultsOf, type EditionDefaults, editionSchema } from "./schema/editions.ts";
 import type { ClusterRecordFile } from "./record-file.ts";
-import { encryptedPaths, mapSecrets, type ValuePath } from "./encrypted.ts";
+import { encryptedPaths, mapSecrets, type StoredConfig, type ValuePath } from "./encrypted.ts";
 import { type ChartEntry, loadBalancerCharts } from "./load-balancer-charts.ts";
 import { withRequestsOfLimits } from "./limit-requests.ts";
 import { type OwnKeys, withOwnKeys } from "./own-keys.ts";
 import { plainSecrets } from "./plain-secrets.ts";
-import { encryptedProblem, isEncryptedProblem, schemaProblems, unknownKey, withoutSecret } from "./schema-problems.ts";
+import { schemaProblems, unknownKey } from "./schema-problems.ts";
+import { explainEncrypted, isEncryptedProblem, mayBeSecret, withoutSecret } from "./secret-problems.ts";
 import { type Images, type PolicyConfig, type SectionName, sections, type Security } from "./schema/sections.ts";
 import { givenKeys, namesIn, type Raw } from "./values.ts";
 import { rawConfigWarnings } from "./warnings.ts";
@@ -70,7 +72,7 @@ export interface Config extends Omit<Sections, "wantedParts" | "scrapeJobs"> {
 
 /** How to read a raw configuration. */
 export interface ParseOptions {
-  /** Sections that contain a secret: messages show none of their values. */
+  /** Sections that contain a secret: without `encrypted`, messages show none of their values. */
   readonly secretSections?: readonly string[];
   /** Paths of encrypted values. @default only the sections are known */
   readonly encrypted?: readonly ValuePath[] | undefined;
@@ -104,22 +106,23 @@ export function parseConfig(given: Raw, options: ParseOptions = {}): Config {
   const own = withEditionRequests(withOwnKeys(given, sectionsSchema));
   const { raw } = own;
   const { secretSections = [], complete = false, catalog = imageCatalog(), cluster, found = cluster } = options;
-  const { written: respelled, ...read } = readSections(own, secretSections, cluster);
+  const stored = { raw: given, secretSections, encrypted: options.encrypted };
+  const { written: respelled, ...read } = readSections(own, stored, cluster);
   const { all, edition, owner, policy, wrong, problems, warnings } = read;
   const written = givenKeys(raw["monitoring"]);
   const sized = (stack: Omit<Sections, "scrapeJobs">) => withSizes(stack.monitoring, written, stack);
-  const whole = wrong.has("monitoring") ? undefined : { ...all, monitoring: presentParts(all.wantedParts, all) };
-  const monitoring = whole && sized(whole);
+  const withParts = wrong.has("monitoring") ? undefined : { ...all, monitoring: presentParts(all.wantedParts, all) };
+  const monitoring = withParts && sized(withParts);
   const jobs =
     monitoring && !wrong.has("namespaces") ? scrapeJobs({ ...all, monitoring }).map(({ job_name }) => job_name) : [];
   const checked = { ...all, ...(monitoring && { monitoring }), scrapeJobs: jobs };
-  const together = crossSectionProblems(wrong, { raw, catalog, complete, read: checked });
-  problems.push(...together.map((problem) => withoutSecret(problem, secretSections)));
-  refuse("the configuration of this stack", explained(underWrittenKeys(problems, respelled), given, options.encrypted));
+  problems.push(...crossSectionProblems(wrong, { raw, catalog, complete, read: checked }));
+  refuse("the configuration of this stack", forUser(problems, respelled, stored));
   if (monitoring === undefined) throw new Error("a section of the configuration failed without a problem");
-  const right = { ...all, monitoring };
-  const exists = found && withDetected(right, found, { given: written, jobs });
-  const known = exists === undefined ? right : { ...right, ...exists, monitoring: sized({ ...right, ...exists }) };
+  const valid = { ...all, monitoring };
+  const detected = found && withDetected(valid, found, { given: written, jobs });
+  const known =
+    detected === undefined ? valid : { ...valid, ...detected, monitoring: sized({ ...valid, ...detected }) };
   return {
     ...withDefaults(known, { owner, policy, catalog }),
     edition,
@@ -138,20 +141,16 @@ function withEditionRequests(own: OwnKeys): OwnKeys {
 }
 
 /** Parses each section by its schema. An invalid section is in `wrong`, and no check reads its value. */
-function readSections(
-  { raw, ...own }: OwnKeys,
-  secretSections: readonly string[],
-  cluster: ClusterRecordFile | undefined,
-) {
+function readSections({ raw, ...own }: OwnKeys, stored: StoredConfig, cluster: ClusterRecordFile | undefined) {
   const problems: Problem[] = [...unknownSections(raw), ...own.problems];
   const written = new Map(own.written);
   const wrong = new Set<string>();
   const warnings: string[] = [];
+  const isSecret = (key: string) => mayBeSecret(stored, writtenKey(key, written));
   const read = <Value>(section: string, schema: z.ZodType<Value>, value: unknown, path = ""): Value | undefined => {
     const result = schema.safeParse(value);
     if (result.success) return result.data;
-    const secret = secretSections.includes(section);
-    problems.push(...schemaProblems(result.error.issues, { key: `quorum:${section}${path}`, value, secret }));
+    problems.push(...schemaProblems(result.error.issues, { key: `quorum:${section}${path}`, value, isSecret }));
     // An invalid service or job does not keep the others from being checked.
     if (path === "") wrong.add(section);
     return undefined;
@@ -168,7 +167,7 @@ function readSections(
     warn: (noted) => warnings.push(...noted),
     defaults: defaultsOf(edition),
     written,
-    isSecret: (name) => secretSections.includes(name),
+    isSecret,
     builds: namesIn(isMapping(raw["images"]) ? raw["images"]["builds"] : undefined),
   });
   const backup = section("backup");
@@ -215,22 +214,19 @@ function withContainerLimits(security: Security, { containerLimits: defaults }: 
   return { ...security, containerLimits: { memoryMiB, ephemeralMiB } };
 }
 
-/** Reports the problems under the keys as written in the stack file. */
-function underWrittenKeys(problems: readonly Problem[], written: ReadonlyMap<string, string>): Problem[] {
-  return problems.map(({ key, text }) => {
-    const [ours, theirs] = [...written].find(([item]) => key === item || key.startsWith(`${item}.`)) ?? ["", ""];
-    return { key: theirs + key.slice(ours.length), text };
-  });
+/** A key as the stack file writes it. @param written by canonical key */
+function writtenKey(key: string, written: ReadonlyMap<string, string>): string {
+  const [canonical, asWritten] = [...written].find(([item]) => key === item || key.startsWith(`${item}.`)) ?? ["", ""];
+  return asWritten + key.slice(canonical.length);
 }
 
-/** Explains problems that a value only has because it is encrypted, and removes duplicates. */
-function explained(problems: readonly Problem[], raw: Raw, encrypted: readonly ValuePath[] = []): Problem[] {
-  const isPlaceholder = (path: ValuePath) => String(valueAt(raw, path)).startsWith("unset:");
-  const placeholders = encrypted.filter(isPlaceholder).map((path) => `quorum:${path.join(".")}`);
-  const all = problems.map((problem) => (placeholders.includes(problem.key) ? encryptedProblem(problem) : problem));
-  return all.filter(
-    ({ key, text }, index) => all.findIndex((item) => item.key === key && item.text === text) === index,
-  );
+/** The problems under their written keys, without secrets and duplicates. */
+function forUser(problems: readonly Problem[], written: ReadonlyMap<string, string>, stored: StoredConfig): Problem[] {
+  const all = problems.map((original) => {
+    const problem = explainEncrypted({ ...original, key: writtenKey(original.key, written) }, stored);
+    return isEncryptedProblem(problem) ? problem : withoutSecret(problem, stored);
+  });
+  return [...new Map(all.map((problem) => [formatProblem(problem), problem])).values()];
 }
 
 /** Encrypted values of a stack file that cannot be secret. @param sections with `{ secure: … }`, as the file has them */

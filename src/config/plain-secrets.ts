@@ -1,4 +1,4 @@
-import { type Problem, secretIn, secretName, stringsIn } from "../plan/util/index.ts";
+import { type Problem, problemAt, secretIn, secretName, stringsIn } from "../plan/util/index.ts";
 import type { StoredConfig, ValuePath } from "./encrypted.ts";
 import { isSecretItself } from "./secret-keys.ts";
 
@@ -13,10 +13,12 @@ export function plainSecrets({ raw, secretSections, encrypted }: StoredConfig): 
     (encrypted === undefined || encrypted.some((path) => path.every((key, index) => key === place[index])));
   return stringsIn(raw)
     .filter(({ path, text }) => isSecret(path, text) && !isEncrypted(path))
-    .map(({ path }) => ({
-      key: `quorum:${path.join(".")}`,
-      text: "is a secret in plain text, visible to everyone who can read the stack file; write { secure: unset }, and set the value as described in docs/environments.md",
-    }));
+    .map(({ path }) =>
+      problemAt(`quorum:${path.join(".")}`, {
+        rule: "is a secret in plain text, visible to everyone who can read the stack file",
+        fix: "write { secure: unset }, and set the value as described in docs/environments.md",
+      }),
+    );
 }
 
 function isSecret(place: ValuePath, text: string): boolean {

@@ -36,7 +36,7 @@ export function readRecord(file: string): ClusterRecordFile | undefined {
 function checkedRecord(value: unknown, name: string): ClusterRecordFile {
   const result = clusterRecordSchema.safeParse(value);
   if (result.success) return { ...result.data, scrape: result.data.scrape.map((item) => ({ ...item, found: true })) };
-  const problems = schemaProblems(result.error.issues, { key: "", value, secret: false });
+  const problems = schemaProblems(result.error.issues, { key: "", value, isSecret: () => false });
   throw new InputError(
     name,
     problems.map((problem) => ({ ...problem, key: problem.key.replace(/^\./, "") || name })),

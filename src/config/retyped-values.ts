@@ -1,5 +1,5 @@
 import { type Document, isAlias, isCollection, isMap, isPair, isScalar, type Node, visit } from "yaml";
-import { aliasTargets, type Problem } from "../plan/util/index.ts";
+import { aliasTargets, type Problem, problemAt } from "../plan/util/index.ts";
 
 /**
  * Values that a YAML parser reads as another type than the user intended:
@@ -30,10 +30,10 @@ const pathOf = (above: readonly unknown[]): string[] =>
   above.flatMap((node) => (isPair(node) && isScalar(node.key) ? [String(node.key.value)] : []));
 
 function retypedVariables(at: string, variables: unknown): Problem[] {
-  const text = "is a number in YAML, which changes its spelling; put it in quotes";
+  const details = { rule: "is a number in YAML, which changes its spelling", fix: "put it in quotes" };
   return variablesOf(variables).flatMap(([name, node]) =>
     isScalar(node) && node.type === "PLAIN" && typeof node.value === "number" && String(node.value) !== node.source
-      ? [{ key: `${at}.${name}`, text }]
+      ? [problemAt(`${at}.${name}`, details)]
       : [],
   );
 }
@@ -50,8 +50,11 @@ function truthWords(at: string, values: Node | null): Problem[] {
   visit(values, {
     Scalar(role, node, above) {
       if (role === "key" || node.type !== "PLAIN" || !/^(yes|no|on|off)$/i.test(node.source ?? "")) return;
-      const text = `is ${node.source ?? ""}, a boolean to Helm and a string to Pulumi; write true or false, or put it in quotes`;
-      problems.push({ key: [at, ...pathOf(above)].join("."), text });
+      const details = {
+        rule: `is ${node.source ?? ""}, a boolean to Helm and a string to Pulumi`,
+        fix: "write true or false, or put it in quotes",
+      };
+      problems.push(problemAt([at, ...pathOf(above)].join("."), details));
     },
   });
   return problems;

@@ -1,53 +1,64 @@
 import type { z } from "zod";
 import { suggestedFieldPath } from "../plan/objects/index.ts";
-import { type Problem, suggestion, valueAt } from "../plan/util/index.ts";
-import { otherKey, otherValue } from "./other-names.ts";
+import { type Problem, problemAt, suggestion, valueAt } from "../plan/util/index.ts";
+import { otherKey, otherValue, replacementKey } from "./other-names.ts";
 
 /** Path segments below which a value may be secret. Messages never show one. */
 const secretParts = /^(credentials|env|config|privateKey|basicAuth|url|apiUrl|routingKey)$|pass|secret|token/i;
 const shownLength = 60;
-const hidden = "a value not shown here";
+export const hiddenValue = "a value not shown here";
 
-/** Context of a value's validation, including whether it is known to contain a secret. */
+/** Context of a value's validation. */
 export interface Inspection {
   /** Such as `quorum:images`. */
   readonly key: string;
   readonly value: unknown;
-  readonly secret: boolean;
+  /** Whether the value at a key may be a secret, or contain one. */
+  readonly isSecret: (key: string) => boolean;
 }
 
 /** The problems that a schema finds in a value, as messages for users. */
 export function schemaProblems(issues: readonly z.core.$ZodIssue[], inspection: Inspection): Problem[] {
-  const problems = issues.flatMap((issue) => problemsOf(issue, inspection));
   // A key that is set under another name is not missing.
-  const renamed = problems.flatMap(({ key, text }) => {
-    const [, own] = /; write (\w+)\b/.exec(text) ?? [];
-    return own === undefined ? [] : [key.replace(/[^.]+$/, own)];
+  const renamed = issues.flatMap((issue) => {
+    if (issue.code !== "unrecognized_keys") return [];
+    const parent = keyOf(issue, inspection);
+    return issue.keys.flatMap((name) => replacementKey(`${parent}.${name}`) ?? []).map((name) => `${parent}.${name}`);
   });
-  return problems.filter(({ key, text }) => !(text.startsWith("is missing") && renamed.includes(key)));
+  return issues
+    .flatMap((issue) => problemsOf(issue, inspection))
+    .filter(({ key, value }) => !(value === null && renamed.includes(key)));
 }
 
-function problemsOf(issue: z.core.$ZodIssue, { key, value, secret }: Inspection): Problem[] {
+const keyOf = ({ path }: z.core.$ZodIssue, { key }: Inspection): string => [key, ...path.map(String)].join(".");
+
+function problemsOf(issue: z.core.$ZodIssue, inspection: Inspection): Problem[] {
+  const { isSecret } = inspection;
   const path = issue.path.map(String);
-  const at = [key, ...path].join(".");
+  const key = keyOf(issue, inspection);
+  const actual = valueAt(inspection.value, path);
   if (issue.code === "unrecognized_keys") {
     const known = issue.message.split(", ");
-    const mapping = valueAt(value, path);
     return issue.keys.map((name) =>
-      unknownKey(`${at}.${name}`, name, known, secret ? undefined : valueAt(mapping, [name])),
+      unknownKey(`${key}.${name}`, name, known, isSecret(`${key}.${name}`) ? undefined : valueAt(actual, [name])),
     );
   }
   if (issue.code === "invalid_key") {
-    const [reason] = issue.issues;
-    return [{ key: at, text: `is a name that is not allowed; it must be ${reason?.message ?? "another"}` }];
+    const fix = `it must be ${issue.issues[0]?.message ?? "another"}`;
+    return [problemAt(key, { rule: "is a name that is not allowed", fix })];
   }
-  const actual = valueAt(value, path);
-  if (actual === undefined) return [{ key: at, text: `is missing, but it must be ${issue.message}` }];
-  const shown = secret || path.some((part) => secretParts.test(part)) ? hidden : show(actual);
-  const intended = typeof actual === "string" && shown !== hidden ? otherValue(at, actual) : undefined;
-  const fix = isQuotedNumber(issue, actual) ? "remove its quotes" : intended;
-  const allowed = fix === undefined ? issue.message : issue.message.replace(/;.*/s, `; ${fix}`);
-  return [{ key: at, text: `is ${shown}, but it must be ${allowed}` }];
+  const { rule, fix } = detailsOf(issue);
+  if (actual === undefined) return [problemAt(key, { value: null, rule, fix })];
+  const isHidden = isSecret(key) || path.some((part) => secretParts.test(part));
+  const intended = typeof actual === "string" && !isHidden ? otherValue(key, actual) : undefined;
+  const betterFix = isQuotedNumber(issue, actual) ? "remove its quotes" : intended;
+  return [problemAt(key, { value: isHidden ? hiddenValue : show(actual), rule, fix: betterFix ?? fix })];
+}
+
+/** An issue of zod carries one string, in which the schemas separate what is allowed from the fix with a semicolon. */
+function detailsOf({ message }: z.core.$ZodIssue): { readonly rule: string; readonly fix: string | undefined } {
+  const [allowed = "", fix] = message.split(/; (.*)/s);
+  return { rule: `it must be ${allowed}`, fix };
 }
 
 const isQuotedNumber = (issue: z.core.$ZodIssue, actual: unknown): boolean =>
@@ -71,12 +82,13 @@ export function unknownKey(
   value?: unknown,
   removal = "remove it",
 ): Problem {
-  const places = known.length > shownKeys ? "see docs/configuration.md for all keys" : `use one of ${known.join(", ")}`;
+  const allKeys =
+    known.length > shownKeys ? "see docs/configuration.md for all keys" : `use one of ${known.join(", ")}`;
   const fix =
     otherKey(at, typeof value === "string" || typeof value === "number" ? String(value) : "…") ??
     kubernetesFix(at, name, known) ??
-    suggestion(name, known, `${removal}, or ${places}`);
-  return { key: at, text: `is not a known key; ${fix}` };
+    suggestion(name, known, `${removal}, or ${allKeys}`);
+  return problemAt(at, { rule: "is not a known key", fix });
 }
 
 /** The fix for a Kubernetes field that is written among the keys of a service or a job. */
@@ -89,24 +101,6 @@ function kubernetesFix(at: string, name: string, known: readonly string[]): stri
   if (place === undefined) return undefined;
   return `write it as ${place}${name.endsWith("Probe") ? ", or write probes: /healthz" : ""}`;
 }
-
-/** A problem without its value, if the section contains a secret: Pulumi does not tell which value is the secret. */
-export function withoutSecret(problem: Problem, secretSections: readonly string[]): Problem {
-  if (!secretSections.some((section) => problem.key.startsWith(`quorum:${section}.`))) return problem;
-  return { ...problem, text: problem.text.replace(/^is (?!missing,).*?, but/, `is ${hidden}, but`) };
-}
-
-/** Message for an encrypted value that cannot be secret. */
-export const notSecret =
-  "is { secure: … }, but names, addresses, numbers and enumerated values cannot be secret; write it in plain text";
-
-/** Replaces a problem that only the placeholder of an encrypted value has: the value cannot be secret. */
-export function encryptedProblem(problem: Problem): Problem {
-  if (!/^is (a value not shown here|"unset:[^"]*"), but .*\bmust\b/.test(problem.text)) return problem;
-  return { ...problem, text: notSecret };
-}
-
-export const isEncryptedProblem = ({ text }: Problem): boolean => text === notSecret;
 
 function show(value: unknown): string {
   if (Array.isArray(value)) return "a list";

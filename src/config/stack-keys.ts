@@ -1,4 +1,4 @@
-import { didYouMean, type Problem } from "../plan/util/index.ts";
+import { didYouMean, type Problem, problemAt } from "../plan/util/index.ts";
 import { sections } from "./schema/sections.ts";
 
 /** Namespace of the program's configuration keys, regardless of the name of a copy of this project. */
@@ -28,8 +28,11 @@ export function renamedProblem(key: string, projectName: string): Problem | unde
   const [prefix, name] = split(key, "");
   const [section = ""] = name.split(".");
   if (prefix !== projectName || prefix === sectionPrefix || !Object.hasOwn(sections, section)) return undefined;
-  const text = `is ignored, as keys start with ${sectionPrefix}: regardless of the project's name; write ${sectionPrefix}:${name}`;
-  return { key, text };
+  const details = {
+    rule: `is ignored, as keys start with ${sectionPrefix}: regardless of the project's name`,
+    fix: `write ${sectionPrefix}:${name}`,
+  };
+  return problemAt(key, details);
 }
 
 /** Other keys are allowed there, for YAML anchors. */
@@ -39,31 +42,43 @@ function outerProblem(key: string, inside: readonly string[], project: string): 
   const isSection =
     Object.hasOwn(sections, name) && ![name, `${project}:${name}`].some((item) => inside.includes(item));
   if (key.includes(":") ? isNear(prefix, project) : isSection)
-    return { key, text: "is next to config:, where it has no effect; indent it, so that it is below" };
+    return problemAt(key, {
+      rule: "is next to config:, where it has no effect",
+      fix: "indent it, so that it is below",
+    });
   const intended = didYouMean(key, pulumisKeys);
-  return intended === undefined ? undefined : { key, text: `is not a key of a stack file; did you mean ${intended}?` };
+  return intended === undefined
+    ? undefined
+    : problemAt(key, { rule: "is not a key of a stack file", fix: `did you mean ${intended}?` });
 }
 
 function innerProblem(key: string, keys: readonly string[], project: string): Problem | undefined {
   const [prefix, name] = split(key, project);
   if (prefix !== project)
     return isNear(prefix, project)
-      ? { key, text: `is not a key of ${project}; did you mean ${project}:${name}?` }
+      ? problemAt(key, { rule: `is not a key of ${project}`, fix: `did you mean ${project}:${name}?` })
       : undefined;
   if (key === project)
-    return {
-      key,
-      text: `is incomplete, as the section must follow directly; write ${project}:services, without a space or line break`,
-    };
+    return problemAt(key, {
+      rule: "is incomplete, as the section must follow directly",
+      fix: `write ${project}:services, without a space or line break`,
+    });
   const [, joined] = key.startsWith(`${project}:`) ? [] : (/^[^A-Za-z]+(.+)$/.exec(key.slice(project.length)) ?? []);
   if (key.startsWith(project) && joined !== undefined)
-    return { key, text: `is not a key of ${project}; did you mean ${project}:${joined}?` };
+    return problemAt(key, { rule: `is not a key of ${project}`, fix: `did you mean ${project}:${joined}?` });
   if (key === name && keys.includes(`${project}:${name}`))
-    return { key, text: `is the same key as ${project}:${name}, so one of them would be lost; merge them` };
+    return problemAt(key, {
+      rule: `is the same key as ${project}:${name}, so one of them would be lost`,
+      fix: "merge them",
+    });
   const [section = "", ...path] = name.split(".");
   if (path.length === 0) return undefined;
   const place = `${path.join(".")} belongs into ${project}:${section}`;
-  return { key, text: `is one key with dots in its name, but ${place}; with pulumi config set, add --path` };
+  return problemAt(key, {
+    value: "one key with dots in its name",
+    rule: place,
+    fix: "with pulumi config set, add --path",
+  });
 }
 
 function split(key: string, project: string): [prefix: string, name: string] {

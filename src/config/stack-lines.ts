@@ -30,11 +30,11 @@ export function withLineNumbers<Result>(run: () => Result): Result {
 }
 
 /** Offset of a problem's key in the file; for a missing key, that of its nearest parent. */
-function offsetOf(document: Document.Parsed, { key, text }: Problem): number | undefined {
+function offsetOf(document: Document.Parsed, { key, value }: Problem): number | undefined {
   const root = document.contents;
   const config = pairsOf(root, document).find((pair) => nameOf(pair) === "config");
   const found = offsetBelow(config?.value, key, document) ?? offsetBelow(root, key, document);
-  return found ?? (text.startsWith("is missing") ? startOf(config?.key) : undefined);
+  return found ?? (value === null ? startOf(config?.key) : undefined);
 }
 
 function offsetBelow(node: unknown, path: string, document: Document.Parsed): number | undefined {

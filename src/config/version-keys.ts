@@ -1,4 +1,4 @@
-import { isMapping, type Problem } from "../plan/util/index.ts";
+import { isMapping, type Problem, problemAt } from "../plan/util/index.ts";
 
 /** Why a key of a service cannot differ between its versions. */
 const reasons: readonly (readonly [reason: string, keys: readonly string[]])[] = [
@@ -44,10 +44,12 @@ export function withoutCommonKeys(
     const kept = Object.entries(own).filter(([name, given]) => {
       const reason = reasonOf(name, given);
       if (reason !== undefined)
-        problems.push({
-          key: `${key}.versions.${version}.${name}`,
-          text: `is the same for all versions, as ${reason}; set ${key}.${name}`,
-        });
+        problems.push(
+          problemAt(`${key}.versions.${version}.${name}`, {
+            rule: `is the same for all versions, as ${reason}`,
+            fix: `set ${key}.${name}`,
+          }),
+        );
       return reason === undefined;
     });
     return [version, Object.fromEntries(kept)] as const;

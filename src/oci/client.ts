@@ -1,5 +1,6 @@
 import { pause } from "../system/process.ts";
 import { type RegistryCredentials, identityUser } from "./credentials.ts";
+import { RegistryError } from "./registry-error.ts";
 
 export type Chunks = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
 
@@ -78,10 +79,9 @@ export class RegistryClient {
     try {
       return await fetch(url, { method, headers, signal, ...sent } as RequestInit);
     } catch (error) {
-      throw new Error(
-        `registry ${this.#registry} is unreachable (${reasonOf(error)}); start it, or set another in quorum:images`,
-        { cause: error },
-      );
+      const connectionError = reasonOf(error);
+      const failure = { what: `is unreachable (${connectionError})`, fix: "start it, or set another in quorum:images" };
+      throw new RegistryError({ registry: this.#registry, connectionError, ...failure }, { cause: error });
     } finally {
       clearTimeout(timer);
     }

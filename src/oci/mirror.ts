@@ -4,7 +4,8 @@ import { twoAtATime } from "../system/concurrency.ts";
 import { copyImage, type ImageOrigin } from "./copy.ts";
 import type { RegistryCredentials } from "./credentials.ts";
 import { whyUnreachable } from "./reach.ts";
-import { DeniedError, Repository } from "./repository.ts";
+import { failureReason, RegistryError } from "./registry-error.ts";
+import { Repository } from "./repository.ts";
 
 /** An image that pods will pull. */
 export type ImageToPull = Omit<NamedImage, "key">;
@@ -105,8 +106,8 @@ async function fromItsRegistry(
       ? undefined
       : `registry ${registry} does not have it; correct its name, or ${otherwise}`;
   } catch (error) {
-    const [reason = ""] = (error as Error).message.split("; ");
-    if (!(error instanceof DeniedError)) return `${reason}; ${otherwise}`;
+    const reason = failureReason(error);
+    if (!(error instanceof RegistryError && error.isDenied)) return `${reason}; ${otherwise}`;
     const signIn = `sign in with docker login ${error.registry} or quorum:images.pull`;
     return `${reason}; ${signIn}, ${error.registry === registry ? `or ${otherwise}` : "as a user who can push there"}`;
   }

@@ -4,6 +4,7 @@ import { attempt, parseJson } from "../plan/util/index.ts";
 import { type Chunks, type RegistryRequest, RegistryClient, type RequestLimits } from "./client.ts";
 import { type RegistryCredentials, dockerCredentials } from "./credentials.ts";
 import { registryUrl } from "./reference.ts";
+import { RegistryError } from "./registry-error.ts";
 
 /** An OCI descriptor: refers to a blob by its digest. */
 export interface Descriptor {
@@ -40,16 +41,6 @@ export type TagAnswer =
   | { readonly state: "absent" }
   /** Credentials are missing; Quay and Artifactory also answer this for a repository that does not exist yet. */
   | { readonly state: "refused"; readonly status: number };
-
-/** A registry's answer 401 or 403. */
-export class DeniedError extends Error {
-  readonly registry: string;
-
-  constructor(registry: string, message: string) {
-    super(message);
-    this.registry = registry;
-  }
-}
 
 const indexType = "application/vnd.oci.image.index.v1+json";
 export const manifestType = "application/vnd.oci.image.manifest.v1+json";
@@ -98,7 +89,11 @@ export class Repository {
     if (status === 401 || status === 403) return { state: "refused", status };
     const digest = headers.get("docker-content-digest");
     if (digest !== null) return { state: "found", digest };
-    throw new Error(`registry ${this.#registry} returned no digest of ${this.#path}:${tag}; check the registry's log`);
+    throw new RegistryError({
+      registry: this.#registry,
+      what: `returned no digest of ${this.#path}:${tag}`,
+      fix: "check the registry's log",
+    });
   }
 
   /** A manifest by tag or digest; undefined if it does not exist. @throws if its content does not match the digest */
@@ -109,13 +104,12 @@ export class Repository {
     const digest = digestOfBytes(bytes);
     const announced = reference.startsWith("sha256:") ? reference : response.headers.get("docker-content-digest");
     if (announced !== null && digest !== announced)
-      throw new Error(
-        `registry ${this.#registry} returned a manifest of ${digest} for ${this.#name(announced)}; do not trust it, push the image again`,
-      );
-    const manifest = readManifest(
-      bytes,
-      `registry ${this.#registry} returned no manifest for ${this.#name(reference)}`,
-    );
+      throw new RegistryError({
+        registry: this.#registry,
+        what: `returned a manifest of ${digest} for ${this.#name(announced)}`,
+        fix: "do not trust it, push the image again",
+      });
+    const manifest = readManifest(bytes, this.#registry, `returned no manifest for ${this.#name(reference)}`);
     const mediaType = response.headers.get("content-type")?.split(";")[0] ?? manifest.mediaType;
     return { manifest, descriptor: { mediaType, digest, size: bytes.length }, bytes };
   }
@@ -131,7 +125,11 @@ export class Repository {
   async blob(digest: string): Promise<Buffer> {
     const bytes = await buffer(await this.stream(digest));
     if (digestOfBytes(bytes) !== digest)
-      throw new Error(`registry ${this.#registry} returned different data for ${this.#name(digest)}; do not trust it`);
+      throw new RegistryError({
+        registry: this.#registry,
+        what: `returned different data for ${this.#name(digest)}`,
+        fix: "do not trust it",
+      });
     return bytes;
   }
 
@@ -226,21 +224,20 @@ export class Repository {
       typeof place === "string" ? /^\/(?:manifests|blobs|referrers)\/(.+)$/.exec(place)?.[1] : undefined;
     const what = reference === undefined || reference === "uploads/" ? this.#path : this.#name(reference);
     const signIn = `sign in with docker login ${this.#registry}, or set quorum:images.builds.<name>.credentials, as a user who can`;
-    const answered = `registry ${this.#registry} answered ${response.status} for ${what}`;
-    if ([401, 403].includes(response.status)) throw new DeniedError(this.#registry, `${answered}; ${signIn}`);
+    const { status } = response;
     const limited = `rate limit exceeded; wait, or ${signIn} send more requests`;
-    throw new Error(`${answered}; ${response.status === 429 ? limited : "check the registry's log"}`);
+    const fix = [401, 403].includes(status) ? signIn : status === 429 ? limited : "check the registry's log";
+    throw new RegistryError({ registry: this.#registry, status, what: `answered ${status} for ${what}`, fix });
   }
 }
 
 /** A proxy or a login page may respond instead of the registry. */
-function readManifest(bytes: Buffer, otherwise: string): Manifest {
+function readManifest(bytes: Buffer, registry: string, otherwise: string): Manifest {
   try {
     return parseJson(bytes.toString("utf8"), "the answer") as Manifest;
   } catch (cause) {
-    throw new Error(`${otherwise}, but "${bytes.toString("utf8", 0, 60)}"; check which server responds there`, {
-      cause,
-    });
+    const what = `${otherwise}, but "${bytes.toString("utf8", 0, 60)}"`;
+    throw new RegistryError({ registry, what, fix: "check which server responds there" }, { cause });
   }
 }
 

@@ -1,7 +1,7 @@
 import { type ChartPlan, titleOf } from "../plan/objects/index.ts";
-import { attempt, isMapping, type Problem } from "../plan/util/index.ts";
+import { attempt, isMapping, type Problem, problemAt } from "../plan/util/index.ts";
 import type { ValuePath } from "../config/encrypted.ts";
-import { notSecret } from "../config/schema-problems.ts";
+import { notSecret } from "../config/secret-problems.ts";
 
 type Values = Readonly<Record<string, unknown>>;
 
@@ -27,7 +27,7 @@ export function namingProblems(
     // If it fails, the chart rejects another string there, which shows nothing about names.
     return attempt(() => namesOf(render(withText(values, path) as Values)) !== namesOf(objects)) ?? false;
   };
-  return encrypted.filter(isNaming).map((path) => ({ key: `${key}.values.${path.join(".")}`, text: notSecret }));
+  return encrypted.filter(isNaming).map((path) => problemAt(`${key}.values.${path.join(".")}`, notSecret));
 }
 
 const namesOf = ({ first, rest }: ChartPlan): string =>

@@ -14,7 +14,7 @@ import { imageReference, thirdPartyImage } from "../plan/images/index.ts";
 import { pageImage } from "../plan/catalog/index.ts";
 import type { DetectedCluster } from "../plan/monitoring/scrape/index.ts";
 import type { StackConfig } from "./load-config.ts";
-import { formatProblem, mapValues, refuse, withoutKeys } from "../plan/util/index.ts";
+import { formatProblem, mapValues, problemAt, refuse, withoutKeys } from "../plan/util/index.ts";
 import { isOffline } from "../config/offline.ts";
 import { root, stateDir } from "../system/paths.ts";
 import { buildArgs } from "./build-args.ts";
@@ -84,7 +84,7 @@ function checkBuildContexts({ images }: StackConfig): void {
     const paths = { context: resolve(root, context), dockerfile: resolve(root, dockerfile ?? `${context}/Dockerfile`) };
     const problem = digest === undefined ? stateInContext(paths, stateDir) : undefined;
     const key = `quorum:images.builds.${name}.context`;
-    return problem === undefined ? [] : { key, text: `is "${context}", but ${problem}` };
+    return problem === undefined ? [] : problemAt(key, { value: `"${context}"`, rule: problem });
   });
   if (!isOffline(pulumi.runtime.allConfig())) refuse("the configuration", problems);
   for (const problem of problems) void pulumi.log.warn(formatProblem(problem));

@@ -3,7 +3,7 @@ import { resolve } from "node:path";
 import { type ManifestSource, type ManifestSourceSettings, namespaceRoleOf } from "../plan/calls/index.ts";
 import { readManifests, withScopes } from "../plan/manifests/index.ts";
 import { type ChartPlan, newestKubernetes } from "../plan/objects/index.ts";
-import type { Problem } from "../plan/util/index.ts";
+import { type Problem, problemAt } from "../plan/util/index.ts";
 import { renderChart } from "../../components/platform/chart.ts";
 import type { Config } from "./load-config.ts";
 import type { ValuePath } from "../config/encrypted.ts";
@@ -52,7 +52,7 @@ export async function readManifestSources({
   };
   for (const [name, { files, ...settings }] of Object.entries(manifests)) {
     const key = `quorum:manifests.${name}`;
-    const refuse = (text: string) => void problems.push({ key, text });
+    const refuse = (details: string) => void problems.push(problemAt(key, details));
     const read = await Promise.all(files.map((path) => readManifestFiles(path, refuse)));
     const { plan, problems: found } = readManifests(
       key,
@@ -86,7 +86,7 @@ export async function readManifestSources({
       const inValues = secret.map((path) => path.slice(3));
       problems.push(...namingProblems(key, inValues, { values, objects, render }));
     } catch (error) {
-      problems.push({ key, text: `cannot be used: ${(error as Error).message}` });
+      problems.push(problemAt(key, `cannot be used: ${(error as Error).message}`));
       continue;
     }
     add(name, key, { ...objects, rest: [...objects.rest, ...more] }, settings);

@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { InputError } from "../../src/plan/util/index.ts";
+import { InputError, problemAt } from "../../src/plan/util/index.ts";
 import { readStackFile } from "../../src/config/stack-file.ts";
 import { addLineNumbers } from "../../src/config/stack-lines.ts";
 import { temporaryFolder } from "../support/temporary-files.ts";
@@ -39,9 +39,11 @@ it.each([
   const file = join(temporaryFolder(), "Pulumi.dev.yaml");
   writeFileSync(file, text);
   readStackFile(file, "quorum");
-  const error = new InputError("the stack", [{ key, text: "is missing; set it" }]);
+  const error = new InputError("the stack", [problemAt(key, { value: null, rule: "it is required" })]);
   const named = addLineNumbers(error) as InputError;
-  expect(named.message).toBe(`the stack has 1 problem:\n  Pulumi.dev.yaml:${line}: ${key} is missing; set it`);
+  expect(named.message).toBe(
+    `the stack has 1 problem:\n  Pulumi.dev.yaml:${line}: ${key} is missing, but it is required`,
+  );
   expect(addLineNumbers(named)).toEqual(named);
 });
 

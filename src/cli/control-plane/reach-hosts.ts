@@ -1,5 +1,5 @@
-import { type Problem, refuse } from "../../plan/util/index.ts";
-import { HostUnreachable, Ssh } from "../../engine/hosts/ssh.ts";
+import { type Problem, problemAt, refuse } from "../../plan/util/index.ts";
+import { SshLoginError, Ssh } from "../../engine/hosts/ssh.ts";
 import { addressOf, type OperationSettings } from "./run-operation.ts";
 
 const marker = "quorum-reached";
@@ -22,9 +22,15 @@ export async function refuseUnreachableHosts({
         await ssh.run(address, `echo ${marker}\n`, marker);
         return [];
       } catch (error) {
-        if (!(error instanceof HostUnreachable)) throw error;
-        const reason = error.message.replace(/^host \S+, port (\d+),/, "port $1 of it");
-        return [{ key: `quorum:controlPlane.hosts.${name}.address`, text: `is ${address.host}, but ${reason}` }];
+        if (!(error instanceof SshLoginError)) throw error;
+        const { rule, fix } = error.details;
+        return [
+          problemAt(`quorum:controlPlane.hosts.${name}.address`, {
+            value: address.host,
+            rule: `port ${address.port} of it ${rule}`,
+            fix,
+          }),
+        ];
       }
     }),
   );

@@ -12,7 +12,7 @@ import {
   sourceProblems,
   survivorOf,
 } from "../../plan/control-plane/operations/index.ts";
-import { list, type Problem, refuse } from "../../plan/util/index.ts";
+import { list, type Problem, problemAt, refuse } from "../../plan/util/index.ts";
 import { ExitError } from "../../system/errors.ts";
 import { workspace } from "../../engine/stack-file/load-stack.ts";
 import { askHosts, runOperation } from "./run-operation.ts";
@@ -62,17 +62,21 @@ function asDead(found: HostFindings, first: string): HostFindings {
 function unknownHosts(dead: readonly string[], names: readonly string[]): Problem[] {
   return dead
     .filter((name) => !names.includes(name))
-    .map((name) => ({
-      key: "--dead",
-      text: `names "${name}", but it must be a control-plane host; use ${list(names, "or")}`,
-    }));
+    .map((name) =>
+      problemAt("--dead", {
+        rule: `names "${name}", but it must be a control-plane host`,
+        fix: `use ${list(names, "or")}`,
+      }),
+    );
 }
 
 function clockProblems(findings: readonly HostFindings[]): Problem[] {
-  return wrongClocks(findings, Date.now() / 1000).map(({ host, seconds }) => ({
-    key: `quorum:controlPlane.hosts.${host}`,
-    text: `has a clock that is ${Math.abs(seconds)} s ${seconds > 0 ? "fast" : "slow"} against this machine's, which alone makes certificates and elections fail; correct it (chronyc makestep, or timedatectl) and check whether etcd recovers`,
-  }));
+  return wrongClocks(findings, Date.now() / 1000).map(({ host, seconds }) =>
+    problemAt(`quorum:controlPlane.hosts.${host}`, {
+      rule: `has a clock that is ${Math.abs(seconds)} s ${seconds > 0 ? "fast" : "slow"} against this machine's, which alone makes certificates and elections fail`,
+      fix: "correct it (chronyc makestep, or timedatectl) and check whether etcd recovers",
+    }),
+  );
 }
 
 async function mendMember(context: OperationContext, name: string, findings: readonly HostFindings[]): Promise<void> {

@@ -6,6 +6,7 @@ import { readTextFile } from "../../config/text-file.ts";
 import { writeWhole } from "../../system/files.ts";
 import type { Config } from "../../config/parse.ts";
 import { whyUnreachable } from "../../oci/reach.ts";
+import { failureReason } from "../../oci/registry-error.ts";
 import { Repository } from "../../oci/repository.ts";
 
 /** An image with a tag in a stack file. */
@@ -117,7 +118,7 @@ export async function resolveTag(image: string, config: Config): Promise<Resolve
       mayBeAbsent: true,
     };
   } catch (error) {
-    return { reason: (error as Error).message.split("; ")[0] ?? "" };
+    return { reason: failureReason(error) };
   }
 }
 

@@ -1,6 +1,6 @@
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { shellQuote } from "../../plan/util/index.ts";
+import { formatProblem, problemAt, type ProblemDetails, shellQuote } from "../../plan/util/index.ts";
 import type { Workspace } from "../../system/files.ts";
 import { knownAs } from "../../system/host-keys.ts";
 import { removeLeftovers } from "../../system/lock.ts";
@@ -21,6 +21,17 @@ export interface HostAddress {
 
 /** The host denied the login, or is unreachable. */
 export class HostUnreachable extends Error {}
+
+/** No script could start on a host. */
+export class SshLoginError extends HostUnreachable {
+  /** The message after the host and its port. */
+  readonly details: ProblemDetails;
+
+  constructor({ host, port }: HostAddress, details: ProblemDetails) {
+    super(formatProblem(problemAt(`host ${host}, port ${port},`, details)));
+    this.details = details;
+  }
+}
 
 export interface ScriptOutput {
   readonly onStdout?: (text: string) => void;
@@ -48,13 +59,11 @@ export class Ssh {
    * It must first print `marker` on its own line, which distinguishes its exit codes from ssh's and its output from a login message. The
    * result's standard output is everything after the marker.
    *
-   * @throws HostUnreachable with the host and the fix
+   * @throws SshLoginError with the host and the fix
    */
   async run(address: HostAddress, script: string, marker: string, output: ScriptOutput = {}): Promise<ProcessResult> {
     if (address.privateKey?.startsWith("unset:") === true) {
-      throw new HostUnreachable(
-        `host ${address.host}, port ${address.port}, is not accessible yet: its private key does not exist`,
-      );
+      throw new SshLoginError(address, { rule: "is not accessible yet: its private key does not exist" });
     }
     const { onStdout, onStderr, signal } = output;
     const result = await runProcess("ssh", this.commandLine(address), {
@@ -64,7 +73,7 @@ export class Ssh {
       ...(onStderr === undefined ? {} : { onStderr }),
     });
     const start = result.stdout.indexOf(`${marker}\n`);
-    if (start === -1) throw new HostUnreachable(unreachableMessage(address, result, this.#folder));
+    if (start === -1) throw new SshLoginError(address, explainFailure(address, result, this.#folder));
     return { ...result, stdout: result.stdout.slice(start + marker.length + 1) };
   }
 
@@ -139,18 +148,30 @@ export class Ssh {
   }
 }
 
-function unreachableMessage(address: HostAddress, result: ProcessResult, folder: string): string {
+function explainFailure(address: HostAddress, result: ProcessResult, folder: string): ProblemDetails {
   const { host, port, user } = address;
   const reason = lastLines(result.stderr, 1).join("") || `ssh exited with code ${result.code}`;
-  const where = `host ${host}, port ${port}, is not accessible as ${user}`;
+  const where = `is not accessible as ${user}`;
   if (/host key.*changed|host key verification failed/i.test(result.stderr)) {
     if (address.hostKey !== undefined || address.bastion?.hostKey !== undefined)
-      return `${where}: its host key is not the hostKey in quorum:controlPlane; if the machine or the bastion was re-created, set the new key there`;
-    return `${where}: its host key has changed; if the machine was re-created, run: ssh-keygen -R "${knownAs(host, port)}" -f ${join(folder, "known_hosts")}`;
+      return {
+        rule: `${where}: its host key is not the hostKey in quorum:controlPlane`,
+        fix: "if the machine or the bastion was re-created, set the new key there",
+      };
+    return {
+      rule: `${where}: its host key has changed`,
+      fix: `if the machine was re-created, run: ssh-keygen -R "${knownAs(host, port)}" -f ${join(folder, "known_hosts")}`,
+    };
   }
   if (/permission denied/i.test(result.stderr))
-    return `${where}: ${reason}; set quorum:controlPlane.ssh to a user and key that the host accepts`;
+    return { rule: `${where}: ${reason}`, fix: "set quorum:controlPlane.ssh to a user and key that the host accepts" };
   if (/sudo/.test(result.stderr))
-    return `${where}: ${reason}; let ${user} use sudo without a password there, or set quorum:controlPlane.ssh.user to root`;
-  return `${where}: ${reason}; start the host and its sshd (npm run local -- start, for hosts on this machine), or correct its address in quorum:controlPlane.hosts`;
+    return {
+      rule: `${where}: ${reason}`,
+      fix: `let ${user} use sudo without a password there, or set quorum:controlPlane.ssh.user to root`,
+    };
+  return {
+    rule: `${where}: ${reason}`,
+    fix: "start the host and its sshd (npm run local -- start, for hosts on this machine), or correct its address in quorum:controlPlane.hosts",
+  };
 }

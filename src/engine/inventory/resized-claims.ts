@@ -39,8 +39,12 @@ export async function resizeProblems(
     if (sizes === undefined) return [];
     const reason = sizes.grows ? await growthObstacle(kubectl, old) : "a volume cannot shrink";
     if (reason === undefined) return [];
-    const text = `is ${sizes.to}, but the claim ${object.metadata.name} has ${sizes.from}, and ${reason}; keep its size, ${moved}`;
-    return oneProblem(keyOfClaim(object, after, services), text);
+    const details = {
+      value: sizes.to,
+      rule: `the claim ${object.metadata.name} has ${sizes.from}, and ${reason}`,
+      fix: `keep its size, ${moved}`,
+    };
+    return oneProblem(keyOfClaim(object, after, services), details);
   });
   return (await Promise.all(found)).flat();
 }
@@ -56,8 +60,12 @@ function templateProblems(old: KubeObject | undefined, set: KubeObject, services
     const key = services.includes(set.metadata.name)
       ? `quorum:services.${set.metadata.name}.volumes.${name}.storageGiB`
       : `the size of the volume ${name} of ${describe(identityOf(set))}`;
-    const text = `is ${sizes.to}, but the StatefulSet has ${sizes.from}, which is immutable; keep that size and expand its claims with kubectl if their StorageClass allows it, ${moved}`;
-    return oneProblem(key, text);
+    const details = {
+      value: sizes.to,
+      rule: `the StatefulSet has ${sizes.from}, which is immutable`,
+      fix: `keep that size and expand its claims with kubectl if their StorageClass allows it, ${moved}`,
+    };
+    return oneProblem(key, details);
   });
 }
 

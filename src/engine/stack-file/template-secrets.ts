@@ -1,4 +1,4 @@
-import { InputError } from "../../plan/util/index.ts";
+import { InputError, problemAt } from "../../plan/util/index.ts";
 import { encryptedPaths } from "../../config/encrypted.ts";
 
 /** Environment variables in raw Kubernetes fields, for which the stack file has a better key. */
@@ -15,10 +15,13 @@ export function refuseTemplateSecrets(values: Readonly<Record<string, unknown>>)
     .map((path) => path.join("."))
     .filter((path) => variables.test(path));
   if (found.length === 0) return;
-  const text =
-    "is { secure: … }, but would be visible in the object; move it to secrets of the service, or reference a Secret with valueFrom.secretKeyRef";
+  const details = {
+    value: "{ secure: … }",
+    rule: "would be visible in the object",
+    fix: "move it to secrets of the service, or reference a Secret with valueFrom.secretKeyRef",
+  };
   throw new InputError(
     "the configuration of this stack",
-    found.map((key) => ({ key, text })),
+    found.map((key) => problemAt(key, details)),
   );
 }

@@ -1,4 +1,4 @@
-import { list, oneProblem, type Problem, suggestion } from "../util/index.ts";
+import { list, oneProblem, type Problem, problemAt, suggestion } from "../util/index.ts";
 import { type Call, calleeOf } from "./calls.ts";
 import { remotePeerProblems } from "./remote-peer-checks.ts";
 import type { NamespaceRole } from "./peers.ts";
@@ -25,14 +25,15 @@ export function callProblems(
     const callee = calleeOf(call);
     const at = `${key}.calls.${index}${typeof call === "string" ? "" : ".service"}`;
     if (callees.indexOf(callee) < index)
-      return [{ key: at, text: `is "${callee}", but it is already listed; remove it` }];
+      return [problemAt(at, { value: `"${callee}"`, rule: "it is already listed", fix: "remove it" })];
     const elsewhere = remotePeerProblems(`${key}.calls.${index}`, call, namespaces);
     if (elsewhere !== undefined) return elsewhere;
     if (external.includes(callee) && typeof call !== "string" && !declared.includes(callee))
-      return oneProblem(
-        at,
-        `is "${callee}", which is in quorum:mesh.external, but requests to external hosts cannot be restricted; write only its name`,
-      );
+      return oneProblem(at, {
+        value: `"${callee}", which is in quorum:mesh.external`,
+        rule: "requests to external hosts cannot be restricted",
+        fix: "write only its name",
+      });
     const known = unread || [...declared, ...external].includes(callee);
     return known ? [] : [undeclared(at, callee, callee, { declared, external })];
   });
@@ -65,5 +66,5 @@ export function undeclared(
     ...(external.length > 0 ? ["quorum:mesh.external"] : []),
     ...(added.length > 0 ? ["the Services of quorum:manifests and quorum:charts"] : []),
   ];
-  return { key, text: `is "${actual}", but ${callee} must be one of ${list(places, "or")}; ${fix}` };
+  return problemAt(key, { value: `"${actual}"`, rule: `${callee} must be one of ${list(places, "or")}`, fix });
 }

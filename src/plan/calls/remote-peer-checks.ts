@@ -1,5 +1,5 @@
 import { isAppNamespaceRole } from "./app-namespaces.ts";
-import { oneProblem, type Problem } from "../util/index.ts";
+import { oneProblem, type Problem, problemAt } from "../util/index.ts";
 import { type Call, remotePeerOf, isLimited } from "./calls.ts";
 import { type NamespaceRole, roleOfNamespace } from "./peers.ts";
 
@@ -20,24 +20,38 @@ export function remotePeerProblems(
   const at = typeof call === "string" ? key : `${key}.namespace`;
   const actual = typeof call === "string" ? call : namespace;
   if (place !== undefined && isAppNamespaceRole(place))
-    return oneProblem(
-      at,
-      `is "${actual}", but ${namespace} is the namespace of the services; write ${service ?? "the service's name"}`,
-    );
+    return oneProblem(at, {
+      value: `"${actual}"`,
+      rule: `${namespace} is the namespace of the services`,
+      fix: `write ${service ?? "the service's name"}`,
+    });
   if (place !== undefined) {
-    const text = `is "${actual}", but that is quorum:namespaces.${place}, which allows only clients that the stack declares; remove it`;
-    return [{ key: at, text }];
+    const details = {
+      value: `"${actual}"`,
+      rule: `that is quorum:namespaces.${place}, which allows only clients that the stack declares`,
+      fix: "remove it",
+    };
+    return [problemAt(at, details)];
   }
   if (!isLimited(call)) return [];
-  return [{ key, text: `restricts requests in ${namespace}, but only that namespace can; remove methods and paths` }];
+  return [
+    problemAt(key, {
+      rule: `restricts requests in ${namespace}, but only that namespace can`,
+      fix: "remove methods and paths",
+    }),
+  ];
 }
 
 /** @returns undefined if there are no problems */
 function strayProblems(key: string, call: Exclude<Call, string>): Problem[] | undefined {
   const { service, labels, port } = call;
   if (service === undefined)
-    return [{ key: `${key}.service`, text: "is missing, so the call has no target; set it, or namespace" }];
+    return [
+      problemAt(`${key}.service`, { rule: "is missing, so the call has no target", fix: "set it, or namespace" }),
+    ];
   const stray = Object.entries({ labels, port }).find(([, value]) => value !== undefined);
   if (stray === undefined) return undefined;
-  return [{ key: `${key}.${stray[0]}`, text: "is set, but only has an effect with namespace; remove it" }];
+  return [
+    problemAt(`${key}.${stray[0]}`, { value: "set", rule: "only has an effect with namespace", fix: "remove it" }),
+  ];
 }

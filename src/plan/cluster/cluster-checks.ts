@@ -1,4 +1,4 @@
-import { list, type Problem } from "../util/index.ts";
+import { list, type Problem, problemAt } from "../util/index.ts";
 import type { PlatformName } from "../enums/index.ts";
 import type { ServiceKeys, Slice, StackKeys } from "../../config/schema/slice.ts";
 import { ciliumWarnings, type MeshInputs, meshProblems } from "./recorded-mesh.ts";
@@ -44,10 +44,13 @@ export function clusterProblems(
   if (ingress.controller === "existing" && !apis.includes(gatewayApi))
     for (const [name, service] of Object.entries(services))
       if (service.ingress?.api === "HTTPRoute")
-        problems.push({
-          key: `quorum:services.${name}.ingress.api`,
-          text: 'is "HTTPRoute", but the cluster does not have the Gateway API; install it and run npm run inspect, or set it to Ingress',
-        });
+        problems.push(
+          problemAt(`quorum:services.${name}.ingress.api`, {
+            value: '"HTTPRoute"',
+            rule: "the cluster does not have the Gateway API",
+            fix: "install it and run npm run inspect, or set it to Ingress",
+          }),
+        );
   return [...problems, ...meshProblems(cluster, mesh)];
 }
 
@@ -67,8 +70,12 @@ function claimProblems(
       : classless.some(({ claims }) => claims.some(isBound))
         ? `other volumes already have a class, which cannot change: set className of the new ones to ${choices}, or make one the cluster's default and run npm run inspect`
         : `set it to ${choices}`;
-  const text = `is missing, but the cluster has no default StorageClass for the volumes of ${list(waiting)}; ${fix}`;
-  return [{ key: "quorum:storage.className", text }];
+  const details = {
+    value: null,
+    rule: `the cluster has no default StorageClass for the volumes of ${list(waiting)}`,
+    fix,
+  };
+  return [problemAt("quorum:storage.className", details)];
 }
 
 /** Settings that probably do not work as intended in the recorded cluster. */

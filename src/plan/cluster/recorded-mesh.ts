@@ -1,4 +1,4 @@
-import { list, type Problem } from "../util/index.ts";
+import { list, type Problem, problemAt } from "../util/index.ts";
 import type { ClusterRecord, RecordedIstio } from "./record.ts";
 
 /** Mesh settings that depend on cluster features. */
@@ -21,12 +21,18 @@ export function meshProblems(cluster: ClusterRecord, mesh: MeshInputs): Problem[
   const [first] = istio;
   if (mesh.mode === "install" && platform === "gke-autopilot") {
     const fix = "use Cloud Service Mesh with mode existing, or set it to off";
-    return [{ key, text: `is "install", but GKE Autopilot does not admit Istio's network plugin; ${fix}` }];
+    return [problemAt(key, { value: '"install"', rule: "GKE Autopilot does not admit Istio's network plugin", fix })];
   }
   if (mesh.mode === "off" || first === undefined) return [];
   if (mesh.mode === "install") {
     const where = first.namespace === undefined ? "" : ` in ${first.namespace}`;
-    return [{ key, text: `is "install", but the cluster already has an Istio${where}; set it to existing` }];
+    return [
+      problemAt(key, {
+        value: '"install"',
+        rule: `the cluster already has an Istio${where}`,
+        fix: "set it to existing",
+      }),
+    ];
   }
   const istiod = istiodOf(cluster, mesh);
   if (istiod === undefined) {
@@ -34,11 +40,11 @@ export function meshProblems(cluster: ClusterRecord, mesh: MeshInputs): Problem[
     const fix = revisions.length === 0 ? "remove it" : `set it to ${list(revisions, "or")}`;
     const lack =
       mesh.revision === undefined
-        ? "is missing, but the cluster's Istio has no default revision"
-        : `is "${mesh.revision}", but the cluster's Istio had no such revision at the last npm run inspect`;
-    return [{ key: "quorum:mesh.revision", text: `${lack}; ${fix}` }];
+        ? { value: null, rule: "the cluster's Istio has no default revision" }
+        : { value: `"${mesh.revision}"`, rule: "the cluster's Istio had no such revision at the last npm run inspect" };
+    return [problemAt("quorum:mesh.revision", { ...lack, fix })];
   }
-  return istiod.cni === false ? [{ key, text: `${withoutCni}, then run npm run inspect` }] : [];
+  return istiod.cni === false ? [problemAt(key, `${withoutCni}, then run npm run inspect`)] : [];
 }
 
 /**

@@ -39,9 +39,10 @@ export function clientProblems(
   return clients.flatMap(({ namespace }, index) => {
     const place = roleOfNamespace(namespace, namespaces);
     if (place === undefined) return [];
-    return oneProblem(
-      `${key}.calledFrom.${index}`,
-      `is "${namespace}", but that is quorum:namespaces.${place}, where callers declare their calls; remove it, and add calls to the caller`,
-    );
+    return oneProblem(`${key}.calledFrom.${index}`, {
+      value: `"${namespace}"`,
+      rule: `that is quorum:namespaces.${place}, where callers declare their calls`,
+      fix: "remove it, and add calls to the caller",
+    });
   });
 }

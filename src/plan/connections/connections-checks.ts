@@ -13,7 +13,7 @@ import { type Client, clientProblems } from "./client-connections.ts";
 import { type ConnectionSettings, exposedTo, type JobConnections, type ServiceConnections } from "./connections.ts";
 import { workloadEntries } from "../workloads/index.ts";
 import { platformConnections } from "./platform-connections.ts";
-import { oneProblem, type Problem } from "../util/index.ts";
+import { oneProblem, type Problem, problemAt } from "../util/index.ts";
 
 /** Context that declared connections are checked against. */
 export interface ConnectionContext {
@@ -71,17 +71,24 @@ function jobCallProblems(name: string, { call, calls }: JobConnections, declared
     ...(declared.includes(callee) ? [] : [undeclared(`${key}.call`, call, callee, { declared })]),
     ...(again < 0
       ? []
-      : [{ key: `${key}.calls.${again}`, text: `is "${callee}", but call already includes it; remove it` }]),
+      : [
+          problemAt(`${key}.calls.${again}`, {
+            value: `"${callee}"`,
+            rule: "call already includes it",
+            fix: "remove it",
+          }),
+        ]),
   ];
 }
 
 function selfProblems(name: string, { calls, kind }: CheckedService): Problem[] {
   const index = calls.map(calleeOf).indexOf(name);
   if (index < 0 || kind === "StatefulSet") return [];
-  return oneProblem(
-    `quorum:services.${name}.calls.${index}`,
-    `is "${name}", but only pods of a StatefulSet connect to each other, and a pod can always connect to itself; remove it`,
-  );
+  return oneProblem(`quorum:services.${name}.calls.${index}`, {
+    value: `"${name}"`,
+    rule: "only pods of a StatefulSet connect to each other, and a pod can always connect to itself",
+    fix: "remove it",
+  });
 }
 
 function namespaceProblems(
@@ -94,28 +101,37 @@ function namespaceProblems(
   const shown = places.length === 0 ? "empty" : `[${places.join(", ")}]`;
   const problems: Problem[] = places.flatMap((place, index) =>
     places.indexOf(place) < index
-      ? [{ key: `${key}.${index}`, text: `is "${place}", but it is already listed; remove it` }]
+      ? [problemAt(`${key}.${index}`, { value: `"${place}"`, rule: "it is already listed", fix: "remove it" })]
       : [],
   );
   if (item.expose !== undefined && !places.includes("outside")) {
-    problems.push({
-      key,
-      text: `is ${shown}, but expose makes the service available externally; add outside, or remove expose or exposedTo`,
-    });
+    problems.push(
+      problemAt(key, {
+        value: shown,
+        rule: "expose makes the service available externally",
+        fix: "add outside, or remove expose or exposedTo",
+      }),
+    );
   }
   if (item.ingress !== undefined && !places.includes("ingress")) {
-    problems.push({
-      key,
-      text: `is ${shown}, but the service has an ingress; add ingress, or remove the section ingress or exposedTo`,
-    });
+    problems.push(
+      problemAt(key, {
+        value: shown,
+        rule: "the service has an ingress",
+        fix: "add ingress, or remove the section ingress or exposedTo",
+      }),
+    );
   }
   // Only an existing controller can be outside the pod network.
   const comesFromOutside = item.ingress !== undefined && controller === "existing";
   if (item.expose === undefined && !comesFromOutside && places.includes("outside")) {
-    problems.push({
-      key,
-      text: `is ${shown}, but without expose external clients cannot connect to the service; set expose, or remove outside`,
-    });
+    problems.push(
+      problemAt(key, {
+        value: shown,
+        rule: "without expose external clients cannot connect to the service",
+        fix: "set expose, or remove outside",
+      }),
+    );
   }
   return problems;
 }
@@ -126,13 +142,14 @@ function outboundProblems(key: string, outbound: readonly OutboundSettings[], in
     const at = `${key}.outbound.${index}`;
     const own = inside.find((item) => within(subnet, item));
     if (own !== undefined) {
-      return oneProblem(
-        `${at}.subnet`,
-        `is "${subnet}", but that is within the cluster's own ${own}; add the service to calls instead, as NAME.NAMESPACE:${port} for another namespace`,
-      );
+      return oneProblem(`${at}.subnet`, {
+        value: `"${subnet}"`,
+        rule: `that is within the cluster's own ${own}`,
+        fix: `add the service to calls instead, as NAME.NAMESPACE:${port} for another namespace`,
+      });
     }
     return shown.indexOf(shown[index] ?? "") < index
-      ? [{ key: at, text: `is ${shown[index] ?? ""}, but it is already listed; remove it` }]
+      ? [problemAt(at, { value: shown[index] ?? "", rule: "it is already listed", fix: "remove it" })]
       : [];
   });
 }
@@ -140,19 +157,21 @@ function outboundProblems(key: string, outbound: readonly OutboundSettings[], in
 function repositoryProblems(subnet: string | undefined, inside: readonly string[]): Problem[] {
   const own = subnet === undefined ? undefined : inside.find((item) => within(subnet, item));
   if (own === undefined) return [];
-  return oneProblem(
-    "quorum:backup.outbound.subnet",
-    `is "${subnet ?? ""}", but that is within the cluster's own ${own}, and backups must be stored outside the cluster; set the subnet of an external repository`,
-  );
+  return oneProblem("quorum:backup.outbound.subnet", {
+    value: `"${subnet ?? ""}"`,
+    rule: `that is within the cluster's own ${own}, and backups must be stored outside the cluster`,
+    fix: "set the subnet of an external repository",
+  });
 }
 
 /** Pods are distinguished only by their label `app`. */
 function nameProblems(jobs: readonly string[], services: readonly string[], peers: readonly Peer[]): Problem[] {
   const parts = peers.filter(({ place }) => isAppNamespaceRole(place)).map(({ app }) => app);
-  const taken = (key: string, name: string, by: string): Problem => ({
-    key: `${key}.${name}`,
-    text: `is a name that is not allowed; it must differ from that of ${by}, as NetworkPolicies select pods by it`,
-  });
+  const taken = (key: string, name: string, by: string): Problem =>
+    problemAt(`${key}.${name}`, {
+      rule: "is a name that is not allowed",
+      fix: `it must differ from that of ${by}, as NetworkPolicies select pods by it`,
+    });
   return [
     ...jobs.filter((name) => services.includes(name)).map((name) => taken("quorum:jobs", name, "a service")),
     ...jobs
@@ -174,8 +193,10 @@ function manifestNameProblems(
   const names = sources.map(({ name }) => name);
   return sources.flatMap(({ name, key }, index): Problem[] => {
     if (![...others, ...parts].includes(name) && names.indexOf(name) === index) return [];
-    const text =
-      "is a name that is not allowed; it must be another than that of a service, a job, an external host or a component of the platform, and one of quorum:manifests and quorum:charts together";
-    return [{ key, text }];
+    const details = {
+      rule: "is a name that is not allowed",
+      fix: "it must be another than that of a service, a job, an external host or a component of the platform, and one of quorum:manifests and quorum:charts together",
+    };
+    return [problemAt(key, details)];
   });
 }

@@ -26,6 +26,7 @@ import {
   parseAddress,
   parseSubnet,
   type Problem,
+  problemAt,
   type Subnet,
 } from "../util/index.ts";
 import { hardeningProblems } from "./hardening/index.ts";
@@ -64,10 +65,10 @@ function memberProblems(settings: KubeadmSettings, placements: readonly Placemen
   const dedicated = names("etcd");
   const count = controlPlane.length;
   if (count === 0) {
-    return oneProblem(
-      hostsKey,
-      "has no control-plane host, but at least one is required; remove `role` or set it to control-plane for one host",
-    );
+    return oneProblem(hostsKey, {
+      rule: "has no control-plane host, but at least one is required",
+      fix: "remove `role` or set it to control-plane for one host",
+    });
   }
   // Each cluster is counted separately.
   const holders = hosts.filter(([, { role }]) => role !== "events");
@@ -82,17 +83,23 @@ function memberProblems(settings: KubeadmSettings, placements: readonly Placemen
     problems.push(...countProblems(controlPlane, "control-plane", "set role: worker for one of them or add another"));
   const serving = placements.filter(({ apiServers }) => apiServers > 0);
   if (serving.length > 1 && givenEndpoint(settings) === undefined) {
-    problems.push({
-      key: "quorum:controlPlane.endpoint",
-      text: `is missing, but with ${serving.length} control-plane hosts it must be the host:port of a load balancer or DNS name for all of them; set it, for example to k8s.example.com:${apiPort}, or set balancer.address`,
-    });
+    problems.push(
+      problemAt("quorum:controlPlane.endpoint", {
+        value: null,
+        rule: `with ${serving.length} control-plane hosts it must be the host:port of a load balancer or DNS name for all of them`,
+        fix: `set it, for example to k8s.example.com:${apiPort}, or set balancer.address`,
+      }),
+    );
   }
   const places = serving.map(({ host }) => host);
   if (settings.firstHost !== undefined && !places.includes(settings.firstHost)) {
-    problems.push({
-      key: "quorum:controlPlane.firstHost",
-      text: `is "${settings.firstHost}", but it must be a control-plane host of this stack; set it to ${list(places, "or") || "one"}`,
-    });
+    problems.push(
+      problemAt("quorum:controlPlane.firstHost", {
+        value: `"${settings.firstHost}"`,
+        rule: "it must be a control-plane host of this stack",
+        fix: `set it to ${list(places, "or") || "one"}`,
+      }),
+    );
   }
   return [...problems, ...goalProblems(settings, placements)];
 }
@@ -107,16 +114,16 @@ function countProblems(names: readonly string[], role: string, fix: string): Pro
   const are = `has ${count} ${role} hosts (${list(names)})`;
   if (count > maximumMembers) {
     const surplus = role === "control-plane" ? "set role: worker for" : "remove";
-    return oneProblem(
-      hostsKey,
-      `${are}, but etcd supports at most ${maximumMembers} voting members; ${surplus} ${count - maximumMembers} or more`,
-    );
+    return oneProblem(hostsKey, {
+      rule: `${are}, but etcd supports at most ${maximumMembers} voting members`,
+      fix: `${surplus} ${count - maximumMembers} or more`,
+    });
   }
   if (count === 2 || count % 2 === 1) return [];
-  return oneProblem(
-    hostsKey,
-    `${are}, but it must be an odd number: ${count} members tolerate the failure of ${toleranceOf(count)}, like ${count - 1}, but more can fail; ${fix}`,
-  );
+  return oneProblem(hostsKey, {
+    rule: `${are}, but it must be an odd number: ${count} members tolerate the failure of ${toleranceOf(count)}, like ${count - 1}, but more can fail`,
+    fix,
+  });
 }
 
 /** Checks the member counts that the user sets: their sum, and whether the failure of one host loses the quorum. */
@@ -124,21 +131,28 @@ function givenMemberProblems(hosts: readonly (readonly [string, HostSettings])[]
   const holders = hosts.filter(([, { etcdMembers }]) => (etcdMembers ?? 0) > 0);
   const total = holders.reduce((sum, [, { etcdMembers }]) => sum + (etcdMembers ?? 0), 0);
   if (total === 0 || total > maximumMembers || total % 2 === 0) {
-    return oneProblem(
-      hostsKey,
-      `has ${total} etcd members in total, but it must be 1, 3, 5 or 7; change etcdMembers of one host`,
-    );
+    return oneProblem(hostsKey, {
+      rule: `has ${total} etcd members in total, but it must be 1, 3, 5 or 7`,
+      fix: "change etcdMembers of one host",
+    });
   }
   return holders.flatMap(([name, { etcdMembers = 0, role }]): Problem[] => {
     const key = `${hostsKey}.${name}.etcdMembers`;
     if (role === "worker") {
-      return [{ key, text: `is ${etcdMembers}, but ${name} is a worker; set its role to control-plane or etcd` }];
+      return [
+        problemAt(key, {
+          value: etcdMembers,
+          rule: `${name} is a worker`,
+          fix: "set its role to control-plane or etcd",
+        }),
+      ];
     }
     if (holders.length === 1 || total - etcdMembers >= quorumOf(total)) return [];
-    return oneProblem(
-      key,
-      `is ${etcdMembers}, but ${etcdMembers} of ${total} members on one host lose the quorum when it fails; put all ${total} on the most reliable host, or one on each of ${total} hosts`,
-    );
+    return oneProblem(key, {
+      value: etcdMembers,
+      rule: `${etcdMembers} of ${total} members on one host lose the quorum when it fails`,
+      fix: `put all ${total} on the most reliable host, or one on each of ${total} hosts`,
+    });
   });
 }
 
@@ -146,10 +160,11 @@ function goalProblems(settings: KubeadmSettings, placements: readonly Placement[
   if (settings.goal !== "storage-redundancy") return [];
   return placements.flatMap(({ host, etcd, redundantStorage }): Problem[] => {
     if (etcd === 0 || redundantStorage) return [];
-    return oneProblem(
-      `${hostsKey}.${host}.storage`,
-      `is single, but goal storage-redundancy needs redundant storage under etcd; mirror the disk and set it to redundant, or set goal to minimal`,
-    );
+    return oneProblem(`${hostsKey}.${host}.storage`, {
+      value: "single",
+      rule: "goal storage-redundancy needs redundant storage under etcd",
+      fix: "mirror the disk and set it to redundant, or set goal to minimal",
+    });
   });
 }
 
@@ -158,28 +173,37 @@ function addressProblems(settings: KubeadmSettings): Problem[] {
   const podSubnet = parseSubnet(settings.network.podSubnet);
   const serviceSubnet = parseSubnet(settings.network.serviceSubnet);
   if (podSubnet && serviceSubnet && overlap(podSubnet, serviceSubnet)) {
-    problems.push({
-      key: "quorum:controlPlane.network.serviceSubnet",
-      text: `is ${settings.network.serviceSubnet}, but it must not overlap podSubnet ${settings.network.podSubnet}; set one of them to a separate range`,
-    });
+    problems.push(
+      problemAt("quorum:controlPlane.network.serviceSubnet", {
+        value: settings.network.serviceSubnet,
+        rule: `it must not overlap podSubnet ${settings.network.podSubnet}`,
+        fix: "set one of them to a separate range",
+      }),
+    );
   }
   const seen = new Map<string, string>();
   for (const [name, host] of byName(settings)) {
     const key = `quorum:controlPlane.hosts.${name}.address`;
     const other = claimName(seen, host.address, name);
     if (other !== undefined) {
-      problems.push({
-        key,
-        text: `is ${host.address}, but host ${other} already has that address; set a different one for each host`,
-      });
+      problems.push(
+        problemAt(key, {
+          value: host.address,
+          rule: `host ${other} already has that address`,
+          fix: "set a different one for each host",
+        }),
+      );
     }
     const address = parseAddress(host.address);
     for (const [subnetName, subnet] of [["podSubnet", podSubnet] as const, ["serviceSubnet", serviceSubnet] as const]) {
       if (address !== undefined && subnet && contains(subnet, address)) {
-        problems.push({
-          key,
-          text: `is ${host.address}, but it must be outside ${subnetName} ${formatSubnet(subnet)}; set network.${subnetName} to a range that no machine uses`,
-        });
+        problems.push(
+          problemAt(key, {
+            value: host.address,
+            rule: `it must be outside ${subnetName} ${formatSubnet(subnet)}`,
+            fix: `set network.${subnetName} to a range that no machine uses`,
+          }),
+        );
       }
     }
   }
@@ -192,10 +216,11 @@ function podSubnetProblems(settings: KubeadmSettings): Problem[] {
   const names = Object.keys(settings.hosts);
   const slots = slotsOf(whole);
   if (slots < names.length) {
-    return oneProblem(
-      "quorum:controlPlane.network.podSubnet",
-      `is ${settings.network.podSubnet}, but it must fit a /${hostSubnetPrefix} for each of ${names.length} hosts and fits ${slots}; set a larger range, for example 10.244.0.0/16`,
-    );
+    return oneProblem("quorum:controlPlane.network.podSubnet", {
+      value: settings.network.podSubnet,
+      rule: `it must fit a /${hostSubnetPrefix} for each of ${names.length} hosts and fits ${slots}`,
+      fix: "set a larger range, for example 10.244.0.0/16",
+    });
   }
   const problems: Problem[] = [];
   const taken: { name: string; subnet: Subnet }[] = [];
@@ -203,18 +228,24 @@ function podSubnetProblems(settings: KubeadmSettings): Problem[] {
     const key = `quorum:controlPlane.hosts.${name}.podSubnet`;
     const subnet = podSubnetOf(host, whole);
     if (subnet === undefined) continue;
-    const is = `is ${formatSubnet(subnet)}${host.podSubnet === undefined ? " (from the address)" : ""}`;
+    const value = `${formatSubnet(subnet)}${host.podSubnet === undefined ? " (from the address)" : ""}`;
     const clash = taken.find((other) => overlap(other.subnet, subnet));
     if (!contains(whole, subnet.base) || subnet.prefix < whole.prefix) {
-      problems.push({
-        key,
-        text: `${is}, but it must be inside network.podSubnet ${formatSubnet(whole)}; set a part of it`,
-      });
+      problems.push(
+        problemAt(key, {
+          value,
+          rule: `it must be inside network.podSubnet ${formatSubnet(whole)}`,
+          fix: "set a part of it",
+        }),
+      );
     } else if (clash !== undefined) {
-      problems.push({
-        key,
-        text: `${is}, but host ${clash.name} has ${formatSubnet(clash.subnet)}; set podSubnet of one of them to a free /${hostSubnetPrefix} of ${formatSubnet(whole)}`,
-      });
+      problems.push(
+        problemAt(key, {
+          value,
+          rule: `host ${clash.name} has ${formatSubnet(clash.subnet)}`,
+          fix: `set podSubnet of one of them to a free /${hostSubnetPrefix} of ${formatSubnet(whole)}`,
+        }),
+      );
     }
     taken.push({ name, subnet });
   }

@@ -1,7 +1,7 @@
 import { compareCluster } from "./cluster-differences.ts";
 import type { StepContext } from "./layout/index.ts";
 import { endpointHost, type ControlPlaneStatus } from "./operations/index.ts";
-import { oneProblem, type Problem } from "../util/index.ts";
+import { oneProblem, type Problem, problemAt } from "../util/index.ts";
 
 const key = "quorum:controlPlane";
 
@@ -15,11 +15,18 @@ export function endpointProblems(
   const unready = plan.hosts.flatMap(({ name }): Problem[] => {
     const node = found.nodes.find((item) => item.name === name);
     if (node?.ready === true || differences.some(({ host }) => host === name)) return [];
-    const text =
+    const details =
       node === undefined
-        ? "is not in the cluster yet, but the endpoint changes first; remove it, and add it afterwards"
-        : `is not Ready, and would keep ${previous}; start it, or set the endpoint back and replace or remove the host`;
-    return [{ key: `${key}.hosts.${name}`, text }];
+        ? {
+            value: "not in the cluster yet",
+            rule: "the endpoint changes first",
+            fix: "remove it, and add it afterwards",
+          }
+        : {
+            rule: `is not Ready, and would keep ${previous}`,
+            fix: "start it, or set the endpoint back and replace or remove the host",
+          };
+    return [problemAt(`${key}.hosts.${name}`, details)];
   });
   const name = endpointHost(previous);
   const certified = [
@@ -27,16 +34,15 @@ export function endpointProblems(
     ...plan.hosts.flatMap(({ role, address }) => (role === "control-plane" ? [address] : [])),
   ];
   return [
-    ...differences.map(({ host, what }) => ({
-      key: `${key}.hosts.${host}:`,
-      text: `${what}; change only the endpoint now, and the rest afterwards`,
-    })),
+    ...differences.map(({ host, what }) =>
+      problemAt(`${key}.hosts.${host}:`, { rule: what, fix: "change only the endpoint now, and the rest afterwards" }),
+    ),
     ...unready,
     ...(certified.includes(name)
       ? []
-      : oneProblem(
-          `${key}.certSans`,
-          `does not have ${name}, but clients use that until they have the new endpoint; add it, and remove it once none does`,
-        )),
+      : oneProblem(`${key}.certSans`, {
+          rule: `does not have ${name}, but clients use that until they have the new endpoint`,
+          fix: "add it, and remove it once none does",
+        })),
   ];
 }

@@ -2,7 +2,7 @@ import { compareCluster, fixedSettings, type HostDifference } from "./cluster-di
 import { type ControlPlaneStatus, machinesOf, upgradeOutline, versionProblems } from "./operations/index.ts";
 import type { ControlPlanePlan, EtcdCluster } from "./layout/index.ts";
 import { type MemberChange, type MemberStep, type OperationOutline, planMemberChange } from "./members/index.ts";
-import { list, type Problem, suggestion } from "../util/index.ts";
+import { list, type Problem, problemAt, suggestion } from "../util/index.ts";
 
 /** The changes from one plan of a control plane to another. */
 export interface PlanChange {
@@ -132,8 +132,8 @@ function factsOf({ quorum, tolerance, kubernetesVersion, endpoint }: ControlPlan
 }
 
 function unknownHost(name: string, known: readonly string[]): Problem {
-  return {
-    key: "--dead",
-    text: `contains "${name}", but it must be a host of the previous plan; ${suggestion(name, known, `use one of ${list(known, "or")}`)}`,
-  };
+  return problemAt("--dead", {
+    rule: `contains "${name}", but it must be a host of the previous plan`,
+    fix: suggestion(name, known, `use one of ${list(known, "or")}`),
+  });
 }

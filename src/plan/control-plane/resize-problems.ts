@@ -7,7 +7,7 @@ import {
   movedHosts,
   type DrainBlockers,
 } from "./operations/index.ts";
-import { list, oneProblem, type Problem } from "../util/index.ts";
+import { list, oneProblem, type Problem, problemAt } from "../util/index.ts";
 
 const key = "quorum:controlPlane.hosts";
 
@@ -22,19 +22,21 @@ export function resizeProblems(
   const moved = movedHosts(plan, found).map(({ name }) => name);
   const differences = compareCluster(plan, found).filter(({ blocks, resizes }) => blocks && !resizes);
   return [
-    ...differences.map(({ host, what, way }) => ({ key: `${key}.${host}:`, text: `${what}; ${way}` })),
+    ...differences.map(({ host, what, way }) => problemAt(`${key}.${host}:`, { rule: what, fix: way })),
     ...firstHostProblems(plan, found, moved),
-    ...found.alarms.map((alarm) => ({
-      key: "etcd",
-      text: `has the alarm ${alarm}, so it accepts no writes; see docs/runbooks/etcd-quota.md`,
-    })),
+    ...found.alarms.map((alarm) =>
+      problemAt("etcd", {
+        rule: `has the alarm ${alarm}, so it accepts no writes`,
+        fix: "see docs/runbooks/etcd-quota.md",
+      }),
+    ),
     ...deadProblems(plan, found, dead),
     ...leaving.flatMap(({ name, down }) =>
       down && !dead.includes(name)
-        ? oneProblem(
-            `${key}.${name}`,
-            `is not in the file, and the host is down; start it, or add --dead ${name} if it never starts again with its disks`,
-          )
+        ? oneProblem(`${key}.${name}`, {
+            rule: "is not in the file, and the host is down",
+            fix: `start it, or add --dead ${name} if it never starts again with its disks`,
+          })
         : [],
     ),
     ...stayingProblems(plan, found, new Set([...differences.map(({ host }) => host), ...moved])),
@@ -60,7 +62,7 @@ function firstHostProblems(
       ? "keep one of the present control-plane hosts until others have joined"
       : `set it to ${list(others, "or")}`;
   const reason = moved.includes(first.name) ? "whose address has changed" : "which is not in the cluster yet";
-  return [{ key: "quorum:controlPlane.firstHost", text: `is ${first.name}, ${reason}; ${way}` }];
+  return [problemAt("quorum:controlPlane.firstHost", { rule: `is ${first.name}, ${reason}`, fix: way })];
 }
 
 function deadProblems(plan: ControlPlanePlan, found: ControlPlaneStatus, dead: readonly string[]): Problem[] {
@@ -69,14 +71,14 @@ function deadProblems(plan: ControlPlanePlan, found: ControlPlaneStatus, dead: r
   return dead.flatMap((name) => {
     const host = leaving.find((item) => item.name === name);
     if (planned.has(name))
-      return oneProblem(
-        "--dead",
-        `lists ${name}, but it is in the stack file; run \`npm run control-plane -- replace ${name}\``,
-      );
+      return oneProblem("--dead", {
+        rule: `lists ${name}, but it is in the stack file`,
+        fix: `run \`npm run control-plane -- replace ${name}\``,
+      });
     // An interrupted run may have removed it already.
     return host?.down !== false
       ? []
-      : [{ key: "--dead", text: `lists ${name}, but that host responds; omit it, or turn the host off` }];
+      : [problemAt("--dead", { rule: `lists ${name}, but that host responds`, fix: "omit it, or turn the host off" })];
   });
 }
 
@@ -93,21 +95,24 @@ function stayingProblems(
   );
   const unready = nodes.filter(({ name, ready }) => planned.has(name) && !ready && !underWay(name));
   const down = [...new Set([...silent.map(({ host }) => host), ...unready.map(({ name }) => name)])];
-  return down.map((name) => ({
-    key: `${key}.${name}`,
-    text: `is ${silent.some(({ host }) => host === name) ? "a host whose etcd member is down" : "not Ready"}; start it, or run \`npm run control-plane -- replace ${name}\``,
-  }));
+  return down.map((name) =>
+    problemAt(`${key}.${name}`, {
+      rule: `is ${silent.some(({ host }) => host === name) ? "a host whose etcd member is down" : "not Ready"}`,
+      fix: `start it, or run \`npm run control-plane -- replace ${name}\``,
+    }),
+  );
 }
 
 function residentProblems({ volumes, blocked }: DrainBlockers): Problem[] {
   return [
-    ...volumes.map(({ node, claim, size }) => ({
-      key: `${key}.${node}`,
-      text: `has the volume of ${claim} (${size}) on its disk, and its pods cannot start elsewhere without it; move its data first (docs/control-plane-operations.md#volumes-on-a-host-that-leaves), or delete the claim with --volumes abandon`,
-    })),
-    ...blocked.map(({ node, reason }) => ({
-      key: `${key}.${node}`,
-      text: `has pods that cannot be evicted (docs/runbooks/drain-blocked.md): ${reason}`,
-    })),
+    ...volumes.map(({ node, claim, size }) =>
+      problemAt(`${key}.${node}`, {
+        rule: `has the volume of ${claim} (${size}) on its disk, and its pods cannot start elsewhere without it`,
+        fix: "move its data first (docs/control-plane-operations.md#volumes-on-a-host-that-leaves), or delete the claim with --volumes abandon",
+      }),
+    ),
+    ...blocked.map(({ node, reason }) =>
+      problemAt(`${key}.${node}`, `has pods that cannot be evicted (docs/runbooks/drain-blocked.md): ${reason}`),
+    ),
   ];
 }

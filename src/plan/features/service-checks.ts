@@ -1,6 +1,6 @@
 import { imageNameProblem, type ImageSources } from "../images/index.ts";
 import { imagesByKey } from "../workloads/index.ts";
-import { claimName, type Problem } from "../util/index.ts";
+import { claimName, type Problem, problemAt } from "../util/index.ts";
 import type { ServiceKeys, Slice } from "../../config/schema/slice.ts";
 
 /** The external address and ports of a Service. */
@@ -61,10 +61,13 @@ function exposureProblems(
       const place = listenerOf({ ...expose, port }, oneAddress, protocol);
       const other = claimName(taken, place, key);
       if (other !== undefined) {
-        problems.push({
-          key: `${key}.${at}`,
-          text: `is ${port}, but ${other} already has that port; set another${oneAddress ? "" : ", or different hostnames"}`,
-        });
+        problems.push(
+          problemAt(`${key}.${at}`, {
+            value: port,
+            rule: `${other} already has that port`,
+            fix: `set another${oneAddress ? "" : ", or different hostnames"}`,
+          }),
+        );
       }
     }
   }

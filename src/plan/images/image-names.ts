@@ -1,4 +1,4 @@
-import { list, type Problem } from "../util/index.ts";
+import { list, type Problem, problemAt } from "../util/index.ts";
 import { type ImageCatalog, imageReference, mirrorRepository } from "./images.ts";
 import { fullName, parseImage } from "./parse-image.ts";
 import { hasDigest, isTrusted } from "./trusted-images.ts";
@@ -64,24 +64,27 @@ export function imageNameProblem(key: string, image: string, sources: ImageSourc
   const { tag, digest } = parseImage(image) ?? {};
   if (catalog[image] === undefined && tag === undefined && digest === undefined) {
     const names = list(builds, "or") || "none yet";
-    return {
-      key,
-      text: `is "${image}", but it must be one of quorum:images.builds (${names}), a name of data/images.yaml or an image with its tag or digest, such as postgres:18; add it there or use another`,
-    };
+    return problemAt(key, {
+      value: `"${image}"`,
+      rule: `it must be one of quorum:images.builds (${names}), a name of data/images.yaml or an image with its tag or digest, such as postgres:18`,
+      fix: "add it there or use another",
+    });
   }
   const full = thirdPartyImage(image, sources) ?? image;
   if (trusted !== undefined && !isTrusted(full, trusted)) {
-    return {
-      key,
-      text: `is "${image}", but images must come from ${list(trusted, "or")} (quorum:images.trusted); add its registry there or use another image`,
-    };
+    return problemAt(key, {
+      value: `"${image}"`,
+      rule: `images must come from ${list(trusted, "or")} (quorum:images.trusted)`,
+      fix: "add its registry there or use another image",
+    });
   }
   // Images of data/images.yaml without a known digest are referenced by tag; admission allows exactly those tags.
   if (digests === "required" && catalog[image] === undefined && !hasDigest(full)) {
-    return {
-      key,
-      text: `is "${image}", but quorum:images.digests requires a digest, which ${full} does not have; add it with npm run pull, or set images.digests to allowed`,
-    };
+    return problemAt(key, {
+      value: `"${image}"`,
+      rule: `quorum:images.digests requires a digest, which ${full} does not have`,
+      fix: "add it with npm run pull, or set images.digests to allowed",
+    });
   }
   return undefined;
 }

@@ -1,4 +1,4 @@
-import type { Problem } from "../util/index.ts";
+import { type Problem, problemAt } from "../util/index.ts";
 import {
   basicAuthAnnotations,
   ingressPath,
@@ -45,6 +45,6 @@ export function annotationProblems(service: string, item: AnnotatedService, patt
   return Object.keys(annotations).flatMap((name): Problem[] => {
     const found = taken.find(([own]) => Object.hasOwn(own, name));
     if (found === undefined) return [];
-    return [{ key: `${key}.annotations.${name}`, text: `is set, but ${found[1]}; remove it` }];
+    return [problemAt(`${key}.annotations.${name}`, { value: "set", rule: found[1], fix: "remove it" })];
   });
 }

@@ -11,7 +11,7 @@ import {
   tlsSecretName,
 } from "./ingress.ts";
 import { type IngressPorts, platformParts } from "../catalog/index.ts";
-import { claimName, oneProblem, type Problem } from "../util/index.ts";
+import { claimName, type Explanation, oneProblem, type Problem, problemAt } from "../util/index.ts";
 import { ignoredProtection } from "./traefik-annotations.ts";
 
 interface CheckedService extends Slice<ServiceKeys, "headless" | "affinitySeconds?"> {
@@ -86,18 +86,26 @@ function firstOfEach(problems: readonly Problem[]): Problem[] {
 function controllerProblems({ ingress }: IngressConfig): Problem[] {
   const { controllerNamespace, controllerNetwork, migrateFrom } = ingress;
   if (migrateFrom !== undefined && ingress.controller !== "traefik") {
-    const text = `is "${migrateFrom}", but only quorum:ingress.controller traefik replaces another controller; set that, or remove this`;
-    return [{ key: "quorum:ingress.migrateFrom", text }];
+    const details = {
+      value: `"${migrateFrom}"`,
+      rule: "only quorum:ingress.controller traefik replaces another controller",
+      fix: "set that, or remove this",
+    };
+    return [problemAt("quorum:ingress.migrateFrom", details)];
   }
   if (ingress.controller === "existing") {
     if (controllerNamespace === undefined || controllerNetwork !== "outside") return [];
-    const text = `is "${controllerNamespace}", but controllerNetwork is outside, whose connections belong to no namespace; remove one of them`;
-    return [{ key: "quorum:ingress.controllerNamespace", text }];
+    const details = {
+      value: `"${controllerNamespace}"`,
+      rule: "controllerNetwork is outside, whose connections belong to no namespace",
+      fix: "remove one of them",
+    };
+    return [problemAt("quorum:ingress.controllerNamespace", details)];
   }
   const problems: Problem[] = [];
   const { httpPort, httpsPort } = ingress.expose;
   const refuse = (key: string, actual: string, text: string) =>
-    problems.push({ key: `quorum:ingress.${key}`, text: `is ${actual}, but ${text}` });
+    problems.push(problemAt(`quorum:ingress.${key}`, { value: actual, rule: text }));
   const ofExisting = {
     controllerNamespace,
     ...(migrateFrom === undefined && { controllerNetwork }),
@@ -121,39 +129,51 @@ function serviceProblems(name: string, item: Entry[1], { services, ingress }: In
   const key = `quorum:services.${name}.ingress`;
   const ours = ingress.controller !== "existing";
   if (ingress.controller === "istio" && item.annotations !== undefined) {
-    const text = "is set, but a gateway of the mesh does not support it; remove it";
-    problems.push({ key: `${key}.annotations`, text });
+    const details = { value: "set", rule: "a gateway of the mesh does not support it", fix: "remove it" };
+    problems.push(problemAt(`${key}.annotations`, details));
   }
   if (services[name]?.headless) {
-    problems.push({
-      key: `quorum:services.${name}.headless`,
-      text: "is true, but ingress needs a Service with a cluster IP; remove one of them",
-    });
+    problems.push(
+      problemAt(`quorum:services.${name}.headless`, {
+        value: "true",
+        rule: "ingress needs a Service with a cluster IP",
+        fix: "remove one of them",
+      }),
+    );
   }
   if (item.api === "HTTPRoute") {
     if (item.basicAuth !== undefined) {
-      problems.push({
-        key: `${key}.basicAuth`,
-        text: "is set, but an HTTPRoute does not support basic authentication; remove it, or use api: Ingress",
-      });
+      problems.push(
+        problemAt(`${key}.basicAuth`, {
+          value: "set",
+          rule: "an HTTPRoute does not support basic authentication",
+          fix: "remove it, or use api: Ingress",
+        }),
+      );
     }
     for (const field of ours ? [] : (["secretName", "issuer"] as const)) {
       const value = item.tls?.[field];
       if (value === undefined) continue;
-      problems.push({
-        key: `${key}.tls.${field}`,
-        text: `is "${value}", but an existing Gateway manages its own certificates; set tls to {}`,
-      });
+      problems.push(
+        problemAt(`${key}.tls.${field}`, {
+          value: `"${value}"`,
+          rule: "an existing Gateway manages its own certificates",
+          fix: "set tls to {}",
+        }),
+      );
     }
     return problems;
   }
   for (const field of ours || ingress.annotations === "nginx" ? [] : (["basicAuth", "rewritePath"] as const)) {
     const value = item[field];
     if (value === undefined) continue;
-    problems.push({
-      key: `${key}.${field}`,
-      text: `is ${typeof value === "string" ? `"${value}"` : "set"}, but an Ingress needs annotations for it, which not every controller supports; set quorum:ingress.annotations to nginx if the controller supports those of nginx, or remove it`,
-    });
+    problems.push(
+      problemAt(`${key}.${field}`, {
+        value: typeof value === "string" ? `"${value}"` : "set",
+        rule: "an Ingress needs annotations for it, which not every controller supports",
+        fix: "set quorum:ingress.annotations to nginx if the controller supports those of nginx, or remove it",
+      }),
+    );
   }
   return [
     ...problems,
@@ -171,10 +191,11 @@ function grpcProblems(
   if (protocol !== "grpc" || controller !== "existing" || annotations === "nginx") return [];
   const fix =
     "set quorum:ingress.annotations to nginx if the controller supports those of nginx, or use api: HTTPRoute";
-  return oneProblem(
-    key,
-    `is "grpc", but an Ingress needs annotations for it, and other controllers would use HTTP/1.1 for the service; ${fix}`,
-  );
+  return oneProblem(key, {
+    value: '"grpc"',
+    rule: "an Ingress needs annotations for it, and other controllers would use HTTP/1.1 for the service",
+    fix,
+  });
 }
 
 /**
@@ -190,31 +211,38 @@ export function tlsPortProblem(
   otherwise = "",
 ): Problem[] {
   if (controller === "existing" || tls === undefined || expose.httpsPort === redirectPort) return [];
-  return oneProblem(
-    `${key}.tls`,
-    `is set, but requests without TLS are redirected to port ${redirectPort}, and quorum:ingress.expose.httpsPort is ${expose.httpsPort}; set that to ${redirectPort}${otherwise}`,
-  );
+  return oneProblem(`${key}.tls`, {
+    value: "set",
+    rule: `requests without TLS are redirected to port ${redirectPort}, and quorum:ingress.expose.httpsPort is ${expose.httpsPort}`,
+    fix: `set that to ${redirectPort}${otherwise}`,
+  });
 }
 
 /** No message shows a password. */
 function userProblems(key: string, users: Readonly<Record<string, string>> | undefined): Problem[] {
   if (users === undefined) return [];
   const names = Object.entries(users);
-  if (names.length === 0) return [{ key, text: "is empty, which would deny all requests; add a user, or remove it" }];
+  if (names.length === 0)
+    return [problemAt(key, { rule: "is empty, which would deny all requests", fix: "add a user, or remove it" })];
   return names.flatMap(([user, password]): Problem[] => {
     const bytes = Buffer.byteLength(password);
     const problems: Problem[] = [];
     if (!/^[^\s:#][^\s:]*$/.test(user)) {
-      problems.push({
-        key: `${key}.${user}`,
-        text: "is a name with a colon, a space or a leading #, which have a special meaning; set another",
-      });
+      problems.push(
+        problemAt(`${key}.${user}`, {
+          rule: "is a name with a colon, a space or a leading #, which have a special meaning",
+          fix: "set another",
+        }),
+      );
     }
     if (bytes === 0 || bytes > longestPasswordBytes) {
-      problems.push({
-        key: `${key}.${user}`,
-        text: `is a password of ${bytes} bytes, but it must have 1 to ${longestPasswordBytes}; set another`,
-      });
+      problems.push(
+        problemAt(`${key}.${user}`, {
+          value: `a password of ${bytes} bytes`,
+          rule: `it must have 1 to ${longestPasswordBytes}`,
+          fix: "set another",
+        }),
+      );
     }
     return problems;
   });
@@ -229,12 +257,16 @@ function certificateProblems(entries: readonly NamedEntry[]): Problem[] {
     const key = `quorum:services.${name}.ingress.tls`;
     const [secret, desired] = [tlsSecretName(name, ingress), tlsSecretName(other, before)];
     if (secret !== desired) {
-      const text = `is "${secret}", but ${ingress.hostname} already has the certificate "${desired}" in quorum:services.${other}; set it to that`;
-      return [{ key: `${key}.secretName`, text }];
+      const details = {
+        value: `"${secret}"`,
+        rule: `${ingress.hostname} already has the certificate "${desired}" in quorum:services.${other}`,
+        fix: "set it to that",
+      };
+      return [problemAt(`${key}.secretName`, details)];
     }
     return ingress.tls.issuer === before.tls?.issuer
       ? []
-      : [{ key: `${key}.issuer`, text: differs(ingress.tls.issuer, `quorum:services.${other}`, before.tls?.issuer) }];
+      : [problemAt(`${key}.issuer`, differs(ingress.tls.issuer, `quorum:services.${other}`, before.tls?.issuer))];
   });
 }
 
@@ -251,8 +283,11 @@ function issuerProblems(entries: readonly NamedEntry[]): Problem[] {
     const [issuer, desired] = [ingress.tls.issuer, before.tls?.issuer];
     if (issuer === desired || ingress.hostname === before.hostname) return [];
     const has = desired === undefined ? "has none" : `has "${desired}"`;
-    const text = `${issuer === undefined ? "is missing" : `is "${issuer}"`}, but quorum:services.${other} ${has} for the same Secret, ${secret}; remove secretName, so that each has its own Secret`;
-    return [{ key: `quorum:services.${name}.ingress.tls.issuer`, text }];
+    const details = {
+      rule: `${issuer === undefined ? "is missing" : `is "${issuer}"`}, but quorum:services.${other} ${has} for the same Secret, ${secret}`,
+      fix: "remove secretName, so that each has its own Secret",
+    };
+    return [problemAt(`quorum:services.${name}.ingress.tls.issuer`, details)];
   });
 }
 
@@ -267,10 +302,11 @@ function mixedCertificateProblems(entries: readonly NamedEntry[]): Problem[] {
         item.api === "Ingress" && item.hostname !== ingress.hostname && tlsSecretName(service, item) === secret,
     );
     if (other === undefined) return [];
-    return oneProblem(
-      `quorum:services.${name}.ingress.tls.secretName`,
-      `is "${secret}", but that of the Ingress of quorum:services.${other[0]} is the same, and no certificate has the names of both kinds; remove it, or set both api to the same`,
-    );
+    return oneProblem(`quorum:services.${name}.ingress.tls.secretName`, {
+      value: `"${secret}"`,
+      rule: `that of the Ingress of quorum:services.${other[0]} is the same, and no certificate has the names of both kinds`,
+      fix: "remove it, or set both api to the same",
+    });
   });
 }
 
@@ -280,8 +316,12 @@ function gatewayProblems(entries: readonly NamedEntry[], { ingress }: IngressCon
   if (first === undefined) return [];
   if (ingress.controller === "existing") {
     if (ingress.gateway.namespace !== undefined) return [];
-    const text = `is missing, but quorum:services.${first[0]}.ingress is an HTTPRoute, which needs the Gateway of the existing controller; set it, and quorum:ingress.gateway.name`;
-    return [{ key: "quorum:ingress.gateway.namespace", text }];
+    const details = {
+      value: null,
+      rule: `quorum:services.${first[0]}.ingress is an HTTPRoute, which needs the Gateway of the existing controller`,
+      fix: "set it, and quorum:ingress.gateway.name",
+    };
+    return [problemAt("quorum:ingress.gateway.namespace", details)];
   }
   const secure = routes.filter(([, { tls }]) => tls !== undefined);
   const issuer = secure[0]?.[1].tls?.issuer;
@@ -297,22 +337,25 @@ function gatewayProblems(entries: readonly NamedEntry[], { ingress }: IngressCon
           )),
       ...(httpsListener(hostname).length <= longestListener
         ? []
-        : oneProblem(
-            `quorum:services.${name}.ingress.hostname`,
-            `has ${hostname.length} characters, but with TLS on a Gateway the maximum is ${hostname.length - httpsListener(hostname).length + longestListener}; set a shorter one, or use api: Ingress`,
-          )),
+        : oneProblem(`quorum:services.${name}.ingress.hostname`, {
+            rule: `has ${hostname.length} characters, but with TLS on a Gateway the maximum is ${hostname.length - httpsListener(hostname).length + longestListener}`,
+            fix: "set a shorter one, or use api: Ingress",
+          })),
     ]),
     ...(hostnames.size < maxListeners
       ? []
-      : oneProblem(
-          "quorum:ingress.gateway",
-          `has ${hostnames.size} hostnames with TLS, but a Gateway supports ${maxListeners - 1}; use api: Ingress for some`,
-        )),
+      : oneProblem("quorum:ingress.gateway", {
+          rule: `has ${hostnames.size} hostnames with TLS, but a Gateway supports ${maxListeners - 1}`,
+          fix: "use api: Ingress for some",
+        })),
   ];
 }
 
-function differs(actual: string | undefined, other: string, desired: string | undefined): string {
+function differs(actual: string | undefined, other: string, desired: string | undefined): Explanation {
   const has = desired === undefined ? "has none" : `has "${desired}"`;
   const fix = desired === undefined ? "remove it, or set both to the same" : "set both to the same";
-  return `${actual === undefined ? "is missing" : `is "${actual}"`}, but ${other} ${has}, and one issuer signs the certificates of both; ${fix}`;
+  return {
+    rule: `${actual === undefined ? "is missing" : `is "${actual}"`}, but ${other} ${has}, and one issuer signs the certificates of both`,
+    fix,
+  };
 }

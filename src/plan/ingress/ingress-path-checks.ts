@@ -21,10 +21,11 @@ function samePathProblems(entries: readonly Entry[]): Problem[] {
     const place = `${hostname}${directory(path)}`;
     const other = claimName(taken, place, name);
     if (other === undefined) return [];
-    return oneProblem(
-      `quorum:services.${name}.ingress.path`,
-      `is "${path}", but quorum:services.${other}.ingress already has that path of ${hostname}; set another, or another hostname`,
-    );
+    return oneProblem(`quorum:services.${name}.ingress.path`, {
+      value: `"${path}"`,
+      rule: `quorum:services.${other}.ingress already has that path of ${hostname}`,
+      fix: "set another, or another hostname",
+    });
   });
 }
 
@@ -44,10 +45,11 @@ function mixedKindProblems(entries: readonly Entry[]): Problem[] {
     );
     if (above === undefined) return [];
     const [other, { path }] = above;
-    return oneProblem(
-      `quorum:services.${name}.ingress.api`,
-      `is "Ingress", but quorum:services.${other}.ingress is an HTTPRoute for ${path}, which would get all requests for ${item.path} too; set both to the same`,
-    );
+    return oneProblem(`quorum:services.${name}.ingress.api`, {
+      value: '"Ingress"',
+      rule: `quorum:services.${other}.ingress is an HTTPRoute for ${path}, which would get all requests for ${item.path} too`,
+      fix: "set both to the same",
+    });
   });
 }
 
@@ -66,10 +68,11 @@ function wildcardProblems(entries: readonly Entry[]): Problem[] {
     if (below === undefined || (path === "/" && rewritePath === undefined)) return [];
     const [other, { hostname: exact }] = below;
     const [field, value] = rewritePath === undefined ? ["path", path] : ["rewritePath", rewritePath];
-    return oneProblem(
-      `quorum:services.${name}.ingress.${field}`,
-      `is "${value}", but ${hostname} also matches ${exact}, which belongs to quorum:services.${other}; remove it, or set a hostname without overlap`,
-    );
+    return oneProblem(`quorum:services.${name}.ingress.${field}`, {
+      value: `"${value}"`,
+      rule: `${hostname} also matches ${exact}, which belongs to quorum:services.${other}`,
+      fix: "remove it, or set a hostname without overlap",
+    });
   });
 }
 

@@ -1,4 +1,4 @@
-import { didYouMean, type Problem } from "../util/index.ts";
+import { didYouMean, type Problem, problemAt } from "../util/index.ts";
 import type { IngressSettings } from "./ingress.ts";
 
 /** Parts of an Ingress or an HTTPRoute that its annotations are checked against. */
@@ -81,10 +81,13 @@ function ignoredAnnotations({ api, annotations = {} }: AnnotatedRoute): Ignored[
 export function ignoredProtection(key: string, route: AnnotatedRoute): Problem[] {
   return ignoredAnnotations(route)
     .filter(({ protects }) => protects)
-    .map(({ name, fix }) => ({
-      key: `${key}.${name}`,
-      text: `is set, but the stack's Traefik ignores it, so it protects nothing; ${fix}`,
-    }));
+    .map(({ name, fix }) =>
+      problemAt(`${key}.${name}`, {
+        value: "set",
+        rule: "the stack's Traefik ignores it, so it protects nothing",
+        fix,
+      }),
+    );
 }
 
 /** Settings of a configuration that determine which annotations Traefik gets. */

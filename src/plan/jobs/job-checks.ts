@@ -1,5 +1,5 @@
 import type { Call } from "../calls/index.ts";
-import { oneProblem, type Problem, problemsBelow, suggestion } from "../util/index.ts";
+import { oneProblem, type Problem, problemAt, problemsBelow, suggestion } from "../util/index.ts";
 import { imageNameProblem, type ImageSources } from "../images/index.ts";
 import {
   callsWithoutPort,
@@ -86,11 +86,17 @@ function orderProblems(
   services: Readonly<Record<string, unknown>>,
 ): Problem[] {
   if (before.length > 0 && schedule !== undefined)
-    return [{ key: `${key}.before`, text: "is set, but services cannot wait for a schedule; remove one of them" }];
+    return [
+      problemAt(`${key}.before`, {
+        value: "set",
+        rule: "services cannot wait for a schedule",
+        fix: "remove one of them",
+      }),
+    ];
   return before.flatMap((service, index) => {
     if (Object.hasOwn(services, service)) return [];
     const fix = suggestion(service, Object.keys(services), "declare it in quorum:services");
-    return [{ key: `${key}.before.${index}`, text: `is "${service}", but there is no such service; ${fix}` }];
+    return [problemAt(`${key}.before.${index}`, { value: `"${service}"`, rule: "there is no such service", fix })];
   });
 }
 
@@ -99,8 +105,11 @@ function circleProblems(jobs: Readonly<Record<string, CheckedJob>>, services: re
     startOrder(services, jobs);
     return [];
   } catch (error) {
-    const text = `have services and jobs that wait for each other (${(error as Error).message}); remove a call, or an entry of before`;
-    return [{ key: "quorum:jobs", text }];
+    const details = {
+      rule: `have services and jobs that wait for each other (${(error as Error).message})`,
+      fix: "remove a call, or an entry of before",
+    };
+    return [problemAt("quorum:jobs", details)];
   }
 }
 
@@ -109,39 +118,46 @@ function secretNameProblems(name: string, { secrets }: CheckedJob, generated: Ge
   const secret = workloadNames(name).secretEnv;
   if (Object.keys(secrets.env).length === 0 || generated[secret]?.namespace !== "apps") return [];
   const owner = `quorum:security.generatedSecrets.${secret}`;
-  return oneProblem(
-    `quorum:jobs.${name}`,
-    `is a name that is not allowed: its Secret ${secret} is that of ${owner} too; give one of them another name`,
-  );
+  return oneProblem(`quorum:jobs.${name}`, {
+    rule: `is a name that is not allowed: its Secret ${secret} is that of ${owner} too`,
+    fix: "give one of them another name",
+  });
 }
 
 function indexProblems(key: string, { completions, completionMode }: CheckedJob): Problem[] {
   if (completionMode !== "Indexed" || completions !== undefined) return [];
-  const text = "is Indexed, which needs the number of indexes; set completions";
-  return [{ key: `${key}.completionMode`, text }];
+  const details = { rule: "is Indexed, which needs the number of indexes", fix: "set completions" };
+  return [problemAt(`${key}.completionMode`, details)];
 }
 
 function kindProblems(key: string, { call, image }: CheckedJob, given: readonly string[]): Problem[] {
   if (call !== undefined && image !== undefined) {
-    return [{ key: `${key}.image`, text: `is "${image}", but call is also set; remove one of them` }];
+    return [problemAt(`${key}.image`, { value: `"${image}"`, rule: "call is also set", fix: "remove one of them" })];
   }
   if (call === undefined && image === undefined) {
-    return [{ key, text: "has neither call nor image, but must have one of them; set call or image" }];
+    return [
+      problemAt(key, { rule: "has neither call nor image, but must have one of them", fix: "set call or image" }),
+    ];
   }
   const [unused, other] = call === undefined ? [callKeys, "call"] : [imageKeys, "image"];
   return unused
     .filter((name) => given.includes(name))
-    .map((name) => ({ key: `${key}.${name}`, text: `is set, but has no effect without ${other}; remove it` }));
+    .map((name) =>
+      problemAt(`${key}.${name}`, { value: "set", rule: `has no effect without ${other}`, fix: "remove it" }),
+    );
 }
 
 function scheduleProblems(key: string, { schedule, timeZone }: CheckedJob, given: readonly string[]): Problem[] {
   if (schedule === undefined) {
     return scheduleKeys
       .filter((name) => given.includes(name))
-      .map((name) => ({
-        key: `${key}.${name}`,
-        text: "is set, but has no effect for a job that runs once; set schedule or remove it",
-      }));
+      .map((name) =>
+        problemAt(`${key}.${name}`, {
+          value: "set",
+          rule: "has no effect for a job that runs once",
+          fix: "set schedule or remove it",
+        }),
+      );
   }
   return scheduleTextProblems(`${key}.schedule`, schedule, `${key}.timeZone`, timeZone);
 }
@@ -154,9 +170,9 @@ export function scheduleTextProblems(
   timeZone: string,
 ): Problem[] {
   const zone = timeZoneProblem(timeZone);
-  if (zone !== undefined) return [{ key: zoneKey, text: `is "${timeZone}", but ${zone}` }];
+  if (zone !== undefined) return [problemAt(zoneKey, { value: `"${timeZone}"`, rule: zone })];
   const problem = scheduleProblem(schedule, timeZone);
-  return problem === undefined ? [] : [{ key: scheduleKey, text: `is "${schedule}", but ${problem}` }];
+  return problem === undefined ? [] : [problemAt(scheduleKey, { value: `"${schedule}"`, rule: problem })];
 }
 
 function deadlineProblems(key: string, job: CheckedJob): Problem[] {
@@ -166,12 +182,20 @@ function deadlineProblems(key: string, job: CheckedJob): Problem[] {
       job.ttlSeconds !== undefined &&
       job.ttlSeconds < minTtlSeconds && [
         "ttlSeconds",
-        `is ${job.ttlSeconds}, but a job that runs once must be kept for at least ${minTtlSeconds}, so that up can read its result; set it to that`,
+        {
+          value: job.ttlSeconds,
+          rule: `a job that runs once must be kept for at least ${minTtlSeconds}, so that up can read its result`,
+          fix: "set it to that",
+        },
       ],
     job.call !== undefined &&
       longest > job.activeDeadlineSeconds && [
         "activeDeadlineSeconds",
-        `is ${job.activeDeadlineSeconds}, but a request with ${job.callRetries} retries of ${job.callTimeoutSeconds} s each and their backoff takes up to ${longest} s; set it to at least that, or reduce callRetries or callTimeoutSeconds`,
+        {
+          value: job.activeDeadlineSeconds,
+          rule: `a request with ${job.callRetries} retries of ${job.callTimeoutSeconds} s each and their backoff takes up to ${longest} s`,
+          fix: "set it to at least that, or reduce callRetries or callTimeoutSeconds",
+        },
       ],
   ]);
 }
@@ -180,7 +204,11 @@ function deadlineProblems(key: string, job: CheckedJob): Problem[] {
 function backupProblems(key: string, { volumes = {} }: CheckedJob): Problem[] {
   return Object.entries(volumes).flatMap(([name, { backup = false }]) =>
     backup
-      ? oneProblem(`${key}.volumes.${name}.backup`, "is true, but only volumes of services are backed up; remove it")
+      ? oneProblem(`${key}.volumes.${name}.backup`, {
+          value: "true",
+          rule: "only volumes of services are backed up",
+          fix: "remove it",
+        })
       : [],
   );
 }

@@ -1,5 +1,5 @@
 import { type ChartObject, describe } from "../objects/index.ts";
-import type { Problem } from "../util/index.ts";
+import { type Problem, problemAt } from "../util/index.ts";
 import { ignoredProtection } from "../ingress/index.ts";
 import { type ManifestSource, objectsOf, withIngressClass } from "../calls/index.ts";
 
@@ -17,10 +17,7 @@ export function annotationProblems(source: ManifestSource, { controller, classNa
     .filter((object) => object.kind === "Ingress" && classOf(withIngressClass(object, own)) === own)
     .flatMap((object) =>
       ignoredProtection("annotation", { api: "Ingress", annotations: object.metadata.annotations }).map(
-        ({ key, text }) => ({
-          key: source.key,
-          text: `has ${describe(object)}, whose ${key.replace(".", " ")} ${text}`,
-        }),
+        ({ key, text }) => problemAt(source.key, `has ${describe(object)}, whose ${key.replace(".", " ")} ${text}`),
       ),
     );
 }

@@ -12,7 +12,7 @@ import {
   undeclared,
 } from "../calls/index.ts";
 import { type ChartObject, describe, replacementOf } from "../objects/index.ts";
-import { oneProblem, type Problem } from "../util/index.ts";
+import { oneProblem, type Problem, problemAt } from "../util/index.ts";
 import type { Slice, StackKeys } from "../../config/schema/slice.ts";
 import { annotationProblems, type ControllerSettings } from "./manifest-annotations.ts";
 import { createdNamespaces } from "./manifest-namespaces.ts";
@@ -63,8 +63,12 @@ export function manifestProblems(
 function ownNamespaceProblems({ key, ownNamespace }: ManifestSource, { namespaces }: ManifestContext): Problem[] {
   const place = roleOfNamespace(ownNamespace, namespaces);
   if (place === undefined) return [];
-  const text = `is "${ownNamespace ?? ""}", but that is quorum:namespaces.${place}; choose another one, or remove it`;
-  return [{ key: `${key}.namespace`, text }];
+  const details = {
+    value: `"${ownNamespace ?? ""}"`,
+    rule: `that is quorum:namespaces.${place}`,
+    fix: "choose another one, or remove it",
+  };
+  return [problemAt(`${key}.namespace`, details)];
 }
 
 function objectProblems(
@@ -83,22 +87,22 @@ function objectProblems(
     if (outside !== undefined) return oneProblem(key, `has ${describe(object)}, which is ${outside}`);
     const replacement = replacementOf(object);
     if (replacement !== undefined)
-      return oneProblem(
-        key,
-        `has ${describe(object)} of ${object.apiVersion}, which Kubernetes no longer serves; use ${replacement}, whose fields may differ`,
-      );
+      return oneProblem(key, {
+        rule: `has ${describe(object)} of ${object.apiVersion}, which Kubernetes no longer serves`,
+        fix: `use ${replacement}, whose fields may differ`,
+      });
     if (kind === "Namespace" && Object.values(namespaces).includes(metadata.name))
-      return [{ key, text: `has ${describe(object)}, which the stack creates itself; remove it` }];
+      return [problemAt(key, { rule: `has ${describe(object)}, which the stack creates itself`, fix: "remove it" })];
     if (own && ofServices.includes(kind) && Object.hasOwn(services, metadata.name))
-      return oneProblem(
-        key,
-        `has ${describe(object)}, but quorum:services.${metadata.name} creates an object with that name; rename one of them`,
-      );
+      return oneProblem(key, {
+        rule: `has ${describe(object)}, but quorum:services.${metadata.name} creates an object with that name`,
+        fix: "rename one of them",
+      });
     if (app !== undefined && Object.hasOwn(taken, app))
-      return oneProblem(
-        key,
-        `has ${describe(object)}, whose pods have the label app=${app}, which also selects those of ${Object.hasOwn(services, app) ? "quorum:services" : "quorum:jobs"}.${app}; change one of them`,
-      );
+      return oneProblem(key, {
+        rule: `has ${describe(object)}, whose pods have the label app=${app}, which also selects those of ${Object.hasOwn(services, app) ? "quorum:services" : "quorum:jobs"}.${app}`,
+        fix: "change one of them",
+      });
     return [];
   });
 }
@@ -131,13 +135,14 @@ function callProblems(key: string, call: Call, sources: ManifestSources, stack: 
     return [undeclared(key, callee, callee, { declared, external, added })];
   }
   if (isLimited(call))
-    return oneProblem(
-      key,
-      `restricts requests to ${callee}, but that is not in the mesh, and NetworkPolicies cannot do that; write only its name`,
-    );
+    return oneProblem(key, {
+      rule: `restricts requests to ${callee}, but that is not in the mesh, and NetworkPolicies cannot do that`,
+      fix: "write only its name",
+    });
   if (called.some(({ selector }) => selector !== undefined)) return [];
-  return oneProblem(
-    key,
-    `is "${callee}", but that Service has no selector, so its pods are unknown; add its endpoints to outbound, or call another Service`,
-  );
+  return oneProblem(key, {
+    value: `"${callee}"`,
+    rule: "that Service has no selector, so its pods are unknown",
+    fix: "add its endpoints to outbound, or call another Service",
+  });
 }

@@ -3,12 +3,13 @@ import { LineCounter, parseAllDocuments } from "yaml";
 import { withoutServerFields } from "./exported.ts";
 import { movedFromDefault } from "./manifest-namespaces.ts";
 import {
-  likelyCause,
   duplicateKeyAt,
   kubernetesYaml,
+  likelyCause,
   list,
   maxAliasCount,
   type Problem,
+  problemAt,
   withUnixLines,
 } from "../util/index.ts";
 import { arranged, type ChartObject, type ChartPlan, twinsOf } from "../objects/index.ts";
@@ -36,11 +37,12 @@ export function readManifests(
   isGiven = false,
 ): { readonly plan: ChartPlan; readonly problems: readonly Problem[] } {
   const problems: Problem[] = [];
-  const objects = files.flatMap((file) => objectsOf(file, (text) => problems.push({ key, text })));
+  const objects = files.flatMap((file) => objectsOf(file, (details) => problems.push(problemAt(key, details))));
   const placed = isGiven ? objects.map((object) => movedFromDefault(object, namespace)) : objects;
   const plan = arranged(placed, namespace);
   const twins = twinsOf(plan);
-  if (twins.length > 0) problems.push({ key, text: `has duplicates of ${list(twins)}; remove one of each` });
+  if (twins.length > 0)
+    problems.push(problemAt(key, { rule: `has duplicates of ${list(twins)}`, fix: "remove one of each" }));
   return { plan, problems };
 }
 

@@ -1,6 +1,6 @@
 import { withoutCni } from "../cluster/index.ts";
 import { type Selector, selects } from "../objects/index.ts";
-import { list, oneProblem, type Problem } from "../util/index.ts";
+import { list, oneProblem, type Problem, problemAt } from "../util/index.ts";
 import { injectionLabels, isMember, isMeshed, type MeshMode } from "../catalog/index.ts";
 import type { Slice, StackKeys } from "../../config/schema/slice.ts";
 import { gatewayApi, networking, security } from "./routes/index.ts";
@@ -81,7 +81,7 @@ export function existingMeshProblems(needs: ExistingMeshInputs, found: DetectedM
       apiVersion === gatewayApi
         ? "install the Gateway API's definitions, or remove api"
         : "install Istio 1.22 or newer, or set it to install";
-    return [{ key, text: `is ${value}, but the cluster serves no ${missing.join(", ")} of ${apiVersion}; ${fix}` }];
+    return [problemAt(key, { value, rule: `the cluster serves no ${missing.join(", ")} of ${apiVersion}`, fix })];
   });
   if (needs.mesh.mode !== "existing" || lacking.length > 0) return lacking;
   return [
@@ -111,7 +111,7 @@ export function existingMeshWarnings(
 }
 
 function cniProblems({ cni }: DetectedMesh): Problem[] {
-  return cni === false ? [{ key: "quorum:mesh.mode", text: withoutCni }] : [];
+  return cni === false ? [problemAt("quorum:mesh.mode", withoutCni)] : [];
 }
 
 /** The webhooks that inject proxies into pods of the stack's namespace. */
@@ -160,19 +160,21 @@ function injectionProblems({ mesh, namespaces }: ExistingMeshInputs, { webhooks 
   if (own.length === 0) {
     const key = mesh.revision === undefined ? "quorum:mesh.mode" : "quorum:mesh.revision";
     const value = mesh.revision === undefined ? "existing" : mesh.revision;
-    return oneProblem(
-      key,
-      `is "${value}", but no webhook of the cluster injects proxies in namespaces with ${shown}; set quorum:mesh.revision to a revision that \`kubectl get mutatingwebhookconfigurations -L istio.io/rev\` shows`,
-    );
+    return oneProblem(key, {
+      value: `"${value}"`,
+      rule: `no webhook of the cluster injects proxies in namespaces with ${shown}`,
+      fix: "set quorum:mesh.revision to a revision that `kubectl get mutatingwebhookconfigurations -L istio.io/rev` shows",
+    });
   }
   const places = new Set(own.flatMap(({ clientConfig }) => clientConfig?.service?.namespace ?? []));
   // An istiod outside the cluster has no namespace to compare.
   if (places.size === 0 || places.has(namespaces.mesh)) return [];
   const [place] = places;
-  return oneProblem(
-    "quorum:namespaces.mesh",
-    `is "${namespaces.mesh}", but the istiod of the pods' proxies is in ${place ?? ""}, to which their NetworkPolicies would not allow connections; set it to ${place ?? ""}`,
-  );
+  return oneProblem("quorum:namespaces.mesh", {
+    value: `"${namespaces.mesh}"`,
+    rule: `the istiod of the pods' proxies is in ${place ?? ""}, to which their NetworkPolicies would not allow connections`,
+    fix: `set it to ${place ?? ""}`,
+  });
 }
 
 /** Service accounts are identified by their trust domain: with another one every request would be denied. */
@@ -180,10 +182,11 @@ function trustProblems({ mesh }: ExistingMeshInputs, { meshConfig }: DetectedMes
   if (meshConfig === undefined) return [];
   const { trustDomain = defaultTrustDomain } = meshConfig;
   if (trustDomain === mesh.trustDomain) return [];
-  return oneProblem(
-    "quorum:mesh.trustDomain",
-    `is "${mesh.trustDomain}", but the mesh's own is "${trustDomain}", so every declared call would be denied; set it to ${trustDomain}`,
-  );
+  return oneProblem("quorum:mesh.trustDomain", {
+    value: `"${mesh.trustDomain}"`,
+    rule: `the mesh's own is "${trustDomain}", so every declared call would be denied`,
+    fix: `set it to ${trustDomain}`,
+  });
 }
 
 /** Pods could not start: the stack's admission policies only know the proxies of data/images.yaml, and configured ones. */
@@ -192,8 +195,9 @@ function imageProblems({ mesh }: ExistingMeshInputs, { refusedImages }: Detected
   const { proxyImages = [] } = mesh;
   const refused = list(refusedImages);
   const actual = proxyImages.length === 0 ? "missing" : list(proxyImages);
-  return oneProblem(
-    "quorum:mesh.proxyImages",
-    `is ${actual}, but the cluster's istiod injects the image ${refused}, which this stack's admission policies reject; ${proxyImages.length === 0 ? "set it to" : "add"} ${refused}`,
-  );
+  return oneProblem("quorum:mesh.proxyImages", {
+    value: actual,
+    rule: `the cluster's istiod injects the image ${refused}, which this stack's admission policies reject`,
+    fix: `${proxyImages.length === 0 ? "set it to" : "add"} ${refused}`,
+  });
 }

@@ -1,4 +1,4 @@
-import { claimName, list, type Problem } from "../util/index.ts";
+import { claimName, type Explanation, list, type Problem, problemAt } from "../util/index.ts";
 import { type IngressConfig, tlsPortProblem } from "../ingress/index.ts";
 import { type ReachedPart, reachedParts } from "../catalog/index.ts";
 
@@ -52,16 +52,22 @@ function ingressProblems(
   const own = `${key}.${part}.ingress`;
   const problems: Problem[] = [];
   if (part !== "grafana" && signIn === undefined && !local) {
-    problems.push({
-      key: own,
-      text: `is ${hostname}, but ${part} has no authentication, so every client of the ingress controller could use it; set ${key}.signIn, or remove it`,
-    });
+    problems.push(
+      problemAt(own, {
+        value: hostname,
+        rule: `${part} has no authentication, so every client of the ingress controller could use it`,
+        fix: `set ${key}.signIn, or remove it`,
+      }),
+    );
   }
   if (tls === undefined && !local) {
-    problems.push({
-      key: `${own}.tls`,
-      text: `is missing, but users sign in there, and sessions and passwords would be sent unencrypted; set it, for example to {issuer: letsencrypt}`,
-    });
+    problems.push(
+      problemAt(`${own}.tls`, {
+        value: null,
+        rule: "users sign in there, and sessions and passwords would be sent unencrypted",
+        fix: "set it, for example to {issuer: letsencrypt}",
+      }),
+    );
   }
   return [...problems, ...tlsPortProblem(own, tls, ingress)];
 }
@@ -74,28 +80,37 @@ function hostnameProblems(reached: readonly Reaching[], { hostnames }: AccessCon
   return reached.flatMap(({ part, hostname }): Problem[] => {
     const other = claimName(taken, hostname, `${key}.${part}`);
     if (other === undefined) return [];
-    const text = `is ${hostname}, but ${other}.ingress already has that hostname, and components cannot share one; set another`;
-    return [{ key: `${key}.${part}.ingress.hostname`, text }];
+    const details = {
+      value: hostname,
+      rule: `${other}.ingress already has that hostname, and components cannot share one`,
+      fix: "set another",
+    };
+    return [problemAt(`${key}.${part}.ingress.hostname`, details)];
   });
 }
 
 function signInProblems(signIn: SignIn, { enabled }: Reached, { local }: AccessContext): Problem[] {
   const problems: Problem[] = [];
-  const add = (field: string, text: string) => problems.push({ key: `${key}.signIn.${field}`, text });
+  const add = (field: string, details: Explanation) => problems.push(problemAt(`${key}.signIn.${field}`, details));
   const names = Object.keys(endpoints) as Endpoint[];
   for (const field of ["issuerUrl", ...names] as const) {
     const url = signIn[field];
     if (url?.startsWith("http://") && !local)
-      add(field, `is "${url}", but secrets and tokens would be sent unencrypted; set an https URL`);
+      add(field, { value: `"${url}"`, rule: "secrets and tokens would be sent unencrypted", fix: "set an https URL" });
   }
   for (const field of enabled ? names : []) {
     if (signIn[field] === undefined)
-      add(
-        field,
-        `is missing, but Grafana does not support discovery; set it to ${endpoints[field]} of ${signIn.issuerUrl.replace(/\/$/, "")}/.well-known/openid-configuration`,
-      );
+      add(field, {
+        value: null,
+        rule: "Grafana does not support discovery",
+        fix: `set it to ${endpoints[field]} of ${signIn.issuerUrl.replace(/\/$/, "")}/.well-known/openid-configuration`,
+      });
   }
   if (!signIn.scopes.includes("openid"))
-    add("scopes", `is ${list(signIn.scopes) || "empty"}, but the user is only returned with openid; add it`);
+    add("scopes", {
+      value: list(signIn.scopes) || "empty",
+      rule: "the user is only returned with openid",
+      fix: "add it",
+    });
   return problems;
 }

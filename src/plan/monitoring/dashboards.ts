@@ -6,6 +6,7 @@ import {
   oneProblem,
   parseJson,
   type Problem,
+  problemAt,
   type UnreadableText,
 } from "../util/index.ts";
 
@@ -57,12 +58,12 @@ export function dashboardProblems(files: readonly DashboardFile[], own: readonly
   return files.flatMap(({ file, text }): Problem[] => {
     const bytes = Buffer.byteLength(text);
     if (bytes > roomBytes)
-      return oneProblem(
-        file,
-        `has ${Math.ceil(bytes / 1024)} KiB, but the maximum size of a dashboard is ${roomBytes / 1024} KiB; split it`,
-      );
+      return oneProblem(file, {
+        rule: `has ${Math.ceil(bytes / 1024)} KiB, but the maximum size of a dashboard is ${roomBytes / 1024} KiB`,
+        fix: "split it",
+      });
     const dashboard = parsed(text);
-    if (typeof dashboard === "string") return [{ key: file, text: dashboard }];
+    if (typeof dashboard === "string") return [problemAt(file, dashboard)];
     return [
       ...identityProblems(file, dashboard, owners),
       ...panelProblems(file, dashboard),
@@ -88,19 +89,28 @@ function parsed(text: string): Dashboard | string {
 function identityProblems(file: string, { uid, title }: Dashboard, owners: Map<string, string>): Problem[] {
   const problems: Problem[] = [];
   if (typeof uid !== "string" || !uidPattern.test(uid)) {
-    const actual = uid === undefined ? "is missing" : `is ${JSON.stringify(uid)}`;
-    const text = `${actual}, but it is used in links, so it must be 1 to 40 letters, digits, hyphens and underscores; set a permanent one`;
-    problems.push({ key: `${file}: uid`, text });
+    const value = uid === undefined ? null : JSON.stringify(uid);
+    const details = {
+      value,
+      rule: "it is used in links, so it must be 1 to 40 letters, digits, hyphens and underscores",
+      fix: "set a permanent one",
+    };
+    problems.push(problemAt(`${file}: uid`, details));
   } else {
     const other = claimName(owners, uid, file);
     if (other !== undefined)
-      problems.push({
-        key: `${file}: uid`,
-        text: `is "${uid}", but ${other} already has that uid; change one of them`,
-      });
+      problems.push(
+        problemAt(`${file}: uid`, {
+          value: `"${uid}"`,
+          rule: `${other} already has that uid`,
+          fix: "change one of them",
+        }),
+      );
   }
   if (typeof title !== "string" || title.trim() === "")
-    problems.push({ key: `${file}: title`, text: "is missing, but users find a dashboard by its title; set one" });
+    problems.push(
+      problemAt(`${file}: title`, { value: null, rule: "users find a dashboard by its title", fix: "set one" }),
+    );
   return problems;
 }
 
@@ -112,10 +122,10 @@ function panelProblems(file: string, { panels }: Dashboard): Problem[] {
     if (id === undefined || id === null) return [];
     const other = claimName(titles, id, name);
     if (other === undefined) return [];
-    return oneProblem(
-      `${file}: panels`,
-      `has id ${JSON.stringify(id)} for ${other} and for ${name}; change one of them`,
-    );
+    return oneProblem(`${file}: panels`, {
+      rule: `has id ${JSON.stringify(id)} for ${other} and for ${name}`,
+      fix: "change one of them",
+    });
   });
 }
 
@@ -129,10 +139,13 @@ function datasourceProblems(file: string, dashboard: Dashboard, uids: readonly s
   const variables = variablesOf(dashboard.templating);
   const known = [...uids, ...builtIn, ...variables.flatMap((name) => [`$${name}`, `\${${name}}`])];
   const unknown = [...new Set(datasourcesIn(dashboard))].filter((uid) => !known.includes(uid)).sort();
-  return unknown.map((uid) => ({
-    key: `${file}: datasource`,
-    text: `is "${uid}", but a stack has ${list(uids, "or")}; set one of these uids, or a variable of the dashboard`,
-  }));
+  return unknown.map((uid) =>
+    problemAt(`${file}: datasource`, {
+      value: `"${uid}"`,
+      rule: `a stack has ${list(uids, "or")}`,
+      fix: "set one of these uids, or a variable of the dashboard",
+    }),
+  );
 }
 
 /** Template variables that select a datasource. */

@@ -1,4 +1,4 @@
-import type { Problem } from "../util/index.ts";
+import { type Problem, problemAt } from "../util/index.ts";
 import { hasServer, proxiedParts, reachedParts, type TlsInputs, tlsSecretNames } from "../catalog/index.ts";
 
 interface Entered {
@@ -16,10 +16,13 @@ export function tlsProblems(monitoring: TlsOptions): Problem[] {
   if (monitoring.tls === undefined) return [];
   const problems: Problem[] = [];
   if (!hasServer(monitoring)) {
-    problems.push({
-      key: `${key}.tls`,
-      text: "is set, but the stack has no monitoring component that needs a certificate; enable one, or remove it",
-    });
+    problems.push(
+      problemAt(`${key}.tls`, {
+        value: "set",
+        rule: "the stack has no monitoring component that needs a certificate",
+        fix: "enable one, or remove it",
+      }),
+    );
   }
   for (const part of reachedParts) {
     const { enabled, ingress } = monitoring[part];
@@ -27,17 +30,23 @@ export function tlsProblems(monitoring: TlsOptions): Problem[] {
     // Zipkin and, behind an ingress, Grafana serve plain HTTP.
     const direct = proxiedParts.some((name) => name === part) && part !== "zipkin" && monitoring.signIn === undefined;
     if (direct) {
-      problems.push({
-        key: `${key}.${part}.ingress`,
-        text: `is set, but with ${key}.tls ${part} requires TLS, which ingress controllers do not use for it; set ${key}.signIn, whose proxy verifies its certificate, or remove one of the two`,
-      });
+      problems.push(
+        problemAt(`${key}.${part}.ingress`, {
+          value: "set",
+          rule: `with ${key}.tls ${part} requires TLS, which ingress controllers do not use for it`,
+          fix: `set ${key}.signIn, whose proxy verifies its certificate, or remove one of the two`,
+        }),
+      );
     }
     const { secretName } = ingress.tls ?? {};
     if (secretName !== undefined && tlsSecretNames.includes(secretName)) {
-      problems.push({
-        key: `${key}.${part}.ingress.tls.secretName`,
-        text: `is ${secretName}, but that Secret has a certificate of ${key}.tls; set another name`,
-      });
+      problems.push(
+        problemAt(`${key}.${part}.ingress.tls.secretName`, {
+          value: secretName,
+          rule: `that Secret has a certificate of ${key}.tls`,
+          fix: "set another name",
+        }),
+      );
     }
   }
   return problems;

@@ -1,4 +1,4 @@
-import { didYouMean, glob, type Problem } from "../util/index.ts";
+import { didYouMean, type Explanation, glob, type Problem, problemAt } from "../util/index.ts";
 import { type Mapping, plainMappingOf, valueAtPath } from "./merge.ts";
 import { typeProblems } from "./type-problems.ts";
 import { kubernetesTypes } from "./types.ts";
@@ -54,7 +54,13 @@ export function patchProblems(patches: Patches): Problem[] {
     const kept = Object.entries(fixed).flatMap(([path, what]) =>
       valueAtPath(change, path) === undefined
         ? []
-        : [{ key: `${key}.${path}`, text: `is set, but it ${what}, and other objects depend on it; remove it` }],
+        : [
+            problemAt(`${key}.${path}`, {
+              value: "set",
+              rule: `it ${what}, and other objects depend on it`,
+              fix: "remove it",
+            }),
+          ],
     );
     return kept.length > 0 ? kept : kindProblems(key, pattern.split(" ")[0] ?? "", change);
   });
@@ -75,16 +81,22 @@ function kindProblems(key: string, kind: string, change: Mapping): Problem[] {
 
 /** Fields that a patch must not set on an object, because another object determines them. */
 export function objectProblems(pattern: string, ours: Mapping, change: Mapping): Problem[] {
-  const at = (path: string, text: string): Problem => ({ key: `${section}.${pattern}.${path}`, text });
+  const at = (path: string, details: Explanation): Problem => problemAt(`${section}.${pattern}.${path}`, details);
   const selected = plainMappingOf(valueAtPath(ours, "spec.selector.matchLabels"));
   const labels = "spec.template.metadata.labels";
   const autoscaled = plainMappingOf(valueAtPath(ours, "metadata.annotations"))["quorum.dev/replicas"] !== undefined;
   return [
     ...Object.keys(plainMappingOf(valueAtPath(change, labels)))
       .filter((label) => label in selected)
-      .map((label) => at(`${labels}.${label}`, "is set, but selectors use it; remove it")),
+      .map((label) => at(`${labels}.${label}`, { value: "set", rule: "selectors use it", fix: "remove it" })),
     ...(autoscaled && valueAtPath(change, "spec.replicas") !== undefined
-      ? [at("spec.replicas", "is set, but an autoscaler manages it; change autoscale of the service")]
+      ? [
+          at("spec.replicas", {
+            value: "set",
+            rule: "an autoscaler manages it",
+            fix: "change autoscale of the service",
+          }),
+        ]
       : []),
   ];
 }
@@ -94,5 +106,5 @@ export function unmetProblem(pattern: string, objects: readonly PatchedObject[])
   const titles = objects.map(titleOf);
   const near = didYouMean(pattern, titles) ?? titles.find((title) => title.split(" ")[0] === pattern.split(" ")[0]);
   const fix = near === undefined ? "list all objects with npm run render" : `did you mean ${near}?`;
-  return { key: `${section}.${pattern}`, text: `matches no object of this stack; ${fix}` };
+  return problemAt(`${section}.${pattern}`, { rule: "matches no object of this stack", fix });
 }

@@ -1,4 +1,4 @@
-import type { Problem } from "../util/index.ts";
+import { type Problem, problemAt, type ProblemDetails } from "../util/index.ts";
 import { directive, type Mapping, plainMappingOf, valueAtPath } from "./merge.ts";
 import { shortKeys } from "./short-keys.ts";
 import { typeProblems } from "./type-problems.ts";
@@ -33,47 +33,55 @@ export function podProblems(key: string, given: Mapping, { main, meshed }: PodCo
   const items = Array.isArray(pod["containers"]) ? (pod["containers"] as readonly unknown[]) : [];
   const problems: Problem[] = [
     ...ownFields(`${key}.pod`, pod, {
-      [directive]: "is set, but it is merged with the stack's fields; change single fields",
-      restartPolicy:
-        "is set, but containers of services always restart, and each attempt of a job is a new pod; remove it, or set it in an init container",
-      ephemeralContainers: "is set, but only running pods can have one; add it with kubectl debug",
+      [directive]: { value: "set", rule: "it is merged with the stack's fields", fix: "change single fields" },
+      restartPolicy: {
+        value: "set",
+        rule: "containers of services always restart, and each attempt of a job is a new pod",
+        fix: "remove it, or set it in an init container",
+      },
+      ephemeralContainers: { value: "set", rule: "only running pods can have one", fix: "add it with kubectl debug" },
       ...(meshed && { serviceAccountName: otherAccount, serviceAccount: otherAccount }),
     }),
     ...ownFields(`${key}.container`, container, {
-      [directive]: "is set, but it is merged with the stack's fields; change single fields",
-      name: `is set, but the container has the name of its service, ${main}; remove it`,
+      [directive]: { value: "set", rule: "it is merged with the stack's fields", fix: "change single fields" },
+      name: { value: "set", rule: `the container has the name of its service, ${main}`, fix: "remove it" },
     }),
     ...duplicates(`${key}.pod`, pod, given, shortKeys.pod),
     ...containerProblems(`${key}.container`, container, given),
   ];
   if (pod["containers"] === null || items.some((item) => plainMappingOf(item)[directive] === "replace"))
-    problems.push({ key: `${key}.pod.containers`, text: `removes ${main}, the main container; remove that directive` });
+    problems.push(
+      problemAt(`${key}.pod.containers`, { rule: `removes ${main}, the main container`, fix: "remove that directive" }),
+    );
   items.forEach((one, index) => {
     const at = `${key}.pod.containers.${index}`;
     const item = plainMappingOf(one);
     if (item["name"] !== main) return;
     if (item[directive] === "delete")
-      problems.push({ key: at, text: `removes ${main}, the main container; remove it` });
+      problems.push(problemAt(at, { rule: `removes ${main}, the main container`, fix: "remove it" }));
     problems.push(...containerProblems(at, item, given));
   });
   return problems;
 }
 
-const otherAccount =
-  "is set, but the mesh identifies callers by their ServiceAccounts; remove it, and grant permissions to the service's own ServiceAccount";
+const otherAccount = {
+  value: "set",
+  rule: "the mesh identifies callers by their ServiceAccounts",
+  fix: "remove it, and grant permissions to the service's own ServiceAccount",
+};
 
 /** Fields that the main container's settings must not change. */
 function containerProblems(at: string, container: Mapping, given: Mapping): Problem[] {
   const variables = Array.isArray(container["env"]) ? (container["env"] as readonly unknown[]) : [];
   return [
     ...ownFields(at, container, {
-      image: "is set, but builds, trust and digests depend on the key image; set it there",
+      image: { value: "set", rule: "builds, trust and digests depend on the key image", fix: "set it there" },
     }),
     ...duplicates(at, container, given, shortKeys.container),
     ...variables.flatMap((variable, index) => {
       const name = String(plainMappingOf(variable)["name"]);
       const place = variablePlaces.find((each) => hasVariable(valueAtPath(given, each), name));
-      return place === undefined ? [] : [{ key: `${at}.env.${index}`, text: twice(`${place}.${name}`) }];
+      return place === undefined ? [] : [problemAt(`${at}.env.${index}`, twice(`${place}.${name}`))];
     }),
   ];
 }
@@ -85,9 +93,9 @@ function hasVariable(variables: unknown, name: string): boolean {
     : name in plainMappingOf(variables);
 }
 
-function ownFields(at: string, value: Mapping, strings: Readonly<Record<string, string>>): Problem[] {
-  return Object.entries(strings).flatMap(([field, text]) =>
-    value[field] === undefined ? [] : [{ key: `${at}.${field}`, text }],
+function ownFields(at: string, value: Mapping, refused: Readonly<Record<string, ProblemDetails>>): Problem[] {
+  return Object.entries(refused).flatMap(([field, details]) =>
+    value[field] === undefined ? [] : [problemAt(`${at}.${field}`, details)],
   );
 }
 
@@ -95,8 +103,8 @@ function duplicates(at: string, value: Mapping, given: Mapping, keys: Readonly<R
   return Object.entries(keys).flatMap(([path, short]) =>
     valueAtPath(value, path) === undefined || valueAtPath(given, short) === undefined
       ? []
-      : [{ key: `${at}.${path}`, text: twice(short) }],
+      : [problemAt(`${at}.${path}`, twice(short))],
   );
 }
 
-const twice = (short: string) => `is set, but ${short} is the same; remove one of them`;
+const twice = (short: string) => ({ value: "set", rule: `${short} is the same`, fix: "remove one of them" });

@@ -1,4 +1,4 @@
-import { didYouMean, list, oneProblem, type Problem } from "../util/index.ts";
+import { didYouMean, type Explanation, list, oneProblem, type Problem, problemAt } from "../util/index.ts";
 import { directive, fieldOf, identityOf, isPlainMapping, keysOf, type Mapping } from "./merge.ts";
 import { parseQuantity } from "./quantity.ts";
 import { alternativesOf, type Field, fieldsOf } from "./types.ts";
@@ -14,25 +14,26 @@ const shownFields = 12;
  */
 export function typeProblems(key: string, value: unknown, type: Field | undefined): Problem[] {
   if (value === null || value === undefined || type === undefined || type === "any") return [];
-  const report = (text: string): Problem[] => [{ key, text }];
+  const report = (details: Explanation): Problem[] => [problemAt(key, details)];
   if (typeof type === "object" && "list" in type)
     return Array.isArray(value)
       ? listProblems(key, value, type)
-      : report(`is ${kindOf(value)}, but it must be a list; ${asList(value, type)}`);
+      : report({ value: kindOf(value), rule: "it must be a list", fix: asList(value, type) });
   if (typeof type === "object" && "values" in type) {
     if (type.values.includes(value as string)) return [];
     const near = typeof value === "string" ? didYouMean(value, type.values) : undefined;
     const fix = near === undefined ? "set it to one of them" : `did you mean ${near}?`;
-    return report(`is ${JSON.stringify(value)}, but it must be ${list(type.values, "or")}; ${fix}`);
+    return report({ value: JSON.stringify(value), rule: `it must be ${list(type.values, "or")}`, fix });
   }
   if (typeof type === "object" || fieldsOf(type) !== undefined) {
-    if (!isPlainMapping(value)) return report(`is ${kindOf(value)}, but it must be a mapping; write key: value pairs`);
+    if (!isPlainMapping(value))
+      return report({ value: kindOf(value), rule: "it must be a mapping", fix: "write key: value pairs" });
     return mappingProblems(key, value, type);
   }
   const desired = scalars[type];
   return desired === undefined || desired.fits(value)
     ? []
-    : report(`is ${kindOf(value)}, but it must be ${desired.words}`);
+    : report({ value: kindOf(value), rule: `it must be ${desired.words}` });
 }
 
 const scalars: Readonly<Record<string, { readonly fits: (value: unknown) => boolean; readonly words: string }>> = {
@@ -78,14 +79,16 @@ function listProblems(
     const how = isPlainMapping(item) ? item[directive] : undefined;
     if (how === "replace") return [];
     if (how === "delete" && keys === undefined)
-      return oneProblem(
-        at,
-        "cannot be deleted, as items of this list have no name; write the complete list without it",
-      );
+      return oneProblem(at, {
+        rule: "cannot be deleted, as items of this list have no name",
+        fix: "write the complete list without it",
+      });
     const missing = isPlainMapping(item) && keys !== undefined && identityOf(item, keys) === undefined;
     const named = keys?.filter((one) => one !== "protocol") ?? [];
     return [
-      ...(missing ? [{ key: at, text: `has no ${list(named)}, which identifies the items of this list; add it` }] : []),
+      ...(missing
+        ? [problemAt(at, { rule: `has no ${list(named)}, which identifies the items of this list`, fix: "add it" })]
+        : []),
       ...typeProblems(at, item, type.list),
     ];
   });
@@ -95,17 +98,22 @@ function mappingProblems(key: string, value: Mapping, type: Field): Problem[] {
   const known = fieldsOf(type);
   const both = alternativesOf(type).filter((field) => value[field] !== undefined && value[field] !== null);
   const problems: Problem[] =
-    both.length < 2 ? [] : [{ key, text: `has ${list(both)}, but only one of them is allowed; remove the others` }];
+    both.length < 2
+      ? []
+      : [problemAt(key, { rule: `has ${list(both)}, but only one of them is allowed`, fix: "remove the others" })];
   for (const [field, item] of Object.entries(value)) {
     const at = `${key}.${field}`;
     if (field === directive) {
       if (!directives.includes(item as string))
-        problems.push({
-          key: at,
-          text: `is ${JSON.stringify(item)}, but it must be ${list(directives, "or")}; set it to one of them`,
-        });
+        problems.push(
+          problemAt(at, {
+            value: JSON.stringify(item),
+            rule: `it must be ${list(directives, "or")}`,
+            fix: "set it to one of them",
+          }),
+        );
     } else if (known !== undefined && known[field] === undefined)
-      problems.push({ key: at, text: `is not a field of ${nameOf(type)}; ${hint(field, type, known)}` });
+      problems.push(problemAt(at, { rule: `is not a field of ${nameOf(type)}`, fix: hint(field, type, known) }));
     else problems.push(...typeProblems(at, item, fieldOf(type, field)));
   }
   return problems;

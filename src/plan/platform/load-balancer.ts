@@ -1,5 +1,5 @@
 import type { ChartObject } from "../objects/index.ts";
-import { type AddressRange, formatAddress, oneProblem, parseRange, type Problem } from "../util/index.ts";
+import { type AddressRange, formatAddress, oneProblem, parseRange, type Problem, problemAt } from "../util/index.ts";
 import { metallbChart } from "../enums/index.ts";
 import type { ValueOf } from "../../config/schema/slice.ts";
 import type { loadBalancerSchema } from "../../config/schema/load-balancer.ts";
@@ -78,36 +78,46 @@ export function loadBalancerProblems(
   { platform, controlPlane, namesakes, exposures }: LoadBalancerContext,
 ): Problem[] {
   if (platform === "shared")
-    return oneProblem(
-      key,
-      "is set, but MetalLB serves the whole cluster and quorum:platform is shared; remove it, or set quorum:platform to owned",
-    );
+    return oneProblem(key, {
+      value: "set",
+      rule: "MetalLB serves the whole cluster and quorum:platform is shared",
+      fix: "remove it, or set quorum:platform to owned",
+    });
   if (controlPlane.mode === "kubeadm" && controlPlane.local)
-    return [{ key, text: "is set, but Services of local hosts are forwarded from this machine's ports; remove it" }];
+    return [
+      problemAt(key, {
+        value: "set",
+        rule: "Services of local hosts are forwarded from this machine's ports",
+        fix: "remove it",
+      }),
+    ];
   const taken = takenAddresses(controlPlane);
   return [
-    ...namesakes.map((other) => ({
-      key: other,
-      text: `has the name of the chart that ${key} installs; remove one of them`,
-    })),
+    ...namesakes.map((other) =>
+      problemAt(other, { rule: `has the name of the chart that ${key} installs`, fix: "remove one of them" }),
+    ),
     ...addresses.flatMap((text, index) => {
       const earlier = addresses.slice(0, index).map((address, at): Taken => [`${key}.addresses.${at}`, address]);
       return [...taken, ...earlier]
         .filter(([, other]) => overlaps(parseRange(text), parseRange(other)))
-        .map(([otherKey, other]) => ({
-          key: `${key}.addresses.${index}`,
-          text: `is ${text}, but it must not overlap ${other}, which is ${otherKey}; set unused addresses of the nodes' network`,
-        }));
+        .map(([otherKey, other]) =>
+          problemAt(`${key}.addresses.${index}`, {
+            value: text,
+            rule: `it must not overlap ${other}, which is ${otherKey}`,
+            fix: "set unused addresses of the nodes' network",
+          }),
+        );
     }),
     ...Object.entries(exposures).flatMap(([at, { address, loadBalancerClass }]) =>
       address === undefined ||
       loadBalancerClass !== undefined ||
       addresses.some((text) => overlaps(parseRange(text), parseRange(address)))
         ? []
-        : oneProblem(
-            `${at}.address`,
-            `is ${address}, but it must be in ${key}.addresses (${addresses.join(", ")}); add it there, or set one of those`,
-          ),
+        : oneProblem(`${at}.address`, {
+            value: address,
+            rule: `it must be in ${key}.addresses (${addresses.join(", ")})`,
+            fix: "add it there, or set one of those",
+          }),
     ),
   ];
 }

@@ -1,5 +1,5 @@
 import type { NamespaceRole } from "../calls/index.ts";
-import { claimName, type Problem } from "../util/index.ts";
+import { claimName, type Explanation, type Problem, problemAt } from "../util/index.ts";
 import type { Slice, StackKeys } from "../../config/schema/slice.ts";
 
 /** Settings that can require objects outside the stack's own namespaces. */
@@ -32,54 +32,54 @@ export function platformProblems(needs: PlatformInputs): Problem[] {
   const { controlPlane, ingress, monitoring, security, storage } = needs;
   const owner = "on a shared platform (quorum:platform)";
   const problems: Problem[] = [];
-  const refuse = (desired: boolean, key: string, text: string) => {
-    if (desired) problems.push({ key: `quorum:${key}`, text });
+  const refuse = (desired: boolean, key: string, details: Explanation) => {
+    if (desired) problems.push(problemAt(`quorum:${key}`, details));
   };
-  refuse(
-    controlPlane.mode === "kubeadm",
-    "controlPlane.mode",
-    `is "kubeadm", but ${owner} the cluster belongs to another stack; set it to existing, with the context of that cluster`,
-  );
-  refuse(
-    storage.provisioner === "local-path",
-    "storage.provisioner",
-    `is "local-path", but ${owner} only the owner can create a StorageClass; set it to existing`,
-  );
-  refuse(
-    monitoring.metricsServer.enabled === true,
-    "monitoring.metricsServer.enabled",
-    `is true, but ${owner} only the owner can install an API; set it to false`,
-  );
-  refuse(
-    monitoring.nodeExporter.enabled === true,
-    "monitoring.nodeExporter.enabled",
-    `is true, but ${owner} only the owner can monitor the hosts; set it to false`,
-  );
-  refuse(
-    monitoring.collector.agent.enabled === true,
-    "monitoring.collector.agent.enabled",
-    `is true, but ${owner} only the owner can read the logs of the hosts; set it to false`,
-  );
-  refuse(
-    ingress.controller !== "existing",
-    "ingress.controller",
-    `is "${ingress.controller}", but ${owner} only the owner can create an IngressClass; set it to existing`,
-  );
-  refuse(
-    needs.mesh?.mode === "install",
-    "mesh.mode",
-    `is "install", but ${owner} only the owner can install Istio; set it to existing, or to off`,
-  );
-  refuse(
-    security.signatures !== undefined,
-    "security.signatures",
-    `is set, but ${owner} only the owner can create a policy for the cluster's images; remove it`,
-  );
-  refuse(
-    security.exemptNamespaces.length > 0,
-    "security.exemptNamespaces",
-    `is ${security.exemptNamespaces.join(", ")}, but ${owner} the owner manages the admission policies; configure them there`,
-  );
+  refuse(controlPlane.mode === "kubeadm", "controlPlane.mode", {
+    value: '"kubeadm"',
+    rule: `${owner} the cluster belongs to another stack`,
+    fix: "set it to existing, with the context of that cluster",
+  });
+  refuse(storage.provisioner === "local-path", "storage.provisioner", {
+    value: '"local-path"',
+    rule: `${owner} only the owner can create a StorageClass`,
+    fix: "set it to existing",
+  });
+  refuse(monitoring.metricsServer.enabled === true, "monitoring.metricsServer.enabled", {
+    value: "true",
+    rule: `${owner} only the owner can install an API`,
+    fix: "set it to false",
+  });
+  refuse(monitoring.nodeExporter.enabled === true, "monitoring.nodeExporter.enabled", {
+    value: "true",
+    rule: `${owner} only the owner can monitor the hosts`,
+    fix: "set it to false",
+  });
+  refuse(monitoring.collector.agent.enabled === true, "monitoring.collector.agent.enabled", {
+    value: "true",
+    rule: `${owner} only the owner can read the logs of the hosts`,
+    fix: "set it to false",
+  });
+  refuse(ingress.controller !== "existing", "ingress.controller", {
+    value: `"${ingress.controller}"`,
+    rule: `${owner} only the owner can create an IngressClass`,
+    fix: "set it to existing",
+  });
+  refuse(needs.mesh?.mode === "install", "mesh.mode", {
+    value: '"install"',
+    rule: `${owner} only the owner can install Istio`,
+    fix: "set it to existing, or to off",
+  });
+  refuse(security.signatures !== undefined, "security.signatures", {
+    value: "set",
+    rule: `${owner} only the owner can create a policy for the cluster's images`,
+    fix: "remove it",
+  });
+  refuse(security.exemptNamespaces.length > 0, "security.exemptNamespaces", {
+    value: security.exemptNamespaces.join(", "),
+    rule: `${owner} the owner manages the admission policies`,
+    fix: "configure them there",
+  });
   return problems;
 }
 
@@ -89,17 +89,23 @@ export function namespaceProblems(namespaces: Readonly<Record<NamespaceRole, str
   const taken = new Map<string, string>();
   for (const [key, name] of Object.entries(namespaces)) {
     if (reservedNamespaces.includes(name)) {
-      problems.push({
-        key: `quorum:namespaces.${key}`,
-        text: `is "${name}", but it must be a namespace of this stack's own, as down deletes it; set another name`,
-      });
+      problems.push(
+        problemAt(`quorum:namespaces.${key}`, {
+          value: `"${name}"`,
+          rule: "it must be a namespace of this stack's own, as down deletes it",
+          fix: "set another name",
+        }),
+      );
     }
     const other = claimName(taken, name, key);
     if (other !== undefined) {
-      problems.push({
-        key: `quorum:namespaces.${key}`,
-        text: `is "${name}", but ${other} already has that name; set another name`,
-      });
+      problems.push(
+        problemAt(`quorum:namespaces.${key}`, {
+          value: `"${name}"`,
+          rule: `${other} already has that name`,
+          fix: "set another name",
+        }),
+      );
     }
   }
   return problems;

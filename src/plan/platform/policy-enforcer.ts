@@ -43,8 +43,9 @@ export function policyEnforcerProblems(controlPlane: EnforcedNetwork): Problem[]
   if (controlPlane.mode === "existing") return [];
   const { plugin, enforcePolicies } = controlPlane.network ?? {};
   if (plugin !== "none" || enforcePolicies !== true) return [];
-  return oneProblem(
-    "quorum:controlPlane.network.enforcePolicies",
-    'is true, but with network.plugin "none" the site\'s own plugin is what enforces NetworkPolicies; remove it, or set plugin to routed',
-  );
+  return oneProblem("quorum:controlPlane.network.enforcePolicies", {
+    value: "true",
+    rule: 'with network.plugin "none" the site\'s own plugin is what enforces NetworkPolicies',
+    fix: "remove it, or set plugin to routed",
+  });
 }

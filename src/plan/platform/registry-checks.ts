@@ -1,4 +1,4 @@
-import type { Problem } from "../util/index.ts";
+import { type Problem, problemAt } from "../util/index.ts";
 import { scheduleProblem } from "../jobs/index.ts";
 
 /** Settings that determine whether the stack's registry can be created. */
@@ -20,25 +20,28 @@ export function registryProblems({ registry }: RegistrySettings): Problem[] {
   const lines = registry.htpasswd === "unset:registry.htpasswd" ? [] : registry.htpasswd.trimEnd().split("\n");
   for (const [index, line] of lines.entries()) {
     if (bcryptLine.test(line)) continue;
-    problems.push({
-      key: "quorum:registry.htpasswd",
-      text: `has a line ${index + 1} that is not a user name, a colon and a bcrypt hash; create it with \`htpasswd -nbB NAME PASSWORD\``,
-    });
+    problems.push(
+      problemAt("quorum:registry.htpasswd", {
+        rule: `has a line ${index + 1} that is not a user name, a colon and a bcrypt hash`,
+        fix: "create it with `htpasswd -nbB NAME PASSWORD`",
+      }),
+    );
   }
   const users = lines.map((line) => line.slice(0, line.indexOf(":")));
   const twice = users.find((user, index) => users.indexOf(user) !== index);
   if (twice !== undefined) {
-    problems.push({
-      key: "quorum:registry.htpasswd",
-      text: `contains ${twice} twice, but only one of the lines has an effect; remove one`,
-    });
+    problems.push(
+      problemAt("quorum:registry.htpasswd", {
+        rule: `contains ${twice} twice, but only one of the lines has an effect`,
+        fix: "remove one",
+      }),
+    );
   }
   const schedule = scheduleProblem(registry.garbageCollection, "Etc/UTC");
   if (schedule !== undefined) {
-    problems.push({
-      key: "quorum:registry.garbageCollection",
-      text: `is "${registry.garbageCollection}", but ${schedule}`,
-    });
+    problems.push(
+      problemAt("quorum:registry.garbageCollection", { value: `"${registry.garbageCollection}"`, rule: schedule }),
+    );
   }
   return problems;
 }

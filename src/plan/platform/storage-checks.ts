@@ -1,4 +1,4 @@
-import type { Problem } from "../util/index.ts";
+import { type Problem, problemAt } from "../util/index.ts";
 import type { backupSchema } from "../../config/schema/storage.ts";
 import { scheduleTextProblems } from "../jobs/index.ts";
 import type { Slice, ValueOf } from "../../config/schema/slice.ts";
@@ -30,9 +30,12 @@ export function storageProblems(
   declared = backup !== undefined,
   localPath = false,
 ): Problem[] {
-  const nowhere =
-    "is true, but there is no backup repository; set quorum:backup.repository and password, or set this to false";
-  const problems: Problem[] = declared ? [] : backedUpEntries.map((key) => ({ key: `${key}.backup`, text: nowhere }));
+  const nowhere = {
+    value: "true",
+    rule: "there is no backup repository",
+    fix: "set quorum:backup.repository and password, or set this to false",
+  };
+  const problems: Problem[] = declared ? [] : backedUpEntries.map((key) => problemAt(`${key}.backup`, nowhere));
   let desired = backedUpEntries.length > 0;
   for (const [name, service] of Object.entries(services)) {
     for (const [volume, { backup: backedUp }] of Object.entries(service.volumes ?? {})) {
@@ -40,18 +43,23 @@ export function storageProblems(
       desired = true;
       const key = `quorum:services.${name}.volumes.${volume}.backup`;
       if (!declared) {
-        problems.push({ key, text: nowhere });
+        problems.push(problemAt(key, nowhere));
       }
       if (service.port === undefined && dumpedDatabase(service, volume, backup?.clone ?? false) !== undefined)
-        problems.push({
-          key,
-          text: `needs a dump over the network, but the service has no port; set quorum:services.${name}.port, or backup: files`,
-        });
+        problems.push(
+          problemAt(key, {
+            rule: "needs a dump over the network, but the service has no port",
+            fix: `set quorum:services.${name}.port, or backup: files`,
+          }),
+        );
       if (service.kind === "StatefulSet" && service.autoscale !== undefined) {
-        problems.push({
-          key,
-          text: "is true, but each pod of a StatefulSet has its own volume, and autoscale changes their number; use replicas instead of autoscale",
-        });
+        problems.push(
+          problemAt(key, {
+            value: "true",
+            rule: "each pod of a StatefulSet has its own volume, and autoscale changes their number",
+            fix: "use replicas instead of autoscale",
+          }),
+        );
       }
     }
   }
@@ -61,10 +69,13 @@ export function storageProblems(
 function backupProblems(backup: CheckedBackup, desired: boolean, localPath: boolean): Problem[] {
   const problems: Problem[] = [];
   if (!desired) {
-    problems.push({
-      key: "quorum:backup",
-      text: "is set, but no volume is backed up; set backup: true on a volume of a service, or remove it",
-    });
+    problems.push(
+      problemAt("quorum:backup", {
+        value: "set",
+        rule: "no volume is backed up",
+        fix: "set backup: true on a volume of a service, or remove it",
+      }),
+    );
   }
   problems.push(
     ...scheduleTextProblems("quorum:backup.schedule", backup.schedule, "quorum:backup.timeZone", backup.timeZone),
@@ -73,29 +84,38 @@ function backupProblems(backup: CheckedBackup, desired: boolean, localPath: bool
   if (backup.drill !== undefined)
     problems.push(...scheduleTextProblems("quorum:backup.drill.schedule", backup.drill.schedule, "", "Etc/UTC"));
   if (backup.clone === true && localPath) {
-    problems.push({
-      key: "quorum:backup.clone",
-      text: "is true, but local-path, the provisioner of the volumes, does not support cloning; remove it, or use the StorageClass of a CSI driver",
-    });
+    problems.push(
+      problemAt("quorum:backup.clone", {
+        value: "true",
+        rule: "local-path, the provisioner of the volumes, does not support cloning",
+        fix: "remove it, or use the StorageClass of a CSI driver",
+      }),
+    );
   }
   if (Object.values(backup.keep).every((count) => count === 0)) {
-    problems.push({
-      key: "quorum:backup.keep",
-      text: "is 0 everywhere, so all backups would be deleted; keep at least the last 1",
-    });
+    problems.push(
+      problemAt("quorum:backup.keep", {
+        rule: "is 0 everywhere, so all backups would be deleted",
+        fix: "keep at least the last 1",
+      }),
+    );
   }
   for (const variable of Object.keys(backup.environment)) {
     const key = `quorum:backup.environment.${variable}`;
     if (!variableName.test(variable)) {
-      problems.push({
-        key,
-        text: "is not a valid name of an environment variable (letters, digits and underscores); rename it",
-      });
+      problems.push(
+        problemAt(key, {
+          rule: "is not a valid name of an environment variable (letters, digits and underscores)",
+          fix: "rename it",
+        }),
+      );
     } else if (ownVariables.test(variable)) {
-      problems.push({
-        key,
-        text: "is set by the backup itself; remove it, and set repository and password instead",
-      });
+      problems.push(
+        problemAt(key, {
+          rule: "is set by the backup itself",
+          fix: "remove it, and set repository and password instead",
+        }),
+      );
     }
   }
   return problems;

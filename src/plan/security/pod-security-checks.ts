@@ -1,5 +1,5 @@
 import { namespaceRoleOf, type SecuredPods } from "../calls/index.ts";
-import { oneProblem, type Problem } from "../util/index.ts";
+import { oneProblem, type Problem, problemAt } from "../util/index.ts";
 
 interface SecuredWorkload extends SecuredPods {
   readonly mesh?: boolean | undefined;
@@ -25,13 +25,20 @@ export function podSecurityProblems(
     const key = `${section}.${name}`;
     return [
       ...(mesh === true
-        ? [{ key: `${key}.mesh`, text: `is true, but ${reason}, which is not in the mesh; remove one of them` }]
+        ? [
+            problemAt(`${key}.mesh`, {
+              value: "true",
+              rule: `${reason}, which is not in the mesh`,
+              fix: "remove one of them",
+            }),
+          ]
         : []),
       ...(ingress?.api === "HTTPRoute" && controller !== "existing"
-        ? oneProblem(
-            `${key}.ingress.api`,
-            `is "HTTPRoute", but ${reason}, from which the stack's Gateway accepts no routes; use api: Ingress`,
-          )
+        ? oneProblem(`${key}.ingress.api`, {
+            value: '"HTTPRoute"',
+            rule: `${reason}, from which the stack's Gateway accepts no routes`,
+            fix: "use api: Ingress",
+          })
         : []),
     ];
   });

@@ -1,4 +1,4 @@
-import type { Problem } from "../util/index.ts";
+import { type Problem, problemAt } from "../util/index.ts";
 import { namespaceRoleOf, type SecuredPods } from "../calls/index.ts";
 import { workloadEntries } from "../workloads/index.ts";
 
@@ -37,8 +37,11 @@ export const hasUserNamespaces = ({ status }: RuntimeNode): boolean =>
  */
 export function rootProblems(keys: readonly string[], nodes: readonly RuntimeNode[]): Problem[] {
   if (nodes.length === 0 || nodes.some(hasUserNamespaces)) return [];
-  return keys.map((key) => ({
-    key: `${key}.user`,
-    text: "is root, but no node of the cluster has user namespaces, which require containerd 2.0 and Linux 6.3; add podSecurity: baseline, which makes it root on the node too, or set another user ID",
-  }));
+  return keys.map((key) =>
+    problemAt(`${key}.user`, {
+      value: "root",
+      rule: "no node of the cluster has user namespaces, which require containerd 2.0 and Linux 6.3",
+      fix: "add podSecurity: baseline, which makes it root on the node too, or set another user ID",
+    }),
+  );
 }

@@ -1,7 +1,7 @@
 import { monitoringSecretNames } from "../monitoring/index.ts";
 import { type GeneratedSecretSettings, pullSecretName } from "../platform/index.ts";
 import type { NamespaceRole } from "../calls/index.ts";
-import { list, oneProblem, type Problem } from "../util/index.ts";
+import { list, oneProblem, type Problem, problemAt } from "../util/index.ts";
 import type { Slice, StackKeys } from "../../config/schema/slice.ts";
 import { needOf, type Quota, type QuotaInputs } from "./quota.ts";
 import { startsWithHost } from "../images/index.ts";
@@ -42,10 +42,11 @@ function hostProblems({ registry, mirror, trusted = [] }: SecurityInputs["images
   return entries.flatMap(([key, value]) =>
     value === undefined || startsWithHost(value)
       ? []
-      : oneProblem(
-          `quorum:images.${key}`,
-          `is "${value}", but it must start with a host that has a dot or a port, or is localhost, since others are repositories of Docker Hub; write the full name`,
-        ),
+      : oneProblem(`quorum:images.${key}`, {
+          value: `"${value}"`,
+          rule: "it must start with a host that has a dot or a port, or is localhost, since others are repositories of Docker Hub",
+          fix: "write the full name",
+        }),
   );
 }
 
@@ -63,10 +64,11 @@ function quotaProblems(needs: SecurityInputs): Problem[] {
     return Object.entries(needs.security.quota[place] ?? {}).flatMap(([key, given]) => {
       const min = need[key as keyof Quota];
       if (given === undefined || given >= min) return [];
-      return oneProblem(
-        `quorum:security.quota.${place}.${key}`,
-        `is ${given}, but the stack's own pods there need up to ${min} ${units[key as keyof Quota]}, including rollouts and jobs; set it to at least ${min}, or remove it`,
-      );
+      return oneProblem(`quorum:security.quota.${place}.${key}`, {
+        value: given,
+        rule: `the stack's own pods there need up to ${min} ${units[key as keyof Quota]}, including rollouts and jobs`,
+        fix: `set it to at least ${min}, or remove it`,
+      });
     });
   });
 }
@@ -76,12 +78,13 @@ function accessProblems(access: Readonly<Record<string, readonly string[]>>): Pr
     groups.flatMap((group, index) => {
       const key = `quorum:security.access.${role}.${index}`;
       if (group.startsWith("system:")) {
-        return oneProblem(
-          key,
-          `is "${group}", but that is a built-in group of Kubernetes; use one of your identity provider`,
-        );
+        return oneProblem(key, {
+          value: `"${group}"`,
+          rule: "that is a built-in group of Kubernetes",
+          fix: "use one of your identity provider",
+        });
       }
-      return groups.indexOf(group) === index ? [] : [{ key, text: `is "${group}" again; remove it` }];
+      return groups.indexOf(group) === index ? [] : [problemAt(key, { rule: `is "${group}" again`, fix: "remove it" })];
     }),
   );
 }
@@ -91,21 +94,24 @@ function exemptProblems({ mesh, namespaces, security }: SecurityInputs): Problem
     const key = `quorum:security.exemptNamespaces.${index}`;
     const [own] = Object.entries(namespaces).find(([place, each]) => each === name && isOwn(place, mesh?.mode)) ?? [];
     if (own !== undefined) {
-      return oneProblem(
-        key,
-        `is "${name}", but the admission policies are for this stack's own namespaces (namespaces.${own}); remove it`,
-      );
+      return oneProblem(key, {
+        value: `"${name}"`,
+        rule: `the admission policies are for this stack's own namespaces (namespaces.${own})`,
+        fix: "remove it",
+      });
     }
-    return name === "kube-system" ? [{ key, text: `is "${name}", which is already exempt; remove it` }] : [];
+    return name === "kube-system"
+      ? [problemAt(key, { rule: `is "${name}", which is already exempt`, fix: "remove it" })]
+      : [];
   });
 }
 
 function signatureProblems(signatures: { readonly publicKey: string } | undefined): Problem[] {
   if (signatures === undefined || /-----END PUBLIC KEY-----\s*$/.test(signatures.publicKey)) return [];
-  return oneProblem(
-    "quorum:security.signatures.publicKey",
-    'has no end, but a key in PEM form ends with "-----END PUBLIC KEY-----"; copy all of its lines',
-  );
+  return oneProblem("quorum:security.signatures.publicKey", {
+    rule: 'has no end, but a key in PEM form ends with "-----END PUBLIC KEY-----"',
+    fix: "copy all of its lines",
+  });
 }
 
 function generatedProblems({ images, security }: SecurityInputs): Problem[] {
@@ -115,22 +121,32 @@ function generatedProblems({ images, security }: SecurityInputs): Problem[] {
     const keys = security.generatedSecrets[name]?.keys ?? [];
     const key = `${section}.${name}`;
     if (name === pullSecretName) {
-      return [{ key, text: "has the name of the image pull Secret; rename it" }];
+      return [problemAt(key, { rule: "has the name of the image pull Secret", fix: "rename it" })];
     }
     if (monitoringSecretNames.includes(name)) {
-      return [{ key, text: "has the name of a Secret of the monitoring; rename it" }];
+      return [problemAt(key, { rule: "has the name of a Secret of the monitoring", fix: "rename it" })];
     }
     if (keys.length === 0) {
-      return [{ key: `${key}.keys`, text: "is empty, but a Secret needs at least one key; add one, such as password" }];
+      return [
+        problemAt(`${key}.keys`, {
+          value: "empty",
+          rule: "a Secret needs at least one key",
+          fix: "add one, such as password",
+        }),
+      ];
     }
     const twice = keys.find((each, index) => keys.indexOf(each) !== index);
-    return twice === undefined ? [] : [{ key: `${key}.keys`, text: `has "${twice}" twice; remove one of them` }];
+    return twice === undefined
+      ? []
+      : [problemAt(`${key}.keys`, { rule: `has "${twice}" twice`, fix: "remove one of them" })];
   });
   if (names.length > 0 && images.unavailable.includes("node")) {
-    problems.push({
-      key: section,
-      text: `has ${list(names)}, but the image node, which generates them, is in images.unavailable; create them manually, or provide the image`,
-    });
+    problems.push(
+      problemAt(section, {
+        rule: `has ${list(names)}, but the image node, which generates them, is in images.unavailable`,
+        fix: "create them manually, or provide the image",
+      }),
+    );
   }
   return problems;
 }

@@ -1,4 +1,4 @@
-import { claimName, didYouMean, list, oneProblem, type Problem } from "../util/index.ts";
+import { claimName, didYouMean, list, oneProblem, type Problem, problemAt } from "../util/index.ts";
 import type { JobKeys, Slice } from "../../config/schema/slice.ts";
 
 type Strings = Readonly<Record<string, string>>;
@@ -49,12 +49,16 @@ function twiceProblems(key: string, places: Readonly<Record<string, Strings>>, r
       const at = `${key}.${place}.${variable}`;
       const setting = reserved[variable];
       if (setting !== undefined) {
-        return oneProblem(at, `is set, but ${key}.${setting} sets ${variable} of the process; remove it and set that`);
+        return oneProblem(at, {
+          value: "set",
+          rule: `${key}.${setting} sets ${variable} of the process`,
+          fix: "remove it and set that",
+        });
       }
       const other = claimName(taken, variable, place);
       return other === undefined
         ? []
-        : [{ key: at, text: `is set, but ${key}.${other}.${variable} is too; remove one of them` }];
+        : [problemAt(at, { value: "set", rule: `${key}.${other}.${variable} is too`, fix: "remove one of them" })];
     }),
   );
 }
@@ -67,31 +71,34 @@ function referenceProblems(at: string, reference: string, known: GeneratedSecret
     const near = didYouMean(secret, names);
     const fix =
       near !== undefined && near !== secret ? `did you mean ${near}?` : "declare it there or use another as secret/key";
-    return oneProblem(
-      at,
-      `is "${reference}", but it must be secret/key of quorum:security.generatedSecrets (${list(names, "or") || "none yet"}); ${fix}`,
-    );
+    return oneProblem(at, {
+      value: `"${reference}"`,
+      rule: `it must be secret/key of quorum:security.generatedSecrets (${list(names, "or") || "none yet"})`,
+      fix,
+    });
   }
   if (found.namespace !== "apps") {
-    return oneProblem(
-      at,
-      `is "${reference}", but ${secret} is created in the namespace of ${found.namespace}, where services and jobs cannot read it; set quorum:security.generatedSecrets.${secret}.namespace to apps`,
-    );
+    return oneProblem(at, {
+      value: `"${reference}"`,
+      rule: `${secret} is created in the namespace of ${found.namespace}, where services and jobs cannot read it`,
+      fix: `set quorum:security.generatedSecrets.${secret}.namespace to apps`,
+    });
   }
   if (found.keys.includes(secretKey)) return [];
-  return oneProblem(
-    at,
-    `is "${reference}", but ${secret} has the keys ${list(found.keys)}; use one of them as ${secret}/${found.keys[0] ?? "key"} or add ${secretKey || "the key"} there`,
-  );
+  return oneProblem(at, {
+    value: `"${reference}"`,
+    rule: `${secret} has the keys ${list(found.keys)}`,
+    fix: `use one of them as ${secret}/${found.keys[0] ?? "key"} or add ${secretKey || "the key"} there`,
+  });
 }
 
 function sizeProblems(key: string, places: Readonly<Record<string, Strings>>): Problem[] {
   return Object.entries(places).flatMap(([place, strings]): Problem[] => {
     const bytes = Object.entries(strings).reduce((sum, [name, text]) => sum + name.length + Buffer.byteLength(text), 0);
     if (bytes <= maxBytes) return [];
-    return oneProblem(
-      `${key}.${place}`,
-      `has ${bytes} bytes, but Kubernetes stores at most ${maxBytes} in total; put large files in the image or on a volume`,
-    );
+    return oneProblem(`${key}.${place}`, {
+      rule: `has ${bytes} bytes, but Kubernetes stores at most ${maxBytes} in total`,
+      fix: "put large files in the image or on a volume",
+    });
   });
 }

@@ -1,4 +1,4 @@
-import { oneProblem, type Problem } from "../util/index.ts";
+import { oneProblem, type Problem, problemAt } from "../util/index.ts";
 import type { JobKeys, Slice } from "../../config/schema/slice.ts";
 import { workloadNames } from "./workload.ts";
 
@@ -54,14 +54,18 @@ export function mountProblems(key: string, name: string, item: MountedDirectorie
   ];
   const hidden: Problem[] =
     item.tmp === "image" && !writable.includes("/")
-      ? oneProblem(`${key}.tmp`, "is image, but writable does not include the image; add / to writable, or remove tmp")
+      ? oneProblem(`${key}.tmp`, {
+          value: "image",
+          rule: "writable does not include the image",
+          fix: "add / to writable, or remove tmp",
+        })
       : [];
   const twice = places.flatMap(([at, path], index): Problem[] => {
     const other = checked && index < Object.keys(volumes).length ? undefined : taken.get(path);
     taken.set(path, other ?? `${key}.${at} already has that path`);
     return other === undefined
       ? []
-      : [{ key: `${key}.${at}`, text: `is "${path}", but ${other}; set another, or remove one of them` }];
+      : [problemAt(`${key}.${at}`, { value: `"${path}"`, rule: other, fix: "set another, or remove one of them" })];
   });
   return [...hidden, ...twice];
 }

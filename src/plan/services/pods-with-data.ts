@@ -24,8 +24,9 @@ export function podsWithDataProblems(name: string, volumes: readonly string[], l
   const runs = live?.spec?.replicas ?? 0;
   if (runs < 2) return [];
   const others = volumes.flatMap((volume) => [`${volume}-${name}-1`, ...(runs > 2 ? ["…"] : [])]).join(", ");
-  return oneProblem(
-    `quorum:services.${name}.replicas`,
-    `is missing, but the cluster runs ${runs} pods of it, each with its own data, and the default is one; set replicas: ${runs} to keep them, or replicas: 1 after checking the data of the others (${others}): no volume is deleted`,
-  );
+  return oneProblem(`quorum:services.${name}.replicas`, {
+    value: null,
+    rule: `the cluster runs ${runs} pods of it, each with its own data, and the default is one`,
+    fix: `set replicas: ${runs} to keep them, or replicas: 1 after checking the data of the others (${others}): no volume is deleted`,
+  });
 }

@@ -1,5 +1,5 @@
 import { type Call, calleeOf } from "../calls/index.ts";
-import { claimName, list, oneProblem, type Problem } from "../util/index.ts";
+import { claimName, list, oneProblem, type Problem, problemAt } from "../util/index.ts";
 import type { ServiceKeys, Slice } from "../../config/schema/slice.ts";
 import { type PortedService, portsOf } from "./ports.ts";
 import type { ProbeArgs } from "./probes.ts";
@@ -38,14 +38,14 @@ export function portProblems(name: string, service: ListeningService): Problem[]
       (requested.path ?? requested.readinessPath ?? requested.livenessPath ?? requested.grpc) !== undefined
         ? ["probes"]
         : []),
-    ].map((field) => ({ key: `${key}.${field}`, text: `is set, but ${name} has no port for it; ${fix}` }));
+    ].map((field) => problemAt(`${key}.${field}`, { value: "set", rule: `${name} has no port for it`, fix }));
   }
   const taken = new Map<string, string>();
   const twice = ports.flatMap(({ name: port, port: number, protocol }): Problem[] => {
     const place = `${number}/${protocol}`;
     const other = claimName(taken, place, port);
     if (other === undefined) return [];
-    return [{ key: `${key}.ports.${port}`, text: `is ${place}, but ${other} is too; remove one of them` }];
+    return [problemAt(`${key}.ports.${port}`, { value: place, rule: `${other} is too`, fix: "remove one of them" })];
   });
   const requested = service.probes === false ? undefined : service.probes?.port;
   if (typeof requested !== "string" || ports.some((port) => port.name === requested)) return twice;
@@ -53,10 +53,10 @@ export function portProblems(name: string, service: ListeningService): Problem[]
   const known = names.length === 0 ? "it has none; set the number" : `they are ${list(names)}; set it to one of them`;
   return [
     ...twice,
-    {
-      key: `${key}.probes.port`,
-      text: `is "${requested}", but it must be a number or a name of ${key}.ports: ${known}`,
-    },
+    problemAt(`${key}.probes.port`, {
+      value: `"${requested}"`,
+      rule: `it must be a number or a name of ${key}.ports: ${known}`,
+    }),
   ];
 }
 
@@ -73,9 +73,9 @@ export function callsWithoutPort(
   return named.flatMap(({ at, name }): Problem[] => {
     const callee = Object.hasOwn(services, name) ? services[name] : undefined;
     if (callee === undefined || portsOf(callee).length > 0 || key === `quorum:services.${name}`) return [];
-    return oneProblem(
-      at,
-      `refers to ${name}, which has no port; set quorum:services.${name}.port to the port that it listens on, or remove it`,
-    );
+    return oneProblem(at, {
+      rule: `refers to ${name}, which has no port`,
+      fix: `set quorum:services.${name}.port to the port that it listens on, or remove it`,
+    });
   });
 }

@@ -1,5 +1,5 @@
 import type { ServiceKeys, Slice } from "../../config/schema/slice.ts";
-import type { Problem } from "../util/index.ts";
+import { type Problem, problemAt } from "../util/index.ts";
 import type { ProbeArgs } from "./probes.ts";
 
 /** The protocol of a service, and settings that require HTTP. */
@@ -16,20 +16,30 @@ export function protocolProblems(key: string, { protocol, scrape, probes, ingres
   const problems: Problem[] = (["path", "readinessPath", "livenessPath"] as const).flatMap((field) => {
     const path = probes === false ? undefined : probes?.[field];
     if (path === undefined) return [];
-    const text = `is "${path}", but ${protocols}, and only HTTP services support a path for probes; remove it`;
-    return [{ key: `${key}.probes.${field}`, text }];
+    const details = {
+      value: `"${path}"`,
+      rule: `${protocols}, and only HTTP services support a path for probes`,
+      fix: "remove it",
+    };
+    return [problemAt(`${key}.probes.${field}`, details)];
   });
   if (scrape === true) {
-    problems.push({
-      key: `${key}.scrape`,
-      text: `is true, but ${protocols}, and Prometheus scrapes with HTTP; remove it`,
-    });
+    problems.push(
+      problemAt(`${key}.scrape`, {
+        value: "true",
+        rule: `${protocols}, and Prometheus scrapes with HTTP`,
+        fix: "remove it",
+      }),
+    );
   }
   if (ingress !== undefined) {
-    problems.push({
-      key: `${key}.ingress`,
-      text: `is set, but ${protocols}, and an ingress controller forwards requests with HTTP; use expose, or set protocol to that of the service`,
-    });
+    problems.push(
+      problemAt(`${key}.ingress`, {
+        value: "set",
+        rule: `${protocols}, and an ingress controller forwards requests with HTTP`,
+        fix: "use expose, or set protocol to that of the service",
+      }),
+    );
   }
   return problems;
 }

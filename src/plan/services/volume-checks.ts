@@ -1,6 +1,6 @@
 import { authoritySecret } from "../catalog/index.ts";
 import { fileDirectories } from "./mount-checks.ts";
-import { oneProblem, type Problem } from "../util/index.ts";
+import { oneProblem, type Problem, problemAt } from "../util/index.ts";
 import type { EnvironmentSettings } from "./environment-checks.ts";
 import { scaleOf } from "./scaling.ts";
 import { hasOneUser, type WorkloadSettings } from "./workload.ts";
@@ -38,16 +38,17 @@ function kindProblems(key: string, service: WorkloadSettings): Problem[] {
   const [first = ""] = Object.keys(volumes);
   const share = `set accessMode: ReadWriteMany for each, such as volumes.${first}, if their StorageClass supports it`;
   if (kind === "DaemonSet") {
-    return oneProblem(
-      `${key}.volumes`,
-      `is set, but all pods of a DaemonSet would need the same claim; ${share}, or use hostPath or emptyDir instead of storageGiB`,
-    );
+    return oneProblem(`${key}.volumes`, {
+      value: "set",
+      rule: "all pods of a DaemonSet would need the same claim",
+      fix: `${share}, or use hostPath or emptyDir instead of storageGiB`,
+    });
   }
   const fix = `${share}, or remove it; with kind: StatefulSet each pod has its own volumes and data`;
   const shared = "the pods of a Deployment share its volumes, which only one pod can use at a time";
-  if (autoscale !== undefined) return [{ key: `${key}.autoscale`, text: `is set, but ${shared}; ${fix}` }];
+  if (autoscale !== undefined) return [problemAt(`${key}.autoscale`, { value: "set", rule: shared, fix })];
   const pods = scaleOf(service)?.minReplicas ?? 1;
-  return pods === 1 ? [] : [{ key: `${key}.replicas`, text: `is ${pods}, but ${shared}; ${fix}` }];
+  return pods === 1 ? [] : [problemAt(`${key}.replicas`, { value: pods, rule: shared, fix })];
 }
 
 function claimNameProblems(key: string, service: WorkloadSettings): Problem[] {
@@ -56,10 +57,11 @@ function claimNameProblems(key: string, service: WorkloadSettings): Problem[] {
   return Object.entries(service.volumes ?? {}).flatMap(([volume, { claimName }]) =>
     claimName === undefined
       ? []
-      : oneProblem(
-          `${key}.volumes.${volume}.claimName`,
-          `is "${claimName}", but each of the ${pods} pods of a StatefulSet needs its own claim; remove it, or use replicas: 1`,
-        ),
+      : oneProblem(`${key}.volumes.${volume}.claimName`, {
+          value: `"${claimName}"`,
+          rule: `each of the ${pods} pods of a StatefulSet needs its own claim`,
+          fix: "remove it, or use replicas: 1",
+        }),
   );
 }
 
@@ -78,10 +80,10 @@ function nameProblems(key: string, { kind, volumes = {}, config = {}, secrets }:
   return Object.keys(volumes).flatMap((volume): Problem[] => {
     const use = taken.get(volume);
     if (use === undefined) return [];
-    return oneProblem(
-      `${key}.volumes.${volume}`,
-      `is a name that is not allowed: each pod already has a volume ${volume} ${use}, which this one would replace; rename it`,
-    );
+    return oneProblem(`${key}.volumes.${volume}`, {
+      rule: `is a name that is not allowed: each pod already has a volume ${volume} ${use}, which this one would replace`,
+      fix: "rename it",
+    });
   });
 }
 
@@ -91,10 +93,13 @@ function retainProblems(key: string, { kind, volumes = {} }: WorkloadSettings, b
   const [first, ...others] = Object.entries(volumes).map(([volume, { retain = byDefault }]) => ({ volume, retain }));
   return others
     .filter(({ retain }) => retain !== first?.retain)
-    .map(({ volume, retain }) => ({
-      key: `${key}.volumes.${volume}.retain`,
-      text: `is ${retain}, but ${first?.volume ?? ""} has ${first?.retain ?? ""}, and retain must be the same for all volumes of a StatefulSet; set the same value for each`,
-    }));
+    .map(({ volume, retain }) =>
+      problemAt(`${key}.volumes.${volume}.retain`, {
+        value: retain,
+        rule: `${first?.volume ?? ""} has ${first?.retain ?? ""}, and retain must be the same for all volumes of a StatefulSet`,
+        fix: "set the same value for each",
+      }),
+    );
 }
 
 function pathProblems(
@@ -110,10 +115,11 @@ function pathProblems(
     const other = taken.find(([path]) => within(mountPath, path) || within(path, mountPath));
     taken.push([mountPath, `${mountPath} of ${volume}`]);
     if (other === undefined) return [];
-    return oneProblem(
-      `quorum:services.${name}.volumes.${volume}.mountPath`,
-      `is "${mountPath}", but it overlaps with ${other[1]}, so one would hide the other; set a separate directory`,
-    );
+    return oneProblem(`quorum:services.${name}.volumes.${volume}.mountPath`, {
+      value: `"${mountPath}"`,
+      rule: `it overlaps with ${other[1]}, so one would hide the other`,
+      fix: "set a separate directory",
+    });
   });
 }
 

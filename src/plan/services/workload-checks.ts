@@ -73,33 +73,49 @@ function scaleProblems(key: string, service: CheckedWorkload, { metrics }: Workl
     : `the pods of a ${kind} are replaced one at a time`;
   const isFree = isDeployment && (strategy === "Recreate" || !hasOneUser(service.volumes));
   return problemsBelow(key, [
-    kind === "DaemonSet" && replicas !== undefined && ["replicas", `is ${replicas}, but ${everywhere}`],
-    kind === "DaemonSet" && autoscale !== undefined && ["autoscale", `is set, but ${everywhere}`],
+    kind === "DaemonSet" && replicas !== undefined && ["replicas", { value: replicas, rule: everywhere }],
+    kind === "DaemonSet" && autoscale !== undefined && ["autoscale", { value: "set", rule: everywhere }],
     kind !== "StatefulSet" &&
       podManagement !== undefined && [
         "podManagement",
-        `is "${podManagement}", but only the pods of a StatefulSet have an order; remove it or set kind: StatefulSet`,
+        {
+          value: `"${podManagement}"`,
+          rule: "only the pods of a StatefulSet have an order",
+          fix: "remove it or set kind: StatefulSet",
+        },
       ],
     !isDeployment &&
       progressSeconds !== undefined && [
         "progressSeconds",
-        `is ${progressSeconds}, but Kubernetes has no progress deadline for a ${kind}; remove it, and use --timeout`,
+        {
+          value: progressSeconds,
+          rule: `Kubernetes has no progress deadline for a ${kind}`,
+          fix: "remove it, and use --timeout",
+        },
       ],
-    strategy !== undefined && !isFree && ["strategy", `is "${strategy}", but ${reason}; remove it`],
+    strategy !== undefined && !isFree && ["strategy", { value: `"${strategy}"`, rule: reason, fix: "remove it" }],
     kind !== "DaemonSet" &&
       replicas !== undefined &&
       autoscale !== undefined && [
         "replicas",
-        `is ${replicas}, but autoscale sets the number of pods; remove it, and set autoscale.minReplicas`,
+        { value: replicas, rule: "autoscale sets the number of pods", fix: "remove it, and set autoscale.minReplicas" },
       ],
     minReplicas > maxReplicas && [
       "autoscale.minReplicas",
-      `is ${minReplicas}, but maxReplicas is ${maxReplicas}; set it to ${maxReplicas} or less, or increase maxReplicas`,
+      {
+        value: minReplicas,
+        rule: `maxReplicas is ${maxReplicas}`,
+        fix: `set it to ${maxReplicas} or less, or increase maxReplicas`,
+      },
     ],
     autoscale !== undefined &&
       metrics === false && [
         "autoscale",
-        "is set, but there are no metrics of pods, as quorum:monitoring.metricsServer.enabled is false; set it to true or remove autoscale",
+        {
+          value: "set",
+          rule: "there are no metrics of pods, as quorum:monitoring.metricsServer.enabled is false",
+          fix: "set it to true or remove autoscale",
+        },
       ],
   ]);
 }
@@ -109,18 +125,25 @@ function serviceKindProblems(key: string, service: CheckedWorkload, { local }: W
   const without = "a headless service has no cluster IP";
   return problemsBelow(key, [
     headless &&
-      expose !== undefined && ["headless", `is true, but expose needs an address and ${without}; remove one of them`],
+      expose !== undefined && [
+        "headless",
+        { value: "true", rule: `expose needs an address and ${without}`, fix: "remove one of them" },
+      ],
     headless &&
       affinitySeconds !== undefined && [
         "affinitySeconds",
-        `is ${affinitySeconds}, but ${without} for session affinity; remove one of them`,
+        { value: affinitySeconds, rule: `${without} for session affinity`, fix: "remove one of them" },
       ],
     headless &&
       expose === undefined &&
       servicePort !== undefined &&
       servicePort !== port && [
         "servicePort",
-        `is ${servicePort}, but ${without}: its name resolves to the pods, whose port is ${port}; remove it`,
+        {
+          value: servicePort,
+          rule: `${without}: its name resolves to the pods, whose port is ${port}`,
+          fix: "remove it",
+        },
       ],
     ...(["loadBalancerClass", "address"] as const).map(
       (field) =>
@@ -128,7 +151,11 @@ function serviceKindProblems(key: string, service: CheckedWorkload, { local }: W
         expose?.[field] !== undefined &&
         ([
           `expose.${field}`,
-          `is "${expose[field]}", but local hosts have one load balancer, on this machine's address; remove it`,
+          {
+            value: `"${expose[field]}"`,
+            rule: "local hosts have one load balancer, on this machine's address",
+            fix: "remove it",
+          },
         ] as const),
     ),
   ]);
@@ -144,7 +171,7 @@ function spreadProblems(key: string, service: CheckedWorkload, all: readonly Pod
       at,
       reported.map((field) => [
         field,
-        `is "${placement[field] ?? ""}", but a DaemonSet has one pod on each node; remove it`,
+        { value: `"${placement[field] ?? ""}"`, rule: "a DaemonSet has one pod on each node", fix: "remove it" },
       ]),
     );
   const hosts = hostsOf(placement, all);
@@ -160,12 +187,16 @@ function spreadProblems(key: string, service: CheckedWorkload, all: readonly Pod
     apart &&
       maxReplicas > hosts.length && [
         "spreadHosts",
-        `is "hard", but ${maxReplicas} pods cannot run on different hosts, as ${hosts.length} accept pods; set it to soft or reduce the number of pods`,
+        {
+          value: '"hard"',
+          rule: `${maxReplicas} pods cannot run on different hosts, as ${hosts.length} accept pods`,
+          fix: "set it to soft or reduce the number of pods",
+        },
       ],
     placement.spreadZones === "hard" &&
       !zonesHold(maxReplicas, hosts, apart && maxReplicas <= hosts.length) && [
         "spreadZones",
-        `is "hard", but ${reason}; set it to soft or change quorum:controlPlane.hosts`,
+        { value: '"hard"', rule: reason, fix: "set it to soft or change quorum:controlPlane.hosts" },
       ],
   ]);
 }
@@ -175,7 +206,11 @@ function resourceProblems(key: string, { resources = {} }: CheckedWorkload): Pro
   return problemsBelow(key, [
     cpuLimitMillis < cpuMillis && [
       "resources.cpuLimitMillis",
-      `is ${cpuLimitMillis}, but the request (cpuMillis) is ${cpuMillis}; set it to at least that, or remove it`,
+      {
+        value: cpuLimitMillis,
+        rule: `the request (cpuMillis) is ${cpuMillis}`,
+        fix: "set it to at least that, or remove it",
+      },
     ],
   ]);
 }
@@ -193,10 +228,10 @@ function nameProblems(services: Readonly<Record<string, CheckedWorkload>>, gener
     return derivedObjects(name, service).flatMap((object): Problem[] => {
       const owner = claimName(owners, object, key);
       if (owner === undefined) return [];
-      return oneProblem(
-        key,
-        `is a name that is not allowed: its ${object} is that of ${owner} too; give one of them another name`,
-      );
+      return oneProblem(key, {
+        rule: `is a name that is not allowed: its ${object} is that of ${owner} too`,
+        fix: "give one of them another name",
+      });
     });
   });
 }

@@ -1,11 +1,30 @@
-/** A problem in an input: its location and its message. */
-export interface Problem {
+/** What is wrong with a key, in the order of its message: `is VALUE, but RULE; FIX`. */
+export interface ProblemDetails {
+  /** The value as the message shows it; null if the key is missing. It is replaced if it may be secret, so `rule` must not repeat it. */
+  readonly value?: string | number | boolean | null | undefined;
+  /** What is allowed. Without a value, the whole statement, such as `is not a known key`. */
+  readonly rule: string;
+  readonly fix?: string | undefined;
+}
+
+/** The details of a problem, or only its rule. */
+export type Explanation = ProblemDetails | string;
+
+/** A problem in an input. `problemAt` creates it; only programs for earlier releases pass one without a rule. */
+export interface Problem extends Partial<ProblemDetails> {
   /** The user's key, such as `quorum:services.metricsdemo.replicas`. */
   readonly key: string;
-  /** The message after the key: the actual value, the rule, and after a semicolon the fix. */
+  /** The message after the key, for display only. */
   readonly text: string;
   /** File and line of the key, such as `Pulumi.dev.yaml:12`, where they are known. */
   readonly place?: string;
+}
+
+export function problemAt(key: string, explanation: Explanation): Problem {
+  const details = typeof explanation === "string" ? { rule: explanation } : explanation;
+  const { value, rule, fix } = details;
+  const statement = value === undefined ? rule : `is ${value ?? "missing"}, but ${rule}`;
+  return { ...details, key, text: fix === undefined ? statement : `${statement}; ${fix}` };
 }
 
 /** Reports every problem of one input together, one line each. */
@@ -24,16 +43,16 @@ export class InputError extends Error {
 }
 
 /** The result of a check that has found one problem. */
-export function oneProblem(key: string, text: string): Problem[] {
-  return [{ key, text }];
+export function oneProblem(key: string, explanation: Explanation): Problem[] {
+  return [problemAt(key, explanation)];
 }
 
-/** The problems below a key, from rows of field and text; false rows are skipped. */
+/** The problems below a key, from rows of field and explanation; false rows are skipped. */
 export function problemsBelow(
   key: string,
-  rows: readonly (readonly [field: string, text: string] | false | undefined)[],
+  rows: readonly (readonly [field: string, explanation: Explanation] | false | undefined)[],
 ): Problem[] {
-  return rows.flatMap((row) => (!row ? [] : [{ key: `${key}.${row[0]}`, text: row[1] }]));
+  return rows.flatMap((row) => (!row ? [] : [problemAt(`${key}.${row[0]}`, row[1])]));
 }
 
 export function formatProblem(problem: Problem): string {

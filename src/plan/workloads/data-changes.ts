@@ -1,6 +1,6 @@
 import { databaseOf, type KnownImages, parseImage, postgresHome } from "../images/index.ts";
 import type { ChartObject } from "../objects/index.ts";
-import { list, type Problem, valueAt } from "../util/index.ts";
+import { list, type Problem, problemAt, valueAt } from "../util/index.ts";
 import { podVolumeName } from "../services/index.ts";
 import { type ClaimMount, type ClaimUser, claimUsers } from "./claim-users.ts";
 
@@ -109,8 +109,11 @@ function strandedClaims(pair: Pair): DataChange[] {
     const mount = empty.find(({ mountPath }) => mountPath === old.mountPath) ?? empty[index];
     if (mount === undefined) return [];
     const [left, created] = [list(idsOf(from, [old])), list(idsOf(to, [mount]))];
-    const text = `would start with the new, empty claim ${created}, but the data are in ${left}; ${keepingFix(pair, old, mount)}`;
-    return [{ key: keyOf(pair, `.volumes.${volumeNameOf(mount)}`), text, startsEmpty: true }];
+    const details = {
+      rule: `would start with the new, empty claim ${created}, but the data are in ${left}`,
+      fix: keepingFix(pair, old, mount),
+    };
+    return [{ ...problemAt(keyOf(pair, `.volumes.${volumeNameOf(mount)}`), details), startsEmpty: true }];
   });
 }
 
@@ -170,8 +173,11 @@ function majorChange(pair: Pair): DataChange | undefined {
     major === undefined || (major < (from.database?.major ?? 0) && from.database?.engine === to.database?.engine)
       ? ""
       : `. If this server can open them, as after pg_upgrade, set annotations: { ${dataVersion}: "${major}" }`;
-  const text = `would run ${image}, but the data in ${list(idsOf(from, [mount]))} are those of ${old}; keep that major version, or load a dump into a new volume (${upgradePage})${inPlace}`;
-  return { key: keyOf(pair, ".image"), text, startsEmpty: false };
+  const details = {
+    rule: `would run ${image}, but the data in ${list(idsOf(from, [mount]))} are those of ${old}`,
+    fix: `keep that major version, or load a dump into a new volume (${upgradePage})${inPlace}`,
+  };
+  return { ...problemAt(keyOf(pair, ".image"), details), startsEmpty: false };
 }
 
 const hasUnknownDirectory = ({ data }: ClaimUser): boolean => data?.directory === postgresHome;
@@ -186,8 +192,11 @@ function movedDirectory(pair: Pair): DataChange | undefined {
   if (old === undefined) {
     const isCertain = from.database?.isCertain === true && from.database.major !== undefined;
     if (!isCertain || mount === undefined) return undefined;
-    const text = `${place}: its data are in the running container, on no claim, and are deleted with it; dump first, add ${flag}, and load the dump`;
-    return { key, text, startsEmpty: true };
+    const details = {
+      rule: `${place}: its data are in the running container, on no claim, and are deleted with it`,
+      fix: `dump first, add ${flag}, and load the dump`,
+    };
+    return { ...problemAt(key, details), startsEmpty: true };
   }
   const isSameClaim = mount !== undefined && idsOf(to, [mount]).some((id) => idsOf(from, [old]).includes(id));
   // Another claim with data is the way back from an upgrade.
@@ -197,6 +206,9 @@ function movedDirectory(pair: Pair): DataChange | undefined {
   // Without a version in one of the tags, the directory below PostgreSQL's mount is unknown.
   if (isSameMount && [from, to].some(hasUnknownDirectory) && ![from, to].some(hasOwnDirectory)) return undefined;
   const variable = from.database?.engine === "postgres" ? " and PGDATA" : "";
-  const text = `${place}, but the data are in ${pathOnClaim(from) ?? ""} of the claim ${list(idsOf(from, [old]))}; keep the mount at ${old.mountPath}${variable} unchanged, or add ${flag} if you have moved the files or want an empty directory`;
-  return { key, text, startsEmpty: true };
+  const details = {
+    rule: `${place}, but the data are in ${pathOnClaim(from) ?? ""} of the claim ${list(idsOf(from, [old]))}`,
+    fix: `keep the mount at ${old.mountPath}${variable} unchanged, or add ${flag} if you have moved the files or want an empty directory`,
+  };
+  return { ...problemAt(key, details), startsEmpty: true };
 }

@@ -7,7 +7,7 @@ import {
   postgresData,
   postgresHome,
 } from "../images/index.ts";
-import { formatProblem, type Problem, stringsIn } from "../util/index.ts";
+import { formatProblem, type Problem, problemAt, stringsIn } from "../util/index.ts";
 import type { ServiceKeys, Slice } from "../../config/schema/slice.ts";
 import { scaleOf, type ScaleSettings } from "../services/index.ts";
 
@@ -93,8 +93,11 @@ function directoryMistakes(
   const [name, claim] = claims.find(([, { mountPath }]) => isInDirectory(dataDirectory, mountPath)) ?? claims[0] ?? [];
   const path = isInDirectory(dataDirectory, imageVolume) ? imageVolume : dataDirectory;
   if (claim === undefined) {
-    const text = `has no volume for ${dataDirectory}, so ${image} loses its data at each restart; add data: { mountPath: ${path}, storageGiB: 10 }, or emptyDir: {} instead of storageGiB if the data are disposable`;
-    return [{ key: `${key}.volumes`, text, isCertain: false }];
+    const details = {
+      rule: `has no volume for ${dataDirectory}, so ${image} loses its data at each restart`,
+      fix: `add data: { mountPath: ${path}, storageGiB: 10 }, or emptyDir: {} instead of storageGiB if the data are disposable`,
+    };
+    return [{ ...problemAt(`${key}.volumes`, details), isCertain: false }];
   }
   const { mountPath } = claim;
   // A directory below the mount: PostgreSQL rejects one that contains lost+found.
@@ -102,23 +105,35 @@ function directoryMistakes(
     server.engine === "postgres" && (path === postgresData || isInDirectory(mountPath, postgresData))
       ? `set env: { PGDATA: ${mountPath}/pgdata }`
       : `set it to ${path}`;
-  const text = `is "${mountPath}", but ${image} keeps its data in ${dataDirectory}, which is on no volume, so each restart deletes them; ${fix}. If it is running, dump first: up then needs --allow-empty-volumes`;
-  return [{ key: `${key}.volumes.${name ?? ""}.mountPath`, text, isCertain }];
+  const details = {
+    value: `"${mountPath}"`,
+    rule: `${image} keeps its data in ${dataDirectory}, which is on no volume, so each restart deletes them`,
+    fix: `${fix}. If it is running, dump first: up then needs --allow-empty-volumes`,
+  };
+  return [{ ...problemAt(`${key}.volumes.${name ?? ""}.mountPath`, details), isCertain }];
 }
 
 function replicaMistakes(key: string, service: CheckedDatabase): Mistake[] {
   const pods = scaleOf(service)?.maxReplicas ?? 1;
   if (pods === 1) return [];
   const [field, value] = service.autoscale === undefined ? ["replicas", pods] : ["autoscale", "set"];
-  const text = `is ${value}, but the pods of ${service.image} do not replicate: they are independent databases, and each connection reaches any of them; use replicas: 1, which deletes no volume, or headless: true if clients choose a pod by its name`;
+  const details = {
+    value,
+    rule: `the pods of ${service.image} do not replicate: they are independent databases, and each connection reaches any of them`,
+    fix: "use replicas: 1, which deletes no volume, or headless: true if clients choose a pod by its name",
+  };
   // The checks of volumes reject a Deployment whose pods would share a claim.
   const isCertain = service.kind === "StatefulSet" && Object.keys(service.volumes).length > 0;
-  return [{ key: `${key}.${field}`, text, isCertain }];
+  return [{ ...problemAt(`${key}.${field}`, details), isCertain }];
 }
 
 function versionMistakes(key: string, { image, volumes }: CheckedDatabase, { major }: DatabaseServer): Mistake[] {
   if (major !== undefined || Object.keys(volumes).length === 0) return [];
   const has = parseImage(image)?.tag === undefined ? "it has no tag" : "its tag has no major version";
-  const text = `is "${image}", but ${has}, so an update can bring a server that does not open the data; set the tag of the version that runs now`;
-  return [{ key: `${key}.image`, text, isCertain: false }];
+  const details = {
+    value: `"${image}"`,
+    rule: `${has}, so an update can bring a server that does not open the data`,
+    fix: "set the tag of the version that runs now",
+  };
+  return [{ ...problemAt(`${key}.image`, details), isCertain: false }];
 }

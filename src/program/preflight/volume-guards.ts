@@ -5,7 +5,7 @@ import { knownImages } from "../../config/read-known-images.ts";
 import { runnerOf } from "../../config/runner.ts";
 import { namespaceRoleOf } from "../../plan/calls/index.ts";
 import type { ChartObject } from "../../plan/objects/index.ts";
-import { formatProblem, listOf, mapOf, type Problem, valueAt } from "../../plan/util/index.ts";
+import { formatProblem, listOf, mapOf, type Problem, problemAt, valueAt } from "../../plan/util/index.ts";
 import { podVolumeName, scaleOf, sharedClaimOf } from "../../plan/services/index.ts";
 import { dataChanges, isServing, replacedWorkloads } from "../../plan/workloads/index.ts";
 import { readAll, withCluster } from "../cluster/cluster-reads.ts";
@@ -60,10 +60,12 @@ export async function guardVolumesOfPlainPulumi({ config, access, stack }: Stack
       known: knownImages(),
       bound: new Set(bound.map(({ metadata }) => `${metadata.namespace ?? ""}/${metadata.name}`)),
     }),
-    ...replacedWorkloads(before, after).map(({ kind, metadata }) => ({
-      key: `${kind} ${metadata.namespace ?? ""}/${metadata.name}`,
-      text: "must stop before another workload gets its claim; npm run up does that",
-    })),
+    ...replacedWorkloads(before, after).map(({ kind, metadata }) =>
+      problemAt(`${kind} ${metadata.namespace ?? ""}/${metadata.name}`, {
+        rule: "must stop before another workload gets its claim",
+        fix: "npm run up does that",
+      }),
+    ),
   ];
   if (problems.length === 0) return;
   const lines = problems.map((problem) => `  ${formatProblem(problem)}`);

@@ -5,6 +5,7 @@ import { attempt, count } from "../../../plan/util/index.ts";
 import { cacheDir, ensureDir } from "../../../system/paths.ts";
 import { type ConfiguredImage, readImageConfig, readUsers, type UserFiles } from "../../../oci/image-config.ts";
 import { whyUnreachable } from "../../../oci/reach.ts";
+import { failureReason, RegistryError } from "../../../oci/registry-error.ts";
 import { Repository } from "../../../oci/repository.ts";
 import { readJsonFile } from "../../../system/files.ts";
 import { type ImageFacts, imageFacts, isUserInFiles } from "./image-facts.ts";
@@ -145,12 +146,12 @@ async function readFrom(
     if (cached === undefined || cached.files !== files) writeCache(file, { read, files });
     return { digest, read, files };
   } catch (error) {
-    const message = error instanceof Error ? error.message : String(error);
-    const status = /answered (\d{3})/.exec(message)?.[1];
+    const { status, connectionError = failureReason(error) }: Partial<RegistryError> =
+      error instanceof RegistryError ? error : {};
     const reason = signal.aborted
       ? `took longer than ${limitMilliseconds / 1000} s`
       : status === undefined
-        ? `cannot be reached (${/\(([^()]+)\)/.exec(message)?.[1] ?? message})`
+        ? `cannot be reached (${connectionError})`
         : `answered ${status}`;
     return { problem: { registry, reason, fix: again } };
   }

@@ -12,7 +12,16 @@ import {
 } from "../layout/index.ts";
 import { healthPath } from "../members/index.ts";
 import { type ImageCatalog, imageReference } from "../../images/index.ts";
-import { contains, formatSubnet, list, oneProblem, parseAddress, parseSubnet, type Problem } from "../../util/index.ts";
+import {
+  contains,
+  formatSubnet,
+  list,
+  oneProblem,
+  parseAddress,
+  parseSubnet,
+  type Problem,
+  problemAt,
+} from "../../util/index.ts";
 
 /** Priority of the first host by name. */
 const highestPriority = 101;
@@ -107,10 +116,11 @@ export function balancerImageProblems(
   const missing = balancerImages(balancer).filter((image) => unavailable.includes(image));
   if (balancer === undefined || missing.length === 0) return [];
   const others = balancer.kind === "kube-vip" ? "haproxy, or to given with an endpoint" : "given with an endpoint";
-  return oneProblem(
-    `${key}.kind`,
-    `is ${balancer.kind}, but its image ${list(missing)} is unavailable here; push it to the registry of quorum:images.mirror, or set kind to ${others}`,
-  );
+  return oneProblem(`${key}.kind`, {
+    value: balancer.kind,
+    rule: `its image ${list(missing)} is unavailable here`,
+    fix: `push it to the registry of quorum:images.mirror, or set kind to ${others}`,
+  });
 }
 
 /** Problems in the load balancer's settings that the schema does not find. */
@@ -129,20 +139,21 @@ function addressProblems(settings: KubeadmSettings, address: string): Problem[] 
   const owner = byName(settings).find(([, host]) => host.address === address)?.[0];
   const free = "set a free address of the hosts' network";
   if (owner !== undefined) {
-    return oneProblem(
-      at,
-      `is ${address}, but that is the address of host ${owner}, but a virtual IP must not belong to a host; ${free}`,
-    );
+    return oneProblem(at, {
+      value: address,
+      rule: `that is the address of host ${owner}, but a virtual IP must not belong to a host`,
+      fix: free,
+    });
   }
   const number = parseAddress(address);
   if (number === undefined) return [];
   const [first = 0] = address.split(".").map(Number);
   if (first === 0 || first === 127 || first >= 224)
-    return [{ key: at, text: `is ${address}, but it must be a valid host address; ${free}` }];
+    return [problemAt(at, { value: address, rule: "it must be a valid host address", fix: free })];
   return (["podSubnet", "serviceSubnet"] as const).flatMap((name): Problem[] => {
     const subnet = parseSubnet(settings.network[name]);
     if (subnet === undefined || !contains(subnet, number)) return [];
-    return [{ key: at, text: `is ${address}, but it must be outside ${name} ${formatSubnet(subnet)}; ${free}` }];
+    return [problemAt(at, { value: address, rule: `it must be outside ${name} ${formatSubnet(subnet)}`, fix: free })];
   });
 }
 
@@ -150,7 +161,7 @@ function portProblems(settings: KubeadmSettings, balancer: OwnBalancer, placemen
   if (balancer.kind !== "haproxy") return [];
   const { port } = balancer;
   const problem = (reason: string): Problem[] =>
-    oneProblem(`${key}.port`, `is ${port}, but ${reason}; set another, for example 8443`);
+    oneProblem(`${key}.port`, { value: port, rule: reason, fix: "set another, for example 8443" });
   if (port === apiPort || apiInstances(settings, placements).some(({ ports }) => ports.api === port))
     return problem(`HAProxy shares its hosts with API servers, which listen on port ${port} of all their addresses`);
   if (port >= nodePortRange.from && port <= nodePortRange.to)
@@ -168,8 +179,9 @@ function endpointProblems({ endpoint, balancer }: KubeadmSettings): Problem[] {
     ...(Number(port) === desired ? [] : [`its port is ${desired}`]),
   ];
   if (other.length === 0) return [];
-  return oneProblem(
-    "quorum:controlPlane.endpoint",
-    `is ${endpoint}, but it must be the address of the load balancer, and ${list(other)}; remove it, or set it to ${balancer.address}:${desired} or a DNS name for that address with port ${desired}`,
-  );
+  return oneProblem("quorum:controlPlane.endpoint", {
+    value: endpoint,
+    rule: `it must be the address of the load balancer, and ${list(other)}`,
+    fix: `remove it, or set it to ${balancer.address}:${desired} or a DNS name for that address with port ${desired}`,
+  });
 }

@@ -35,25 +35,28 @@ export function etcdJobProblems({ local, etcd }: CheckedEtcdJobs, storage: { rea
 function recipientProblems({ recipients }: EtcdBackupSettings, local: boolean): Problem[] {
   if (recipients.length === 0) {
     if (local) return [];
-    return oneProblem(
-      `${key}.backup.recipients`,
-      "is empty, but it must have a public key, as archives contain all keys and certificates of the cluster; create a key with `npm run backup -- keygen FILE`, store the file outside the cluster, and add the printed public key here",
-    );
+    return oneProblem(`${key}.backup.recipients`, {
+      value: "empty",
+      rule: "it must have a public key, as archives contain all keys and certificates of the cluster",
+      fix: "create a key with `npm run backup -- keygen FILE`, store the file outside the cluster, and add the printed public key here",
+    });
   }
   return recipients.flatMap((recipient, index): Problem[] => {
     const at = `${key}.backup.recipients.${index}`;
     if (looksPrivate(recipient)) {
-      return oneProblem(
-        at,
-        "is a private key, but it must be a public one (age1…), as the cluster must not be able to decrypt its archives; use the output of `age-keygen -y FILE`, and if this file was shared, create a new key",
-      );
+      return oneProblem(at, {
+        value: "a private key",
+        rule: "it must be a public one (age1…), as the cluster must not be able to decrypt its archives",
+        fix: "use the output of `age-keygen -y FILE`, and if this file was shared, create a new key",
+      });
     }
     if (isRecipient(recipient)) return [];
     const fix = /^(ssh-|age1.*1)/.test(recipient) ? "create an age key" : "copy it again";
-    return oneProblem(
-      at,
-      `is not a public key of age, but it must be one (age1… and 58 more characters, X25519); ${fix}`,
-    );
+    return oneProblem(at, {
+      value: "not a public key of age",
+      rule: "it must be one (age1… and 58 more characters, X25519)",
+      fix,
+    });
   });
 }
 
@@ -61,10 +64,10 @@ function storeProblems(store: ArchiveStore, local: boolean, localPath: boolean):
   const at = `${key}.backup.store`;
   const given = stores.filter((name) => store[name] !== undefined);
   if (given.length !== 1) {
-    return oneProblem(
-      at,
-      `has ${given.length === 0 ? "none" : given.join(" and ")} of ${stores.join(", ")}, but exactly one of them is required; set one, for example s3`,
-    );
+    return oneProblem(at, {
+      rule: `has ${given.length === 0 ? "none" : given.join(" and ")} of ${stores.join(", ")}, but exactly one of them is required`,
+      fix: "set one, for example s3",
+    });
   }
   const { claim } = store;
   if (
@@ -72,10 +75,11 @@ function storeProblems(store: ArchiveStore, local: boolean, localPath: boolean):
     !local &&
     (claim.className === "local-path" || (claim.className === undefined && localPath))
   ) {
-    return oneProblem(
-      `${at}.claim.className`,
-      `is ${claim.className === undefined ? "missing" : '"local-path"'}, but volumes of local-path are on the host that may fail; set a StorageClass with network storage, or use nfs or s3`,
-    );
+    return oneProblem(`${at}.claim.className`, {
+      value: claim.className === undefined ? "missing" : '"local-path"',
+      rule: "volumes of local-path are on the host that may fail",
+      fix: "set a StorageClass with network storage, or use nfs or s3",
+    });
   }
   return [];
 }

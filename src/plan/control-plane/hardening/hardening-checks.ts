@@ -1,6 +1,6 @@
 import { serviceAccountIssuer } from "./authentication.ts";
 import type { KubeadmSettings } from "../layout/index.ts";
-import { oneProblem, type Problem } from "../../util/index.ts";
+import { oneProblem, type Problem, problemAt } from "../../util/index.ts";
 
 const root = "quorum:controlPlane";
 
@@ -37,7 +37,7 @@ const coreGroups = new Set(["core", "v1"]);
 function encryptionProblems({ encryption: { resources } }: KubeadmSettings): Problem[] {
   return resources.flatMap((resource, index): Problem[] => {
     const problem = (reason: string, fix: string) =>
-      oneProblem(`${root}.encryption.resources[${index}]`, `is ${resource}, but ${reason}; ${fix}`);
+      oneProblem(`${root}.encryption.resources[${index}]`, { value: resource, rule: reason, fix });
     const dot = resource.indexOf(".");
     const [kind, group] = dot < 0 ? [resource, ""] : [resource.slice(0, dot), resource.slice(dot + 1)];
     if (resources.indexOf(resource) < index) return problem("it is listed twice", "remove one of them");
@@ -59,16 +59,19 @@ function auditProblems({ audit: { enabled, maxBackups, maxSizeMiB }, hosts }: Ku
   const max = Math.round(mebibytes / 102.4) / 10;
   const fix = "reduce maxBackups or maxSizeMiB";
   if (mebibytes > maxAuditGiB * 1024) {
-    const text = `can use ${max} GiB with maxBackups ${maxBackups} and maxSizeMiB ${maxSizeMiB}, but the maximum is ${maxAuditGiB} GiB; ${fix}`;
-    return [{ key: `${root}.audit`, text }];
+    const details = {
+      rule: `can use ${max} GiB with maxBackups ${maxBackups} and maxSizeMiB ${maxSizeMiB}, but the maximum is ${maxAuditGiB} GiB`,
+      fix,
+    };
+    return [problemAt(`${root}.audit`, details)];
   }
   return Object.entries(hosts).flatMap(([name, { role, diskGiB }]): Problem[] =>
     role !== "control-plane" || diskGiB === undefined || max <= diskGiB / 4
       ? []
-      : oneProblem(
-          `${root}.audit`,
-          `can use ${max} GiB, but the maximum is a quarter of the ${diskGiB} GiB of ${name}; ${fix}`,
-        ),
+      : oneProblem(`${root}.audit`, {
+          rule: `can use ${max} GiB, but the maximum is a quarter of the ${diskGiB} GiB of ${name}`,
+          fix,
+        }),
   );
 }
 
@@ -80,25 +83,35 @@ function issuerProblems({ issuers }: KubeadmSettings): Problem[] {
     const other = seen.get(url);
     seen.set(url, name);
     if (other !== undefined)
-      problems.push({ key: `${key}.url`, text: `is ${url}, but that is issuer ${other}; remove one of them` });
+      problems.push(
+        problemAt(`${key}.url`, { value: url, rule: `that is issuer ${other}`, fix: "remove one of them" }),
+      );
     if (url === serviceAccountIssuer)
-      problems.push({
-        key: `${key}.url`,
-        text: `is ${url}, but that is the cluster's own issuer, whose tokens are always accepted; remove it`,
-      });
+      problems.push(
+        problemAt(`${key}.url`, {
+          value: url,
+          rule: "that is the cluster's own issuer, whose tokens are always accepted",
+          fix: "remove it",
+        }),
+      );
     if (new Set(audiences).size < audiences.length)
-      problems.push({ key: `${key}.audiences`, text: "has a name twice; remove one of them" });
+      problems.push(problemAt(`${key}.audiences`, { rule: "has a name twice", fix: "remove one of them" }));
     for (const [part, prefix] of [["usernamePrefix", usernamePrefix] as const, ["groupsPrefix", groupsPrefix] as const])
       if (prefix?.startsWith("system:"))
-        problems.push({
-          key: `${key}.${part}`,
-          text: `is "${prefix}", but names that start with system: are reserved for Kubernetes; set it to another, for example to "${name}:"`,
-        });
+        problems.push(
+          problemAt(`${key}.${part}`, {
+            value: `"${prefix}"`,
+            rule: "names that start with system: are reserved for Kubernetes",
+            fix: `set it to another, for example to "${name}:"`,
+          }),
+        );
     if (groupsClaim === undefined && groupsPrefix !== "")
-      problems.push({
-        key: `${key}.groupsPrefix`,
-        text: "has no effect without groupsClaim; set groupsClaim, or remove it",
-      });
+      problems.push(
+        problemAt(`${key}.groupsPrefix`, {
+          rule: "has no effect without groupsClaim",
+          fix: "set groupsClaim, or remove it",
+        }),
+      );
     return problems;
   });
 }
@@ -146,12 +159,13 @@ function flagProblems({ flags }: KubeadmSettings): Problem[] {
   return (Object.keys(refused) as (keyof typeof refused)[]).flatMap((part) =>
     Object.entries(flags[part]).flatMap(([name, value]): Problem[] => {
       const reason = refused[part].find(([pattern]) => pattern.test(name))?.[1];
-      if (reason !== undefined) return [{ key: `${root}.flags.${part}.${name}`, text: reason }];
+      if (reason !== undefined) return [problemAt(`${root}.flags.${part}.${name}`, reason)];
       if (name === "authorization-mode" && /AlwaysAllow/.test(value))
-        return oneProblem(
-          `${root}.flags.${part}.${name}`,
-          `is ${value}, but that grants all permissions to every user; remove it`,
-        );
+        return oneProblem(`${root}.flags.${part}.${name}`, {
+          value,
+          rule: "that grants all permissions to every user",
+          fix: "remove it",
+        });
       return [];
     }),
   );
@@ -159,27 +173,30 @@ function flagProblems({ flags }: KubeadmSettings): Problem[] {
 
 function certificateProblems({ certificates: { days, authorityDays } }: KubeadmSettings): Problem[] {
   if (days <= authorityDays) return [];
-  return oneProblem(
-    `${root}.certificates.days`,
-    `is ${days}, but a certificate cannot expire after its CA, which is valid for ${authorityDays} days; set it to at most ${authorityDays}`,
-  );
+  return oneProblem(`${root}.certificates.days`, {
+    value: days,
+    rule: `a certificate cannot expire after its CA, which is valid for ${authorityDays} days`,
+    fix: `set it to at most ${authorityDays}`,
+  });
 }
 
 function requestProblems({
   apiServer: { maxRequestsInFlight, maxMutatingRequestsInFlight },
 }: KubeadmSettings): Problem[] {
   if (maxMutatingRequestsInFlight === undefined || maxRequestsInFlight !== undefined) return [];
-  return oneProblem(
-    `${root}.apiServer.maxMutatingRequestsInFlight`,
-    "is set, but maxRequestsInFlight is not, and both limits are added; set both",
-  );
+  return oneProblem(`${root}.apiServer.maxMutatingRequestsInFlight`, {
+    value: "set",
+    rule: "maxRequestsInFlight is not, and both limits are added",
+    fix: "set both",
+  });
 }
 
 /** A cloud controller manager would not find these machines, and would delete their nodes. */
 function cloudProblems({ cloudProvider, local }: KubeadmSettings): Problem[] {
   if (cloudProvider === undefined || !local) return [];
-  return oneProblem(
-    `${root}.cloudProvider`,
-    `is ${cloudProvider}, but the hosts of local: true are not machines of a cloud; remove it`,
-  );
+  return oneProblem(`${root}.cloudProvider`, {
+    value: cloudProvider,
+    rule: "the hosts of local: true are not machines of a cloud",
+    fix: "remove it",
+  });
 }

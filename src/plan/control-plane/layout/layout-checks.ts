@@ -2,7 +2,7 @@ import { apiInstances, etcdMembers, etcdModeOf, portStep } from "./etcd-members.
 import { byName, type HostSettings, isNode, type KubeadmSettings } from "./host-settings.ts";
 import { givenEndpoint } from "./given-endpoint.ts";
 import type { Placement } from "./failure-impact.ts";
-import { list, oneProblem, type Problem } from "../../util/index.ts";
+import { list, oneProblem, type Problem, problemAt } from "../../util/index.ts";
 
 const key = "quorum:controlPlane";
 
@@ -24,18 +24,24 @@ function roleProblems(settings: KubeadmSettings): Problem[] {
   const [dedicated, forEvents] = [of("etcd"), of("events")];
   const problems: Problem[] = [];
   if (forEvents.length > 0 && settings.etcd.events === "shared") {
-    problems.push({
-      key: `${key}.etcd.events`,
-      text: `is shared, but ${list(forEvents)} ${forEvents.length === 1 ? "has" : "have"} role events; set it to own, or change the role of ${forEvents.length === 1 ? "that host" : "those hosts"}`,
-    });
+    problems.push(
+      problemAt(`${key}.etcd.events`, {
+        value: "shared",
+        rule: `${list(forEvents)} ${forEvents.length === 1 ? "has" : "have"} role events`,
+        fix: `set it to own, or change the role of ${forEvents.length === 1 ? "that host" : "those hosts"}`,
+      }),
+    );
   }
   if (dedicated.length > 0) {
     for (const [name, { role, etcdMembers = 0 }] of hosts) {
       if (role !== "control-plane" || etcdMembers === 0) continue;
-      problems.push({
-        key: `${key}.hosts.${name}.etcdMembers`,
-        text: `is ${etcdMembers}, but ${list(dedicated)} ${dedicated.length === 1 ? "has" : "have"} role etcd and run every member; remove it, or remove the hosts with role etcd`,
-      });
+      problems.push(
+        problemAt(`${key}.hosts.${name}.etcdMembers`, {
+          value: etcdMembers,
+          rule: `${list(dedicated)} ${dedicated.length === 1 ? "has" : "have"} role etcd and run every member`,
+          fix: "remove it, or remove the hosts with role etcd",
+        }),
+      );
     }
   }
   return problems;
@@ -47,17 +53,23 @@ function nodeKeyProblems(settings: KubeadmSettings): Problem[] {
     const at = `${key}.hosts.${name}`;
     const set = [...(Object.keys(labels).length > 0 ? ["labels"] : []), ...(taints.length > 0 ? ["taints"] : [])];
     if (!isNode(role))
-      return set.map((field) => ({
-        key: `${at}.${field}`,
-        text: `is set, but a host with role ${role} is not a Kubernetes node; remove it`,
-      }));
+      return set.map((field) =>
+        problemAt(`${at}.${field}`, {
+          value: "set",
+          rule: `a host with role ${role} is not a Kubernetes node`,
+          fix: "remove it",
+        }),
+      );
     return [
       ...Object.entries(otherKeys).flatMap(([label, way]) =>
-        label in labels ? [{ key: `${at}.labels`, text: `has ${label}, but ${way}` }] : [],
+        label in labels ? [problemAt(`${at}.labels`, `has ${label}, but ${way}`)] : [],
       ),
       ...taints.flatMap(({ key: taint }) =>
         taint === controlPlaneRole
-          ? oneProblem(`${at}.taints`, `has ${taint}, but schedulable sets that taint; set schedulable: false instead`)
+          ? oneProblem(`${at}.taints`, {
+              rule: `has ${taint}, but schedulable sets that taint`,
+              fix: "set schedulable: false instead",
+            })
           : [],
       ),
     ];
@@ -78,13 +90,14 @@ function firstHostProblems(settings: KubeadmSettings, placements: readonly Place
   if (first === undefined || etcdModeOf(placements) === "stacked" || first.etcd > 0) return [];
   const holders = placements.filter(({ host, etcd }) => etcd > 0 && isNode(settings.hosts[host]?.role ?? "etcd"));
   if (holders.length === 0) return [];
-  return oneProblem(
-    `${key}.firstHost`,
-    `is "${firstHost ?? ""}", but that host has no etcd member, and an API server needs etcd to start; set it to ${list(
+  return oneProblem(`${key}.firstHost`, {
+    value: `"${firstHost ?? ""}"`,
+    rule: "that host has no etcd member, and an API server needs etcd to start",
+    fix: `set it to ${list(
       holders.map(({ host }) => host),
       "or",
     )}, or remove it`,
-  );
+  });
 }
 
 /** Two API servers on one address are only useful behind a load balancer that has both ports. */
@@ -96,19 +109,21 @@ function balancerProblems(settings: KubeadmSettings, placements: readonly Placem
   const { balancer } = settings;
   const several = `${further.filter(({ host }) => host === item.host).length + 1} API servers on ${item.host}`;
   if (balancer?.kind === "kube-vip") {
-    return oneProblem(
-      `${key}.balancer.kind`,
-      `is kube-vip, but it does not balance load and goal control-plane-redundancy has ${several}; set it to haproxy, or set goal to minimal`,
-    );
+    return oneProblem(`${key}.balancer.kind`, {
+      value: "kube-vip",
+      rule: `it does not balance load and goal control-plane-redundancy has ${several}`,
+      fix: "set it to haproxy, or set goal to minimal",
+    });
   }
   if (balancer?.kind === "haproxy") return [];
   const ports = instances.map(({ ports: { api } }) => api);
   const endpoint = givenEndpoint(settings);
   if (endpoint !== undefined && !ports.some((port) => endpoint === `${item.address}:${port}`)) return [];
-  return oneProblem(
-    `${key}.balancer`,
-    `is not set, but goal control-plane-redundancy has ${several}, at ports ${list(ports.map(String))}, which need a load balancer; set it to {kind: haproxy, address: a free address}, set endpoint to your own load balancer in front of both, or set goal to minimal`,
-  );
+  return oneProblem(`${key}.balancer`, {
+    value: "not set",
+    rule: `goal control-plane-redundancy has ${several}, at ports ${list(ports.map(String))}, which need a load balancer`,
+    fix: "set it to {kind: haproxy, address: a free address}, set endpoint to your own load balancer in front of both, or set goal to minimal",
+  });
 }
 
 /** Conflicts between the ports of additional members and API servers and those of HAProxy on the same hosts. */
@@ -128,10 +143,11 @@ function portProblems(settings: KubeadmSettings, placements: readonly Placement[
   // The load balancer's own checks report conflicts with the ports of a host's first API server and member.
   const holder = taken.find(([port]) => port === balancer.port && port > firstEtcdPorts);
   if (holder === undefined) return [];
-  return oneProblem(
-    `${key}.balancer.port`,
-    `is ${balancer.port}, but ${holder[1]} uses that port on the same hosts (additional ones are ${portStep} apart); set another, for example 8443`,
-  );
+  return oneProblem(`${key}.balancer.port`, {
+    value: balancer.port,
+    rule: `${holder[1]} uses that port on the same hosts (additional ones are ${portStep} apart)`,
+    fix: "set another, for example 8443",
+  });
 }
 
 const firstEtcdPorts = 2381;

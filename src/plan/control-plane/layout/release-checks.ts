@@ -1,5 +1,5 @@
 import { byName, type KubeadmSettings } from "./host-settings.ts";
-import { oneProblem, parseSubnet, type Problem } from "../../util/index.ts";
+import { oneProblem, parseSubnet, type Problem, problemAt } from "../../util/index.ts";
 import { compareVersions, parseVersion } from "./kubernetes-versions.ts";
 
 const key = "quorum:controlPlane";
@@ -31,16 +31,20 @@ export function releaseProblems(settings: KubeadmSettings): Problem[] {
 function versionProblems({ kubernetesVersion }: KubeadmSettings): Problem[] {
   const [version, oldest] = [parseVersion(kubernetesVersion), parseVersion(oldestRelease)];
   if (version === undefined || oldest === undefined || compareVersions(version, oldest) >= 0) return [];
-  return oneProblem(
-    `${key}.kubernetesVersion`,
-    `is ${kubernetesVersion}, but it must be ${oldestRelease} or later, as older releases do not support the configuration of the API server and etcd; set it to one of those`,
-  );
+  return oneProblem(`${key}.kubernetesVersion`, {
+    value: kubernetesVersion,
+    rule: `it must be ${oldestRelease} or later, as older releases do not support the configuration of the API server and etcd`,
+    fix: "set it to one of those",
+  });
 }
 
 function hostCountProblems(settings: KubeadmSettings): Problem[] {
   const count = byName(settings).length;
   if (count <= maxHosts) return [];
-  return oneProblem(`${key}.hosts`, `has ${count} hosts, but the maximum is ${maxHosts}; create several clusters`);
+  return oneProblem(`${key}.hosts`, {
+    rule: `has ${count} hosts, but the maximum is ${maxHosts}`,
+    fix: "create several clusters",
+  });
 }
 
 function rangeProblems({ network, flags }: KubeadmSettings): Problem[] {
@@ -48,19 +52,25 @@ function rangeProblems({ network, flags }: KubeadmSettings): Problem[] {
   const service = parseSubnet(network.serviceSubnet);
   const { least, most } = servicePrefix;
   if (service !== undefined && (service.prefix < least || service.prefix > most))
-    problems.push({
-      key: `${key}.network.serviceSubnet`,
-      text: `is ${network.serviceSubnet}, but kubeadm accepts ranges from /${least} to /${most}; set one of those, for example 10.96.0.0/16`,
-    });
+    problems.push(
+      problemAt(`${key}.network.serviceSubnet`, {
+        value: network.serviceSubnet,
+        rule: `kubeadm accepts ranges from /${least} to /${most}`,
+        fix: "set one of those, for example 10.96.0.0/16",
+      }),
+    );
   const given = flags.controllerManager;
   const pods = parseSubnet(network.podSubnet);
   // Ranges that the plan assigns itself are checked where it assigns them.
   if (pods === undefined || network.plugin === "routed" || given["allocate-node-cidrs"] === "false") return problems;
   const node = Number(given["node-cidr-mask-size-ipv4"] ?? given["node-cidr-mask-size"] ?? defaultNodePrefix);
   if (pods.prefix > node || node - pods.prefix > nodePartBits)
-    problems.push({
-      key: `${key}.network.podSubnet`,
-      text: `is ${network.podSubnet}, but it must be from /${Math.max(0, node - nodePartBits)} to /${node}, as kubeadm assigns a /${node} of it to each host; set one of those, for example 10.244.0.0/16`,
-    });
+    problems.push(
+      problemAt(`${key}.network.podSubnet`, {
+        value: network.podSubnet,
+        rule: `it must be from /${Math.max(0, node - nodePartBits)} to /${node}, as kubeadm assigns a /${node} of it to each host`,
+        fix: "set one of those, for example 10.244.0.0/16",
+      }),
+    );
   return problems;
 }

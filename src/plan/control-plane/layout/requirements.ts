@@ -100,10 +100,11 @@ export function requirementProblems(
     return (["cpus", "memoryMiB", "diskGiB"] as const).flatMap((resource): Problem[] => {
       const has = hosts[placement.host]?.[resource];
       if (has === undefined || has >= needs[resource].least) return [];
-      return oneProblem(
-        `quorum:controlPlane.hosts.${placement.host}.${resource}`,
-        `is ${has}, but ${partOf(placement)} needs at least ${needs[resource].least}, typically ${needs[resource].defaults}; use a larger machine, or set role: worker`,
-      );
+      return oneProblem(`quorum:controlPlane.hosts.${placement.host}.${resource}`, {
+        value: has,
+        rule: `${partOf(placement)} needs at least ${needs[resource].least}, typically ${needs[resource].defaults}`,
+        fix: "use a larger machine, or set role: worker",
+      });
     });
   });
 }

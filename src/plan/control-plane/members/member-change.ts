@@ -1,5 +1,5 @@
 import { quorumOf } from "../layout/index.ts";
-import { list, type Problem } from "../../util/index.ts";
+import { list, type Problem, problemAt } from "../../util/index.ts";
 
 /** One change of an etcd cluster's membership, and what it tolerates. */
 export interface MemberStep {
@@ -71,15 +71,15 @@ export function planMemberChange({ from, to, dead }: MemberChange): { steps: Mem
 }
 
 function quorumLost(gone: readonly string[], { voters, alive, quorum }: EtcdHealth): Problem {
-  return {
-    key: "quorum:controlPlane.hosts",
-    text: `has lost ${list(gone)}: ${alive} of ${voters} members live, but ${quorum} must agree before any can be changed; bring one back, or run \`npm run control-plane -- recover\``,
-  };
+  return problemAt("quorum:controlPlane.hosts", {
+    rule: `has lost ${list(gone)}: ${alive} of ${voters} members live, but ${quorum} must agree before any can be changed`,
+    fix: "bring one back, or run `npm run control-plane -- recover`",
+  });
 }
 
 function unsafeStep({ action, member, after }: MemberStep): Problem {
-  return {
-    key: "quorum:controlPlane.hosts",
-    text: `cannot change by "${action} ${member}": ${after.alive} of ${after.voters} members would be left, but ${after.quorum} must agree; keep at least one member, or bring a dead one back first`,
-  };
+  return problemAt("quorum:controlPlane.hosts", {
+    rule: `cannot change by "${action} ${member}": ${after.alive} of ${after.voters} members would be left, but ${after.quorum} must agree`,
+    fix: "keep at least one member, or bring a dead one back first",
+  });
 }

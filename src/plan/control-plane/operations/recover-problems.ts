@@ -3,7 +3,7 @@ import { type ControlPlanePlan, quorumOf, type StepContext } from "../layout/ind
 import type { HostFindings } from "../members/index.ts";
 import { membersOf, type RecoverySource, survivorOf } from "./recovery.ts";
 import { versionProblems } from "./upgrade-checks.ts";
-import { list, type Problem } from "../../util/index.ts";
+import { list, type Problem, problemAt } from "../../util/index.ts";
 
 const hostsKey = "quorum:controlPlane.hosts";
 
@@ -20,34 +20,42 @@ export function recoverProblems(
   const begun = lead?.recovery !== undefined;
   if (well.length > 0 && !begun) {
     return [
-      {
-        key: hostsKey,
-        text: `has a quorum: etcd of ${list(well.map(({ host }) => host))} is healthy, so there is nothing to recover; replace a lost host with \`npm run control-plane -- replace HOST\`, repair one member with \`npm run control-plane -- recover --member HOST\`, or let new machines join with \`npm run up\``,
-      },
+      problemAt(hostsKey, {
+        rule: `has a quorum: etcd of ${list(well.map(({ host }) => host))} is healthy, so there is nothing to recover`,
+        fix: "replace a lost host with `npm run control-plane -- replace HOST`, repair one member with `npm run control-plane -- recover --member HOST`, or let new machines join with `npm run up`",
+      }),
     ];
   }
   problems.push(...layoutProblems(plan, findings));
   if (lead === undefined || lead.unreachable !== undefined) {
     const others = members.filter(({ unreachable }) => unreachable === undefined).map(({ host }) => host);
-    problems.push({
-      key: "quorum:controlPlane.firstHost",
-      text: `is ${plan.first.name}, but a recovery starts there and it cannot be reached by SSH (${lead?.unreachable ?? "no such host"}); ${others.length > 0 ? `set it to ${list(others, "or")}` : "start a machine at its address"}, or add it to --dead if its machine is new`,
-    });
+    problems.push(
+      problemAt("quorum:controlPlane.firstHost", {
+        value: plan.first.name,
+        rule: `a recovery starts there and it cannot be reached by SSH (${lead?.unreachable ?? "no such host"})`,
+        fix: `${others.length > 0 ? `set it to ${list(others, "or")}` : "start a machine at its address"}, or add it to --dead if its machine is new`,
+      }),
+    );
   } else if (lead.cluster !== undefined && lead.cluster !== settings.clusterName) {
-    problems.push({
-      key: `${hostsKey}.${lead.host}`,
-      text: `belongs to cluster ${lead.cluster}, but quorum:controlPlane.clusterName is ${settings.clusterName}; set that name, or correct the host's address`,
-    });
+    problems.push(
+      problemAt(`${hostsKey}.${lead.host}`, {
+        rule: `belongs to cluster ${lead.cluster}, but quorum:controlPlane.clusterName is ${settings.clusterName}`,
+        fix: "set that name, or correct the host's address",
+      }),
+    );
   }
   if (requested === undefined && !begun) problems.push(...needlessProblems(members));
   if (requested !== "snapshot" && lead?.recovery?.restored !== true && survivorOf(members, lead) === undefined) {
     const seen = members.map(
       ({ host, unreachable, data }) => `${host}: ${unreachable === undefined ? data : "unreachable"}`,
     );
-    problems.push({
-      key: "--from",
-      text: `is survivor, but no host has intact etcd data (${seen.join(", ")}); use a snapshot: --from FILE`,
-    });
+    problems.push(
+      problemAt("--from", {
+        value: "survivor",
+        rule: `no host has intact etcd data (${seen.join(", ")})`,
+        fix: "use a snapshot: --from FILE",
+      }),
+    );
   }
   return problems;
 }
@@ -62,10 +70,10 @@ function layoutProblems(plan: ControlPlanePlan, findings: readonly HostFindings[
       if (found?.unreachable === undefined && found?.pods.includes(pod) === true) return [];
       const reason = found?.unreachable ?? `it has no ${pod} in /etc/kubernetes/manifests`;
       return [
-        {
-          key: `${hostsKey}.${host}`,
-          text: `must run its etcd member ${pod} again, but ${reason}; with several members on one host, or etcd on dedicated hosts, recover needs every etcd machine with its /etc/kubernetes (an archive of EtcdBackup has it): start it, or restore the directory`,
-        },
+        problemAt(`${hostsKey}.${host}`, {
+          rule: `must run its etcd member ${pod} again, but ${reason}`,
+          fix: "with several members on one host, or etcd on dedicated hosts, recover needs every etcd machine with its /etc/kubernetes (an archive of EtcdBackup has it): start it, or restore the directory",
+        }),
       ];
     });
 }
@@ -87,19 +95,20 @@ export function sourceProblems(
   const holder = others.find(({ authorities }) => authorities)?.host;
   if (lead?.authorities !== true && holder !== undefined) {
     return [
-      {
-        key: "quorum:controlPlane.firstHost",
-        text: `is ${plan.first.name}, but that machine does not have the cluster's CAs and ${holder} has them; set it to ${holder}`,
-      },
+      problemAt("quorum:controlPlane.firstHost", {
+        value: plan.first.name,
+        rule: `that machine does not have the cluster's CAs and ${holder} has them`,
+        fix: `set it to ${holder}`,
+      }),
     ];
   }
   const { provider, resources } = settings.encryption;
   if (lead?.keys !== true && provider !== "identity" && resources.length > 0) {
     return [
-      {
-        key: "--from",
-        text: `has no encryption keys and neither has ${plan.first.name}, but ${list(resources)} are encrypted (quorum:controlPlane.encryption) and would be unreadable; use an archive of EtcdBackup, which contains the keys, or restore ${encryptionDirectory} of a lost host`,
-      },
+      problemAt("--from", {
+        rule: `has no encryption keys and neither has ${plan.first.name}, but ${list(resources)} are encrypted (quorum:controlPlane.encryption) and would be unreadable`,
+        fix: `use an archive of EtcdBackup, which contains the keys, or restore ${encryptionDirectory} of a lost host`,
+      }),
     ];
   }
   return [];
@@ -116,9 +125,9 @@ function needlessProblems(members: readonly HostFindings[]): Problem[] {
       ? `etcd's certificates have expired on ${list(expired)}: run \`npm run control-plane -- renew\``
       : "start etcd on them (systemctl status kubelet; crictl ps -a --name etcd), which loses no data; if that is not possible, set --from survivor";
   return [
-    {
-      key: hostsKey,
-      text: `has ${sound.length} of ${members.length} members with their data (${list(sound.map(({ host }) => host))}), and ${quorum} are a quorum without a recovery; ${way}`,
-    },
+    problemAt(hostsKey, {
+      rule: `has ${sound.length} of ${members.length} members with their data (${list(sound.map(({ host }) => host))}), and ${quorum} are a quorum without a recovery`,
+      fix: way,
+    }),
   ];
 }

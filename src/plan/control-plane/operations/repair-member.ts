@@ -18,7 +18,7 @@ import {
   staticPodFunctions,
   unchanged,
 } from "../members/index.ts";
-import { lines, list, prelude, type Problem, shellText } from "../../util/index.ts";
+import { lines, list, prelude, type Problem, problemAt, shellText } from "../../util/index.ts";
 
 const hostsKey = "quorum:controlPlane.hosts";
 
@@ -26,44 +26,47 @@ const hostsKey = "quorum:controlPlane.hosts";
 export function repairProblems(plan: ControlPlanePlan, name: string, findings: readonly HostFindings[]): Problem[] {
   if (!plan.members.includes(name)) {
     return [
-      {
-        key: "--member",
-        text: `is "${name}", but it must be a host with an etcd member; use ${list(plan.members, "or")}`,
-      },
+      problemAt("--member", {
+        value: `"${name}"`,
+        rule: "it must be a host with an etcd member",
+        fix: `use ${list(plan.members, "or")}`,
+      }),
     ];
   }
   if (etcdModeOf(plan.placements) === "external") {
     return [
-      {
-        key: "--member",
-        text: `is "${name}", but this command repairs only stacked members, which kubeadm creates on each control-plane host; remove its member and add it again by hand, as docs/runbooks/etcd-member-corrupt.md describes`,
-      },
+      problemAt("--member", {
+        value: `"${name}"`,
+        rule: "this command repairs only stacked members, which kubeadm creates on each control-plane host",
+        fix: "remove its member and add it again by hand, as docs/runbooks/etcd-member-corrupt.md describes",
+      }),
     ];
   }
   const own = findings.find(({ host }) => host === name);
   const others = findings.filter(({ host }) => host !== name && plan.members.includes(host));
   if (own?.unreachable !== undefined) {
     return [
-      {
-        key: `${hostsKey}.${name}`,
-        text: `cannot be reached by SSH (${own.unreachable}); if its machine is lost, run \`npm run control-plane -- replace ${name}\``,
-      },
+      problemAt(`${hostsKey}.${name}`, {
+        rule: `cannot be reached by SSH (${own.unreachable})`,
+        fix: `if its machine is lost, run \`npm run control-plane -- replace ${name}\``,
+      }),
     ];
   }
   if (others.length === 0) {
     return [
-      {
-        key: "--member",
-        text: `is "${name}", which is the only member: there is no other copy of the data; run \`npm run control-plane -- recover\` (--from survivor if its data is readable, otherwise --from FILE)`,
-      },
+      problemAt("--member", {
+        rule: `is "${name}", which is the only member: there is no other copy of the data`,
+        fix: "run `npm run control-plane -- recover` (--from survivor if its data is readable, otherwise --from FILE)",
+      }),
     ];
   }
   if (!others.some(({ etcd }) => etcd === "answers")) {
     return [
-      {
-        key: "--member",
-        text: `is "${name}", but the other members (${list(others.map(({ host }) => host))}) have no quorum; run \`npm run control-plane -- recover\``,
-      },
+      problemAt("--member", {
+        value: `"${name}"`,
+        rule: `the other members (${list(others.map(({ host }) => host))}) have no quorum`,
+        fix: "run `npm run control-plane -- recover`",
+      }),
     ];
   }
   return [];

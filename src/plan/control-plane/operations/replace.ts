@@ -17,7 +17,7 @@ import {
 } from "../members/index.ts";
 import { factsOf, stepsOf } from "../steps/index.ts";
 import { generatedRemovals } from "./replace-members.ts";
-import { indent, lines, list, prelude, type Problem, putFile, shellText } from "../../util/index.ts";
+import { indent, lines, list, prelude, type Problem, problemAt, putFile, shellText } from "../../util/index.ts";
 
 /** Reasons why a host cannot be replaced as requested. */
 export function replaceProblems(plan: ControlPlanePlan, name: string): Problem[] {
@@ -25,14 +25,15 @@ export function replaceProblems(plan: ControlPlanePlan, name: string): Problem[]
   const names = machinesOf(plan).map((host) => host.name);
   const host = machinesOf(plan).find((each) => each.name === name);
   if (host === undefined)
-    return [{ key, text: `has no "${name}", but it must be ${list(names, "or")}; use one of them` }];
+    return [problemAt(key, { rule: `has no "${name}", but it must be ${list(names, "or")}`, fix: "use one of them" })];
   const others = plan.members.filter((member) => member !== name);
   if (plan.members.includes(name) && others.length === 0) {
     return [
-      {
-        key: `${key}.${name}`,
-        text: "is the only host with etcd, but a replacement needs the data of another member; run `npm run control-plane -- recover` with a snapshot",
-      },
+      problemAt(`${key}.${name}`, {
+        value: "the only host with etcd",
+        rule: "a replacement needs the data of another member",
+        fix: "run `npm run control-plane -- recover` with a snapshot",
+      }),
     ];
   }
   if (plan.first.name === name) {
@@ -40,17 +41,19 @@ export function replaceProblems(plan: ControlPlanePlan, name: string): Problem[]
     const further = serving.filter((each) => each !== name);
     if (further.length === 0) {
       return [
-        {
-          key: `${key}.${name}`,
-          text: "is the only control-plane host, but a new machine needs the CAs of another control-plane host to join; run `npm run control-plane -- recover` with a backup",
-        },
+        problemAt(`${key}.${name}`, {
+          value: "the only control-plane host",
+          rule: "a new machine needs the CAs of another control-plane host to join",
+          fix: "run `npm run control-plane -- recover` with a backup",
+        }),
       ];
     }
     return [
-      {
-        key: "quorum:controlPlane.firstHost",
-        text: `is "${name}", but other hosts join through the first host, so it must be running; set it to ${list(further, "or")}`,
-      },
+      problemAt("quorum:controlPlane.firstHost", {
+        value: `"${name}"`,
+        rule: "other hosts join through the first host, so it must be running",
+        fix: `set it to ${list(further, "or")}`,
+      }),
     ];
   }
   return [];

@@ -17,7 +17,7 @@ import {
 import { type ControlPlaneStatus, healthWith } from "./cluster-state.ts";
 import { machinesOf } from "./replace.ts";
 import { drainLine, readyScriptOf } from "./upgrade-scripts.ts";
-import { lines, list, prelude, type Problem, putFile, shellText, suggestion } from "../../util/index.ts";
+import { lines, list, prelude, type Problem, problemAt, putFile, shellText, suggestion } from "../../util/index.ts";
 
 /** The hosts to restart, and the script to run on each first. */
 export interface Restart {
@@ -36,17 +36,21 @@ export function restartProblems({ plan, found, hosts }: Restart): Problem[] {
   const silent = found.members.filter(({ answers, learner }) => !answers && !learner).map(({ host }) => host);
   const unready = found.nodes.filter(({ ready }) => !ready).map(({ name }) => name);
   return [
-    ...unknown.map((name) => ({
-      key: "restart",
-      text: `lists "${name}", but it must be a host of the stack file; ${suggestion(name, names, `use ${list(names, "or")}`)}`,
-    })),
+    ...unknown.map((name) =>
+      problemAt("restart", {
+        rule: `lists "${name}", but it must be a host of the stack file`,
+        fix: suggestion(name, names, `use ${list(names, "or")}`),
+      }),
+    ),
     // A host may be restarted because it is down, but only if it is the only one.
     ...[...new Set([...silent, ...unready])]
       .filter((name, _, down) => down.length > 1 || !hosts.includes(name))
-      .map((name) => ({
-        key: `quorum:controlPlane.hosts.${name}`,
-        text: `is ${silent.includes(name) ? "a host whose etcd member is down" : "not Ready"}, and no other host restarts until it is; start it, or run \`npm run control-plane -- replace ${name}\``,
-      })),
+      .map((name) =>
+        problemAt(`quorum:controlPlane.hosts.${name}`, {
+          rule: `is ${silent.includes(name) ? "a host whose etcd member is down" : "not Ready"}, and no other host restarts until it is`,
+          fix: `start it, or run \`npm run control-plane -- replace ${name}\``,
+        }),
+      ),
   ];
 }
 

@@ -6,7 +6,7 @@ import {
   type Version,
 } from "../layout/index.ts";
 import { type HostFindings, releaseDirectory } from "../members/index.ts";
-import { list, type Problem } from "../../util/index.ts";
+import { list, type Problem, problemAt } from "../../util/index.ts";
 
 const versionKey = "quorum:controlPlane.kubernetesVersion";
 const hostsKey = "quorum:controlPlane.hosts";
@@ -19,23 +19,27 @@ const hostsKey = "quorum:controlPlane.hosts";
 export function versionProblems(key: string, from: string, to: string): Problem[] {
   const [was, is] = [parseVersion(from), parseVersion(to)];
   if (is === undefined)
-    return [{ key, text: `is "${to}", but it must be a full version; set it, for example to 1.37.2` }];
+    return [
+      problemAt(key, { value: `"${to}"`, rule: "it must be a full version", fix: "set it, for example to 1.37.2" }),
+    ];
   if (was === undefined) return [];
   if (compareVersions(is, was) < 0) {
     return [
-      {
-        key,
-        text: `is ${to}, but the cluster runs ${from}, and downgrades are not supported, as objects may be stored in newer API versions; set it to ${from} or later, or restore a snapshot from before the upgrade with \`npm run control-plane -- recover --from FILE\``,
-      },
+      problemAt(key, {
+        value: to,
+        rule: `the cluster runs ${from}, and downgrades are not supported, as objects may be stored in newer API versions`,
+        fix: `set it to ${from} or later, or restore a snapshot from before the upgrade with \`npm run control-plane -- recover --from FILE\``,
+      }),
     ];
   }
   if (is.major !== was.major || is.minor - was.minor > 1) {
     const next = `${was.major}.${was.minor + 1}`;
     return [
-      {
-        key,
-        text: `is ${to}, but the cluster runs ${from} and minor versions cannot be skipped; upgrade to the latest patch release of ${next} first`,
-      },
+      problemAt(key, {
+        value: to,
+        rule: `the cluster runs ${from} and minor versions cannot be skipped`,
+        fix: `upgrade to the latest patch release of ${next} first`,
+      }),
     ];
   }
   return [];
@@ -51,18 +55,21 @@ export function upgradeProblems(
   if (parseVersion(to) === undefined) return versionProblems("VERSION", to, to);
   if (to !== settings.kubernetesVersion) {
     return [
-      {
-        key: versionKey,
-        text: `is ${settings.kubernetesVersion}, but the requested upgrade is to ${to}; set it to ${to} first, so that the stack file and its plan (npm run plan -- --base REV) show what the cluster will run`,
-      },
+      problemAt(versionKey, {
+        value: settings.kubernetesVersion,
+        rule: `the requested upgrade is to ${to}`,
+        fix: `set it to ${to} first, so that the stack file and its plan (npm run plan -- --base REV) show what the cluster will run`,
+      }),
     ];
   }
   const unreachable = findings.filter((found) => found.unreachable !== undefined);
   if (unreachable.length > 0) {
-    return unreachable.map(({ host, unreachable: reason }) => ({
-      key: `${hostsKey}.${host}`,
-      text: `cannot be reached by SSH (${reason ?? ""}); start it, replace it, or remove it from the stack file first`,
-    }));
+    return unreachable.map(({ host, unreachable: reason }) =>
+      problemAt(`${hostsKey}.${host}`, {
+        rule: `cannot be reached by SSH (${reason ?? ""})`,
+        fix: "start it, replace it, or remove it from the stack file first",
+      }),
+    );
   }
   return [
     ...clusterProblems(plan, to, findings),
@@ -78,10 +85,10 @@ function clusterProblems(plan: ControlPlanePlan, to: string, findings: readonly 
   const bare = running.filter(({ versions }) => versions.apiServer === undefined).map(({ host }) => host);
   if (bare.length > 0) {
     return [
-      {
-        key: hostsKey,
-        text: `has no API server on ${list(bare)}; let them join with \`npm run up\` at the previous version`,
-      },
+      problemAt(hostsKey, {
+        rule: `has no API server on ${list(bare)}`,
+        fix: "let them join with `npm run up` at the previous version",
+      }),
     ];
   }
   const versions = running.flatMap(({ versions: { apiServer } }) => parseVersion(apiServer ?? "") ?? []);
@@ -101,23 +108,24 @@ function alarmProblems(findings: readonly HostFindings[]): Problem[] {
   if (alarm === undefined) return [];
   const page = alarm.includes("CORRUPT") ? "etcd-member-corrupt.md" : "etcd-quota.md";
   return [
-    {
-      key: hostsKey,
-      text: `has the etcd alarm ${alarm}, which blocks writes, but an upgrade needs them; resolve it first, as docs/runbooks/${page} describes`,
-    },
+    problemAt(hostsKey, {
+      rule: `has the etcd alarm ${alarm}, which blocks writes, but an upgrade needs them`,
+      fix: `resolve it first, as docs/runbooks/${page} describes`,
+    }),
   ];
 }
 
 function memberProblems(plan: ControlPlanePlan, { host, etcd, expired }: HostFindings): Problem[] {
   if (!plan.members.includes(host)) return [];
   const key = `${hostsKey}.${host}`;
-  if (expired) return [{ key, text: "has expired certificates; run `npm run control-plane -- renew` first" }];
+  if (expired)
+    return [problemAt(key, { rule: "has expired certificates", fix: "run `npm run control-plane -- renew` first" })];
   if (etcd === "answers") return [];
   return [
-    {
-      key,
-      text: `has an etcd member that is down, and an upgrade restarts the others one at a time; repair it with \`npm run control-plane -- recover --member ${host}\` first`,
-    },
+    problemAt(key, {
+      rule: "has an etcd member that is down, and an upgrade restarts the others one at a time",
+      fix: `repair it with \`npm run control-plane -- recover --member ${host}\` first`,
+    }),
   ];
 }
 
@@ -127,9 +135,9 @@ function binaryProblems({ host, versions, releases }: HostFindings, to: string):
   if (missing.length === 0) return [];
   const have = missing.map((tool) => `${tool} ${versions[tool] ?? "(none)"}`);
   return [
-    {
-      key: `${hostsKey}.${host}`,
-      text: `has ${list(have)} and no ${to}; put kubeadm, kubelet and kubectl of ${to} into ${releaseDirectory(to)} on it, or install the packages of that version (the running kubelet keeps the old version until it is restarted)`,
-    },
+    problemAt(`${hostsKey}.${host}`, {
+      rule: `has ${list(have)} and no ${to}`,
+      fix: `put kubeadm, kubelet and kubectl of ${to} into ${releaseDirectory(to)} on it, or install the packages of that version (the running kubelet keeps the old version until it is restarted)`,
+    }),
   ];
 }

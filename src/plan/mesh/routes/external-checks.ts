@@ -1,5 +1,14 @@
 import { calleeOf, within } from "../../calls/index.ts";
-import { attempt, claimName, list, oneProblem, parseJson, type Problem, problemsBelow } from "../../util/index.ts";
+import {
+  attempt,
+  claimName,
+  list,
+  oneProblem,
+  parseJson,
+  type Problem,
+  problemAt,
+  problemsBelow,
+} from "../../util/index.ts";
 import { calledPort, externalHostName, isReadable, isWildcard } from "./external.ts";
 import { retryProblems } from "./handling-checks.ts";
 import { isMember, isMeshed, type MeshMode } from "../../catalog/index.ts";
@@ -35,10 +44,10 @@ export function externalProblems(mesh: CheckedMesh, context: ExternalContext): P
       ...requestProblems(`quorum:mesh.external.${name}`, external),
       ...gatewayProblems(`quorum:mesh.external.${name}.gateway`, external, mesh),
       ...(context.services.includes(name)
-        ? oneProblem(
-            `quorum:mesh.external.${name}`,
-            "is a name that is not allowed; it must differ from the names of services, as calls uses both",
-          )
+        ? oneProblem(`quorum:mesh.external.${name}`, {
+            rule: "is a name that is not allowed",
+            fix: "it must differ from the names of services, as calls uses both",
+          })
         : []),
     ]),
     ...clashProblems(mesh.external),
@@ -52,10 +61,11 @@ export function externalProblems(mesh: CheckedMesh, context: ExternalContext): P
 
 function offProblems(key: string, mesh: MeshMode): Problem[] {
   if (isMeshed(mesh)) return [];
-  return oneProblem(
-    key,
-    "is set, but quorum:mesh.mode is off, so it has no effect; set that to install or existing, or use outbound of the services that call it",
-  );
+  return oneProblem(key, {
+    value: "set",
+    rule: "quorum:mesh.mode is off, so it has no effect",
+    fix: "set that to install or existing, or use outbound of the services that call it",
+  });
 }
 
 function locationProblems(
@@ -65,25 +75,36 @@ function locationProblems(
 ): Problem[] {
   const problems: Problem[] = [];
   if (host === undefined && address === undefined)
-    problems.push({
-      key: `${key}.host`,
-      text: "is missing, but the host needs an address; set host to its DNS name or address to its IPv4 address",
-    });
+    problems.push(
+      problemAt(`${key}.host`, {
+        value: null,
+        rule: "the host needs an address",
+        fix: "set host to its DNS name or address to its IPv4 address",
+      }),
+    );
   if (host !== undefined && address !== undefined)
-    problems.push({ key: `${key}.address`, text: `is "${address}", but host is set too; remove one of them` });
+    problems.push(
+      problemAt(`${key}.address`, { value: `"${address}"`, rule: "host is set too", fix: "remove one of them" }),
+    );
   if (host?.endsWith(".svc.cluster.local") ?? false)
-    problems.push({
-      key: `${key}.host`,
-      text: `is "${host ?? ""}", but that is in the cluster; add the service to calls instead`,
-    });
+    problems.push(
+      problemAt(`${key}.host`, {
+        value: `"${host ?? ""}"`,
+        rule: "that is in the cluster",
+        fix: "add the service to calls instead",
+      }),
+    );
   if (address !== undefined && subnets !== undefined)
-    problems.push({ key: `${key}.subnets`, text: "is set, but address is set too; remove it" });
+    problems.push(problemAt(`${key}.subnets`, { value: "set", rule: "address is set too", fix: "remove it" }));
   const own = address === undefined ? undefined : inside.find((item) => within(`${address}/32`, item));
   if (own !== undefined)
-    problems.push({
-      key: `${key}.address`,
-      text: `is "${address ?? ""}", but that is within the cluster's own ${own}; add the service to calls instead`,
-    });
+    problems.push(
+      problemAt(`${key}.address`, {
+        value: `"${address ?? ""}"`,
+        rule: `that is within the cluster's own ${own}`,
+        fix: "add the service to calls instead",
+      }),
+    );
   return [...problems, ...insideProblems(`${key}.subnets`, subnets, inside)];
 }
 
@@ -95,11 +116,19 @@ function wildcardProblems(key: string, external: ExternalHost): Problem[] {
     protocol !== "https" &&
       protocol !== "tls" && [
         "host",
-        `is "${host}", but protocol is "${protocol}", and a wildcard needs the server name of the callers' TLS; set protocol to https, or list each host`,
+        {
+          value: `"${host}"`,
+          rule: `protocol is "${protocol}", and a wildcard needs the server name of the callers' TLS`,
+          fix: "set protocol to https, or list each host",
+        },
       ],
     gateway && [
       "gateway",
-      `is true, but host is "${host}", and the gateway cannot resolve a wildcard; remove it, or list each host`,
+      {
+        value: "true",
+        rule: `host is "${host}", and the gateway cannot resolve a wildcard`,
+        fix: "remove it, or list each host",
+      },
     ],
   ]);
 }
@@ -109,7 +138,11 @@ function insideProblems(key: string, subnets: readonly string[] | undefined, ins
   return (subnets ?? []).flatMap((subnet, index): Problem[] => {
     const range = inside.find((item) => within(subnet, item));
     if (range === undefined) return [];
-    return oneProblem(`${key}.${index}`, `is "${subnet}", but that is within the cluster's own ${range}; remove it`);
+    return oneProblem(`${key}.${index}`, {
+      value: `"${subnet}"`,
+      rule: `that is within the cluster's own ${range}`,
+      fix: "remove it",
+    });
   });
 }
 
@@ -119,16 +152,24 @@ function tlsProblems(key: string, external: ExternalHost): Problem[] {
   return problemsBelow(key, [
     !isReadable(external) && [
       "tls",
-      `is set, but protocol is "${protocol}"; set protocol to http, http2 or grpc, or remove tls`,
+      { value: "set", rule: `protocol is "${protocol}"`, fix: "set protocol to http, http2 or grpc, or remove tls" },
     ],
     host === undefined &&
       tls.sni === undefined && [
         "tls.sni",
-        "is missing, but without host the expected name in the certificate is unknown; set it, for example to api.example.com",
+        {
+          value: null,
+          rule: "without host the expected name in the certificate is unknown",
+          fix: "set it, for example to api.example.com",
+        },
       ],
     tls.plainPort === port && [
       "tls.plainPort",
-      `is ${tls.plainPort}, the same as port, but connections with and without TLS need different ports; set another, for example 80`,
+      {
+        value: `${tls.plainPort}, the same as port`,
+        rule: "connections with and without TLS need different ports",
+        fix: "set another, for example 80",
+      },
     ],
   ]);
 }
@@ -138,20 +179,24 @@ function requestProblems(key: string, external: ExternalHost): Problem[] {
   if (isReadable(external)) return problems;
   for (const field of ["timeoutMillis", "retries", "outliers"] as const) {
     if (external[field] === undefined) continue;
-    problems.push({
-      key: `${key}.${field}`,
-      text: `is set, but proxies cannot parse requests in "${external.protocol}"; remove it, or set protocol to http, http2 or grpc`,
-    });
+    problems.push(
+      problemAt(`${key}.${field}`, {
+        value: "set",
+        rule: `proxies cannot parse requests in "${external.protocol}"`,
+        fix: "remove it, or set protocol to http, http2 or grpc",
+      }),
+    );
   }
   return problems;
 }
 
 function gatewayProblems(key: string, { gateway }: ExternalHost, { mode }: MeshMode): Problem[] {
   if (!gateway || mode !== "existing") return [];
-  return oneProblem(
-    key,
-    "is true, but quorum:mesh.mode is existing, which installs no gateway; remove it: callers connect to the host through their own proxies",
-  );
+  return oneProblem(key, {
+    value: "true",
+    rule: "quorum:mesh.mode is existing, which installs no gateway",
+    fix: "remove it: callers connect to the host through their own proxies",
+  });
 }
 
 /** Callers whose requests the egress gateway would deny. */
@@ -164,10 +209,11 @@ function callerProblems(
     const external = hosts[name];
     if (external === undefined) return [];
     if (!external.gateway || isMember({ mesh })) return [];
-    return oneProblem(
-      `${key}.calls.${index}`,
-      `is "${name}", which needs the egress gateway with mutual TLS, but ${key} is outside the mesh, as mesh is false; remove mesh, or quorum:mesh.external.${name}.gateway`,
-    );
+    return oneProblem(`${key}.calls.${index}`, {
+      value: `"${name}", which needs the egress gateway with mutual TLS`,
+      rule: `${key} is outside the mesh, as mesh is false`,
+      fix: `remove mesh, or quorum:mesh.external.${name}.gateway`,
+    });
   });
 }
 
@@ -193,15 +239,16 @@ function clashProblems(hosts: Readonly<Record<string, ExternalHost>>): Problem[]
         : Object.entries(hosts).find(([other, item]) => other < name && item.host === external.host);
     const owner = claimName(taken, place, name);
     if (owner === undefined && same !== undefined && (isHandled(external) || isHandled(same[1])))
-      return oneProblem(
-        `quorum:mesh.external.${name}.host`,
-        `is "${external.host ?? ""}", as that of quorum:mesh.external.${same[0]}, and the settings of one would also apply to the other port; remove ${list(ofHosts)} of both, or use outbound for one of them`,
-      );
+      return oneProblem(`quorum:mesh.external.${name}.host`, {
+        rule: `is "${external.host ?? ""}", as that of quorum:mesh.external.${same[0]}, and the settings of one would also apply to the other port`,
+        fix: `remove ${list(ofHosts)} of both, or use outbound for one of them`,
+      });
     if (owner === undefined) return [];
-    return oneProblem(
-      `quorum:mesh.external.${name}.${external.host === undefined ? "address" : "host"}`,
-      `is "${external.host ?? external.address ?? ""}", but quorum:mesh.external.${owner} is the same host; use one name for it`,
-    );
+    return oneProblem(`quorum:mesh.external.${name}.${external.host === undefined ? "address" : "host"}`, {
+      value: `"${external.host ?? external.address ?? ""}"`,
+      rule: `quorum:mesh.external.${owner} is the same host`,
+      fix: "use one name for it",
+    });
   });
 }
 
@@ -210,32 +257,42 @@ function tokenProblems({ jwt, mode }: CheckedMesh, { services, controller, insid
   const key = "quorum:mesh.jwt";
   const problems: Problem[] = [];
   if (mode === "off" || controller !== "istio")
-    problems.push({
-      key,
-      text: "is set, but external requests do not use a gateway of the mesh; set quorum:ingress.controller to istio, or remove it",
-    });
+    problems.push(
+      problemAt(key, {
+        value: "set",
+        rule: "external requests do not use a gateway of the mesh",
+        fix: "set quorum:ingress.controller to istio, or remove it",
+      }),
+    );
   if ((jwt.jwksUri === undefined) === (jwt.jwks === undefined))
-    problems.push({
-      key: `${key}.jwksUri`,
-      text: `${jwt.jwks === undefined ? "is missing" : "is set, and so is jwks"}, but exactly one source of the issuer's keys is required; set jwksUri or jwks`,
-    });
+    problems.push(
+      problemAt(`${key}.jwksUri`, {
+        rule: `${jwt.jwks === undefined ? "is missing" : "is set, and so is jwks"}, but exactly one source of the issuer's keys is required`,
+        fix: "set jwksUri or jwks",
+      }),
+    );
   if (jwt.jwks !== undefined && !isKeySet(jwt.jwks))
-    problems.push({
-      key: `${key}.jwks`,
-      text: 'is no JSON Web Key Set; it must be a JSON document with "keys"; take it from the issuer',
-    });
+    problems.push(
+      problemAt(`${key}.jwks`, {
+        rule: "is no JSON Web Key Set",
+        fix: 'it must be a JSON document with "keys"; take it from the issuer',
+      }),
+    );
   if (jwt.subnets !== undefined && jwt.jwksUri === undefined)
-    problems.push({
-      key: `${key}.subnets`,
-      text: "is set, but without jwksUri no keys are fetched; remove it",
-    });
+    problems.push(
+      problemAt(`${key}.subnets`, { value: "set", rule: "without jwksUri no keys are fetched", fix: "remove it" }),
+    );
   return [
     ...problems,
     ...insideProblems(`${key}.subnets`, jwt.subnets, inside),
     ...jwt.except.flatMap((name, index): Problem[] =>
       services.includes(name)
         ? []
-        : oneProblem(`${key}.except.${index}`, `is "${name}", but it must be one of quorum:services; remove it`),
+        : oneProblem(`${key}.except.${index}`, {
+            value: `"${name}"`,
+            rule: "it must be one of quorum:services",
+            fix: "remove it",
+          }),
     ),
   ];
 }

@@ -1,4 +1,4 @@
-import { oneProblem, present, type Problem } from "../../util/index.ts";
+import { oneProblem, present, type Problem, problemAt } from "../../util/index.ts";
 import { versionedName } from "../../services/index.ts";
 import type { Mapping } from "../../objects/index.ts";
 import { gatewayApi, type MeshObject, seconds } from "./mesh-object.ts";
@@ -74,10 +74,10 @@ export function gatewayProblems(key: string, route: RouteSettings): Problem[] {
 }
 
 function inexpressible(key: string, actual: string): Problem {
-  return {
-    key,
-    text: `${actual}, but the Gateway API's standard routes cannot express it; remove it, or remove api: gateway`,
-  };
+  return problemAt(key, {
+    rule: `${actual}, but the Gateway API's standard routes cannot express it`,
+    fix: "remove it, or remove api: gateway",
+  });
 }
 
 function matchProblems(at: string, { headers, path, retries, fault }: MatchSettings): Problem[] {
@@ -87,18 +87,20 @@ function matchProblems(at: string, { headers, path, retries, fault }: MatchSetti
     ...Object.entries(headers).flatMap(([name, { prefix }]) =>
       prefix === undefined
         ? []
-        : oneProblem(
-            `${at}.headers.${name}.prefix`,
-            `is "${prefix}", but the Gateway API only compares complete header values; use a regex, or remove api: gateway`,
-          ),
+        : oneProblem(`${at}.headers.${name}.prefix`, {
+            value: `"${prefix}"`,
+            rule: "the Gateway API only compares complete header values",
+            fix: "use a regex, or remove api: gateway",
+          }),
     ),
     ...(["prefix", "regex"] as const).flatMap((form) => {
       const value = path?.[form];
       if (value === undefined) return [];
-      return oneProblem(
-        `${at}.path.${form}`,
-        `is "${value}", but the Gateway API matches other paths with it, or in another order; use an exact path, or remove api: gateway`,
-      );
+      return oneProblem(`${at}.path.${form}`, {
+        value: `"${value}"`,
+        rule: "the Gateway API matches other paths with it, or in another order",
+        fix: "use an exact path, or remove api: gateway",
+      });
     }),
   ];
 }
@@ -112,10 +114,10 @@ function orderProblems(key: string, matches: readonly MatchSettings[], index: nu
   if (later === undefined) return [];
   const first = matches.slice(0, index).findIndex((earlier) => comesBefore(later, earlier) && mayMeet(later, earlier));
   if (first < 0) return [];
-  return oneProblem(
-    `${key}.matches.${index}`,
-    `is more specific than matches.${first}, so the Gateway API would apply it first; move it before that, or remove api: gateway`,
-  );
+  return oneProblem(`${key}.matches.${index}`, {
+    rule: `is more specific than matches.${first}, so the Gateway API would apply it first`,
+    fix: "move it before that, or remove api: gateway",
+  });
 }
 
 /** @see https://gateway-api.sigs.k8s.io/reference/spec/#httprouterule "Precedence" */

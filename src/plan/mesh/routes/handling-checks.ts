@@ -1,4 +1,4 @@
-import { oneProblem, type Problem } from "../../util/index.ts";
+import { oneProblem, type Problem, problemAt } from "../../util/index.ts";
 import type { Handling, RetrySettings, TextMatch } from "./traffic-settings.ts";
 
 /** Exactly one kind of string match must be set. */
@@ -6,23 +6,25 @@ export function textMatchProblems(at: string, match: TextMatch): Problem[] {
   const given = (["exact", "prefix", "regex"] as const).filter((form) => match[form] !== undefined);
   if (given.length !== 1) {
     const actual = given.length === 0 ? "says nothing" : `has ${given.join(" and ")}`;
-    return [{ key: at, text: `${actual}, but it must have one of exact, prefix and regex; set one` }];
+    return [problemAt(at, { rule: `${actual}, but it must have one of exact, prefix and regex`, fix: "set one" })];
   }
   if (match.regex === undefined) return [];
   try {
     // Nearly the same syntax as RE2; istiod rejects patterns that are only invalid in RE2.
     new RegExp(match.regex, "u");
     return /\(\?<?[=!]|\\[1-9]/.test(match.regex)
-      ? oneProblem(
-          `${at}.regex`,
-          `is "${match.regex}", but RE2 supports neither lookarounds nor backreferences; remove them`,
-        )
+      ? oneProblem(`${at}.regex`, {
+          value: `"${match.regex}"`,
+          rule: "RE2 supports neither lookarounds nor backreferences",
+          fix: "remove them",
+        })
       : [];
   } catch (error) {
-    return oneProblem(
-      `${at}.regex`,
-      `is "${match.regex}", but it must be a regular expression (${(error as Error).message}); correct it`,
-    );
+    return oneProblem(`${at}.regex`, {
+      value: `"${match.regex}"`,
+      rule: `it must be a regular expression (${(error as Error).message})`,
+      fix: "correct it",
+    });
   }
 }
 
@@ -35,12 +37,15 @@ export function handlingProblems(
   const problems = retries === undefined ? [] : retryProblems(at, timeoutMillis, retries);
   if (fault === undefined) return problems;
   if (fault.delay === undefined && fault.abort === undefined)
-    problems.push({ key: `${at}.fault`, text: "has neither delay nor abort; set one or remove it" });
+    problems.push(problemAt(`${at}.fault`, { rule: "has neither delay nor abort", fix: "set one or remove it" }));
   if (!local && !fault.inProduction) {
-    problems.push({
-      key: `${at}.fault`,
-      text: `is set, but hosts are not local, so it would affect real requests; remove it, or set ${at}.fault.inProduction to true`,
-    });
+    problems.push(
+      problemAt(`${at}.fault`, {
+        value: "set",
+        rule: "hosts are not local, so it would affect real requests",
+        fix: `remove it, or set ${at}.fault.inProduction to true`,
+      }),
+    );
   }
   return problems;
 }
@@ -52,19 +57,25 @@ export function retryProblems(at: string, timeoutMillis: number | undefined, ret
   if (attempts === 0) {
     for (const [field, value] of Object.entries({ perTryMillis, on, budget })) {
       if (value === undefined) continue;
-      problems.push({
-        key: `${at}.retries.${field}`,
-        text: "is set, but attempts is 0, so there are no retries; remove it",
-      });
+      problems.push(
+        problemAt(`${at}.retries.${field}`, {
+          value: "set",
+          rule: "attempts is 0, so there are no retries",
+          fix: "remove it",
+        }),
+      );
     }
     return problems;
   }
   const needed = (attempts + 1) * (perTryMillis ?? 0);
   if (timeoutMillis !== undefined && perTryMillis !== undefined && needed > timeoutMillis) {
-    problems.push({
-      key: `${at}.retries.perTryMillis`,
-      text: `is ${perTryMillis}, which with ${attempts + 1} attempts is ${needed} ms, but timeoutMillis is ${timeoutMillis}; reduce it to at most ${Math.floor(timeoutMillis / (attempts + 1))}, or increase timeoutMillis`,
-    });
+    problems.push(
+      problemAt(`${at}.retries.perTryMillis`, {
+        value: `${perTryMillis}, which with ${attempts + 1} attempts is ${needed} ms`,
+        rule: `timeoutMillis is ${timeoutMillis}`,
+        fix: `reduce it to at most ${Math.floor(timeoutMillis / (attempts + 1))}, or increase timeoutMillis`,
+      }),
+    );
   }
   return problems;
 }

@@ -1,4 +1,4 @@
-import { oneProblem, type Problem } from "../../util/index.ts";
+import { oneProblem, type Problem, problemAt } from "../../util/index.ts";
 import type { LocalityWeights, RouteSettings } from "./traffic-settings.ts";
 
 const totalWeight = 100;
@@ -9,27 +9,28 @@ export function localityProblems(at: string, { locality, outliers }: RouteSettin
   if (locality === undefined || locality === "none") return [];
   if (typeof locality === "object") return weightProblems(key, locality);
   if (outliers !== undefined) return [];
-  return oneProblem(
-    key,
-    `is "${locality}", but without outliers Istio cannot detect failed pods, and treats all localities equally; set ${at}.outliers`,
-  );
+  return oneProblem(key, {
+    value: `"${locality}"`,
+    rule: "without outliers Istio cannot detect failed pods, and treats all localities equally",
+    fix: `set ${at}.outliers`,
+  });
 }
 
 /** @see https://istio.io/latest/docs/reference/config/networking/destination-rule/#LocalityLoadBalancerSetting */
 function weightProblems(key: string, weights: LocalityWeights): Problem[] {
   const callers = Object.entries(weights);
   if (callers.length === 0)
-    return [{ key, text: "is empty; add a locality of callers with its percentages, or remove it" }];
+    return [problemAt(key, { rule: "is empty", fix: "add a locality of callers with its percentages, or remove it" })];
   return [
     ...callers.flatMap(([from, to]): Problem[] => {
       const total = Object.values(to).reduce((sum, percent) => sum + percent, 0);
       return [
         ...(total === totalWeight
           ? []
-          : oneProblem(
-              `${key}.${from}`,
-              `has percentages with a sum of ${total}, but it must be ${totalWeight}; change one of them`,
-            )),
+          : oneProblem(`${key}.${from}`, {
+              rule: `has percentages with a sum of ${total}, but it must be ${totalWeight}`,
+              fix: "change one of them",
+            })),
         ...overlaps(`${key}.${from}`, Object.keys(to)),
       ];
     }),
@@ -42,7 +43,7 @@ function overlaps(key: string, places: readonly string[]): Problem[] {
   return places.flatMap((place, index): Problem[] => {
     const other = places.slice(0, index).find((before) => covers(before, place) || covers(place, before));
     if (other === undefined) return [];
-    return [{ key: `${key}.${place}`, text: `overlaps with ${other}; use localities that do not` }];
+    return [problemAt(`${key}.${place}`, { rule: `overlaps with ${other}`, fix: "use localities that do not" })];
   });
 }
 

@@ -1,5 +1,5 @@
 import { anyAddress, type Call, calleeOf, type OutboundSettings } from "../../calls/index.ts";
-import { oneProblem, overlap, parseSubnet, type Problem } from "../../util/index.ts";
+import { oneProblem, overlap, parseSubnet, type Problem, problemAt } from "../../util/index.ts";
 import { calledPort, isReadable } from "./external.ts";
 import type { ExternalHost } from "./traffic-settings.ts";
 
@@ -31,16 +31,20 @@ export function sharedPortProblems(
     ...byPortAlone.flatMap(({ name, host, index }): Problem[] => {
       const first = byPortAlone.find((item) => item.host.port === host.port && item.index < index);
       if (first === undefined) return [];
-      const text = `is "${name}", but port ${host.port} is also that of quorum:mesh.external.${first.name}, and with tcp a proxy would send both to one host; set address instead of host for one of them, or use outbound instead of calls for both`;
-      return [{ key: `${key}.calls.${index}`, text }];
+      const details = {
+        value: `"${name}"`,
+        rule: `port ${host.port} is also that of quorum:mesh.external.${first.name}, and with tcp a proxy would send both to one host`,
+        fix: "set address instead of host for one of them, or use outbound instead of calls for both",
+      };
+      return [problemAt(`${key}.calls.${index}`, details)];
     }),
     ...outbound.flatMap(({ subnet, port, protocol }, index): Problem[] => {
       if (protocol !== "TCP") return [];
       const refuse = (name: string, reason: string): Problem[] =>
-        oneProblem(
-          `${key}.outbound.${index}`,
-          `is ${subnet} ${port}/TCP, but quorum:mesh.external.${name}, which it calls, has the same port, and ${reason}`,
-        );
+        oneProblem(`${key}.outbound.${index}`, {
+          value: `${subnet} ${port}/TCP`,
+          rule: `quorum:mesh.external.${name}, which it calls, has the same port, and ${reason}`,
+        });
       const hidden = byPortAlone.find(({ host }) => subnet === anyAddress && host.port === port);
       if (hidden !== undefined)
         return refuse(

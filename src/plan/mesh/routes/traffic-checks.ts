@@ -1,6 +1,6 @@
 import { localityProblems } from "./locality-checks.ts";
 import { type Call, calleeOf, isLimited, namespaceRoleOf, type SecuredPods } from "../../calls/index.ts";
-import { byKey, list, oneProblem, type Problem } from "../../util/index.ts";
+import { byKey, list, oneProblem, type Problem, problemAt } from "../../util/index.ts";
 import { gatewayProblems } from "./gateway-routes.ts";
 import { isMember, isMeshed, type MeshMode } from "../../catalog/index.ts";
 import { handlingProblems, textMatchProblems } from "./handling-checks.ts";
@@ -60,23 +60,32 @@ export function trafficProblems(
 function absentMeshProblems(key: string, service: CheckedTraffic, mesh: MeshMode): Problem[] {
   const fields = (["versions", "canary", "route"] as const).filter((field) => service[field] !== undefined);
   if (!isMeshed(mesh)) {
-    return fields.map((field) => ({
-      key: `${key}.${field}`,
-      text: "is set, but it has no effect without a mesh, as quorum:mesh.mode is off; set that to install or existing, or remove this",
-    }));
+    return fields.map((field) =>
+      problemAt(`${key}.${field}`, {
+        value: "set",
+        rule: "it has no effect without a mesh, as quorum:mesh.mode is off",
+        fix: "set that to install or existing, or remove this",
+      }),
+    );
   }
   const problems: Problem[] = isMember(service)
     ? []
-    : fields.map((field) => ({
-        key: `${key}.${field}`,
-        text: `is set, but the service is outside the mesh, as ${key}.mesh is false; remove one of them`,
-      }));
+    : fields.map((field) =>
+        problemAt(`${key}.${field}`, {
+          value: "set",
+          rule: `the service is outside the mesh, as ${key}.mesh is false`,
+          fix: "remove one of them",
+        }),
+      );
   const { protocol = "http" } = service;
   if (protocol === "tcp" && fields.length > 0) {
-    problems.push({
-      key: `${key}.protocol`,
-      text: `is "tcp", but ${list(fields)} ${fields.length === 1 ? "is" : "are"} only supported with http, http2 and grpc; set it to one of them or remove the others`,
-    });
+    problems.push(
+      problemAt(`${key}.protocol`, {
+        value: '"tcp"',
+        rule: `${list(fields)} ${fields.length === 1 ? "is" : "are"} only supported with http, http2 and grpc`,
+        fix: "set it to one of them or remove the others",
+      }),
+    );
   }
   return problems;
 }
@@ -105,10 +114,11 @@ function mirrorProblems(at: string, { mirror }: RouteSettings, { versions = {}, 
     canary === undefined &&
     givenWeights(versions).every(({ version, percent }) => percent === 0 || version === mirror.to);
   if (!alone) return [];
-  return oneProblem(
-    `${at}.mirror.to`,
-    `is "${mirror.to}", but all requests already go there; use another version or remove mirror`,
-  );
+  return oneProblem(`${at}.mirror.to`, {
+    value: `"${mirror.to}"`,
+    rule: "all requests already go there",
+    fix: "use another version or remove mirror",
+  });
 }
 
 interface MatchContext {
@@ -122,28 +132,34 @@ function matchProblems(at: string, match: MatchSettings, { names, before, local,
   const { headers, path, methods, to, weights } = match;
   const problems: Problem[] = [];
   if (Object.keys(headers).length === 0 && path === undefined && methods === undefined) {
-    problems.push({
-      key: at,
-      text: "has neither headers nor path nor methods, so later matches and weights would have no effect; add a condition",
-    });
+    problems.push(
+      problemAt(at, {
+        rule: "has neither headers nor path nor methods, so later matches and weights would have no effect",
+        fix: "add a condition",
+      }),
+    );
   }
   if (to !== undefined && weights !== undefined)
-    problems.push({ key: `${at}.to`, text: `is "${to}", but weights is set too; remove one of them` });
+    problems.push(problemAt(`${at}.to`, { value: `"${to}"`, rule: "weights is set too", fix: "remove one of them" }));
   if (to !== undefined && !names.includes(to)) problems.push(unknownVersion(`${at}.to`, to, names));
   for (const version of Object.keys(weights ?? {}))
     if (!names.includes(version)) problems.push(unknownVersion(`${at}.weights.${version}`, version, names));
   const total = Object.values(weights ?? {}).reduce((sum, weight) => sum + weight, 0);
   if (weights !== undefined && total !== totalWeight)
-    problems.push({
-      key: `${at}.weights`,
-      text: `have a sum of ${total}, but it must be ${totalWeight}; change one of them`,
-    });
+    problems.push(
+      problemAt(`${at}.weights`, {
+        rule: `have a sum of ${total}, but it must be ${totalWeight}`,
+        fix: "change one of them",
+      }),
+    );
   const same = before.findIndex((other) => conditions(other) === conditions(match));
   if (same >= 0)
-    problems.push({
-      key: at,
-      text: `matches the same requests as matches.${same}, which is first, so it would have no effect; remove it`,
-    });
+    problems.push(
+      problemAt(at, {
+        rule: `matches the same requests as matches.${same}, which is first, so it would have no effect`,
+        fix: "remove it",
+      }),
+    );
   const { timeoutMillis = route.timeoutMillis, retries = route.retries } = match;
   return [
     ...problems,
@@ -175,18 +191,21 @@ function callProblems(
     if (callee === undefined) return [];
     if (isLimited(call) && (!isMeshed(mesh) || !isMember(callee))) {
       const reason = isMeshed(mesh) ? `${name} is outside the mesh` : "quorum:mesh.mode is off";
-      return oneProblem(
-        at,
-        `restricts requests to ${name}, but ${reason}, and NetworkPolicies cannot do that; write only its name`,
-      );
+      return oneProblem(at, {
+        rule: `restricts requests to ${name}, but ${reason}, and NetworkPolicies cannot do that`,
+        fix: "write only its name",
+      });
     }
     if (isLimited(call) && callee.protocol === "tcp")
-      return oneProblem(at, `restricts requests to ${name}, but its protocol is tcp; write only its name`);
+      return oneProblem(at, {
+        rule: `restricts requests to ${name}, but its protocol is tcp`,
+        fix: "write only its name",
+      });
     if (isMeshed(mesh) && isMember(callee) && !isMember(caller)) {
-      return oneProblem(
-        at,
-        `is "${name}", which is in the mesh and requires mutual TLS, but ${key} is outside it, as ${namespaceRoleOf(caller) === "apps" ? "mesh is false; remove mesh, or" : `podSecurity is ${caller.podSecurity ?? ""};`} set quorum:services.${name}.mesh to false too`,
-      );
+      return oneProblem(at, {
+        value: `"${name}", which is in the mesh and requires mutual TLS`,
+        rule: `${key} is outside it, as ${namespaceRoleOf(caller) === "apps" ? "mesh is false; remove mesh, or" : `podSecurity is ${caller.podSecurity ?? ""};`} set quorum:services.${name}.mesh to false too`,
+      });
     }
     return [];
   });

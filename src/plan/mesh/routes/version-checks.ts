@@ -1,4 +1,4 @@
-import { claimName, list, oneProblem, type Problem, suggestion } from "../../util/index.ts";
+import { claimName, list, oneProblem, type Problem, problemAt, suggestion } from "../../util/index.ts";
 import { hasOutsideService, slugOf, versionedName, workloadNames } from "../../services/index.ts";
 import { isMeshed } from "../../catalog/index.ts";
 import { givenWeights, totalWeight } from "./shares.ts";
@@ -12,24 +12,31 @@ export function versionProblems(key: string, service: CheckedTraffic): Problem[]
   const at = `${key}.versions`;
   const names = Object.keys(versions);
   if (names.length === 0)
-    return [{ key: at, text: "is empty, but a service needs at least one version; add one, or remove it" }];
+    return [
+      problemAt(at, { value: "empty", rule: "a service needs at least one version", fix: "add one, or remove it" }),
+    ];
   const problems: Problem[] = [];
   if (kind !== "Deployment") {
-    problems.push({
-      key: at,
-      text: `is set, but a ${kind} can only have one version; use a Deployment, or a separate service for each version`,
-    });
+    problems.push(
+      problemAt(at, {
+        value: "set",
+        rule: `a ${kind} can only have one version`,
+        fix: "use a Deployment, or a separate service for each version",
+      }),
+    );
   } else if (Object.keys(volumes).length > 0) {
-    problems.push({
-      key: at,
-      text: "is set, but the service has volumes, which only one pod at a time can use; remove one of them",
-    });
+    problems.push(
+      problemAt(at, {
+        value: "set",
+        rule: "the service has volumes, which only one pod at a time can use",
+        fix: "remove one of them",
+      }),
+    );
   }
   if (service.env["VERSION"] !== undefined) {
-    problems.push({
-      key: `${key}.env.VERSION`,
-      text: "is set, but it is set to the version of each pod; remove it",
-    });
+    problems.push(
+      problemAt(`${key}.env.VERSION`, { value: "set", rule: "it is set to the version of each pod", fix: "remove it" }),
+    );
   }
   return [...problems, ...totalProblems(at, versions, canary), ...workloadVersionProblems(at, versions)];
 }
@@ -46,10 +53,10 @@ function totalProblems(
   if (counted.length === 0 || total === totalWeight) return [];
   const shown = counted.map(({ version, percent }) => `${version} ${percent}`).join(", ");
   const of = canary === undefined ? "weights" : `weights of the versions except ${canary.to}`;
-  return oneProblem(
-    at,
-    `has ${of} with a sum of ${total} (${shown}), but it must be ${totalWeight}; change one of them`,
-  );
+  return oneProblem(at, {
+    rule: `has ${of} with a sum of ${total} (${shown}), but it must be ${totalWeight}`,
+    fix: "change one of them",
+  });
 }
 
 type Versions = NonNullable<CheckedTraffic["versions"]>;
@@ -59,13 +66,18 @@ function workloadVersionProblems(at: string, versions: Versions): Problem[] {
     ...(["VERSION", "PORT", "ROLE"] as const).flatMap((variable) =>
       env[variable] === undefined
         ? []
-        : oneProblem(`${at}.${version}.env.${variable}`, "is set, but another key sets it; remove it"),
+        : oneProblem(`${at}.${version}.env.${variable}`, {
+            value: "set",
+            rule: "another key sets it",
+            fix: "remove it",
+          }),
     ),
     ...(replicas !== undefined && autoscale !== undefined
-      ? oneProblem(
-          `${at}.${version}.replicas`,
-          `is ${replicas}, but autoscale sets the number of pods; remove one of them`,
-        )
+      ? oneProblem(`${at}.${version}.replicas`, {
+          value: replicas,
+          rule: "autoscale sets the number of pods",
+          fix: "remove one of them",
+        })
       : []),
   ]);
 }
@@ -81,39 +93,54 @@ export function canaryProblems(
   const names = Object.keys(versions);
   const problems: Problem[] = [];
   if (names.length < 2) {
-    problems.push({
-      key: at,
-      text: `is set, but ${names.length === 0 ? "the service has no versions" : `${names.join("")} is its only version`}; add the old and the new one to versions`,
-    });
+    problems.push(
+      problemAt(at, {
+        value: "set",
+        rule: names.length === 0 ? "the service has no versions" : `${names.join("")} is its only version`,
+        fix: "add the old and the new one to versions",
+      }),
+    );
   } else if (!names.includes(canary.to)) {
     problems.push(unknownVersion(`${at}.to`, canary.to, names));
   }
   const weight = versions[canary.to]?.weight;
   if (weight !== undefined && names.length > 1) {
-    problems.push({
-      key: `${key}.versions.${canary.to}.weight`,
-      text: `is ${weight}, but the step of the canary sets the weight of ${canary.to}; remove it`,
-    });
+    problems.push(
+      problemAt(`${key}.versions.${canary.to}.weight`, {
+        value: weight,
+        rule: `the step of the canary sets the weight of ${canary.to}`,
+        fix: "remove it",
+      }),
+    );
   }
   const { steps, at: step } = canary;
   if (step > steps.length) {
-    problems.push({
-      key: `${at}.at`,
-      text: `is ${step}, but there are ${steps.length} steps; set it to at most ${steps.length}, or 0 for none`,
-    });
+    problems.push(
+      problemAt(`${at}.at`, {
+        value: step,
+        rule: `there are ${steps.length} steps`,
+        fix: `set it to at most ${steps.length}, or 0 for none`,
+      }),
+    );
   }
   const notMore = steps.findIndex((percent, index) => index > 0 && percent <= (steps[index - 1] ?? 0));
   if (notMore > 0) {
-    problems.push({
-      key: `${at}.steps.${notMore}`,
-      text: `is ${steps[notMore] ?? 0}, but the previous step is ${steps[notMore - 1] ?? 0}, and steps must increase; order them`,
-    });
+    problems.push(
+      problemAt(`${at}.steps.${notMore}`, {
+        value: steps[notMore] ?? 0,
+        rule: `the previous step is ${steps[notMore - 1] ?? 0}, and steps must increase`,
+        fix: "order them",
+      }),
+    );
   }
   if (canary.judged && !prometheus && isMeshed(mesh)) {
-    problems.push({
-      key: `${at}.judged`,
-      text: "is true, but there are no metrics, as quorum:monitoring.prometheus.enabled is false; set that to true, or this to false to skip the comparison",
-    });
+    problems.push(
+      problemAt(`${at}.judged`, {
+        value: "true",
+        rule: "there are no metrics, as quorum:monitoring.prometheus.enabled is false",
+        fix: "set that to true, or this to false to skip the comparison",
+      }),
+    );
   }
   return problems;
 }
@@ -121,7 +148,7 @@ export function canaryProblems(
 export function unknownVersion(key: string, version: string, versions: readonly string[]): Problem {
   const fix = suggestion(version, versions, "use one of them, or add it to versions");
   const known = versions.length === 0 ? "the service has no versions" : `the service has ${list(versions)}`;
-  return { key, text: `is "${version}", but ${known}; ${fix}` };
+  return problemAt(key, { value: `"${version}"`, rule: known, fix });
 }
 
 /** Objects with the same kind and name would collide. */
@@ -140,10 +167,10 @@ export function versionNameProblems(services: Readonly<Record<string, CheckedTra
       const created = versionedName(name, version);
       const owner = claimName(owners, created, key);
       if (owner === undefined) return [];
-      return oneProblem(
-        key,
-        `is a name that is not allowed: its objects would have the name ${created} (${slugOf(version)} for the version), like those of ${owner}; rename one of them`,
-      );
+      return oneProblem(key, {
+        rule: `is a name that is not allowed: its objects would have the name ${created} (${slugOf(version)} for the version), like those of ${owner}`,
+        fix: "rename one of them",
+      });
     }),
   );
 }

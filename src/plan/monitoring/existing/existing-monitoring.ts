@@ -1,5 +1,5 @@
 import type { Endpoint, Labels } from "../../calls/index.ts";
-import { parseAddress, type Problem } from "../../util/index.ts";
+import { parseAddress, type Problem, problemAt } from "../../util/index.ts";
 import type { ValueOf } from "../../../config/schema/slice.ts";
 import type { existingMonitoring } from "../../../config/schema/existing-monitoring.ts";
 
@@ -44,13 +44,16 @@ export function existingProblems({ prometheus, collector, existing }: ExistingIn
   if (existing === undefined) return [];
   // Both would send the same alerts.
   if (prometheus.enabled) {
-    const text =
-      "is set, but the stack has its own Prometheus; set quorum:monitoring.prometheus.enabled to false, or remove it";
-    return [{ key, text }];
+    const details = {
+      value: "set",
+      rule: "the stack has its own Prometheus",
+      fix: "set quorum:monitoring.prometheus.enabled to false, or remove it",
+    };
+    return [problemAt(key, details)];
   }
   if (existing.otlp === undefined) return [];
   const { endpoint, outbound } = existing.otlp;
-  const problem = (text: string) => [{ key: `${key}.otlp.endpoint`, text: `is "${endpoint}", but ${text}` }];
+  const problem = (text: string) => [problemAt(`${key}.otlp.endpoint`, { value: `"${endpoint}"`, rule: text })];
   if (collector.gateway.enabled)
     return problem(
       "services send to the stack's own gateway; set quorum:monitoring.collector.gateway.enabled to false, or remove it",

@@ -1,4 +1,4 @@
-import type { Problem } from "../../util/index.ts";
+import { type Problem, problemAt } from "../../util/index.ts";
 import { matchesEmpty, re2Error } from "../promql/index.ts";
 
 /** Settings of the monitoring that determine what is redacted from logs and traces. */
@@ -15,6 +15,6 @@ export function redactionProblems(patterns: readonly string[]): Problem[] {
     const fault = re2Error(pattern) ?? (matchesEmpty(pattern) ? everywhere : undefined);
     return fault === undefined
       ? []
-      : [{ key: `${key}[${index}]`, text: `is ${JSON.stringify(pattern)}, but it ${fault}` }];
+      : [problemAt(`${key}[${index}]`, { value: JSON.stringify(pattern), rule: `it ${fault}` })];
   });
 }

@@ -1,4 +1,4 @@
-import { oneProblem, type Problem } from "../../util/index.ts";
+import { oneProblem, type Problem, problemAt } from "../../util/index.ts";
 import type { Slice, StackKeys } from "../../../config/schema/slice.ts";
 import { memoryFor, spansIn, type ZipkinSettings } from "./zipkin.ts";
 
@@ -18,19 +18,22 @@ export function zipkinProblems({ zipkin }: ZipkinOptions, complete: boolean): Pr
   if (elasticsearch !== undefined) return [...urlProblems(elasticsearch), ...signInProblems(elasticsearch, complete)];
   const room = spansIn(memoryMiB);
   if (maxSpans <= room) return [];
-  return oneProblem(
-    "quorum:monitoring.zipkin.maxSpans",
-    `is ${maxSpans}, but memoryMiB ${memoryMiB} fits ${room}; reduce it, or increase memoryMiB to ${memoryFor(maxSpans)}`,
-  );
+  return oneProblem("quorum:monitoring.zipkin.maxSpans", {
+    value: maxSpans,
+    rule: `memoryMiB ${memoryMiB} fits ${room}`,
+    fix: `reduce it, or increase memoryMiB to ${memoryFor(maxSpans)}`,
+  });
 }
 
 /** The URL is never shown: it may contain a password. */
 function urlProblems({ url }: NonNullable<ZipkinOptions["zipkin"]["elasticsearch"]>): Problem[] {
   const parsed = URL.parse(url);
   if (parsed === null || (parsed.username === "" && parsed.password === "")) return [];
-  const text =
-    "contains a user name or a password, but the URL is visible in the pods; set username and password, and the URL without them";
-  return [{ key: "quorum:monitoring.zipkin.elasticsearch.url", text }];
+  const details = {
+    rule: "contains a user name or a password, but the URL is visible in the pods",
+    fix: "set username and password, and the URL without them",
+  };
+  return [problemAt("quorum:monitoring.zipkin.elasticsearch.url", details)];
 }
 
 function signInProblems(
@@ -39,16 +42,17 @@ function signInProblems(
 ): Problem[] {
   const key = "quorum:monitoring.zipkin.elasticsearch";
   if (username !== undefined && password === undefined) {
-    return oneProblem(
-      `${key}.password`,
-      "is missing, but username is set; set it with `pulumi config set --secret --path`, or remove username",
-    );
+    return oneProblem(`${key}.password`, {
+      value: null,
+      rule: "username is set",
+      fix: "set it with `pulumi config set --secret --path`, or remove username",
+    });
   }
   if (username === undefined && password !== undefined) {
-    return [{ key: `${key}.username`, text: "is missing, but password is set; set it, or remove password" }];
+    return [problemAt(`${key}.username`, { value: null, rule: "password is set", fix: "set it, or remove password" })];
   }
   if (complete && password?.startsWith("unset:") === true) {
-    return [{ key: `${key}.password`, text: "is a placeholder for a secret that is not set; set it" }];
+    return [problemAt(`${key}.password`, { rule: "is a placeholder for a secret that is not set", fix: "set it" })];
   }
   return [];
 }

@@ -1,5 +1,5 @@
 import { calledService } from "../../calls/index.ts";
-import { list, oneProblem, type Problem, suggestion } from "../../util/index.ts";
+import { list, oneProblem, type Problem, problemAt, suggestion } from "../../util/index.ts";
 import type { Slice, StackKeys } from "../../../config/schema/slice.ts";
 import type { Present } from "../../catalog/index.ts";
 import { severities } from "./alertmanager-config.ts";
@@ -52,10 +52,13 @@ export function alertmanagerProblems(desired: AlertmanagerOptions, context: Aler
   );
   if (deadMansSwitch !== undefined) problems.push(...targetProblems(`${key}.deadMansSwitch`, deadMansSwitch, context));
   if (repeatHours * 3600 < groupIntervalSeconds) {
-    problems.push({
-      key: `${key}.groupIntervalSeconds`,
-      text: `is ${groupIntervalSeconds}, but it must be at most the ${repeatHours * 3600} of repeatHours; set it lower`,
-    });
+    problems.push(
+      problemAt(`${key}.groupIntervalSeconds`, {
+        value: groupIntervalSeconds,
+        rule: `it must be at most the ${repeatHours * 3600} of repeatHours`,
+        fix: "set it lower",
+      }),
+    );
   }
   return [...problems, ...(mustReach(desired, context) ? silence(desired.alertmanager) : [])];
 }
@@ -90,24 +93,29 @@ function receiverProblems(at: string, receiver: ReceiverOptions, context: Alertm
   const given = kinds.filter((kind) => receiver[kind] !== undefined);
   const problems: Problem[] = [];
   if (given.length !== 1) {
-    problems.push({
-      key: at,
-      text: `has ${given.length === 0 ? "no kind" : list(given)}, but it must have exactly one of ${list(kinds)}; ${given.length === 0 ? "set one" : "make a receiver of each"}`,
-    });
+    problems.push(
+      problemAt(at, {
+        rule: `has ${given.length === 0 ? "no kind" : list(given)}, but it must have exactly one of ${list(kinds)}`,
+        fix: given.length === 0 ? "set one" : "make a receiver of each",
+      }),
+    );
   }
   const { webhook, email, slack, pagerduty, severities: desired } = receiver;
   if (desired?.length === 0) {
-    problems.push({
-      key: `${at}.severities`,
-      text: `is an empty list, but it must have one of ${list(severities)}; omit it for all of them`,
-    });
+    problems.push(
+      problemAt(`${at}.severities`, {
+        value: "an empty list",
+        rule: `it must have one of ${list(severities)}`,
+        fix: "omit it for all of them",
+      }),
+    );
   }
   const known = [...severities, ...(context.ownSeverities ?? [])];
   for (const [index, severity] of (desired ?? []).entries()) {
     if (known.includes(severity)) continue;
     const fix = suggestion(severity, known, `use ${list(known, "or")}`);
-    const text = `is "${severity}", but no alert has that severity; ${fix}`;
-    problems.push({ key: `${at}.severities.${index}`, text });
+    const details = { value: `"${severity}"`, rule: "no alert has that severity", fix };
+    problems.push(problemAt(`${at}.severities.${index}`, details));
   }
   if (webhook !== undefined) {
     problems.push(...targetProblems(`${at}.webhook`, webhook, context));
@@ -122,16 +130,16 @@ function receiverProblems(at: string, receiver: ReceiverOptions, context: Alertm
 
 function targetProblems(at: string, { url, call }: Target, context: AlertmanagerContext): Problem[] {
   if (url === undefined && call === undefined) {
-    return [{ key: at, text: "has no address, but it must have url or call; set one of them" }];
+    return [problemAt(at, { rule: "has no address, but it must have url or call", fix: "set one of them" })];
   }
   if (url !== undefined && call !== undefined) {
-    return [{ key: `${at}.call`, text: `is "${call}", but url is also set; remove one of them` }];
+    return [problemAt(`${at}.call`, { value: `"${call}"`, rule: "url is also set", fix: "remove one of them" })];
   }
   if (url !== undefined) return urlProblems(`${at}.url`, url, context);
   const name = calledService(call ?? "");
   if (context.services.includes(name)) return [];
   const fix = suggestion(name, context.services, "declare it in quorum:services");
-  return [{ key: `${at}.call`, text: `is "${call ?? ""}", but there is no service "${name}"; ${fix}` }];
+  return [problemAt(`${at}.call`, { value: `"${call ?? ""}"`, rule: `there is no service "${name}"`, fix })];
 }
 
 function emailProblems(
@@ -142,17 +150,23 @@ function emailProblems(
   const problems = unsetProblems(`${at}.password`, password, context);
   const port = Number(smarthost.slice(smarthost.lastIndexOf(":") + 1));
   if (port < 1 || port > 65_535) {
-    problems.push({
-      key: `${at}.smarthost`,
-      text: `is "${smarthost}", but its port must be from 1 to 65535; set it, for example to 587`,
-    });
+    problems.push(
+      problemAt(`${at}.smarthost`, {
+        value: `"${smarthost}"`,
+        rule: "its port must be from 1 to 65535",
+        fix: "set it, for example to 587",
+      }),
+    );
   }
   if ((username === undefined) !== (password === undefined)) {
     const [missing, exists] = username === undefined ? ["username", "password"] : ["password", "username"];
-    problems.push({
-      key: `${at}.${missing}`,
-      text: `is missing, but ${exists} is set, which needs it; set both or neither`,
-    });
+    problems.push(
+      problemAt(`${at}.${missing}`, {
+        value: null,
+        rule: `${exists} is set, which needs it`,
+        fix: "set both or neither",
+      }),
+    );
   }
   return problems;
 }
@@ -161,7 +175,7 @@ function emailProblems(
 function urlProblems(at: string, url: string, context: AlertmanagerContext): Problem[] {
   if (url.startsWith(unset)) return unsetProblems(at, url, context);
   if (URL.canParse(url) && !url.includes("{{")) return [];
-  return [{ key: at, text: "is not a URL; set it, for example to https://alerts.example.com/hook" }];
+  return [problemAt(at, { rule: "is not a URL", fix: "set it, for example to https://alerts.example.com/hook" })];
 }
 
 /** Prefix of a secret's placeholder in a render. */
@@ -169,7 +183,7 @@ const unset = "unset:";
 
 function unsetProblems(at: string, secret: string | undefined, { complete }: AlertmanagerContext): Problem[] {
   if (!complete || secret?.startsWith(unset) !== true) return [];
-  return [{ key: at, text: "is not set, but required for notifications; set the secret" }];
+  return [problemAt(at, { value: "not set", rule: "required for notifications", fix: "set the secret" })];
 }
 
 /** A stack with its own real cluster must be able to send notifications. */
@@ -184,24 +198,34 @@ const unattended = "unattended: true if no notifications are needed";
 
 function silence({ enabled, receivers }: AlertmanagerOptions["alertmanager"]): Problem[] {
   if (!enabled) {
-    return [{ key: `${key}.enabled`, text: `is false, but alerts need a receiver; remove it, or set ${unattended}` }];
+    return [
+      problemAt(`${key}.enabled`, {
+        value: "false",
+        rule: "alerts need a receiver",
+        fix: `remove it, or set ${unattended}`,
+      }),
+    ];
   }
   if (Object.keys(receivers).length === 0) {
-    return oneProblem(
-      `${key}.receivers`,
-      `is empty, but alerts need a receiver; add a receiver, for example oncall: {webhook: {url: https://alerts.example.com/hook}}, or set ${unattended}`,
-    );
+    return oneProblem(`${key}.receivers`, {
+      value: "empty",
+      rule: "alerts need a receiver",
+      fix: `add a receiver, for example oncall: {webhook: {url: https://alerts.example.com/hook}}, or set ${unattended}`,
+    });
   }
   if (hasReceiver("critical", receivers)) return [];
   const some = Object.entries(receivers).filter(([, item]) => item.severities?.includes("critical") ?? true);
   if (some.length > 0) {
-    const text = `has ${list(some.map(([name]) => name))} for critical alerts, but each of them only receives alerts of its match, and all critical alerts need a receiver; add a receiver without match`;
-    return [{ key: `${key}.receivers`, text }];
+    const details = {
+      rule: `has ${list(some.map(([name]) => name))} for critical alerts, but each of them only receives alerts of its match, and all critical alerts need a receiver`,
+      fix: "add a receiver without match",
+    };
+    return [problemAt(`${key}.receivers`, details)];
   }
-  return oneProblem(
-    `${key}.receivers`,
-    `has ${list(Object.keys(receivers))}, but none receives severity critical, and critical alerts need a receiver; add critical to the severities of one`,
-  );
+  return oneProblem(`${key}.receivers`, {
+    rule: `has ${list(Object.keys(receivers))}, but none receives severity critical, and critical alerts need a receiver`,
+    fix: "add critical to the severities of one",
+  });
 }
 
 export type ReceiverFilter = Pick<ReceiverOptions, "severities" | "match">;

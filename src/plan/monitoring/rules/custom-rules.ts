@@ -1,5 +1,5 @@
 import { stringify } from "yaml";
-import { list, oneProblem, parseYaml, type Problem, suggestion } from "../../util/index.ts";
+import { list, oneProblem, parseYaml, type Problem, problemAt, suggestion } from "../../util/index.ts";
 import type { StackKeys } from "../../../config/schema/slice.ts";
 import { watchdog } from "./alertmanager-config.ts";
 import type { RuleText } from "./rule-files.ts";
@@ -69,13 +69,15 @@ export function ruleChangeProblems(files: readonly RuleText[], { disabledRules, 
       [...new Set(alerts.flatMap((rule) => [rule.alert ?? "", nameOf(rule)]))],
       "see docs/runbooks/README.md for all alerts",
     );
-    return [{ key: at, text: `contains ${name}, but data/rules has no such alert; ${fix}` }];
+    return [problemAt(at, { rule: `contains ${name}, but data/rules has no such alert`, fix })];
   };
   return [
     ...disabledRules.flatMap((name, index) => {
       const at = `${key}.disabledRules.${index}`;
       if (name !== watchdog) return unknown(at, name);
-      return [{ key: at, text: `contains ${watchdog}, which verifies that alerts are delivered; remove it` }];
+      return [
+        problemAt(at, { rule: `contains ${watchdog}, which verifies that alerts are delivered`, fix: "remove it" }),
+      ];
     }),
     ...Object.entries(customRules).flatMap(([name, { threshold }]) => {
       const at = `${key}.customRules.${name}`;
@@ -83,14 +85,19 @@ export function ruleChangeProblems(files: readonly RuleText[], { disabledRules, 
       if (threshold === undefined || intended.length === 0) return unknown(at, name);
       if (intended.length > 1) {
         const each = intended.map(nameOf);
-        return oneProblem(
-          `${at}.threshold`,
-          `is ${threshold}, but each severity has a different one; write ${list(each, "or")}`,
-        );
+        return oneProblem(`${at}.threshold`, {
+          value: threshold,
+          rule: "each severity has a different one",
+          fix: `write ${list(each, "or")}`,
+        });
       }
       if (withThreshold(intended[0]?.expr ?? "", threshold) !== undefined) return [];
-      const text = `is ${threshold}, but this alert has no threshold; remove it, or replace the alert with your own rule`;
-      return [{ key: `${at}.threshold`, text }];
+      const details = {
+        value: threshold,
+        rule: "this alert has no threshold",
+        fix: "remove it, or replace the alert with your own rule",
+      };
+      return [problemAt(`${at}.threshold`, details)];
     }),
   ];
 }

@@ -1,5 +1,13 @@
 import { z } from "zod";
-import { claimName, kindOf, oneProblem, parseYaml, type Problem, type UnreadableText } from "../../util/index.ts";
+import {
+  claimName,
+  kindOf,
+  oneProblem,
+  parseYaml,
+  type Problem,
+  problemAt,
+  type UnreadableText,
+} from "../../util/index.ts";
 import { expressionProblems } from "../promql/index.ts";
 import { templateError } from "./rule-templates.ts";
 
@@ -102,10 +110,10 @@ function sizeProblems(sources: readonly RuleText[]): Problem[] {
   const size = sizeOf(sources);
   if (size <= roomKiB) return [];
   const own = sizeOf(sources.filter(({ shipped }) => !shipped));
-  return oneProblem(
-    "quorum:monitoring.prometheus.rules",
-    `has files of ${own} KiB, but the maximum is ${roomKiB - (size - own)} KiB in addition to data/rules; remove some`,
-  );
+  return oneProblem("quorum:monitoring.prometheus.rules", {
+    rule: `has files of ${own} KiB, but the maximum is ${roomKiB - (size - own)} KiB in addition to data/rules`,
+    fix: "remove some",
+  });
 }
 
 interface ReadFile extends RuleText {
@@ -118,7 +126,7 @@ function readGroups(source: RuleText, problems: Problem[]): RuleGroup[] {
     // Prometheus treats a key without a value as missing.
     content = parseYaml(source.text, source.file, (key, value) => (value === null && key !== "" ? undefined : value));
   } catch (error) {
-    problems.push({ key: `${source.file}:`, text: `is not valid YAML: ${(error as UnreadableText).fault}` });
+    problems.push(problemAt(`${source.file}:`, `is not valid YAML: ${(error as UnreadableText).fault}`));
     return [];
   }
   const parsed = ruleFile.safeParse(content);
@@ -142,7 +150,9 @@ function readRule(value: unknown, source: RuleText, place: string, problems: Pro
   const kinds = fields.filter((field) => field === "alert" || field === "record");
   if (kinds.length !== 1) {
     const actual = kinds.length === 0 ? "neither record nor alert" : "both record and alert";
-    problems.push({ key: place, text: `has ${actual}, but a rule needs exactly one of them; remove or add one` });
+    problems.push(
+      problemAt(place, { rule: `has ${actual}, but a rule needs exactly one of them`, fix: "remove or add one" }),
+    );
     return undefined;
   }
   const alert = source.shipped ? shippedAlert : alerting;
@@ -161,27 +171,26 @@ function contentProblems(rule: Readonly<Record<string, unknown>>, at: string): P
     if (!("alert" in rule)) return [];
     return Object.entries(rule[field] ?? {}).flatMap(([name, template]) => {
       const error = typeof template === "string" ? templateError(template) : undefined;
-      return error === undefined ? [] : [{ key: `${at}, ${field}.${name}`, text: error }];
+      return error === undefined ? [] : [problemAt(`${at}, ${field}.${name}`, error)];
     });
   });
-  return [...wrong.map(({ line, column, text }) => ({ key: `${at}, expr at ${line}:${column}:`, text })), ...templates];
+  return [...wrong.map(({ line, column, text }) => problemAt(`${at}, expr at ${line}:${column}:`, text)), ...templates];
 }
 
 function formProblems(issues: readonly z.core.$ZodIssue[], key: string, value: unknown): Problem[] {
   return issues.flatMap((issue) => {
     if (issue.code === "unrecognized_keys") {
       const fix = "Prometheus would reject the file; remove it, or fix its spelling";
-      return issue.keys.map((name) => ({
-        key,
-        text: `${[...issue.path, name].join(".")} is an unknown field, so ${fix}`,
-      }));
+      return issue.keys.map((name) =>
+        problemAt(key, `${[...issue.path, name].join(".")} is an unknown field, so ${fix}`),
+      );
     }
     const names = issue.code === "invalid_key" ? issue.issues.map(({ message }) => message) : [issue.message];
     const path = issue.path.map(String).join(".");
     const actual = issue.path.reduce<unknown>((node, part) => (node as Record<PropertyKey, unknown>)[part], value);
     const found = typeof actual === "object" && actual !== null ? kindOf(actual) : JSON.stringify(actual)?.slice(0, 60);
     const shown = actual === undefined ? "is missing" : `is ${found}`;
-    return names.map((message) => ({ key, text: `${path} ${shown}, but must be ${message}`.trim() }));
+    return names.map((message) => problemAt(key, `${path} ${shown}, but must be ${message}`.trim()));
   });
 }
 
@@ -193,8 +202,10 @@ function repeated(files: readonly ReadFile[]): Problem[] {
     const before = claimName(first, name, file);
     const key = `${file}: group ${name}`;
     return [
-      ...(before === undefined ? [] : [{ key, text: `has the same name as a group of ${before}; rename it` }]),
-      ...(shipped || !name.startsWith("quorum-") ? [] : [{ key, text: `begins with quorum-, ${kept}` }]),
+      ...(before === undefined
+        ? []
+        : [problemAt(key, { rule: `has the same name as a group of ${before}`, fix: "rename it" })]),
+      ...(shipped || !name.startsWith("quorum-") ? [] : [problemAt(key, `begins with quorum-, ${kept}`)]),
     ];
   });
   const rules = groups.flatMap(({ file, shipped, name, rules }) =>
@@ -223,8 +234,10 @@ function repeatedRules(rules: readonly PlacedRule[]): Problem[] {
     const taken = elsewhere ? before : same;
     const key = `${file}: group ${name}, ${ruleName}`;
     return [
-      ...(taken ? [{ key, text: `already exists in group ${taken.name} of ${taken.file}; rename it` }] : []),
-      ...(shipped || !ruleName.startsWith("quorum:") ? [] : [{ key, text: `begins with quorum:, ${kept}` }]),
+      ...(taken
+        ? [problemAt(key, { rule: `already exists in group ${taken.name} of ${taken.file}`, fix: "rename it" })]
+        : []),
+      ...(shipped || !ruleName.startsWith("quorum:") ? [] : [problemAt(key, `begins with quorum:, ${kept}`)]),
     ];
   });
 }

@@ -1,4 +1,4 @@
-import type { Problem } from "../../util/index.ts";
+import { type Problem, problemAt } from "../../util/index.ts";
 import { type ReceiverFilter, hasReceiver } from "./alertmanager-checks.ts";
 
 /** Settings of a stack that determine whether its alerts reach someone. */
@@ -42,7 +42,10 @@ export function alertSilence(stack: AlertPath): Problem | undefined {
   const step = missingStep(stack);
   const hasAlerts = prometheus.enabled || Object.keys(alertmanager.receivers).length > 0;
   if (step === undefined || !hasAlerts || isUnattended(stack)) return undefined;
-  return { key, text: `sends its critical alerts nowhere, so no one is notified of an outage; ${step}, ${waiver}` };
+  return problemAt(key, {
+    rule: "sends its critical alerts nowhere, so no one is notified of an outage",
+    fix: `${step}, ${waiver}`,
+  });
 }
 
 /** Set if a stack has backups of volumes whose failure notifies no one. */
@@ -51,5 +54,9 @@ export function backupSilence(stack: AlertPath): Problem | undefined {
   const isBlind = prometheus.enabled && !kubeStateMetrics.enabled;
   const step = missingStep(stack) ?? (isBlind ? `enable ${key}.kubeStateMetrics` : undefined);
   if (stack.backup === undefined || step === undefined || isUnattended(stack)) return undefined;
-  return { key: "quorum:backup", text: `is set, but no one is notified if backups fail; ${step}, ${waiver}` };
+  return problemAt("quorum:backup", {
+    value: "set",
+    rule: "no one is notified if backups fail",
+    fix: `${step}, ${waiver}`,
+  });
 }

@@ -1,5 +1,5 @@
 import { type NamespaceRole, roleOfNamespace } from "../../calls/index.ts";
-import type { Problem } from "../../util/index.ts";
+import { type Problem, problemAt } from "../../util/index.ts";
 import type { Credentials } from "./scrape-credentials.ts";
 import type { OwnTarget } from "./own-targets.ts";
 import type { RemoteWrite } from "./remote-write.ts";
@@ -32,21 +32,29 @@ function targetProblems(at: string, target: OwnTarget, context: TargetContext): 
   const problems = credentialProblems(at, target, context);
   if ((targets === undefined) === (pods === undefined)) {
     const actual = targets === undefined ? "has neither targets nor pods" : "has both targets and pods";
-    problems.push({ key: at, text: `${actual}, but exactly one of them is required; set one` });
+    problems.push(problemAt(at, { rule: `${actual}, but exactly one of them is required`, fix: "set one" }));
   }
-  if (targets?.length === 0) problems.push({ key: `${at}.targets`, text: "is empty; add an address, or remove it" });
+  if (targets?.length === 0)
+    problems.push(problemAt(`${at}.targets`, { rule: "is empty", fix: "add an address, or remove it" }));
   if (context.jobs.filter((name) => name === job).length > 1)
-    problems.push({ key: `${at}.job`, text: `is "${job}", but another job has that name; rename it` });
+    problems.push(problemAt(`${at}.job`, { value: `"${job}"`, rule: "another job has that name", fix: "rename it" }));
   if (pods === undefined) return problems;
   const place = roleOfNamespace(pods.namespace, context.namespaces);
   if (place !== undefined) {
-    const text = `is "${pods.namespace}", but that is quorum:namespaces.${place}, whose services are scraped with their setting scrape; use that`;
-    problems.push({ key: `${at}.pods.namespace`, text });
+    const details = {
+      value: `"${pods.namespace}"`,
+      rule: `that is quorum:namespaces.${place}, whose services are scraped with their setting scrape`,
+      fix: "use that",
+    };
+    problems.push(problemAt(`${at}.pods.namespace`, details));
   }
   if (context.platform === "shared") {
-    const text =
-      "is set, but on a shared platform Prometheus does not discover pods in other namespaces; set their addresses as targets";
-    problems.push({ key: `${at}.pods`, text });
+    const details = {
+      value: "set",
+      rule: "on a shared platform Prometheus does not discover pods in other namespaces",
+      fix: "set their addresses as targets",
+    };
+    problems.push(problemAt(`${at}.pods`, details));
   }
   return problems;
 }
@@ -55,12 +63,14 @@ function credentialProblems(at: string, credentials: Credentials, { complete }: 
   const { username, password, bearerToken } = credentials;
   const problems = Object.entries({ password, bearerToken }).flatMap(([name, value]): Problem[] =>
     complete && typeof value === "string" && value.startsWith("unset:")
-      ? [{ key: `${at}.${name}`, text: "is not set, but required; set the secret" }]
+      ? [problemAt(`${at}.${name}`, { value: "not set", rule: "required", fix: "set the secret" })]
       : [],
   );
   if (password !== undefined && username === undefined)
-    problems.push({ key: `${at}.username`, text: "is missing, but password needs it; set both or neither" });
+    problems.push(problemAt(`${at}.username`, { value: null, rule: "password needs it", fix: "set both or neither" }));
   if (username !== undefined && bearerToken !== undefined)
-    problems.push({ key: `${at}.bearerToken`, text: "is set, but username is also set; remove one of them" });
+    problems.push(
+      problemAt(`${at}.bearerToken`, { value: "set", rule: "username is also set", fix: "remove one of them" }),
+    );
   return problems;
 }

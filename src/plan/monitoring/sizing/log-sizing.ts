@@ -78,10 +78,11 @@ export function logSizingProblems(needs: LogInputs): Problem[] {
   if (!loki.enabled) return [];
   const size = logSizing(needs);
   if (size.storageGiB <= loki.storageGiB) return [];
-  return oneProblem(
-    `${key}.retentionDays`,
-    `is ${loki.retentionDays}, but about ${size.mebibytesPerDay} MiB of logs per day fill a volume of ${loki.storageGiB} GiB in ${Math.floor(size.days)} days; set storageGiB to ${size.storageGiB} or more, or expectedMiBPerDay if there are fewer`,
-  );
+  return oneProblem(`${key}.retentionDays`, {
+    value: loki.retentionDays,
+    rule: `about ${size.mebibytesPerDay} MiB of logs per day fill a volume of ${loki.storageGiB} GiB in ${Math.floor(size.days)} days`,
+    fix: `set storageGiB to ${size.storageGiB} or more, or expectedMiBPerDay if there are fewer`,
+  });
 }
 
 /** Streams per container, including those of recently deleted pods. */

@@ -18,11 +18,19 @@ export function prometheusProblems(needs: SizingInputs): Problem[] {
     size.storageGiB > storageGiB &&
       !isDefault && [
         "retentionDays",
-        `is ${retentionDays}, but ${series} every ${scrapeIntervalSeconds} s fill a volume of ${storageGiB} GiB in ${days(size.days)}; set storageGiB to ${size.storageGiB} or more, or expectedSeries if there are fewer`,
+        {
+          value: retentionDays,
+          rule: `${series} every ${scrapeIntervalSeconds} s fill a volume of ${storageGiB} GiB in ${days(size.days)}`,
+          fix: `set storageGiB to ${size.storageGiB} or more, or expectedSeries if there are fewer`,
+        },
       ],
     size.memoryMiB > memoryMiB && [
       "memoryMiB",
-      `is ${memoryMiB}, but ${series} need ${size.memoryMiB} MiB; set it to that or more, or expectedSeries if there are fewer`,
+      {
+        value: memoryMiB,
+        rule: `${series} need ${size.memoryMiB} MiB`,
+        fix: "set it to that or more, or expectedSeries if there are fewer",
+      },
     ],
   ]);
 }
