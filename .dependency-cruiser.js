@@ -1,71 +1,88 @@
-/** Folders from the lowest up: each may import those before it alone. */
+/** Directories from the lowest up: each may import only those before it. */
 const layers = [
   "components/programs",
-  "plan",
+  "src/plan",
   "components",
-  "config",
+  "src/config",
   "policy",
-  "machine",
-  "oci",
-  "local",
-  "stack",
-  "engine",
+  "src/system",
+  "src/oci",
+  "src/local",
+  "src/program",
+  "src/engine",
+  "src/cli",
 ];
 
-/** Directories that only some users need, each with a README, and the only files that others can import. */
+/** Directories that only some users need, each with a README, and the only file that others can import. */
 const separate = {
-  "engine/direct": "index.ts",
-  "local/toolchain": "index.ts",
-  bench: "run-benchmarks.ts",
-  pages: undefined,
+  "src/engine/direct": "index.ts",
+  "src/local/toolchain": "index.ts",
+  "src/dashboards-ui": undefined,
+  "tools/bench": "run-benchmarks.ts",
 };
+
+const schema = "^src/config/schema/";
 
 /** @type {import("dependency-cruiser").IConfiguration} */
 export default {
   forbidden: [
     {
-      name: "no-circle",
+      name: "no-cycle",
       comment: "Files that need each other while they run: move what both need into a file of its own.",
       severity: "error",
       from: {},
       to: { circular: true, viaOnly: { dependencyTypesNot: ["type-only", "dynamic-import"] } },
     },
     {
-      name: "no-circle-of-directories",
-      comment: "Directories below plan/ that import each other: move the shared code to the lower one.",
+      name: "no-cycle-of-directories",
+      comment: "Directories below src/plan/ that import each other: move the shared code to the lower one.",
       severity: "error",
       scope: "folder",
-      from: { path: "^plan/" },
+      from: { path: "^src/plan/" },
       to: { circular: true },
     },
     {
       name: "only-by-index",
-      comment: "Import from the index.ts of a directory below plan/, and export there what is missing.",
+      comment: "Import from the index.ts of a directory below src/plan/, and export there what is missing.",
       severity: "error",
-      from: { path: "^(.*?)[^/]+$" },
-      to: { path: "^plan/", pathNot: ["/index\\.ts$", "^$1[^/]+$"] },
+      from: { path: "^(.*?)[^/]+$", pathNot: "^components/compat/" },
+      to: { path: "^src/plan/", pathNot: ["/index\\.ts$", "^$1[^/]+$"] },
     },
     ...Object.entries(separate).map(([directory, entry]) => ({
-      name: `only-by-entry-of-${directory.replace("/", "-")}`,
+      name: `only-by-entry-of-${directory.replaceAll("/", "-")}`,
       comment: `${directory} is separate: import ${entry === undefined ? "nothing from it" : `its ${entry}, and export there what is missing`}.`,
       severity: "error",
       from: { pathNot: `^${directory}/` },
       to: { path: `^${directory}/`, ...(entry !== undefined && { pathNot: `^${directory}/${entry}$` }) },
     })),
     ...layers.slice(0, -1).map((layer, at) => ({
-      name: `no-way-up-from-${layer.replace("/", "-")}`,
+      name: `no-upward-import-from-${layer.replaceAll("/", "-")}`,
       comment: `${layer} is below what it imports: move what both need down.`,
       severity: "error",
       from: { path: `^${layer}/`, pathNot: layers.slice(0, at).map((below) => `^${below}/`) },
       to: {
         path: layers.slice(at + 1).map((above) => `^${above}/`),
-        pathNot: layers.slice(0, at + 1).map((below) => `^${below}/`),
-        dependencyTypesNot: ["type-only", "dynamic-import"],
+        pathNot: [...layers.slice(0, at + 1).map((below) => `^${below}/`), ...(layer === "src/plan" ? [schema] : [])],
       },
     })),
+    {
+      name: "only-types-of-the-schema",
+      comment: "Plans derive their types from the schema, and run none of its code.",
+      severity: "error",
+      from: { path: "^src/plan/" },
+      to: { path: schema, dependencyTypesNot: ["type-only"] },
+    },
+    {
+      name: "product-only",
+      comment: "The product imports no test, no tool and no adapter for earlier releases.",
+      severity: "error",
+      from: { path: "^(index\\.ts$|src/|components/|policy/)", pathNot: "^components/compat/" },
+      to: { path: "^(test|tools|components/compat)/" },
+    },
   ],
   options: {
-    doNotFollow: { path: "node_modules" },
+    doNotFollow: { path: "node_modules|^test/" },
+    exclude: { path: "(^|/)dist/" },
     tsPreCompilationDeps: true,
     tsConfig: { fileName: "tsconfig.json" },
     enhancedResolveOptions: { extensions: [".ts", ".mjs", ".js"] },

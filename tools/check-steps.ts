@@ -41,9 +41,6 @@ export const auditIn = (cwd: string): CheckRun => ({
   cwd,
 });
 
-/** What the rules of .dependency-cruiser.js do not apply to. */
-const notCruised = "^(\\.quorum|app|data|examples|test)/|(^|/)(node_modules|dist)/";
-
 export const checkSteps: readonly CheckStep[] = [
   {
     name: "format",
@@ -69,14 +66,7 @@ export const checkSteps: readonly CheckStep[] = [
     name: "structure",
     what: "imports between directories, and circular ones, with dependency-cruiser",
     runs: () => [
-      module(
-        "dependency-cruiser/bin/dependency-cruiser.mjs",
-        "--config",
-        ".dependency-cruiser.js",
-        "--exclude",
-        notCruised,
-        ".",
-      ),
+      module("dependency-cruiser/bin/dependency-cruiser.mjs", "index.ts", "components", "policy", "src", "tools"),
     ],
   },
   {
