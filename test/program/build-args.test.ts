@@ -6,13 +6,18 @@ import { runGit } from "../../src/system/run.ts";
 import { temporaryWorkspace } from "../support/temporary-files.ts";
 import { runProgram } from "../support/run-program.ts";
 import { runnableSections } from "../support/stack-sections.ts";
+import { nothingWatches } from "../support/monitoring-settings.ts";
 
 const node = imageReference(imageCatalog(), "node", "localhost:5000");
 
 /** The build arguments of a context in the stack dev. */
 async function argsOf(context: string, args = {}): Promise<Record<string, string>> {
   const sections = runnableSections("dev");
-  const made = await runProgram({ ...sections, images: { ...sections["images"], builds: { app: { context, args } } } });
+  const made = await runProgram({
+    ...sections,
+    monitoring: nothingWatches,
+    images: { ...sections["images"], builds: { app: { context, args } } },
+  });
   return (made.get("app-image").inputs["build"] as { args: Record<string, string> }).args;
 }
 const contextOf = (Dockerfile: string) => temporaryWorkspace({ Dockerfile, ".dockerignore": ".quorum" }).root;

@@ -8,19 +8,19 @@ import {
   symlinkSync,
   writeFileSync,
 } from "node:fs";
-import { devNull, tmpdir } from "node:os";
+import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import type { TestProject } from "vitest/node";
 import { programFolders } from "../../src/local/packages.ts";
 
-/** What every contributor's machine has: Node, Git, a shell and its utilities. */
+/** What every contributor's machine has: Node with npm, Git, a shell and its utilities. */
 const allowed =
-  `node git sh bash [ awk base64 basename cat chgrp chmod chown cmp comm cp cut date dd df diff dirname du echo env expr false
+  `node npm git sh bash [ awk base64 basename cat chgrp chmod chown cmp comm cp cut date dd df diff dirname du echo env expr false
   find grep gzip head id install kill ln ls mkdir mkfifo mktemp mv nice od paste printf ps readlink realpath rm rmdir sed seq sha256sum
   sleep sort stat sync tail tar tee test timeout touch tr true uname uniq wc xargs`.split(/\s+/);
 
 /**
- * The global setup of the unit tests, which must pass on a machine that has nothing installed or built. They get no build cache, and
+ * The global setup of the unit tests, which must pass on a machine that has nothing installed or built. They get empty caches, and
  * every other program of this machine is shadowed by one that fails the run, even if the caller ignores its exit code.
  */
 export default function hidePrograms({ config }: TestProject): () => void {
@@ -34,7 +34,12 @@ export default function hidePrograms({ config }: TestProject): () => void {
     .filter((one) => existsSync(one))
     .flatMap((one) => readdirSync(one));
   for (const name of new Set(installed)) if (!allowed.includes(name)) symlinkSync(stub, join(bin, name));
-  Object.assign(config.env, { PATH: `${bin}${delimiter}${process.env["PATH"] ?? ""}`, XDG_CACHE_HOME: devNull });
+  Object.assign(config.env, {
+    PATH: `${bin}${delimiter}${process.env["PATH"] ?? ""}`,
+    XDG_CACHE_HOME: join(folder, "cache"),
+    npm_config_cache: join(folder, "npm"),
+    npm_config_offline: "true",
+  });
   return () => {
     const called = existsSync(calls) ? readFileSync(calls, "utf8") : "";
     rmSync(folder, { recursive: true });

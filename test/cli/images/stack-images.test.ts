@@ -15,7 +15,7 @@ import { fakeProgram } from "../../support/fake-program.ts";
 import { temporaryFolder } from "../../support/temporary-files.ts";
 
 it("up fills a stack's mirror with the stack's credentials, and fails immediately for unavailable images", async () => {
-  fakeProgram("docker", "exit 1");
+  for (const name of ["docker", "kubectl"]) fakeProgram(name, "exit 1");
   const [hub, mirror] = [await FakeRegistry.start({ signIn: "basic" }), await FakeRegistry.start()];
   onTestFinished(() => [hub, mirror].forEach((one) => one.stop()));
   hub.image("library/postgres", "18", ["a"]);

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterEach, expect, it, vi } from "vitest";
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { parse } from "yaml";
 import { newStack as newFor } from "../../../src/cli/commands/new.ts";
 import { readImages } from "../../../src/cli/new/images/read-images.ts";
@@ -24,6 +24,8 @@ const file = join(workspace.root, `Pulumi.${stack}.yaml`);
 const secrets = join(workspace.stateDir, `secrets.${stack}.yaml`);
 const cluster = ["--context", "kind-x", "--registry", "localhost:5001"];
 
+// Neither a cluster nor Docker answers.
+beforeEach(() => ["kubectl", "docker"].forEach((name) => fakeProgram(name, "exit 1")));
 afterEach(() => {
   for (const made of [file, secrets]) rmSync(made, { force: true });
 });
