@@ -21,10 +21,13 @@ export interface RemoteCall {
 export interface IngressPolicy {
   readonly metadata: { readonly name: string };
   readonly spec: {
-    readonly podSelector?: Selector;
+    readonly podSelector?: Selector | undefined;
     readonly policyTypes?: readonly string[];
     readonly ingress?: readonly {
-      readonly from?: readonly { readonly podSelector?: Selector; readonly namespaceSelector?: Selector }[];
+      readonly from?: readonly {
+        readonly podSelector?: Selector | undefined;
+        readonly namespaceSelector?: Selector | undefined;
+      }[];
       readonly ports?: readonly { readonly port?: number | string; readonly endPort?: number }[];
     }[];
   };

@@ -90,9 +90,7 @@ export function formatPlan(
         ["host", "cores", "memory MiB", "disk GiB", "reserved", "allocatable"],
         plan.requirements.map((need) => [
           need.host,
-          ...(["cpus", "memoryMiB", "diskGiB"] as const).map(
-            (key) => `${need[key].least}, usually ${need[key].defaults}`,
-          ),
+          ...(["cpus", "memoryMiB", "diskGiB"] as const).map((key) => `${need[key].least}, usually ${need[key].usual}`),
           sizeOf(need.reserved),
           sizeOf(need.allocatable),
         ]),

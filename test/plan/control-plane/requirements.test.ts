@@ -24,17 +24,17 @@ it("a host's table row: minimum, recommended, and what remains if the size is kn
   expect(requirementsOf(assignComponents(settings({ hosts })), hosts)).toEqual([
     {
       host: "a",
-      cpus: { least: 2, defaults: 4 },
-      memoryMiB: { least: 2048, defaults: 8192 },
-      diskGiB: { least: 8, defaults: 20 },
+      cpus: { least: 2, usual: 4 },
+      memoryMiB: { least: 2048, usual: 8192 },
+      diskGiB: { least: 8, usual: 20 },
       reserved: { cpuMillis: 80, memoryMiB: 2663 },
       allocatable: { cpuMillis: 3920, memoryMiB: 13_557 },
     },
     {
       host: "w",
-      cpus: { least: 1, defaults: 2 },
-      memoryMiB: { least: 1024, defaults: 4096 },
-      diskGiB: { least: 10, defaults: 40 },
+      cpus: { least: 1, usual: 2 },
+      memoryMiB: { least: 1024, usual: 4096 },
+      diskGiB: { least: 10, usual: 40 },
       reserved: undefined,
       allocatable: undefined,
     },

@@ -16,7 +16,8 @@ export interface Requirement {
 
 interface Amount {
   readonly least: number;
-  readonly defaults: number;
+  /** The recommended amount. */
+  readonly usual: number;
 }
 
 /**
@@ -25,9 +26,9 @@ interface Amount {
  * @see https://etcd.io/docs/v3.6/op-guide/hardware/
  */
 const etcdNeeds = {
-  cpus: { least: 2, defaults: 4 },
-  memoryMiB: { least: 2048, defaults: 8192 },
-  diskGiB: { least: 8, defaults: 20 },
+  cpus: { least: 2, usual: 4 },
+  memoryMiB: { least: 2048, usual: 8192 },
+  diskGiB: { least: 8, usual: 20 },
 };
 /**
  * For a control-plane host without etcd.
@@ -35,14 +36,14 @@ const etcdNeeds = {
  * @see https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/install-kubeadm/
  */
 const controlPlaneNeeds = {
-  cpus: { least: 2, defaults: 2 },
-  memoryMiB: { least: 2048, defaults: 4096 },
-  diskGiB: { least: 10, defaults: 20 },
+  cpus: { least: 2, usual: 2 },
+  memoryMiB: { least: 2048, usual: 4096 },
+  diskGiB: { least: 10, usual: 20 },
 };
 const workerNeeds = {
-  cpus: { least: 1, defaults: 2 },
-  memoryMiB: { least: 1024, defaults: 4096 },
-  diskGiB: { least: 10, defaults: 40 },
+  cpus: { least: 1, usual: 2 },
+  memoryMiB: { least: 1024, usual: 4096 },
+  diskGiB: { least: 10, usual: 40 },
 };
 /** Minimum memory eviction threshold: the kubelet's own default. */
 const evictionMiB = 100;
@@ -102,7 +103,7 @@ export function requirementProblems(
       if (has === undefined || has >= needs[resource].least) return [];
       return oneProblem(`quorum:controlPlane.hosts.${placement.host}.${resource}`, {
         value: has,
-        rule: `${partOf(placement)} needs at least ${needs[resource].least}, typically ${needs[resource].defaults}`,
+        rule: `${partOf(placement)} needs at least ${needs[resource].least}, typically ${needs[resource].usual}`,
         fix: "use a larger machine, or set role: worker",
       });
     });
@@ -140,7 +141,7 @@ function needsOf(placement: Placement): Pick<Requirement, "cpus" | "memoryMiB" |
   if (etcd + events + apiServers === 0) return workerNeeds;
   const times = Math.max(1, etcd + events, apiServers);
   const base = etcd + events > 0 ? etcdNeeds : controlPlaneNeeds;
-  const scaled = ({ least, defaults }: Amount) => ({ least: least * times, defaults: defaults * times });
+  const scaled = ({ least, usual }: Amount) => ({ least: least * times, usual: usual * times });
   return { cpus: base.cpus, memoryMiB: scaled(base.memoryMiB), diskGiB: scaled(base.diskGiB) };
 }
 

@@ -29,7 +29,7 @@ export interface Monitor {
   readonly kind: "ServiceMonitor" | "PodMonitor";
   readonly metadata: Metadata;
   readonly spec: {
-    readonly selector?: Selector;
+    readonly selector?: Selector | undefined;
     readonly namespaceSelector?: { readonly any?: boolean; readonly matchNames?: readonly string[] };
     readonly fallbackScrapeProtocol?: string;
     readonly endpoints?: readonly MonitorEndpoint[];
