@@ -21,26 +21,27 @@ export { EtcdMaintenance, type EtcdMaintenanceArgs, maintenanceFiles } from "../
 export { drillFiles, RestoreDrill, type RestoreDrillArgs } from "../control-plane/restore-drill.ts";
 
 // earlier/earlier-control-plane plan/control-plane/balancer plan/control-plane/encryption plan/control-plane/init-step plan/control-plane/member-lines plan/control-plane/network
-export { balancerNames, certificateLines, type EncryptionStep, encryptionSteps, kubeletLines, networkCommands } from "./earlier-control-plane.ts";
+export { balancerNames, certificateLines, kubeletLines, networkCommands } from "./removed-control-plane.ts";
+export { type EncryptionStep, encryptionSteps } from "./control-plane.ts";
 
 // earlier/earlier-log-collector monitoring/log-collector
-export { collectorContainer } from "./earlier-log-collector.ts";
+export { collectorContainer } from "./resources.ts";
 
 // earlier/earlier-names plan/connections/platform-parts plan/monitoring/log-fields plan/platform/security-checks plan/pod/merge workload/service
-export { platformConnections as platformParts } from "../../src/plan/connections/platform-connections.ts";
+export { platformParts, type SecuritySurroundings } from "./stack-inputs.ts";
 export { streamLabels as lokiLabels } from "../../src/plan/monitoring/logs/log-fields.ts";
 export { isPlainMapping as isMapping } from "../../src/plan/objects/merge.ts";
 export { mainPortName as portName } from "../../src/plan/services/ports.ts";
-export type { SecuritySurroundings } from "./earlier-names.ts";
 
 // earlier/earlier-parts plan/connections/mesh-connections plan/connections/monitoring-parts plan/connections/platform-parts plan/mesh/mesh-parts plan/monitoring/images plan/monitoring/part-defaults plan/platform/cluster-ui plan/platform/registry plan/workload/ingress
-export { alertmanager, controllerAdminPort, eventCollector, gateway, grafana, headlamp, headlampPort, kiali, kialiPort, kubeStateMetrics, logAgent, loki, monitoringParts, monitoringPorts, nodeExporter, partDefaults, prometheus, registryName, registryPort, traefik, zipkin } from "./earlier-parts.ts";
+export { monitoringParts } from "./stack-inputs.ts";
+export { alertmanager, controllerAdminPort, eventCollector, gateway, grafana, headlamp, headlampPort, kiali, kialiPort, kubeStateMetrics, logAgent, loki, monitoringPorts, nodeExporter, partDefaults, prometheus, registryName, registryPort, traefik, zipkin } from "./catalog.ts";
 
 // earlier/earlier-services plan/workload/left-out-services
 export { skippedJobs as jobsLeftOut, skippedServices as servicesLeftOut } from "../../src/plan/features/skipped-services.ts";
 
 // earlier/earlier-workloads plan/additions/images plan/additions/needs plan/jobs/job-rules plan/platform/generated-secrets plan/platform/volume-backup plan/workload/root-users
-export { additionImages, backupRuns, type BackupSchedules, containersOf, generatorPlaces, needOfAddition, rootUsers, type WatchedJob } from "./earlier-workloads.ts";
+export { additionImages, backupRuns, type BackupSchedules, containersOf, generatorPlaces, needOfAddition, rootUsers, type WatchedJob } from "./removed-workloads.ts";
 
 // image/app-image
 export { AppImage, type AppImageArgs, type LocalNodes } from "../image/app-image.ts";
@@ -55,7 +56,8 @@ export { type BuildInputs, contentTag, contextHash } from "../image/context-hash
 export { ignoreRules } from "../image/ignore-rules.ts";
 
 // jobs/job-template
-export { callScript, type JobArgs, type JobParts, jobSpec, createJobParts as makeJobParts, podsOf } from "../jobs/job-template.ts";
+export { jobSpec, makeJobParts } from "./resources.ts";
+export { callScript, type JobArgs, type JobParts, podsOf } from "../jobs/job-template.ts";
 
 // jobs/jobs
 export { Jobs, type JobsArgs, type JobSettings } from "../jobs/jobs.ts";
@@ -97,7 +99,7 @@ export { alertRules, ownSeverities, ruleProblems, shippedRules } from "../monito
 export { Alertmanager, type AlertmanagerArgs, type ReceiverArgs } from "../monitoring/alertmanager.ts";
 
 // monitoring/alertmanager-pod
-export { alertmanagerPod } from "../monitoring/alertmanager-pod.ts";
+export { alertmanagerPod } from "./resources.ts";
 
 // monitoring/dashboards
 export { allDashboardProblems, grafanaDashboards, ownDashboards, shippedDashboards, shippedRunbooks } from "../monitoring/dashboards.ts";
@@ -118,7 +120,8 @@ export { goMemoryLimit } from "../monitoring/go-memory-limit.ts";
 export { Grafana, type GrafanaArgs } from "../monitoring/grafana.ts";
 
 // monitoring/grafana-pod
-export { filesByKey, grafanaPod, type Mounted } from "../monitoring/grafana-pod.ts";
+export { filesByKey, type Mounted } from "../monitoring/grafana-pod.ts";
+export { grafanaPod } from "./resources.ts";
 
 // monitoring/kube-state-metrics
 export { KubeStateMetrics, type KubeStateMetricsArgs } from "../monitoring/kube-state-metrics.ts";
@@ -127,7 +130,8 @@ export { KubeStateMetrics, type KubeStateMetricsArgs } from "../monitoring/kube-
 export { LogAgent, type LogAgentArgs } from "../monitoring/log-agent.ts";
 
 // monitoring/log-collector
-export { collectorPod, collectorSettings, type LogCollectorArgs, collectorAccount as readingAccount } from "../monitoring/log-collector.ts";
+export { readingAccount } from "./resources.ts";
+export { collectorPod, collectorSettings, type LogCollectorArgs } from "../monitoring/log-collector.ts";
 
 // monitoring/log-store
 export { logStore } from "../monitoring/log-store.ts";
@@ -157,7 +161,8 @@ export { scrapeGrants } from "../monitoring/scrape-grants.ts";
 export { SignInProxy, type SignInProxyArgs } from "../monitoring/sign-in-proxy.ts";
 
 // monitoring/tls-files
-export { probeScheme, tlsVolume, webConfigMap, webVolume } from "../monitoring/tls-files.ts";
+export { tlsVolume, webVolume } from "./resources.ts";
+export { probeScheme, webConfigMap } from "../monitoring/tls-files.ts";
 
 // monitoring/trace-gateway
 export { TraceGateway, type TraceGatewayArgs } from "../monitoring/trace-gateway.ts";
@@ -174,10 +179,10 @@ export { type ManifestSource as Addition, manifestLabel as additionLabel, type M
 // plan/additions/addition-annotations
 export { annotationProblems, type ControllerSettings } from "../../src/plan/manifests/manifest-annotations.ts";
 
-// plan/additions/addition-checks plan/additions/checks
+// plan/additions/addition-checks
 export type { ManifestContext as AdditionSurroundings } from "../../src/plan/manifests/manifest-checks.ts";
 
-// plan/additions/addition-checks plan/additions/checks plan/additions/index
+// plan/additions/addition-checks plan/additions/index
 export { manifestProblems as additionProblems } from "../../src/plan/manifests/manifest-checks.ts";
 
 // plan/additions/addition-images plan/additions/images
@@ -204,11 +209,17 @@ export { type ManifestService as AddedService, calledObjects, calledServices, en
 // plan/additions/addition-services plan/additions/services
 export { type ManifestPort as AddedPort, calledByApiServers, type Entry } from "../../src/plan/manifests/manifest-services.ts";
 
+// plan/additions/checks
+export { additionProblems as additionProblems$2, type AdditionSurroundings as AdditionSurroundings$2 } from "./workloads.ts";
+
 // plan/additions/exported
 export { withoutServerFields } from "../../src/plan/manifests/exported.ts";
 
 // plan/additions/foreign-references plan/additions/index
 export { foreignReferenceWarnings, referredNamespace } from "../../src/plan/manifests/foreign-references.ts";
+
+// plan/additions/index
+export { settled } from "../../src/plan/manifests/settle.ts";
 
 // plan/additions/index plan/additions/limits
 export { type ContainerLimits, defaultLimits } from "../../src/plan/manifests/limits.ts";
@@ -218,9 +229,6 @@ export { type ManifestFile, readManifests } from "../../src/plan/manifests/manif
 
 // plan/additions/index plan/additions/operators
 export { operatorOf, operatorsFirst } from "../../src/plan/manifests/operators.ts";
-
-// plan/additions/index plan/additions/settle
-export { settled } from "../../src/plan/manifests/settle.ts";
 
 // plan/additions/index plan/additions/tokens
 export { withAdmittedTokens } from "../../src/plan/manifests/tokens.ts";
@@ -241,6 +249,7 @@ export { scrapedPods } from "../../src/plan/monitoring/scrape/scraping.ts";
 export { manifestJobs as additionJobs, type ScrapedPods } from "../../src/plan/monitoring/scrape/scraping.ts";
 
 // plan/additions/settle
+export { settled as settled$2 } from "./workloads.ts";
 export type { Setting } from "../../src/plan/manifests/settle.ts";
 
 // plan/additions/tokens
@@ -276,8 +285,11 @@ export { remotePeerProblems as elsewhereProblems } from "../../src/plan/calls/re
 // plan/calls/index plan/calls/names plan/mesh/names
 export { clusterDomain, type ClusterDomainParts, serviceHost } from "../../src/plan/calls/names.ts";
 
+// plan/calls/index plan/calls/parties
+export { job, service } from "../../src/plan/calls/peers.ts";
+
 // plan/calls/index plan/calls/parties plan/connections/parties
-export { manifestPeer as addition, type Connection, type DnsPods, type Endpoint, type Graph, isPeer as isParty, job, joinGraphs, emptyGraph as nobody, outboundOf, type OutboundSettings, outside, part, type Peer as Party, type NamespaceRole as Place, roleOfNamespace as placeNamed, podLabels, samePeer as sameParty, service, tcp } from "../../src/plan/calls/peers.ts";
+export { manifestPeer as addition, type Connection, type DnsPods, type Endpoint, type Graph, isPeer as isParty, joinGraphs, emptyGraph as nobody, outboundOf, type OutboundSettings, outside, part, type Peer as Party, type NamespaceRole as Place, roleOfNamespace as placeNamed, podLabels, samePeer as sameParty, tcp } from "../../src/plan/calls/peers.ts";
 
 // plan/choices/cluster-kinds plan/choices/index
 export { knownApis, type PlatformName, platforms, type PolicyEnforcerName, policyEnforcers } from "../../src/plan/enums/cluster-kinds.ts";
@@ -346,22 +358,25 @@ export { challengeNamespaceRoles as challengedPlaces, solverRepository } from ".
 export { type Client, clientConnections, clientProblems } from "../../src/plan/connections/client-connections.ts";
 
 // plan/connections/connections
-export { type ConnectionSettings, dnsOf, exposedTo, type JobConnections, type ServiceConnections } from "../../src/plan/connections/connections.ts";
+export { type ConnectionSettings, planConnections } from "./stack-inputs.ts";
+export { dnsOf, exposedTo, type JobConnections, type ServiceConnections } from "../../src/plan/connections/connections.ts";
 
 // plan/connections/connections plan/connections/index
-export { connectionIndex, type ConnectionPlan, planConnections } from "../../src/plan/connections/connections.ts";
+export { connectionIndex, type ConnectionPlan } from "../../src/plan/connections/connections.ts";
 
 // plan/connections/connections-checks
+export { connectionProblems } from "./stack-inputs.ts";
 export type { ConnectionContext as ConnectionSurroundings } from "../../src/plan/connections/connections-checks.ts";
-
-// plan/connections/connections-checks plan/connections/index
-export { connectionProblems } from "../../src/plan/connections/connections-checks.ts";
 
 // plan/connections/datasource-connections
 export { datasourceConnections, type DatasourceInputs as DatasourceNeeds } from "../../src/plan/connections/datasource-connections.ts";
 
 // plan/connections/external-connections
 export { externalConnections, type ExternalHosts, type ExternalLocation as ExternalPlace, gatewayToExternal } from "../../src/plan/connections/external-connections.ts";
+
+// plan/connections/index
+export { connectionProblems as connectionProblems$2 } from "../../src/plan/connections/connections-checks.ts";
+export { planConnections as planConnections$2 } from "../../src/plan/connections/connections.ts";
 
 // plan/connections/index plan/connections/monitoring-connections
 export { receiverPorts } from "../../src/plan/connections/monitoring-connections.ts";
@@ -385,22 +400,34 @@ export { type ConnectablePods, connectPods, type OtherPods, type PodConnections 
 export { type MeshConnectionInputs as MeshConnectionNeeds, meshGraph as meshPart } from "../../src/plan/connections/mesh-connections.ts";
 
 // plan/connections/monitoring-connections
-export { type MonitoringConnections, type MonitoringInputs as MonitoringNeeds, monitoringGraph as monitoringPart } from "../../src/plan/connections/monitoring-connections.ts";
+export { type MonitoringConnections, type MonitoringNeeds, monitoringPart } from "./stack-inputs.ts";
+
+// plan/connections/monitoring-parts
+export { signInProxy } from "./catalog.ts";
+export { type ScrapedNeeds, scrapedParts } from "./stack-inputs.ts";
 
 // plan/connections/monitoring-parts plan/monitoring/parts plan/parts/index plan/parts/monitoring-parts plan/platform/exceptions
-export { callsByName, type ExceptedRule, type PartName, parts, partsWith, type PartWith, ports, rows, serviceOf, stateSelfJob, titleOf } from "../../src/plan/catalog/monitoring-parts.ts";
+export { parts, partsWith, type PartWith, rows } from "./catalog.ts";
+export { callsByName, type ExceptedRule, type PartName, ports, serviceOf, stateSelfJob, titleOf } from "../../src/plan/catalog/monitoring-parts.ts";
 
 // plan/connections/monitoring-parts plan/monitoring/parts plan/parts/monitoring-parts plan/platform/exceptions
 export { partNames } from "../../src/plan/catalog/monitoring-parts.ts";
 
 // plan/connections/monitoring-parts plan/monitoring/sign-in plan/parts/index plan/parts/sign-in
-export { cookieSecret, type ExposedPart, exposedParts, grafanaRole, partsBehindSignIn, partsWithIngress, type ProxiedInputs as ProxiedNeeds, type ProxiedPart, proxiedParts, proxyNeeds, proxyPaths, type ProxySettings, type ReachedPart, reachedParts, signInProxyConfig, type SignInSettings } from "../../src/plan/catalog/sign-in.ts";
+export { cookieSecret, type ExposedPart, exposedParts, grafanaRole, type ProxiedPart, proxiedParts, proxyNeeds, proxyPaths, type ProxySettings, type ReachedPart, reachedParts, signInProxyConfig, type SignInSettings } from "../../src/plan/catalog/sign-in.ts";
 
 // plan/connections/monitoring-parts plan/parts/index plan/parts/scraped-parts
-export { alertmanagerPeers, coreDnsMetricsPort, nodePorts, type ScrapedInputs as ScrapedNeeds, type ScrapedPart, scrapedParts, signInProxy } from "../../src/plan/catalog/scraped-parts.ts";
+export { alertmanagerPeers, coreDnsMetricsPort, nodePorts, type ScrapedPart } from "../../src/plan/catalog/scraped-parts.ts";
+
+// plan/connections/monitoring-parts plan/parts/index plan/parts/sign-in
+export { partsBehindSignIn, partsWithIngress, type ProxiedInputs as ProxiedNeeds } from "../../src/plan/catalog/sign-in.ts";
+
+// plan/connections/parties
+export { job as job$2, service as service$2 } from "./workloads.ts";
 
 // plan/connections/platform-connections plan/connections/platform-parts
-export { controllerOf, type PlatformSettings, catalogGraph as tablePart } from "../../src/plan/connections/platform-connections.ts";
+export { controllerOf, catalogGraph as tablePart } from "../../src/plan/connections/platform-connections.ts";
+export type { PlatformSettings } from "./stack-inputs.ts";
 
 // plan/connections/refused-calls
 export type { RemoteCall as CallElsewhere } from "../../src/plan/connections/refused-calls.ts";
@@ -417,11 +444,17 @@ export { auditDirectory as auditFolder, auditPolicy } from "../../src/plan/contr
 // plan/control-plane/authentication plan/control-plane/hardening/authentication
 export { authenticationDocument, openPaths, serviceAccountIssuer } from "../../src/plan/control-plane/hardening/authentication.ts";
 
+// plan/control-plane/balancer
+export { balancerProblems } from "./control-plane.ts";
+
 // plan/control-plane/balancer plan/control-plane/balancer-step plan/control-plane/balancer/balancer
 export { balancerHealthPort } from "../../src/plan/control-plane/balancer/balancer.ts";
 
 // plan/control-plane/balancer plan/control-plane/balancer-step plan/control-plane/balancer/balancer plan/control-plane/balancer/index
-export { balancerHost, balancerImageProblems, balancerImages, balancerMetricsPort, balancerProblems, balancerReferences, planBalancer } from "../../src/plan/control-plane/balancer/balancer.ts";
+export { balancerImageProblems, balancerImages, balancerMetricsPort, balancerReferences, planBalancer } from "../../src/plan/control-plane/balancer/balancer.ts";
+
+// plan/control-plane/balancer plan/control-plane/balancer/balancer plan/control-plane/balancer/index
+export { balancerHost } from "../../src/plan/control-plane/balancer/balancer.ts";
 
 // plan/control-plane/balancer plan/control-plane/endpoint plan/control-plane/layout/given-endpoint plan/control-plane/layout/index
 export { balancerPort, givenEndpoint } from "../../src/plan/control-plane/layout/given-endpoint.ts";
@@ -435,14 +468,23 @@ export type { BalancerHost, BalancerPlan, BalancerSettings, OwnBalancer } from "
 // plan/control-plane/balancer-files plan/control-plane/balancer/balancer-files
 export { checkScript, haproxyConfig, haproxyConfigHash, interfacePlaceholder, keepalivedConfig, kubeconfigPlaceholder } from "../../src/plan/control-plane/balancer/balancer-files.ts";
 
+// plan/control-plane/balancer-pods
+export { kubeVipManifest } from "./control-plane.ts";
+
 // plan/control-plane/balancer-pods plan/control-plane/balancer/balancer-pods
-export { haproxyManifest, keepalivedManifest, kubeVipManifest } from "../../src/plan/control-plane/balancer/balancer-pods.ts";
+export { haproxyManifest, keepalivedManifest } from "../../src/plan/control-plane/balancer/balancer-pods.ts";
+
+// plan/control-plane/balancer-step
+export { balancerAuthorityLines, balancerBegunLines, balancerHost as balancerHost$2, balancerRestartLines, balancerScript, noBalancerLines } from "./control-plane.ts";
+
+// plan/control-plane/balancer-step plan/control-plane/balancer/balancer plan/control-plane/balancer/index
+export { balancerProblems as balancerProblems$2 } from "../../src/plan/control-plane/balancer/balancer.ts";
 
 // plan/control-plane/balancer-step plan/control-plane/balancer/balancer-step
 export { type BalancerFile, balancerFiles } from "../../src/plan/control-plane/balancer/balancer-step.ts";
 
 // plan/control-plane/balancer-step plan/control-plane/balancer/balancer-step plan/control-plane/balancer/index
-export { balancerAuthorityLines, balancerBegunLines, balancerJoinLines, balancerRestartLines, balancerScript, noBalancerLines, releaseScript, unusedAddressScript } from "../../src/plan/control-plane/balancer/balancer-step.ts";
+export { balancerJoinLines, releaseScript, unusedAddressScript } from "../../src/plan/control-plane/balancer/balancer-step.ts";
 
 // plan/control-plane/balancer/balancer-jobs plan/control-plane/balancer/index plan/control-plane/scrape-targets plan/control-plane/targets
 export { balancerJob, eventsJob, withLayout } from "../../src/plan/control-plane/balancer/balancer-jobs.ts";
@@ -450,8 +492,17 @@ export { balancerJob, eventsJob, withLayout } from "../../src/plan/control-plane
 // plan/control-plane/balancer/balancer-jobs plan/control-plane/scrape-targets plan/control-plane/targets
 export { controlPlaneLayout } from "../../src/plan/control-plane/balancer/balancer-jobs.ts";
 
+// plan/control-plane/balancer/balancer-pods
+export { kubeVipManifest as kubeVipManifest$2 } from "../../src/plan/control-plane/balancer/balancer-pods.ts";
+
+// plan/control-plane/balancer/balancer-step plan/control-plane/balancer/index
+export { balancerAuthorityLines as balancerAuthorityLines$2, balancerBegunLines as balancerBegunLines$2, balancerRestartLines as balancerRestartLines$2, balancerScript as balancerScript$2, noBalancerLines as noBalancerLines$2 } from "../../src/plan/control-plane/balancer/balancer-step.ts";
+
+// plan/control-plane/bundle
+export { bundleFiles } from "./control-plane.ts";
+
 // plan/control-plane/bundle plan/control-plane/steps/bundle plan/control-plane/steps/index
-export { type BundleFile, bundleFiles, bundleMarker, bundleMemory } from "../../src/plan/control-plane/steps/bundle.ts";
+export { type BundleFile, bundleMarker, bundleMemory } from "../../src/plan/control-plane/steps/bundle.ts";
 
 // plan/control-plane/bundle-runner plan/control-plane/steps/bundle-runner
 export { isRead, type NumberedScript, runnerScript } from "../../src/plan/control-plane/steps/bundle-runner.ts";
@@ -474,8 +525,14 @@ export { compareCluster, differenceLines, fixedSettings, type HostDifference } f
 // plan/control-plane/cluster-report plan/control-plane/index
 export { clusterLines, driftLines as clusterNews, type ControlPlaneDrift as ClusterReport, planWithLiveMembers as planBeside, controlPlaneDrift as reportCluster } from "../../src/plan/control-plane/cluster-report.ts";
 
+// plan/control-plane/control-plane
+export type { ControlPlanePlan } from "./control-plane.ts";
+
 // plan/control-plane/control-plane plan/control-plane/hardening-summary plan/control-plane/host-steps plan/control-plane/layout/index plan/control-plane/layout/planned plan/control-plane/scrape-targets plan/control-plane/site plan/control-plane/targets
-export type { Certificate, ControlPlaneLayout, ControlPlanePlan, ControlPlaneTarget, Hardening, PlannedHost, PlannedStep, StepContext } from "../../src/plan/control-plane/layout/planned.ts";
+export type { Certificate, ControlPlaneLayout, ControlPlaneTarget, Hardening, PlannedHost, PlannedStep } from "../../src/plan/control-plane/layout/planned.ts";
+
+// plan/control-plane/control-plane plan/control-plane/hardening-summary plan/control-plane/layout/index plan/control-plane/layout/planned plan/control-plane/scrape-targets plan/control-plane/site plan/control-plane/targets
+export type { StepContext } from "../../src/plan/control-plane/layout/planned.ts";
 
 // plan/control-plane/control-plane plan/control-plane/index
 export { planControlPlane } from "../../src/plan/control-plane/control-plane.ts";
@@ -483,14 +540,20 @@ export { planControlPlane } from "../../src/plan/control-plane/control-plane.ts"
 // plan/control-plane/control-plane-checks plan/control-plane/index
 export { controlPlaneProblems } from "../../src/plan/control-plane/control-plane-checks.ts";
 
+// plan/control-plane/encryption
+export { beginEncryption, firstReads, memberReads, sealEncryption } from "./control-plane.ts";
+
 // plan/control-plane/encryption plan/control-plane/hardening/encryption plan/control-plane/hardening/index
-export { startEncryption as beginEncryption, encryptScript, firstReads, memberReads, sealEncryption, settleScript } from "../../src/plan/control-plane/hardening/encryption.ts";
+export { encryptScript, settleScript } from "../../src/plan/control-plane/hardening/encryption.ts";
 
 // plan/control-plane/endpoint-problems plan/control-plane/index
 export { endpointProblems } from "../../src/plan/control-plane/endpoint-problems.ts";
 
+// plan/control-plane/etcd-host-step
+export { authoritiesScript, etcdHostScript } from "./control-plane.ts";
+
 // plan/control-plane/etcd-host-step plan/control-plane/steps/etcd-host-step
-export { authoritiesScript, etcdHostScript, etcdTicketScript } from "../../src/plan/control-plane/steps/etcd-host-step.ts";
+export { etcdTicketScript } from "../../src/plan/control-plane/steps/etcd-host-step.ts";
 
 // plan/control-plane/etcd-manifest plan/control-plane/members/etcd-manifest
 export { etcdManifest, placeholders } from "../../src/plan/control-plane/members/etcd-manifest.ts";
@@ -507,8 +570,11 @@ export { type ApiInstance, apiInstances, type EtcdCluster, type EtcdMember, etcd
 // plan/control-plane/events-probes plan/control-plane/members/events-probes plan/control-plane/members/index
 export { eventsProbeLines, hasOwnEvents, healthPath } from "../../src/plan/control-plane/members/events-probes.ts";
 
+// plan/control-plane/existing-cluster
+export { type ExistingCluster, existingReport } from "./control-plane.ts";
+
 // plan/control-plane/existing-cluster plan/control-plane/index
-export { type EtcdResponse as EtcdAnswer, type ExistingCluster, existingReport, type ExistingRow } from "../../src/plan/control-plane/existing-cluster.ts";
+export type { EtcdResponse as EtcdAnswer, ExistingRow } from "../../src/plan/control-plane/existing-cluster.ts";
 
 // plan/control-plane/existing-cluster plan/control-plane/operations/cluster-state
 export { type LiveHost as FoundHost, type LeavingRecord, leavingRecords } from "../../src/plan/control-plane/operations/cluster-state.ts";
@@ -516,23 +582,27 @@ export { type LiveHost as FoundHost, type LeavingRecord, leavingRecords } from "
 // plan/control-plane/existing-cluster plan/control-plane/operations/cluster-state plan/control-plane/operations/index
 export { type QueryResult as Answer, clusterScript, type ControlPlaneStatus as ClusterState, type LiveMember as FoundMember, type LiveNode as FoundNode, parseControlPlaneStatus as parseCluster, healthWith as standingWith, votersOf } from "../../src/plan/control-plane/operations/cluster-state.ts";
 
-// plan/control-plane/external-etcd plan/control-plane/members/external-etcd plan/control-plane/members/index
-export { etcdCertificateLines, etcdDefinitions, etcdStepLines, generatedMembers, needsOwnEtcdSetup as isBeyond, standaloneKubeletLines, standaloneUnit } from "../../src/plan/control-plane/members/external-etcd.ts";
+// plan/control-plane/external-etcd
+export { etcdCertificateLines, etcdDefinitions, etcdStepLines, generatedMembers, isBeyond } from "./control-plane.ts";
 
-// plan/control-plane/external-renew plan/control-plane/operations/external-renew
-export { memberRestartLines, renewEtcdCertificates, renewEtcdHostScript, restartLines } from "../../src/plan/control-plane/operations/external-renew.ts";
+// plan/control-plane/external-etcd plan/control-plane/members/external-etcd plan/control-plane/members/index
+export { standaloneKubeletLines, standaloneUnit } from "../../src/plan/control-plane/members/external-etcd.ts";
+
+// plan/control-plane/external-renew
+export { memberRestartLines, renewEtcdCertificates, renewEtcdHostScript, restartLines } from "./control-plane.ts";
 
 // plan/control-plane/firewall
 export type { FirewallPlan } from "../../src/plan/control-plane/firewall.ts";
 
 // plan/control-plane/firewall plan/control-plane/site
-export { type OpenPort, openPorts } from "../../src/plan/control-plane/firewall.ts";
+export { openPorts } from "./control-plane.ts";
+export type { OpenPort } from "../../src/plan/control-plane/firewall.ts";
 
 // plan/control-plane/format-operation plan/control-plane/operations/format-operation plan/control-plane/operations/index
 export { formatOperation } from "../../src/plan/control-plane/operations/format-operation.ts";
 
-// plan/control-plane/format-plan plan/control-plane/index
-export { formatChange, formatPlan } from "../../src/plan/control-plane/format-plan.ts";
+// plan/control-plane/format-plan
+export { formatChange, formatPlan } from "./control-plane.ts";
 
 // plan/control-plane/format-plan plan/control-plane/tables plan/texts/index plan/texts/plan-table
 export type { PlanFormat } from "../../src/plan/util/plan-table.ts";
@@ -555,11 +625,23 @@ export type { ExtraFlags, HardeningSettings, IssuerSettings } from "../../src/pl
 // plan/control-plane/hardening-summary plan/control-plane/hardening/hardening-summary plan/control-plane/hardening/index
 export { hardeningOf, hardeningWarnings } from "../../src/plan/control-plane/hardening/hardening-summary.ts";
 
+// plan/control-plane/hardening-summary plan/control-plane/host-steps plan/control-plane/layout/index plan/control-plane/layout/planned plan/control-plane/scrape-targets plan/control-plane/site plan/control-plane/targets
+export type { ControlPlanePlan as ControlPlanePlan$2 } from "../../src/plan/control-plane/layout/planned.ts";
+
+// plan/control-plane/hardening/encryption plan/control-plane/hardening/index
+export { startEncryption as beginEncryption$2, firstReads as firstReads$2, memberReads as memberReads$2, sealEncryption as sealEncryption$2 } from "../../src/plan/control-plane/hardening/encryption.ts";
+
+// plan/control-plane/hardening/index plan/control-plane/hardening/kubeadm-config
+export { certificateDocuments, initDocuments } from "../../src/plan/control-plane/hardening/kubeadm-config.ts";
+
 // plan/control-plane/hardening/index plan/control-plane/hardening/kubeadm-config plan/control-plane/kubeadm-config
-export { certificateDocuments, initDocuments, joinDocument, toYaml } from "../../src/plan/control-plane/hardening/kubeadm-config.ts";
+export { joinDocument, toYaml } from "../../src/plan/control-plane/hardening/kubeadm-config.ts";
+
+// plan/control-plane/hardening/index plan/control-plane/hardening/kubelet-certificates plan/control-plane/host-steps
+export { signingLines } from "../../src/plan/control-plane/hardening/kubelet-certificates.ts";
 
 // plan/control-plane/hardening/index plan/control-plane/hardening/kubelet-certificates plan/control-plane/host-steps plan/control-plane/kubelet-certificates
-export { servingLines, signingLines } from "../../src/plan/control-plane/hardening/kubelet-certificates.ts";
+export { servingLines } from "../../src/plan/control-plane/hardening/kubelet-certificates.ts";
 
 // plan/control-plane/hardening/index plan/control-plane/hardening/kubelet-config plan/control-plane/kubelet-config
 export { asksForServing, kernelSettings, kubeletDocument, kubeletPatch, protectsKernel, reservedLines } from "../../src/plan/control-plane/hardening/kubelet-config.ts";
@@ -570,41 +652,61 @@ export { reservedText } from "../../src/plan/control-plane/hardening/kubelet-con
 // plan/control-plane/host-findings plan/control-plane/members/host-findings plan/control-plane/members/index
 export { etcdData, findingsScript, type HostFindings, manifests as manifests$2, membershipText, parseFindings, recoveries, recoveryCopies, releaseDirectory as releaseFolder, unreachableHost, wrongClocks } from "../../src/plan/control-plane/members/host-findings.ts";
 
+// plan/control-plane/host-scripts
+export { hostScripts, stepsOf } from "./control-plane.ts";
+
 // plan/control-plane/host-scripts plan/control-plane/steps/host-scripts
 export type { HostScript } from "../../src/plan/control-plane/steps/host-scripts.ts";
 
 // plan/control-plane/host-scripts plan/control-plane/steps/host-scripts plan/control-plane/steps/index
-export { hostScripts, kubeconfigStep, stepsOf } from "../../src/plan/control-plane/steps/host-scripts.ts";
+export { kubeconfigStep } from "../../src/plan/control-plane/steps/host-scripts.ts";
+
+// plan/control-plane/host-steps
+export { networkScript, nodeScript, prepareScript, type StepContext as StepContext$2 } from "./control-plane.ts";
+
+// plan/control-plane/host-steps plan/control-plane/host-waits
+export { onlyRun } from "./control-plane.ts";
 
 // plan/control-plane/host-steps plan/control-plane/host-waits plan/control-plane/layout/host-waits plan/control-plane/layout/index
-export { nodeSeconds, waitForKubeadmLines as onlyRun } from "../../src/plan/control-plane/layout/host-waits.ts";
+export { nodeSeconds } from "../../src/plan/control-plane/layout/host-waits.ts";
 
 // plan/control-plane/host-steps plan/control-plane/steps/host-steps
-export { prepareScript, resumedChecks } from "../../src/plan/control-plane/steps/host-steps.ts";
-
-// plan/control-plane/host-steps plan/control-plane/steps/host-steps plan/control-plane/steps/index
-export { networkScript, nodeScript } from "../../src/plan/control-plane/steps/host-steps.ts";
+export { resumedChecks } from "../../src/plan/control-plane/steps/host-steps.ts";
 
 // plan/control-plane/hosts plan/control-plane/layout/host-settings plan/control-plane/layout/index
 export { apiPort, byName, type EtcdSettings, type Goal, type HostSettings, hostSubnetPrefix, type ImageProxySettings, isNode, type KubeadmSettings, type NodeTaint, podSubnetOf, quorumOf, slotsOf, toleranceOf } from "../../src/plan/control-plane/layout/host-settings.ts";
 
-// plan/control-plane/index plan/control-plane/plan-change
+// plan/control-plane/index
+export { type ExistingCluster as ExistingCluster$2, existingReport as existingReport$2 } from "../../src/plan/control-plane/existing-cluster.ts";
+export { formatChange as formatChange$2, formatPlan as formatPlan$2 } from "../../src/plan/control-plane/format-plan.ts";
 export { planChange } from "../../src/plan/control-plane/plan-change.ts";
 
 // plan/control-plane/index plan/control-plane/resize-problems
 export { resizeProblems } from "../../src/plan/control-plane/resize-problems.ts";
 
+// plan/control-plane/init-step
+export { changeScript, endpointLines, factsOf, initScript } from "./control-plane.ts";
+
 // plan/control-plane/init-step plan/control-plane/steps/index plan/control-plane/steps/init-step
-export { certificatesScript, factsOf, initScript } from "../../src/plan/control-plane/steps/init-step.ts";
+export { certificatesScript } from "../../src/plan/control-plane/steps/init-step.ts";
 
 // plan/control-plane/init-step plan/control-plane/steps/init-step
-export { changeScript, endpointLines, kubeconfigScript } from "../../src/plan/control-plane/steps/init-step.ts";
+export { kubeconfigScript } from "../../src/plan/control-plane/steps/init-step.ts";
+
+// plan/control-plane/join-step
+export { joinScript, ticketScript } from "./control-plane.ts";
 
 // plan/control-plane/join-step plan/control-plane/steps/join-step
-export { joinScript, openTicketScript, ticketScript } from "../../src/plan/control-plane/steps/join-step.ts";
+export { openTicketScript } from "../../src/plan/control-plane/steps/join-step.ts";
 
-// plan/control-plane/layout-checks plan/control-plane/layout/index plan/control-plane/layout/layout-checks
-export { layoutProblems } from "../../src/plan/control-plane/layout/layout-checks.ts";
+// plan/control-plane/kubeadm-config
+export { certificateDocuments as certificateDocuments$2, initDocuments as initDocuments$2 } from "./control-plane.ts";
+
+// plan/control-plane/kubelet-certificates
+export { signingLines as signingLines$2 } from "./control-plane.ts";
+
+// plan/control-plane/layout-checks
+export { layoutProblems } from "./control-plane.ts";
 
 // plan/control-plane/layout/defaults plan/control-plane/layout/index
 export { kubeadmDefaults } from "../../src/plan/control-plane/layout/defaults.ts";
@@ -621,8 +723,14 @@ export type { HostKeySettings } from "../../src/plan/control-plane/layout/host-k
 // plan/control-plane/layout/host-keys plan/control-plane/layout/index
 export { hostKeyWarnings } from "../../src/plan/control-plane/layout/host-keys.ts";
 
+// plan/control-plane/layout/host-waits plan/control-plane/layout/index
+export { waitForKubeadmLines as onlyRun$2 } from "../../src/plan/control-plane/layout/host-waits.ts";
+
 // plan/control-plane/layout/index plan/control-plane/layout/kubernetes-versions plan/control-plane/versions
 export { compareVersions, minorOf, parseVersion, type Version } from "../../src/plan/control-plane/layout/kubernetes-versions.ts";
+
+// plan/control-plane/layout/index plan/control-plane/layout/layout-checks
+export { layoutProblems as layoutProblems$2 } from "../../src/plan/control-plane/layout/layout-checks.ts";
 
 // plan/control-plane/layout/index plan/control-plane/layout/pod-network plan/control-plane/network
 export { cniConflist, networkFile } from "../../src/plan/control-plane/layout/pod-network.ts";
@@ -657,6 +765,9 @@ export { kubeletScript, memberLines, servingCertificateLines } from "../../src/p
 // plan/control-plane/members/etcd-data plan/control-plane/members/index
 export { firstRunLine, foreignDataLines, ignorePreflightFlag as ignoring } from "../../src/plan/control-plane/members/etcd-data.ts";
 
+// plan/control-plane/members/external-etcd plan/control-plane/members/index
+export { etcdCertificateLines as etcdCertificateLines$2, etcdDefinitions as etcdDefinitions$2, etcdStepLines as etcdStepLines$2, generatedMembers as generatedMembers$2, needsOwnEtcdSetup as isBeyond$2 } from "../../src/plan/control-plane/members/external-etcd.ts";
+
 // plan/control-plane/members/index
 export { staticPodFunctions as podFunctionsOf } from "../../src/plan/control-plane/members/static-pods.ts";
 
@@ -666,7 +777,7 @@ export { keepProxy, proxyNote } from "../../src/plan/control-plane/members/kept-
 // plan/control-plane/members/index plan/control-plane/members/operation plan/control-plane/operation
 export { healthChange as becoming, etcdClientPort, etcdFunctions, etcdUtility, hostStep, type Operation, type OperationOutline, type OperationStep, restarting, silentEtcd, spareLine, type StepHealth as StepStanding, unchanged } from "../../src/plan/control-plane/members/operation.ts";
 
-// plan/control-plane/members/index plan/control-plane/members/second-set plan/control-plane/second-set
+// plan/control-plane/members/index plan/control-plane/members/second-set
 export { apiEndpointLines, secondSetLines } from "../../src/plan/control-plane/members/second-set.ts";
 
 // plan/control-plane/members/index plan/control-plane/members/static-pod-functions plan/control-plane/static-pod-functions
@@ -675,31 +786,37 @@ export { endSeconds, staticPodFunctions } from "../../src/plan/control-plane/mem
 // plan/control-plane/members/operation plan/control-plane/operation
 export { etcdPeerPort, type StepFile } from "../../src/plan/control-plane/members/operation.ts";
 
-// plan/control-plane/members/static-pods plan/control-plane/static-pods
+// plan/control-plane/members/static-pods
 export { staticPodFunctions as staticPodFunctions$2 } from "../../src/plan/control-plane/members/static-pods.ts";
 
-// plan/control-plane/mend-member plan/control-plane/operations/index plan/control-plane/operations/mend-member
-export { repairOperation as mendOperation, repairProblems as mendProblems } from "../../src/plan/control-plane/operations/repair-member.ts";
+// plan/control-plane/mend-member
+export { mendOperation, mendProblems } from "./control-plane.ts";
 
 // plan/control-plane/operations/endpoint plan/control-plane/operations/index
 export { endpointHost, endpointOperation, previousEndpoint } from "../../src/plan/control-plane/operations/endpoint.ts";
 
+// plan/control-plane/operations/external-renew
+export { memberRestartLines as memberRestartLines$2, renewEtcdCertificates as renewEtcdCertificates$2, renewEtcdHostScript as renewEtcdHostScript$2, restartLines as restartLines$2 } from "../../src/plan/control-plane/operations/external-renew.ts";
+
 // plan/control-plane/operations/index plan/control-plane/operations/leaving-hosts
 export { type LeavingHost, leavingHosts, movedHosts } from "../../src/plan/control-plane/operations/leaving-hosts.ts";
 
-// plan/control-plane/operations/index plan/control-plane/operations/recover plan/control-plane/recover
+// plan/control-plane/operations/index plan/control-plane/operations/mend-member
+export { repairOperation as mendOperation$2, repairProblems as mendProblems$2 } from "../../src/plan/control-plane/operations/repair-member.ts";
+
+// plan/control-plane/operations/index plan/control-plane/operations/recover
 export { joinedOperation, recoverOperation } from "../../src/plan/control-plane/operations/recover.ts";
 
-// plan/control-plane/operations/index plan/control-plane/operations/recover-problems plan/control-plane/recover-problems
+// plan/control-plane/operations/index plan/control-plane/operations/recover-problems
 export { recoverProblems, sourceProblems } from "../../src/plan/control-plane/operations/recover-problems.ts";
 
 // plan/control-plane/operations/index plan/control-plane/operations/recovery plan/control-plane/recovery
 export { membersOf, type RecoverySource, survivorOf } from "../../src/plan/control-plane/operations/recovery.ts";
 
-// plan/control-plane/operations/index plan/control-plane/operations/renew plan/control-plane/renew
+// plan/control-plane/operations/index plan/control-plane/operations/renew
 export { renewOperation } from "../../src/plan/control-plane/operations/renew.ts";
 
-// plan/control-plane/operations/index plan/control-plane/operations/replace plan/control-plane/replace
+// plan/control-plane/operations/index plan/control-plane/operations/replace
 export { isJoining as isBeingLetIn, machinesOf, replaceOperation, replaceProblems } from "../../src/plan/control-plane/operations/replace.ts";
 
 // plan/control-plane/operations/index plan/control-plane/operations/residents
@@ -711,11 +828,17 @@ export { afterUp, joiningHosts, losesTolerance, otherAddresses, promotedWorkers,
 // plan/control-plane/operations/index plan/control-plane/operations/restart
 export { hasRestarted, needsRestartScript, type Restart, restartOperation, restartProblems } from "../../src/plan/control-plane/operations/restart.ts";
 
+// plan/control-plane/operations/index plan/control-plane/operations/upgrade
+export { upgradeOperation, upgradeOutline } from "../../src/plan/control-plane/operations/upgrade.ts";
+
 // plan/control-plane/operations/index plan/control-plane/operations/upgrade plan/control-plane/upgrade
-export { upgradeOf, upgradeOperation, upgradeOutline } from "../../src/plan/control-plane/operations/upgrade.ts";
+export { upgradeOf } from "../../src/plan/control-plane/operations/upgrade.ts";
+
+// plan/control-plane/operations/index plan/control-plane/operations/upgrade-checks
+export { upgradeProblems } from "../../src/plan/control-plane/operations/upgrade-checks.ts";
 
 // plan/control-plane/operations/index plan/control-plane/operations/upgrade-checks plan/control-plane/upgrade-checks
-export { upgradeProblems, versionProblems } from "../../src/plan/control-plane/operations/upgrade-checks.ts";
+export { versionProblems } from "../../src/plan/control-plane/operations/upgrade-checks.ts";
 
 // plan/control-plane/operations/leave-scripts
 export { becomeWorkerScript, endLeavingScript, joinAgainScript, removeMembersScript, removePodsScript, resetMovedScript, resetScript, startLeavingScript, stopControlPlaneScript } from "../../src/plan/control-plane/operations/leave-scripts.ts";
@@ -723,23 +846,35 @@ export { becomeWorkerScript, endLeavingScript, joinAgainScript, removeMembersScr
 // plan/control-plane/operations/leaving-hosts
 export { podOf } from "../../src/plan/control-plane/operations/leaving-hosts.ts";
 
-// plan/control-plane/operations/recover plan/control-plane/recover
+// plan/control-plane/operations/recover
 export { undoneSteps } from "../../src/plan/control-plane/operations/recover.ts";
 
-// plan/control-plane/operations/recover-all plan/control-plane/recover-all
+// plan/control-plane/operations/recover-all
 export { allMembers } from "../../src/plan/control-plane/operations/recover-all.ts";
 
+// plan/control-plane/operations/recover-all-scripts
+export { RecoverAllScripts } from "../../src/plan/control-plane/operations/recover-all-scripts.ts";
+
 // plan/control-plane/operations/recover-all-scripts plan/control-plane/recover-all-scripts
-export { mainOf, RecoverAllScripts } from "../../src/plan/control-plane/operations/recover-all-scripts.ts";
+export { mainOf } from "../../src/plan/control-plane/operations/recover-all-scripts.ts";
+
+// plan/control-plane/operations/recover-notes
+export { notesOf, shownSource } from "../../src/plan/control-plane/operations/recover-notes.ts";
 
 // plan/control-plane/operations/recover-notes plan/control-plane/recover-notes
-export { notesOf, runningOf, shownSource, stopSteps } from "../../src/plan/control-plane/operations/recover-notes.ts";
+export { runningOf, stopSteps } from "../../src/plan/control-plane/operations/recover-notes.ts";
+
+// plan/control-plane/operations/recover-scripts
+export { RecoveryScripts } from "../../src/plan/control-plane/operations/recover-scripts.ts";
 
 // plan/control-plane/operations/recover-scripts plan/control-plane/recover-scripts
-export { forgetSteps, RecoveryScripts } from "../../src/plan/control-plane/operations/recover-scripts.ts";
+export { forgetSteps } from "../../src/plan/control-plane/operations/recover-scripts.ts";
+
+// plan/control-plane/operations/recovery
+export type { Recovery } from "../../src/plan/control-plane/operations/recovery.ts";
 
 // plan/control-plane/operations/recovery plan/control-plane/recovery
-export { copyOf, type Recovery, seenRevision } from "../../src/plan/control-plane/operations/recovery.ts";
+export { copyOf, seenRevision } from "../../src/plan/control-plane/operations/recovery.ts";
 
 // plan/control-plane/operations/renew plan/control-plane/renew
 export { kubeletCredentialLines } from "../../src/plan/control-plane/operations/renew.ts";
@@ -747,13 +882,13 @@ export { kubeletCredentialLines } from "../../src/plan/control-plane/operations/
 // plan/control-plane/operations/replace plan/control-plane/replace
 export { leadScript } from "../../src/plan/control-plane/operations/replace.ts";
 
-// plan/control-plane/operations/replace-members plan/control-plane/replace-members
+// plan/control-plane/operations/replace-members
 export { generatedRemovals } from "../../src/plan/control-plane/operations/replace-members.ts";
 
 // plan/control-plane/operations/resize
 export { stayingMembers } from "../../src/plan/control-plane/operations/resize.ts";
 
-// plan/control-plane/operations/restore-script plan/control-plane/restore-script
+// plan/control-plane/operations/restore-script
 export { restoreScript } from "../../src/plan/control-plane/operations/restore-script.ts";
 
 // plan/control-plane/operations/upgrade plan/control-plane/upgrade
@@ -762,23 +897,90 @@ export type { Upgrade } from "../../src/plan/control-plane/operations/upgrade.ts
 // plan/control-plane/operations/upgrade-checks plan/control-plane/upgrade-checks
 export { textOf } from "../../src/plan/control-plane/operations/upgrade-checks.ts";
 
+// plan/control-plane/operations/upgrade-scripts
+export { membersScript, settleScript as settleScript$2, upgradeScript } from "../../src/plan/control-plane/operations/upgrade-scripts.ts";
+
 // plan/control-plane/operations/upgrade-scripts plan/control-plane/upgrade-scripts
-export { drainLine, drainScript, kubeletScript as kubeletScript$2, membersScript, readyScript, readyScriptOf, saveLines, saveScript, settleScript as settleScript$2, upgradeScript } from "../../src/plan/control-plane/operations/upgrade-scripts.ts";
+export { drainLine, drainScript, kubeletScript as kubeletScript$2, readyScript, readyScriptOf, saveLines, saveScript } from "../../src/plan/control-plane/operations/upgrade-scripts.ts";
 
 // plan/control-plane/plan-change
+export { planChange as planChange$2 } from "./control-plane.ts";
 export { statusOfPlan as asFound, type ChangeStep, type PlanChange } from "../../src/plan/control-plane/plan-change.ts";
 
 // plan/control-plane/plan-warnings
 export { warningsOf } from "../../src/plan/control-plane/plan-warnings.ts";
 
+// plan/control-plane/recover
+export { joinedOperation as joinedOperation$2, recoverOperation as recoverOperation$2, undoneSteps as undoneSteps$2 } from "./control-plane.ts";
+
+// plan/control-plane/recover-all
+export { allMembers as allMembers$2 } from "./control-plane.ts";
+
+// plan/control-plane/recover-all-scripts
+export { RecoverAllScripts as RecoverAllScripts$2 } from "./control-plane.ts";
+
+// plan/control-plane/recover-notes
+export { notesOf as notesOf$2, shownSource as shownSource$2 } from "./control-plane.ts";
+
+// plan/control-plane/recover-problems
+export { recoverProblems as recoverProblems$2, sourceProblems as sourceProblems$2 } from "./control-plane.ts";
+
+// plan/control-plane/recover-scripts
+export { RecoveryScripts as RecoveryScripts$2 } from "./control-plane.ts";
+
+// plan/control-plane/recovery
+export type { Recovery as Recovery$2 } from "./control-plane.ts";
+
+// plan/control-plane/renew
+export { renewOperation as renewOperation$2 } from "./control-plane.ts";
+
+// plan/control-plane/replace
+export { isBeingLetIn as isBeingLetIn$2, machinesOf as machinesOf$2, replaceOperation as replaceOperation$2, replaceProblems as replaceProblems$2 } from "./control-plane.ts";
+
+// plan/control-plane/replace-members
+export { generatedRemovals as generatedRemovals$2 } from "./control-plane.ts";
+
+// plan/control-plane/restore-script
+export { restoreScript as restoreScript$2 } from "./control-plane.ts";
+
+// plan/control-plane/second-set
+export { apiEndpointLines as apiEndpointLines$2, secondSetLines as secondSetLines$2 } from "./control-plane.ts";
+
 // plan/control-plane/site
 export { certificates, type RecoveryItem as Keepsake, recoveryItems as keepsakes } from "../../src/plan/control-plane/site.ts";
+
+// plan/control-plane/static-pods
+export { staticPodFunctions as staticPodFunctions$3 } from "./control-plane.ts";
+
+// plan/control-plane/steps/bundle plan/control-plane/steps/index
+export { bundleFiles as bundleFiles$2 } from "../../src/plan/control-plane/steps/bundle.ts";
+
+// plan/control-plane/steps/etcd-host-step
+export { authoritiesScript as authoritiesScript$2, etcdHostScript as etcdHostScript$2 } from "../../src/plan/control-plane/steps/etcd-host-step.ts";
+
+// plan/control-plane/steps/host-scripts plan/control-plane/steps/index
+export { hostScripts as hostScripts$2, stepsOf as stepsOf$2 } from "../../src/plan/control-plane/steps/host-scripts.ts";
 
 // plan/control-plane/steps/host-services
 export { proxyLines, serviceLines } from "../../src/plan/control-plane/steps/host-services.ts";
 
+// plan/control-plane/steps/host-steps
+export { prepareScript as prepareScript$2 } from "../../src/plan/control-plane/steps/host-steps.ts";
+
+// plan/control-plane/steps/host-steps plan/control-plane/steps/index
+export { networkScript as networkScript$2, nodeScript as nodeScript$2 } from "../../src/plan/control-plane/steps/host-steps.ts";
+
+// plan/control-plane/steps/index plan/control-plane/steps/init-step
+export { factsOf as factsOf$2, initScript as initScript$2 } from "../../src/plan/control-plane/steps/init-step.ts";
+
 // plan/control-plane/steps/index plan/control-plane/steps/step-order
 export { shownSteps } from "../../src/plan/control-plane/steps/step-order.ts";
+
+// plan/control-plane/steps/init-step
+export { changeScript as changeScript$2, endpointLines as endpointLines$2 } from "../../src/plan/control-plane/steps/init-step.ts";
+
+// plan/control-plane/steps/join-step
+export { joinScript as joinScript$2, ticketScript as ticketScript$2 } from "../../src/plan/control-plane/steps/join-step.ts";
 
 // plan/control-plane/steps/joined-role
 export { leftoverLines, noNodeLine, roleLines } from "../../src/plan/control-plane/steps/joined-role.ts";
@@ -792,12 +994,21 @@ export { type OrderedStep, orderSteps } from "../../src/plan/control-plane/steps
 // plan/control-plane/tables plan/texts/index plan/texts/plan-table
 export { planTable } from "../../src/plan/util/plan-table.ts";
 
+// plan/control-plane/upgrade
+export { upgradeOperation as upgradeOperation$2, upgradeOutline as upgradeOutline$2 } from "./control-plane.ts";
+
+// plan/control-plane/upgrade-checks
+export { upgradeProblems as upgradeProblems$2 } from "./control-plane.ts";
+
+// plan/control-plane/upgrade-scripts
+export { membersScript as membersScript$2, settleScript as settleScript$3, upgradeScript as upgradeScript$2 } from "./control-plane.ts";
+
 // plan/delivery/annotations
 export { type DeliveryOptions as Care, ignoredFields } from "../../src/plan/delivery/annotations.ts";
 export { isNeededFirst } from "../../src/plan/delivery/sync-waves.ts";
 
 // plan/delivery/annotations plan/delivery/index
-export { deliveryAnnotations, settled as settled$2, withoutDeliveryAnnotations } from "../../src/plan/delivery/annotations.ts";
+export { deliveryAnnotations, settled as settled$3, withoutDeliveryAnnotations } from "../../src/plan/delivery/annotations.ts";
 
 // plan/delivery/entries
 export { entryName, type EntrySettings } from "../../src/plan/delivery/entries.ts";
@@ -829,8 +1040,14 @@ export { isSecretPart, type StringPart } from "../../src/plan/delivery/placehold
 // plan/docker-ignore plan/texts/docker-ignore plan/texts/index
 export { type IgnoreRules, parseDockerIgnore } from "../../src/plan/util/docker-ignore.ts";
 
+// plan/features
+export { withoutUnavailable } from "./stack-inputs.ts";
+
 // plan/features plan/features/features plan/features/index
-export { type Skipped, withoutUnavailable } from "../../src/plan/features/features.ts";
+export type { Skipped } from "../../src/plan/features/features.ts";
+
+// plan/features/features plan/features/index
+export { withoutUnavailable as withoutUnavailable$2 } from "../../src/plan/features/features.ts";
 
 // plan/features/index plan/features/named-images plan/images/named-images
 export { namedImages, trustedRepositories } from "../../src/plan/features/named-images.ts";
@@ -838,11 +1055,17 @@ export { namedImages, trustedRepositories } from "../../src/plan/features/named-
 // plan/features/index plan/features/refused-parts
 export { withoutRefused } from "../../src/plan/features/refused-parts.ts";
 
+// plan/features/index plan/features/required-images
+export { requiredImages } from "../../src/plan/features/required-images.ts";
+
 // plan/features/index plan/features/required-images plan/images/images plan/images/required-images
-export { appImages, requiredImages } from "../../src/plan/features/required-images.ts";
+export { appImages } from "../../src/plan/features/required-images.ts";
+
+// plan/features/index plan/features/service-checks
+export { serviceProblems } from "../../src/plan/features/service-checks.ts";
 
 // plan/features/index plan/features/service-checks plan/workload/services
-export { type Exposure, serviceProblems } from "../../src/plan/features/service-checks.ts";
+export type { Exposure } from "../../src/plan/features/service-checks.ts";
 
 // plan/features/index plan/features/skipped-services plan/workload/left-out-services
 export { skippedJobs, skippedServices } from "../../src/plan/features/skipped-services.ts";
@@ -853,14 +1076,23 @@ export type { NamingParts, TrustInputs as TrustNeeds } from "../../src/plan/feat
 // plan/features/platform-images plan/images/images plan/images/platform-images
 export { harborImages, istioImages, platformImages } from "../../src/plan/features/platform-images.ts";
 
+// plan/features/required-images
+export type { ImageInputs as ImageNeeds } from "../../src/plan/features/required-images.ts";
+
 // plan/features/required-images plan/images/images plan/images/required-images
-export { type ImageInputs as ImageNeeds, imagesOfService, jobImage, type JobImages, serviceImage } from "../../src/plan/features/required-images.ts";
+export { imagesOfService, jobImage, type JobImages, serviceImage } from "../../src/plan/features/required-images.ts";
+
+// plan/features/service-checks
+export type { ServiceSettings } from "../../src/plan/features/service-checks.ts";
 
 // plan/features/service-checks plan/workload/services
-export type { ServiceSettings, ServiceContext as ServiceSurroundings } from "../../src/plan/features/service-checks.ts";
+export type { ServiceContext as ServiceSurroundings } from "../../src/plan/features/service-checks.ts";
+
+// plan/features/skipped-components
+export { withoutParts } from "../../src/plan/features/skipped-components.ts";
 
 // plan/features/skipped-components plan/monitoring/left-out-parts
-export { withoutCalls, withoutParts } from "../../src/plan/features/skipped-components.ts";
+export { withoutCalls } from "../../src/plan/features/skipped-components.ts";
 
 // plan/features/skipped-services plan/workload/left-out-services
 export { type SiteLimits, withoutServices } from "../../src/plan/features/skipped-services.ts";
@@ -883,8 +1115,14 @@ export { builtReference, type CatalogImage, catalogRelease, contentName, control
 // plan/images/images plan/images/named-images plan/images/required-images plan/workloads/index plan/workloads/workload-images
 export { imagesByKey, type ImageSections, type ServiceImages, workloadImages } from "../../src/plan/workloads/workload-images.ts";
 
+// plan/images/images plan/images/required-images
+export { type ImageNeeds as ImageNeeds$2, requiredImages as requiredImages$2 } from "./stack-inputs.ts";
+
+// plan/images/index
+export { knownImage } from "../../src/plan/images/known-images.ts";
+
 // plan/images/index plan/images/known-images
-export { imageInNeedOfUser, type ImageInNeedOfUser, knownImage, type KnownImage, type KnownImages, nameInTable, protocolAt, type PortProtocols as SpokenPorts } from "../../src/plan/images/known-images.ts";
+export { imageInNeedOfUser, type ImageInNeedOfUser, type KnownImage, type KnownImages, nameInTable, protocolAt, type PortProtocols as SpokenPorts } from "../../src/plan/images/known-images.ts";
 
 // plan/images/index plan/images/parse-image
 export { fullName, type ImageName, parseImage, zeroDigest } from "../../src/plan/images/parse-image.ts";
@@ -896,11 +1134,17 @@ export { postgresRequirements as postgresNeeds } from "../../src/plan/images/pos
 // plan/images/index plan/images/trusted-images
 export { startsWithHost as beginsWithHost, hasDigest, isTrusted, repositoryOf, trustedReferences } from "../../src/plan/images/trusted-images.ts";
 
+// plan/images/known-images
+export { knownImage as knownImage$2 } from "./workloads.ts";
+
 // plan/images/trusted-images
 export type { TrustedReferences } from "../../src/plan/images/trusted-images.ts";
 
+// plan/ingress/index plan/ingress/ingress
+export { affinityAnnotations, routesOf } from "../../src/plan/ingress/ingress.ts";
+
 // plan/ingress/index plan/ingress/ingress plan/workload/ingress
-export { affinityAnnotations, requestedHostname as askedName, basicAuthAnnotations, gatewayIssuer, gatewayListeners, hasPatterns, hostnamesOf, httpListener, httpsListener, ingressPath, type IngressPath, type IngressServices, type IngressSettings, issuerAnnotations, type Listener, patternHosts, protocolAnnotations, routesOf, type SharedCertificate, sharedCertificates, tlsSecretName, defaultGraceSeconds as usualGraceSeconds } from "../../src/plan/ingress/ingress.ts";
+export { requestedHostname as askedName, basicAuthAnnotations, gatewayIssuer, gatewayListeners, hasPatterns, hostnamesOf, httpListener, httpsListener, ingressPath, type IngressPath, type IngressServices, type IngressSettings, issuerAnnotations, type Listener, patternHosts, protocolAnnotations, type SharedCertificate, sharedCertificates, tlsSecretName, defaultGraceSeconds as usualGraceSeconds } from "../../src/plan/ingress/ingress.ts";
 
 // plan/ingress/index plan/ingress/ingress-annotations plan/workload/ingress-annotations
 export { skipAwait } from "../../src/plan/ingress/ingress-annotations.ts";
@@ -929,11 +1173,14 @@ export { type AnnotatedRoute, type AnnotatedServices, supportedAnnotations } fro
 // plan/jobs/cron
 export { readSchedule, type Schedule } from "../../src/plan/jobs/cron.ts";
 
+// plan/jobs/index
+export { jobRules } from "../../src/plan/jobs/job-rules.ts";
+
 // plan/jobs/index plan/jobs/job-checks
 export { jobProblems, scheduleTextProblems } from "../../src/plan/jobs/job-checks.ts";
 
 // plan/jobs/index plan/jobs/job-rules
-export { jobRules, maxAgeSeconds, type RunTimes } from "../../src/plan/jobs/job-rules.ts";
+export { maxAgeSeconds, type RunTimes } from "../../src/plan/jobs/job-rules.ts";
 
 // plan/jobs/index plan/jobs/jobs
 export type { ReachedService as CalledService } from "../../src/plan/services/ports.ts";
@@ -949,16 +1196,20 @@ export { calleesOf, jobsBefore, type StartedJob, startOrder } from "../../src/pl
 export { type CheckedJob, type GivenKeys, type JobContext as JobSurroundings, longestCallSeconds, longestPauseSeconds } from "../../src/plan/jobs/job-checks.ts";
 
 // plan/jobs/job-rules
+export { jobRules as jobRules$2 } from "./workloads.ts";
 export { type WatchedCronJob, type WatchedOneOffJob, type WatchedWorkload, watchRules } from "../../src/plan/jobs/job-rules.ts";
 
 // plan/jobs/schedule
 export { largestGapSeconds } from "../../src/plan/jobs/schedule.ts";
 
+// plan/kinds
+export { isClusterScoped } from "./workloads.ts";
+
 // plan/kinds plan/objects/index plan/objects/kinds
-export { clusterScopedGroups, groupOf, isBuiltIn, isClusterScoped, type ObjectIdentity } from "../../src/plan/objects/kinds.ts";
+export { clusterScopedGroups, groupOf, isBuiltIn, type ObjectIdentity } from "../../src/plan/objects/kinds.ts";
 
 // plan/mesh/authorization
-export { type AuthorizationInputs as AuthorizationNeeds, planAuthorization, principalOf } from "../../src/plan/mesh/authorization.ts";
+export { type AuthorizationNeeds, planAuthorization, principalOf } from "./stack-inputs.ts";
 
 // plan/mesh/canary plan/mesh/routes/canary plan/mesh/routes/index
 export { type Canary, metricQueries as figureQueries, type MetricQueries as FigureQueries, type CanaryMetrics as Figures, metricsOf as figuresOf, evaluateCanary as judge, analyzedCanaries as judgedCanaries, livePercent, type MetricSource, needsAnalysis as needsJudging, numberOf, type Verdict, canaryFix as wayOut } from "../../src/plan/mesh/routes/canary.ts";
@@ -979,7 +1230,7 @@ export { type EdgeGateway as EdgeGateway$2, edgeRoutes } from "../../src/plan/me
 export { edgeTokens } from "../../src/plan/mesh/routes/edge-tokens.ts";
 
 // plan/mesh/egress
-export { egressGateObjects, type EgressInputs as EgressNeeds, egressObjects } from "../../src/plan/mesh/egress.ts";
+export { egressGateObjects, type EgressNeeds, egressObjects } from "./stack-inputs.ts";
 
 // plan/mesh/existing-mesh plan/mesh/index
 export { type ExistingMeshInputs as ExistingMeshNeeds, existingMeshProblems, existingMeshWarnings, type DetectedMesh as FoundMesh, type InjectionWebhook, injectors, type MeshConfig, neededKinds, type NeededKinds, revisionEnding } from "../../src/plan/mesh/existing-mesh.ts";
@@ -1008,6 +1259,10 @@ export { grpcFailures } from "../../src/plan/catalog/grpc-failures.ts";
 // plan/mesh/handling-checks plan/mesh/routes/handling-checks
 export { handlingProblems, retryProblems, textMatchProblems } from "../../src/plan/mesh/routes/handling-checks.ts";
 
+// plan/mesh/index
+export { tracePorts } from "../../src/plan/mesh/trace-ports.ts";
+export { planTraffic } from "../../src/plan/mesh/traffic.ts";
+
 // plan/mesh/index plan/mesh/injected-images
 export { injectedImages, type InjectorValues } from "../../src/plan/mesh/injected-images.ts";
 
@@ -1029,11 +1284,8 @@ export { hasProxy } from "../../src/plan/mesh/members.ts";
 // plan/mesh/index plan/mesh/root-policies
 export { fieldsOfIstiod, rootPolicies, type RootTelemetry } from "../../src/plan/mesh/root-policies.ts";
 
-// plan/mesh/index plan/mesh/trace-ports
-export { tracePorts } from "../../src/plan/mesh/trace-ports.ts";
-
 // plan/mesh/index plan/mesh/traffic
-export { planTraffic, type TrafficPlan } from "../../src/plan/mesh/traffic.ts";
+export type { TrafficPlan } from "../../src/plan/mesh/traffic.ts";
 
 // plan/mesh/injected-pods
 export type { SidecarMode } from "../../src/plan/mesh/injected-pods.ts";
@@ -1092,7 +1344,7 @@ export { trafficConfigProblems } from "../../src/plan/mesh/routes/traffic-config
 // plan/mesh/routes/index plan/mesh/routes/traffic-settings plan/mesh/traffic-settings
 export type { ExternalHost, JwtSettings, TrafficService } from "../../src/plan/mesh/routes/traffic-settings.ts";
 
-// plan/mesh/routes/index plan/mesh/routes/traffic-warnings plan/mesh/traffic-warnings
+// plan/mesh/routes/index plan/mesh/routes/traffic-warnings
 export { trafficWarnings } from "../../src/plan/mesh/routes/traffic-warnings.ts";
 
 // plan/mesh/routes/known-ports
@@ -1110,26 +1362,36 @@ export type { TrafficConfig } from "../../src/plan/mesh/routes/traffic-config.ts
 // plan/mesh/routes/traffic-settings plan/mesh/traffic-settings
 export type { CanarySettings, ConnectionLimits, EdgeAddress, FaultSettings, Handling, Locality, LocalityWeights, MatchSettings, OutlierSettings, RetrySettings, RouteSettings, TextMatch } from "../../src/plan/mesh/routes/traffic-settings.ts";
 
-// plan/mesh/routes/traffic-warnings plan/mesh/traffic-warnings
+// plan/mesh/routes/traffic-warnings
 export type { TrafficRequests as TrafficWishes } from "../../src/plan/mesh/routes/traffic-warnings.ts";
 
 // plan/mesh/routes/version-checks plan/mesh/version-checks
 export { canaryProblems, unknownVersion, versionNameProblems, versionProblems as versionProblems$2 } from "../../src/plan/mesh/routes/version-checks.ts";
 
 // plan/mesh/sidecars
-export { planOutbound, planSidecars, type SidecarInputs as SidecarNeeds } from "../../src/plan/mesh/sidecars.ts";
+export { planOutbound, planSidecars, type SidecarNeeds } from "./stack-inputs.ts";
+
+// plan/mesh/trace-ports
+export { tracePorts as tracePorts$2 } from "./stack-inputs.ts";
 
 // plan/mesh/traffic
-export type { TrafficInputs as TrafficNeeds } from "../../src/plan/mesh/traffic.ts";
+export { planTraffic as planTraffic$2, type TrafficNeeds } from "./stack-inputs.ts";
 
 // plan/mesh/traffic-settings plan/workload/index plan/workload/ports
-export { type ClusteredService, type ExposedPort, hasOutsideService, mainPortName, type NamedPort, peerPortsOf, type PortedService, type PortSettings, portsOf, type Protocol, type ReachedService, servicePortOf, type Transport, withExposedPorts } from "../../src/plan/services/ports.ts";
+export { type ClusteredService, type ExposedPort, hasOutsideService, mainPortName, type NamedPort, peerPortsOf, type PortedService, type PortSettings, portsOf, type Protocol, type ReachedService, type Transport, withExposedPorts } from "../../src/plan/services/ports.ts";
 
 // plan/mesh/traffic-settings plan/workload/index plan/workload/ports platform/restricted
 export { firstUnprivilegedPort } from "../../src/plan/services/ports.ts";
 
+// plan/mesh/traffic-settings plan/workload/ports
+export { servicePortOf } from "./workloads.ts";
+
+// plan/mesh/traffic-warnings
+export { trafficWarnings as trafficWarnings$2, type TrafficWishes as TrafficWishes$2 } from "./workloads.ts";
+
 // plan/monitoring/access-checks
-export { accessProblems, type AccessContext as AccessSurroundings, type AccessOptions as AccessWanted } from "../../src/plan/monitoring/access-checks.ts";
+export { accessProblems, type AccessWanted } from "./stack-inputs.ts";
+export type { AccessContext as AccessSurroundings } from "../../src/plan/monitoring/access-checks.ts";
 
 // plan/monitoring/addresses plan/parts/index plan/parts/inside-url
 export { insideUrl } from "../../src/plan/catalog/inside-url.ts";
@@ -1173,8 +1435,11 @@ export { type DashboardFolder, datasourcesIn, type DatasourceUid } from "../../s
 // plan/monitoring/dashboards plan/monitoring/index
 export { type DashboardFile, dashboardProblems, datasourceUids, ownFolder, planDashboards } from "../../src/plan/monitoring/dashboards.ts";
 
+// plan/monitoring/dashboards-site plan/monitoring/index
+export { planSite } from "../../src/plan/monitoring/dashboards-site.ts";
+
 // plan/monitoring/dashboards-site plan/monitoring/index plan/monitoring/site
-export { planSite, type SiteLinks, type SiteStack } from "../../src/plan/monitoring/dashboards-site.ts";
+export type { SiteLinks, SiteStack } from "../../src/plan/monitoring/dashboards-site.ts";
 
 // plan/monitoring/dashboards-site plan/monitoring/site
 export type { Site } from "../../src/plan/monitoring/dashboards-site.ts";
@@ -1221,17 +1486,21 @@ export { gatewayConfig } from "../../src/plan/monitoring/logs/gateway-config.ts"
 // plan/monitoring/grafana plan/monitoring/index
 export { clientSecretFile, grafanaAdminSecret, grafanaEncryptionSecret, grafanaFiles, grafanaPaths, type GrafanaSettings } from "../../src/plan/monitoring/grafana.ts";
 
+// plan/monitoring/images
+export { monitoringImages, type MonitoringImages } from "./stack-inputs.ts";
+
 // plan/monitoring/images plan/parts/index plan/parts/monitoring-images
-export { monitoringImages, type MonitoringImages, signInProxyImages } from "../../src/plan/catalog/monitoring-images.ts";
+export { signInProxyImages } from "../../src/plan/catalog/monitoring-images.ts";
+
+// plan/monitoring/index
+export { monitoringSecrets } from "../../src/plan/monitoring/generated-secrets.ts";
+export { monitoringProblems } from "../../src/plan/monitoring/monitoring-checks.ts";
 
 // plan/monitoring/index plan/monitoring/kube-state-metrics
 export { namespacedResources, openedBy, serviceFlags, watchedResources, watchRules as watchRules$2 } from "../../src/plan/monitoring/kube-state-metrics.ts";
 
 // plan/monitoring/index plan/monitoring/made-secrets
-export { monitoringSecretNames, monitoringSecrets } from "../../src/plan/monitoring/generated-secrets.ts";
-
-// plan/monitoring/index plan/monitoring/monitoring-checks
-export { monitoringProblems } from "../../src/plan/monitoring/monitoring-checks.ts";
+export { monitoringSecretNames } from "../../src/plan/monitoring/generated-secrets.ts";
 
 // plan/monitoring/index plan/monitoring/node-exporter
 export { textfileDirectory as figuresFolder, textfileMount as figuresMount, nodeExporterFlags, rootMount } from "../../src/plan/monitoring/node-exporter.ts";
@@ -1251,6 +1520,9 @@ export { containerFamilies, kubeletFamilies, machineFamilies, podFamilies } from
 // plan/monitoring/kept-series plan/monitoring/scrape/kept-series
 export { apiServerFamilies, apiServerDroppedBuckets as apiServerLeftOutBuckets, balancerFamilies, cniFamilies, controllerManagerFamilies, etcdDropped as etcdLeftOut, istiodFamilies, kubeProxyFamilies, proxyFamilies, schedulerFamilies } from "../../src/plan/monitoring/scrape/kept-series.ts";
 
+// plan/monitoring/left-out-parts
+export { withoutParts as withoutParts$2 } from "./stack-inputs.ts";
+
 // plan/monitoring/log-agent plan/monitoring/logs/index plan/monitoring/logs/log-agent
 export { agentConfig, agentSince, agentState, eventsConfig, hostLogs } from "../../src/plan/monitoring/logs/log-agent.ts";
 
@@ -1263,11 +1535,14 @@ export { streamLabels } from "../../src/plan/monitoring/logs/log-fields.ts";
 // plan/monitoring/log-fields plan/monitoring/logs/log-fields
 export { keepFields, type LogSource, nameSource, readFields } from "../../src/plan/monitoring/logs/log-fields.ts";
 
+// plan/monitoring/log-sizing
+export { linesPerDay, type LogNeeds, logSizing, logSizingProblems, streamsOf } from "./stack-inputs.ts";
+
 // plan/monitoring/log-sizing plan/monitoring/sizing/index plan/monitoring/sizing/log-sizing
-export { logSizing, logSizingProblems, logSizingText, streamsOf } from "../../src/plan/monitoring/sizing/log-sizing.ts";
+export { logSizingText } from "../../src/plan/monitoring/sizing/log-sizing.ts";
 
 // plan/monitoring/log-sizing plan/monitoring/sizing/log-sizing
-export { linesPerDay, type LogInputs as LogNeeds, type LogSizing, type LogStorage } from "../../src/plan/monitoring/sizing/log-sizing.ts";
+export type { LogSizing, LogStorage } from "../../src/plan/monitoring/sizing/log-sizing.ts";
 
 // plan/monitoring/log-stores plan/monitoring/logs/index plan/monitoring/logs/log-stores
 export { type LogStore, logStores } from "../../src/plan/monitoring/logs/log-stores.ts";
@@ -1311,13 +1586,20 @@ export { victoriaLogsHeaders, type VictoriaLogsSettings, victoriaLogsWrites } fr
 // plan/monitoring/logs/zipkin plan/monitoring/zipkin
 export { heapMiB, memoryFor, spansIn, type ZipkinSettings } from "../../src/plan/monitoring/logs/zipkin.ts";
 
+// plan/monitoring/made-secrets
+export { monitoringSecrets as monitoringSecrets$2 } from "./stack-inputs.ts";
+
+// plan/monitoring/mesh-jobs
+export { type MeshJobNeeds, meshJobs } from "./stack-inputs.ts";
+
 // plan/monitoring/mesh-jobs plan/monitoring/scrape/index plan/monitoring/scrape/mesh-jobs
 export { meshCertificates } from "../../src/plan/monitoring/scrape/mesh-jobs.ts";
 
 // plan/monitoring/mesh-jobs plan/monitoring/scrape/mesh-jobs
-export { declaredPorts, type MeshJobInputs as MeshJobNeeds, meshJobs, meshTls, securePods } from "../../src/plan/monitoring/scrape/mesh-jobs.ts";
+export { declaredPorts, meshTls, securePods } from "../../src/plan/monitoring/scrape/mesh-jobs.ts";
 
 // plan/monitoring/monitoring-checks
+export { monitoringProblems as monitoringProblems$2 } from "./stack-inputs.ts";
 export type { MonitoringContext as MonitoringSurroundings } from "../../src/plan/monitoring/monitoring-checks.ts";
 
 // plan/monitoring/monitors plan/monitoring/scrape/index plan/monitoring/scrape/monitors
@@ -1350,29 +1632,35 @@ export type { PagesServerSettings } from "../../src/plan/catalog/pages-server.ts
 // plan/monitoring/panel-places
 export { type Positioned as Placed, withoutGaps } from "../../src/plan/monitoring/panel-positions.ts";
 
-// plan/monitoring/part-sizes plan/monitoring/sizing/index plan/monitoring/sizing/part-sizes
-export { withSizes } from "../../src/plan/monitoring/sizing/part-sizes.ts";
+// plan/monitoring/part-sizes
+export { type PartSizeNeeds, withSizes } from "./stack-inputs.ts";
 
-// plan/monitoring/part-sizes plan/monitoring/sizing/part-sizes
-export type { PartSizeInputs as PartSizeNeeds } from "../../src/plan/monitoring/sizing/part-sizes.ts";
+// plan/monitoring/parts plan/monitoring/present-parts
+export { presentParts, type PresentParts, type WantedParts } from "./stack-inputs.ts";
 
 // plan/monitoring/parts plan/monitoring/present-parts plan/parts/index plan/parts/present-parts
-export { keyOf, otlpPath, type PartSettings, type PartsContext as PartsSurroundings, partsWithVolume, type Present, presentParts, type PresentParts, receivesOtlp, type Replicated, settingsOf, type RequestedParts as WantedParts, withParts } from "../../src/plan/catalog/present-parts.ts";
+export { keyOf, otlpPath, type PartSettings, type PartsContext as PartsSurroundings, partsWithVolume, type Present, receivesOtlp, type Replicated, settingsOf, withParts } from "../../src/plan/catalog/present-parts.ts";
+
+// plan/monitoring/pod-counts
+export { type CountNeeds, nodesOf, partsOf, podsOf as podsOf$3, podsOfCluster, podsOfStack } from "./stack-inputs.ts";
 
 // plan/monitoring/pod-counts plan/monitoring/sizing/pod-counts
-export { type CountInputs as CountNeeds, nodesOf, partsOf, podsOf as podsOf$3, podsOfCluster, podsOfStack, runsPerJob, servingPods } from "../../src/plan/monitoring/sizing/pod-counts.ts";
+export { runsPerJob, servingPods } from "../../src/plan/monitoring/sizing/pod-counts.ts";
 
 // plan/monitoring/pod-counts plan/texts/collections plan/texts/index
 export { byKey, claimName, sum } from "../../src/plan/util/collections.ts";
 
+// plan/monitoring/pods
+export { type MonitoringPods, nodePods, ownPods } from "./stack-inputs.ts";
+
 // plan/monitoring/pods plan/monitoring/sizing/index plan/monitoring/sizing/pods
-export { type MonitoringPart, type MonitoringPods, nodePods, ownPods } from "../../src/plan/monitoring/sizing/pods.ts";
+export type { MonitoringPart } from "../../src/plan/monitoring/sizing/pods.ts";
 
 // plan/monitoring/prometheus plan/monitoring/scrape/index plan/monitoring/scrape/prometheus
 export { alertmanagerTargets, blockShare, podNameVariable, prometheusConfig, prometheusPort, type PrometheusSettings, retentionSize, ruleFileEnding, scrapeRules } from "../../src/plan/monitoring/scrape/prometheus.ts";
 
-// plan/monitoring/prometheus-checks plan/monitoring/sizing/index plan/monitoring/sizing/prometheus-checks
-export { prometheusProblems } from "../../src/plan/monitoring/sizing/prometheus-checks.ts";
+// plan/monitoring/prometheus-checks
+export { prometheusProblems } from "./stack-inputs.ts";
 
 // plan/monitoring/prometheus-rule plan/monitoring/rules/index plan/monitoring/rules/prometheus-rule
 export { ruleFileOf } from "../../src/plan/monitoring/rules/prometheus-rule.ts";
@@ -1428,7 +1716,7 @@ export { quietRelabelling } from "../../src/plan/monitoring/rules/quiet-workload
 // plan/monitoring/rules/index plan/monitoring/rules/series-presence plan/monitoring/series-presence
 export { type ParsedRule, rulesIn, seriesPresence } from "../../src/plan/monitoring/rules/series-presence.ts";
 
-// plan/monitoring/rules/index plan/monitoring/rules/service-rules plan/monitoring/service-rules
+// plan/monitoring/rules/index plan/monitoring/rules/service-rules
 export { serviceRules } from "../../src/plan/monitoring/rules/service-rules.ts";
 
 // plan/monitoring/rules/index plan/monitoring/rules/workload-rules
@@ -1452,8 +1740,11 @@ export { oneOf, type Relabelling, type ScrapeJob } from "../../src/plan/monitori
 // plan/monitoring/scrape-job plan/monitoring/scrape/scrape-job
 export { accountDirectory as accountFolder, accountToken, type Discovery, keep, labelled, dropMetrics as leaveOut, podJob, podLabels as podLabels$2, selectedJob } from "../../src/plan/monitoring/scrape/scrape-job.ts";
 
+// plan/monitoring/scrape-jobs
+export { expectedJobs, scrapeJobs, type ScrapeNeeds } from "./stack-inputs.ts";
+
 // plan/monitoring/scrape-jobs plan/monitoring/scrape/index plan/monitoring/scrape/scrape-jobs
-export { expectedJobs, type ScrapedService, scrapeJobs, type ScrapeInputs as ScrapeNeeds } from "../../src/plan/monitoring/scrape/scrape-jobs.ts";
+export type { ScrapedService } from "../../src/plan/monitoring/scrape/scrape-jobs.ts";
 
 // plan/monitoring/scrape-jobs plan/monitoring/scrape/scrape-jobs
 export { scrapedTypes } from "../../src/plan/monitoring/scrape/scrape-jobs.ts";
@@ -1464,20 +1755,68 @@ export { scrapePermissions as scrapeRights } from "../../src/plan/monitoring/scr
 // plan/monitoring/scrape-rights plan/monitoring/scrape/scrape-rights
 export type { PermissionRule as RightsRule, ScrapePermissions as ScrapeRights } from "../../src/plan/monitoring/scrape/scrape-permissions.ts";
 
+// plan/monitoring/scrape/index plan/monitoring/scrape/scrape-jobs
+export { expectedJobs as expectedJobs$2, scrapeJobs as scrapeJobs$2, type ScrapeInputs as ScrapeNeeds$2 } from "../../src/plan/monitoring/scrape/scrape-jobs.ts";
+
+// plan/monitoring/scrape/mesh-jobs
+export { type MeshJobInputs as MeshJobNeeds$2, meshJobs as meshJobs$2 } from "../../src/plan/monitoring/scrape/mesh-jobs.ts";
+
+// plan/monitoring/service-rules
+export { serviceRules as serviceRules$2 } from "./workloads.ts";
+
+// plan/monitoring/sign-in
+export { partsBehindSignIn as partsBehindSignIn$2, partsWithIngress as partsWithIngress$2, type ProxiedNeeds as ProxiedNeeds$2 } from "./stack-inputs.ts";
+
+// plan/monitoring/site
+export { planSite as planSite$2 } from "./workloads.ts";
+
+// plan/monitoring/sizing
+export { estimatedSeries, sizing, type SizingNeeds } from "./stack-inputs.ts";
+
 // plan/monitoring/sizing plan/monitoring/sizing/index plan/monitoring/sizing/sizing
-export { sizeOf, sizing, sizingText } from "../../src/plan/monitoring/sizing/sizing.ts";
+export { sizeOf, sizingText } from "../../src/plan/monitoring/sizing/sizing.ts";
 
 // plan/monitoring/sizing plan/monitoring/sizing/sizing
-export { estimatedSeries, type Sizing, type SizingInputs as SizingNeeds, type StorageSettings } from "../../src/plan/monitoring/sizing/sizing.ts";
+export type { Sizing, StorageSettings } from "../../src/plan/monitoring/sizing/sizing.ts";
+
+// plan/monitoring/sizing/index plan/monitoring/sizing/log-sizing
+export { logSizing as logSizing$2, logSizingProblems as logSizingProblems$2, streamsOf as streamsOf$2 } from "../../src/plan/monitoring/sizing/log-sizing.ts";
+
+// plan/monitoring/sizing/index plan/monitoring/sizing/part-sizes
+export { withSizes as withSizes$2 } from "../../src/plan/monitoring/sizing/part-sizes.ts";
+
+// plan/monitoring/sizing/index plan/monitoring/sizing/pods
+export { type MonitoringPods as MonitoringPods$2, nodePods as nodePods$2, ownPods as ownPods$2 } from "../../src/plan/monitoring/sizing/pods.ts";
+
+// plan/monitoring/sizing/index plan/monitoring/sizing/prometheus-checks
+export { prometheusProblems as prometheusProblems$2 } from "../../src/plan/monitoring/sizing/prometheus-checks.ts";
+
+// plan/monitoring/sizing/index plan/monitoring/sizing/sizing
+export { sizing as sizing$2 } from "../../src/plan/monitoring/sizing/sizing.ts";
+
+// plan/monitoring/sizing/log-sizing
+export { linesPerDay as linesPerDay$2, type LogInputs as LogNeeds$2 } from "../../src/plan/monitoring/sizing/log-sizing.ts";
+
+// plan/monitoring/sizing/part-sizes
+export type { PartSizeInputs as PartSizeNeeds$2 } from "../../src/plan/monitoring/sizing/part-sizes.ts";
+
+// plan/monitoring/sizing/pod-counts
+export { type CountInputs as CountNeeds$2, nodesOf as nodesOf$2, partsOf as partsOf$2, podsOf as podsOf$4, podsOfCluster as podsOfCluster$2, podsOfStack as podsOfStack$2 } from "../../src/plan/monitoring/sizing/pod-counts.ts";
+
+// plan/monitoring/sizing/sizing
+export { estimatedSeries as estimatedSeries$2, type SizingInputs as SizingNeeds$2 } from "../../src/plan/monitoring/sizing/sizing.ts";
+
+// plan/monitoring/tls
+export { hasServer, isThere, planCertificates, serverName, type TlsNeeds } from "./stack-inputs.ts";
 
 // plan/monitoring/tls plan/parts/index plan/parts/tls
-export { authoritySecret, clientConfig, clientConfigFile, hasServer, isServer, partTls, type PartTls, planCertificates, serverName, serves, tlsFiles, tlsDirectory as tlsFolder, type TlsInputs as TlsNeeds, tlsSecretNames, type TlsServer, webConfig, webConfigFile, webConfigDirectory as webConfigFolder } from "../../src/plan/catalog/tls.ts";
+export { authoritySecret, clientConfig, clientConfigFile, isServer, partTls, type PartTls, serves, tlsFiles, tlsDirectory as tlsFolder, tlsSecretNames, type TlsServer, webConfig, webConfigFile, webConfigDirectory as webConfigFolder } from "../../src/plan/catalog/tls.ts";
 
 // plan/monitoring/tls plan/parts/tls
-export { hasTlsServer as isThere, type PlannedCertificate, type TlsClient } from "../../src/plan/catalog/tls.ts";
+export type { PlannedCertificate, TlsClient } from "../../src/plan/catalog/tls.ts";
 
 // plan/monitoring/tls-checks
-export { tlsProblems, type TlsOptions as TlsWanted } from "../../src/plan/monitoring/tls-checks.ts";
+export { tlsProblems, type TlsWanted } from "./stack-inputs.ts";
 
 // plan/objects/chart plan/objects/index plan/platform/chart
 export { arranged, type ChartObject, type ChartPlan, describe, isClusterScopedBy, planChart, resourceName, resourceType, twinsOf } from "../../src/plan/objects/chart.ts";
@@ -1487,6 +1826,9 @@ export { createdObjects, withRunNames } from "../../src/plan/objects/hooks.ts";
 
 // plan/objects/hooks plan/objects/index
 export { hookPhases, runsOnlyOnce } from "../../src/plan/objects/hooks.ts";
+
+// plan/objects/index plan/objects/kinds
+export { isClusterScoped as isClusterScoped$2 } from "../../src/plan/objects/kinds.ts";
 
 // plan/objects/index plan/objects/merge plan/pod/merge
 export { type ChangeLater, directive, isPlainMapping, type Mapping, merge } from "../../src/plan/objects/merge.ts";
@@ -1519,7 +1861,7 @@ export { replacementOf } from "../../src/plan/objects/removed-apis.ts";
 export { softSpread } from "../../src/plan/objects/soft-spread.ts";
 
 // plan/objects/index plan/objects/source-problems plan/pod/source-problems
-export { type KubernetesSources, sourceProblems as sourceProblems$2 } from "../../src/plan/objects/source-problems.ts";
+export { type KubernetesSources, sourceProblems as sourceProblems$3 } from "../../src/plan/objects/source-problems.ts";
 
 // plan/objects/index plan/objects/types plan/pod/types
 export { type Field, fieldsOf, kubernetesTypes, type KubernetesTypes, newestKubernetes, type ObjectType } from "../../src/plan/objects/types.ts";
@@ -1548,17 +1890,36 @@ export { alternativesOf, isDecidedByType } from "../../src/plan/objects/types.ts
 // plan/parts/constant-rules plan/parts/index
 export { constantRule, constantRuleFile } from "../../src/plan/catalog/constant-rules.ts";
 
+// plan/parts/index plan/parts/monitoring-images
+export { monitoringImages as monitoringImages$2, type MonitoringImages as MonitoringImages$2 } from "../../src/plan/catalog/monitoring-images.ts";
+
 // plan/parts/index plan/parts/platform-parts plan/platform/parts plan/workload/ingress
-export { type IngressPorts, type PlatformInputs as PlatformNeeds, platformParts as platformParts$2, type PlatformRow } from "../../src/plan/catalog/platform-parts.ts";
+export type { IngressPorts, PlatformInputs as PlatformNeeds } from "../../src/plan/catalog/platform-parts.ts";
+export { platformParts as platformParts$2, type PlatformRow } from "./catalog.ts";
+
+// plan/parts/index plan/parts/present-parts
+export { presentParts as presentParts$2, type PresentParts as PresentParts$2, type RequestedParts as WantedParts$2 } from "../../src/plan/catalog/present-parts.ts";
 
 // plan/parts/index plan/parts/priorities plan/platform/priorities
 export { partPriorityClass, type Priority, priorityClasses, priorityClassName, priorityClassOf } from "../../src/plan/catalog/priorities.ts";
 
+// plan/parts/index plan/parts/scraped-parts
+export { type ScrapedInputs as ScrapedNeeds$2, scrapedParts as scrapedParts$2, signInProxy as signInProxy$2 } from "../../src/plan/catalog/scraped-parts.ts";
+
+// plan/parts/index plan/parts/tls
+export { hasServer as hasServer$2, planCertificates as planCertificates$2, serverName as serverName$2, type TlsInputs as TlsNeeds$2 } from "../../src/plan/catalog/tls.ts";
+
 // plan/parts/priorities plan/platform/priorities
 export type { PriorityClassPlan } from "../../src/plan/catalog/priorities.ts";
 
+// plan/parts/tls
+export { hasTlsServer as isThere$2 } from "../../src/plan/catalog/tls.ts";
+
+// plan/platform/access-roles
+export { namespaceRules } from "./workloads.ts";
+
 // plan/platform/access-roles plan/security/access-roles plan/security/index
-export { type AccessGroups, type AccessRole, accessRoles, clusterRules, groupsOf, namespaceRules, type Rule as Rule$3 } from "../../src/plan/security/access-roles.ts";
+export { type AccessGroups, type AccessRole, accessRoles, clusterRules, groupsOf, type Rule as Rule$3 } from "../../src/plan/security/access-roles.ts";
 
 // plan/platform/admission plan/security/admission
 export { type AdmissionPolicySpec, alwaysExempt } from "../../src/plan/security/admission.ts";
@@ -1590,11 +1951,11 @@ export { generatedLabel, type GeneratedSecret, type GeneratedSecretSettings, typ
 // plan/platform/harbor plan/platform/index
 export { harborAdminSecret, harborChart, harborImagePaths as harborImagePlaces, harborMetricsPort, harborPorts, harborPublicPort, type HarborSettings, harborValues } from "../../src/plan/platform/harbor.ts";
 
+// plan/platform/index
+export { namespaceProblems, platformProblems } from "../../src/plan/platform/platform-checks.ts";
+
 // plan/platform/index plan/platform/load-balancer
 export { type BalancedCluster, loadBalancerProblems, type LoadBalancerSettings, type LoadBalancerContext as LoadBalancerSurroundings, metallbObjects, metallbValues } from "../../src/plan/platform/load-balancer.ts";
-
-// plan/platform/index plan/platform/platform-checks
-export { namespaceProblems, platformProblems } from "../../src/plan/platform/platform-checks.ts";
 
 // plan/platform/index plan/platform/policy-enforcer
 export { installsPolicyEnforcer as bringsPolicyEnforcer, type EnforcedNetwork, policyEnforcer, policyEnforcerProblems, policyEnforcerWarnings, withoutPolicyEnforcer } from "../../src/plan/platform/policy-enforcer.ts";
@@ -1623,35 +1984,38 @@ export { backupMountPath, untouchedExitCode, volumeBackupScript } from "../../sr
 // plan/platform/index plan/platform/volume-fill
 export { fillMountPath, newPasswords, postgresDirectory as postgresFolder, postgresRelease, volumeFillScript } from "../../src/plan/platform/volume-fill.ts";
 
+// plan/platform/namespaces
+export { type NamespaceNeeds, planNamespaces } from "./stack-inputs.ts";
+
 // plan/platform/namespaces plan/security/index plan/security/namespaces
 export { digestsLabel, lessRestricted, type PlannedNamespace, podSecurityLabels, signaturesLabel } from "../../src/plan/security/namespaces.ts";
 
 // plan/platform/namespaces plan/security/namespaces
-export { lessRestrictedNamespaceRoles as lessRestrictedPlaces, type NamespaceInputs as NamespaceNeeds, planNamespaces } from "../../src/plan/security/namespaces.ts";
+export { lessRestrictedNamespaceRoles as lessRestrictedPlaces } from "../../src/plan/security/namespaces.ts";
 
 // plan/platform/platform-checks
-export type { PlatformInputs as PlatformNeeds$2 } from "../../src/plan/platform/platform-checks.ts";
+export { namespaceProblems as namespaceProblems$2, type PlatformNeeds as PlatformNeeds$2, platformProblems as platformProblems$2 } from "./stack-inputs.ts";
+
+// plan/platform/quota
+export { containerRange, needOf, type QuotaNeeds, quotaOf } from "./stack-inputs.ts";
 
 // plan/platform/quota plan/security/index plan/security/quota
-export { agentResources, type ContainerRange, needOf, type Quantities, type Quota, type QuotaInputs as QuotaNeeds } from "../../src/plan/security/quota.ts";
+export { agentResources, type ContainerRange, type Quantities, type Quota } from "../../src/plan/security/quota.ts";
 
 // plan/platform/quota plan/security/quota
-export { containerRange, quotaOf, type QuotaOverrides } from "../../src/plan/security/quota.ts";
+export type { QuotaOverrides } from "../../src/plan/security/quota.ts";
 
 // plan/platform/registry-checks
 export type { RegistrySettings } from "../../src/plan/platform/registry-checks.ts";
 
-// plan/platform/security plan/security/index plan/security/security
-export { admits, planSecurity, remoteDenials as refusalsElsewhere } from "../../src/plan/security/security.ts";
+// plan/platform/security
+export { type AdmissionSettings, admits, planSecurity, refusalsElsewhere, type SecuritySettings } from "./stack-inputs.ts";
 
 // plan/platform/security plan/security/security
-export type { AdmissionSettings, SecurityPlan, SecuritySettings } from "../../src/plan/security/security.ts";
+export type { SecurityPlan } from "../../src/plan/security/security.ts";
 
-// plan/platform/security-checks plan/security/index plan/security/security-checks
-export { securityProblems } from "../../src/plan/security/security-checks.ts";
-
-// plan/platform/security-checks plan/security/security-checks
-export type { SecurityInputs as SecurityNeeds } from "../../src/plan/security/security-checks.ts";
+// plan/platform/security-checks
+export { type SecurityNeeds, securityProblems } from "./stack-inputs.ts";
 
 // plan/platform/storage-checks
 export type { StorageSettings as StorageSettings$2 } from "../../src/plan/platform/storage-checks.ts";
@@ -1668,11 +2032,35 @@ export type { FilledService } from "../../src/plan/platform/volume-fill.ts";
 // plan/problems plan/texts/index plan/texts/problems
 export { count, didYouMean, formatProblem, InputError, list, oneProblem, type Problem, problemsBelow, refuse, suggestion } from "../../src/plan/util/problems.ts";
 
+// plan/security/access-roles plan/security/index
+export { namespaceRules as namespaceRules$2 } from "../../src/plan/security/access-roles.ts";
+
 // plan/security/index plan/security/pod-security-checks plan/workload/pod-security-checks
 export { podSecurityProblems } from "../../src/plan/security/pod-security-checks.ts";
 
+// plan/security/index plan/security/quota
+export { needOf as needOf$2, type QuotaInputs as QuotaNeeds$2 } from "../../src/plan/security/quota.ts";
+
 // plan/security/index plan/security/root-users plan/workload/root-users
 export { hasUserNamespaces, rootProblems, rootWorkloads, type RuntimeNode } from "../../src/plan/security/root-users.ts";
+
+// plan/security/index plan/security/security
+export { admits as admits$2, planSecurity as planSecurity$2, remoteDenials as refusalsElsewhere$2 } from "../../src/plan/security/security.ts";
+
+// plan/security/index plan/security/security-checks
+export { securityProblems as securityProblems$2 } from "../../src/plan/security/security-checks.ts";
+
+// plan/security/namespaces
+export { type NamespaceInputs as NamespaceNeeds$2, planNamespaces as planNamespaces$2 } from "../../src/plan/security/namespaces.ts";
+
+// plan/security/quota
+export { containerRange as containerRange$2, quotaOf as quotaOf$2 } from "../../src/plan/security/quota.ts";
+
+// plan/security/security
+export type { AdmissionSettings as AdmissionSettings$2, SecuritySettings as SecuritySettings$2 } from "../../src/plan/security/security.ts";
+
+// plan/security/security-checks
+export type { SecurityInputs as SecurityNeeds$2 } from "../../src/plan/security/security-checks.ts";
 
 // plan/shell plan/texts/index plan/texts/shell
 export { asRoot, indent, lines, prelude, putFile, shellQuote, shellText, exclusiveLockLines as soleRun } from "../../src/plan/util/shell.ts";
@@ -1695,14 +2083,23 @@ export { kindOf, UnreadableText, withoutKubeconfig } from "../../src/plan/util/u
 // plan/texts/index plan/texts/yaml
 export { likelyCause as causeAround, kubernetesYaml, parseYaml, parseYamlDocument, parseYamlStream, withUnixLines, yamlValue } from "../../src/plan/util/yaml.ts";
 
+// plan/urls
+export { stackUrls, type UrlSettings } from "./stack-inputs.ts";
+
 // plan/urls plan/urls/index plan/urls/urls
-export { pageUrls, stackUrls } from "../../src/plan/urls/urls.ts";
+export { pageUrls } from "../../src/plan/urls/urls.ts";
 
 // plan/urls plan/urls/urls
-export { type UrlSettings, webApp } from "../../src/plan/urls/urls.ts";
+export { webApp } from "../../src/plan/urls/urls.ts";
 
 // plan/urls/entrances plan/urls/index
 export { type AccessPoint as Entrance, accessPoints as entrances, type AccessPointSettings as EntranceSettings, forwarded } from "../../src/plan/urls/endpoints.ts";
+
+// plan/urls/index plan/urls/urls
+export { stackUrls as stackUrls$2 } from "../../src/plan/urls/urls.ts";
+
+// plan/urls/urls
+export type { UrlSettings as UrlSettings$2 } from "../../src/plan/urls/urls.ts";
 
 // plan/workload/api-rights
 export type { PermissionRule as RightsRule$2 } from "../../src/plan/services/api-permissions.ts";
@@ -1724,6 +2121,11 @@ export { homeOf } from "../../src/plan/services/home.ts";
 
 // plan/workload/htpasswd plan/workload/index
 export { htpasswd, longestPasswordBytes } from "../../src/plan/services/htpasswd.ts";
+
+// plan/workload/index
+export { scaleOf } from "../../src/plan/services/scaling.ts";
+export { workloadProblems } from "../../src/plan/services/workload-checks.ts";
+export { servicePortOf as servicePortOf$2 } from "../../src/plan/services/ports.ts";
 
 // plan/workload/index plan/workload/mount-checks
 export { type MountedDirectories as MountedFolders, mountProblems } from "../../src/plan/services/mount-checks.ts";
@@ -1750,7 +2152,7 @@ export { resourceWarnings } from "../../src/plan/services/resource-warnings.ts";
 export { planResources, type ResourceSettings, serviceResources } from "../../src/plan/services/resources.ts";
 
 // plan/workload/index plan/workload/scaling
-export { type AutoscaleSettings, hasPeers, type Scale, scaleMetrics, scaleOf, type ScaleSettings, type WorkloadKind } from "../../src/plan/services/scaling.ts";
+export { type AutoscaleSettings, hasPeers, type Scale, scaleMetrics, type ScaleSettings, type WorkloadKind } from "../../src/plan/services/scaling.ts";
 
 // plan/workload/index plan/workload/spread
 export { planSpread, type PodHost, podHosts, type Spreading } from "../../src/plan/services/spread.ts";
@@ -1768,10 +2170,13 @@ export { userOf } from "../../src/plan/services/user.ts";
 export { podSelector, slugOf, versionedName, type VersionSettings, workloadsOf } from "../../src/plan/services/versions.ts";
 
 // plan/workload/index plan/workload/workload workload/volumes
-export { planWorkload, podVolumeName, type VolumeSettings, workloadNames, type WorkloadPlan, workloadWarnings } from "../../src/plan/services/workload.ts";
+export { podVolumeName, type VolumeSettings, workloadNames, type WorkloadPlan } from "../../src/plan/services/workload.ts";
 
-// plan/workload/index plan/workload/workload-checks
-export { workloadProblems } from "../../src/plan/services/workload-checks.ts";
+// plan/workload/index workload/volumes
+export { planWorkload, workloadWarnings } from "../../src/plan/services/workload.ts";
+
+// plan/workload/ingress
+export { affinityAnnotations as affinityAnnotations$2, routesOf as routesOf$2 } from "./workloads.ts";
 
 // plan/workload/mount-checks
 export { fileDirectories as fileFolders } from "../../src/plan/services/mount-checks.ts";
@@ -1792,7 +2197,10 @@ export { protocolProblems, type ProtocolSettings as SpokenSettings } from "../..
 export type { PlannedResources } from "../../src/plan/services/resources.ts";
 
 // plan/workload/scaling
-export { budgetOf } from "../../src/plan/services/scaling.ts";
+export { budgetOf, scaleOf as scaleOf$2 } from "./workloads.ts";
+
+// plan/workload/services
+export { serviceProblems as serviceProblems$2, type ServiceSettings as ServiceSettings$2 } from "./workloads.ts";
 
 // plan/workload/spread
 export { hostsOf, type HostsSettings, type PlacementSettings, type Spread, zonesHold } from "../../src/plan/services/spread.ts";
@@ -1810,13 +2218,15 @@ export type { ProcessUser } from "../../src/plan/services/user.ts";
 export type { VersionedWorkload } from "../../src/plan/services/versions.ts";
 
 // plan/workload/volume-checks
-export { volumeProblems, type VolumeContext as VolumeSurroundings } from "../../src/plan/services/volume-checks.ts";
+export { volumeProblems } from "./workloads.ts";
+export type { VolumeContext as VolumeSurroundings } from "../../src/plan/services/volume-checks.ts";
 
-// plan/workload/workload workload/volumes
-export { hasOneUser, type WorkloadSettings } from "../../src/plan/services/workload.ts";
+// plan/workload/workload
+export { hasOneUser, planWorkload as planWorkload$2, type WorkloadSettings, workloadWarnings as workloadWarnings$2 } from "./workloads.ts";
 
 // plan/workload/workload-checks
-export type { CheckedWorkload, WorkloadContext as WorkloadSurroundings } from "../../src/plan/services/workload-checks.ts";
+export { type CheckedWorkload, workloadProblems as workloadProblems$2 } from "./workloads.ts";
+export type { WorkloadContext as WorkloadSurroundings } from "../../src/plan/services/workload-checks.ts";
 
 // plan/workloads/autoscalers
 export { autoscalersOf, scaledBy } from "../../src/plan/workloads/autoscalers.ts";
@@ -1879,7 +2289,8 @@ export { claimSpec, dataVolume, type DataVolume } from "../platform/data-volume.
 export { derive } from "../platform/derive.ts";
 
 // platform/exposure
-export { exposure, type ExposureArgs } from "../platform/exposure.ts";
+export { exposure } from "./resources.ts";
+export type { ExposureArgs } from "../platform/exposure.ts";
 
 // platform/gateway
 export { Gateway, type GatewayArgs } from "../platform/gateway.ts";
@@ -1960,7 +2371,8 @@ export { SecurityBaseline, type SecurityBaselineArgs } from "../platform/securit
 export { publicHash as shownHash } from "../platform/shown-hash.ts";
 
 // platform/traefik-pod
-export { classLabel, controllerOf as controllerOf$2, selector, traefikPod } from "../platform/traefik-pod.ts";
+export { classLabel, controllerOf as controllerOf$2, selector } from "../platform/traefik-pod.ts";
+export { traefikPod } from "./resources.ts";
 
 // platform/volume-backup
 export { VolumeBackup, type VolumeBackupArgs } from "../platform/volume-backup.ts";
@@ -1972,7 +2384,8 @@ export { programText } from "../programs/program-text.ts";
 export type { ContainerFields, Merged, PodFields } from "../types/kubernetes-fields.ts";
 
 // workload/account
-export { type AccountArgs, createAccount as makeAccount, needsToken } from "../workload/account.ts";
+export { makeAccount, needsToken } from "./resources.ts";
+export type { AccountArgs } from "../workload/account.ts";
 
 // workload/args
 export type { ResourceArgs, VolumeArgs, WorkloadExposureArgs } from "../workload/args.ts";
@@ -1984,13 +2397,17 @@ export type { MountArgs, PlacementArgs, SecretArgs, TolerationArgs, VersionArgs,
 export { type ProcessArgs, processOf } from "../workload/container-process.ts";
 
 // workload/controller
-export { type Controller, type ControllerParts, createController as makeController } from "../workload/controller.ts";
+export { type ControllerParts, makeController } from "./resources.ts";
+export type { Controller } from "../workload/controller.ts";
 
 // workload/environment
 export { environment, inOrder } from "../workload/environment.ts";
 
+// workload/files
+export { workloadFiles } from "./resources.ts";
+
 // workload/files workload/workload-files
-export { workloadFiles, type WorkloadFiles } from "../workload/workload-files.ts";
+export type { WorkloadFiles } from "../workload/workload-files.ts";
 
 // workload/ingress
 export { type GatewayReference, ServiceIngress, type ServiceIngressArgs } from "../workload/ingress.ts";
@@ -1999,10 +2416,11 @@ export { type GatewayReference, ServiceIngress, type ServiceIngressArgs } from "
 export { Ingresses, type IngressesArgs } from "../workload/ingresses.ts";
 
 // workload/pod-template
-export { mergedPod, type PodParts, podTemplate, roleLabel } from "../workload/pod-template.ts";
+export { podTemplate } from "./resources.ts";
+export { mergedPod, type PodParts, roleLabel } from "../workload/pod-template.ts";
 
 // workload/scaling
-export { createScaling as makeScaling } from "../workload/scaling.ts";
+export { makeScaling } from "./resources.ts";
 
 // workload/service
 export { outsideServiceArgs, peersArgs, serviceArgs, versionServiceArgs } from "../workload/service.ts";
@@ -2011,7 +2429,12 @@ export { outsideServiceArgs, peersArgs, serviceArgs, versionServiceArgs } from "
 export { authorityDirectories as authorityFolders, tracing } from "../workload/tracing.ts";
 
 // workload/volumes
-export { claimedVolumes, claimTemplates } from "../workload/volumes.ts";
+export { claimedVolumes } from "./resources.ts";
+export { claimTemplates } from "../workload/volumes.ts";
+export { hasOneUser as hasOneUser$2, type WorkloadSettings as WorkloadSettings$2 } from "../../src/plan/services/workload.ts";
 
 // workload/workload
 export { Workload } from "../workload/workload.ts";
+
+// workload/workload-files
+export { workloadFiles as workloadFiles$2 } from "../workload/workload-files.ts";

@@ -1,3 +1,4 @@
+// Exports that the plans of workloads no longer need.
 import {
   type ManifestSource,
   type ManifestSources,

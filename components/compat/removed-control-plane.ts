@@ -1,30 +1,11 @@
-import { encryptScript, settleScript } from "../../src/plan/control-plane/hardening/index.ts";
-import type {
-  ControlPlanePlan,
-  KubeadmSettings,
-  PlannedHost,
-  StepContext,
-} from "../../src/plan/control-plane/layout/index.ts";
+// Exports that the control plane no longer needs.
+import type { ControlPlanePlan, KubeadmSettings, PlannedHost } from "../../src/plan/control-plane/layout/index.ts";
 import { kubeletScript } from "../../src/plan/control-plane/members/index.ts";
 import { certificatesScript } from "../../src/plan/control-plane/steps/index.ts";
 
 /** Addresses that the API server's certificate needs for its load balancer. */
 export function balancerNames({ balancer }: Pick<ControlPlanePlan, "balancer">): string[] {
   return balancer === undefined ? [] : [balancer.address];
-}
-
-/** A step of a change of encryption keys, after every member can read with the new key. */
-export interface EncryptionStep {
-  readonly host: PlannedHost;
-  readonly action: "encrypt" | "settle";
-  readonly script: string;
-}
-
-export function encryptionSteps(context: Pick<StepContext, "settings" | "plan">): EncryptionStep[] {
-  const members = context.plan.hosts.filter(({ role }) => role === "control-plane");
-  const encrypt = members.map((host) => ({ host, action: "encrypt" as const, script: encryptScript(context, host) }));
-  const settle = members.map((host) => ({ host, action: "settle" as const, script: settleScript(context, host) }));
-  return members.length === 1 ? encrypt : [...encrypt, ...settle];
 }
 
 /** Lines that create missing certificates with kubeadm. */

@@ -1,1 +1,0 @@
-export { skippedJobs as jobsLeftOut, skippedServices as servicesLeftOut } from "../../src/plan/features/index.ts";
