@@ -2417,7 +2417,8 @@ export { Ingresses, type IngressesArgs } from "../workload/ingresses.ts";
 
 // workload/pod-template
 export { podTemplate } from "./resources.ts";
-export { mergedPod, type PodParts, roleLabel } from "../workload/pod-template.ts";
+export { mergedPod, type PodParts } from "../workload/pod-template.ts";
+export { roleLabel } from "./removed-workloads.ts";
 
 // workload/scaling
 export { makeScaling } from "./resources.ts";

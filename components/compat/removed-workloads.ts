@@ -20,6 +20,7 @@ import {
 } from "../../src/plan/platform/index.ts";
 import { needOf, type Quota, type QuotaInputs, rootWorkloads } from "../../src/plan/security/index.ts";
 import { manifestWorkloads } from "../../src/plan/workloads/index.ts";
+import { serviceDefaults } from "../../src/plan/services/index.ts";
 
 /** Settings of a job that determine its alerts. */
 export type WatchedJob = SecuredPods & Omit<RunTimes, "schedule"> & { readonly schedule?: string | undefined };
@@ -74,4 +75,9 @@ export function rootUsers(
   all: Readonly<Record<string, SecuredPods & { readonly user?: string | undefined }>>,
 ): string[] {
   return rootWorkloads({ services: all }).map((key) => key.replace("quorum:services", section));
+}
+
+/** Label that dashboards group the sample app's services by. */
+export function roleLabel(service: { readonly role?: string | undefined }): Record<string, string> {
+  return { ...serviceDefaults(service).labels };
 }

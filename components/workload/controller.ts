@@ -1,8 +1,13 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
-import { minReadySeconds, podSelector, versionedName, type WorkloadPlan } from "../../src/plan/services/index.ts";
+import {
+  serviceDefaults,
+  minReadySeconds,
+  podSelector,
+  versionedName,
+  type WorkloadPlan,
+} from "../../src/plan/services/index.ts";
 import type { WorkloadArgs } from "./args.ts";
-import { roleLabel } from "./pod-template.ts";
 import { claimTemplates } from "./volumes.ts";
 
 export type Controller = k8s.apps.v1.Deployment | k8s.apps.v1.StatefulSet | k8s.apps.v1.DaemonSet;
@@ -39,7 +44,7 @@ export function createController(
   const metadata = {
     name: versionedName(serviceName, version),
     namespace: args.namespace,
-    labels: { ...args.labels, ...selector, ...roleLabel(args) },
+    labels: { ...args.labels, ...selector, ...serviceDefaults(args).labels },
     ...(Object.keys(annotations).length > 0 && { annotations }),
   };
   // The CLI then keeps the cluster's number of replicas; without it, an omitted number would reset it to 1.

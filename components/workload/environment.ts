@@ -1,8 +1,7 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
-import { homeOf, planTermination, portsOf } from "../../src/plan/services/index.ts";
+import { homeOf, portsOf, serviceDefaults } from "../../src/plan/services/index.ts";
 import { allVariables } from "../platform/secret-environment.ts";
-import { podGraceSeconds } from "../../src/plan/enums/index.ts";
 import type { WorkloadArgs } from "./args.ts";
 import { tracing } from "./tracing.ts";
 
@@ -18,12 +17,18 @@ interface Process {
 
 /** All environment variables of a service's process. */
 export function environment({ serviceName, version, secretEnv }: Process, args: WorkloadArgs): EnvVar[] {
-  const { role, envValueFrom = {} } = args;
-  const plain = { ...(role === undefined ? defaults(serviceName, args) : ofSample(serviceName, version, role, args)) };
+  const { envValueFrom = {}, gracePeriodSeconds } = args;
+  const defaults = serviceDefaults(args);
+  const [main] = portsOf(args);
+  const plain: Record<string, pulumi.Input<string>> = {
+    ...(main !== undefined && { PORT: String(main.port) }),
+    ...(!defaults.knowsUser && userVariables(serviceName, args)),
+    ...defaults.variables({ serviceName, version, gracePeriodSeconds }),
+  };
   const elsewhere = Object.entries(envValueFrom);
   for (const [name] of elsewhere) delete plain[name];
   const own = [
-    ...(role === undefined && args.kind === "StatefulSet" ? podName(args) : []),
+    ...(defaults.formsCluster && args.kind === "StatefulSet" ? podName(args) : []),
     ...elsewhere.map(([name, valueFrom]) => ({ name, valueFrom })),
     ...inOrder({ ...plain, ...args.env }, secretEnv),
   ];
@@ -49,36 +54,12 @@ function podName({ env = {}, envValueFrom = {} }: WorkloadArgs): EnvVar[] {
   return [{ name, valueFrom: { fieldRef: { fieldPath: "metadata.name" } } }];
 }
 
-/** Variables for any image. */
-function defaults(serviceName: string, args: WorkloadArgs): Record<string, pulumi.Input<string>> {
-  const [main] = portsOf(args);
-  return {
-    ...(main !== undefined && { PORT: String(main.port) }),
-    // The image does not know its user ID: without these variables, some programs look for an entry in /etc/passwd and exit.
-    ...(args.user === undefined && { HOME: homeOf(mountedPaths(args)) ?? "/tmp", USER: serviceName }),
-  };
+/** An image that does not know its user ID needs these: some programs look for an entry in /etc/passwd otherwise, and exit. */
+function userVariables(serviceName: string, args: WorkloadArgs): Strings {
+  return args.user === undefined ? { HOME: homeOf(mountedPaths(args)) ?? "/tmp", USER: serviceName } : {};
 }
 
 function mountedPaths({ volumes = {}, mounts = {}, config = {}, secrets = {} }: WorkloadArgs): string[] {
   const directories = [...Object.values(volumes), ...Object.values(mounts)].map(({ mountPath }) => mountPath);
   return [...directories, ...Object.keys(config), ...Object.keys(secrets.files ?? {})];
-}
-
-/** Variables that only the sample app reads. */
-function ofSample(
-  serviceName: string,
-  version: string | undefined,
-  role: string,
-  args: WorkloadArgs,
-): Record<string, pulumi.Input<string>> {
-  const { drainSeconds, finishSeconds } = planTermination(args.gracePeriodSeconds ?? podGraceSeconds);
-  const [main] = portsOf(args);
-  return {
-    ...(main !== undefined && { PORT: String(main.port) }),
-    ROLE: role,
-    APP_NAME: serviceName,
-    ...(version !== undefined && { VERSION: version }),
-    SHUTDOWN_DELAY_SECONDS: String(drainSeconds),
-    SHUTDOWN_TIMEOUT_SECONDS: String(finishSeconds),
-  };
 }

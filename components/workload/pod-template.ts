@@ -9,6 +9,7 @@ import {
   podTolerations,
   portsOf,
   type ResourceSettings,
+  serviceDefaults,
   serviceResources,
   type Spreading,
   type WorkloadPlan,
@@ -46,7 +47,7 @@ export function podTemplate(
   const { gracePeriodSeconds: graceSeconds = podGraceSeconds, besideProxy = false } = args;
   const drain = besideProxy && graceSeconds > defaultDrainSeconds ? drainFor(graceSeconds) : {};
   const annotations = { ...drain, ...args.annotations, ...parts.files.annotations };
-  const labels = { ...args.labels, ...podSelector(parts.serviceName, parts.version), ...roleLabel(args) };
+  const labels = { ...args.labels, ...podSelector(parts.serviceName, parts.version), ...serviceDefaults(args).labels };
   return {
     metadata: { labels, ...(Object.keys(annotations).length > 0 && { annotations }) },
     spec: [args, parts.changes ?? {}].reduce<PodSpec>(
@@ -62,14 +63,10 @@ export function mergedPod(main: string): MergedPod {
   return { main, resources: containerResources(), later };
 }
 
-/** Label that dashboards group the sample app's services by. */
-export function roleLabel({ role }: Pick<WorkloadArgs, "role">): Record<string, string> {
-  return role === undefined ? {} : { instancetype: role };
-}
-
 function podSpec(parts: PodParts, plan: WorkloadPlan, args: WorkloadArgs): PodSpec {
   const { serviceName, account, files, claimed } = parts;
   const { role, priorityClassName } = args;
+  const defaults = serviceDefaults(args);
   const graceSeconds = args.gracePeriodSeconds ?? podGraceSeconds;
   const ports = portsOf(args);
   const lowest = Math.min(...ports.map(({ port }) => port));
@@ -77,8 +74,8 @@ function podSpec(parts: PodParts, plan: WorkloadPlan, args: WorkloadArgs): PodSp
     {
       ...args,
       resources: derive(args.resources ?? {}, (known: ResourceSettings) => serviceResources(role, known)),
-      writable: args.writable ?? (role === undefined ? ["/"] : []),
-      rights: role === undefined ? foreignContainer(args.user, args.podSecurity, lowest) : undefined,
+      writable: args.writable ?? defaults.writable,
+      rights: defaults.knowsUser ? undefined : foreignContainer(args.user, args.podSecurity, lowest),
     },
     { folders: files.folders, claimed, fromTemplates: plan.kind === "StatefulSet" },
   );
@@ -92,7 +89,7 @@ function podSpec(parts: PodParts, plan: WorkloadPlan, args: WorkloadArgs): PodSp
     securityContext: {
       ...process.securityContext,
       // Images for arbitrary user IDs make their directories writable for the group root.
-      ...(role === undefined && args.user === undefined && { supplementalGroups: [0] }),
+      ...(!defaults.knowsUser && args.user === undefined && { supplementalGroups: [0] }),
       ...(lowest < firstUnprivilegedPort && {
         sysctls: [{ name: "net.ipv4.ip_unprivileged_port_start", value: String(lowest) }],
       }),

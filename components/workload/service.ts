@@ -8,13 +8,13 @@ import {
   peerPortsOf,
   podSelector,
   portsOf,
+  serviceDefaults,
   servicePortOf,
   versionedName,
   workloadNames,
 } from "../../src/plan/services/index.ts";
 import { exposure, type ExposureArgs } from "../platform/exposure.ts";
 import type { WorkloadArgs, WorkloadExposureArgs } from "./args.ts";
-import { roleLabel } from "./pod-template.ts";
 
 type ServiceArgs = k8s.core.v1.ServiceArgs;
 type ServicePort = k8s.types.input.core.v1.ServicePort;
@@ -24,13 +24,17 @@ export function serviceArgs(serviceName: string, args: WorkloadArgs): ServiceArg
   const expose = hasOutsideService(args) ? undefined : args.expose;
   const { annotations, ...spec } = opened(args, expose);
   const { headless = false } = args;
-  const isScraped = args.scrape ?? (args.role !== undefined && servesHttp(args.protocol));
+  const isScraped = args.scrape ?? (serviceDefaults(args).scrape && servesHttp(args.protocol));
   return {
     metadata: {
       ...(annotations && { annotations }),
       name: serviceName,
       namespace: args.namespace,
-      labels: { app: serviceName, ...roleLabel(args), ...(isScraped && { apptype: args.type ?? "business" }) },
+      labels: {
+        app: serviceName,
+        ...serviceDefaults(args).labels,
+        ...(isScraped && { apptype: args.type ?? "business" }),
+      },
     },
     spec: {
       ...spec,

@@ -1,6 +1,13 @@
 import type { z } from "zod";
 import { knownImage, type KnownImages } from "../plan/images/index.ts";
-import { servesHttp, homeOf, portsOf, serviceResources, withExposedPorts } from "../plan/services/index.ts";
+import {
+  servesHttp,
+  homeOf,
+  portsOf,
+  serviceDefaults,
+  serviceResources,
+  withExposedPorts,
+} from "../plan/services/index.ts";
 import { namespaceRoleOf } from "../plan/calls/index.ts";
 import { boundedName } from "../plan/platform/index.ts";
 import { mapValues, present } from "../plan/util/index.ts";
@@ -13,8 +20,6 @@ type GivenJob = z.infer<typeof jobSchema>;
 type GivenVolume = GivenService["volumes"][string];
 type GivenEnvironment = GivenService["env"];
 
-/** Port of the sample app. */
-const samplePort = 8080;
 /** Ephemeral storage limit of the sample app and of jobs. */
 const smallDiskMiB = 256;
 const dnsLabelLength = 63;
@@ -27,11 +32,10 @@ const dnsLabelLength = 63;
  */
 export function completeService(given: GivenService, known: KnownImages, isBuilt: (name: string) => boolean) {
   const { role, ports: givenPorts = {}, scrape, env, versions, volumes, resources, writable, user, ...service } = given;
-  const image = role !== undefined || isBuilt(given.image) ? undefined : knownImage(given.image, known);
+  const defaults = serviceDefaults(given);
+  const image = defaults.isKnown || isBuilt(given.image) ? undefined : knownImage(given.image, known);
   // An empty list means no ports, even for a known image.
-  const [ports, fallback] = Array.isArray(givenPorts)
-    ? [{}, undefined]
-    : [givenPorts, role === undefined ? image?.port : samplePort];
+  const [ports, fallback] = Array.isArray(givenPorts) ? [{}, undefined] : [givenPorts, defaults.port ?? image?.port];
   const port = given.port ?? portsOf({ ports })[0]?.port ?? fallback;
   const { protocol, expose } = given;
   const { claims, mounts } = byOrigin(volumes);
@@ -43,7 +47,7 @@ export function completeService(given: GivenService, known: KnownImages, isBuilt
     port,
     ports: expose?.ports === undefined ? ports : withExposedPorts({ port, ports, protocol, expose }),
     known: image && { protocol: image.protocol, http: image.http, peers: image.peers },
-    scrape: scrape?.wanted ?? (role !== undefined && port !== undefined && servesHttp(given.protocol)),
+    scrape: scrape?.wanted ?? (defaults.scrape && port !== undefined && servesHttp(given.protocol)),
     scrapeAt: scrape && { path: scrape.path, port: scrape.port },
     ...byKind(env),
     versions: versions && mapValues(versions, completeVersion),
@@ -51,7 +55,7 @@ export function completeService(given: GivenService, known: KnownImages, isBuilt
     mounts,
     resources: { ...resources, memoryLimitMiB, ephemeralMiB },
     user: user === undefined ? image?.user : String(user),
-    writable: writable ?? (role === undefined ? ["/", ...writableOf(image, given)] : []),
+    writable: writable ?? [...defaults.writable, ...(defaults.knowsUser ? [] : writableOf(image, given))],
   };
 }
 

@@ -21,6 +21,7 @@ export {
   type ScaleSettings,
   type WorkloadKind,
 } from "./scaling.ts";
+export { serviceDefaults } from "./service-defaults.ts";
 export { planSpread, type PodHost, podHosts, type Spreading } from "./spread.ts";
 export { planTermination } from "./termination.ts";
 export { podTolerations, type TolerationSettings } from "./tolerations.ts";

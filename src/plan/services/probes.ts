@@ -1,5 +1,6 @@
 import { mergePod, type PodChanges } from "../objects/index.ts";
 import { type PortedService, portsOf, type Protocol } from "./ports.ts";
+import { serviceDefaults } from "./service-defaults.ts";
 
 /** Health checks (probes) of a service. */
 export interface ProbeArgs {
@@ -67,8 +68,6 @@ export type PlannedProbes<Text = string> = Partial<
 >;
 
 export const commandTimeoutSeconds = 10;
-/** Probe paths of the sample app. */
-const samplePaths = { ready: "/health", alive: "/api/job/alive/check" };
 
 /** The probes of a service; none if there is nothing to check, or no port to connect to. */
 export function planProbes<Text = string>(service: ProbedService<Text>): PlannedProbes<Text> {
@@ -77,8 +76,7 @@ export function planProbes<Text = string>(service: ProbedService<Text>): Planned
   const { ready, alive } = questions(service, settings);
   const periodSeconds = settings.periodSeconds ?? 5;
   const { timeoutSeconds = settings.command === undefined ? 1 : commandTimeoutSeconds } = settings;
-  // An unknown image may need minutes to start; one that never becomes ready is still detected.
-  const startupSeconds = settings.startupSeconds ?? (service.role === undefined ? 300 : 60);
+  const { startupSeconds = serviceDefaults(service).startupSeconds } = settings;
   return {
     ...(ready && {
       startupProbe: { ...ready, timeoutSeconds, periodSeconds: 1, failureThreshold: startupSeconds },
@@ -119,7 +117,7 @@ function questions<Text>(service: ProbedService<Text>, settings: ProbeArgs): Que
             path,
             port: main.asked,
             ...(settings.scheme !== undefined && { scheme: settings.scheme }),
-            ...byName(service),
+            ...hostHeader(service),
           },
         };
   const byGrpc = main?.number === undefined ? undefined : { grpc: { port: main.number } };
@@ -127,20 +125,22 @@ function questions<Text>(service: ProbedService<Text>, settings: ProbeArgs): Que
   const readyPath = settings.readinessPath ?? settings.path;
   const given = byCommand ?? (settings.grpc === true ? byGrpc : undefined) ?? byPath(readyPath);
   const livenessPath = byPath(settings.livenessPath);
-  if (given === undefined && service.role !== undefined) {
+  const { probePaths } = serviceDefaults(service);
+  if (given === undefined && probePaths !== undefined) {
     const defaults = (path: string) =>
       service.protocol === "tcp" ? connect : service.protocol === "grpc" ? byGrpc : byPath(path);
-    return { ready: defaults(samplePaths.ready), alive: livenessPath ?? defaults(samplePaths.alive) };
+    return { ready: defaults(probePaths.ready), alive: livenessPath ?? defaults(probePaths.alive) };
   }
   return { ready: given ?? connect, alive: livenessPath ?? connect };
 }
 
-/** A server that rejects requests for unknown hostnames would reject probes to the pod's address. */
-function byName<Text>({
-  role,
-  hostname,
-}: ProbedService<Text>): Pick<NonNullable<ProbeHandler<Text>["httpGet"]>, "httpHeaders"> {
-  return role === undefined && hostname !== undefined ? { httpHeaders: [{ name: "Host", value: hostname }] } : {};
+function hostHeader<Text>(
+  service: ProbedService<Text>,
+): Pick<NonNullable<ProbeHandler<Text>["httpGet"]>, "httpHeaders"> {
+  const { hostname } = service;
+  return serviceDefaults(service).probesSendHostname && hostname !== undefined
+    ? { httpHeaders: [{ name: "Host", value: hostname }] }
+    : {};
 }
 
 /** The port for probes: a gRPC probe only supports port numbers, and UDP ports cannot be probed. */

@@ -1,3 +1,5 @@
+import { serviceDefaults } from "./service-defaults.ts";
+
 /** Resource requests and limits of a container, as configured. */
 export interface ResourceSettings {
   /** CPU request in millicores. @default 100 */
@@ -40,12 +42,13 @@ export function planResources(settings: ResourceSettings = {}): PlannedResources
   };
 }
 
-/** Default limits of a service: images other than the project's own get more memory and disk, as their usage is unknown. */
+/** A service's resources with its default limits. */
 export function serviceResources(role: string | undefined, settings: ResourceSettings = {}): ResourceSettings {
-  if (role !== undefined) return settings;
+  const { limits } = serviceDefaults({ role });
+  if (limits === undefined) return settings;
   return {
     ...settings,
-    memoryLimitMiB: settings.memoryLimitMiB ?? Math.max(1024, settings.memoryMiB ?? 0),
-    ephemeralMiB: settings.ephemeralMiB ?? 2048,
+    memoryLimitMiB: settings.memoryLimitMiB ?? Math.max(limits.memoryMiB, settings.memoryMiB ?? 0),
+    ephemeralMiB: settings.ephemeralMiB ?? limits.ephemeralMiB,
   };
 }

@@ -1,4 +1,5 @@
 import type { ServiceKeys, Slice } from "../../config/schema/slice.ts";
+import { serviceDefaults } from "./service-defaults.ts";
 
 export type WorkloadKind = "Deployment" | "StatefulSet" | "DaemonSet";
 
@@ -33,29 +34,33 @@ export interface Scale {
   readonly maxReplicas: number;
 }
 
-const defaultReplicas = 2;
+const defaultMinReplicas = 2;
 /** Number of pods from which one at a time is slow: a quarter of them is two or more. */
 const manyPods = 8;
 
 /**
  * Number of replicas of a service; undefined for a DaemonSet, where it depends on the nodes.
  *
- * By default an unknown image has one replica, as most are made to run alone, and so has a service with volumes. Volumes
+ * By default a service with volumes has one replica. Volumes
  * of a Deployment are ReadWriteOnce, and shared by pods that replace each other. The pods of a StatefulSet each have their
  * own: two pods of an application without replication are two databases, and each connection reaches one or the other.
  */
 export function scaleOf(settings: ScaleSettings): Scale | undefined {
-  const { role, kind, autoscale, volumes = {} } = settings;
+  const { kind, autoscale, volumes = {} } = settings;
   if (kind === "DaemonSet") return undefined;
   if (autoscale !== undefined)
-    return { minReplicas: autoscale.minReplicas ?? defaultReplicas, maxReplicas: autoscale.maxReplicas };
-  const replicas = settings.replicas ?? (role === undefined || Object.keys(volumes).length > 0 ? 1 : defaultReplicas);
+    return { minReplicas: autoscale.minReplicas ?? defaultMinReplicas, maxReplicas: autoscale.maxReplicas };
+  const replicas = settings.replicas ?? (Object.keys(volumes).length > 0 ? 1 : serviceDefaults(settings).replicas);
   return { minReplicas: replicas, maxReplicas: replicas };
 }
 
 /** Whether the pods of a service connect to each other: those of an unknown image in a StatefulSet form a cluster. */
 export function hasPeers(settings: ScaleSettings): boolean {
-  return settings.role === undefined && settings.kind === "StatefulSet" && (scaleOf(settings)?.maxReplicas ?? 1) > 1;
+  return (
+    serviceDefaults(settings).formsCluster &&
+    settings.kind === "StatefulSet" &&
+    (scaleOf(settings)?.maxReplicas ?? 1) > 1
+  );
 }
 
 /**

@@ -3,12 +3,8 @@ import { claimName, oneProblem, type Problem, problemsBelow } from "../util/inde
 import { planResources } from "./resources.ts";
 import { scaleOf } from "./scaling.ts";
 import { hostsOf, type PodHost, zonesHold } from "./spread.ts";
-import {
-  environmentProblems,
-  type EnvironmentSettings,
-  type GeneratedSecrets,
-  serviceVariables,
-} from "./environment-checks.ts";
+import { environmentProblems, type EnvironmentSettings, type GeneratedSecrets } from "./environment-checks.ts";
+import { serviceDefaults } from "./service-defaults.ts";
 import { callsWithoutPort, type ListeningService, portProblems } from "./port-checks.ts";
 import { hasOutsideService } from "./ports.ts";
 import { protocolProblems, type ProtocolSettings } from "./protocol-checks.ts";
@@ -56,7 +52,7 @@ export function workloadProblems(
         ...portProblems(name, service),
         ...callsWithoutPort(key, service, services),
         ...volumeProblems(name, service, context),
-        ...environmentProblems(key, service, context.generated, service.role === undefined ? {} : serviceVariables),
+        ...environmentProblems(key, service, context.generated, serviceDefaults(service).reservedVariables),
       ];
     }),
     ...nameProblems(services, context.generated),

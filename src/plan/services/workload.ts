@@ -1,6 +1,7 @@
 import type { Priority } from "../catalog/index.ts";
 import type { ServiceKeys, Slice } from "../../config/schema/slice.ts";
 import { budgetOf, type Scale, scaleOf, type ScaleSettings, type WorkloadKind } from "./scaling.ts";
+import { serviceDefaults } from "./service-defaults.ts";
 import { type VersionSettings, workloadsOf } from "./versions.ts";
 import { type PlacementSettings, planSpread, type PodHost, type Spread } from "./spread.ts";
 
@@ -99,7 +100,12 @@ export function workloadWarnings({ services, controlPlane }: RunningServices): s
   );
   return workloads.flatMap(({ name, version, service }) => {
     // Most applications are made for a single replica: only services that are known to support several get the advice to run two.
-    if (service.role === undefined || service.strategy === "Recreate" || scaleOf(service)?.minReplicas !== 1) return [];
+    if (
+      serviceDefaults(service).replicas === 1 ||
+      service.strategy === "Recreate" ||
+      scaleOf(service)?.minReplicas !== 1
+    )
+      return [];
     const key = `quorum:services.${name}${version === undefined ? "" : `.versions.${version}`}`;
     const fix =
       Object.keys(service.volumes ?? {}).length > 0

@@ -1,4 +1,4 @@
-import { portsOf, type ProbeArgs } from "../../services/index.ts";
+import { portsOf, type ProbeArgs, serviceDefaults } from "../../services/index.ts";
 import type { ServiceKeys, Slice } from "../../../config/schema/slice.ts";
 import { movesPaths } from "./edge-routes.ts";
 import { isMember, isMeshed, type MeshMode } from "../../catalog/index.ts";
@@ -41,10 +41,11 @@ export function trafficWarnings({ mesh, services, ingress }: TrafficRequests): s
 
 /** A service that may not serve HTTP, as no setting indicates that it does. */
 function protocolWarnings(key: string, service: ServiceWithProtocols): string[] {
-  const { image, ingress, probes, protocol, role, route, scrape, versions } = service;
+  const { image, ingress, probes, protocol, route, scrape, versions } = service;
   const { path, readinessPath, livenessPath } = probes === false || probes === undefined ? {} : probes;
-  const signs = [protocol, role, ingress, route, versions, path, readinessPath, livenessPath];
-  if (scrape || signs.some((item) => item !== undefined) || portsOf(service).length === 0) return [];
+  const signs = [protocol, ingress, route, versions, path, readinessPath, livenessPath];
+  const isKnown = scrape || serviceDefaults(service).isKnown || signs.some((item) => item !== undefined);
+  if (isKnown || portsOf(service).length === 0) return [];
   return [
     `${key}.protocol is missing, so the mesh assumes that ${image} uses HTTP, and other protocols would fail; set it to http, grpc or tcp`,
   ];
@@ -52,8 +53,8 @@ function protocolWarnings(key: string, service: ServiceWithProtocols): string[] 
 
 /** Pods that may need to connect to each other on ports that their proxies do not know. */
 function peerWarnings(key: string, service: ServiceWithProtocols): string[] {
-  const { image, kind, known, ports = {}, replicas = 1, role } = service;
-  const named = role !== undefined || known !== undefined || Object.keys(ports).length > 0;
+  const { image, kind, known, ports = {}, replicas = 1 } = service;
+  const named = serviceDefaults(service).isKnown || known !== undefined || Object.keys(ports).length > 0;
   if (kind !== "StatefulSet" || replicas < 2 || named || !isMember(service)) return [];
   return [
     `${key}.ports is missing, but in the mesh the pods of ${image} can only connect to each other at listed ports; list the ports of its cluster, and its main port`,
