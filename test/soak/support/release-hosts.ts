@@ -1,7 +1,7 @@
 import { chmodSync, copyFileSync, mkdirSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { makeIdentity } from "../../../components/programs/etcd-care/age.mjs";
-import { ensurePrevious, previousVersion, releasePrograms } from "../../../src/local/previous.ts";
+import { ensurePrevious, previousVersion, releasePrograms } from "./previous-release.ts";
 import { registryPort } from "../../../src/local/local-registry.ts";
 import { partVersion } from "../../../src/local/toolchain/parts.ts";
 import { OwnHosts, type OwnHostsOptions } from "../../e2e/support/own-hosts.ts";

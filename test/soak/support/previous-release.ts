@@ -1,8 +1,8 @@
-import type { ImageCatalog } from "../plan/images/index.ts";
-import { imageCatalog } from "../config/parse.ts";
-import { mapValues } from "../plan/util/index.ts";
-import { ensureImages } from "./local-images.ts";
-import { binaryPath, ensurePart, partVersion } from "./toolchain/index.ts";
+import type { ImageCatalog } from "../../../src/plan/images/index.ts";
+import { imageCatalog } from "../../../src/config/parse.ts";
+import { mapValues } from "../../../src/plan/util/index.ts";
+import { ensureImages } from "../../../src/local/local-images.ts";
+import { binaryPath, ensurePart, partVersion } from "../../../src/local/toolchain/index.ts";
 
 /** The Kubernetes minor version before that of local hosts, with the etcd and CoreDNS that its kubeadm uses. */
 export const previousVersion = partVersion("kubernetes-previous").slice(1);
