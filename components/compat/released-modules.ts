@@ -784,7 +784,8 @@ export { apiEndpointLines, secondSetLines } from "../../src/plan/control-plane/m
 export { endSeconds, staticPodFunctions } from "../../src/plan/control-plane/members/static-pod-functions.ts";
 
 // plan/control-plane/members/operation plan/control-plane/operation
-export { etcdPeerPort, type StepFile } from "../../src/plan/control-plane/members/operation.ts";
+export { etcdPeerPort } from "./removed-control-plane.ts";
+export { type StepFile } from "../../src/plan/control-plane/members/operation.ts";
 
 // plan/control-plane/members/static-pods
 export { staticPodFunctions as staticPodFunctions$2 } from "../../src/plan/control-plane/members/static-pods.ts";

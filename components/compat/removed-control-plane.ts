@@ -31,3 +31,5 @@ export function networkCommands(host: PlannedHost, hosts: readonly PlannedHost[]
     ensure("filter", `FORWARD -d ${podSubnet} -j ACCEPT`),
   ];
 }
+
+export const etcdPeerPort = 2380;

@@ -68,14 +68,6 @@ export function missingPackages(exists: (file: string) => boolean = existsSync):
   return [...names].sort();
 }
 
-/** Tools that only tests and workflow scripts use. */
-const checkers = ["haproxy", "keepalived", "age", "rclone", "curl", "jq", "shellcheck"];
-
-/** Installs the test tools. @throws with the missing tools if it cannot install them */
-export async function ensureCheckers(log: (line: string) => void): Promise<void> {
-  await install(() => checkers.filter((program) => findProgram(program) === undefined), log);
-}
-
 /** Installs the Debian packages that local hosts need. @throws with what is missing if it cannot install them */
 export async function ensurePackages(log: (line: string) => void): Promise<void> {
   await install(() => missingPackages(), log);

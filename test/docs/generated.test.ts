@@ -9,7 +9,7 @@ import { formsOf } from "../../src/config/schema-walk.ts";
 import { descriptionOf, type JsonSchema, stackSchema } from "../../tools/docs/stack-schema.ts";
 import { between } from "../../tools/docs/configuration.ts";
 import { madeFiles } from "../../tools/docs/generated-files.ts";
-import { silentMembers } from "../../tools/docs/component-reference.ts";
+import { undocumentedMembers } from "./undocumented-members.ts";
 import { root } from "../../src/system/paths.ts";
 
 const schema = stackSchema();
@@ -44,7 +44,7 @@ it("a page without its markers is rejected", () => {
 
 describe("the component reference", () => {
   it("documents every member", () => {
-    expect(silentMembers(root), "write a docstring for each, then run npm run docs").toEqual([]);
+    expect(undocumentedMembers(root), "write a docstring for each, then run npm run docs").toEqual([]);
   });
 
   it("does not accept a default or the repeated name as documentation", () => {
@@ -56,7 +56,7 @@ describe("the component reference", () => {
     mkdirSync(join(folder, "components"));
     writeFileSync(join(folder, "components", "index.ts"), 'export type { DiskArgs } from "./disk.ts";');
     writeFileSync(join(folder, "components", "disk.ts"), `export interface DiskArgs {\n${members.join("\n")}\n}`);
-    expect(silentMembers(folder)).toEqual(["DiskArgs.member0", "DiskArgs.member1", "DiskArgs.sizeGiB"]);
+    expect(undocumentedMembers(folder)).toEqual(["DiskArgs.member0", "DiskArgs.member1", "DiskArgs.sizeGiB"]);
     rmSync(folder, { recursive: true });
   });
 });

@@ -20,21 +20,10 @@ ${text.join("\n\n")}
 `;
 }
 
-/** Members of the reference without a useful docstring, as `Type.member`: a default alone, or a repetition of the name, is not enough. */
-export function silentMembers(root: string): string[] {
-  return typesOf(root).flatMap(({ type }) =>
-    membersOf(type)
-      .filter((member) => ["", lettersOf(member.name.getText())].includes(lettersOf(summaryOf(member))))
-      .map((member) => `${type.name?.text ?? ""}.${member.name.getText()}`),
-  );
-}
-
-const lettersOf = (text: string) => text.replaceAll(/[^a-z]/gi, "").toLowerCase();
-
 type Described = ts.ClassDeclaration | ts.InterfaceDeclaration;
 
 /** The types in the reference, in the order of the index. */
-function typesOf(root: string): { readonly folder: string; readonly type: Described }[] {
+export function typesOf(root: string): { readonly folder: string; readonly type: Described }[] {
   const components = join(root, "components");
   const typesIn = (index: string, wanted?: readonly string[]): { folder: string; type: Described }[] =>
     exportsOf(index).flatMap(({ file, names }) => {
@@ -66,7 +55,7 @@ export function exportsOf(index: string): { file: string; names: string[] }[] {
 type Member = ts.PropertySignature | ts.PropertyDeclaration | ts.MethodDeclaration;
 
 /** The public members. */
-function membersOf(node: Described): Member[] {
+export function membersOf(node: Described): Member[] {
   const hidden = (member: ts.ClassElement | ts.TypeElement) =>
     ts.canHaveModifiers(member) && ts.getModifiers(member)?.some(({ kind }) => kind === ts.SyntaxKind.PrivateKeyword);
   return [...node.members]
@@ -98,7 +87,7 @@ function lineOf(member: Member): string {
 const docOf = (node: ts.Node) => ts.getJSDocCommentsAndTags(node).find(ts.isJSDoc);
 const plain = (comment: ts.JSDoc["comment"]) =>
   (ts.getTextOfJSDocComment(comment) ?? "").replaceAll(/\s+/g, " ").trim();
-const summaryOf = (node: ts.Node) => plain(docOf(node)?.comment);
+export const summaryOf = (node: ts.Node) => plain(docOf(node)?.comment);
 
 /** Summary, default and errors; examples are for editors. */
 function wordsOf(node: ts.Node): string {

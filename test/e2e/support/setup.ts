@@ -6,11 +6,12 @@ import { madeHosts, hostState } from "../../../src/local/hosts.ts";
 import { ensureImages, ensureLayers, imagesToBuild, partsOf } from "../../../src/local/local-images.ts";
 import { localNeeds } from "../../../src/local/needs.ts";
 import { findBrowser } from "../../../tools/docs/browser.ts";
-import { ensureCheckers, ensurePackages, install } from "../../../src/local/packages.ts";
+import { ensurePackages, install } from "../../../src/local/packages.ts";
 import { allowCompiling } from "../../../src/local/toolchain/compiling.ts";
 import { ensureParts, fetchPart, hostParts } from "../../../src/local/toolchain/programs.ts";
 import { toolPath } from "../../../src/local/tools.ts";
 import { stateDir } from "../../../src/system/paths.ts";
+import { installTestTools } from "../../support/test-tools.ts";
 import { ensureEnvoy } from "../../support/real-envoy.ts";
 import { ensureRestic } from "../../support/real-restic.ts";
 import { ensureOfficialImages } from "./official-images/build.ts";
@@ -25,7 +26,7 @@ const sayLine = (line: string) => say(`${line}\n`);
 
 async function installAll(): Promise<void> {
   await ensurePackages(sayLine);
-  await ensureCheckers(sayLine);
+  await installTestTools(sayLine);
   // For tests that open web pages.
   await install(() => (findBrowser() === undefined ? ["chromium"] : []), sayLine);
 }

@@ -14,7 +14,8 @@ import {
 } from "../../../src/plan/control-plane/balancer/balancer-files.ts";
 import { planControlPlane } from "../../../src/plan/control-plane/control-plane.ts";
 import type { KubeadmSettings } from "../../../src/plan/control-plane/layout/host-settings.ts";
-import { ensureCheckers, findProgram } from "../../../src/local/packages.ts";
+import { findProgram } from "../../../src/local/packages.ts";
+import { installTestTools } from "../../support/test-tools.ts";
 import { members, settings } from "./settings.ts";
 
 const haproxy: BalancerSettings = { kind: "haproxy", address: "192.0.2.200", port: 8443 };
@@ -45,7 +46,7 @@ describe("the real binaries accept the generated configuration", () => {
 
   // Installing may take a minute.
   beforeAll(async () => {
-    await ensureCheckers(console.log);
+    await installTestTools(console.log);
     mkdirSync(join(folder, "etc"));
     execFileSync("openssl", [
       ...["req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj", "/CN=kubernetes"],

@@ -82,7 +82,6 @@ export function healthChange(before: EtcdHealth, after: EtcdHealth, during = bef
 }
 
 export const etcdClientPort = 2379;
-export const etcdPeerPort = 2380;
 
 /** Attempts, a second apart, before a member counts as down: an election takes a few. */
 const responseTries = 10;
