@@ -1,6 +1,6 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
-import { type ClaimBackup, serverContainer } from "../../src/plan/platform/index.ts";
+import { type ClaimBackup, prepareContainer, serverContainer } from "../../src/plan/platform/index.ts";
 import { present, withoutKeys } from "../../src/plan/util/index.ts";
 import { podVolumeName } from "../../src/plan/services/index.ts";
 import { backupPod, type BackupPodArgs, drillPod, scriptCommand, scriptPath, type ScriptPod } from "./backup-pods.ts";
@@ -59,7 +59,7 @@ export function restorePod(
   const base = drillPod(given, dataPath);
   const podAddress = { valueFrom: { fieldRef: { fieldPath: "status.podIP" } } };
   const client = clientOf(base, backup, dump, server, podAddress);
-  const prepare = step(base, "prepare_database");
+  const prepare = { ...step(base, "prepare_database"), name: prepareContainer };
   const needsEmptyVolume = { name: "NEEDS_EMPTY_VOLUME", value: dump.needsEmptyVolume ? "yes" : "no" };
   const main = mainOf(backup, server);
   const kept = ["image", "imagePullPolicy", "command", "args", "workingDir", "env", "envFrom", "resources"] as const;

@@ -9,6 +9,7 @@ import { getMany, getOne, type KubectlCaller } from "../../engine/kubernetes/rea
 import { readinessOf } from "../../engine/kubernetes/readiness.ts";
 import { pause } from "../../system/process.ts";
 import { templateOf } from "../../engine/kubernetes/live-fields.ts";
+import { usesSecret } from "./secret-usage.ts";
 import type { Options } from "../options/options.ts";
 import { say } from "../output.ts";
 import { changePasswords, isChangeable, type SecretInNamespace, storedPasswords } from "./stored-passwords.ts";
@@ -194,18 +195,6 @@ async function orphans({ kubectl, stack, secrets, namespaces }: SecretRun): Prom
 async function usersOf(kubectl: KubectlCaller, namespace: string, ...secrets: string[]): Promise<KubeObject[]> {
   const workloads = await getMany(kubectl, "deployments,statefulsets,daemonsets", namespace);
   return workloads.filter((each) => secrets.some((secret) => usesSecret(templateOf(each).spec, secret)));
-}
-
-/** Whether a pod's spec reads a Secret: as a variable, as all its variables, or as files, projected ones included. */
-export function usesSecret(value: unknown, secret: string): boolean {
-  if (Array.isArray(value)) return value.some((item) => usesSecret(item, secret));
-  if (typeof value !== "object" || value === null) return false;
-  return Object.entries(value).some(([field, item]: [string, unknown]) => {
-    const named = (key: string) => (item as Record<string, unknown> | null)?.[key] === secret;
-    if (field === "secretKeyRef" || field === "secretRef") return named("name");
-    if (field === "secret") return named("secretName") || named("name");
-    return usesSecret(item, secret);
-  });
 }
 
 function referenceOf({ kind, metadata }: KubeObject): string {

@@ -1,9 +1,11 @@
+import { knownImages } from "../../config/read-known-images.ts";
 import { type DatabaseEngine, databaseOf } from "../../plan/images/index.ts";
 import { databaseScript, isInitialPassword } from "../../plan/platform/index.ts";
 import { lines, shellQuote } from "../../plan/util/index.ts";
 import { type LivePodSpec, specOf, statusOf, templateOf } from "../../engine/kubernetes/live-fields.ts";
 import { getMany, type KubectlCaller } from "../../engine/kubernetes/read-objects.ts";
 import type { KubeObject } from "../../engine/runtime/objects.ts";
+import { secretReads } from "./secret-usage.ts";
 
 type Container = LivePodSpec["containers"][number];
 
@@ -41,7 +43,14 @@ export async function storedPasswords(
       for (const container of containersWithClaims(workload)) {
         const own = container.name === workload.metadata.name ? engines[container.name] : undefined;
         const engine = databaseOf(container.image ?? "")?.engine ?? own;
-        read.push(...readsOf(secret, container, workload).map((one) => ({ ...one, workload, container, engine })));
+        read.push(
+          ...secretReads(secret, container, templateOf(workload).spec?.volumes).map((one) => ({
+            ...one,
+            workload,
+            container,
+            engine,
+          })),
+        );
       }
   // A database's initialization can store any value. Apps name their variables as their database does, but only log in with them.
   const isOfClient = ({ key, variable }: StoredPassword) =>
@@ -58,27 +67,6 @@ function containersWithClaims(workload: KubeObject): Container[] {
     ...(specOf(workload).volumeClaimTemplates ?? []).map(({ metadata }) => metadata.name),
   ];
   return containers.filter(({ volumeMounts = [] }) => volumeMounts.some(({ name }) => claims.includes(name)));
-}
-
-function readsOf(
-  { name, keys }: SecretInNamespace,
-  { env = [], envFrom = [], volumeMounts = [] }: Container,
-  workload: KubeObject,
-): Pick<StoredPassword, "key" | "variable">[] {
-  const isMounted = (templateOf(workload).spec?.volumes ?? []).some(
-    (volume) =>
-      (volume.secret?.secretName === name || volume.projected?.sources?.some(({ secret }) => secret?.name === name)) &&
-      volumeMounts.some((mount) => mount.name === volume.name),
-  );
-  return [
-    ...env.flatMap(({ name: variable, valueFrom }) =>
-      valueFrom?.secretKeyRef?.name === name ? [{ key: valueFrom.secretKeyRef.key, variable }] : [],
-    ),
-    ...envFrom
-      .filter(({ secretRef }) => secretRef?.name === name)
-      .flatMap(({ prefix = "" }) => keys.map((key) => ({ key, variable: `${prefix}${key}` }))),
-    ...(isMounted ? keys.map((key) => ({ key, variable: undefined })) : []),
-  ];
 }
 
 /** Whether `changePasswords` can change it. */
@@ -110,7 +98,7 @@ export async function changePasswords(
         `${name} has ${pods.length} running pods of ${replicas}; start them all, and run the command again`,
       );
     const script = lines(
-      `export DATABASE=${engine} DATABASE_HOST=127.0.0.1 DATABASE_PORT=${container.ports?.[0]?.containerPort ?? defaultPorts[engine]}`,
+      `export DATABASE=${engine} DATABASE_HOST=127.0.0.1 DATABASE_PORT=${container.ports?.[0]?.containerPort ?? defaultPort(engine)}`,
       ...all.map(({ variable = "", key }) => `NEW_${variable}=${shellQuote(values[key] ?? "")}`),
       databaseScript(engine),
       "set_passwords </dev/null",
@@ -123,4 +111,6 @@ export async function changePasswords(
   }
 }
 
-const defaultPorts = { postgres: 5432, mysql: 3306, mariadb: 3306, mongodb: 27017 };
+/** Port of an engine's official image. */
+const defaultPort = (engine: DatabaseEngine): number | undefined =>
+  knownImages()[engine === "mongodb" ? "mongo" : engine]?.port;

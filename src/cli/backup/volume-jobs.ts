@@ -1,8 +1,14 @@
 import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import type { KubeObject } from "../../engine/runtime/objects.ts";
-import { annotationsOf, type LivePodSpec, statusOf } from "../../engine/kubernetes/live-fields.ts";
+import { annotationsOf, type LivePodSpec, statusOf, templateOf } from "../../engine/kubernetes/live-fields.ts";
 import { sameNodeAffinity } from "../../../components/platform/backup-pods.ts";
-import { backupMountPath, boundedName, dataVolumesAnnotation, serverContainer } from "../../plan/platform/index.ts";
+import {
+  backupMountPath,
+  boundedName,
+  dataVolumesAnnotation,
+  prepareContainer,
+  serverContainer,
+} from "../../plan/platform/index.ts";
 import { parseJson, withoutKeys } from "../../plan/util/index.ts";
 import { type JobEnd, lastPodOf, waitForJob, type WaitOptions } from "../jobs/job-end.ts";
 import { jobFromCronJob } from "../jobs/job-runs.ts";
@@ -167,10 +173,10 @@ export async function waitForVolumeJob(kubectl: Kubectl, job: KubeObject, option
       return (await kubectl.call(words).catch(() => "")).split("\n").filter((line) => line !== "");
     };
     const server = initContainerStatuses.find((one) => one.name === serverContainer);
-    const prepare = initContainerStatuses.find((one) => one.name === "prepare-database");
+    const prepare = initContainerStatuses.find((one) => one.name === prepareContainer);
     return { log, server, prepare, main: containerStatuses[0] };
   };
-  const hasServer = JSON.stringify(job["spec"]).includes('"prepare-database"');
+  const hasServer = (templateOf(job).spec?.initContainers ?? []).some((one) => one.name === prepareContainer);
   const hasCrashed = async () => hasServer && ((await steps()).server?.restartCount ?? 0) > 0;
   const end = await waitForJob(kubectl, job, { ...options, givesUp: hasCrashed });
   const { log, server, prepare, main } = await steps();

@@ -33,6 +33,7 @@ export {
   repositoryPort,
   scratchClassName,
   scratchClassOf,
+  prepareContainer,
   serverContainer,
   volumeBackupName,
   type VolumeBackupPlan,

@@ -70,6 +70,8 @@ export const volumeBackupName = "quorum-volume-backup";
 
 /** Name of the container that runs a database's server in a drill or a restore. */
 export const serverContainer = "server";
+/** Name of the init container that prepares the volume for that server. */
+export const prepareContainer = "prepare-database";
 
 /** Annotation of a drill's CronJob: the service's other volumes, as JSON, which a restore mounts instead of empty ones. */
 export const dataVolumesAnnotation = "quorum.dev/data-volumes";

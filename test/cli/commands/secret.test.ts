@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { listSecrets, rotateSecret, type SecretRun, usesSecret } from "../../../src/cli/backup/generated-secrets.ts";
+import { listSecrets, rotateSecret, type SecretRun } from "../../../src/cli/backup/generated-secrets.ts";
+import { usesSecret } from "../../../src/cli/backup/secret-usage.ts";
 import { failureOf } from "../../support/failure.ts";
 
 const pods = (spec: object) => ({ template: { spec } });
