@@ -13,11 +13,12 @@ import { delimiter, join } from "node:path";
 import type { TestProject } from "vitest/node";
 import { programFolders } from "../../src/local/packages.ts";
 
-/** What every contributor's machine has: Node with npm, Git, a shell and its utilities. */
-const allowed =
-  `node npm git sh bash [ awk base64 basename cat chgrp chmod chown cmp comm cp cut date dd df diff dirname du echo env expr false
-  find grep gzip head id install kill ln ls mkdir mkfifo mktemp mv nice od paste printf ps readlink realpath rm rmdir sed seq sha256sum
-  sleep sort stat sync tail tar tee test timeout touch tr true uname uniq wc xargs`.split(/\s+/);
+/** What every contributor's Linux has: Node with npm, Git, a shell and its utilities. */
+const allowed = `
+  node npm git sh bash [ awk base64 basename cat chgrp chmod chown cksum cmp comm cp cut date dd df diff dirname du echo
+  env expr false find flock grep gzip head hostname id install kill ln ls mkdir mkfifo mktemp mv nice nproc od
+  openssl paste printenv printf ps readlink realpath rm rmdir sed seq sha256sum sleep sort stat sync tail tar tee
+  test timeout touch tr true uname uniq wc xargs`.split(/\s+/);
 
 /**
  * The global setup of the unit tests, which must pass on a machine that has nothing installed or built. They get empty caches, and
@@ -26,9 +27,8 @@ const allowed =
 export default function hidePrograms({ config }: TestProject): () => void {
   const folder = mkdtempSync(join(tmpdir(), "quorum-unit-"));
   const [bin, stub, calls] = [join(folder, "bin"), join(folder, "stub"), join(folder, "calls")];
-  writeFileSync(stub, `#!/bin/sh\necho "a unit test ran \${0##*/} $*" | tee -a '${calls}' >&2\nexit 127\n`, {
-    mode: 0o755,
-  });
+  const script = ['call="a unit test ran ${0##*/} $*"', `echo "$call" >>'${calls}'`, 'echo "$call" >&2', "exit 127"];
+  writeFileSync(stub, `#!/bin/sh\n${script.join("\n")}\n`, { mode: 0o755 });
   mkdirSync(bin);
   const installed = programFolders()
     .filter((one) => existsSync(one))

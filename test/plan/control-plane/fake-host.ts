@@ -28,6 +28,7 @@ export class FakeHost {
     this.program("ip", "");
     this.program("iptables", '[ $# -lt 4 ] || [ "$4" != -C ]');
     this.program("modprobe", "");
+    this.program("setsid", "");
     this.program("sleep", "");
     this.program("systemctl", "");
     this.program("timeout", "exit 1");

@@ -1,5 +1,5 @@
 import { rmSync } from "node:fs";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { planControlPlane } from "../../../src/plan/control-plane/control-plane.ts";
 import type { KubeadmSettings } from "../../../src/plan/control-plane/layout/host-settings.ts";
 import type { ControlPlaneStatus } from "../../../src/plan/control-plane/operations/cluster-state.ts";
@@ -12,6 +12,7 @@ import {
 import { statusOfPlan } from "../../../src/plan/control-plane/plan-change.ts";
 import { FakeHost } from "./fake-host.ts";
 import { layout } from "./layouts.ts";
+import { hangMillis } from "../../support/hang-timeout.ts";
 
 const worker = { role: "worker" as const };
 const three = layout({ a: {}, b: {}, c: {}, w: worker });
@@ -68,7 +69,7 @@ describe("a host", () => {
   });
   afterEach(() => rmSync(host.root, { recursive: true }));
 
-  it("runs the user's script first, and does not restart if that fails", () => {
+  it("runs the user's script first, and does not restart if that fails", async () => {
     const run = (text: string) => {
       const { steps } = restartOperation({ ...restartOf(three, ["w"]), script: { name: "patch.sh", text } });
       return steps.find(({ restarts }) => restarts)?.script ?? "";
@@ -78,6 +79,8 @@ describe("a host", () => {
     );
     expect(host.has("run/quorum/restarting")).toBe(false);
     host.run(run("#!/bin/sh\necho patched\n"));
+    // It runs in the background, and must not outlive the fake programs.
+    await vi.waitFor(() => expect(host.read("calls")).toContain("systemctl reboot"), hangMillis);
     expect(() => host.run(hasRestarted)).toThrow();
     // A restart clears /run.
     rmSync(`${host.root}/run/quorum/restarting`);

@@ -13,7 +13,7 @@ vi.doMock("../../../src/program/cluster/cluster-reads.ts", () => ({
   readAll: () => Promise.resolve(cluster.objects),
 }));
 vi.doMock("../../../src/program/plain-pulumi.ts", () => ({
-  prepareByHand: () => {
+  preparePlainPulumi: () => {
     runtime.setAllConfig(withoutKeys(runtime.allConfig(), "quorum-run:by"), ["quorum:services"]);
   },
 }));
