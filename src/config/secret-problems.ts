@@ -13,28 +13,41 @@ export function mayBeSecret(stored: StoredConfig, key: string): boolean {
   if (secrets.length === 0) return false;
   const overlaps = (other: string) => `${key}.`.startsWith(`${other}.`) || other.startsWith(`${key}.`);
   // A value that is not written at its key is inherited or converted, possibly from a secret.
-  return !isWritten(stored.raw, key.replace(/^quorum:/, "")) || secrets.some(({ path }) => overlaps(keyAt(path)));
+  return valueAtKey(stored.raw, key) === undefined || secrets.some(({ path }) => overlaps(keyAt(path)));
 }
 
 const keyAt = (path: readonly string[]): string => `quorum:${path.join(".")}`;
 
-/** @param path names that are joined with dots, and may have dots themselves */
-function isWritten(value: unknown, path: string): boolean {
-  if (!isMapping(value) && !Array.isArray(value)) return false;
-  return Object.entries(value).some(
-    ([name, item]) => path === name || (path.startsWith(`${name}.`) && isWritten(item, path.slice(name.length + 1))),
-  );
+/** @param key names that are joined with dots, and may have dots themselves */
+function valueAtKey(value: unknown, key: string): unknown {
+  if (!isMapping(value) && !Array.isArray(value)) return undefined;
+  const path = key.replace(/^quorum:/, "");
+  return Object.entries(value)
+    .map(([name, item]: [string, unknown]) =>
+      path === name ? item : path.startsWith(`${name}.`) ? valueAtKey(item, path.slice(name.length + 1)) : undefined,
+    )
+    .find((item) => item !== undefined);
 }
 
-/** A problem without its value, if that may be secret. */
+/** Shorter strings also occur in words and numbers of a message. */
+const minMaskedLength = 6;
+
+/** A problem without its value, if that may be secret, and without secrets that its rule or fix quote. */
 export function withoutSecret(problem: Problem, stored: StoredConfig): Problem {
   const { key, value, rule = "", fix } = problem;
-  if (value === undefined || value === null) return problem;
-  // A check may show the value of another key.
-  const quotesSecret = stored.secretSections
+  const secrets = stored.secretSections
     .flatMap((section) => encryptedStrings(stored, section) ?? [])
-    .some(({ text }) => text !== "" && String(value).includes(text));
-  return quotesSecret || mayBeSecret(stored, key) ? problemAt(key, { value: hiddenValue, rule, fix }) : problem;
+    .map(({ text }) => text);
+  const hasValue = value !== undefined && value !== null;
+  // A check may show the value of another key.
+  const isHidden =
+    hasValue && (mayBeSecret(stored, key) || secrets.some((text) => text !== "" && String(value).includes(text)));
+  const own = isHidden ? valueAtKey(stored.raw, key) : undefined;
+  // A fix may quote the value as a list of its words.
+  const words = typeof own === "string" && !own.includes("\n") ? [own, ...own.split(" ")] : [];
+  const masked = [...secrets, ...words].filter((text) => text.length >= minMaskedLength && !text.startsWith("unset:"));
+  const mask = (sentence: string) => masked.reduce((before, text) => before.replaceAll(text, "…"), sentence);
+  return problemAt(key, { value: isHidden ? hiddenValue : value, rule: mask(rule), fix: fix && mask(fix) });
 }
 
 /** The problem of an encrypted value that cannot be secret. */
@@ -49,7 +62,8 @@ export function explainEncrypted(problem: Problem, { raw, encrypted = [] }: Stor
   const path = encrypted.find((candidate) => keyAt(candidate) === problem.key);
   const placeholder = path === undefined ? "" : String(valueAt(raw, path));
   if (!placeholder.startsWith("unset:")) return problem;
-  const isAboutValue = problem.value === hiddenValue || String(problem.value).includes("unset:");
+  // A key that must not be set at all has that problem with any value.
+  const isAboutValue = problem.value !== undefined && problem.value !== null && problem.value !== "set";
   return isAboutValue ? problemAt(problem.key, notSecret) : problem;
 }
 

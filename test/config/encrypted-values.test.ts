@@ -202,7 +202,9 @@ it.each([
   "security.quota.apps.pods",
 ])("%s cannot be encrypted", (place) => {
   const marked = markAll(samples(), [place.split(".")]);
-  expect(problemsOf(marked)).toContainEqual({ key: [...marked.places.keys()][0], text: notSecret });
+  expect(problemsOf(marked)).toContainEqual(
+    expect.objectContaining({ key: [...marked.places.keys()][0], text: notSecret }),
+  );
 });
 
 it("marking strings as secret changes no object", async () => {

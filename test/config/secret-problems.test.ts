@@ -48,6 +48,7 @@ describe("beside a secret", () => {
 
 it.each([
   ["of the wrong type", { web: { image, replicas: password } }, ["web", "replicas"]],
+  ["instead of arguments", { web: { image, args: [{}], command: `serve ${password}` } }, ["web", "command"]],
   ["in a list", { web: { image, calls: [password] } }, ["web", "calls", "0"]],
   ["instead of a list", { web: { image, calls: password } }, ["web", "calls"]],
   ["under an unknown key", { web: { image, replicaCount: password } }, ["web", "replicaCount"]],
@@ -62,6 +63,6 @@ it.each([
     ["web", "workingDir"],
   ],
 ])("an encrypted value %s is in no problem", (_title, services, path) => {
-  const problems = problemsOf(services, [dbPassword, ["services", ...path]]);
-  expect(JSON.stringify(problems)).not.toContain(password);
+  for (const encrypted of [[dbPassword, ["services", ...path]], undefined])
+    expect(JSON.stringify(problemsOf(services, encrypted))).not.toContain(password);
 });

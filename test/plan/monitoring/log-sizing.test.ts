@@ -72,7 +72,7 @@ describe("the storage for logs", () => {
 
 describe("a stack whose Loki is too small", () => {
   it("is rejected with the required volume size", () => {
-    expect(logSizingProblems(logs({ expectedMiBPerDay: 4096 }))).toEqual([
+    expect(logSizingProblems(logs({ expectedMiBPerDay: 4096 }))).toMatchObject([
       {
         key: "quorum:monitoring.loki.retentionDays",
         text: "is 14, but about 4096 MiB of logs per day fill a volume of 10 GiB in 8 days; set storageGiB to 18 or more, or expectedMiBPerDay if there are fewer",

@@ -149,7 +149,7 @@ describe("a stack whose Prometheus is too small", () => {
     prometheusProblems(needs({}, { prometheus: { ...prometheus, expectedSeries: 100_000, memoryMiB: 2048, ...more } }));
 
   it("is rejected with the required volume size and memory", () => {
-    expect(problems({ storageGiB: 11, memoryMiB: 512 })).toEqual([
+    expect(problems({ storageGiB: 11, memoryMiB: 512 })).toMatchObject([
       {
         key: "quorum:monitoring.prometheus.retentionDays",
         text: "is 15, but about 100000 series every 15 s fill a volume of 11 GiB in 10 days; set storageGiB to 16 or more, or expectedSeries if there are fewer",

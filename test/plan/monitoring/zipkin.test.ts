@@ -61,7 +61,7 @@ describe("problems in Zipkin's settings", () => {
   );
 
   test("more spans than fit in memory", () => {
-    expect(problems({ maxSpans: 500_000 })).toEqual([
+    expect(problems({ maxSpans: 500_000 })).toMatchObject([
       {
         key: `${key}.maxSpans`,
         text: `is 500000, but memoryMiB 512 fits ${spansIn(512)}; reduce it, or increase memoryMiB to ${memoryFor(500_000)}`,

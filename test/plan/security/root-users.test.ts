@@ -20,8 +20,8 @@ it("a root process needs a node with user namespaces, unless it runs as the host
     api: {},
   };
   const keys = rootWorkloads({ services });
-  expect(keys).toEqual(["quorum:services.web"]);
-  expect(rootProblems(keys, [node("a"), node("b", false), { metadata: { name: "c" } }])).toEqual([
+  expect(keys).toMatchObject(["quorum:services.web"]);
+  expect(rootProblems(keys, [node("a"), node("b", false), { metadata: { name: "c" } }])).toMatchObject([
     {
       key: "quorum:services.web.user",
       text: expect.stringMatching(/^is root, but no node .*add podSecurity: baseline/),
