@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "no
 import { setPriority, tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import { readStart } from "../test/e2e/support/quorum.ts";
-import { bringUp, prepare, wholeRun } from "../test/e2e/support/setup.ts";
+import { startDevStack, prepare, wholeRun } from "../test/e2e/support/setup.ts";
 
 interface Counts {
   passed: number;
@@ -216,7 +216,7 @@ export async function main(argv: string[]): Promise<number> {
       // (kubeadm, promtool).
       await timed("building programs", prepare);
       // Alone: a first start leaves no CPU time for tests.
-      await timed("npm start", bringUp);
+      await timed("npm start", startDevStack);
       await allEnded([runInOrder(suite.onClusters, false), runInOrder(suite.withoutCluster, true)]);
       // Integration tests run services in the directory that the last project removes.
       // Hosts that ran before the tests are kept: that project would skip its only test, and so count as failed.

@@ -5,7 +5,7 @@ import { planControlPlane } from "../../src/plan/control-plane/control-plane.ts"
 import { parseConfig } from "../../src/config/parse.ts";
 import { localCatalog } from "../../src/local/local-kubernetes.ts";
 import { InputError } from "../../src/plan/util/problems.ts";
-import { usualSettings } from "../support/monitoring-settings.ts";
+import { defaultPartSettings } from "../support/monitoring-settings.ts";
 import { record } from "../support/recorder.ts";
 import { runnableSections, stackSections } from "../support/stack-sections.ts";
 
@@ -98,7 +98,7 @@ describe("defaults", () => {
       },
       storage: { provisioner: "local-path", path: "/var/lib/quorum/volumes", retain: true },
       monitoring: {
-        ...usualSettings(),
+        ...defaultPartSettings(),
         prometheus: {
           enabled: true,
           replicas: 1,

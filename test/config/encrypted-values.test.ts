@@ -5,7 +5,7 @@ import { InputError, type Problem } from "../../src/plan/util/problems.ts";
 import type { ValuePath } from "../../src/config/encrypted.ts";
 import { parseConfig } from "../../src/config/parse.ts";
 import type { Registration } from "../../src/engine/runtime/registration.ts";
-import { nothingWatches } from "../support/monitoring-settings.ts";
+import { monitoringOff } from "../support/monitoring-settings.ts";
 import { objectsOf, runProgram } from "../support/run-program.ts";
 import type { RecordOptions } from "../support/recorder.ts";
 import { runnableSections, type Sections } from "../support/stack-sections.ts";
@@ -43,7 +43,7 @@ const fields = [
   "controlPlane.kubelet.*",
 ].map((path) => path.split("."));
 
-/** Charts, including Harbor's, and a mesh that the stack installs need Helm: see additions.test.ts. */
+/** Charts, including Harbor's, and a mesh that the stack installs need Helm: see test/program/manifests.integration.test.ts. */
 const needsHelm = /^charts\.|^registry\.(internalSecret|chart)$|^mesh\.jwt\./;
 
 function allPlaces(): ValuePath[] {
@@ -157,7 +157,7 @@ function disclosed({ name, inputs, secretPaths }: Registration): string[] {
 async function secretPathsOf(web: object, options: Omit<RecordOptions, "config">, patch = {}): Promise<string[]> {
   const services = { web: { image: "app", ...web } };
   const patches = { "Deployment apps/web": patch };
-  const sections = { ...runnableSections("dev"), services, jobs: {}, monitoring: nothingWatches, patches };
+  const sections = { ...runnableSections("dev"), services, jobs: {}, monitoring: monitoringOff, patches };
   const { secretPaths } = (await runProgram(sections, options)).get("web-deployment");
   return secretPaths.map((path) => path.join("."));
 }

@@ -8,7 +8,7 @@ import { askingCluster, shownCommands } from "../docs/commands.ts";
 import { OwnStack } from "./support/own-stack.ts";
 import {
   changes,
-  decidedOf,
+  managedState,
   editedDev,
   kubectl,
   list,
@@ -166,7 +166,7 @@ test("prod, whose policy is mandatory, is not deployed if an exception is missin
   expect(stderr).toMatch(
     /^quorum: stack prod violates the policy, so nothing was changed; .*\n {2}no-plain-secrets: ConfigMap prod-apps\/web-config: /m,
   );
-  expect(await decidedOf("prod")).toEqual({});
+  expect(await managedState("prod")).toEqual({});
 });
 
 describe("commands of the README and docs/ that query the cluster of stack dev", () => {

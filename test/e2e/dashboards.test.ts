@@ -4,7 +4,7 @@ import {
   address,
   dashboards,
   expectFilled,
-  isThere,
+  hasDashboardsPage,
   panels,
   type SeenPanel,
   size,
@@ -12,7 +12,7 @@ import {
 } from "./support/dashboard-page.ts";
 import { eventually } from "./support/quorum.ts";
 
-describe.skipIf(!isThere)("dashboards in a browser:", () => {
+describe.skipIf(!hasDashboardsPage)("dashboards in a browser:", () => {
   const browser = withBrowser();
 
   test("the home page describes the stack, and links to the dashboards", async () => {

@@ -2,7 +2,7 @@ import { afterAll, describe, expect, test } from "vitest";
 import { shippedDashboards } from "../../components/monitoring/dashboards.ts";
 import { filledDashboards } from "../../src/plan/monitoring/filled-dashboards.ts";
 import { readDashboards } from "../data/dashboards/panels.ts";
-import { leftOut } from "./support/skipped-components.ts";
+import { skipReason } from "./support/skipped-components.ts";
 import { shownCommands } from "../docs/commands.ts";
 import { eventually, kubectl, only, shell, succeed } from "./support/quorum.ts";
 import { root } from "../../src/system/paths.ts";
@@ -16,7 +16,7 @@ const answers = {
 } as const;
 const datasources = ["prometheus", "zipkin", "alertmanager"] as const;
 const byHand = { uid: "made-by-hand", title: "Made by hand" };
-const reason = leftOut("grafana");
+const reason = skipReason("grafana");
 
 /** The commands of docs/monitoring.md: the first prints the password, the second sets it in Grafana. */
 const [tellPassword = "", givePassword = ""] = shownCommands(root)

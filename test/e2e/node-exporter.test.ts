@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
-import { caredForEtcd } from "./support/etcd-jobs.ts";
+import { runEtcdJobs } from "./support/etcd-jobs.ts";
 import { list, only, query } from "./support/quorum.ts";
 
 const selector = "app=node-exporter";
@@ -41,7 +41,7 @@ describe("node-exporter", () => {
   });
 
   test("reports the metrics that etcd backup and maintenance wrote on the host", async () => {
-    await caredForEtcd();
+    await runEtcdJobs();
     expect(await query(`node_textfile_scrape_error${job}`)).toBe(0);
     expect(await query("quorum_etcd_backup_keys")).toBeGreaterThan(100);
   });

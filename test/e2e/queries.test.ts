@@ -13,13 +13,13 @@ import { Proof, rulesOn, type Sources } from "../data/dashboards/proof.ts";
 import { PrometheusApi } from "../data/dashboards/prometheus-api.ts";
 import { ScratchPrometheus } from "../data/dashboards/scratch-prometheus.ts";
 import { namesIn, readSeries, seriesIn, withPodsOfToday } from "../data/dashboards/series-files.ts";
-import { caredForEtcd } from "./support/etcd-jobs.ts";
-import { devHere } from "./support/skipped-components.ts";
+import { runEtcdJobs } from "./support/etcd-jobs.ts";
+import { localDevConfig } from "./support/skipped-components.ts";
 import { appUrl, eventually, kubectl, prometheusUrl } from "./support/quorum.ts";
 import { searchLogs } from "./support/victoria-logs.ts";
 import { root } from "../../src/system/paths.ts";
 
-const config = devHere();
+const config = localDevConfig();
 const absent = writtenParts.filter((part) => part.reason(config) !== undefined);
 const dashboards = readDashboards(shippedDashboards());
 const surroundings = {
@@ -34,7 +34,7 @@ let sources: Sources;
 let deadline: number;
 
 beforeAll(async () => {
-  await caredForEtcd();
+  await runEtcdJobs();
   const pods = await live.labels('group by (namespace, pod) (container_memory_working_set_bytes{job="cadvisor"})');
   const running = pods.map(({ namespace = "", pod = "" }) => ({ namespace, pod }));
   pages = Object.fromEntries(absent.map(({ name }) => [name, withPodsOfToday(readSeries(name), running)]));

@@ -6,7 +6,7 @@ import { runGit } from "../../src/system/run.ts";
 import { temporaryWorkspace } from "../support/temporary-files.ts";
 import { runProgram } from "../support/run-program.ts";
 import { runnableSections } from "../support/stack-sections.ts";
-import { nothingWatches } from "../support/monitoring-settings.ts";
+import { monitoringOff } from "../support/monitoring-settings.ts";
 
 const node = imageReference(imageCatalog(), "node", "localhost:5000");
 
@@ -15,7 +15,7 @@ async function argsOf(context: string, args = {}): Promise<Record<string, string
   const sections = runnableSections("dev");
   const made = await runProgram({
     ...sections,
-    monitoring: nothingWatches,
+    monitoring: monitoringOff,
     images: { ...sections["images"], builds: { app: { context, args } } },
   });
   return (made.get("app-image").inputs["build"] as { args: Record<string, string> }).args;

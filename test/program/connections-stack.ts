@@ -1,6 +1,6 @@
 import type { Registration } from "../../src/engine/runtime/registration.ts";
 import type { Recording } from "../support/recorder.ts";
-import { nothingWatches } from "../support/monitoring-settings.ts";
+import { monitoringOff } from "../support/monitoring-settings.ts";
 import { runnableSections, type Sections } from "../support/stack-sections.ts";
 
 export const service = (more: object) => ({ image: "app", role: "web", scrape: false, ...more });
@@ -9,7 +9,7 @@ export const service = (more: object) => ({ image: "app", role: "web", scrape: f
 export const rich: Sections = {
   ...runnableSections("dev"),
   monitoring: {
-    ...nothingWatches,
+    ...monitoringOff,
     prometheus: { expose: { port: 9090 } },
   },
   services: {

@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, it } from "vitest";
 import { parseConfig } from "../../src/config/parse.ts";
-import { analyse, cyclonus, type Question } from "../support/cyclonus.ts";
+import { analyse, cyclonus, type Packet } from "../support/cyclonus.ts";
 import type { Point } from "../plan/connections/policy-evaluator.ts";
 import { runProgram } from "../support/run-program.ts";
 import type { Recording } from "../support/recorder.ts";
@@ -44,7 +44,7 @@ function policiesOf(recording: Recording) {
 }
 
 describe.skipIf(isMissing(cyclonus))("cyclonus, given the rendered policies", () => {
-  const questions: [string, string, Question][] = [];
+  const questions: [string, string, Packet][] = [];
   let passing: Record<"egress" | "ingress" | "both", string[]>;
   let namespaces: { apps: string; monitoring: string };
 

@@ -1,13 +1,13 @@
 import type { PolicySpec } from "../../src/plan/connections/network-policies.ts";
 import type { Point, Policy } from "../plan/connections/policy-evaluator.ts";
-import { nothingWatches } from "../support/monitoring-settings.ts";
+import { monitoringOff } from "../support/monitoring-settings.ts";
 import type { Recording } from "../support/recorder.ts";
 import { runnableSections, type Sections } from "../support/stack-sections.ts";
 
 export const service = (more: object) => ({ image: "app", role: "web", scrape: false, ...more });
 export const base: Sections = {
   ...runnableSections("dev"),
-  monitoring: nothingWatches,
+  monitoring: monitoringOff,
   jobs: {},
   ui: {},
 };

@@ -3,7 +3,7 @@ import { dirname, join, relative } from "node:path";
 import { tmpdir } from "node:os";
 import { afterAll, describe, expect, it } from "vitest";
 import { root } from "../../src/system/paths.ts";
-import { nothingWatches } from "../support/monitoring-settings.ts";
+import { monitoringOff } from "../support/monitoring-settings.ts";
 import { runProgram } from "../support/run-program.ts";
 import type { Recording } from "../support/recorder.ts";
 import { runnableSections, type Sections } from "../support/stack-sections.ts";
@@ -30,7 +30,7 @@ const pods = (image: string, pod: object = {}) => ({
 });
 const deployment = (image: string) => object("apps/v1", "Deployment", "front", { spec: pods(image) });
 
-const base: Sections = { ...runnableSections("dev"), monitoring: nothingWatches, services: {}, jobs: {}, ui: {} };
+const base: Sections = { ...runnableSections("dev"), monitoring: monitoringOff, services: {}, jobs: {}, ui: {} };
 const existing: Sections = {
   ...base,
   controlPlane: { mode: "existing", context: "mine" },
@@ -288,7 +288,7 @@ it("kube-state-metrics of a shared stack reads the namespace of an entry", async
   const recording = await runProgram({
     ...existing,
     platform: "shared",
-    monitoring: { ...nothingWatches, prometheus: { enabled: true }, kubeStateMetrics: { enabled: true } },
+    monitoring: { ...monitoringOff, prometheus: { enabled: true }, kubeStateMetrics: { enabled: true } },
     manifests: { own: { files: [written("watched", deployment("x/y:1"))], namespace: "team" } },
   } as unknown as Sections);
   expect(metadataOf(recording, "kube-state-metrics-binding-added-team").namespace).toBe("team");

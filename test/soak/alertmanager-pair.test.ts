@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { ensureImages } from "../../src/local/local-images.ts";
-import { eventuallyTold, got, hookService, messagesOn } from "../support/webhook-receiver.ts";
+import { waitForNotifications, receivedRequests, webhookService, messagesOn } from "../support/webhook-receiver.ts";
 import { OwnStack, type Sections } from "../e2e/support/own-stack.ts";
 import { eventually, kubectl, pods } from "../e2e/support/quorum.ts";
 
@@ -13,7 +13,7 @@ const on = (service: string) => ["ServiceDown", service] as const;
 const settledMs = 90_000;
 
 const sections = (groupWaitSeconds: number): Sections => ({
-  services: { shop: app, cart: app, hook: hookService(port) },
+  services: { shop: app, cart: app, hook: webhookService(port) },
   monitoring: {
     prometheus: { enabled: true, replicas: 2, scrapeIntervalSeconds: 5, retentionDays: 1, cpuMillis: 50 },
     metricsServer: { enabled: false },
@@ -64,13 +64,13 @@ afterAll(() => stack.down());
 describe("two Alertmanager replicas with two Prometheus replicas", () => {
   it("form one cluster, to which both servers send alerts", async () => {
     await together();
-    await eventually("a heartbeat", 180, async () => ((await got(port)).length > 0 ? true : undefined));
+    await eventually("a heartbeat", 180, async () => ((await receivedRequests(port)).length > 0 ? true : undefined));
     for (const ordinal of [0, 1]) expect(await amtool(ordinal, "alert", "query")).toContain("Watchdog");
   });
 
   it("notify once, even if one of each is killed while the alert fires", async () => {
     await scale("shop", 0);
-    await eventuallyTold(port, on("shop"), 1, 180);
+    await waitForNotifications(port, on("shop"), 1, 180);
     await kill("alertmanager-0", "prometheus-0");
     await bothReady("alertmanager");
     await bothReady("prometheus-server");
@@ -85,7 +85,7 @@ describe("two Alertmanager replicas with two Prometheus replicas", () => {
     await sleep(40_000);
     expect(await statuses("cart")).toEqual([]);
     await kill("alertmanager-1", "prometheus-1");
-    await eventuallyTold(port, on("cart"), 1, 120);
+    await waitForNotifications(port, on("cart"), 1, 120);
     await bothReady("alertmanager");
     await bothReady("prometheus-server");
     await sleep(settledMs);
@@ -104,7 +104,7 @@ describe("two Alertmanager replicas with two Prometheus replicas", () => {
       expect(await amtool(ordinal, "config", "show")).toContain("group_wait: 3s");
       expect(await amtool(ordinal, "silence", "query", "--output=json")).toContain("a story");
     }
-    for (const service of ["shop", "cart"]) await eventuallyTold(port, on(service), 2, 180);
+    for (const service of ["shop", "cart"]) await waitForNotifications(port, on(service), 2, 180);
     await sleep(settledMs);
     for (const service of ["shop", "cart"]) expect(await statuses(service)).toEqual(["firing", "resolved"]);
     const { stdout } = await stack.preview(sections(3));

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { ensureImages } from "../../src/local/local-images.ts";
-import { eventuallyTold, got, hookService, messagesOn } from "../support/webhook-receiver.ts";
+import { waitForNotifications, receivedRequests, webhookService, messagesOn } from "../support/webhook-receiver.ts";
 import { OwnStack, type Sections } from "../e2e/support/own-stack.ts";
 import { eventually, kubectl, only } from "../e2e/support/quorum.ts";
 import { Traffic } from "./support/traffic.ts";
@@ -21,7 +21,7 @@ const sections = (failPercent: number): Sections => ({
   services: {
     shop: app,
     till: { ...app, expose: { port: failingPort }, env: { FAIL_PERCENT: String(failPercent) } },
-    hook: hookService(port),
+    hook: webhookService(port),
   },
   monitoring: {
     prometheus: { enabled: true, scrapeIntervalSeconds: 5, retentionDays: 1, cpuMillis: 50 },
@@ -41,7 +41,7 @@ const traffic = new Traffic(`http://localhost:${failingPort}/api/job/run/wakeUp`
 
 const scale = (replicas: number) =>
   kubectl(["scale", "deployment/shop", "--namespace", stack.apps, `--replicas=${replicas}`]);
-const heartbeats = async () => (await got(port)).filter(({ path }) => path === "/heartbeat");
+const heartbeats = async () => (await receivedRequests(port)).filter(({ path }) => path === "/heartbeat");
 
 beforeAll(async () => {
   await ensureImages(["node", "prometheus", "alertmanager"], console.log);
@@ -71,7 +71,7 @@ describe("an alert", () => {
   }, 260_000);
 
   test("for a service without pods reaches its receiver once, and so does its resolution", async () => {
-    const [message] = await eventuallyTold(port, down, 1, 180);
+    const [message] = await waitForNotifications(port, down, 1, 180);
     expect(message).toMatchObject({ status: "firing", receiver: "hook" });
     expect(message?.alerts).toHaveLength(1);
     expect(message?.alerts[0]).toMatchObject({
@@ -83,17 +83,17 @@ describe("an alert", () => {
     expect(await messagesOn(port, ...down)).toHaveLength(1);
 
     await scale(1);
-    const told = await eventuallyTold(port, down, 2, 120);
+    const told = await waitForNotifications(port, down, 2, 120);
     await sleep(10_000);
     expect(await messagesOn(port, ...down)).toHaveLength(2);
     expect(told.map(({ status }) => status)).toEqual(["firing", "resolved"]);
-    const posts = (await got(port)).filter(({ path }) => path === "/alerts");
+    const posts = (await receivedRequests(port)).filter(({ path }) => path === "/alerts");
     expect(new Set(posts.map(({ authorization }) => authorization))).toEqual(new Set([`Bearer ${token}`]));
     expect(posts.filter(({ body }) => body.commonLabels["alertname"] === "Watchdog")).toEqual([]);
   }, 400_000);
 
   test("for an app that returns errors is sent to its receiver once, and resolved once after the fix", async () => {
-    const [message] = await eventuallyTold(port, errors, 1, 180);
+    const [message] = await waitForNotifications(port, errors, 1, 180);
     expect(traffic.statuses).toEqual(new Set([500]));
     expect(message).toMatchObject({ status: "firing", receiver: "hook" });
     expect(message?.alerts).toHaveLength(1);
@@ -113,7 +113,7 @@ describe("an alert", () => {
     await stack.up(sections(0));
     // The alert resolves only once at most one in seven requests of the last five minutes has failed.
     traffic.start({ everyMilliseconds: 10 });
-    const told = await eventuallyTold(port, errors, 2, 180);
+    const told = await waitForNotifications(port, errors, 2, 180);
     expect(traffic.statuses).toContain(200);
     await sleep(thriceSeconds * 1000);
     expect(await messagesOn(port, ...errors)).toHaveLength(2);

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { behindBalancer } from "../e2e/support/host-loss.ts";
-import { makeObjects, missingObjects } from "./support/many-objects.ts";
+import { createConfigMaps, missingObjects } from "./support/many-objects.ts";
 import { OwnHosts } from "../e2e/support/own-hosts.ts";
 
 const pki = "/etc/kubernetes/pki";
@@ -50,7 +50,7 @@ describe.each([
   beforeAll(async () => {
     own = await OwnHosts.make(options, console.log);
     await own.up();
-    await makeObjects(own, "keep", objects);
+    await createConfigMaps(own, "keep", objects);
   });
   afterAll(async () => own.remove());
 

@@ -6,7 +6,7 @@ import { makeIdentity } from "../../components/programs/etcd-care/age.mjs";
 import { runProcess } from "../../src/system/process.ts";
 import { binaryPath } from "../../src/local/toolchain/programs.ts";
 import { emptyData } from "./support/broken-etcd.ts";
-import { makeObjects, missingObjects } from "./support/many-objects.ts";
+import { createConfigMaps, missingObjects } from "./support/many-objects.ts";
 import type { OwnHosts } from "../e2e/support/own-hosts.ts";
 import { succeed } from "../e2e/support/quorum.ts";
 import { currentVersion, givePrevious, hostsOfPrevious, ofRelease, previousVersion } from "./support/release-hosts.ts";
@@ -53,7 +53,7 @@ beforeAll(async () => {
   );
   await firstReleaseDoes("up", "--engine", "direct");
   cpSync(join(checkout, ".quorum", "old.kubeconfig"), own.kubeconfig);
-  await makeObjects(own, "keep", objects);
+  await createConfigMaps(own, "keep", objects);
   await own.kubectl(["create", "secret", "generic", "opened", "--namespace", "keep", "--from-literal=word=kept"]);
   await firstReleaseDoes("backup", "run", "etcd");
   // The host's directory as this machine sees it; the host will lose it.

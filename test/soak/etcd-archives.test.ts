@@ -8,7 +8,7 @@ import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { makeIdentity } from "../../components/programs/etcd-care/age.mjs";
 import { secretVariable } from "../../src/engine/stack-file/read-stack.ts";
 import { binaryPath, ensurePart } from "../../src/local/toolchain/programs.ts";
-import { makeObjects, missingObjects } from "./support/many-objects.ts";
+import { createConfigMaps, missingObjects } from "./support/many-objects.ts";
 import { OwnHosts } from "../e2e/support/own-hosts.ts";
 import { eventually, quorum, succeed } from "../e2e/support/quorum.ts";
 
@@ -149,7 +149,7 @@ describe("etcd archives in an object store", () => {
   test("restore the cluster on an empty machine, with its CAs and its encrypted Secrets", async () => {
     const authority = () => own.ssh("archives-1", "sha256sum < /etc/kubernetes/pki/ca.crt");
     const [before, objects] = [await authority(), 50];
-    await makeObjects(own, "keep", objects);
+    await createConfigMaps(own, "keep", objects);
     const secret = ["secret", "opened", "--namespace", "keep"];
     await own.kubectl(["create", "secret", "generic", ...secret.slice(1), "--from-literal=word=kept"]);
     await succeed(["backup", "run", "etcd", ...stack()]);

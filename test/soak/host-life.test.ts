@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { imageCatalog } from "../../src/config/catalog.ts";
 import { imageReference } from "../../src/plan/images/index.ts";
 import { behindBalancer, virtualAddress } from "../e2e/support/host-loss.ts";
-import { killedWhen } from "../e2e/support/kill-command.ts";
+import { killAtOutput } from "../e2e/support/kill-command.ts";
 import { OwnHosts } from "../e2e/support/own-hosts.ts";
 import { eventually, refusal, succeed } from "../e2e/support/quorum.ts";
 import { type ResticServer, startResticServer } from "../e2e/support/restic-server.ts";
@@ -82,7 +82,7 @@ describe("a cluster that starts on two hosts without a load balancer", () => {
     own.change({ controlPlane });
     expect(refusal(await own.tryUp())).toContain("or run `npm run control-plane -- endpoint`");
     await underWrites(own, "endpoint", async () => {
-      await killedWhen(["control-plane", "endpoint", ...own.flags()], /^\d+\/\d+ life-2: changes its kubeconfigs/m);
+      await killAtOutput(["control-plane", "endpoint", ...own.flags()], /^\d+\/\d+ life-2: changes its kubeconfigs/m);
       await own.operate("endpoint");
     });
     expect(await identityOf(own, `kube-apiserver-${one}`, "kube-system")).toBe(before);

@@ -3,7 +3,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } fr
 import {
   behindBalancer,
   failoverMillis,
-  faultsOf,
+  writeProblems,
   holdersOf,
   loseHost,
   observedEffect,
@@ -64,7 +64,7 @@ describe("three hosts under constant writes through their virtual IP address", (
     const gap = writer.longestGap();
     say(`grown from one to three: ${Math.round(gap.millis)} ms without a write at the most`);
     expect(gap.millis).toBeLessThan(failoverMillis);
-    expect(await faultsOf(writer)).toEqual([]);
+    expect(await writeProblems(writer)).toEqual([]);
     const again = await own.up();
     expect(again.stdout).toMatch(/^nothing to change: \d+ objects, \d+ host steps$/m);
   });
@@ -90,7 +90,7 @@ describe("three hosts under constant writes through their virtual IP address", (
       expect(await holdersOf(own)).toEqual([names()[0]]);
       await writer.progress(100, 60);
       expect(writer.longestGap(writer.now() - 30_000).millis).toBeLessThan(failoverMillis);
-      expect(await faultsOf(writer)).toEqual([]);
+      expect(await writeProblems(writer)).toEqual([]);
     },
   );
 
@@ -113,7 +113,7 @@ describe("three hosts under constant writes through their virtual IP address", (
     const gap = writer.longestGap();
     say(`a host replaced: ${Math.round(gap.millis)} ms without a write at the most`);
     expect(gap.millis).toBeLessThan(failoverMillis);
-    expect(await faultsOf(writer)).toEqual([]);
+    expect(await writeProblems(writer)).toEqual([]);
   });
 
   test("every certificate is renewed, one host at a time", async () => {
@@ -126,7 +126,7 @@ describe("three hosts under constant writes through their virtual IP address", (
     const gap = writer.longestGap();
     say(`certificates renewed: ${Math.round(gap.millis)} ms without a write at the most`);
     expect(gap.millis).toBeLessThan(failoverMillis);
-    expect(await faultsOf(writer)).toEqual([]);
+    expect(await writeProblems(writer)).toEqual([]);
     const after = await Promise.all(names().map(certificate));
     for (const [index, serial] of after.entries()) expect(serial).not.toBe(before[index]);
     await healthy(3);
@@ -144,6 +144,6 @@ describe("three hosts under constant writes through their virtual IP address", (
     await Promise.all(others.map(async (name) => own.start(name)));
     await healthy(3);
     await writer.progress(100, 120);
-    expect(await faultsOf(writer)).toEqual([]);
+    expect(await writeProblems(writer)).toEqual([]);
   });
 });

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { breakLog } from "./support/broken-etcd.ts";
-import { makeObjects, missingObjects } from "./support/many-objects.ts";
+import { createConfigMaps, missingObjects } from "./support/many-objects.ts";
 import { OwnHosts } from "../e2e/support/own-hosts.ts";
 
 /**
@@ -21,7 +21,7 @@ beforeAll(async () => {
     console.log,
   );
   await own.up();
-  await makeObjects(own, "keep", objects);
+  await createConfigMaps(own, "keep", objects);
   for (const host of [a, b, c]) {
     await own.ssh(host, `rm "$(command -v etcdctl)" "$(command -v etcdutl)"`);
     expect((await own.trySsh(host, "command -v etcdctl || command -v etcdutl")).code).not.toBe(0);

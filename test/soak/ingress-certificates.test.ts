@@ -116,7 +116,7 @@ function ask(name: string, path = "/etc/hostname"): Promise<Served> {
 
 const issued = (name: string) =>
   eventually(`a certificate for ${name}`, 180, () => ask(name)).catch((error: unknown) => {
-    throw new Error(certifier?.said(), { cause: error });
+    throw new Error(certifier?.output(), { cause: error });
   });
 
 test("HTTP-01 challenges yield one certificate for both names of a service, and a separate one for another service", async () => {

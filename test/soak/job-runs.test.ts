@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { ensureImages } from "../../src/local/local-images.ts";
 import { OwnStack, type Sections } from "../e2e/support/own-stack.ts";
-import { type Ended, kubectl, list, quorum } from "../e2e/support/quorum.ts";
+import { type CommandResult, kubectl, list, quorum } from "../e2e/support/quorum.ts";
 
 const stack = new OwnStack("jobs");
 /** Far in the future, so that only the test starts runs. */
@@ -20,7 +20,7 @@ function sections(more: Record<string, unknown> = {}): Sections {
 }
 
 /** `npm run job`, which has no engine. */
-async function job(...words: string[]): Promise<Ended> {
+async function job(...words: string[]): Promise<CommandResult> {
   return quorum(["job", ...words, ...stack.flags(sections()).slice(0, 4)]);
 }
 

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { behindBalancer, faultsOf, holdersOf } from "../e2e/support/host-loss.ts";
-import { killedWhen } from "../e2e/support/kill-command.ts";
+import { behindBalancer, writeProblems, holdersOf } from "../e2e/support/host-loss.ts";
+import { killAtOutput } from "../e2e/support/kill-command.ts";
 import { OwnHosts } from "../e2e/support/own-hosts.ts";
 import { eventually } from "../e2e/support/quorum.ts";
 
@@ -35,7 +35,7 @@ describe("one host", () => {
   test.each(["prepare", "network", "init", "kubeconfig", "node", "encrypt"])(
     "up is killed by SIGKILL in its step %s",
     async (step) => {
-      await killedWhen(["up", ...own.flags()], new RegExp(`step control-plane-(${host}-)?${step} on`));
+      await killAtOutput(["up", ...own.flags()], new RegExp(`step control-plane-(${host}-)?${step} on`));
     },
   );
 
@@ -59,7 +59,7 @@ describe("one host", () => {
     const whole = await state(own, host);
     const serial = () => own.ssh(host, "openssl x509 -noout -serial -in /etc/kubernetes/pki/apiserver.crt");
     const before = await serial();
-    await killedWhen(["control-plane", "renew", ...own.flags()], new RegExp(`\\d/\\d ${host}: ${step}`), moment);
+    await killAtOutput(["control-plane", "renew", ...own.flags()], new RegExp(`\\d/\\d ${host}: ${step}`), moment);
     await own.operate("renew");
     await own.up();
     expect(await state(own, host)).toBe(whole);
@@ -93,7 +93,7 @@ describe("three hosts", () => {
       [new RegExp(`step control-plane-${victim}-node on`), 100],
     ] as const) {
       const began = performance.now();
-      await killedWhen(["control-plane", "replace", victim, ...own.flags()], when, moment);
+      await killAtOutput(["control-plane", "replace", victim, ...own.flags()], when, moment);
       say(`killed at ${String(when)} after ${Math.round((performance.now() - began) / 1000)} s`);
     }
     await own.operate("replace", victim);
@@ -104,6 +104,6 @@ describe("three hosts", () => {
     expect([await state(own, first), await state(own, victim), await nodes(own)]).toEqual(whole);
     expect(await holdersOf(own)).toHaveLength(1);
     await writer.progress(50, 60);
-    expect(await faultsOf(writer)).toEqual([]);
+    expect(await writeProblems(writer)).toEqual([]);
   });
 });

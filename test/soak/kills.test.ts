@@ -1,6 +1,6 @@
 import { afterAll, describe, expect, test } from "vitest";
-import { killedWhen } from "../e2e/support/kill-command.ts";
-import { appUrl, decidedOf, editedDev, pods, setPath, succeed } from "../e2e/support/quorum.ts";
+import { killAtOutput } from "../e2e/support/kill-command.ts";
+import { appUrl, managedState, editedDev, pods, setPath, succeed } from "../e2e/support/quorum.ts";
 
 const kills = 20;
 /** An `up` that finishes before it is killed proves nothing, and is not counted. */
@@ -30,18 +30,18 @@ afterAll(async () => void (await succeed(["up"])));
 describe("up killed at random moments", () => {
   test(`${kills} times by SIGKILL: the next up converges to the same objects, and leaves no orphans`, async () => {
     await succeed(["up"]);
-    const clean = await decidedOf("dev");
+    const clean = await managedState("dev");
     expect(Object.keys(clean).length).toBeGreaterThan(100);
     // The kill can come at any moment of a whole `up`.
     const { seconds } = await succeed(["up", "--config-file", withTwoMore(0)]);
     await succeed(["up"]);
-    expect(await decidedOf("dev")).toEqual(clean);
+    expect(await managedState("dev")).toEqual(clean);
     let killed = 0;
     for (let round = 1; killed < kills; round++) {
       expect(round, `${killed} of ${kills} kills`).toBeLessThanOrEqual(mostRounds);
       const edited = withTwoMore(round);
       const moment = Math.round(Math.random() * seconds * 1000);
-      const wasKilled = await killedWhen(["up", "--config-file", edited], /^/, moment);
+      const wasKilled = await killAtOutput(["up", "--config-file", edited], /^/, moment);
       console.log(`round ${round}: ${wasKilled ? "killed" : "had ended"} after ${moment} ms`);
       if (!wasKilled) continue;
       killed++;
@@ -52,7 +52,7 @@ describe("up killed at random moments", () => {
         );
       }
       await succeed(["up"]);
-      expect(await decidedOf("dev")).toEqual(clean);
+      expect(await managedState("dev")).toEqual(clean);
       expect((await fetch(`${appUrl}/health`)).status).toBe(200);
     }
   }, 3_600_000);

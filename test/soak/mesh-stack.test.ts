@@ -7,7 +7,7 @@ import { runProcess } from "../../src/system/process.ts";
 import { commandsOf } from "../docs/commands.ts";
 import { connectionMatrix } from "../e2e/support/connection-matrix.ts";
 import { times } from "./support/pay-chain.ts";
-import { succeed, type Ended } from "../e2e/support/quorum.ts";
+import { succeed, type CommandResult } from "../e2e/support/quorum.ts";
 import { root, stateDir } from "../../src/system/paths.ts";
 
 type Map = Readonly<Record<string, unknown>>;
@@ -69,7 +69,7 @@ async function fromSvca(method: string, url: string, headers: Readonly<Record<st
 }
 
 describe("the mesh sample stack", () => {
-  let started: Ended;
+  let started: CommandResult;
   beforeAll(async () => void (started = await succeed(["start", ...stack])));
   afterAll(async () => {
     await succeed(["local", "remove", ...stack]);

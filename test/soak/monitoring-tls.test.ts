@@ -7,7 +7,7 @@ import { ensureImages } from "../../src/local/local-images.ts";
 import { binaryPath } from "../../src/local/toolchain/programs.ts";
 import { gatewayOf } from "../../src/local/hosts.ts";
 import { Browser } from "./support/browser.ts";
-import { got, hookService } from "../support/webhook-receiver.ts";
+import { receivedRequests, webhookService } from "../support/webhook-receiver.ts";
 import { type IdentityProvider, signInAt, startProvider } from "./support/identity-provider.ts";
 import { OwnStack, type Sections } from "../e2e/support/own-stack.ts";
 import { eventually, kubeconfig, kubectl, only, pods } from "../e2e/support/quorum.ts";
@@ -41,7 +41,7 @@ const sections = (): Sections => ({
       expose: { port: shopPort },
       resources: { cpuMillis: 20, memoryMiB: 96 },
     },
-    hook: hookService(hookPort),
+    hook: webhookService(hookPort),
   },
   monitoring: {
     tls: { issuer },
@@ -247,7 +247,7 @@ describe("monitoring with certificates", () => {
 
   test("sends alert notifications", async () => {
     const beats = await eventually("a heartbeat", 240, async () => {
-      const all = (await got(hookPort)).filter(({ path }) => path === "/heartbeat");
+      const all = (await receivedRequests(hookPort)).filter(({ path }) => path === "/heartbeat");
       return all.length > 0 ? all : undefined;
     });
     expect(beats[0]?.body.alerts.map(({ labels }) => labels["alertname"])).toEqual(["Watchdog"]);

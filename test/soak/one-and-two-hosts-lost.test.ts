@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { faultsOf, observedEffect, plannedEffect } from "../e2e/support/host-loss.ts";
+import { writeProblems, observedEffect, plannedEffect } from "../e2e/support/host-loss.ts";
 import { type OwnHosts, withOwnHosts } from "../e2e/support/own-hosts.ts";
 import { eventually } from "../e2e/support/quorum.ts";
 
@@ -23,7 +23,7 @@ async function loseAndCompare(own: OwnHosts, victim: string): Promise<void> {
   });
   expect(seen).toEqual({ reads: "all", writes: true, scheduling: true });
   // The disk survived the power cut: every write acknowledged before it is kept.
-  expect(await faultsOf(writer)).toEqual([]);
+  expect(await writeProblems(writer)).toEqual([]);
 }
 
 describe("small layouts behave as the plan's failure table predicts", () => {

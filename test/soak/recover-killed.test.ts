@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { breakLog, saveSnapshot, stateOf } from "./support/broken-etcd.ts";
-import { killedWhen } from "../e2e/support/kill-command.ts";
-import { makeObjects, missingObjects } from "./support/many-objects.ts";
+import { killAtOutput } from "../e2e/support/kill-command.ts";
+import { createConfigMaps, missingObjects } from "./support/many-objects.ts";
 import { OwnHosts } from "../e2e/support/own-hosts.ts";
 
 /** One host whose recovery is interrupted at each of its steps. */
@@ -18,7 +18,7 @@ beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), "quorum-recover-test-"));
   own = await OwnHosts.make({ name: "f-killed", hosts: { [host]: "10.210.0.65" } }, console.log);
   await own.up();
-  await makeObjects(own, "keep", objects);
+  await createConfigMaps(own, "keep", objects);
   snapshot = await saveSnapshot(own, host, folder, "keep.db");
 });
 
@@ -40,7 +40,7 @@ describe("recover killed by SIGKILL", () => {
   test.each(steps)("as it %s: rerun, it reaches the same state", async (step) => {
     const whole = await stateOf(own, host);
     await own.ssh(host, breakLog);
-    await killedWhen(
+    await killAtOutput(
       ["control-plane", "recover", "--from", snapshot, ...own.flags()],
       new RegExp(`\\d/\\d ${host}: ${step}`),
     );

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { breakLog, emptyData, saveSnapshot } from "./support/broken-etcd.ts";
-import { makeObjects, missingObjects } from "./support/many-objects.ts";
+import { createConfigMaps, missingObjects } from "./support/many-objects.ts";
 import { OwnHosts } from "../e2e/support/own-hosts.ts";
 
 /** One host that loses its data in every way. Each test starts with the state that the previous one left. */
@@ -25,7 +25,7 @@ beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), "quorum-recover-test-"));
   own = await OwnHosts.make({ name: "f-one", hosts: { [host]: "10.210.0.64" } }, console.log);
   await own.up();
-  await makeObjects(own, "keep", objects);
+  await createConfigMaps(own, "keep", objects);
   snapshot = await saveSnapshot(own, host, folder, "keep.db");
 });
 

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { breakLog, saveSnapshot } from "./support/broken-etcd.ts";
-import { makeObjects, missingObjects } from "./support/many-objects.ts";
+import { createConfigMaps, missingObjects } from "./support/many-objects.ts";
 import { OwnHosts } from "../e2e/support/own-hosts.ts";
 import { eventually } from "../e2e/support/quorum.ts";
 
@@ -55,7 +55,7 @@ describe.each([
 ] as const)("two of three hosts permanently lost, %i objects", (count, from) => {
   test(`are restored from the ${from}: every object exists, and no watcher sees a revision go backwards`, async () => {
     const namespace = `objects-${count}`;
-    await makeObjects(own, namespace, count);
+    await createConfigMaps(own, namespace, count);
     // The writer's own object is in the snapshot, so that its watch and its writes continue with the restored data.
     const writer = await own.write({ namespace: `writer-${count}` });
     await writer.progress(50, 60);

@@ -5,7 +5,7 @@ import { binaryPath } from "../../src/local/toolchain/programs.ts";
 import { faults, type Fault } from "../docs/runbooks/faults.ts";
 import { bounds, namespace, namespaces } from "../docs/runbooks/objects.ts";
 import { readPage, rowFor } from "../docs/runbooks/pages.ts";
-import { eventually, kubeconfig, kubectl, tryKubectl, type Ended } from "../e2e/support/quorum.ts";
+import { eventually, kubeconfig, kubectl, tryKubectl, type CommandResult } from "../e2e/support/quorum.ts";
 
 const path = [dirname(binaryPath("kubernetes", "kubectl")), process.env["PATH"]].join(delimiter);
 const firstPod = "$(kubectl get pods -n $NAMESPACE -l app=$APP -o jsonpath='{.items[0].metadata.name}')";
@@ -17,7 +17,7 @@ function variablesOf(fault: Fault, fixed: boolean): Record<string, string> {
 }
 
 /** Runs a block of a page as a reader would, in a shell where its variables are set. */
-async function run(block: string, fault: Fault, fixed = false): Promise<Ended & { said: string }> {
+async function run(block: string, fault: Fault, fixed = false): Promise<CommandResult & { said: string }> {
   const used = Object.entries(variablesOf(fault, fixed))
     // NAMESPACE and APP come first: others are looked up with them.
     .filter(([name]) => ["NAMESPACE", "APP"].includes(name) || block.includes(`$${name}`))

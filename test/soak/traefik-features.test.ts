@@ -6,7 +6,7 @@ import { beforeAll, describe, expect, it, vi } from "vitest";
 import { appProtocolOf } from "../../src/plan/services/protocol.ts";
 import type { IngressesArgs } from "../../components/workload/ingresses.ts";
 import { serviceArgs } from "../../components/workload/service.ts";
-import { ask, listen, namespace, startTraefik, told } from "./support/real-traefik.ts";
+import { ask, listen, namespace, startTraefik, fetchText } from "./support/real-traefik.ts";
 import { hangMillis } from "../support/hang-timeout.ts";
 import { ensurePart } from "../../src/local/toolchain/programs.ts";
 
@@ -107,7 +107,7 @@ describe("common ingress features, through Traefik", () => {
       ports: { grpc: (made.spec as { ports: object[] }).ports },
       others: { ingresses: [challenge] },
     }));
-    await vi.waitFor(async () => expect(await told(port, "example.com", "/")).toContain("shop"), {
+    await vi.waitFor(async () => expect(await fetchText(port, "example.com", "/")).toContain("shop"), {
       timeout: hangMillis,
       interval: 200,
     });
@@ -121,7 +121,7 @@ describe("common ingress features, through Traefik", () => {
     ["a.b.example.org", "404"],
     ["example.org", "404"],
   ])("%s is %s", async (host, name) => {
-    expect((await told(port, host, "/")).split(" ")[0]).toBe(name);
+    expect((await fetchText(port, host, "/")).split(" ")[0]).toBe(name);
   });
 
   it("pins a client with a session cookie to one pod, and balances the others", async () => {
@@ -163,7 +163,7 @@ describe("common ingress features, through Traefik", () => {
   });
 
   it("routes ACME challenges to cert-manager's solver, without TLS", async () => {
-    expect(await told(port, "secure.example.com", "/.well-known/acme-challenge/t0ken")).toContain("solver GET");
+    expect(await fetchText(port, "secure.example.com", "/.well-known/acme-challenge/t0ken")).toContain("solver GET");
   });
 
   it("times out a silent service after the annotated duration", async () => {
@@ -187,7 +187,7 @@ describe("common ingress features, through Traefik", () => {
   });
 
   it.concurrent("waits more than a minute for a response", async () => {
-    expect(await told(port, "slow.example.com", `/?seconds=${longSeconds}`)).toContain("slow GET");
+    expect(await fetchText(port, "slow.example.com", `/?seconds=${longSeconds}`)).toContain("slow GET");
   });
 
   it.concurrent("accepts an upload that takes more than a minute", async () => {

@@ -1,6 +1,6 @@
 import { createServer } from "node:http";
 import { beforeAll, describe, expect, it, vi } from "vitest";
-import { listen, startTraefik, told } from "./support/real-traefik.ts";
+import { listen, startTraefik, fetchText } from "./support/real-traefik.ts";
 import { hangMillis } from "../support/hang-timeout.ts";
 import { ensurePart } from "../../src/local/toolchain/programs.ts";
 
@@ -32,7 +32,7 @@ describe("requests through Traefik, to services whose paths overlap", () => {
     );
     const pods = await Promise.all(Object.keys(paths).map(async (name) => [name, [await serviceCalled(name)]]));
     ({ httpPort: port } = await startTraefik({ services, pods: Object.fromEntries(pods) }));
-    await vi.waitFor(async () => expect(await told(port, host, "/")).toBe("all /"), {
+    await vi.waitFor(async () => expect(await fetchText(port, host, "/")).toBe("all /"), {
       timeout: hangMillis,
       interval: 200,
     });
@@ -51,6 +51,6 @@ describe("requests through Traefik, to services whose paths overlap", () => {
     ["/api/v1x2/b", "api /v1x2/b"],
     ["/api/v1.2/a/b", "below /api/v1.2/a/b"],
   ])("%s reaches %s", async (path, answer) => {
-    expect(await told(port, host, path)).toBe(answer);
+    expect(await fetchText(port, host, path)).toBe(answer);
   });
 });

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { killedWhen } from "../e2e/support/kill-command.ts";
+import { killAtOutput } from "../e2e/support/kill-command.ts";
 import type { OwnHosts } from "../e2e/support/own-hosts.ts";
 import { currentVersion, hostsOfPrevious, ofRelease, previousVersion } from "./support/release-hosts.ts";
 
@@ -40,7 +40,7 @@ describe("one host", () => {
     "waits until up-8 is Ready",
     "records that the cluster runs",
   ])("killed by SIGKILL as it %s, and finally rerun: the same state, and nothing is lost", async (step) => {
-    await killedWhen(
+    await killAtOutput(
       ["control-plane", "upgrade", currentVersion, ...own.flags()],
       new RegExp(`\\d/\\d ${host}: ${step}`),
       2000,

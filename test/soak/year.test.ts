@@ -7,7 +7,7 @@ import { makeIdentity } from "../../components/programs/etcd-care/age.mjs";
 import { etcdContainer } from "./support/broken-etcd.ts";
 import { maintainEtcd } from "../e2e/support/etcd-jobs.ts";
 import { type FiredAlert, Watcher } from "./support/fired-alerts.ts";
-import { behindBalancer, failoverMillis, faultsOf, observedEffect } from "../e2e/support/host-loss.ts";
+import { behindBalancer, failoverMillis, writeProblems, observedEffect } from "../e2e/support/host-loss.ts";
 import { firewallOf } from "./support/host-firewall.ts";
 import type { OwnHosts } from "../e2e/support/own-hosts.ts";
 import { eventually, succeed } from "../e2e/support/quorum.ts";
@@ -227,7 +227,7 @@ describe("a year of a three-host control plane behind a firewall", () => {
   test("two hosts are lost at once: an archive restores everything that it contains", async () => {
     const flags = ["--stack", own.name, "--config-file", own.stackFile()];
     const later = await own.write({ namespace: "later", pauseMillis: 200 });
-    expect(await faultsOf(writer)).toEqual([]);
+    expect(await writeProblems(writer)).toEqual([]);
     await succeed(["backup", "run", "etcd", ...flags]);
     const { stdout } = await succeed(["backup", "fetch", "etcd", "--to", folder, ...flags]);
     const key = join(folder, "key");

@@ -8,7 +8,7 @@ import type { Point } from "../plan/connections/policy-evaluator.ts";
 export const cyclonus = binaryPath("cyclonus", "cyclonus");
 
 /** A packet for cyclonus to evaluate. */
-export interface Question {
+export interface Packet {
   readonly from: Point;
   readonly to: Point;
   readonly port: number;
@@ -22,7 +22,7 @@ export interface Verdict {
 }
 
 /** Evaluates all packets in one cyclonus run. It reads the policies from files, and needs no cluster. */
-export function analyse(policies: readonly object[], questions: readonly Question[]): Verdict[] {
+export function analyse(policies: readonly object[], questions: readonly Packet[]): Verdict[] {
   const folder = mkdtempSync(join(tmpdir(), "quorum-cyclonus-"));
   try {
     const policyPath = join(folder, "policies");
@@ -46,7 +46,7 @@ export function analyse(policies: readonly object[], questions: readonly Questio
   }
 }
 
-function trafficOf({ from, to, port, protocol }: Question) {
+function trafficOf({ from, to, port, protocol }: Packet) {
   return { Source: peerOf(from), Destination: peerOf(to), ResolvedPort: port, Protocol: protocol };
 }
 

@@ -11,7 +11,7 @@ export function everyPart<One>(one: One): PartSettings<One> {
 }
 
 /** Each component's defaults in a stack with its own cluster, as far as the table has them. */
-export function usualSettings(): Record<string, object> {
+export function defaultPartSettings(): Record<string, object> {
   const present = { owned: true, ownControlPlane: true, watched: true, taken: true, grafana: true, builds: true };
   const around = { ...present, lacksMetrics: false, notifies: false };
   return Object.fromEntries(
@@ -29,9 +29,9 @@ export const noMonitoring = {
 };
 
 /** A stack file section with every component in the table, and the overrides in `more`. */
-export function everythingWatches(more: Readonly<Record<string, object>> = {}): Record<string, object> {
+export function withAllMonitoring(more: Readonly<Record<string, object>> = {}): Record<string, object> {
   return { ...more, ...Object.fromEntries(direct.map((name) => [name, { enabled: true, ...more[name] }])) };
 }
 
 /** A stack file section without any component. */
-export const nothingWatches = { ...everyPart({ enabled: false }), collector: { agent: { enabled: false } } };
+export const monitoringOff = { ...everyPart({ enabled: false }), collector: { agent: { enabled: false } } };

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse } from "yaml";
-import { everythingWatches } from "./monitoring-settings.ts";
+import { withAllMonitoring } from "./monitoring-settings.ts";
 import { root } from "../../src/system/paths.ts";
 
 export type Sections = Record<string, Record<string, unknown>>;
@@ -27,7 +27,7 @@ export function stackSections(stack: keyof typeof files): Sections {
   const entries = Object.entries(JSON.parse(rendered) as Sections);
   const sections = Object.fromEntries(entries.map(([key, value]) => [key.replace(/^quorum:/, ""), value]));
   if (stack !== "everything") return sections;
-  return { ...sections, monitoring: everythingWatches(sections["monitoring"] as Record<string, object>) };
+  return { ...sections, monitoring: withAllMonitoring(sections["monitoring"] as Record<string, object>) };
 }
 
 /** The same with what a user would set: secrets, an SSH key, and the digest of a pushed image. */

@@ -1,7 +1,7 @@
 import { eventually } from "../e2e/support/quorum.ts";
 
 /** The requests that a hook received, in order. */
-export interface Got {
+export interface ReceivedRequest {
   /** Milliseconds since 1970. */
   readonly at: number;
   readonly path: string;
@@ -37,7 +37,7 @@ createServer((request, response) => {
 `;
 
 /** A service that stores all POST requests, and returns them at `/got`. */
-export function hookService(port: number) {
+export function webhookService(port: number) {
   return {
     image: "node",
     role: "hook",
@@ -52,20 +52,20 @@ export function hookService(port: number) {
   };
 }
 
-export async function got(port: number): Promise<Got[]> {
-  return (await (await fetch(`http://localhost:${port}/got`)).json()) as Got[];
+export async function receivedRequests(port: number): Promise<ReceivedRequest[]> {
+  return (await (await fetch(`http://localhost:${port}/got`)).json()) as ReceivedRequest[];
 }
 
 /** The notifications that a hook received about an alert of a service. */
 export async function messagesOn(port: number, alertname: string, service: string): Promise<Message[]> {
-  return (await got(port))
+  return (await receivedRequests(port))
     .filter(({ path }) => path === "/alerts")
     .map(({ body }) => body)
     .filter(({ commonLabels }) => commonLabels["alertname"] === alertname && commonLabels["service"] === service);
 }
 
 /** Waits until this many notifications have arrived. */
-export async function eventuallyTold(
+export async function waitForNotifications(
   port: number,
   [alertname, service]: readonly [string, string],
   count: number,

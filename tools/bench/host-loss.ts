@@ -1,4 +1,4 @@
-import { behindBalancer, faultsOf, holdersOf, loseHost } from "../../test/e2e/support/host-loss.ts";
+import { behindBalancer, writeProblems, holdersOf, loseHost } from "../../test/e2e/support/host-loss.ts";
 import { type OwnHosts, withOwnHosts } from "../../test/e2e/support/own-hosts.ts";
 import { eventually } from "../../test/e2e/support/quorum.ts";
 import { row } from "./control-plane.ts";
@@ -51,7 +51,7 @@ async function loss(own: OwnHosts, victim: string, round: number): Promise<Loss>
   const writer = await own.write({ namespace: `loss-${round}`, pauseMillis: 5 });
   await writer.progress(100, 120);
   const seconds = (await loseHost(own, writer, victim)) / 1000;
-  return { seconds, heldAddress, faults: await faultsOf(writer), acknowledged: writer.acknowledged.length };
+  return { seconds, heldAddress, faults: await writeProblems(writer), acknowledged: writer.acknowledged.length };
 }
 
 /** Makes a host's member the etcd leader. */

@@ -1,6 +1,13 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { behindBalancer, failoverMillis, faultsOf, holdersOf, loseHost, virtualAddress } from "../support/host-loss.ts";
-import { killedWhen } from "../support/kill-command.ts";
+import {
+  behindBalancer,
+  failoverMillis,
+  writeProblems,
+  holdersOf,
+  loseHost,
+  virtualAddress,
+} from "../support/host-loss.ts";
+import { killAtOutput } from "../support/kill-command.ts";
 import { OwnHosts } from "../support/own-hosts.ts";
 import { eventually, succeed } from "../support/quorum.ts";
 
@@ -32,7 +39,7 @@ describe("three hosts with a virtual IP address for the API", () => {
     say(`the leader's host was lost: ${Math.round(gap)} ms from the last good write to the next`);
     expect(gap).toBeLessThan(failoverMillis);
     expect(await holdersOf(own)).toHaveLength(1);
-    expect(await faultsOf(writer)).toEqual([]);
+    expect(await writeProblems(writer)).toEqual([]);
     expect(writer.acknowledged.length).toBeGreaterThan(150);
   });
 
@@ -42,7 +49,7 @@ describe("three hosts with a virtual IP address for the API", () => {
     const nodes = others.map(({ name }) => `node/${name}`);
     await own.kubectl(["wait", "--for=condition=Ready", "--timeout=120s", ...nodes]);
     own.change({ hosts: Object.fromEntries(others.map(({ name, address }) => [name, address])) });
-    await killedWhen(["control-plane", "resize", "--dead", lost, ...own.flags()], /^step control-plane-/m, 0);
+    await killAtOutput(["control-plane", "resize", "--dead", lost, ...own.flags()], /^step control-plane-/m, 0);
     expect((await own.kubectl(["get", "nodes", "--output=name"])).trim().split("\n")).toEqual(nodes);
     // plan waits only five seconds for the hosts.
     const standing = await eventually("the cluster's state in the plan", 120, async () => {

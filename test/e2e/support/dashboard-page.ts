@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect } from "vitest";
 import { Browser } from "../../../tools/docs/browser.ts";
 import type { Site } from "../../../src/plan/monitoring/dashboards-site.ts";
-import { devHere } from "./skipped-components.ts";
+import { localDevConfig } from "./skipped-components.ts";
 
 export const address = "http://localhost:3001/dashboards/";
 /** Tall enough for all panels of the longest dashboard, since a panel sends no query until it is visible. */
@@ -23,8 +23,10 @@ export const panels = `[...document.querySelectorAll("main .MuiCard-root")].map(
 })`;
 
 /** If Grafana is available, it shows the same dashboards, and this page is not deployed. */
-export const isThere = devHere().monitoring.dashboards.enabled;
-export const dashboards = isThere ? ((await (await fetch(`${address}data/site.json`)).json()) as Site).dashboards : [];
+export const hasDashboardsPage = localDevConfig().monitoring.dashboards.enabled;
+export const dashboards = hasDashboardsPage
+  ? ((await (await fetch(`${address}data/site.json`)).json()) as Site).dashboards
+  : [];
 
 /** Starts a browser for the tests of the current suite. */
 export function withBrowser(): () => Browser {

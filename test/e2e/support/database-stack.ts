@@ -1,6 +1,6 @@
 import { inPod } from "./official-images/in-pod.ts";
 import { OwnStack, type Sections } from "./own-stack.ts";
-import { type Ended, kubectl, quorum, succeed } from "./quorum.ts";
+import { type CommandResult, kubectl, quorum, succeed } from "./quorum.ts";
 import type { ResticServer } from "./restic-server.ts";
 
 /** Stack dev has requested most of two cores. */
@@ -33,12 +33,12 @@ export class DatabaseStack {
     };
   }
 
-  up(...options: string[]): Promise<Ended> {
+  up(...options: string[]): Promise<CommandResult> {
     return this.stack.up(this.sections, ...options);
   }
 
   /** A command that acts on the cluster, and can fail. */
-  try(...words: string[]): Promise<Ended> {
+  try(...words: string[]): Promise<CommandResult> {
     return quorum([...words, ...this.#flags()]);
   }
 

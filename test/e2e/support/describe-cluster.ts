@@ -11,7 +11,7 @@ const warnings = [
 ];
 
 /** Prints the state of a test's clusters after a failure, as they are deleted before the log is read. */
-async function tellClusters(): Promise<void> {
+async function printClusters(): Promise<void> {
   for (const name of readdirSync(stateDir).filter((file) => file.endsWith(".kubeconfig"))) {
     const ask = async (args: readonly string[]) => {
       const all = ["--kubeconfig", join(stateDir, name), "--request-timeout", "5s", ...args];
@@ -25,5 +25,5 @@ async function tellClusters(): Promise<void> {
 }
 
 beforeEach(({ onTestFailed }) => {
-  onTestFailed(tellClusters, 60_000);
+  onTestFailed(printClusters, 60_000);
 });

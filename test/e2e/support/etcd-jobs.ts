@@ -15,7 +15,7 @@ export async function maintainEtcd(ask = kubectl): Promise<string> {
 }
 
 /** Runs each of etcd's maintenance tasks once, so that their metrics exist, as on a stack that is some hours old. */
-export async function caredForEtcd(): Promise<void> {
+export async function runEtcdJobs(): Promise<void> {
   const tasks = "count(quorum:etcd_care_success_time_seconds)";
   if ((await query(tasks)) === 3) return;
   await succeed(["backup", "run", "etcd"]);

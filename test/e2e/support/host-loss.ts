@@ -44,7 +44,7 @@ export async function loseHost(own: OwnHosts, writer: ConstantWriter, victim: st
 }
 
 /** Stops the writes, and returns any problems with them. */
-export async function faultsOf(writer: ConstantWriter): Promise<string[]> {
+export async function writeProblems(writer: ConstantWriter): Promise<string[]> {
   await writer.stop();
   return [...writer.backwards, ...(await writer.lost())];
 }

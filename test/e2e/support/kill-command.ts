@@ -9,7 +9,7 @@ import { root } from "../../../src/system/paths.ts";
  * @param when its output at the start of that step
  * @returns whether it was killed; false if it exited first
  */
-export async function killedWhen(args: readonly string[], when: RegExp, moment = 400): Promise<boolean> {
+export async function killAtOutput(args: readonly string[], when: RegExp, moment = 400): Promise<boolean> {
   const child = spawn("node", [join(root, "src/cli/launch.js"), ...args], {
     cwd: root,
     detached: true,
@@ -17,12 +17,12 @@ export async function killedWhen(args: readonly string[], when: RegExp, moment =
   });
   const { pid } = child;
   if (pid === undefined) throw new Error(`${args.join(" ")} did not start`);
-  let said = "";
+  let output = "";
   const ended = new Promise<void>((resolve) => child.once("close", () => resolve()));
   const begun = new Promise<boolean>((resolve) => {
     const hear = (text: string) => {
-      said += text;
-      if (when.test(said)) resolve(true);
+      output += text;
+      if (when.test(output)) resolve(true);
     };
     child.stdout.setEncoding("utf8").on("data", hear);
     child.stderr.setEncoding("utf8").on("data", hear);
@@ -34,6 +34,6 @@ export async function killedWhen(args: readonly string[], when: RegExp, moment =
     if (child.exitCode === null) process.kill(-pid, "SIGKILL");
   }
   await ended;
-  if (!reached) throw new Error(`${args.join(" ")} ended before it said ${String(when)}:\n${said}`);
+  if (!reached) throw new Error(`${args.join(" ")} ended before it said ${String(when)}:\n${output}`);
   return child.exitCode === null;
 }

@@ -38,12 +38,12 @@ export function hostsOf({ hosts }: OwnHostsOptions): LocalHost[] {
 
 /** Two hosts with the same address would respond in turns, with meaningless results. */
 export function refuseTakenAddresses(hosts: readonly LocalHost[]): void {
-  for (const made of madeHosts()) {
-    const sshd = join(stateDir, "hosts", made, "etc-upper", "quorum", "sshd_config");
+  for (const created of madeHosts()) {
+    const sshd = join(stateDir, "hosts", created, "etc-upper", "quorum", "sshd_config");
     const address = existsSync(sshd) && /^ListenAddress (.*)$/m.exec(readFileSync(sshd, "utf8"))?.[1];
     const host = hosts.find((each) => each.address === address);
     if (host !== undefined)
-      throw new Error(`host ${made} has the address ${host.address} of ${host.name} already; remove it first`);
+      throw new Error(`host ${created} has the address ${host.address} of ${host.name} already; remove it first`);
   }
 }
 

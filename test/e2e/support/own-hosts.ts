@@ -7,7 +7,7 @@ import { ensureLocal } from "../../../src/local/cluster.ts";
 import { gatewayOf, type LocalHost, removeHost, sshKeyFile, startHost, stopHost } from "../../../src/local/hosts.ts";
 import { binaryPath } from "../../../src/local/toolchain/programs.ts";
 import { hostsOf, type OwnHostsOptions, refuseTakenAddresses, serviceSubnetOf, stackText } from "./own-hosts-file.ts";
-import { type Ended, quorum, succeed } from "./quorum.ts";
+import { type CommandResult, quorum, succeed } from "./quorum.ts";
 import { ConstantWriter, type WriterOptions } from "./writer.ts";
 import { stateDir } from "../../../src/system/paths.ts";
 
@@ -92,20 +92,20 @@ export class OwnHosts {
   }
 
   /** Deploys the stack. @throws with its output if it fails */
-  async up(): Promise<Ended> {
+  async up(): Promise<CommandResult> {
     return succeed(["up", ...this.flags()]);
   }
 
-  async tryUp(): Promise<Ended> {
+  async tryUp(): Promise<CommandResult> {
     return quorum(["up", ...this.flags()]);
   }
 
   /** Runs an operation, such as `operate("replace", "a")`. @throws with its output if it fails */
-  async operate(...words: string[]): Promise<Ended> {
+  async operate(...words: string[]): Promise<CommandResult> {
     return succeed(["control-plane", ...words, ...this.flags()]);
   }
 
-  async tryOperate(...words: string[]): Promise<Ended> {
+  async tryOperate(...words: string[]): Promise<CommandResult> {
     return quorum(["control-plane", ...words, ...this.flags()]);
   }
 
@@ -133,7 +133,7 @@ export class OwnHosts {
   }
 
   /** Runs a bash script on a host. */
-  async trySsh(name: string, script: string): Promise<Ended> {
+  async trySsh(name: string, script: string): Promise<CommandResult> {
     const began = performance.now();
     const options = ["BatchMode=yes", "ConnectTimeout=5", "StrictHostKeyChecking=no", "UserKnownHostsFile=/dev/null"];
     const ended = await runProcess(
@@ -154,7 +154,7 @@ export class OwnHosts {
     return stdout;
   }
 
-  async tryKubectl(args: readonly string[], input = ""): Promise<Ended> {
+  async tryKubectl(args: readonly string[], input = ""): Promise<CommandResult> {
     const began = performance.now();
     const kubectl = binaryPath("kubernetes", "kubectl");
     const cache = ["--cache-dir", join(stateDir, "kube-cache")];

@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse, stringify } from "yaml";
 import type { EngineName } from "../../../src/engine/choose-engine.ts";
-import { type Ended, kubeconfig, succeed, quorum } from "./quorum.ts";
+import { type CommandResult, kubeconfig, succeed, quorum } from "./quorum.ts";
 import { root, stateDir } from "../../../src/system/paths.ts";
 
 export type Sections = Readonly<Record<string, unknown>>;
@@ -33,16 +33,16 @@ export class OwnStack {
    * Deploys the stack with these sections (`services`, `jobs` and so on, on top of the common ones).
    * @throws if it fails
    */
-  async up(sections: Sections, ...options: string[]): Promise<Ended> {
+  async up(sections: Sections, ...options: string[]): Promise<CommandResult> {
     return succeed(["up", ...this.flags(sections), ...options]);
   }
 
   /** Like `up`, for a test in which it fails. */
-  async tryUp(sections: Sections, ...options: string[]): Promise<Ended> {
+  async tryUp(sections: Sections, ...options: string[]): Promise<CommandResult> {
     return quorum(["up", ...this.flags(sections), ...options]);
   }
 
-  async preview(sections: Sections): Promise<Ended> {
+  async preview(sections: Sections): Promise<CommandResult> {
     return succeed(["preview", ...this.flags(sections)]);
   }
 

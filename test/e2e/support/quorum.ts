@@ -14,7 +14,7 @@ export const startRecord = join(stateDir, "test-start.json");
 export const appUrl = "http://localhost:9376";
 export const prometheusUrl = "http://localhost:9090";
 
-export interface Ended {
+export interface CommandResult {
   readonly code: number;
   readonly stdout: string;
   readonly stderr: string;
@@ -22,7 +22,7 @@ export interface Ended {
 }
 
 export interface StartRecord {
-  readonly started: Ended;
+  readonly started: CommandResult;
   /** Whether hosts of this checkout ran before the tests did. */
   readonly wasRunning: boolean;
 }
@@ -34,7 +34,7 @@ export async function quorum(
   args: readonly string[],
   env: Record<string, string | undefined> = {},
   show: (text: string) => void = () => undefined,
-): Promise<Ended> {
+): Promise<CommandResult> {
   const began = performance.now();
   const launcher = join(root, "src/cli/launch.js");
   const ended = await runProcess("node", [launcher, ...args], { cwd: root, env, onStdout: show, onStderr: show });
@@ -42,20 +42,23 @@ export async function quorum(
 }
 
 /** Like `quorum`, but a failure fails the test, with the command's output. */
-export async function succeed(args: readonly string[], env: Record<string, string | undefined> = {}): Promise<Ended> {
+export async function succeed(
+  args: readonly string[],
+  env: Record<string, string | undefined> = {},
+): Promise<CommandResult> {
   const ended = await quorum(args, env);
   if (ended.code !== 0) throw new Error(`${args.join(" ")} ended with ${ended.code}\n${ended.stdout}\n${ended.stderr}`);
   return ended;
 }
 
 /** The message of a rejected command, which must be a single one without a stack trace, with a non-zero exit code. */
-export function refusal({ code, stderr, stdout }: Ended): string {
+export function refusal({ code, stderr, stdout }: CommandResult): string {
   expect(code, stdout).not.toBe(0);
   expect(stderr).not.toMatch(/^\s+at .*:\d+:\d+\)?$/m);
   return stderr;
 }
 
-export async function tryKubectl(args: readonly string[], input = ""): Promise<Ended> {
+export async function tryKubectl(args: readonly string[], input = ""): Promise<CommandResult> {
   const began = performance.now();
   const ended = await runProcess(binaryPath("kubernetes", "kubectl"), ["--kubeconfig", kubeconfig, ...args], { input });
   return { ...ended, seconds: (performance.now() - began) / 1000 };
@@ -118,7 +121,7 @@ export async function objectsOf(stack: string): Promise<KubernetesObject[]> {
 /**
  * The program-managed state of a stack in the cluster: the inventory, and each object that the engine applied, by name.
  */
-export async function decidedOf(stack: string): Promise<Readonly<Record<string, unknown>>> {
+export async function managedState(stack: string): Promise<Readonly<Record<string, unknown>>> {
   const applied = (await objectsOf(stack)).filter(({ metadata }) =>
     metadata.managedFields?.some(({ manager }) => manager === "quorum"),
   );

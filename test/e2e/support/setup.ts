@@ -21,14 +21,14 @@ import { quorum, startRecord, type StartRecord } from "./quorum.ts";
 /** Set for the projects of a run that deploys stack dev itself. */
 export const wholeRun = "QUORUM_TEST_WHOLE_RUN";
 
-const say = (text: string) => process.stderr.write(text);
-const sayLine = (line: string) => say(`${line}\n`);
+const write = (text: string) => process.stderr.write(text);
+const log = (line: string) => write(`${line}\n`);
 
 async function installAll(): Promise<void> {
-  await ensurePackages(sayLine);
-  await installTestTools(sayLine);
+  await ensurePackages(log);
+  await installTestTools(log);
   // For tests that open web pages.
-  await install(() => (findBrowser() === undefined ? ["chromium"] : []), sayLine);
+  await install(() => (findBrowser() === undefined ? ["chromium"] : []), log);
 }
 
 /** Adds the helm that users get to the PATH, where the tests look for it. */
@@ -43,7 +43,7 @@ async function provideHelm(): Promise<void> {
 export async function prepare(): Promise<void> {
   // Also for the commands that the tests run: they deploy stacks with images that stack dev does not have.
   allowCompiling();
-  await chooseRelease(sayLine);
+  await chooseRelease(log);
   const compiles = process.env[compileVariable] === "1";
   if (!compiles) await provideHelm();
   const { images } = localNeeds(loadStack("dev"), "dev");
@@ -58,43 +58,41 @@ export async function prepare(): Promise<void> {
   // Compiling needs none of the packages.
   await Promise.all([
     installAll()
-      .then(() => ensureLayers(images, sayLine))
+      .then(() => ensureLayers(images, log))
       .then(fetchForChecks),
-    ensureParts([...parts], sayLine),
+    ensureParts([...parts], log),
   ]);
   // Like Kubernetes, it is only compiled on request, as CI does: that takes three minutes.
-  if (compiles) await ensureParts(["istioctl"], sayLine);
-  else if (!(await fetchPart("istioctl", sayLine)))
-    sayLine("istioctl cannot be downloaded, so its tests are skipped; to compile it: npm run check -- mesh");
+  if (compiles) await ensureParts(["istioctl"], log);
+  else if (!(await fetchPart("istioctl", log)))
+    log("istioctl cannot be downloaded, so its tests are skipped; to compile it: npm run check -- mesh");
 }
 
 async function fetchForChecks(): Promise<void> {
   // Without it, the tests that need it are skipped, like others whose binaries are missing.
-  await ensureEnvoy().catch((error: unknown) =>
-    sayLine(`no Envoy for the integration tests: ${(error as Error).message}`),
-  );
-  await ensureRestic(sayLine);
+  await ensureEnvoy().catch((error: unknown) => log(`no Envoy for the integration tests: ${(error as Error).message}`));
+  await ensureRestic(log);
   for (const version of kubernetesVersions) await schemaLocation(version);
 }
 
 /** Deploys stack dev with the README's command, once for the whole run, and builds additional images for the tests. */
-export async function bringUp(): Promise<void> {
+export async function startDevStack(): Promise<void> {
   // The tests' own stacks keep their records, but the cluster may have been created again.
   for (const name of globSync("cluster.*.yaml", { cwd: stateDir })) {
     const file = join(stateDir, name);
     writeFileSync(file, readFileSync(file, "utf8").replace(/^id: .*\n/m, ""));
   }
   const wasRunning = madeHosts().some((name) => hostState(name) === "running");
-  const started = await quorum(["start"], {}, say);
+  const started = await quorum(["start"], {}, write);
   writeFileSync(startRecord, JSON.stringify({ started, wasRunning } satisfies StartRecord));
   if (started.code !== 0) throw new Error(`npm start ended with ${started.code}\n${started.stdout}\n${started.stderr}`);
-  await ensureImages(["restic", "perl", "node", "haproxy", "keepalived"], sayLine);
-  await ensureOfficialImages(["postgres"], sayLine);
+  await ensureImages(["restic", "perl", "node", "haproxy", "keepalived"], log);
+  await ensureOfficialImages(["postgres"], log);
 }
 
 /** If vitest runs this project alone, the stack has not been deployed yet. */
 export default async function setup(): Promise<void> {
   if (process.env[wholeRun] === "1") return;
   await prepare();
-  await bringUp();
+  await startDevStack();
 }

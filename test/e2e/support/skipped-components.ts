@@ -4,7 +4,7 @@ import { readUnavailable } from "../../../src/engine/stack-file/unavailable.ts";
 import { stackSections } from "../../support/stack-sections.ts";
 
 /** Stack dev as deployed on this machine: without components whose image is not available. */
-export function devHere(): Config {
+export function localDevConfig(): Config {
   const sections = stackSections("dev");
   return parseConfig({
     ...sections,
@@ -13,8 +13,8 @@ export function devHere(): Config {
 }
 
 /** Why stack dev skips a component on this machine, from its output `skipped`, which is also logged; undefined if it has the component. */
-export function leftOut(part: string): string | undefined {
-  const reason = devHere().skipped.find(({ name }) => name === part)?.reason;
+export function skipReason(part: string): string | undefined {
+  const reason = localDevConfig().skipped.find(({ name }) => name === part)?.reason;
   if (reason !== undefined) console.log(`the story of ${part} is skipped: ${reason}`);
   return reason;
 }

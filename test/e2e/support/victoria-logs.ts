@@ -3,7 +3,7 @@ import { kubectl } from "./quorum.ts";
 const namespace = "monitoring";
 
 /** A log line with the labels of its stream and its fields. */
-export interface FoundLine {
+export interface LogLine {
   readonly text: string;
   readonly fields: Readonly<Record<string, string>>;
 }
@@ -13,7 +13,7 @@ export interface FoundLine {
  *
  * @param query in LogsQL; fields that it extracts are in the result
  */
-export async function searchLogs(query: string, limit = 1000): Promise<FoundLine[]> {
+export async function searchLogs(query: string, limit = 1000): Promise<LogLine[]> {
   const asked = new URLSearchParams({ query: `_time:1d ${query}`, limit: String(limit) }).toString();
   const proxy = `/api/v1/namespaces/${namespace}/services/victoria-logs:9428/proxy/select/logsql/query`;
   const answer = await kubectl(["get", "--raw", `${proxy}?${asked}`]);

@@ -77,9 +77,9 @@ export class ConstantWriter {
   }
 
   async #prepare(): Promise<true> {
-    const made = await this.#api.call("POST", "/api/v1/namespaces", { metadata: { name: this.#namespace } });
-    if (made.status !== 201 && made.status !== 409)
-      throw new Error(`the namespace ${this.#namespace} could not be made: ${made.status} ${made.body.message}`);
+    const created = await this.#api.call("POST", "/api/v1/namespaces", { metadata: { name: this.#namespace } });
+    if (created.status !== 201 && created.status !== 409)
+      throw new Error(`the namespace ${this.#namespace} could not be made: ${created.status} ${created.body.message}`);
     const first = await this.#api.call("POST", this.#path, { metadata: { name: counter }, data: { value: "0" } });
     const held = first.status === 409 ? await this.#api.call("GET", `${this.#path}/${counter}`) : first;
     this.#counterVersion = held.body.metadata?.resourceVersion ?? "";

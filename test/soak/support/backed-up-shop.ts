@@ -2,7 +2,7 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { ensureImages } from "../../../src/local/local-images.ts";
 import { OwnStack } from "../../e2e/support/own-stack.ts";
-import { type Ended, eventually, kubectl, pods, quorum, succeed } from "../../e2e/support/quorum.ts";
+import { type CommandResult, eventually, kubectl, pods, quorum, succeed } from "../../e2e/support/quorum.ts";
 import { type ResticServer, startResticServer } from "../../e2e/support/restic-server.ts";
 
 const password = "correct horse battery staple";
@@ -75,12 +75,12 @@ export class BackedUpShop {
   }
 
   /** `npm run backup -- …`, which must succeed. */
-  backup(...words: string[]): Promise<Ended> {
+  backup(...words: string[]): Promise<CommandResult> {
     return succeed(["backup", ...words, ...this.#flags]);
   }
 
   /** `npm run backup -- …`, which can fail. */
-  tryBackup(...words: string[]): Promise<Ended> {
+  tryBackup(...words: string[]): Promise<CommandResult> {
     return quorum(["backup", ...words, ...this.#flags]);
   }
 

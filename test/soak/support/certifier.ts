@@ -94,7 +94,7 @@ export class Certifier {
   }
 
   /** Last output of its processes, for debugging a missing certificate. */
-  said(): string {
+  output(): string {
     const logs = readdirSync(this.#folder).filter((name) => name.endsWith(".log"));
     return logs.map((name) => `${name}\n${readFileSync(join(this.#folder, name), "utf8").slice(-4000)}`).join("\n");
   }

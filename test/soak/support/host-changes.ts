@@ -3,8 +3,8 @@ import { loadavg } from "node:os";
 import { join } from "node:path";
 import { expect } from "vitest";
 import { servicePid } from "../../../src/local/background-service.ts";
-import { failoverMillis, faultsOf, virtualAddress } from "../../e2e/support/host-loss.ts";
-import { killedWhen } from "../../e2e/support/kill-command.ts";
+import { failoverMillis, writeProblems, virtualAddress } from "../../e2e/support/host-loss.ts";
+import { killAtOutput } from "../../e2e/support/kill-command.ts";
 import type { OwnHosts } from "../../e2e/support/own-hosts.ts";
 import { eventually, succeed } from "../../e2e/support/quorum.ts";
 import { root } from "../../../src/system/paths.ts";
@@ -87,7 +87,7 @@ export async function underWrites<Result>(
       `${what}: ${Math.round(writer.now() / 1000)} s at load ${Math.round(loadavg()[0] ?? 0)}, ${writer.acknowledged.length} writes, ` +
         `longest pause ${gap} ms${moving ? `, no holder of the address at ${vacant} of ${seen.length} seconds` : ""}`,
     );
-    expect(await faultsOf(writer)).toEqual([]);
+    expect(await writeProblems(writer)).toEqual([]);
     // Soft assertions: they fail the test but let it continue, so that the next test has the cluster that it expects.
     const shared = seen.filter(({ names }) => names.length > 1);
     expect.soft(shared, "holders of the address").toEqual([]);
@@ -118,7 +118,7 @@ export async function resize(own: OwnHosts, story: ResizeStory = {}): Promise<st
   const { words = [], killedAt = [], afterKill } = story;
   const run = async () => {
     for (const step of killedAt) {
-      await killedWhen(
+      await killAtOutput(
         ["control-plane", "resize", ...words, ...own.flags()],
         new RegExp(`^(?=\\d+/\\d+ |step ).*${step}`, "m"),
         250,

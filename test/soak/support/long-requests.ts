@@ -90,8 +90,8 @@ async function webSocket(edge: Edge, seconds: number): Promise<void> {
   const closed = once(socket, "close").then(() => Promise.reject(new Error("closed")));
   await Promise.race([sleep(seconds * 1000), closed]);
   socket.write("still there?");
-  const [said] = (await Promise.race([answered, closed])) as [Buffer];
-  if (said.toString() !== "still there?") throw new Error(said.toString());
+  const [output] = (await Promise.race([answered, closed])) as [Buffer];
+  if (output.toString() !== "still there?") throw new Error(output.toString());
   closed.catch(() => undefined);
   socket.end();
 }
@@ -115,8 +115,8 @@ async function grpcStream({ host, port, ca }: Edge, seconds: number, everySecond
     const message = Buffer.from([0, 0, 0, 0, 4, ...Buffer.from(String(sent).padStart(4, "0"))]);
     const back = once(stream, "data");
     stream.write(message);
-    const [said] = (await Promise.race([back, ended, lost])) as [Buffer];
-    if (!said.equals(message)) throw new Error(`${said.toString("hex")} came back, not ${message.toString("hex")}`);
+    const [output] = (await Promise.race([back, ended, lost])) as [Buffer];
+    if (!output.equals(message)) throw new Error(`${output.toString("hex")} came back, not ${message.toString("hex")}`);
   }
   stream.end();
   const [{ "grpc-status": status }] = (await Promise.race([trailers, lost])) as [Record<string, unknown>];

@@ -9,7 +9,7 @@ const side = 16;
 /**
  * Creates this many ConfigMaps concurrently in a dedicated namespace: `kubectl apply` takes minutes for ten thousand.
  */
-export async function makeObjects(own: OwnHosts, namespace: string, count: number): Promise<void> {
+export async function createConfigMaps(own: OwnHosts, namespace: string, count: number): Promise<void> {
   await own.kubectl(["create", "namespace", namespace]);
   const { clusters, users } = parse(readFileSync(own.kubeconfig, "utf8")) as {
     clusters: [{ cluster: { server: string; "certificate-authority-data": string } }];

@@ -154,12 +154,12 @@ export function times(seen: Readonly<Record<string, number>>, kind: RegExp): num
 export class Msgd {
   readonly #child: ChildProcess;
   readonly #closed: Promise<unknown>;
-  #said = "";
+  #output = "";
 
   private constructor(child: ChildProcess) {
     this.#child = child;
     this.#closed = once(child, "close");
-    child.stderr?.setEncoding("utf8").on("data", (text: string) => (this.#said += text));
+    child.stderr?.setEncoding("utf8").on("data", (text: string) => (this.#output += text));
   }
 
   /**
@@ -183,7 +183,7 @@ export class Msgd {
     const answers = eventually("msgd answers", 30, async () =>
       (await fetch(`http://${outside}:${msgdPort}/health`)).ok ? true : undefined,
     );
-    const ended = msgd.#closed.then(() => Promise.reject(new Error(`msgd has ended\n${msgd.#said}`)));
+    const ended = msgd.#closed.then(() => Promise.reject(new Error(`msgd has ended\n${msgd.#output}`)));
     ended.catch(() => undefined);
     await Promise.race([answers, ended]);
     return msgd;

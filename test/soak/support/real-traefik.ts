@@ -74,7 +74,7 @@ interface Served {
 export async function startTraefik({ services, pods, ports = {}, others = {} }: Served): Promise<Running> {
   const expose = { httpPort: await freePort(), httpsPort: await freePort() };
   const gatewayApi = Object.values(services).some(({ ingress }) => ingress?.api === "HTTPRoute");
-  const made = await record(() => {
+  const created = await record(() => {
     const controller = new IngressController("controller", {
       namespace: "door",
       served: { apps: namespace },
@@ -84,7 +84,7 @@ export async function startTraefik({ services, pods, ports = {}, others = {} }: 
     });
     new Ingresses("ingress", { namespace, services, gateway: { name: "quorum" }, expose, controller });
   });
-  const items = (type: string) => made.ofType(type).map(({ inputs }) => ({ ...inputs }));
+  const items = (type: string) => created.ofType(type).map(({ inputs }) => ({ ...inputs }));
   const names = Object.keys(pods);
   const api = await apiServer({
     ...others,
@@ -114,7 +114,7 @@ export async function startTraefik({ services, pods, ports = {}, others = {} }: 
       })),
     ),
   });
-  const { spec } = made.get("controller-deployment").inputs as {
+  const { spec } = created.get("controller-deployment").inputs as {
     readonly spec: { readonly template: { readonly spec: { readonly containers: { readonly args: string[] }[] } } };
   };
   // As in its pod, but only on loopback, and without the health check port, which might be in use here.
@@ -157,7 +157,7 @@ export function ask(
 }
 
 /** The body of a successful response, or else its status code. */
-export async function told(port: number, host: string, path: string): Promise<string> {
+export async function fetchText(port: number, host: string, path: string): Promise<string> {
   const { status, body } = await ask(port, host, path);
   return status === 200 ? body : String(status);
 }

@@ -54,9 +54,9 @@ function giveBinaries(host: string, folder: string, part: Parameters<typeof rele
   const target = join(stateDir, "hosts", host, folder);
   mkdirSync(target, { recursive: true });
   for (const [program, from] of releasePrograms(part)) {
-    const made = join(target, `${program}.new`);
-    copyFileSync(from, made);
-    chmodSync(made, 0o755);
-    renameSync(made, join(target, program));
+    const created = join(target, `${program}.new`);
+    copyFileSync(from, created);
+    chmodSync(created, 0o755);
+    renameSync(created, join(target, program));
   }
 }

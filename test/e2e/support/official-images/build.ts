@@ -18,8 +18,8 @@ export async function ensureOfficialImages(names: readonly OfficialName[], log: 
     const image: OfficialImage = officialImages[name];
     const key = keyOf(name);
     const mark = `recipe-${createHash("sha256").update(key).digest("hex").slice(0, 16)}`;
-    const [tagged, made] = await Promise.all([repository.find(image.tag), repository.find(mark)]);
-    if (tagged.state === "found" && made.state === "found" && tagged.digest === made.digest) continue;
+    const [tagged, created] = await Promise.all([repository.find(image.tag), repository.find(mark)]);
+    if (tagged.state === "found" && created.state === "found" && tagged.digest === created.digest) continue;
     log(`  building ${name}:${image.tag} of Debian's packages`);
     const options = optionsOf(join(import.meta.dirname, name), image);
     const rootfs = await debianLayer([image.program, ...(image.packages ?? [])], log, { options, key });
