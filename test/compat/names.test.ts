@@ -5,7 +5,7 @@ import { checkSteps } from "../../tools/check-steps.ts";
 import { allCommands as commands } from "../../tools/command-table.ts";
 import type { JsonSchema } from "../../tools/docs/stack-schema.ts";
 import { optionTable } from "../../src/cli/options/option-table.ts";
-import { componentNames, type Names, stackFileNames } from "./names.ts";
+import { type Names, stackFileNames } from "./names.ts";
 
 const root = join(import.meta.dirname, "../..");
 const read = (...path: string[]) => readFileSync(join(root, ...path), "utf8");
@@ -17,7 +17,6 @@ const first = JSON.parse(read("test/compat/names.json")) as Record<string, Names
 
 const today: Record<string, () => Names> = {
   "stack file": () => stackFileNames(JSON.parse(read("stack.schema.json")) as JsonSchema),
-  components: () => componentNames(root),
   commands: () => ({
     "npm run": Object.keys((JSON.parse(read("package.json")) as { scripts: object }).scripts),
     ...Object.fromEntries(

@@ -40,10 +40,9 @@ export function typesOf(root: string): { readonly folder: string; readonly type:
   return typesIn(join(components, "index.ts"));
 }
 
-export const parse = (file: string) =>
-  ts.createSourceFile(file, readFileSync(file, "utf8"), ts.ScriptTarget.Latest, true);
+const parse = (file: string) => ts.createSourceFile(file, readFileSync(file, "utf8"), ts.ScriptTarget.Latest, true);
 
-export function exportsOf(index: string): { file: string; names: string[] }[] {
+function exportsOf(index: string): { file: string; names: string[] }[] {
   return parse(index).statements.flatMap((one) => {
     if (!ts.isExportDeclaration(one) || one.moduleSpecifier === undefined || one.exportClause === undefined) return [];
     if (!ts.isNamedExports(one.exportClause)) return [];

@@ -1,9 +1,12 @@
-import { cpSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { cpSync, globSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { join, sep } from "node:path";
+import ts from "typescript";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { render } from "../../../src/engine/runtime/render-program.ts";
 import { runProcess } from "../../../src/system/process.ts";
+import { breakingChanges, releasedModules } from "../../compat/declarations.ts";
+import { knownChanges } from "../../compat/known-changes.ts";
 import { record } from "../../support/recorder.ts";
 import { type Installed, installLibrary, readJson, root } from "./installed.ts";
 
@@ -47,18 +50,47 @@ it("accepts the peer and example versions that are tested here", () => {
 });
 
 describe("programs of earlier releases", () => {
-  it("find every export in the same module", async () => {
-    const modules = readJson<Readonly<Record<string, readonly string[]>>>(root, "test/compat/modules.json");
-    const lines = Object.entries(modules).map(([module, names], number) => {
-      const unique = names.map((name) => `${name} as ${name}_${number}`);
-      return `export { ${unique.join(", ")} } from "quorum/${module}";\n`;
+  it("find every export in its module, with its arguments and results", () => {
+    const changes = breakingChanges(installed.library).map((change) => change.replace(/^\S+ \S+ /, ""));
+    expect([...new Set(changes)].sort()).toEqual(knownChanges);
+  });
+
+  it("load these modules, and no others exist", async () => {
+    const paths = [...new Set(releasedModules.map(({ path }) => path))].sort();
+    const published = globSync("**/*.js", { cwd: join(installed.library, "exports") });
+    expect(published.map((file) => file.replaceAll(sep, "/").slice(0, -".js".length)).sort()).toEqual(paths);
+    const program = `${paths.map((path) => `import "quorum/${path}";`).join("\n")}
+import { namespaceRules } from "quorum/plan/platform/access-roles";
+import { affinityAnnotations } from "quorum/plan/workload/ingress";
+const writes = namespaceRules("developer").some((rule) => rule.resources.includes("deployments") && rule.verbs.includes("create"));
+const failures = await Promise.all(["compat/adapt", "src/plan/util/index"].map((path) => import("quorum/" + path).catch((error) => error.code)));
+console.log(writes, Object.keys(affinityAnnotations(60)).length, ...failures);
+`;
+    writeFileSync(join(installed.folder, "released.mjs"), program);
+    const run = await runProcess(process.execPath, ["released.mjs"], { cwd: installed.folder, env: { NO_COLOR: "1" } });
+    expect(run).toMatchObject({ stdout: "true 3 ERR_MODULE_NOT_FOUND ERR_MODULE_NOT_FOUND\n", stderr: "" });
+  });
+
+  it("are told that only the main entry is not deprecated", () => {
+    const file = join(installed.folder, "deprecated.ts");
+    const program = `import { Workload } from "quorum";
+import { Workload as Deep } from "quorum/workload/workload";
+export const classes = [Workload, Deep];
+`;
+    writeFileSync(file, program);
+    const service = ts.createLanguageService({
+      ...ts.createCompilerHost({}),
+      getCompilationSettings: () => ({ module: ts.ModuleKind.NodeNext, types: [] }),
+      getScriptFileNames: () => [file],
+      getScriptVersion: () => "1",
+      getScriptSnapshot: (name) => ts.ScriptSnapshot.fromString(readFileSync(name, "utf8")),
+      writeFile: () => undefined,
     });
-    writeFileSync(join(installed.folder, "exports.ts"), lines.join(""));
-    const options = ["--target", "es2024", "--module", "nodenext", "--strict", "--skipLibCheck"];
-    const { stdout } = await compile("exports.ts", "--ignoreConfig", ...options);
-    expect(stdout).toBe("");
-    const run = await runProcess(process.execPath, ["exports.js"], { cwd: installed.folder });
-    expect(run).toMatchObject({ code: 0, stderr: "" });
+    const notes = service.getSuggestionDiagnostics(file).filter(({ reportsDeprecated }) => reportsDeprecated);
+    expect(notes.map(({ start = 0, length = 0 }) => program.slice(start, start + length))).toEqual([
+      "Workload as Deep",
+      "Deep",
+    ]);
   });
 
   it("compile, and create the same objects", async () => {

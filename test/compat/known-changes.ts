@@ -1,0 +1,56 @@
+/**
+ * Differences from released declarations that no adapter can remove, as the releases disagree on one name. docs/library.md lists them
+ * for users. A new difference needs an adapter in components/compat, not a line here.
+ */
+export const knownChanges: readonly string[] = [
+  // The context is no longer the identifier of an existing cluster: the provider would replace every object if it were renamed.
+  "ControlPlane: ().access.clusterIdentifier can be undefined",
+  // Later releases have connections to all ports, and rules for all peers.
+  "callsApiServer: ()[].port can be undefined",
+  "carePart: ().connections[].port can be undefined",
+  "connectionIndex: ()()[].port can be undefined",
+  "externalConnections: ()[].port can be undefined",
+  "gatewayToExternal: ()[].port can be undefined",
+  "meshPart: ().connections[].port can be undefined",
+  "monitoringPart: ().connections[].port can be undefined",
+  "nobody: .connections[].port can be undefined",
+  "outboundOf: ()[].port can be undefined",
+  "planConnections: ().connections[].port can be undefined",
+  "planNetworkPolicies: ()[].spec.egress[].ports can be undefined",
+  "planNetworkPolicies: ()[].spec.egress[].to can be undefined",
+  "planNetworkPolicies: ()[].spec.ingress[].from can be undefined",
+  "planNetworkPolicies: ()[].spec.ingress[].ports can be undefined",
+  "platformParts: ().connections[].port can be undefined",
+  "tcp: ().port can be undefined",
+  // The first release returned a ServiceAccount, later ones its name; the name has the account's `metadata`.
+  "makeJobParts: ().account can be another object",
+  "readingAccount: ().account can be another object",
+  // Types of results. Functions take their released forms, but a value that is declared with the type needs today's form.
+  "JobParts: .account rejects another object",
+  "JobParts: .claimed is required",
+  "JobParts: .files is required",
+  "JobParts: .secretEnv is gone",
+  "Mounted: .client is gone",
+  "Mounted: .secrets is required",
+  "PlanChange: .differences is required",
+  "PlanChange: .events[].by is required",
+  "PlanChange: .members[].by is required",
+  "PlannedResources: .memoryLimitMiB is required",
+  "PresentParts: .dashboards is required",
+  "PresentParts: .victoriaLogs is required",
+  "Scale: .least is gone",
+  "Scale: .maxReplicas is required",
+  "Scale: .minReplicas is required",
+  "Scale: .most is gone",
+  "ScrapedPart: .name is required",
+  "ScrapedPart: .path is required",
+  "ScrapedPart: .plain is required",
+  "SecurityPlan: .admission.addedNamespaces is required",
+  "SecurityPlan: .admission.anyTag is required",
+  "Site: .hasRunbooks is required",
+  "VolumeBackupPlan: .place is required",
+  "WorkloadPlan: .scale.least is gone",
+  "WorkloadPlan: .scale.maxReplicas is required",
+  "WorkloadPlan: .scale.minReplicas is required",
+  "WorkloadPlan: .scale.most is gone",
+].sort();
