@@ -1,4 +1,4 @@
-import { parse, stringify } from "yaml";
+import { stringify } from "yaml";
 import * as balancerPods from "../../src/plan/control-plane/balancer/balancer-pods.ts";
 import * as balancerStep from "../../src/plan/control-plane/balancer/balancer-step.ts";
 import * as balancerModule from "../../src/plan/control-plane/balancer/balancer.ts";
@@ -39,7 +39,7 @@ import * as hostScriptsModule from "../../src/plan/control-plane/steps/host-scri
 import * as hostSteps from "../../src/plan/control-plane/steps/host-steps.ts";
 import * as initStep from "../../src/plan/control-plane/steps/init-step.ts";
 import * as joinStep from "../../src/plan/control-plane/steps/join-step.ts";
-import type { Problem } from "../../src/plan/util/problems.ts";
+import { parseYaml, type Problem } from "../../src/plan/util/index.ts";
 import { type Accepting, adaptArgument, type Optional } from "./adapt.ts";
 import type { BalancerPlan, KubeadmSettings, PlannedHost } from "../../src/plan/control-plane/layout/index.ts";
 
@@ -206,7 +206,9 @@ export function layoutProblems(
 export function kubeVipManifest(balancer: BalancerPlan, image: string, device: string, host?: string): string {
   const manifest = balancerPods.kubeVipManifest(balancer, image, device, host ?? "");
   if (host !== undefined) return manifest;
-  const pod = parse(manifest) as { spec: { containers: { env: { name: string }[] }[] } };
+  const pod = parseYaml(manifest, "the manifest of kube-vip") as {
+    spec: { containers: { env: { name: string }[] }[] };
+  };
   for (const container of pod.spec.containers)
     container.env = container.env.filter(({ name }) => name !== "vip_nodename");
   return stringify(pod, { lineWidth: 0 });

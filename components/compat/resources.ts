@@ -132,7 +132,7 @@ export function alertmanagerPod(
   if (config !== undefined) return partPods.partPod(second as Name, alertmanagerPod(args, config));
   return alertmanagerPodModule.alertmanagerPod(
     args,
-    pulumi.Output.isInstance(second) ? { config: second as Name, credentials: undefined } : second,
+    pulumi.Output.isInstance(second) ? { config: second, credentials: undefined } : second,
   );
 }
 

@@ -142,13 +142,13 @@ type TakingWorkloads<Fn extends AnyFunction, Index extends number> = Accepting<
 const adaptMonitoring = <Fn extends AnyFunction, Index extends number>(
   fn: Fn,
   index: Index,
-): TakingMonitoring<Fn, Index> => adaptArgument(fn, index, upgradeMonitoring<never>) as never;
+): TakingMonitoring<Fn, Index> => adaptArgument(fn, index, upgradeMonitoring<never>);
 const adaptStack = <Fn extends AnyFunction, Index extends number>(fn: Fn, index: Index): TakingStack<Fn, Index> =>
-  adaptArgument(fn, index, upgradeStack<never>) as never;
+  adaptArgument(fn, index, upgradeStack<never>);
 const adaptWorkloads = <Fn extends AnyFunction, Index extends number>(
   fn: Fn,
   index: Index,
-): TakingWorkloads<Fn, Index> => adaptArgument(fn, index, upgradeWorkloads<never>) as never;
+): TakingWorkloads<Fn, Index> => adaptArgument(fn, index, upgradeWorkloads<never>);
 
 export const namespaceProblems = adaptArgument(platformChecks.namespaceProblems, 0, upgradeNamespaces);
 export const serverName = adaptArgument(tls.serverName, 1, upgradeNamespaces);

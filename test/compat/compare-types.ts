@@ -14,7 +14,7 @@ interface Position {
  * How today's export breaks programs that use the released one.
  *
  * An argument must accept all that it accepted, and keep each property: the compiler rejects an unknown one in a literal, and
- * JavaScript ignores it. A result keeps its properties and their types, but may have other texts, numbers and lengths. A type that
+ * JavaScript ignores it. A result keeps its properties and their types, but may have other strings, numbers and lengths. A type that
  * is exported on its own is treated as an argument.
  */
 export function compareExports(checker: ts.TypeChecker, before: ts.Symbol, now: ts.Symbol): string[] {

@@ -33,13 +33,15 @@ export const words: readonly Word[] = readFileSync(join(import.meta.dirname, "wo
   });
 
 const files = ["*.ts", "*.tsx", "*.mjs", "*.js", "*.go", "*.sh", "*.yaml", "*.yml", "*.md", "data/dashboards/*.json"];
-/** Generated from files that are checked themselves, or written by others. */
+/** Generated from files that are checked themselves, written by others, or lists of released names. */
 const excluded = [
   "stack.schema.json",
   "docs/configuration.md",
   "docs/components.md",
   "docs/commands.md",
   "data/kubernetes",
+  "components/compat/released-modules.ts",
+  "test/compat/known-changes.ts",
   "test/compat/names.json",
   "tools/wording",
   "test/tools/wording",
