@@ -39,7 +39,7 @@ export async function accessHints(
   });
 }
 
-type Texts = Readonly<Record<string, string>>;
+type Strings = Readonly<Record<string, string>>;
 
 /** Adds the load balancers' URLs to the direct engine's outputs, as its program ends before the Services exist. */
 export async function withBalancedUrls(
@@ -49,7 +49,7 @@ export async function withBalancedUrls(
   kubectl: Pick<Kubectl, "get">,
   log: (line: string) => void,
 ): Promise<Readonly<Record<string, unknown>>> {
-  const found = accessPoints(config, stack).map(async ({ name, balanced }): Promise<Texts> => {
+  const found = accessPoints(config, stack).map(async ({ name, balanced }): Promise<Strings> => {
     if (balanced === undefined) return {};
     const { namespace, service, urlAt } = balanced;
     const identity = { apiVersion: "v1", kind: "Service", name: service, namespace };
@@ -60,13 +60,13 @@ export async function withBalancedUrls(
     const url = address === undefined ? undefined : urlAt(address);
     return url === undefined ? {} : { [name]: url };
   });
-  const urls = Object.assign({}, ...(await Promise.all(found))) as Texts;
-  const forwards = Object.entries((outputs["portForward"] ?? {}) as Texts).filter(
+  const urls = Object.assign({}, ...(await Promise.all(found))) as Strings;
+  const forwards = Object.entries((outputs["portForward"] ?? {}) as Strings).filter(
     ([name]) => !Object.hasOwn(urls, name),
   );
   return {
     ...outputs,
-    urls: { ...(outputs["urls"] as Texts), ...urls },
+    urls: { ...(outputs["urls"] as Strings), ...urls },
     portForward: Object.fromEntries(forwards),
   };
 }

@@ -1,7 +1,7 @@
 import type { Command } from "./command-table.ts";
 import { describeFailure, exitCodeOf } from "../system/errors.ts";
-import { helpOf, listOfCommands, typed } from "./options/help.ts";
-import { refuseKeptByNpm } from "./options/kept-by-npm.ts";
+import { helpOf, commandList, commandLineOf } from "./options/help.ts";
+import { refuseConsumedByNpm } from "./options/kept-by-npm.ts";
 import { addLineNumbers } from "../config/stack-lines.ts";
 import { didYouMean } from "../plan/util/index.ts";
 import { interrupt } from "../system/process.ts";
@@ -13,16 +13,19 @@ type Commands = Readonly<Record<string, Command>>;
 async function dispatch(commands: Commands, [name, ...argv]: string[]): Promise<number> {
   const isHelp = name !== undefined && ["--help", "-h", "help"].includes(name);
   if (isHelp && argv[0] !== undefined) return dispatch(commands, [argv[0], "--help"]);
-  if (isHelp) return print(listOfCommands(commands));
-  if (name === undefined) throw new Error(`no command; the commands are:\n${listOfCommands(commands)}`);
+  if (isHelp) return print(commandList(commands));
+  if (name === undefined) throw new Error(`no command; the commands are:\n${commandList(commands)}`);
   const command = Object.hasOwn(commands, name) ? commands[name] : undefined;
   if (command === undefined) {
-    const near = didYouMean(name, Object.keys(commands));
-    const fix = near === undefined ? `there are:\n${listOfCommands(commands)}` : `did you mean ${typed(near, "")}?`;
+    const suggestion = didYouMean(name, Object.keys(commands));
+    const fix =
+      suggestion === undefined
+        ? `there are:\n${commandList(commands)}`
+        : `did you mean ${commandLineOf(suggestion, "")}?`;
     throw new Error(`"${name}" is not a command; ${fix}`);
   }
   if (argv.includes("--help") || argv.includes("-h")) return print(helpOf(name, command));
-  refuseKeptByNpm(name, command, argv);
+  refuseConsumedByNpm(name, command, argv);
   return (await command.load())(argv);
 }
 

@@ -1,6 +1,6 @@
 import type { OptionName } from "./options/option-table.ts";
 
-type Run = (argv: string[]) => Promise<number>;
+type Handler = (argv: string[]) => Promise<number>;
 
 /** A command: its summary, its arguments, and how to load it on demand. */
 export interface Command {
@@ -8,7 +8,7 @@ export interface Command {
   /** Arguments before the options, one usage per line; without it, only options. */
   readonly words?: readonly string[];
   readonly options: readonly OptionName[];
-  readonly load: () => Promise<Run>;
+  readonly load: () => Promise<Handler>;
 }
 
 const stack = ["stack", "config-file"] as const satisfies readonly OptionName[];

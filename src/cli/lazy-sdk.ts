@@ -9,15 +9,15 @@ import { dirname, join } from "node:path";
 const require = createRequire(import.meta.url);
 const sdk = dirname(require.resolve("@pulumi/pulumi"));
 
-/** @param part an SDK file that only exports functions; ignored if a later release has moved it */
-function loadLater(part: string): void {
-  const file = join(sdk, `${part}.js`);
-  const standIn = new Module(file);
+/** @param module an SDK file that only exports functions; ignored if a later release has moved it */
+function loadLazily(module: string): void {
+  const file = join(sdk, `${module}.js`);
+  const stub = new Module(file);
   const load = () => {
-    if (require.cache[file] === standIn) delete require.cache[file];
+    if (require.cache[file] === stub) delete require.cache[file];
     return require(file) as Readonly<Record<PropertyKey, (...args: readonly unknown[]) => unknown>>;
   };
-  standIn.exports = new Proxy(
+  stub.exports = new Proxy(
     {},
     {
       get:
@@ -26,8 +26,8 @@ function loadLater(part: string): void {
           load()[name]?.(...args),
     },
   );
-  require.cache[file] = standIn;
+  require.cache[file] = stub;
 }
 
-loadLater("runtime/closure/serializeClosure");
-loadLater("runtime/closure/codePaths");
+loadLazily("runtime/closure/serializeClosure");
+loadLazily("runtime/closure/codePaths");

@@ -14,12 +14,12 @@ import type { Run } from "./run.ts";
 /**
  * Opens the engine that the options select.
  *
- * @param agree prompts before data are lost
+ * @param confirm prompts before data are lost
  */
-export async function openEngine(run: Run, agree?: Session["agree"]): Promise<Engine> {
-  if (chooseEngine(run.options.engine).engine === "cli") return openPulumiEngine(run, agree);
+export async function openEngine(run: Run, confirm?: Session["confirm"]): Promise<Engine> {
+  if (chooseEngine(run.options.engine).engine === "cli") return openPulumiEngine(run, confirm);
   const { DirectEngine } = await import("../engine/direct/index.ts");
-  return new DirectEngine({ ...(await openSession(run)), agree });
+  return new DirectEngine({ ...(await openSession(run)), confirm });
 }
 
 /** Opens the Pulumi CLI's state of a stack, to change it without running the program. */
@@ -27,7 +27,7 @@ export async function openPulumiState(run: Run): ReturnType<PulumiEngine["openSt
   return (await openPulumiEngine(run)).openState();
 }
 
-async function openPulumiEngine(run: Run, agree?: Session["agree"]): Promise<PulumiEngine> {
+async function openPulumiEngine(run: Run, confirm?: Session["confirm"]): Promise<PulumiEngine> {
   const { options, stack, log } = run;
   const { PulumiEngine } = await import("../engine/pulumi-cli/pulumi-engine.ts");
   return new PulumiEngine({
@@ -36,7 +36,7 @@ async function openPulumiEngine(run: Run, agree?: Session["agree"]): Promise<Pul
     stack,
     fullName: options.fullStack,
     targets: options.targets,
-    agree,
+    confirm,
     session: () => openSession(run, "available"),
     pushed: (image) => attachDocuments(image, log),
     sshKey: () => personalKey(stack),

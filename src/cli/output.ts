@@ -1,8 +1,8 @@
 export type Log = (line: string) => void;
 
-export const say: Log = (line) => process.stdout.write(`${line}\n`);
+export const printLine: Log = (line) => process.stdout.write(`${line}\n`);
 /** For messages next to machine-readable output. */
-export const sayAside: Log = (line) => process.stderr.write(`${line}\n`);
+export const printToStderr: Log = (line) => process.stderr.write(`${line}\n`);
 
 /** Formats stack outputs for users: `urls.app  http://localhost:9376`. */
 export function outputLines(outputs: Readonly<Record<string, unknown>>): string[] {

@@ -2,7 +2,7 @@ import type { Outputs } from "../engine/engine.ts";
 import { Stack } from "../engine/stack-file/load-stack.ts";
 import type { HostCheck } from "./control-plane/host-check.ts";
 import type { Options } from "./options/options.ts";
-import { type Log, say } from "./output.ts";
+import { type Log, printLine } from "./output.ts";
 
 /** One run of a command: what its steps get. */
 export interface Run {
@@ -19,7 +19,7 @@ export interface Run {
 export type Step = ((run: Run) => Run | Promise<Run>) | ((run: Run) => void | Promise<void>);
 
 /** Reads the stack that the options name. @throws naming the file, if it is missing or has problems */
-export function createRun(options: Options, log: Log = say): Run {
+export function createRun(options: Options, log: Log = printLine): Run {
   const { stack, configFile, context } = options;
   return { options, stack: new Stack({ stack, configFile, context }), log };
 }

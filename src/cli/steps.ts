@@ -13,7 +13,7 @@ import { compareHosts } from "./control-plane/host-check.ts";
 import { refuseDelivered } from "./gitops/refuse-delivered.ts";
 import { openStackCluster } from "./open-cluster.ts";
 import { openEngine } from "./open-engine.ts";
-import { agreement } from "./options/agreement.ts";
+import { dataLossPrompt } from "./options/agreement.ts";
 import { outputLines } from "./output.ts";
 import type { Run, Step } from "./run.ts";
 
@@ -75,14 +75,14 @@ export function printHostDifferences({ hosts, log }: Run): void {
   for (const line of hosts?.differences ?? []) log(line);
 }
 
-/** After a handover to a GitOps tool, the direct engine still updates images and hosts. The Pulumi CLI cannot leave out the objects. */
+/** After a handover to a GitOps tool, the direct engine still updates images and hosts. The Pulumi CLI cannot skip the objects. */
 export async function checkHandover(run: Run): Promise<void> {
   if (!usesDirectEngine(run)) await refuseDelivered(run.stack, (tool) => deliveryFix(run.stack.name, tool));
 }
 
 /** The engine mirrors and builds images, enforces the policy, runs the host steps, applies the objects and waits for them. */
 export async function apply(run: Run, options: Partial<UpOptions> = {}): Promise<Run> {
-  const engine = await openEngine(run, agreement("up", run.options, run.log));
+  const engine = await openEngine(run, dataLossPrompt("up", run.options, run.log));
   const { outputs } = await engine.up({ ...upHooks(run), ...options });
   return { ...run, outputs };
 }

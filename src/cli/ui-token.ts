@@ -3,8 +3,8 @@ import { viewerAccount } from "../plan/platform/index.ts";
 import type { KubectlCaller } from "../engine/kubernetes/read-objects.ts";
 
 /** Minimum lifetime that the API server allows. */
-const leastMinutes = 10;
-const mostMinutes = 24 * 60;
+const minMinutes = 10;
+const maxMinutes = 24 * 60;
 
 /**
  * Minutes of a duration such as 30m or 8h.
@@ -14,10 +14,8 @@ const mostMinutes = 24 * 60;
 export function tokenMinutes(duration: string): number {
   const [, amount, unit] = /^(\d{1,4})([mh])$/.exec(duration) ?? [];
   const minutes = Number(amount) * (unit === "h" ? 60 : 1);
-  if (minutes >= leastMinutes && minutes <= mostMinutes) return minutes;
-  throw new Error(
-    `--duration is "${duration}", but it must be from ${leastMinutes}m to 24h; set it, for example to 1h`,
-  );
+  if (minutes >= minMinutes && minutes <= maxMinutes) return minutes;
+  throw new Error(`--duration is "${duration}", but it must be from ${minMinutes}m to 24h; set it, for example to 1h`);
 }
 
 /**
@@ -31,16 +29,16 @@ export async function uiToken(
   minutes: number,
 ): Promise<string> {
   if (!ui.headlamp.enabled) {
-    const left = skipped.find(({ name }) => name === "headlamp");
+    const skippedPart = skipped.find(({ name }) => name === "headlamp");
     throw new Error(
-      left === undefined
+      skippedPart === undefined
         ? "quorum:ui.headlamp.enabled is false, but tokens are only for Headlamp; set it to true and run up"
-        : `Headlamp is skipped in this stack: ${left.reason}; provide its image in a registry`,
+        : `Headlamp is skipped in this stack: ${skippedPart.reason}; provide its image in a registry`,
     );
   }
   const namespace = namespaces.ui;
-  const made = await kubectl.call(["get", "sa", viewerAccount, "-n", namespace, "--ignore-not-found", "-o", "name"]);
-  if (made.trim() === "")
+  const account = await kubectl.call(["get", "sa", viewerAccount, "-n", namespace, "--ignore-not-found", "-o", "name"]);
+  if (account.trim() === "")
     throw new Error(`ServiceAccount ${namespace}/${viewerAccount} does not exist yet; create it with npm run up`);
   return (await kubectl.call(["create", "token", viewerAccount, "-n", namespace, `--duration=${minutes}m`])).trim();
 }

@@ -5,7 +5,7 @@ import { allCommands as commands } from "../../tools/command-table.ts";
 import { chooseEngine, describeEngine } from "../../src/engine/choose-engine.ts";
 import { describeFailure, ExitError, exitCodeOf, Interrupted } from "../../src/system/errors.ts";
 import { helpOf } from "../../src/cli/options/help.ts";
-import { refuseKeptByNpm } from "../../src/cli/options/kept-by-npm.ts";
+import { refuseConsumedByNpm } from "../../src/cli/options/kept-by-npm.ts";
 import type { OptionName } from "../../src/cli/options/option-table.ts";
 import { readOptions, readWords } from "../../src/cli/options/options.ts";
 import { readVerb } from "../../src/cli/options/verbs.ts";
@@ -181,11 +181,11 @@ describe("options that npm consumes", () => {
       "npm interpreted --stack itself; put -- before it: npm run plan -- --stack prod",
     ],
   ])("%j is rejected", async (env, argv, message) => {
-    expect(await failureOf(() => refuseKeptByNpm("plan", plan, argv, env))).toBe(message);
+    expect(await failureOf(() => refuseConsumedByNpm("plan", plan, argv, env))).toBe(message);
   });
 
   test("excludes settings from npm's own files, and options that the command does not have", () => {
-    refuseKeptByNpm("plan", plan, [], {
+    refuseConsumedByNpm("plan", plan, [], {
       npm_config_registry: "https://registry.example.com",
       npm_config_context: "kind",
     });

@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { root } from "../../src/system/paths.ts";
 import { run } from "../../src/system/run.ts";
 import { readOptions } from "../../src/cli/options/options.ts";
-import { say } from "../../src/cli/output.ts";
+import { printLine } from "../../src/cli/output.ts";
 import { maintainerCommands } from "../command-table.ts";
 
 /** `npm run build`: components/ as a package in dist/. */
@@ -10,7 +10,7 @@ export async function build(argv: string[]): Promise<number> {
   const { name } = readOptions("build", argv, maintainerCommands.build.options);
   const { buildLibrary } = await import("../package/build-library.ts");
   await buildLibrary(root, join(root, "dist"), { name });
-  say("components/ is compiled to dist/; npm pack ./dist packs it into one file");
+  printLine("components/ is compiled to dist/; npm pack ./dist packs it into one file");
   return 0;
 }
 
@@ -19,13 +19,13 @@ export async function release(argv: string[]): Promise<number> {
   const { show, name } = readOptions("release", argv, maintainerCommands.release.options);
   const { makeRelease, planRelease } = await import("../package/release.ts");
   const planned = await planRelease(root);
-  say(`# ${planned.version}\n\n${planned.notes}`);
+  printLine(`# ${planned.version}\n\n${planned.notes}`);
   if (show) return 0;
   await makeRelease(root, planned);
   const { buildLibrary } = await import("../package/build-library.ts");
   await buildLibrary(root, join(root, "dist"), { name });
   const archive = (await run("npm", ["pack", "./dist", "--silent"], { cwd: root })).trim();
-  say(`${archive} is packed, and v${planned.version} is tagged with these notes. Publish both:
+  printLine(`${archive} is packed, and v${planned.version} is tagged with these notes. Publish both:
   git push --follow-tags
   gh release create v${planned.version} ${archive} --notes-from-tag`);
   return 0;

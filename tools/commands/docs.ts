@@ -2,7 +2,7 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { root } from "../../src/system/paths.ts";
 import { readOptions } from "../../src/cli/options/options.ts";
-import { say } from "../../src/cli/output.ts";
+import { printLine } from "../../src/cli/output.ts";
 import { maintainerCommands } from "../command-table.ts";
 
 /** `npm run docs`: generates the documentation of the schema and the docstrings; with `--check` it only reports what is out of date. */
@@ -12,11 +12,11 @@ export async function docs(argv: string[]): Promise<number> {
   const files = await madeFiles(root);
   const stale = files.filter(({ path, text }) => current(path) !== text);
   if (check === true) {
-    for (const { path } of stale) say(`${path} is out of date; run npm run docs`);
+    for (const { path } of stale) printLine(`${path} is out of date; run npm run docs`);
     return stale.length === 0 ? 0 : 1;
   }
   for (const { path, text } of stale) writeFileSync(join(root, path), text);
-  say(
+  printLine(
     stale.length === 0
       ? "all generated documents are up to date"
       : `written: ${stale.map(({ path }) => path).join(", ")}`,

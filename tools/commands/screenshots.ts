@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { root } from "../../src/system/paths.ts";
 import { Browser } from "../docs/browser.ts";
 import { pause } from "../../src/system/process.ts";
-import { say } from "../../src/cli/output.ts";
+import { printLine } from "../../src/cli/output.ts";
 
 /** Small enough for GitHub to show immediately, even on a slow connection. */
 const mostBytes = 150 * 1024;
@@ -41,7 +41,7 @@ export async function screenshots(argv: string[]): Promise<number> {
       const file = join(folder, `${name}.png`);
       let problem = await take(browser, url, file);
       for (let left = tries - 1; left > 0 && problem !== undefined; left--) problem = await take(browser, url, file);
-      say(problem === undefined ? `docs/pictures/${name}.png: ${url}` : `${name}: ${problem}`);
+      printLine(problem === undefined ? `docs/pictures/${name}.png: ${url}` : `${name}: ${problem}`);
       if (problem !== undefined) failed++;
     }
   } finally {

@@ -1,5 +1,5 @@
 import { allCommands } from "../command-table.ts";
-import { helpOf, typed } from "../../src/cli/options/help.ts";
+import { helpOf, commandLineOf } from "../../src/cli/options/help.ts";
 
 const introduction = `# Commands
 
@@ -17,7 +17,7 @@ Generated from \`--help\` by \`npm run docs\`.
 /** docs/commands.md: each command with its options. */
 export function commandsPage(): string {
   const sections = Object.entries(allCommands).map(
-    ([name, command]) => `## ${typed(name, "")}\n\n\`\`\`text\n${helpOf(name, command)}\n\`\`\`\n`,
+    ([name, command]) => `## ${commandLineOf(name, "")}\n\n\`\`\`text\n${helpOf(name, command)}\n\`\`\`\n`,
   );
   return [introduction, ...sections].join("\n");
 }

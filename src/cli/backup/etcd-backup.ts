@@ -16,7 +16,7 @@ import { inTemporaryFolder } from "../../system/files.ts";
 import { archiveSource, describedFile, openArchive, refuseDamaged } from "./etcd-archive.ts";
 import { runningPod, waitForJob } from "../jobs/job-end.ts";
 import type { Options } from "../options/options.ts";
-import { say } from "../output.ts";
+import { printLine } from "../output.ts";
 import { jobFromCronJob } from "../jobs/job-runs.ts";
 
 export const etcdUsage =
@@ -36,8 +36,8 @@ export function keygen(file: string | undefined): number {
     throw new ExitError(`${file} already exists, and may be the only key for archives; use another file`, 2);
   const { recipient, identity } = makeIdentity();
   writeFileSync(file, `# public key: ${recipient}\n${identity}\n`, { mode: 0o600, flag: "wx" });
-  say(recipient);
-  say(
+  printLine(recipient);
+  printLine(
     `add it to quorum:controlPlane.etcd.backup.recipients; store ${file} outside the cluster, in more than one place`,
   );
   return 0;
@@ -52,7 +52,7 @@ export async function open(
   if (archive === undefined || to === undefined)
     throw new ExitError(`backup open needs an archive and --to DIR; ${etcdUsage}`, 2);
   const { cluster, time, snapshot } = await openArchive(archive, key, to);
-  say(
+  printLine(
     `${to} has snapshot.db and kubernetes/ of ${cluster}, of ${time}: revision ${snapshot.revision}, ${snapshot.keys} keys`,
   );
   return 0;
@@ -63,7 +63,7 @@ export async function drillHere(archive: string, key: string | undefined): Promi
   return inTemporaryFolder(join(tmpdir(), "quorum-drill-"), async (work) => {
     const source = archiveSource(archive, key);
     const { snapshot, time } = await drill({ source, programs: programsHere(), work });
-    say(`the drill succeeded: ${snapshot.keys} keys at revision ${snapshot.revision}, of ${time}`);
+    printLine(`the drill succeeded: ${snapshot.keys} keys at revision ${snapshot.revision}, of ${time}`);
     return 0;
   });
 }
@@ -92,8 +92,8 @@ export async function listArchives(run: EtcdBackupRun): Promise<number> {
 
 async function report({ kubectl, options }: EtcdBackupRun, job: KubeObject): Promise<number> {
   const { succeeded, lines } = await waitForJob(kubectl, job, options);
-  for (const line of lines) say(line);
-  if (!succeeded) say(`Job ${job.metadata.namespace ?? ""}/${job.metadata.name} failed`);
+  for (const line of lines) printLine(line);
+  if (!succeeded) printLine(`Job ${job.metadata.namespace ?? ""}/${job.metadata.name} failed`);
   return succeeded ? 0 : 1;
 }
 
@@ -118,7 +118,7 @@ export async function fetchArchive(
       if (file === archive) await refuseDamaged(`${target}.part`, describedFile(target));
       renameSync(`${target}.part`, target);
     }
-    say(resolve(to, archive));
+    printLine(resolve(to, archive));
     return 0;
   } finally {
     await kubectl.call(["delete", "job", jobName, "-n", namespace, "--wait=false"]);

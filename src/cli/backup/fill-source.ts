@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { accessSync, constants, existsSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { endOf, runProcess } from "../../system/process.ts";
-import { typedPath } from "../options/typed-path.ts";
+import { resolveUserPath } from "../options/typed-path.ts";
 import { completeArchive, type OpenArchive } from "./complete-archive.ts";
 
 /** Existing files, as a tar archive. */
@@ -28,7 +28,7 @@ export async function openFillSource(source: string): Promise<FillSource> {
     return { name: "the archive", open: () => completeArchive(process.stdin) };
   }
   if (source.startsWith("docker:")) return fromDocker(source.slice("docker:".length));
-  const folder = typedPath(source);
+  const folder = resolveUserPath(source);
   if (!existsSync(folder))
     throw new Error(`${source} does not exist; name a directory, docker:VOLUME, or - for a tar archive`);
   if (!statSync(folder).isDirectory())

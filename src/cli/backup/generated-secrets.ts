@@ -11,7 +11,7 @@ import { pause } from "../../system/process.ts";
 import { templateOf } from "../../engine/kubernetes/live-fields.ts";
 import { usesSecret } from "./secret-usage.ts";
 import type { Options } from "../options/options.ts";
-import { say } from "../output.ts";
+import { printLine } from "../output.ts";
 import { changePasswords, isChangeable, type SecretInNamespace, storedPasswords } from "./stored-passwords.ts";
 
 type Texts = Readonly<Record<string, string>>;
@@ -42,7 +42,7 @@ export function secretRunOf(config: Config, kubectl: KubectlCaller, { stack, tim
   );
   const { security, namespaces } = config;
   const secrets = security.generatedSecrets;
-  return { kubectl, stack, secrets, namespaces, engines: Object.fromEntries(engines), timeoutSeconds, log: say };
+  return { kubectl, stack, secrets, namespaces, engines: Object.fromEntries(engines), timeoutSeconds, log: printLine };
 }
 
 /**

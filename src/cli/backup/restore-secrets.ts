@@ -3,7 +3,7 @@ import { list } from "../../plan/util/index.ts";
 import { scriptCommand } from "../../../components/platform/backup-pods.ts";
 import { templateOf } from "../../engine/kubernetes/live-fields.ts";
 import { getOne } from "../../engine/kubernetes/read-objects.ts";
-import { say } from "../output.ts";
+import { printLine } from "../output.ts";
 import { namespacesOfSecret, type Restarted, restartUsers, secretRunOf, writeSecret } from "./generated-secrets.ts";
 import { runningPod } from "../jobs/job-end.ts";
 import { type SecretInNamespace, type StoredPassword, storedPasswords } from "./stored-passwords.ts";
@@ -34,7 +34,7 @@ export async function restoreSecrets(
   const secrets = backup.namespace === undefined ? backedUpSecrets(run.config.security.generatedSecrets) : [];
   if (secrets.length === 0) return { restarted: [], hasPassword: false };
   if (report.secrets === "" || policy === "none") {
-    say(
+    printLine(
       report.secrets === ""
         ? "the snapshot has no generated Secrets, so those of this cluster stay"
         : "the generated Secrets of this stack stay; if the data depend on those of the source, add --with-secrets",
@@ -60,18 +60,18 @@ export async function restoreSecrets(
     const inUse = differing.filter((key) => stored.some((one) => one.key === key && staysInUse(one)));
     const wanted = differing.filter((key) => !inUse.includes(key));
     const named = (some: readonly string[]) => list(some.map((key) => `${name}/${key}`));
-    if (inUse.length > 0) say(`${named(inUse)}: stays, as a database of this cluster has that value`);
+    if (inUse.length > 0) printLine(`${named(inUse)}: stays, as a database of this cluster has that value`);
     if (wanted.length === 0) continue;
     const isLost = !(Date.parse(String(live?.metadata["creationTimestamp"])) < Date.parse(report.time));
     const needed = wanted.filter((key) => policy === "all" || isLost || stored.some((one) => one.key === key));
     const rotated = wanted.filter((key) => !needed.includes(key));
     if (rotated.length > 0)
-      say(
+      printLine(
         `${named(rotated)}: was rotated after the backup, and stays; if the data need the old value, add --with-secrets`,
       );
     if (needed.length === 0) continue;
     const values = Object.fromEntries(needed.map((key) => [key, saved.get(`${name}/${key}`) ?? ""]));
-    say(`${named(needed)}: gets the value of the backup`);
+    printLine(`${named(needed)}: gets the value of the backup`);
     for (const namespace of namespaces) await writeSecret(run.kubectl, name, namespace, { ...data, ...values });
     written.push(...inNamespaces);
     hasPassword ||= stored.some((one) => needed.includes(one.key));

@@ -1,7 +1,7 @@
 import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import { entryOf, isSyncedAutomatically } from "../gitops/entries.ts";
 import { getMany, getOne } from "../../engine/kubernetes/read-objects.ts";
-import { say } from "../output.ts";
+import { printLine } from "../output.ts";
 import type { KubeObject } from "../../engine/runtime/objects.ts";
 import { pause } from "../../system/process.ts";
 import {
@@ -77,7 +77,7 @@ export async function stopWorkload(
   const patch = { metadata: { annotations }, spec: { replicas: 0 } };
   // A single patch, so that the previous number of replicas is always recorded when the pods are deleted.
   await kubectl.call(["patch", kind, name, "-n", namespace, "--type", "merge", "-p", JSON.stringify(patch)]);
-  say(`stopped ${kind} ${name}`);
+  printLine(`stopped ${kind} ${name}`);
 }
 
 /**
@@ -99,7 +99,7 @@ export async function startWorkload(run: WorkloadRun, workload: StoppedWorkload,
       );
     await pause(500);
   }
-  say(`started ${replicas} pods of ${kind} ${name}`);
+  printLine(`started ${replicas} pods of ${kind} ${name}`);
 }
 
 function selectorOf({ object, name }: StoppedWorkload): string {

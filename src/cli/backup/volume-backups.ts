@@ -6,7 +6,7 @@ import type { KubeObject } from "../../engine/runtime/objects.ts";
 import { specOf, statusOf } from "../../engine/kubernetes/live-fields.ts";
 import { getOne } from "../../engine/kubernetes/read-objects.ts";
 import type { Options } from "../options/options.ts";
-import { say } from "../output.ts";
+import { printLine } from "../output.ts";
 import {
   ownedBy,
   uniqueName,
@@ -89,7 +89,7 @@ export async function listBackups({ backups, kubectl, config }: BackupRun, now =
     for (const { title, name } of jobs) {
       const cronJob = await getOne(kubectl, "cronjob", namespaceOf(config, each), name);
       if (cronJob === undefined) {
-        say(`${title}  does not exist yet: npm run up creates CronJob ${name}`);
+        printLine(`${title}  does not exist yet: npm run up creates CronJob ${name}`);
         code = 1;
         continue;
       }
@@ -98,7 +98,7 @@ export async function listBackups({ backups, kubectl, config }: BackupRun, now =
       const since = Date.parse(lastSuccessfulTime ?? String(cronJob.metadata["creationTimestamp"]));
       const isOverdue = (now.getTime() - since) / 1000 > maxAgeSeconds({ schedule, timeZone, ...volumeBackupTimes });
       const overdue = isOverdue ? "  OVERDUE: see docs/runbooks/volume-backup.md" : "";
-      say(
+      printLine(
         `${title}  last success ${lastSuccessfulTime ?? "never"}  last run ${lastScheduleTime ?? "never"}  schedule ${schedule} ${timeZone}${overdue}`,
       );
       if (isOverdue) code = 1;
@@ -150,8 +150,8 @@ export async function runTask(
 export async function runAll(run: BackupRun, task: Task): Promise<number> {
   const ends = await Promise.all(run.backups.map(async (each) => ({ each, end: await runTask(run, each, task) })));
   for (const { each, end } of ends) {
-    say(`${nameOf(each)}: ${end.succeeded ? "done" : "failed"}`);
-    for (const line of end.lines) say(`  ${line}`);
+    printLine(`${nameOf(each)}: ${end.succeeded ? "done" : "failed"}`);
+    for (const line of end.lines) printLine(`  ${line}`);
   }
   return ends.every(({ end }) => end.succeeded) ? 0 : 1;
 }

@@ -18,7 +18,7 @@ import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import { getMany, getOne } from "../../engine/kubernetes/read-objects.ts";
 import { openStackCluster } from "../open-cluster.ts";
 import { createRun } from "../run.ts";
-import { say } from "../output.ts";
+import { printLine } from "../output.ts";
 import type { Options } from "../options/options.ts";
 import { specOf, statusOf, templateOf } from "../../engine/kubernetes/live-fields.ts";
 import { type FillSource, openFillSource } from "./fill-source.ts";
@@ -66,13 +66,13 @@ export async function fillVolume(target: FillTarget, source: string, options: Op
   const name = `${target.service}/${target.volume}`;
   const pods = workloads.map(({ kind, name: workload }) => `${kind} ${workload}`).join(", ");
   if (options.yes !== true) {
-    say(`${files.name} is copied into ${name}, claim ${namespace}/${claim}, as the service's user:`);
-    if (pods !== "") say(`  stop ${pods}; no requests are served in the meantime`);
-    say(
+    printLine(`${files.name} is copied into ${name}, claim ${namespace}/${claim}, as the service's user:`);
+    if (pods !== "") printLine(`  stop ${pods}; no requests are served in the meantime`);
+    printLine(
       `  ${options.overwrite === true ? "REPLACE the files of the volume" : "copy, unless the volume has files; --overwrite replaces them"}`,
     );
-    if (pods !== "") say(`  start ${pods} again`);
-    say("nothing is done yet; add --yes to do this");
+    if (pods !== "") printLine(`  start ${pods} again`);
+    printLine("nothing is done yet; add --yes to do this");
     return 0;
   }
   await using _lease = await leaseOfStack(kubectl, options.stack, config.owner);
@@ -95,12 +95,12 @@ export async function fillVolume(target: FillTarget, source: string, options: Op
   } catch (error) {
     for (const workload of workloads) {
       await scaleBack(run, workload);
-      say(`scaled ${workload.kind} ${workload.name} back to ${count(workload.replicas, "pod")}`);
+      printLine(`scaled ${workload.kind} ${workload.name} back to ${count(workload.replicas, "pod")}`);
     }
     throw error;
   }
   for (const workload of workloads) await startWorkload(run, workload, `the files are in ${name}`);
-  say(`${name} has the files of ${files.name}`);
+  printLine(`${name} has the files of ${files.name}`);
   return 0;
 }
 
@@ -242,7 +242,7 @@ async function sendFiles(step: Step, files: FillSource): Promise<void> {
   } catch (error) {
     const cleaned = await step("clean");
     if (cleaned.code !== 0)
-      say(
+      printLine(
         `warning: the unfinished copy is still in the volume, in directories .quorum-fill* (${reasonOf(cleaned)}); the next fill removes it`,
       );
     throw error;

@@ -2,7 +2,7 @@ import { boundedName, drillOf, untouchedExitCode, type VolumeBackupPlan } from "
 import { managedLabels } from "../../../components/platform/managed-labels.ts";
 import { specOf } from "../../engine/kubernetes/live-fields.ts";
 import { type BackupRun, cronJobOf, nameOf, sourcesOf } from "./volume-backups.ts";
-import { say } from "../output.ts";
+import { printLine } from "../output.ts";
 import { pause } from "../../system/process.ts";
 import { getMany, getOne } from "../../engine/kubernetes/read-objects.ts";
 import { secretRunOf, waitForRestarts } from "./generated-secrets.ts";
@@ -48,9 +48,9 @@ export async function restoreVolumes(run: BackupRun, request: RestoreRequest): P
   const own = { kind: first.ordinal === undefined ? "deployment" : "statefulset", name: first.service } as const;
   const using = request.into === undefined ? (first.mountedBy ?? [own]) : [];
   const workloads = await Promise.all(using.map(({ kind, name }) => findWorkload(around(run), kind, name)));
-  for (const line of await describe(run, request, workloads)) say(line);
+  for (const line of await describe(run, request, workloads)) printLine(line);
   if (!request.yes) {
-    say("nothing was changed; run it with --yes");
+    printLine("nothing was changed; run it with --yes");
     return 0;
   }
   // Before anything is stopped, as these can fail.
@@ -169,16 +169,16 @@ async function restoreOne(
     await kubectl.call(["create", "-f", "-"], { input: JSON.stringify(job) });
   }
   const { succeeded, exitCode, lines, report } = await waitForVolumeJob(kubectl, job, options);
-  say(`${nameOf(each)}: ${done ? "was restored by the previous run" : succeeded ? "restored" : "not restored"}`);
-  for (const line of lines) say(`  ${line}`);
+  printLine(`${nameOf(each)}: ${done ? "was restored by the previous run" : succeeded ? "restored" : "not restored"}`);
+  for (const line of lines) printLine(`  ${line}`);
   if (succeeded) return { state: "restored", report };
   // An interrupted run can have left a new database without a mark.
   const isDoubtful = each.dump?.needsEmptyVolume === true && workloads.some(({ interrupted }) => interrupted);
   if (exitCode === untouchedExitCode && !isDoubtful) return { state: "refused" };
   const stopped = workloads.map(({ kind, name }) => `, so ${kind} ${name} stays stopped`).join("");
-  say(`claim ${claim} may be incomplete${stopped}; fix the error above and run the same command again`);
+  printLine(`claim ${claim} may be incomplete${stopped}; fix the error above and run the same command again`);
   if (asked.overwrite)
-    say(
+    printLine(
       `to go back, restore the snapshot with the tag before-restore: npm run backup -- list ${nameOf(each)} shows its ID`,
     );
   return { state: "half" };
@@ -212,7 +212,7 @@ async function ensureClaim(run: BackupRun, claim: string, object: object | undef
   if (object === undefined)
     throw new Error(`claim ${claim} does not exist in ${namespace}; create it, then run the command again`);
   await kubectl.call(["create", "-f", "-"], { input: JSON.stringify(object) });
-  say(`made claim ${claim}`);
+  printLine(`made claim ${claim}`);
 }
 
 /** Kubernetes keeps a deleted claim while any pod refers to it, including finished backup pods. */

@@ -5,7 +5,7 @@ import { type Options, readWords } from "../options/options.ts";
 import { openStackCluster } from "../open-cluster.ts";
 import { createRun } from "../run.ts";
 import { restoreVolumes } from "../backup/volume-restore.ts";
-import { typedPath } from "../options/typed-path.ts";
+import { resolveUserPath } from "../options/typed-path.ts";
 import { withObjects } from "../../engine/stack-file/with-objects.ts";
 import { drillHere, etcdUsage, fetchArchive, keygen, listArchives, open, runTask } from "../backup/etcd-backup.ts";
 import { type BackupRun, listBackups, nameOf, namespaceOf, runAll, volumeOf } from "../backup/volume-backups.ts";
@@ -28,25 +28,25 @@ const operationsOf = {
 export async function backup(argv: string[]): Promise<number> {
   const { words, options } = readWords("backup", argv);
   const [verb = "", target, ...others] = words;
-  const [more] = verb === "fetch" ? others.splice(0, 1) : [];
+  const [archive] = verb === "fetch" ? others.splice(0, 1) : [];
   if (others.length > 0) throw new Error(`"${others.join(" ")}" is not expected; ${usage}`);
   const { from, key, to } = options;
-  if (verb === "keygen") return keygen(target && typedPath(target));
-  if (verb === "open") return open(target && typedPath(target), key, to);
+  if (verb === "keygen") return keygen(target && resolveUserPath(target));
+  if (verb === "open") return open(target && resolveUserPath(target), key, to);
   if (target === "etcd") {
-    if (verb === "drill" && from !== undefined) return drillHere(typedPath(from), key);
+    if (verb === "drill" && from !== undefined) return drillHere(resolveUserPath(from), key);
     const run = { ...(await openStackCluster(createRun(options).stack)), options };
     if (verb === "list") return listArchives(run);
     if (verb === "run") return runTask(run, "backup");
     if (verb === "drill") return runTask(run, "drill");
-    if (verb === "fetch") return fetchArchive(run, more, to);
+    if (verb === "fetch") return fetchArchive(run, archive, to);
     throw new Error(`backup ${verb} does not support etcd; ${etcdUsage}`);
   }
-  if ((more ?? key ?? to) !== undefined) throw new Error(`"${more ?? "--key, --to"}" is only for etcd; ${usage}`);
+  if ((archive ?? key ?? to) !== undefined) throw new Error(`"${archive ?? "--key, --to"}" is only for etcd; ${usage}`);
   refuseOptions(verb, target, options);
   const { config, kubectl } = await openStackCluster(createRun(options).stack);
   const all = config.backup === undefined ? [] : stackBackups(await withObjects(config));
-  const backups = chosen(all, target === "all" ? undefined : target);
+  const backups = selectBackups(all, target === "all" ? undefined : target);
   const run = { config, kubectl, options, namespace: namespaceOf(config, backups[0] as VolumeBackupPlan), backups };
   switch (verb) {
     case "list":
@@ -94,14 +94,17 @@ async function restore(run: BackupRun): Promise<number> {
       throw new Error(`"${name}" exists in the namespaces ${namespace} and ${other}; rename one of its workloads`);
     return { ...run, namespace, backups };
   });
-  let worst = 0;
+  let exitCode = 0;
   for (const volume of volumes)
-    worst = Math.max(worst, await restoreVolumes(volume, { snapshot, from, into, overwrite, secrets, yes }));
-  return worst;
+    exitCode = Math.max(exitCode, await restoreVolumes(volume, { snapshot, from, into, overwrite, secrets, yes }));
+  return exitCode;
 }
 
 /** @throws with the available targets if the target is not backed up */
-export function chosen(backups: readonly VolumeBackupPlan[], target: string | undefined): readonly VolumeBackupPlan[] {
+export function selectBackups(
+  backups: readonly VolumeBackupPlan[],
+  target: string | undefined,
+): readonly VolumeBackupPlan[] {
   const found =
     target === undefined ? backups : backups.filter((each) => [nameOf(each), volumeOf(each)].includes(target));
   if (found.length > 0) return found;

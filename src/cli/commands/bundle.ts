@@ -2,7 +2,7 @@ import { workspace } from "../../engine/stack-file/load-stack.ts";
 import { readOptions } from "../options/options.ts";
 import { count, list } from "../../plan/util/index.ts";
 import { createRun } from "../run.ts";
-import { say } from "../output.ts";
+import { printLine } from "../output.ts";
 import { programFile } from "../../engine/runtime/entry-point.ts";
 
 /** `npm run bundle`: a stack, its images included, as one file for an air-gapped cluster. */
@@ -20,18 +20,18 @@ export async function bundle(argv: string[]): Promise<number> {
     program: programFile(workspace),
     log: () => undefined,
   });
-  say(`${count(images.length, "image")}:`);
-  for (const { named, manifest } of images) say(`  ${named.slice(named.indexOf("/") + 1)}@${manifest.digest}`);
+  printLine(`${count(images.length, "image")}:`);
+  for (const { named, manifest } of images) printLine(`  ${named.slice(named.indexOf("/") + 1)}@${manifest.digest}`);
   const byTag = Object.entries(config.images.builds).flatMap(([name, { digest }]) =>
     digest === undefined ? name : [],
   );
   if (byTag.length > 0)
-    say(
+    printLine(
       `bundled as last pushed with the tag ${options.stack}, which may differ from this checkout and from what runs: ${list(byTag)}; choose another with quorum:images.builds.NAME.digest`,
     );
   const size = await writeTar(entries, out);
-  say(`${out}: ${count(entries.length, "file")}, ${Math.ceil(size / 2 ** 20)} MiB`);
-  if (secrets.length > 0) say(`to be set before the installation: ${secrets.join(", ")}`);
-  say(`there: tar -xf ${out} && ./install.sh REGISTRY`);
+  printLine(`${out}: ${count(entries.length, "file")}, ${Math.ceil(size / 2 ** 20)} MiB`);
+  if (secrets.length > 0) printLine(`to be set before the installation: ${secrets.join(", ")}`);
+  printLine(`there: tar -xf ${out} && ./install.sh REGISTRY`);
   return 0;
 }

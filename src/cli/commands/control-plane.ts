@@ -17,7 +17,7 @@ import { readWords } from "../options/options.ts";
 import { presentCluster } from "../control-plane/query-cluster.ts";
 import { askHosts } from "../control-plane/run-operation.ts";
 import { forgetHostKey } from "../../system/host-keys.ts";
-import { say } from "../output.ts";
+import { printLine } from "../output.ts";
 import { carryOut, type OperationContext } from "../control-plane/operation-context.ts";
 import { recover } from "../control-plane/recover.ts";
 import { resize } from "../control-plane/resize.ts";
@@ -83,7 +83,7 @@ export async function controlPlane(argv: string[]): Promise<number> {
       2,
     );
   const plan = planControlPlane(controlPlane);
-  const settings = { workspace, controlPlane, log: say };
+  const settings = { workspace, controlPlane, log: printLine };
   const references = balancerReferences(controlPlane.balancer, images);
   const steps = { settings: controlPlane, plan, mirror: images.mirror, images: references };
   await action.run({ ...run, plan, settings, steps }, words);
@@ -102,12 +102,12 @@ async function changeEndpoint(context: OperationContext): Promise<void> {
   }
   // Also without a change: an earlier run may have ended during its `up`.
   if (!options.show) await runSteps(context, deploySteps);
-  say(`cluster ${plan.clusterName} has the endpoint ${plan.endpoint}`);
+  printLine(`cluster ${plan.clusterName} has the endpoint ${plan.endpoint}`);
 }
 
 async function renew(context: OperationContext): Promise<void> {
   if (await carryOut(renewOperation(context.plan, context.steps.settings), context))
-    say(
+    printLine(
       "the control plane's certificates are renewed, except for its CAs; run up, so that the stack uses the administrator's new kubeconfig",
     );
 }
@@ -120,10 +120,10 @@ async function replace(context: OperationContext, [name = ""]: readonly string[]
   const operation = replaceOperation(settings.controlPlane, plan, host);
   const [found] = options.show ? [] : await askHosts([name], settings);
   if (found !== undefined && isJoining(plan, host, found)) {
-    say(`an earlier run has started to add ${name} at ${host.address}; up continues with that`);
+    printLine(`an earlier run has started to add ${name} at ${host.address}; up continues with that`);
   } else if (await carryOut(operation, context)) {
     forgetHostKey(workspace, host.sshAddress ?? host.address, settings.controlPlane.ssh.port);
-    say(`${name} is removed; up adds the new machine at ${host.address}`);
+    printLine(`${name} is removed; up adds the new machine at ${host.address}`);
   } else if (options.show) return;
   // After an interruption during `up`, the member responds and nothing is left to remove, but `up` still has to finish.
   await runSteps(context, deploySteps);

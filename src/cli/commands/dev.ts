@@ -10,10 +10,10 @@ import { refuseDelivered } from "../gitops/refuse-delivered.ts";
 import { watchFolders } from "../images/watch-directories.ts";
 import { openStackCluster } from "../open-cluster.ts";
 import { openSession } from "../open-engine.ts";
-import { agreement } from "../options/agreement.ts";
+import { dataLossPrompt } from "../options/agreement.ts";
 import { chooseCluster } from "../options/choose-cluster.ts";
 import { readOptions } from "../options/options.ts";
-import { outputLines, say } from "../output.ts";
+import { outputLines, printLine } from "../output.ts";
 import { createRun, type Run, runSteps } from "../run.ts";
 import * as steps from "../steps.ts";
 
@@ -49,8 +49,8 @@ async function applyAndWatch(run: Run): Promise<void> {
     import("../../engine/runtime/session.ts"),
     import("../../engine/images/live-images.ts"),
   ]);
-  const agree = agreement("up", options, log);
-  const engine = new DirectEngine({ ...(await openSession(run)), agree, develops: true });
+  const confirm = dataLossPrompt("up", options, log);
+  const engine = new DirectEngine({ ...(await openSession(run)), confirm, develops: true });
   const { outputs, evaluation } = await engine.up(steps.upHooks(run));
   const directories = buildFolders(evaluation);
   if (directories.length === 0 || evaluation.cluster === undefined)
@@ -69,18 +69,18 @@ async function applyAndWatch(run: Run): Promise<void> {
 async function watch(directories: readonly string[], live: LiveImages): Promise<void> {
   // A file may have been saved while the stack was being deployed.
   let changed = true;
-  const soon = () => performance.now() + minReadySeconds * 1000;
-  let checksAt = soon();
+  const afterMinReady = () => performance.now() + minReadySeconds * 1000;
+  let checksAt = afterMinReady();
   const paths = directories.map((directory) => resolve(workspace.root, directory));
   const stopWatching = await watchFolders(paths, () => (changed = true));
-  say(`watching ${list(directories)}; stop with Ctrl-C, then run npm run up to check and deploy the whole stack`);
+  printLine(`watching ${list(directories)}; stop with Ctrl-C, then run npm run up to check and deploy the whole stack`);
   try {
     for (;;) {
       await pause(settleMilliseconds);
       if (!changed && performance.now() > checksAt) {
         checksAt = Infinity;
         for (const line of await live.findCrashes().catch((error: unknown) => [describeFailure(error, false)]))
-          say(line);
+          printLine(line);
       }
       if (!changed) continue;
       await pause(settleMilliseconds);
@@ -89,11 +89,11 @@ async function watch(directories: readonly string[], live: LiveImages): Promise<
       try {
         const running = await live.refresh();
         if (running.length === 0) continue;
-        say(`${list(running)}: the change is running after ${seconds(startedAt)}`);
-        checksAt = soon();
+        printLine(`${list(running)}: the change is running after ${seconds(startedAt)}`);
+        checksAt = afterMinReady();
       } catch (error) {
         if (error instanceof Interrupted) throw error;
-        say(`${describeFailure(error, false)}\nwaiting for the next change`);
+        printLine(`${describeFailure(error, false)}\nwaiting for the next change`);
       }
     }
   } catch (error) {

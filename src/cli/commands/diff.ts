@@ -19,11 +19,11 @@ import { emptyRender, readRendered, type Rendered } from "../diff/rendered.ts";
 import { alertFacts, imageFacts, policyFacts, routeFacts } from "../diff/topics.ts";
 import { readStack } from "../../engine/stack-file/read-stack.ts";
 import { inTemporaryFolder } from "../../system/files.ts";
-import { say, sayAside } from "../output.ts";
+import { printLine, printToStderr } from "../output.ts";
 import { programFile } from "../../engine/runtime/entry-point.ts";
 
 /** Exit code of --exit-code if there is a difference; 1 means failure for every command. */
-const differs = 2;
+const differenceExitCode = 2;
 
 /**
  * `npm run diff`: the changes in a stack's rendered objects since a Git revision, as Markdown for a pull request.
@@ -41,10 +41,10 @@ export async function diff(argv: string[]): Promise<number> {
   const config = loadStack(options.stack, { configFile: options.configFile });
   const { stack, configFile } = options;
   const hasSecrets = readStack(workspace, { stack, configFile, secrets: "placeholder" }).secretKeys.length > 0;
-  return inTemporaryFolder(join(tmpdir(), "quorum-diff-"), async (folder) => {
-    const before = await readBase(options, config, folder);
+  return inTemporaryFolder(join(tmpdir(), "quorum-diff-"), async (directory) => {
+    const before = await readBase(options, config, directory);
     const head =
-      headDir === undefined ? await renderHead(options, join(folder, "head")) : readRendered(headDir, "--head-dir");
+      headDir === undefined ? await renderHead(options, join(directory, "head")) : readRendered(headDir, "--head-dir");
     const changes = compareRenders(before.render, head);
     const images = [...before.builds, ...imageFacts(before.render, head)];
     const data = dataChanges({
@@ -67,11 +67,11 @@ export async function diff(argv: string[]): Promise<number> {
       notes: [...before.notes, ...(hasSecrets ? ["The values of secrets are not compared."] : [])],
     };
     const text = diffMarkdown(report);
-    if (options.out === undefined) say(text.trimEnd());
+    if (options.out === undefined) printLine(text.trimEnd());
     else writeFileSync(options.out, text);
     refuseChanges(refusedOf(data, options["allow-empty-volumes"] ?? false));
     const same = changes.length === 0 && images.length === 0 && before.controlPlane.summary === undefined;
-    return options.exitCode === true && !same ? differs : 0;
+    return options.exitCode === true && !same ? differenceExitCode : 0;
   });
 }
 
@@ -83,7 +83,7 @@ interface Base {
   readonly notes: readonly string[];
 }
 
-async function readBase(options: Options, head: Config, folder: string): Promise<Base> {
+async function readBase(options: Options, head: Config, directory: string): Promise<Base> {
   const { base, baseDir, stack } = options;
   const prepared = baseDir === undefined ? undefined : readRendered(baseDir, "--base-dir");
   if (base === undefined)
@@ -110,8 +110,8 @@ async function readBase(options: Options, head: Config, folder: string): Promise
     const values = stringsIn(attempt(() => parseYaml(readTextFile(file), file))).map(({ text }) => text);
     const outside = await linkOutside(workspace.root, checkout, values);
     if (outside.length > 0) notes.push(`Outside this Git repository, so not compared: ${list(outside)}.`);
-    const out = join(folder, "base");
-    await renderCheckout(checkout, { root: workspace.root, stack, out, log: sayAside });
+    const out = join(directory, "base");
+    await renderCheckout(checkout, { root: workspace.root, stack, out, log: printToStderr });
     return { name, render: readRendered(out, "--base"), ...settings, notes };
   });
 }
@@ -128,9 +128,9 @@ async function settingsOf(
     before = loadStack(options.stack, { configFile: file });
   } catch (error) {
     // The base was rendered by its own code; this checkout may validate stack files more strictly.
-    const why = (error as Error).message.split("\n")[0] ?? "";
+    const reason = (error as Error).message.split("\n")[0] ?? "";
     const notes = [
-      `The control plane and build contexts are not compared, as the base's stack file does not match the current schema (${why}).`,
+      `The control plane and build contexts are not compared, as the base's stack file does not match the current schema (${reason}).`,
     ];
     return { controlPlane: { summary: undefined, problems: [] }, builds: [], notes };
   }
@@ -145,14 +145,14 @@ async function settingsOf(
 async function renderHead({ stack, configFile }: Options, out: string): Promise<Rendered> {
   const { render } = await import("../../engine/runtime/render-program.ts");
   const config = readStack(workspace, { stack, configFile, secrets: "placeholder" });
-  await render({ config, program: programFile(workspace), log: sayAside }, out);
+  await render({ config, program: programFile(workspace), log: printToStderr }, out);
   return readRendered(out, "head");
 }
 
 /** The commit that is checked out, and whether files differ from it. */
 async function headName(): Promise<string> {
-  const ask = async (...args: string[]) => (await runProcess("git", args, { cwd: workspace.root })).stdout.trim();
-  const commit = await ask("rev-parse", "--short=10", "HEAD");
-  const edited = await ask("status", "--porcelain", "--untracked-files=no");
+  const git = async (...args: string[]) => (await runProcess("git", args, { cwd: workspace.root })).stdout.trim();
+  const commit = await git("rev-parse", "--short=10", "HEAD");
+  const edited = await git("status", "--porcelain", "--untracked-files=no");
   return edited === "" ? commit : `${commit} with uncommitted changes`;
 }

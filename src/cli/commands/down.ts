@@ -1,6 +1,6 @@
 import { refuseDelivered } from "../gitops/refuse-delivered.ts";
 import { openEngine } from "../open-engine.ts";
-import { agreement } from "../options/agreement.ts";
+import { dataLossPrompt } from "../options/agreement.ts";
 import { chooseCluster } from "../options/choose-cluster.ts";
 import { readOptions } from "../options/options.ts";
 import { createRun, type Run, runSteps } from "../run.ts";
@@ -18,6 +18,6 @@ function refuseHandedOver({ stack }: Run): Promise<void> {
 }
 
 async function destroy(run: Run): Promise<void> {
-  const engine = await openEngine(run, agreement("down", run.options, run.log));
+  const engine = await openEngine(run, dataLossPrompt("down", run.options, run.log));
   await engine.down();
 }

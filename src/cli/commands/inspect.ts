@@ -11,10 +11,10 @@ import { stackAccess } from "../../engine/kubernetes/cluster-access.ts";
 import { type Options, readOptions } from "../options/options.ts";
 import { loadStack, workspace } from "../../engine/stack-file/load-stack.ts";
 import { clusterRecord } from "../../engine/stack-file/read-stack.ts";
-import { type Log, say } from "../output.ts";
+import { type Log, printLine } from "../output.ts";
 
 /** Keys of the stack file that set a recorded property, for clusters that do not show it. */
-const settingOf: Readonly<Record<string, string>> = {
+const stackKeyOf: Readonly<Record<string, string>> = {
   apiPorts: "controlPlane.apiPorts",
   dns: "controlPlane.dnsCaches",
   ingressClasses: "ingress.className",
@@ -30,16 +30,16 @@ const settingOf: Readonly<Record<string, string>> = {
 
 /** `npm run inspect`: writes what the plan of a stack depends on in its cluster to a file next to the stack file. */
 export async function inspect(argv: string[]): Promise<number> {
-  await inspectStack(readOptions("inspect", argv), say);
+  await inspectStack(readOptions("inspect", argv), printLine);
   return 0;
 }
 
 /** @throws if the cluster does not respond at all; the file then stays as it is */
 export async function inspectStack(options: Options, log: Log): Promise<void> {
   const { stack, configFile, context } = options;
-  const asked = { stack, configFile, context };
-  const config = loadStack(stack, { ...asked, withoutRecord: true });
-  const file = clusterRecord(workspace, asked);
+  const stackOptions = { stack, configFile, context };
+  const config = loadStack(stack, { ...stackOptions, withoutRecord: true });
+  const file = clusterRecord(workspace, stackOptions);
   const before = readRecord(file);
   const { record, unread, last } = await withCluster(stackAccess(config, workspace, stack), async (kubectl) => {
     const read: ReadApiPath = (at) => readPath(kubectl, at);
@@ -71,7 +71,7 @@ function unreadLines(unread: readonly UnreadFact[], hasLast: boolean): string[] 
   const [first] = unread;
   if (first === undefined) return [];
   const kept = hasLast ? "their recorded values stay" : "the plan uses defaults for them";
-  const keys = unread.flatMap(({ key }) => (settingOf[key] === undefined ? [] : `quorum:${settingOf[key]}`));
+  const keys = unread.flatMap(({ key }) => (stackKeyOf[key] === undefined ? [] : `quorum:${stackKeyOf[key]}`));
   const fix = keys.length === 0 ? "" : `; to set them yourself, use ${list(keys)}`;
   return [`warning: ${list(unread.map(({ key }) => key))} cannot be read (${first.reason}): ${kept}${fix}`];
 }

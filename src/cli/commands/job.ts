@@ -2,7 +2,7 @@ import { type JobRun, listJobs, runJob } from "../jobs/job-runs.ts";
 import { openStackCluster } from "../open-cluster.ts";
 import { createRun } from "../run.ts";
 import { readVerb } from "../options/verbs.ts";
-import { say } from "../output.ts";
+import { printLine } from "../output.ts";
 
 /** `npm run job -- list | run NAME`: the jobs of a stack. */
 export async function job(argv: string[]): Promise<number> {
@@ -13,7 +13,7 @@ export async function job(argv: string[]): Promise<number> {
     jobs: config.jobs,
     namespaces: config.namespaces,
     timeoutSeconds: options.timeoutSeconds,
-    log: say,
+    log: printLine,
     now: () => new Date(),
   };
   if (verb === "run") return runJob(run, target);

@@ -3,7 +3,7 @@ import { basename, join } from "node:path";
 import { stringify } from "yaml";
 import { newestEdition } from "../../config/schema/editions.ts";
 import { writePrivate } from "../../system/files.ts";
-import { ask, canAsk } from "../options/ask.ts";
+import { prompt, canPrompt } from "../options/ask.ts";
 import { workspace } from "../../engine/stack-file/load-stack.ts";
 import { clusterFacts, hasNamespaces } from "../new/cluster-facts.ts";
 import { withDigests } from "../new/digests.ts";
@@ -22,7 +22,7 @@ import { runProcess } from "../../system/process.ts";
 import { stackFile } from "../../engine/stack-file/read-stack.ts";
 import { readKubeconfig, toolCluster } from "../../local/tool-clusters.ts";
 import { count, list } from "../../plan/util/index.ts";
-import { say } from "../output.ts";
+import { printLine } from "../output.ts";
 import { inspectStack } from "./inspect.ts";
 
 /**
@@ -40,7 +40,7 @@ export async function newStack(argv: string[], findLocal = localCluster, read = 
   const file = stackFile(workspace, { stack });
   if (existsSync(file)) throw new Error(`${file} already exists, and is not overwritten; use another name`);
   const source = options.from === undefined ? undefined : openSource(options.from, workspace.root);
-  const cluster = await chosenCluster(options, findLocal);
+  const cluster = await selectCluster(options, findLocal);
   const [isShared, { platforms, hasUserNamespaces, hasPrometheus }, volumes] = await Promise.all([
     hasNamespaces(cluster),
     clusterFacts(cluster),
@@ -54,9 +54,9 @@ export async function newStack(argv: string[], findLocal = localCluster, read = 
     hasUserNamespaces,
     dockerVolumes: volumes ?? new Set(),
   };
-  const wanted = appOf(source, known).open.images;
-  const images = await read(wanted, { platforms, mirror: cluster.mirror, here: dockerImage });
-  const app = await answered(source, { ...known, images: images.facts });
+  const publicImages = appOf(source, known).open.images;
+  const images = await read(publicImages, { platforms, mirror: cluster.mirror, here: dockerImage });
+  const app = await translateWithPrompts(source, { ...known, images: images.facts });
   const digestOf = (image: string) => images.digests.get(image) ?? images.digests.get(image.replace(/:latest$/, ""));
   const { sections: written, secrets } = withLikes({
     sections: withCluster(withDigests(app.sections, digestOf), { ...cluster, apart, hasPrometheus }),
@@ -73,11 +73,11 @@ export async function newStack(argv: string[], findLocal = localCluster, read = 
     ...sections,
   });
   writeFileSync(file, text, { flag: "wx" });
-  say(`${file} is written, with ${count(text.split("\n").length - 1, "line")}`);
-  for (const note of [...images.problems, ...notes]) say(inLines(note));
+  printLine(`${file} is written, with ${count(text.split("\n").length - 1, "line")}`);
+  for (const note of [...images.problems, ...notes]) printLine(inLines(note));
   const from = source?.kind === "compose" ? source.compose.file : (options.from ?? "");
   for (const { line, text: remark } of app.remarks)
-    say(`${from}:${line}: ${inLines(remark, `${basename(from)}:${line}: `.length)}`);
+    printLine(`${from}:${line}: ${inLines(remark, `${basename(from)}:${line}: `.length)}`);
   const fill = `npm run fill -- --stack ${stack}`;
   // With Docker here, `new` has found the volumes that have data.
   if (
@@ -85,18 +85,18 @@ export async function newStack(argv: string[], findLocal = localCluster, read = 
     hasClaims(app.sections["services"] ?? {}) &&
     !app.remarks.some((remark) => remark.text.includes(fill))
   )
-    say(`volumes start empty; to copy existing data: ${fill} SERVICE/VOLUME DIRECTORY`);
-  for (const note of monitoringNotes(app.sections, hasPrometheus)) say(inLines(note));
-  keepSecrets(stack, secrets);
+    printLine(`volumes start empty; to copy existing data: ${fill} SERVICE/VOLUME DIRECTORY`);
+  for (const note of monitoringNotes(app.sections, hasPrometheus)) printLine(inLines(note));
+  saveSecrets(stack, secrets);
   await recordCluster(stack);
-  say(`to preview its changes: npm run preview -- --stack ${stack}`);
+  printLine(`to preview its changes: npm run preview -- --stack ${stack}`);
   return 0;
 }
 
 /** If the cluster does not respond, the first `up` writes the record. */
 async function recordCluster(stack: string): Promise<void> {
-  await inspectStack(readOptions("inspect", ["--stack", stack]), say).catch((error: unknown) => {
-    say(`what the plan depends on in the cluster is not recorded yet: ${(error as Error).message}`);
+  await inspectStack(readOptions("inspect", ["--stack", stack]), printLine).catch((error: unknown) => {
+    printLine(`what the plan depends on in the cluster is not recorded yet: ${(error as Error).message}`);
   });
 }
 
@@ -112,57 +112,57 @@ function monitoringNotes(sections: Translation["sections"], hasPrometheus: boole
 
 /** Whether services have volumes of their own, which only those of a Compose file do. */
 function hasClaims(services: object): boolean {
-  const volumes = Object.values(services as Record<string, { readonly volumes?: object }>).flatMap((one) =>
-    Object.values((one.volumes ?? {}) as Record<string, object>),
+  const volumes = Object.values(services as Record<string, { readonly volumes?: object }>).flatMap((service) =>
+    Object.values((service.volumes ?? {}) as Record<string, object>),
   );
   return volumes.some((volume) => "storageGiB" in volume);
 }
 
 /** The translated app, after prompts for missing values if there is a terminal. */
-async function answered(source: Source | undefined, known: Answers): Promise<Translation> {
+async function translateWithPrompts(source: Source | undefined, known: Answers): Promise<Translation> {
   const first = appOf(source, known);
   const { variables, ports } = first.open;
-  if (variables.length + ports.length === 0 || !canAsk()) return first;
-  const given = { variables: {} as Record<string, string>, ports: {} as Record<string, number> };
-  for (const name of variables) given.variables[name] = await ask(`Value of ${name}: `);
+  if (variables.length + ports.length === 0 || !canPrompt()) return first;
+  const answers = { variables: {} as Record<string, string>, ports: {} as Record<string, number> };
+  for (const name of variables) answers.variables[name] = await prompt(`Value of ${name}: `);
   for (const name of ports) {
-    const port = Number(await ask(`Port that ${name} listens on (empty for none): `));
-    if (Number.isInteger(port) && port > 0) given.ports[name] = port;
+    const port = Number(await prompt(`Port that ${name} listens on (empty for none): `));
+    if (Number.isInteger(port) && port > 0) answers.ports[name] = port;
   }
-  return appOf(source, { ...known, ...given });
+  return appOf(source, { ...known, ...answers });
 }
 
 /** The given cluster, else the local one if it runs, else the one of the current context. */
-async function chosenCluster(
-  { context: named, registry }: Pick<Options, "context" | "registry">,
+async function selectCluster(
+  { context: requested, registry }: Pick<Options, "context" | "registry">,
   findLocal: typeof localCluster,
 ): Promise<ClusterChoice & { readonly hasRegistry: boolean }> {
-  const local = named === undefined && registry === undefined ? await findLocal() : undefined;
+  const local = requested === undefined && registry === undefined ? await findLocal() : undefined;
   if (local !== undefined) {
-    say(`using the local cluster of stack ${local.stack}; select another with --context NAME`);
+    printLine(`using the local cluster of stack ${local.stack}; select another with --context NAME`);
     return { ...local, hasRegistry: true };
   }
-  const context = named ?? (await currentContext());
+  const context = requested ?? (await currentContext());
   // The nodes of a tool's cluster on this machine get images without one.
   const hasRegistry = registry !== undefined || toolCluster(context, await readKubeconfig()) !== undefined;
   return { context, registry: registry ?? "localhost:5000", hasRegistry };
 }
 
 async function currentContext(): Promise<string> {
-  const asked = await runProcess("kubectl", ["config", "current-context"]).catch(() => undefined);
-  const context = asked?.stdout.trim() ?? "";
+  const result = await runProcess("kubectl", ["config", "current-context"]).catch(() => undefined);
+  const context = result?.stdout.trim() ?? "";
   if (context === "") throw new Error("no cluster is selected; add --context NAME, one of kubectl config get-contexts");
   return context;
 }
 
 /** Saves the secret values that the stack file refers to. An existing secrets file has secrets in it, so it is never overwritten. */
-function keepSecrets(stack: string, secrets: Readonly<Record<string, string>>): void {
+function saveSecrets(stack: string, secrets: Readonly<Record<string, string>>): void {
   const names = Object.keys(secrets);
   if (names.length === 0) return;
   const file = join(workspace.stateDir, `secrets.${stack}.yaml`);
-  if (existsSync(file)) say(`${file} already exists; add these values: ${names.join(", ")}`);
+  if (existsSync(file)) printLine(`${file} already exists; add these values: ${names.join(", ")}`);
   else {
     writePrivate(file, stringify(secrets, { lineWidth: 0 }));
-    say(`${file} has ${count(names.length, "secret")}, readable only by you`);
+    printLine(`${file} has ${count(names.length, "secret")}, readable only by you`);
   }
 }

@@ -23,7 +23,7 @@ import { loadStack, Stack, workspace } from "../../engine/stack-file/load-stack.
 import { type Options, readOptions } from "../options/options.ts";
 import { runProcess } from "../../system/process.ts";
 import { inTemporaryFolder } from "../../system/files.ts";
-import { say, sayAside } from "../output.ts";
+import { printLine, printToStderr } from "../output.ts";
 import { kubectlFor } from "../open-cluster.ts";
 
 /**
@@ -49,8 +49,8 @@ export async function plan(argv: string[]): Promise<number> {
         `stack ${stack} uses the existing cluster of context "${context}": it has no host steps to bundle`,
       );
     const found = await reportExisting(config, await kubectlFor(config, stack));
-    for (const warning of clusterWarnings(config)) sayAside(`warning: ${warning}`);
-    say(
+    for (const warning of clusterWarnings(config)) printToStderr(`warning: ${warning}`);
+    printLine(
       json
         ? JSON.stringify({ mode: "existing", context, found }, null, 2)
         : `stack ${stack} uses the existing cluster of context "${context}", which quorum does not manage\n${formatExisting(found, options.markdown ? "markdown" : "text")}`,
@@ -63,29 +63,30 @@ export async function plan(argv: string[]): Promise<number> {
     const references = balancerReferences(controlPlane.balancer, images);
     const context = { settings: controlPlane, plan: planned, mirror: images.mirror, images: references };
     const files = writeBundle(context, bundle);
-    say(`${files.length} files in ${bundle}: see its README.md for the steps on each host`);
+    printLine(`${files.length} files in ${bundle}: see its README.md for the steps on each host`);
     return 0;
   }
   if (base === undefined) {
-    const made = existsSync(kubeconfigFile(workspace, stack));
-    const cluster = made && options.offline !== true ? await askStack(loaded) : undefined;
+    const isDeployed = existsSync(kubeconfigFile(workspace, stack));
+    const cluster = isDeployed && options.offline !== true ? await askStack(loaded) : undefined;
     const answer = cluster?.answer;
-    const beside = answer !== undefined && "value" in answer ? planWithLiveMembers(planned, answer.value) : planned;
-    const standing = answer && clusterLines(planned, answer);
-    const page = () => formatPlan(beside, format, planConnections(withLayout(config)), controlPlane.ssh.port, standing);
-    const document = () => ({ ...beside, ...(cluster && { cluster: clusterJson(cluster) }) });
-    for (const warning of policyEnforcerWarnings(controlPlane)) sayAside(`warning: ${warning}`);
-    say(json ? JSON.stringify(document(), null, 2) : page().trimEnd());
+    const livePlan = answer !== undefined && "value" in answer ? planWithLiveMembers(planned, answer.value) : planned;
+    const clusterStatus = answer && clusterLines(planned, answer);
+    const page = () =>
+      formatPlan(livePlan, format, planConnections(withLayout(config)), controlPlane.ssh.port, clusterStatus);
+    const document = () => ({ ...livePlan, ...(cluster && { cluster: clusterJson(cluster) }) });
+    for (const warning of policyEnforcerWarnings(controlPlane)) printToStderr(`warning: ${warning}`);
+    printLine(json ? JSON.stringify(document(), null, 2) : page().trimEnd());
     return 0;
   }
   const before = await planAt(base, options);
   if (before === undefined) {
-    say(`at ${base}, stack ${stack} had no control plane: all of it is new`);
+    printLine(`at ${base}, stack ${stack} had no control plane: all of it is new`);
     return 0;
   }
   const change = planChange(before, planned, dead);
   refuse("the change of the control plane", change.problems);
-  say(json ? JSON.stringify(change, null, 2) : formatChange(change, format).trimEnd());
+  printLine(json ? JSON.stringify(change, null, 2) : formatChange(change, format).trimEnd());
   return 0;
 }
 
@@ -94,8 +95,8 @@ async function planAt(base: string, options: Options): Promise<ControlPlanePlan 
   const file = `Pulumi.${options.stack}.yaml`;
   const { code, stdout, stderr } = await runProcess("git", ["show", `${base}:./${file}`], { cwd: workspace.root });
   if (code !== 0) throw new Error(`--base is "${base}", but ${file} cannot be read there: ${stderr.trim()}`);
-  return inTemporaryFolder(join(tmpdir(), "quorum-plan-"), (folder) => {
-    const copy = join(folder, file);
+  return inTemporaryFolder(join(tmpdir(), "quorum-plan-"), (directory) => {
+    const copy = join(directory, file);
     writeFileSync(copy, stdout);
     const { controlPlane } = loadStack(options.stack, { configFile: copy });
     return controlPlane.mode === "existing" ? undefined : planControlPlane(controlPlane);

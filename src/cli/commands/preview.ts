@@ -4,15 +4,15 @@ import { previewPins } from "../images/pin-tags.ts";
 import { openEngine } from "../open-engine.ts";
 import { chooseCluster } from "../options/choose-cluster.ts";
 import { readOptions } from "../options/options.ts";
-import { say, sayAside } from "../output.ts";
+import { printLine, printToStderr } from "../output.ts";
 import { createRun, type Run, runSteps } from "../run.ts";
 import { printEngine } from "../steps.ts";
 
 /** `npm run preview`: shows what `up` would change. With --json, standard output contains only one JSON document. */
 export async function preview(argv: string[]): Promise<number> {
   const options = readOptions("preview", argv);
-  const run = await chooseCluster(createRun(options, sayAside));
-  await runSteps({ ...run, log: options.json ? sayAside : say }, [previewPins, printEngine, printChanges]);
+  const run = await chooseCluster(createRun(options, printToStderr));
+  await runSteps({ ...run, log: options.json ? printToStderr : printLine }, [previewPins, printEngine, printChanges]);
   return 0;
 }
 
@@ -20,6 +20,6 @@ async function printChanges(run: Run): Promise<void> {
   const engine = await openEngine(run);
   const [cluster, document] = await Promise.all([askStack(run.stack), engine.preview(run.options.json)]);
   if (document !== undefined)
-    say(JSON.stringify({ ...document, ...(cluster && { cluster: clusterJson(cluster) }) }, null, 2));
+    printLine(JSON.stringify({ ...document, ...(cluster && { cluster: clusterJson(cluster) }) }, null, 2));
   else if (cluster) for (const line of driftLines(cluster.plan, cluster.answer)) run.log(line);
 }

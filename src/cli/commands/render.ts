@@ -2,7 +2,7 @@ import type { ExpectedSecret } from "../../plan/delivery/index.ts";
 import { workspace } from "../../engine/stack-file/load-stack.ts";
 import { type Options, readOptions } from "../options/options.ts";
 import { count } from "../../plan/util/index.ts";
-import { say, sayAside } from "../output.ts";
+import { printToStderr } from "../output.ts";
 import { createRun, type Run } from "../run.ts";
 import { programFile } from "../../engine/runtime/entry-point.ts";
 
@@ -22,7 +22,7 @@ async function review({ stack, log }: Run, out: string): Promise<void> {
   const { render } = await import("../../engine/runtime/render-program.ts");
   const withPlaceholders = await render({ config, program: programFile(workspace), log }, out);
   if (withPlaceholders > 0)
-    sayAside(
+    printToStderr(
       `warning: do not apply these manifests: ${count(withPlaceholders, "object")} with placeholders (unset:… or sha256:000…) for secrets or image digests; deploy with npm run up, or render with --for`,
     );
 }
@@ -59,7 +59,7 @@ async function deliver(options: Options, out: string): Promise<number> {
   writeContents(out, contents);
   log(`${count(deployable.files.length, "object")} rendered to ${out}`);
   for (const line of expectedLines(deployable.expected)) log(line);
-  for (const line of deliveryWarnings(stack.config(), tool)) sayAside(`warning: ${line}`);
+  for (const line of deliveryWarnings(stack.config(), tool)) printToStderr(`warning: ${line}`);
   return 0;
 }
 

@@ -12,7 +12,7 @@ import { recordAnswer, recordPhases } from "../../system/phases.ts";
 import { interrupt, pause } from "../../system/process.ts";
 import { chooseCluster } from "../options/choose-cluster.ts";
 import { type Options, readOptions } from "../options/options.ts";
-import { say } from "../output.ts";
+import { printLine } from "../output.ts";
 import { createRun, type Run, runSteps, type Step } from "../run.ts";
 import * as steps from "../steps.ts";
 
@@ -47,8 +47,8 @@ async function startLocalCluster(run: Run): Promise<Run> {
   const config = run.stack.config();
   const { chooseRelease, compileVariable } = await import("../../local/choose-release.ts");
   if (options.compile === true) process.env[compileVariable] = "1";
-  await chooseRelease(say);
-  say(releaseLine());
+  await chooseRelease(printLine);
+  printLine(releaseLine());
   const [local, { localNeeds }, images, { madeHosts }] = await Promise.all([
     import("../../local/cluster.ts"),
     import("../../local/needs.ts"),
@@ -60,28 +60,28 @@ async function startLocalCluster(run: Run): Promise<Run> {
   const areNew = needs.hosts.every(({ name }) => !existing.includes(name));
   const apps = areNew ? appImages(config) : needs.images;
   const awaited = areNew ? imagesOfFirstApp(config) : apps;
-  const further = apps.filter((image) => !awaited.includes(image));
+  const remaining = apps.filter((image) => !awaited.includes(image));
   const later = needs.images.filter((image) => !apps.includes(image));
   announceParts([...hostParts, ...images.partsOf(needs.images)]);
-  const { unavailable } = await local.ensureLocal({ ...needs, images: awaited }, say);
+  const { unavailable } = await local.ensureLocal({ ...needs, images: awaited }, printLine);
   const applied = announceApps(config, options);
   // Images that decide what the program skips, and those of the stack's own pages, must be available before it runs; pods can wait.
   const catalog = imageCatalog();
   const isEarly = (name: string) =>
     catalog[name]?.recipe === undefined || (parts.dashboards.images as readonly string[]).includes(name);
-  const platform = images.ensureImages(further, say);
-  const early = platform.then(() => images.ensureImages(later.filter(isEarly), say));
+  const platform = images.ensureImages(remaining, printLine);
+  const early = platform.then(() => images.ensureImages(later.filter(isEarly), printLine));
   const ready = early.then(() =>
     images.ensureImages(
       later.filter((name) => !isEarly(name)),
-      say,
+      printLine,
     ),
   );
   // They are awaited below; until then a failure must not count as an unhandled rejection.
   for (const promise of [platform, early, ready]) promise.catch(() => undefined);
   try {
-    if (!(await images.hasImages(further))) {
-      writeUnavailable(workspace, options.stack, [...unavailable, ...further, ...later]);
+    if (!(await images.hasImages(remaining))) {
+      writeUnavailable(workspace, options.stack, [...unavailable, ...remaining, ...later]);
       run = await runSteps(run, applySteps({ applied }));
     }
     unavailable.push(...(await platform));
@@ -141,7 +141,7 @@ function announceApps(config: Config, options: Options): (outputs: unknown) => P
     recordAnswer();
     announced = true;
     const responding = Object.values(urls).join(", ");
-    if (responding !== "") say(`the apps respond: ${responding}; deploying the monitoring`);
+    if (responding !== "") printLine(`the apps respond: ${responding}; deploying the monitoring`);
   };
 }
 
@@ -151,7 +151,7 @@ async function openPorts({ controlPlane }: Config, outputs: Outputs, options: Op
   const { stack } = options;
   const { startLoadBalancer } = await import("../../local/cluster.ts");
   const addresses = Object.values(controlPlane.hosts).map(({ address }) => address);
-  await startLoadBalancer({ stack, kubeconfig: kubeconfigFile(workspace, stack), addresses }, say);
+  await startLoadBalancer({ stack, kubeconfig: kubeconfigFile(workspace, stack), addresses }, printLine);
   await waitForUrls(outputs["urls"], options);
 }
 

@@ -5,17 +5,17 @@ import { loadStack } from "../../engine/stack-file/load-stack.ts";
 import type { OptionName } from "../options/option-table.ts";
 import { type Options, readWords } from "../options/options.ts";
 import { attachedLine, attachTo, imageProblems, stackImages } from "../supply-chain/stack-images.ts";
-import { typedPath } from "../options/typed-path.ts";
+import { resolveUserPath } from "../options/typed-path.ts";
 import { readVerb } from "../options/verbs.ts";
-import { say } from "../output.ts";
+import { printLine } from "../output.ts";
 
 /** Environment variable for the signing key's file, which keeps it off a pipeline's command lines. */
 export const signingKeyVariable = "QUORUM_SIGNING_KEY_FILE";
 
-const tasks: Readonly<Record<string, { readonly takes: readonly OptionName[]; readonly run: Task }>> = {
-  attach: { takes: ["stack", "config-file", "key"], run: attach },
-  verify: { takes: ["stack", "config-file"], run: verify },
-  keygen: { takes: ["key"], run: keygen },
+const tasks: Readonly<Record<string, { readonly options: readonly OptionName[]; readonly run: Task }>> = {
+  attach: { options: ["stack", "config-file", "key"], run: attach },
+  verify: { options: ["stack", "config-file"], run: verify },
+  keygen: { options: ["key"], run: keygen },
 };
 type Task = (options: Options) => Promise<number>;
 
@@ -23,19 +23,19 @@ type Task = (options: Options) => Promise<number>;
 export async function supplyChain(argv: string[]): Promise<number> {
   const { verb } = readVerb("supply-chain", argv);
   const task = tasks[verb];
-  return task === undefined ? 1 : task.run(readWords(`supply-chain ${verb}`, argv, task.takes).options);
+  return task === undefined ? 1 : task.run(readWords(`supply-chain ${verb}`, argv, task.options).options);
 }
 
 async function attach(options: Options): Promise<number> {
   const key = signingKey(options.key);
   for (const image of stackImages(readConfig(options), options.stack))
-    say(attachedLine(image.name, await attachTo(image, key)));
+    printLine(attachedLine(image.name, await attachTo(image, key)));
   return 0;
 }
 
 async function verify(options: Options): Promise<number> {
-  const problems = await imageProblems(readConfig(options), options.stack, say);
-  for (const problem of problems) say(problem);
+  const problems = await imageProblems(readConfig(options), options.stack, printLine);
+  for (const problem of problems) printLine(problem);
   return problems.length === 0 ? 0 : 1;
 }
 
@@ -44,16 +44,16 @@ function keygen({ key }: Options): Promise<number> {
   if (key === undefined) throw new Error("keygen needs --key FILE, the output file for the private key");
   const { privateKey, publicKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
   writeFileSync(key, privateKey.export({ type: "pkcs8", format: "pem" }), { mode: 0o600, flag: "wx" });
-  say(`${key} contains the private key; do not commit it. quorum:security.signatures.publicKey:`);
-  say(publicKey.export({ type: "spki", format: "pem" }).toString().trimEnd());
+  printLine(`${key} contains the private key; do not commit it. quorum:security.signatures.publicKey:`);
+  printLine(publicKey.export({ type: "spki", format: "pem" }).toString().trimEnd());
   return Promise.resolve(0);
 }
 
 /** The signing key, if one is configured. @throws if the specified file does not exist */
-export function signingKey(given: string | undefined): string | undefined {
-  const named = given ?? process.env[signingKeyVariable];
-  if (named === undefined || named === "") return undefined;
-  const file = typedPath(named);
+export function signingKey(option: string | undefined): string | undefined {
+  const path = option ?? process.env[signingKeyVariable];
+  if (path === undefined || path === "") return undefined;
+  const file = resolveUserPath(path);
   if (existsSync(file)) return readFileSync(file, "utf8");
   throw new Error(
     `the signing key is ${file}, but that file does not exist; set another with --key or ${signingKeyVariable}`,
@@ -64,6 +64,6 @@ export function signingKey(given: string | undefined): string | undefined {
 function readConfig({ stack, configFile }: Options): Config {
   const config = loadStack(stack, { configFile, secrets: "available" });
   if (Object.keys(config.images.builds).length === 0)
-    say(`stack ${stack} has no quorum:images.builds; third-party images are neither signed nor checked`);
+    printLine(`stack ${stack} has no quorum:images.builds; third-party images are neither signed nor checked`);
   return config;
 }

@@ -5,7 +5,7 @@ import { chooseEngine } from "../../engine/choose-engine.ts";
 import { type OperationSettings, runOperation } from "./run-operation.ts";
 import { openPulumiState } from "../open-engine.ts";
 import type { Run } from "../run.ts";
-import { say } from "../output.ts";
+import { printLine } from "../output.ts";
 
 /** The run of an operation on hosts, and the control plane that it is for. */
 export interface OperationContext extends Run {
@@ -18,7 +18,7 @@ export interface OperationContext extends Run {
 /** Prints an operation, and runs it unless `--show` is set. @returns whether to continue afterwards */
 export async function carryOut(operation: Operation, context: OperationContext): Promise<boolean> {
   const { options, settings } = context;
-  say(formatOperation(operation, options.markdown ? "markdown" : "text"));
+  printLine(formatOperation(operation, options.markdown ? "markdown" : "text"));
   if (options.show) return false;
   // Before anything is undone, so that an interrupted run leaves no step that `up` would treat as done.
   await forgetSteps(operation, context);

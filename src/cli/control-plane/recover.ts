@@ -19,7 +19,7 @@ import { askHosts, runOperation } from "./run-operation.ts";
 import { forgetHostKey } from "../../system/host-keys.ts";
 import { readSnapshotFile } from "../backup/snapshot-file.ts";
 import { runProcess } from "../../system/process.ts";
-import { say } from "../output.ts";
+import { printLine } from "../output.ts";
 import { carryOut, type OperationContext } from "./operation-context.ts";
 import { runSteps } from "../run.ts";
 import { deploySteps } from "../steps.ts";
@@ -88,14 +88,14 @@ async function mendMember(context: OperationContext, name: string, findings: rea
   );
   if (host === undefined || helper === undefined) return;
   if (await carryOut(repairOperation(plan, host, helper, stamp()), context))
-    say(`the member of ${name} is a voter again`);
+    printLine(`the member of ${name} is a voter again`);
 }
 
 async function recoverQuorum(context: OperationContext, findings: readonly HostFindings[]): Promise<void> {
   const { plan, options, steps } = context;
   const lead = findings.find(({ host }) => host === plan.first.name);
   if (lead?.etcd === "answers" && lead.joining && lead.recovery === undefined) {
-    if (options.show) say("the data is already restored; the other hosts rejoin with the next up");
+    if (options.show) printLine("the data is already restored; the other hosts rejoin with the next up");
     else await letOthersIn(context);
     return;
   }
@@ -121,14 +121,14 @@ async function letOthersIn(context: OperationContext): Promise<void> {
     settings,
   );
   const missing = found.filter(({ unreachable }) => unreachable !== undefined);
-  for (const { host, unreachable } of missing) say(`${host}: ${unreachable}`);
+  for (const { host, unreachable } of missing) printLine(`${host}: ${unreachable}`);
   if (missing.length > 0) {
-    say(
+    printLine(
       `etcd is restored${plan.etcdMode === "stacked" ? " with 1 of 1 member, which must not fail" : ""}; start machines for ${list(missing.map(({ host }) => host))} and run \`npm run up\` to let them join, or remove them from quorum:controlPlane.hosts`,
     );
     return;
   }
-  say("etcd is restored; up restores the stack and lets the other hosts join");
+  printLine("etcd is restored; up restores the stack and lets the other hosts join");
   await runSteps(context, deploySteps);
   await runOperation(joinedOperation(plan), settings);
 }

@@ -19,14 +19,14 @@ import {
   upOutline,
 } from "../../plan/control-plane/operations/index.ts";
 import { refuse } from "../../plan/util/index.ts";
-import { say } from "../output.ts";
+import { printLine } from "../output.ts";
 import { runSteps } from "../run.ts";
 import { deploySteps, printHostDifferences, printRemainingDifferences } from "../steps.ts";
 import { ExitError } from "../../system/errors.ts";
 import { forgetHostKey } from "../../system/host-keys.ts";
 import { lastLines } from "../../system/process.ts";
 import { workspace } from "../../engine/stack-file/load-stack.ts";
-import { canAsk, confirm } from "../options/ask.ts";
+import { canPrompt, confirm } from "../options/ask.ts";
 import { presentCluster } from "./query-cluster.ts";
 import { forgetSteps, type OperationContext } from "./operation-context.ts";
 import { addressAt, addressOf, runOn, runOperation } from "./run-operation.ts";
@@ -41,7 +41,9 @@ export async function resize(context: OperationContext): Promise<void> {
   const { dead } = options;
   const found = await present(context);
   for (const name of found.foreign ?? [])
-    say(`${name} is not in the stack file, but quorum has not added it either, or has no access to it: it is kept`);
+    printLine(
+      `${name} is not in the stack file, but quorum has not added it either, or has no access to it: it is kept`,
+    );
   const { volumes, blocked } = await residentsOf(context, found);
   const abandoned = options.volumes === "abandon" ? volumes : [];
   refuse("the resize", resizeProblems(plan, found, dead, { blocked, volumes: abandoned.length > 0 ? [] : volumes }));
@@ -52,12 +54,12 @@ export async function resize(context: OperationContext): Promise<void> {
   if (leaving.length === 0 && before.steps.length === 1 && joiningHosts(input).length === 0) {
     // An earlier run may have ended during its `up`, after the last host had joined or left.
     if (!options.show) await runSteps(context, upSteps);
-    say(`${done}; there is nothing to resize`);
+    printLine(`${done}; there is nothing to resize`);
     return;
   }
   const after = resizeAfter({ ...input, found: afterUp(input) });
   const outline: OperationOutline = { ...before, steps: [...before.steps, upOutline(input), ...after.steps] };
-  say(formatOperation(outline, options.markdown ? "markdown" : "text"));
+  printLine(formatOperation(outline, options.markdown ? "markdown" : "text"));
   if (options.show) return;
   await confirmLosses(context, [
     ...(losesTolerance(input) ? ["etcd then tolerates the failure of no member"] : []),
@@ -76,7 +78,7 @@ export async function resize(context: OperationContext): Promise<void> {
   await runOperation(resizeAfter({ ...input, found: joined }), { ...settings, others: otherAddresses(plan, joined) });
   // A claim that belongs to the stack is created again, without its data.
   if (abandoned.length > 0) await runSteps(run, upSteps);
-  say(done);
+  printLine(done);
 }
 
 /** The cluster without nodes that quorum has not added, such as those of an autoscaler: they are not in the stack file. */
@@ -136,6 +138,6 @@ async function residentsOf({ plan, settings }: OperationContext, found: ControlP
 async function confirmLosses({ options }: OperationContext, losses: readonly string[]): Promise<void> {
   if (losses.length === 0 || options.yes === true) return;
   const what = losses.join("; ");
-  if (!canAsk()) throw new ExitError(`${what}: confirm it with --yes`, 2);
+  if (!canPrompt()) throw new ExitError(`${what}: confirm it with --yes`, 2);
   await confirm(`${what}. `);
 }

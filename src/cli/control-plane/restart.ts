@@ -7,7 +7,7 @@ import {
   restartProblems,
 } from "../../plan/control-plane/operations/index.ts";
 import { refuse } from "../../plan/util/index.ts";
-import { say } from "../output.ts";
+import { printLine } from "../output.ts";
 import { readTextFile } from "../../config/text-file.ts";
 import { ExitError } from "../../system/errors.ts";
 import { lastLines } from "../../system/process.ts";
@@ -26,11 +26,11 @@ export async function restart(context: OperationContext, words: readonly string[
   refuse("the restart", restartProblems(all));
   const hosts = options.needed === true ? await needing(context, named) : named;
   if (hosts.length === 0) {
-    say("no host reports that it needs a restart");
+    printLine("no host reports that it needs a restart");
     return;
   }
   if (await carryOut(restartOperation({ ...all, hosts }), context))
-    say(`${hosts.length} of ${hosts.length} hosts restarted`);
+    printLine(`${hosts.length} of ${hosts.length} hosts restarted`);
 }
 
 function readScript(file: string): string {

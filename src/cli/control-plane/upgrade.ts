@@ -1,7 +1,7 @@
 import { refuse } from "../../plan/util/index.ts";
 import { upgradeOf, upgradeOperation, upgradeProblems } from "../../plan/control-plane/operations/index.ts";
 import { askHosts } from "./run-operation.ts";
-import { say } from "../output.ts";
+import { printLine } from "../output.ts";
 import { carryOut, type OperationContext } from "./operation-context.ts";
 
 /** `control-plane upgrade`: upgrades to the version in the stack file. */
@@ -17,5 +17,5 @@ export async function upgrade(context: OperationContext, version: string): Promi
   refuse("the upgrade", upgradeProblems(controlPlane, plan, version, findings));
   const operation = upgradeOperation(steps, upgradeOf(version, findings));
   if (await carryOut(operation, context))
-    say(`the cluster runs Kubernetes ${version}; run up to update the stack's steps and kubeconfig`);
+    printLine(`the cluster runs Kubernetes ${version}; run up to update the stack's steps and kubeconfig`);
 }

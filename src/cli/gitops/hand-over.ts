@@ -33,7 +33,7 @@ export interface HandOverSettings {
   /** Only lists what would change. */
   readonly show: boolean;
   /** Prompts before anything is changed; throws if the user declines. */
-  readonly agree: () => Promise<void>;
+  readonly confirm: () => Promise<void>;
   /** Removes the objects from the state of the Pulumi CLI. @default the direct engine has deployed the stack */
   readonly release?: (() => Promise<void>) | undefined;
 }
@@ -49,7 +49,7 @@ interface Present {
 /** Transfers a stack to a tool. An interrupted run can be resumed. */
 export async function handOverTo(run: Run, tool: DeliveryTool, settings: HandOverSettings): Promise<void> {
   const { options, log } = run;
-  const { show, agree, release } = settings;
+  const { show, confirm, release } = settings;
   const deployable = await renderDeployable(
     { ...run, log: () => undefined },
     { tool, push: false, out: workspace.root },
@@ -69,7 +69,7 @@ export async function handOverTo(run: Run, tool: DeliveryTool, settings: HandOve
   if (show && !isDone) return log(`${count(movedTo(tool, present).length, "object")} would be handed over to ${title}`);
   if (!show) {
     if (!isDone) {
-      await agree();
+      await confirm();
       await transfer(options, kubectl, present, tool);
     }
     // Also runs after an interruption between the transfer and the release.
@@ -88,7 +88,7 @@ export async function handOverTo(run: Run, tool: DeliveryTool, settings: HandOve
  */
 export async function handBack(run: Run, settings: Omit<HandOverSettings, "release">, toCli: boolean): Promise<void> {
   const { options, log } = run;
-  const { show, agree } = settings;
+  const { show, confirm } = settings;
   const { stack } = options;
   const config = run.stack.values();
   const wanted = await renderObjects({ config, program: programFile(workspace), log: () => undefined });
@@ -98,7 +98,7 @@ export async function handBack(run: Run, settings: Omit<HandOverSettings, "relea
   await refuseEntries(kubectl, present.tool, present.objects);
   const title = toolTitles[present.tool];
   if (show) return log(`${count(present.objects.length, "object")} would be handed over from ${title} to npm run up`);
-  await agree();
+  await confirm();
   if (toCli) {
     const inventory = { entries: present.objects.map(liveEntry), outputs: {} };
     await kubectl.apply([systemNamespaceObject, inventoryObject(present.home, inventory)], { dryRun: false });

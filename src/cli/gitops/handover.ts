@@ -1,9 +1,9 @@
-import { canAsk, confirm } from "../options/ask.ts";
+import { canPrompt, confirm } from "../options/ask.ts";
 import { chooseEngine } from "../../engine/choose-engine.ts";
 import type { Options } from "../options/options.ts";
 import { readVerb } from "../options/verbs.ts";
 import { openPulumiState } from "../open-engine.ts";
-import { say } from "../output.ts";
+import { printLine } from "../output.ts";
 import { createRun } from "../run.ts";
 import { type DeliveryTool, deliveryTools } from "../../plan/enums/index.ts";
 
@@ -12,19 +12,19 @@ export async function handover(argv: string[]): Promise<number> {
   const { verb, options } = readVerb("handover", argv);
   const { handBack, handOverTo } = await import("./hand-over.ts");
   const { show } = options;
-  const agree = async () => {
-    if (options.yes !== true && canAsk()) await confirm();
+  const confirmInTerminal = async () => {
+    if (options.yes !== true && canPrompt()) await confirm();
   };
   const tool = deliveryTools.find((one) => one === verb);
   const choice = chooseEngine(options.engine);
   const run = createRun(options);
   if (tool === undefined) {
-    await handBack(run, { show, agree }, choice.engine === "cli");
+    await handBack(run, { show, confirm: confirmInTerminal }, choice.engine === "cli");
     return 0;
   }
   const release = async () => (await openPulumiState(run)).release();
-  await handOverTo(run, tool, { show, agree, ...(choice.engine === "cli" && { release }) });
-  if (!show) for (const line of nextSteps(options, tool)) say(line);
+  await handOverTo(run, tool, { show, confirm: confirmInTerminal, ...(choice.engine === "cli" && { release }) });
+  if (!show) for (const line of nextSteps(options, tool)) printLine(line);
   return 0;
 }
 

@@ -1,7 +1,7 @@
 import { readOptions } from "../options/options.ts";
 import { loadStack, workspace } from "../../engine/stack-file/load-stack.ts";
 import { stackFile } from "../../engine/stack-file/read-stack.ts";
-import { say } from "../output.ts";
+import { printLine } from "../output.ts";
 import { namedImages } from "../../plan/features/index.ts";
 import { count } from "../../plan/util/index.ts";
 import { imagesIn, resolveTag, shortDigest, unplacedLines, unresolvedLines, writeDigests } from "./stack-digests.ts";
@@ -24,16 +24,16 @@ export async function pull(argv: string[]): Promise<number> {
   const changes = changed.map(
     ({ tagged, before, digest }) => `${tagged}: ${shortDigest(before)} → ${shortDigest(digest)}`,
   );
-  for (const line of [...unresolved, ...new Set(changes)]) say(line);
+  for (const line of [...unresolved, ...new Set(changes)]) printLine(line);
   if (Object.keys({ ...config.manifests, ...config.charts }).length > 0)
-    say("the images in the files of quorum:manifests and quorum:charts are not checked");
+    printLine("the images in the files of quorum:manifests and quorum:charts are not checked");
   if (changed.length === 0) {
     const checked = images.length === 0 ? "has no image with a tag" : "has the latest digests";
-    say(`${file} ${unresolved.length === 0 ? checked : "is unchanged"}`);
+    printLine(`${file} ${unresolved.length === 0 ? checked : "is unchanged"}`);
     return 0;
   }
   writeDigests(file, changed);
   const preview = `npm run preview -- --stack ${options.stack}`;
-  say(`${file} has ${count(changed.length, "new digest")}; ${preview} shows the changes`);
+  printLine(`${file} has ${count(changed.length, "new digest")}; ${preview} shows the changes`);
   return 0;
 }

@@ -1,28 +1,28 @@
-import { ask, canAsk, confirm } from "./ask.ts";
+import { prompt, canPrompt, confirm } from "./ask.ts";
 import { type DataLoss, lossLines } from "../../engine/inventory/data-loss.ts";
 import type { Options } from "./options.ts";
 
 /** The prompt before a command deletes data: undefined with `--yes`, or without a terminal. */
-export function agreement(
+export function dataLossPrompt(
   command: "up" | "down",
   { yes, stack }: Pick<Options, "yes" | "stack">,
   log: (line: string) => void,
 ): ((losses: readonly DataLoss[]) => Promise<void>) | undefined {
-  return yes === true || !canAsk() ? undefined : askFor(`${command} of stack ${stack}`, log, ask);
+  return yes === true || !canPrompt() ? undefined : createLossPrompt(`${command} of stack ${stack}`, log, prompt);
 }
 
 /** Prompts once about all losses, and continues only after `yes`. */
-export function askFor(
-  run: string,
+export function createLossPrompt(
+  action: string,
   log: (line: string) => void,
   answer: (question: string) => Promise<string>,
 ): (losses: readonly DataLoss[]) => Promise<void> {
-  const agreed = new Set<string>();
+  const confirmed = new Set<string>();
   return async (losses) => {
-    const lines = lossLines(losses).filter((line) => !agreed.has(line));
+    const lines = lossLines(losses).filter((line) => !confirmed.has(line));
     if (lines.length === 0) return;
-    for (const line of [`${run} permanently deletes:`, ...lines]) log(line);
+    for (const line of [`${action} permanently deletes:`, ...lines]) log(line);
     await confirm("", answer);
-    for (const line of lines) agreed.add(line);
+    for (const line of lines) confirmed.add(line);
   };
 }

@@ -6,12 +6,12 @@ import { isCi } from "../../system/machine-facts.ts";
 const pollMilliseconds = 50;
 
 /** Whether prompts are possible: some CI systems provide a terminal, but no user. */
-export function canAsk(): boolean {
+export function canPrompt(): boolean {
   return process.stdin.isTTY && process.stdout.isTTY && !isCi();
 }
 
 /** The user's input after a prompt; empty if the input is closed. @throws Interrupted after Ctrl-C */
-export async function ask(
+export async function prompt(
   question: string,
   streams: ReadLineOptions = { input: process.stdin, output: process.stdout },
 ): Promise<string> {
@@ -33,7 +33,7 @@ export async function ask(
 }
 
 /** @throws unless the user types yes */
-export async function confirm(before = "", answer: (question: string) => Promise<string> = ask): Promise<void> {
+export async function confirm(before = "", answer: (question: string) => Promise<string> = prompt): Promise<void> {
   if ((await answer(`${before}Continue? Type yes to confirm: `)).trim() !== "yes")
     throw new Error("not confirmed, so nothing was changed");
 }

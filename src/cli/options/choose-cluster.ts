@@ -12,7 +12,7 @@ import {
 import { expectedClusterId } from "../../program/cluster/cluster-identity.ts";
 import { kubectlFor } from "../open-cluster.ts";
 import type { Log } from "../output.ts";
-import { ask, canAsk } from "./ask.ts";
+import { prompt, canPrompt } from "./ask.ts";
 import type { Run } from "../run.ts";
 
 /**
@@ -23,8 +23,9 @@ import type { Run } from "../run.ts";
  */
 export async function chooseCluster(run: Run): Promise<Run> {
   const { controlPlane } = run.stack.config();
-  const goesElsewhere = controlPlane.mode === "kubeadm" && controlPlane.local && unfitReasons(thisMachine()).length > 0;
-  if (controlPlane.mode === "kubeadm" && !goesElsewhere) return run;
+  const needsOtherCluster =
+    controlPlane.mode === "kubeadm" && controlPlane.local && unfitReasons(thisMachine()).length > 0;
+  if (controlPlane.mode === "kubeadm" && !needsOtherCluster) return run;
   const existing = controlPlane.mode === "existing" ? controlPlane : undefined;
   const view = await readKubeconfig(existing?.kubeconfig && fromHome(existing.kubeconfig));
   const context =
@@ -61,9 +62,9 @@ async function chooseContext(stack: string, view: KubeconfigView, log: Log): Pro
 
 /** Undefined without a terminal, or if there is nothing to choose from. */
 async function promptForContext(stack: string, contexts: readonly string[]): Promise<string | undefined> {
-  if (contexts.length === 0 || !canAsk()) return undefined;
+  if (contexts.length === 0 || !canPrompt()) return undefined;
   const lines = contexts.map((name, index) => `  ${index + 1}  ${name}`);
-  const answer = await ask(
+  const answer = await prompt(
     `Which cluster should stack ${stack} be deployed to?\n${lines.join("\n")}\nNumber (empty for none): `,
   );
   return contexts[Number(answer) - 1];

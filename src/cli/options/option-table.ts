@@ -1,5 +1,5 @@
 /** An option of the command line. */
-interface OptionForm {
+interface OptionSpec {
   readonly type: "string" | "boolean";
   readonly short?: string;
   /** Whether it may be given several times. */
@@ -185,13 +185,13 @@ export const optionTable = {
   most: { type: "string", value: "10|100|1000", help: "with render and delivery: the maximum number of services" },
   cold: { type: "boolean", help: "with start: from an empty cache" },
   published: { type: "boolean", help: "with start: the same with all published files available" },
-} as const satisfies Readonly<Record<string, OptionForm>>;
+} as const satisfies Readonly<Record<string, OptionSpec>>;
 
 export type OptionName = keyof typeof optionTable;
 
 /** An option's line in the help of a command. */
 export function optionLine(name: OptionName, command: string): readonly [form: string, help: string] {
-  const { short, value, help }: OptionForm = optionTable[name];
+  const { short, value, help }: OptionSpec = optionTable[name];
   const form = `${short === undefined ? "   " : `-${short},`} --${name}${value === undefined ? "" : ` ${value}`}`;
   return [form, typeof help === "string" ? help : (help[command] ?? help[""] ?? "")];
 }

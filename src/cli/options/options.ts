@@ -6,7 +6,7 @@ import { commands } from "../command-table.ts";
 import type { ExistingAnswer } from "../../engine/inventory/find-home.ts";
 import { type OptionName, optionTable } from "./option-table.ts";
 import { readTarget, type Target } from "../../engine/targets.ts";
-import { typedPath } from "./typed-path.ts";
+import { resolveUserPath } from "./typed-path.ts";
 
 /** The value of each option that was given, as its row in the table declares it. */
 type Values = ReturnType<typeof parse>["values"];
@@ -62,7 +62,7 @@ export function readOptions(
   allowed: readonly OptionName[] = commands[command]?.options ?? [],
 ): Options {
   const { words, options } = readWords(command, argv, allowed);
-  if (words[0] !== undefined) throw new Error(`${noOption(words[0])}; ${takes(command, allowed)}`);
+  if (words[0] !== undefined) throw new Error(`${notAnOption(words[0])}; ${allowedOptionsText(command, allowed)}`);
   return options;
 }
 
@@ -114,14 +114,14 @@ function oneOf<const Value extends string>(
   given: string | undefined,
   allowed: readonly Value[],
 ): Value | undefined {
-  const value = allowed.find((one) => one === given);
+  const value = allowed.find((candidate) => candidate === given);
   if (value === given) return value;
   throw new Error(`--${name} is "${given}", but it must be ${list(allowed, "or")}`);
 }
 
 /** The plain stack name: users may pass its file name, and Pulumi's backends prefix organization and project. */
-function stackNameOf(given = "dev"): string {
-  return given.replace(/^Pulumi\.(.+)\.ya?ml$/, "$1").replace(/^([\w-][\w.-]*\/){1,2}(?=[^/]+$)/, "");
+function stackNameOf(value = "dev"): string {
+  return value.replace(/^Pulumi\.(.+)\.ya?ml$/, "$1").replace(/^([\w-][\w.-]*\/){1,2}(?=[^/]+$)/, "");
 }
 
 function parse(command: string, argv: readonly string[], allowed: readonly OptionName[]) {
@@ -134,19 +134,19 @@ function parse(command: string, argv: readonly string[], allowed: readonly Optio
     });
     const other = (Object.keys(values) as OptionName[]).find((name) => !allowed.includes(name));
     if (other !== undefined) throw new Error(`--${other} is not an option of ${command}`);
-    Object.assign(values, openable(command, values));
+    Object.assign(values, resolvePaths(command, values));
     return { values, words };
   } catch (error) {
     const [reason = ""] = (error as Error).message.split(/\. To specify|\.?\n/);
     const [, unknown] = /^Unknown option '([^']+)'/.exec(reason) ?? [];
-    const near = unknown && didYouMean(unknown.replace(/^-+/, ""), allowed);
-    const fix = near ? `did you mean --${near}?` : takes(command, allowed);
+    const suggestion = unknown && didYouMean(unknown.replace(/^-+/, ""), allowed);
+    const fix = suggestion ? `did you mean --${suggestion}?` : allowedOptionsText(command, allowed);
     throw new Error(`${unknown === undefined ? reason : `${unknown} is not an option`}; ${fix}`, { cause: error });
   }
 }
 
 /** Resolves the paths among the values. */
-function openable(
+function resolvePaths(
   command: string,
   values: Readonly<Record<string, string | boolean | readonly string[] | undefined>>,
 ): Readonly<Record<string, string>> {
@@ -156,16 +156,16 @@ function openable(
     if (command === "backup" && name === "from") return [];
     // A recovery accepts this keyword instead of a file.
     return "isPath" in form && typeof value === "string" && !["", "survivor"].includes(value)
-      ? [[name, typedPath(value)]]
+      ? [[name, resolveUserPath(value)]]
       : [];
   });
   return Object.fromEntries(paths) as Readonly<Record<string, string>>;
 }
 
 /** Word processors replace two hyphens with a dash, and users copy commands from there. */
-function noOption(word: string): string {
+function notAnOption(word: string): string {
   return `"${word}" is not an option${/^[\u2010-\u2015\u2212]/.test(word) ? ": it starts with a dash character; type two hyphens" : ""}`;
 }
 
-const takes = (command: string, allowed: readonly OptionName[]): string =>
+const allowedOptionsText = (command: string, allowed: readonly OptionName[]): string =>
   `${command} takes ${allowed.map((name) => `--${name}`).join(", ")}`;

@@ -11,7 +11,7 @@ Reflect.deleteProperty(process.env, variable);
  * Resolves a path from the command line: relative to the user's working directory, and with `~` for the home directory,
  * which shells do not expand after `=`.
  */
-export function typedPath(path: string): string {
+export function resolveUserPath(path: string): string {
   const full = fromHome(path);
   return isAbsolute(full) || calledFrom === process.cwd() ? full : join(calledFrom, full);
 }

@@ -22,21 +22,21 @@ export function readVerb(command: string, argv: readonly string[]): VerbAndTarge
     "or",
   );
   const { words, options } = readWords(command, argv);
-  const [verb, target = "", ...more] = words;
+  const [verb, target = "", ...rest] = words;
   if (verb === undefined) throw new Error(`the operation is missing; ${usage}`);
   const form = forms.find(([name]) => name === verb);
   if (form === undefined) {
-    const near = didYouMean(
+    const suggestion = didYouMean(
       verb,
       forms.flatMap(([name = ""]) => name),
     );
     throw new Error(
-      `"${verb}" is not an operation of ${command}; ${near === undefined ? usage : `did you mean ${command} ${near}?`}`,
+      `"${verb}" is not an operation of ${command}; ${suggestion === undefined ? usage : `did you mean ${command} ${suggestion}?`}`,
     );
   }
-  const [, wanted] = form;
-  const [extra] = wanted === undefined && target !== "" ? [target] : more;
+  const [, argument] = form;
+  const [extra] = argument === undefined && target !== "" ? [target] : rest;
   if (extra !== undefined) throw new Error(`"${extra}" is not expected; ${usage}`);
-  if (wanted !== undefined && target === "") throw new Error(`${command} ${verb} needs a ${wanted}; ${usage}`);
+  if (argument !== undefined && target === "") throw new Error(`${command} ${verb} needs a ${argument}; ${usage}`);
   return { verb, target, options };
 }

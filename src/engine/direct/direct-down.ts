@@ -29,9 +29,9 @@ export async function down(session: Session): Promise<void> {
     log("nothing to delete: the cluster has no object of this stack");
     return;
   }
-  if (session.agree !== undefined) {
+  if (session.confirm !== undefined) {
     const gone = removals.filter(({ keptBecause }) => keptBecause === undefined).map(({ entry }) => entry);
-    await session.agree(await findLosses(kubectl, { changes: await goingSets(kubectl, gone), removals }));
+    await session.confirm(await findLosses(kubectl, { changes: await goingSets(kubectl, gone), removals }));
   }
   await takeAway(session, kubectl, home, removals);
 }

@@ -16,8 +16,8 @@ export class DirectEngine implements Engine {
 
   async up({ mirrorImages, beforeHostSteps, expectsNoChange = false, applied, ready }: UpOptions): Promise<UpResult> {
     const session = this.#session;
-    const { agree, targets = [] } = session;
-    const seen = agree !== undefined || targets.length > 0 || expectsNoChange ? await lookAhead(session) : {};
+    const { confirm, targets = [] } = session;
+    const seen = confirm !== undefined || targets.length > 0 || expectsNoChange ? await lookAhead(session) : {};
     if (targets.length === 0) await beforeHostSteps();
     if (seen.settled !== undefined) return seen.settled;
     const recent = seen.recent ?? (await readAhead(session));

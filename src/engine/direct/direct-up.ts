@@ -57,7 +57,7 @@ async function applyObjects(
   made: unknown,
   { kubectl, lease, home }: { readonly kubectl: Kubectl; readonly lease: Lease; readonly home: StackHome },
 ): Promise<void> {
-  const { log, timeoutSeconds, targets = [], agree, recent, applied } = session;
+  const { log, timeoutSeconds, targets = [], confirm, recent, applied } = session;
   const counts = recent !== undefined && (await recent.stillCounts(kubectl, inventoryIdentity(home.name)));
   const plan = await planChanges(
     counts ? recent : kubectl,
@@ -70,7 +70,7 @@ async function applyObjects(
   // The outputs describe the whole stack, and only the selected part matches the program.
   const outputs = targets.length > 0 && plan.inventory !== undefined ? plan.inventory.outputs : made;
   for (const line of objectLines(plan)) log(line);
-  if (agree !== undefined) await agree(await findLosses(kubectl, plan));
+  if (confirm !== undefined) await confirm(await findLosses(kubectl, plan));
   if (!isEmptyPlan(plan)) {
     await carryOut(plan, plan.waves, outputs, {
       kubectl,

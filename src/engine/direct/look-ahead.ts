@@ -28,7 +28,7 @@ export interface Seen {
  * @throws if the user declines, or if targets cannot be deployed separately
  */
 export async function lookAhead(session: Session): Promise<Seen> {
-  const { agree, targets = [], workspace, config, ownHosts } = session;
+  const { confirm, targets = [], workspace, config, ownHosts } = session;
   // Hosts that are not a cluster yet have no data to lose.
   if (targets.length === 0 && ownHosts === true && !existsSync(kubeconfigFile(workspace, config.stack))) return {};
   // `up` prints all of this again, unless it has nothing to do.
@@ -39,7 +39,7 @@ export async function lookAhead(session: Session): Promise<Seen> {
     if (targets.length > 0 || (error instanceof Error && error.name === "Interrupted")) throw error;
     return { losses: [] };
   });
-  await agree?.(losses);
+  await confirm?.(losses);
   if (settled !== undefined) for (const line of [...said, nothingToChange(settled.evaluation)]) session.log(line);
   return { recent, settled };
 }
@@ -52,7 +52,7 @@ async function see(session: Session): Promise<Sight> {
   const ahead = await readAhead(session);
   const evaluation = await evaluate(session, "preview");
   session.judge?.(evaluation.objects);
-  const { targets = [], agree } = session;
+  const { targets = [], confirm } = session;
   if (targets.length > 0) refuseSteps(evaluation);
   const { cluster, objects, waves } = evaluation;
   if (cluster === undefined) return { losses: [] };
@@ -64,7 +64,7 @@ async function see(session: Session): Promise<Sight> {
     targets.length === 0 && isSettled(evaluation, plan, unchangedInventory(home, plan, outputs))
       ? { outputs, evaluation }
       : undefined;
-  return { losses: agree === undefined ? [] : await findLosses(recent, plan), recent, settled };
+  return { losses: confirm === undefined ? [] : await findLosses(recent, plan), recent, settled };
 }
 
 /** Whether images, hosts and objects match the program and are healthy. */

@@ -152,21 +152,21 @@ async function askOfLosses(
   settings: PulumiSettings,
 ): Promise<void> {
   const access = state.isEmpty ? undefined : keepKubeconfig(state, settings);
-  if (settings.agree === undefined || access === undefined) return;
+  if (settings.confirm === undefined || access === undefined) return;
   settings.log("checking for data loss with pulumi preview …");
   const previewed = await onStack(["preview", "--json", ...flags]);
   expectSuccess("preview", previewed);
   const kubectl = await openCluster(await settings.session(), access);
-  await settings.agree(await lossesOfPreview(kubectl, previewed.stdout));
+  await settings.confirm(await lossesOfPreview(kubectl, previewed.stdout));
 }
 
 async function askOfDestroy(onStack: OnStack, settings: PulumiSettings): Promise<void> {
-  if (settings.agree === undefined) return;
+  if (settings.confirm === undefined) return;
   const exported = await exportState(onStack, "--show-secrets");
   const access = keepKubeconfig(readPulumiState(exported), settings);
   if (access === undefined) return;
   const kubectl = await openCluster(await settings.session(), access);
-  await settings.agree(await lossesOfDestroy(kubectl, exported));
+  await settings.confirm(await lossesOfDestroy(kubectl, exported));
 }
 
 async function tellOfImages(images: readonly BuiltImage[], { workspace, pushed }: PulumiSettings): Promise<void> {

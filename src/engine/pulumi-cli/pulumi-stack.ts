@@ -27,7 +27,7 @@ export interface PulumiSettings {
   /** Called after each `up` with all images that the stack builds, as the CLI does not report which are new. @default none */
   readonly pushed?: (image: PushedImage) => Promise<void>;
   /** Prompts before an `up` that permanently deletes data; throws if the user declines. @default no prompt */
-  readonly agree?: ((losses: readonly DataLoss[]) => Promise<void>) | undefined;
+  readonly confirm?: ((losses: readonly DataLoss[]) => Promise<void>) | undefined;
   /**
    * Checks before a preview or an `up` that every workload keeps its data; throws if not. @default no check
    *

@@ -52,7 +52,7 @@ export interface Session {
   /** Restricts an `up` or a preview to these targets. @default the whole stack */
   readonly targets?: readonly Target[];
   /** Prompts before an `up` that permanently deletes data; throws if the user declines. @default no prompt */
-  readonly agree?: ((losses: readonly DataLoss[]) => Promise<void>) | undefined;
+  readonly confirm?: ((losses: readonly DataLoss[]) => Promise<void>) | undefined;
   /** `--allow-empty-volumes`. @default false */
   readonly allowsEmpty?: boolean | undefined;
   /** Cluster reads cached by `lookAhead`. @default an `up` reads everything */

@@ -1,7 +1,7 @@
 import { PassThrough } from "node:stream";
 import { expect, test, vi } from "vitest";
-import { agreement, askFor } from "../../../src/cli/options/agreement.ts";
-import { ask } from "../../../src/cli/options/ask.ts";
+import { dataLossPrompt, createLossPrompt } from "../../../src/cli/options/agreement.ts";
+import { prompt } from "../../../src/cli/options/ask.ts";
 import { failureOf } from "../../support/failure.ts";
 
 const loss = (name: string) => ({
@@ -13,30 +13,30 @@ const loss = (name: string) => ({
 function asked(answer: string) {
   const said: string[] = [];
   const log = (line: string) => said.push(line);
-  const agree = askFor("up of stack dev", log, (question) => {
+  const confirm = createLossPrompt("up of stack dev", log, (question) => {
     log(question);
     return Promise.resolve(answer);
   });
-  return { agree, said };
+  return { confirm, said };
 }
 
 test("data loss requires yes, and a confirmed loss is not prompted for again", async () => {
-  const { agree, said } = asked("yes ");
-  await agree([]);
+  const { confirm, said } = asked("yes ");
+  await confirm([]);
   expect(said).toEqual([]);
-  await agree([loss("a")]);
-  await agree([loss("a")]);
+  await confirm([loss("a")]);
+  await confirm([loss("a")]);
   expect(said).toEqual([
     "up of stack dev permanently deletes:",
     "  v1 PersistentVolumeClaim apps/a: 5Gi since 2026-12-01",
     "Continue? Type yes to confirm: ",
   ]);
-  await agree([loss("a"), loss("b")]);
+  await confirm([loss("a"), loss("b")]);
   expect(said.slice(3).join()).not.toContain("apps/a");
 });
 
 test.each(["", "y", "no", "Yes please"])("the answer %j changes nothing", async (answer) => {
-  expect(await failureOf(() => asked(answer).agree([loss("a")]))).toMatch(/not confirmed, so nothing was changed/);
+  expect(await failureOf(() => asked(answer).confirm([loss("a")]))).toMatch(/not confirmed, so nothing was changed/);
 });
 
 test("there is no prompt without a terminal, in CI or with --yes", () => {
@@ -45,12 +45,12 @@ test("there is no prompt without a terminal, in CI or with --yes", () => {
     [process.stdin, process.stdout].map((stream) => Object.assign(stream, { isTTY }));
   vi.stubEnv("CI", "");
   terminal(false);
-  expect(agreement("up", { stack: "dev" }, log)).toBeUndefined();
+  expect(dataLossPrompt("up", { stack: "dev" }, log)).toBeUndefined();
   terminal(true);
-  expect(agreement("up", { stack: "dev" }, log)).toBeTypeOf("function");
-  expect(agreement("up", { stack: "dev", yes: true }, log)).toBeUndefined();
+  expect(dataLossPrompt("up", { stack: "dev" }, log)).toBeTypeOf("function");
+  expect(dataLossPrompt("up", { stack: "dev", yes: true }, log)).toBeUndefined();
   vi.stubEnv("CI", "true");
-  expect(agreement("up", { stack: "dev" }, log)).toBeUndefined();
+  expect(dataLossPrompt("up", { stack: "dev" }, log)).toBeUndefined();
   terminal(false);
   vi.unstubAllEnvs();
 });
@@ -58,7 +58,7 @@ test("there is no prompt without a terminal, in CI or with --yes", () => {
 test("a prompt ends on a line, on end of input, and on Ctrl-C", async () => {
   const typing = (terminal: boolean, text: string) => {
     const [input, output] = [new PassThrough(), new PassThrough()];
-    const answer = ask("Go on? ", { input, output, terminal });
+    const answer = prompt("Go on? ", { input, output, terminal });
     input.write(text);
     return { answer, input };
   };

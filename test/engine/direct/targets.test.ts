@@ -180,11 +180,11 @@ function session(live: KubeObject = uploads) {
 
 test("up prompts about data loss before it creates anything", async () => {
   const asked: string[][] = [];
-  const agree = (losses: readonly { object: { name: string } }[]) => {
+  const confirm = (losses: readonly { object: { name: string } }[]) => {
     asked.push(losses.map(({ object: { name } }) => name));
     return Promise.reject(new Error("no"));
   };
-  expect(await failureOf(() => lookAhead({ ...session(), agree }))).toBe("no");
+  expect(await failureOf(() => lookAhead({ ...session(), confirm }))).toBe("no");
   expect(asked).toEqual([["uploads"]]);
 });
 

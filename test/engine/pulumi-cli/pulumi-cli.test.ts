@@ -465,8 +465,8 @@ if [ -e failed ]; then echo '${listOf(options.liveAfterFailure ?? [])}'; else ec
       log: session.log,
     };
     const asked: (readonly DataLoss[])[] = [];
-    const agree = (losses: readonly DataLoss[]) => (asked.push(losses), Promise.reject(new Error("no")));
-    const cli = await openPulumi({ ...settings, ...(options.steps !== undefined && { agree }) });
+    const confirm = (losses: readonly DataLoss[]) => (asked.push(losses), Promise.reject(new Error("no")));
+    const cli = await openPulumi({ ...settings, ...(options.steps !== undefined && { confirm }) });
     const read = (name: string) => readFileSync(join(workspace.stateDir, name), "utf8");
     return { cli, asked, lines, pushed, read, calls: () => read("calls").trim().split("\n"), workspace };
   }
