@@ -1,12 +1,12 @@
 import type { Command } from "./command-table.ts";
 import { describeFailure, exitCodeOf } from "../system/errors.ts";
 import { helpOf, commandList, commandLineOf } from "./options/help.ts";
-import { refuseConsumedByNpm } from "./options/kept-by-npm.ts";
+import { refuseConsumedByNpm } from "./options/consumed-by-npm.ts";
 import { addLineNumbers } from "../config/stack-lines.ts";
 import { didYouMean } from "../plan/util/index.ts";
 import { interrupt } from "../system/process.ts";
 // Removes its environment variable before any child process starts.
-import "./options/typed-path.ts";
+import "./options/user-path.ts";
 
 type Commands = Readonly<Record<string, Command>>;
 

@@ -13,7 +13,7 @@ import { compareHosts } from "./control-plane/host-check.ts";
 import { refuseDelivered } from "./gitops/refuse-delivered.ts";
 import { openStackCluster } from "./open-cluster.ts";
 import { openEngine } from "./open-engine.ts";
-import { dataLossPrompt } from "./options/agreement.ts";
+import { dataLossPrompt } from "./options/data-loss-prompt.ts";
 import { outputLines } from "./output.ts";
 import type { Run, Step } from "./run.ts";
 

@@ -5,7 +5,7 @@ import { allCommands as commands } from "../../tools/command-table.ts";
 import { chooseEngine, describeEngine } from "../../src/engine/choose-engine.ts";
 import { describeFailure, ExitError, exitCodeOf, Interrupted } from "../../src/system/errors.ts";
 import { helpOf } from "../../src/cli/options/help.ts";
-import { refuseConsumedByNpm } from "../../src/cli/options/kept-by-npm.ts";
+import { refuseConsumedByNpm } from "../../src/cli/options/consumed-by-npm.ts";
 import type { OptionName } from "../../src/cli/options/option-table.ts";
 import { readOptions, readWords } from "../../src/cli/options/options.ts";
 import { readVerb } from "../../src/cli/options/verbs.ts";

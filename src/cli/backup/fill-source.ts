@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { accessSync, constants, existsSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { endOf, runProcess } from "../../system/process.ts";
-import { resolveUserPath } from "../options/typed-path.ts";
+import { resolveUserPath } from "../options/user-path.ts";
 import { completeArchive, type OpenArchive } from "./complete-archive.ts";
 
 /** Existing files, as a tar archive. */

@@ -5,7 +5,7 @@ import { type Options, readWords } from "../options/options.ts";
 import { openStackCluster } from "../open-cluster.ts";
 import { createRun } from "../run.ts";
 import { restoreVolumes } from "../backup/volume-restore.ts";
-import { resolveUserPath } from "../options/typed-path.ts";
+import { resolveUserPath } from "../options/user-path.ts";
 import { withObjects } from "../../engine/stack-file/with-objects.ts";
 import { drillHere, etcdUsage, fetchArchive, keygen, listArchives, open, runTask } from "../backup/etcd-backup.ts";
 import { type BackupRun, listBackups, nameOf, namespaceOf, runAll, volumeOf } from "../backup/volume-backups.ts";

@@ -10,7 +10,7 @@ import { refuseDelivered } from "../gitops/refuse-delivered.ts";
 import { watchFolders } from "../images/watch-directories.ts";
 import { openStackCluster } from "../open-cluster.ts";
 import { openSession } from "../open-engine.ts";
-import { dataLossPrompt } from "../options/agreement.ts";
+import { dataLossPrompt } from "../options/data-loss-prompt.ts";
 import { chooseCluster } from "../options/choose-cluster.ts";
 import { readOptions } from "../options/options.ts";
 import { outputLines, printLine } from "../output.ts";

@@ -1,6 +1,6 @@
 import { refuseDelivered } from "../gitops/refuse-delivered.ts";
 import { openEngine } from "../open-engine.ts";
-import { dataLossPrompt } from "../options/agreement.ts";
+import { dataLossPrompt } from "../options/data-loss-prompt.ts";
 import { chooseCluster } from "../options/choose-cluster.ts";
 import { readOptions } from "../options/options.ts";
 import { createRun, type Run, runSteps } from "../run.ts";

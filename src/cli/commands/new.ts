@@ -3,7 +3,7 @@ import { basename, join } from "node:path";
 import { stringify } from "yaml";
 import { newestEdition } from "../../config/schema/editions.ts";
 import { writePrivate } from "../../system/files.ts";
-import { prompt, canPrompt } from "../options/ask.ts";
+import { prompt, canPrompt } from "../options/prompt.ts";
 import { workspace } from "../../engine/stack-file/load-stack.ts";
 import { clusterFacts, hasNamespaces } from "../new/cluster-facts.ts";
 import { withDigests } from "../new/digests.ts";

@@ -5,7 +5,7 @@ import { loadStack } from "../../engine/stack-file/load-stack.ts";
 import type { OptionName } from "../options/option-table.ts";
 import { type Options, readWords } from "../options/options.ts";
 import { attachedLine, attachTo, imageProblems, stackImages } from "../supply-chain/stack-images.ts";
-import { resolveUserPath } from "../options/typed-path.ts";
+import { resolveUserPath } from "../options/user-path.ts";
 import { readVerb } from "../options/verbs.ts";
 import { printLine } from "../output.ts";
 

@@ -26,7 +26,7 @@ import { ExitError } from "../../system/errors.ts";
 import { forgetHostKey } from "../../system/host-keys.ts";
 import { lastLines } from "../../system/process.ts";
 import { workspace } from "../../engine/stack-file/load-stack.ts";
-import { canPrompt, confirm } from "../options/ask.ts";
+import { canPrompt, confirm } from "../options/prompt.ts";
 import { presentCluster } from "./query-cluster.ts";
 import { forgetSteps, type OperationContext } from "./operation-context.ts";
 import { addressAt, addressOf, runOn, runOperation } from "./run-operation.ts";

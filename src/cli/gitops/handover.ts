@@ -1,4 +1,4 @@
-import { canPrompt, confirm } from "../options/ask.ts";
+import { canPrompt, confirm } from "../options/prompt.ts";
 import { chooseEngine } from "../../engine/choose-engine.ts";
 import type { Options } from "../options/options.ts";
 import { readVerb } from "../options/verbs.ts";

@@ -12,7 +12,7 @@ import {
 import { expectedClusterId } from "../../program/cluster/cluster-identity.ts";
 import { kubectlFor } from "../open-cluster.ts";
 import type { Log } from "../output.ts";
-import { prompt, canPrompt } from "./ask.ts";
+import { prompt, canPrompt } from "./prompt.ts";
 import type { Run } from "../run.ts";
 
 /**

@@ -6,7 +6,7 @@ import { commands } from "../command-table.ts";
 import type { ExistingAnswer } from "../../engine/inventory/find-home.ts";
 import { type OptionName, optionTable } from "./option-table.ts";
 import { readTarget, type Target } from "../../engine/targets.ts";
-import { resolveUserPath } from "./typed-path.ts";
+import { resolveUserPath } from "./user-path.ts";
 
 /** The value of each option that was given, as its row in the table declares it. */
 type Values = ReturnType<typeof parse>["values"];

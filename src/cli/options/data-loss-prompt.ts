@@ -1,4 +1,4 @@
-import { prompt, canPrompt, confirm } from "./ask.ts";
+import { prompt, canPrompt, confirm } from "./prompt.ts";
 import { type DataLoss, lossLines } from "../../engine/inventory/data-loss.ts";
 import type { Options } from "./options.ts";
 

@@ -1,7 +1,7 @@
 import { PassThrough } from "node:stream";
 import { expect, test, vi } from "vitest";
-import { dataLossPrompt, createLossPrompt } from "../../../src/cli/options/agreement.ts";
-import { prompt } from "../../../src/cli/options/ask.ts";
+import { dataLossPrompt, createLossPrompt } from "../../../src/cli/options/data-loss-prompt.ts";
+import { prompt } from "../../../src/cli/options/prompt.ts";
 import { failureOf } from "../../support/failure.ts";
 
 const loss = (name: string) => ({
