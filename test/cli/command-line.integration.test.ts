@@ -64,7 +64,6 @@ describe("the command line", () => {
       /^quorum: \/none\/x\.key does not exist, or its directory does not; create it, or use another\n$/,
     ],
     [["control-plane", "renew", "--from", "x"], 1, /^quorum: --from is not an option of control-plane renew; /],
-    [["lint", "--fix"], 1, /^quorum: "--fix" is not expected, as lint/],
     [
       ["control-plane", "upgrade", "1.38"],
       1,

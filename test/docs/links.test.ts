@@ -4,7 +4,7 @@ import { expect, it } from "vitest";
 import { parsePage } from "./runbooks/pages.ts";
 import { root } from "../../src/system/paths.ts";
 
-const find = (...patterns: string[]) => globSync(patterns, { cwd: root }).sort();
+const find = (...patterns: string[]) => globSync(patterns, { cwd: root, exclude: ["**/node_modules"] }).sort();
 
 /** Whether a link's target file and heading exist, relative to a directory. */
 function leadsSomewhere(folder: string, link: string): boolean {
@@ -27,7 +27,7 @@ it.each(find("README.md", "{app,bench}/README.md", "docs/*.md", "docs/runbooks/R
 );
 
 it("messages refer only to existing pages and headings", () => {
-  const sources = find("*.ts", "{components,config,engine,local,plan,policy,stack}/**/*.ts", "data/**/*.yaml");
+  const sources = find("*.ts", "{components,policy,src}/**/*.ts", "data/**/*.yaml");
   const named = sources.flatMap((file) =>
     [...readFileSync(join(root, file), "utf8").matchAll(/\bdocs\/[\w/-]+\.md(#[\w-]+)?/g)].map(([link]) => link),
   );

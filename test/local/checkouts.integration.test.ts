@@ -19,7 +19,7 @@ const withBoth = (rest: string) => `
     import { createServer } from "node:net";
     const load = async (checkout) => {
       const names = ["cgroups", "cluster", "kernel-limits", "network", "background-service"];
-      const parts = await Promise.all(names.map((name) => import("/media/" + checkout + "/local/" + name + ".ts")));
+      const parts = await Promise.all(names.map((name) => import("/media/" + checkout + "/src/local/" + name + ".ts")));
       return Object.assign({ checkout }, ...parts);
     };
     const [first, second] = [await load("first"), await load("second")];
@@ -85,7 +85,7 @@ describe.skipIf(!hasNamespaces)("a checkout with hosts of several stacks", () =>
       ${checkouts("first")}
       ${module(`
         import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
-        const load = (name) => import("/media/first/local/" + name + ".ts");
+        const load = (name) => import("/media/first/src/local/" + name + ".ts");
         const [cluster, hosts, network] = await Promise.all([load("cluster"), load("hosts"), load("network")]);
         const state = "/media/first/.quorum/";
         await network.ensureBridge({ gateway: "10.210.0.1", serviceSubnet: "10.96.0.0/16" });

@@ -19,8 +19,8 @@ describe.skipIf(!hasNamespaces)("a locally built image", () => {
       ${programs}
       ${module(`
         import { writeFileSync } from "node:fs";
-        import { ensureImages } from "/media/a/local/local-images.ts";
-        import { FakeRegistry } from "/media/a/test/fake-registry.ts";
+        import { ensureImages } from "/media/a/src/local/local-images.ts";
+        import { FakeRegistry } from "/media/a/test/support/fake-registry.ts";
         const digests = [];
         for (const time of [1, 2]) {
           const registry = await FakeRegistry.start({ port: 5000 });
@@ -51,8 +51,8 @@ describe.skipIf(!hasNamespaces)("a third-party image", () => {
     const said = isolated(
       `${checkouts("a")}
       ${module(`
-        import { ensureImages } from "/media/a/local/local-images.ts";
-        import { FakeRegistry } from "/media/a/test/fake-registry.ts";
+        import { ensureImages } from "/media/a/src/local/local-images.ts";
+        import { FakeRegistry } from "/media/a/test/support/fake-registry.ts";
         process.env.PATH = "";
         const [local, published] = [await FakeRegistry.start({ port: 5000 }), await FakeRegistry.start()];
         published.image("q/tool", "1", ["layer"]);

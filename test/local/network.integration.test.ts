@@ -6,7 +6,7 @@ const withHost = (rest: string) =>
   module(`
     import { spawnSync } from "node:child_process";
     import { createServer } from "node:net";
-    import { ensureBridge, makeHostNetwork, refuseFirewall, removeBridge, removeHostNetwork } from "/media/a/local/network.ts";
+    import { ensureBridge, makeHostNetwork, refuseFirewall, removeBridge, removeHostNetwork } from "/media/a/src/local/network.ts";
     const shell = (command) => spawnSync("bash", ["-c", command], { encoding: "utf8" });
     const network = { gateway: "10.210.0.1", serviceSubnet: "10.96.0.0/16" };
     await ensureBridge(network);

@@ -11,7 +11,7 @@ it.skipIf(!hasNamespaces)("a new host links the images that others have unpacked
     done
     echo '{}' >cache/quorum/unpacked/images.json
     ${module(`
-      import { linkUnpacked } from "/media/a/local/unpacked-images.ts";
+      import { linkUnpacked } from "/media/a/src/local/unpacked-images.ts";
       await linkUnpacked("/media/containerd");`)}
     echo "of a host" >containerd/io.containerd.metadata.v1.bolt/meta.db
     echo "of a host" >containerd/io.containerd.snapshotter.v1.overlayfs/metadata.db

@@ -44,7 +44,6 @@ const excluded = [
   "test/compat/known-changes.ts",
   "test/compat/names.json",
   "tools/wording",
-  "test/tools/wording",
 ];
 
 const matches = (pattern: string) => `\\b(?:${pattern})(?![\\w-])`;
