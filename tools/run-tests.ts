@@ -200,6 +200,10 @@ export async function main(argv: string[]): Promise<number> {
     for (const key of ["passed", "failed", "skipped"] as const) total[key] += counts[key];
     taken.push(...counts.taken);
     failed.push(...counts.failures);
+    if (project === "unit" && rest.length === 0 && counts.skipped > 0) {
+      total.failed++;
+      failed.push("  unit: skipped tests; those that cannot run on every machine belong in *.integration.test.ts");
+    }
   };
   const timed = async (what: string, work: () => Promise<void>) => {
     const began = performance.now();
