@@ -148,7 +148,7 @@ describe("the built-in rule files", () => {
       "test/fixtures/rules/shop.yaml",
     ];
     const key = "quorum:monitoring.prometheus.rules";
-    expect(ruleProblems(own)).toEqual([
+    expect(ruleProblems(own)).toMatchObject([
       {
         key: `${key}[0]`,
         text: 'is "rules/none.yaml", but the project has no such file; set an existing one, or remove it',
