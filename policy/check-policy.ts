@@ -69,7 +69,7 @@ export function checkPolicy(
   const warnings = [...plainSecrets, ...(alertSilence === undefined ? [] : [alertSilence])].map(formatProblem);
   for (const { name, check } of rules) {
     const level = levelOf(name, settings, input.facts);
-    const requested = exceptions.filter(({ exception, ended }) => exception.rule === name && !ended);
+    const matching = exceptions.filter(({ exception, ended }) => exception.rule === name && !ended);
     for (const found of withoutInherited(check(input), input)) {
       const key = found.key ?? userKey(found, input.facts);
       const item = { ...found, ...(key !== undefined && { key }) };
@@ -77,7 +77,7 @@ export function checkPolicy(
       const exception =
         found.refused === true
           ? undefined
-          : requested.find((each) => each.matches(item) && (!each.exception.own || item.key === undefined));
+          : matching.find((each) => each.matches(item) && (!each.exception.own || item.key === undefined));
       if (exception === undefined)
         violations.push({
           ...item,

@@ -20,8 +20,8 @@ export function readObject({ type, name, urn, props, opts }: PackResource): Poli
   const { apiVersion, kind, metadata } = fields;
   if (typeof apiVersion !== "string" || typeof kind !== "string") return undefined;
   const given = (typeof metadata === "object" && metadata !== null ? metadata : {}) as Record<string, unknown>;
-  const place = given["namespace"] === unknown ? { namespace: unknownNamespace } : {};
-  const named = { ...given, ...place, name: typeof given["name"] === "string" ? given["name"] : name };
+  const placeholder = given["namespace"] === unknown ? { namespace: unknownNamespace } : {};
+  const named = { ...given, ...placeholder, name: typeof given["name"] === "string" ? given["name"] : name };
   const object = { ...fields, apiVersion, kind, metadata: named } as PolicyObject;
   // The CLI reports whether a resource is protected, not whether it is retained: a stack's data is both.
   return { object, kept: opts.protect, isAdded: isFromManifest(urn), name };

@@ -22,7 +22,9 @@ const podPath = /^spec\.(jobTemplate\.spec\.)?template\.spec\./;
 
 /** The user's key that sets a finding's field; undefined if the stack generates the field itself. */
 export function userKey({ object, field }: Finding, { given, patches }: PolicyFacts): string | undefined {
-  const patch = Object.entries(patches).find(([pattern, change]) => glob(pattern).test(object) && says(change, field));
+  const patch = Object.entries(patches).find(
+    ([pattern, change]) => glob(pattern).test(object) && setsPath(change, field),
+  );
   if (patch !== undefined) return `quorum:patches.${patch[0]}.${field}`;
   if (!podPath.test(field)) return undefined;
   const name = object.slice(object.lastIndexOf("/") + 1);
@@ -35,8 +37,8 @@ export function userKey({ object, field }: Finding, { given, patches }: PolicyFa
   if (mount !== undefined) return `${own.key}.volumes.${mount}`;
   const main = `containers.${own.name}.`;
   const inContainer = inPod.startsWith(main) ? inPod.slice(main.length) : undefined;
-  if (inContainer !== undefined && says(own.container, inContainer)) return `${own.key}.container.${inContainer}`;
-  return says(own.pod, inPod, own.name) ? `${own.key}.pod.${inPod}` : undefined;
+  if (inContainer !== undefined && setsPath(own.container, inContainer)) return `${own.key}.container.${inContainer}`;
+  return setsPath(own.pod, inPod, own.name) ? `${own.key}.pod.${inPod}` : undefined;
 }
 
 /**
@@ -44,17 +46,17 @@ export function userKey({ object, field }: Finding, { given, patches }: PolicyFa
  *
  * @param main the container that is not the user's own; in any other, every present or missing field is the user's
  */
-function says(change: unknown, path: string, main?: string): boolean {
+function setsPath(change: unknown, path: string, main?: string): boolean {
   const parts = [...path.matchAll(/\["([^"]*)"\]|[^.[]+/g)].map(([part, quoted]) => quoted ?? part);
-  let place = change;
+  let location = change;
   for (const [index, part] of parts.entries()) {
     // Removed, with everything below it.
-    if (place === null) return true;
-    if (Array.isArray(place)) {
-      place = place.find((item) => mapOf(item)["name"] === part);
+    if (location === null) return true;
+    if (Array.isArray(location)) {
+      location = location.find((item) => mapOf(item)["name"] === part);
       const isContainer = /^(initC|c)ontainers$/.test(parts[index - 1] ?? "");
-      if (place !== undefined && isContainer && main !== undefined && part !== main) return true;
-    } else place = mapOf(place)[part];
+      if (location !== undefined && isContainer && main !== undefined && part !== main) return true;
+    } else location = mapOf(location)[part];
   }
-  return place !== undefined;
+  return location !== undefined;
 }

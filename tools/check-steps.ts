@@ -29,7 +29,7 @@ const stacks = ["dev", "prod"];
 const dashboards = join(root, "src/dashboards-ui");
 
 /** Directories with a lock file: the program, the sample app, the benchmarks' dependencies, and the dashboards page. */
-export const lockedFolders = [".", "app", "tools/bench", "src/dashboards-ui"];
+export const lockedDirectories = [".", "app", "tools/bench", "src/dashboards-ui"];
 
 /**
  * Requests the registry's security advisories for a directory's lock file. Exits with 1 if there is one, or if the
@@ -93,7 +93,7 @@ export const checkSteps: readonly CheckStep[] = [
   {
     name: "dependencies",
     what: "known vulnerabilities (high and critical) of packages in the lock files, with npm audit",
-    runs: () => lockedFolders.map((folder) => auditIn(join(root, folder))),
+    runs: () => lockedDirectories.map((directory) => auditIn(join(root, directory))),
   },
   {
     name: "policy",

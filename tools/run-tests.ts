@@ -61,7 +61,7 @@ function failures(project: string, code: number, { success, numPassedTests, test
 }
 
 /** Lowers the CPU priority of a process. @param pid a session leader */
-function giveWay(pid: number): void {
+function lowerPriority(pid: number): void {
   setPriority(pid, 10);
   // With autogroups, Linux divides CPU time between sessions first, so a priority counts only within one.
   const session = `/proc/${pid}/autogroup`;
@@ -71,15 +71,15 @@ function giveWay(pid: number): void {
 /**
  * Runs one vitest project and counts its tests. A project that could not run at all counts as one failure.
  *
- * @param beside buffers its output until it ends, because another project prints in the meantime
+ * @param neighbor buffers its output until it ends, because another project prints in the meantime
  */
 async function runProject(
   project: string,
-  folder: string,
+  directory: string,
   extra: readonly string[],
-  beside: boolean,
+  neighbor: boolean,
 ): Promise<Counts & { readonly taken: readonly Taken[]; readonly failures: readonly string[] }> {
-  const reportFile = join(folder, `${project}.json`);
+  const reportFile = join(directory, `${project}.json`);
   const args = [
     join(root, "node_modules", "vitest", "vitest.mjs"),
     ...["run", "--project", project, "--reporter", "default", "--reporter", "json", `--outputFile=${reportFile}`],
@@ -88,10 +88,10 @@ async function runProject(
     ...(extra.length > 0 ? ["--passWithNoTests"] : []),
     ...extra,
   ];
-  const began = Date.now();
+  const startedAt = Date.now();
   const code = await new Promise<number>((resolve, reject) => {
     const buffered: Buffer[] = [];
-    const output = beside ? "pipe" : "inherit";
+    const output = neighbor ? "pipe" : "inherit";
     const covered = extra.includes("--coverage");
     const env = {
       ...process.env,
@@ -104,9 +104,9 @@ async function runProject(
       cwd: root,
       env,
       stdio: ["ignore", output, output],
-      detached: beside,
+      detached: neighbor,
     });
-    if (beside && child.pid !== undefined) giveWay(child.pid);
+    if (neighbor && child.pid !== undefined) lowerPriority(child.pid);
     for (const stream of [child.stdout, child.stderr]) stream?.on("data", (part: Buffer) => buffered.push(part));
     const pass = (signal: NodeJS.Signals) => child.kill(signal);
     process.once("SIGINT", pass).once("SIGTERM", pass);
@@ -133,7 +133,7 @@ async function runProject(
     skipped: report.numPendingTests + report.numTodoTests,
     failures: failed,
     taken: [
-      { what: `before the first test of ${project}`, millis: firstTest - began },
+      { what: `before the first test of ${project}`, millis: firstTest - startedAt },
       ...report.testResults.map(({ name, startTime, endTime }) => ({
         what: relative(root, name),
         millis: endTime - startTime,
@@ -144,7 +144,7 @@ async function runProject(
 
 /** Waits for all, so that none is left running. @throws the first failure */
 async function allEnded(work: readonly Promise<void>[]): Promise<void> {
-  for (const ended of await Promise.allSettled(work)) if (ended.status === "rejected") throw ended.reason;
+  for (const result of await Promise.allSettled(work)) if (result.status === "rejected") throw result.reason;
 }
 
 /** The slowest items, one per line. */
@@ -189,14 +189,14 @@ export async function main(argv: string[]): Promise<number> {
   // Hundreds of Go processes live for a second here: more memory is cheaper than garbage collection, a quarter of their
   // work.
   process.env["GOGC"] ??= "400";
-  const folder = mkdtempSync(join(tmpdir(), "quorum-test-"));
+  const directory = mkdtempSync(join(tmpdir(), "quorum-test-"));
   const total: Counts = { passed: 0, failed: 0, skipped: 0 };
   const taken: Taken[] = [];
   const failed: string[] = [];
   // Coverage slows the run, so only `npm run test:unit` has it.
   const extra = namesSuite && name === "unit" && rest.length === 0 ? ["--coverage"] : rest;
-  const run = async (project: string, beside: boolean) => {
-    const counts = await runProject(project, folder, extra, beside);
+  const run = async (project: string, neighbor: boolean) => {
+    const counts = await runProject(project, directory, extra, neighbor);
     for (const key of ["passed", "failed", "skipped"] as const) total[key] += counts[key];
     taken.push(...counts.taken);
     failed.push(...counts.failures);
@@ -206,12 +206,12 @@ export async function main(argv: string[]): Promise<number> {
     }
   };
   const timed = async (what: string, work: () => Promise<void>) => {
-    const began = performance.now();
+    const startedAt = performance.now();
     await work();
-    taken.push({ what, millis: performance.now() - began });
+    taken.push({ what, millis: performance.now() - startedAt });
   };
-  const runInOrder = async (projects: readonly string[], beside: boolean) => {
-    for (const project of projects) await run(project, beside);
+  const runInOrder = async (projects: readonly string[], neighbor: boolean) => {
+    for (const project of projects) await run(project, neighbor);
   };
   try {
     if (suite.onClusters.length === 0) await runInOrder(suite.withoutCluster, false);
@@ -230,7 +230,7 @@ export async function main(argv: string[]): Promise<number> {
     total.failed++;
     failed.push(`  ${(error as Error).message}`);
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   }
   if (taken.length > listed) console.log(`\nWhat took longest:\n${slowest(taken)}\n`);
   // Each project's own output is far above, and a log might be truncated.

@@ -67,7 +67,7 @@ const upgradeRecovery = (recovery: Recovery): recoveryModule.Recovery => ({
 
 export const apiEndpointLines = adaptArgument(secondSet.apiEndpointLines, 0, upgradePlan);
 export const balancerAuthorityLines = adaptArgument(balancerStep.balancerAuthorityLines, 0, upgradePlan);
-export const balancerBegunLines = adaptArgument(balancerStep.balancerBegunLines, 0, upgradePlan);
+export const balancerBegunLines = adaptArgument(balancerStep.balancerAfterInitLines, 0, upgradePlan);
 export const balancerRestartLines = adaptArgument(balancerStep.balancerRestartLines, 0, upgradePlan);
 export const endpointLines = adaptArgument(initStep.endpointLines, 0, upgradePlan);
 export const etcdCertificateLines = adaptArgument(externalEtcd.etcdCertificateLines, 0, upgradePlan);

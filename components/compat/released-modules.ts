@@ -414,7 +414,7 @@ export { callsByName, type ExceptedRule, type PartName, ports, serviceOf, stateS
 export { partNames } from "../../src/plan/catalog/monitoring-parts.ts";
 
 // plan/connections/monitoring-parts plan/monitoring/sign-in plan/parts/index plan/parts/sign-in
-export { cookieSecret, type ExposedPart, exposedParts, grafanaRole, type ProxiedPart, proxiedParts, proxyNeeds, proxyPaths, type ProxySettings, type ReachedPart, reachedParts, signInProxyConfig, type SignInSettings } from "../../src/plan/catalog/sign-in.ts";
+export { cookieSecret, type ExposedPart, exposedParts, grafanaRole, type ProxiedPart, proxiedParts, signInProxyRequests as proxyNeeds, proxyPaths, type ProxySettings, type ReachedPart, reachedParts, signInProxyConfig, type SignInSettings } from "../../src/plan/catalog/sign-in.ts";
 
 // plan/connections/monitoring-parts plan/parts/index plan/parts/scraped-parts
 export { alertmanagerPeers, coreDnsMetricsPort, nodePorts, type ScrapedPart } from "../../src/plan/catalog/scraped-parts.ts";
@@ -496,7 +496,7 @@ export { controlPlaneLayout } from "../../src/plan/control-plane/balancer/balanc
 export { kubeVipManifest as kubeVipManifest$2 } from "../../src/plan/control-plane/balancer/balancer-pods.ts";
 
 // plan/control-plane/balancer/balancer-step plan/control-plane/balancer/index
-export { balancerAuthorityLines as balancerAuthorityLines$2, balancerBegunLines as balancerBegunLines$2, balancerRestartLines as balancerRestartLines$2, balancerScript as balancerScript$2, noBalancerLines as noBalancerLines$2 } from "../../src/plan/control-plane/balancer/balancer-step.ts";
+export { balancerAuthorityLines as balancerAuthorityLines$2, balancerAfterInitLines as balancerBegunLines$2, balancerRestartLines as balancerRestartLines$2, balancerScript as balancerScript$2, noBalancerLines as noBalancerLines$2 } from "../../src/plan/control-plane/balancer/balancer-step.ts";
 
 // plan/control-plane/bundle
 export { bundleFiles } from "./control-plane.ts";
@@ -1194,7 +1194,7 @@ export { nextRuns, scheduleProblem, showRun, timeZoneProblem } from "../../src/p
 export { calleesOf, jobsBefore, type StartedJob, startOrder } from "../../src/plan/jobs/start-order.ts";
 
 // plan/jobs/job-checks
-export { type CheckedJob, type GivenKeys, type JobContext as JobSurroundings, longestCallSeconds, longestPauseSeconds } from "../../src/plan/jobs/job-checks.ts";
+export { type CheckedJob, type GivenKeys, type JobContext as JobSurroundings, maxCallSeconds as longestCallSeconds, maxPauseSeconds as longestPauseSeconds } from "../../src/plan/jobs/job-checks.ts";
 
 // plan/jobs/job-rules
 export { jobRules as jobRules$2 } from "./workloads.ts";
@@ -2121,7 +2121,7 @@ export { serviceHints } from "../../src/plan/services/hints.ts";
 export { homeOf } from "../../src/plan/services/home.ts";
 
 // plan/workload/htpasswd plan/workload/index
-export { htpasswd, longestPasswordBytes } from "../../src/plan/services/htpasswd.ts";
+export { htpasswd, maxPasswordBytes as longestPasswordBytes } from "../../src/plan/services/htpasswd.ts";
 
 // plan/workload/index
 export { scaleOf } from "../../src/plan/services/scaling.ts";

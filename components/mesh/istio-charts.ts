@@ -31,18 +31,30 @@ const directories = {
  */
 export function istioChartsAt(source: string, version: string): Pick<IstioCharts, "places"> {
   if (/^https?:\/\//.test(source)) {
-    const place = (chart: string) => ({ chart, repository: source, version });
-    return { places: { base: place("base"), istiod: place("istiod"), cni: place("cni"), gateway: place("gateway") } };
+    const location = (chart: string) => ({ chart, repository: source, version });
+    return {
+      places: {
+        base: location("base"),
+        istiod: location("istiod"),
+        cni: location("cni"),
+        gateway: location("gateway"),
+      },
+    };
   }
   const missing: string[] = [];
-  const place = (role: keyof typeof directories) => {
+  const location = (role: keyof typeof directories) => {
     const found = directories[role]
       .map((directory) => join(source, directory))
       .find((directory) => existsSync(directory));
     if (found === undefined) missing.push(role);
     return { chart: found ?? "" };
   };
-  const places = { base: place("base"), istiod: place("istiod"), cni: place("cni"), gateway: place("gateway") };
+  const places = {
+    base: location("base"),
+    istiod: location("istiod"),
+    cni: location("cni"),
+    gateway: location("gateway"),
+  };
   if (missing.length > 0) {
     throw new Error(
       `quorum:mesh.charts is "${source}", but ${missing.join(", ")} ${missing.length === 1 ? "is" : "are"} not in it; get each by \`helm pull NAME --repo https://istio-release.storage.googleapis.com/charts --version ${version} --untar\``,

@@ -15,7 +15,7 @@ const directory = "data/rules";
 const ending = /\.ya?ml$/i;
 const key = "quorum:monitoring.prometheus.rules";
 /** Prefix of the rule files that are generated from the configuration. */
-const created = "configured-";
+const rulePrefix = "configured-";
 const unchanged: RuleChanges = { disabledRules: [], customRules: {} };
 let shipped: CheckedRules | undefined;
 
@@ -110,8 +110,8 @@ function readOwn(patterns: readonly string[]): { readonly files: RuleText[]; rea
 function nameError(file: string, names: ReadonlyMap<string, string>): string | undefined {
   if (!ending.test(file)) return "but rule files end in .yaml or .yml; rename it, or list only the others";
   if (!/^[\w.-]+$/.test(basename(file))) return "but its name must be letters, digits, dots, _ and -; rename it";
-  if (nameOf(file).startsWith(created))
-    return `but names that start with ${created} are reserved for this project; rename it`;
+  if (nameOf(file).startsWith(rulePrefix))
+    return `but names that start with ${rulePrefix} are reserved for this project; rename it`;
   const taken = names.get(nameOf(file));
   return taken === undefined ? undefined : `but ${taken} already has that name; rename it`;
 }

@@ -50,7 +50,9 @@ export class KubeStateMetrics extends pulumi.ComponentResource {
     const bindings =
       args.namespaces === undefined
         ? [grantClusterRole(name, { metadata: clusterWide, rules: watchRules(), subjects }, { parent: this })]
-        : Object.entries(args.namespaces).map(([place, namespace]) => this.grantIn(name, place, namespace, subjects));
+        : Object.entries(args.namespaces).map(([location, namespace]) =>
+            this.grantIn(name, location, namespace, subjects),
+          );
     partDeployment(
       name,
       {
@@ -71,9 +73,9 @@ export class KubeStateMetrics extends pulumi.ComponentResource {
   }
 
   /** Permissions in one of the namespaces that it reads. */
-  private grantIn(name: string, place: string, namespace: pulumi.Input<string>, subjects: GrantArgs["subjects"]) {
+  private grantIn(name: string, location: string, namespace: pulumi.Input<string>, subjects: GrantArgs["subjects"]) {
     const metadata = { name: pods.app, namespace, labels: selector };
-    const names = { role: `${name}-role-${place}`, binding: `${name}-binding-${place}` };
+    const names = { role: `${name}-role-${location}`, binding: `${name}-binding-${location}` };
     return grantRole(name, { metadata, rules: watchRules(namespacedResources), subjects }, { parent: this }, names);
   }
 }

@@ -29,22 +29,24 @@ export function scrapeGrants(
   // A longer name, to avoid conflicts with cluster-wide objects of others.
   const clusterName = `quorum-${name}`;
   const bindings: pulumi.CustomResource[] = Object.entries(permissions.namespaces).map(([namespaceName, rules]) => {
-    const [place, known] = Object.entries(places).find(([, { name: own }]) => own === namespaceName) ?? [namespaceName];
+    const [location, known] = Object.entries(places).find(([, { name: own }]) => own === namespaceName) ?? [
+      namespaceName,
+    ];
     const metadata = {
       name: known === undefined ? clusterName : name,
       namespace: known?.namespace ?? namespaceName,
       labels,
     };
     // Earlier versions only supported the services' namespace.
-    const aliases = (role: string) => (place === "apps" ? { aliases: [{ name: `${name}-${role}` }] } : {});
+    const aliases = (role: string) => (location === "apps" ? { aliases: [{ name: `${name}-${role}` }] } : {});
     const role = new k8s.rbac.v1.Role(
-      `${name}-role-${place}`,
+      `${name}-role-${location}`,
       { metadata, rules: rules.map((rule) => ({ ...rule })) },
       { ...parent, ...aliases("role") },
     );
     const roleRef = { apiGroup: rbacGroup, kind: "Role", name: role.metadata.name };
     return new k8s.rbac.v1.RoleBinding(
-      `${name}-binding-${place}`,
+      `${name}-binding-${location}`,
       { metadata, roleRef, subjects },
       { ...parent, ...aliases("binding") },
     );

@@ -4,7 +4,7 @@ import {
   cookieSecret,
   type PartTls,
   ports,
-  proxyNeeds,
+  signInProxyRequests,
   proxyPaths,
   type ProxySettings,
   signInProxyConfig,
@@ -76,7 +76,7 @@ export class SignInProxy extends pulumi.ComponentResource {
 }
 
 function podOf(args: SignInProxyArgs, config: pulumi.Output<string>, client: pulumi.Output<string>): PartPod {
-  const memory = `${proxyNeeds.memoryMiB}Mi`;
+  const memory = `${signInProxyRequests.memoryMiB}Mi`;
   const get = (path: string) => ({ httpGet: { path, port: "http" }, timeoutSeconds: 3 });
   return {
     priorityClassName: args.priorityClassName,
@@ -101,7 +101,7 @@ function podOf(args: SignInProxyArgs, config: pulumi.Output<string>, client: pul
       // Time for all nodes to remove the endpoint.
       lifecycle: { preStop: { sleep: { seconds: 5 } } },
       resources: {
-        requests: { cpu: `${proxyNeeds.cpuMillis}m`, memory, "ephemeral-storage": "16Mi" },
+        requests: { cpu: `${signInProxyRequests.cpuMillis}m`, memory, "ephemeral-storage": "16Mi" },
         limits: { cpu: "500m", memory: "128Mi", "ephemeral-storage": "64Mi" },
       },
     },

@@ -32,9 +32,9 @@ export class Namespaces extends pulumi.ComponentResource {
    *
    * @throws if `namespaces` has none for this purpose
    */
-  nameOf(place: string): pulumi.Output<string> {
-    const namespace = this.namespaces.get(place);
-    if (namespace === undefined) throw new pulumi.ResourceError(`no namespace is configured for "${place}"`, this);
+  nameOf(location: string): pulumi.Output<string> {
+    const namespace = this.namespaces.get(location);
+    if (namespace === undefined) throw new pulumi.ResourceError(`no namespace is configured for "${location}"`, this);
     return namespace.metadata.name;
   }
 }

@@ -28,19 +28,19 @@ export class NetworkPolicies extends pulumi.ComponentResource {
   constructor(name: string, args: NetworkPoliciesArgs, opts?: pulumi.ComponentResourceOptions) {
     super("quorum:platform:NetworkPolicies", name, {}, opts);
     this.last = new Map(
-      [...Map.groupBy(args.policies, ({ place }) => place)].map(([place, [first, ...others]]) => {
-        const namespace = args.namespaces[place];
+      [...Map.groupBy(args.policies, ({ place }) => place)].map(([location, [first, ...others]]) => {
+        const namespace = args.namespaces[location];
         if (first === undefined || namespace === undefined) {
           throw new pulumi.ResourceError(
-            `there is no namespace for "${place}", which the policy ${first?.name ?? ""} is for; add it to namespaces`,
+            `there is no namespace for "${location}", which the policy ${first?.name ?? ""} is for; add it to namespaces`,
             this,
           );
         }
         const create = (policy: PolicyArgs, dependsOn: pulumi.Resource[]) =>
-          this.make(`${name}-${place}-${policy.name}`, policy, namespace, dependsOn);
+          this.make(`${name}-${location}-${policy.name}`, policy, namespace, dependsOn);
         const created = others.map((policy) => create(policy, []));
         // The default deny is created last: running pods lose no connection in the meantime, and one resource represents all others.
-        return [place, create(first, created)];
+        return [location, create(first, created)];
       }),
     );
     this.registerOutputs({});
@@ -51,9 +51,10 @@ export class NetworkPolicies extends pulumi.ComponentResource {
    *
    * @throws if there is no policy for this purpose
    */
-  nameOf(place: PlannedPolicy["place"]): pulumi.Output<string> {
-    const last = this.last.get(place);
-    if (last === undefined) throw new pulumi.ResourceError(`there is no policy for "${place}"; plan some for it`, this);
+  nameOf(location: PlannedPolicy["place"]): pulumi.Output<string> {
+    const last = this.last.get(location);
+    if (last === undefined)
+      throw new pulumi.ResourceError(`there is no policy for "${location}"; plan some for it`, this);
     return last.metadata.namespace;
   }
 

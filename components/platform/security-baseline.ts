@@ -77,23 +77,24 @@ export class SecurityBaseline extends pulumi.ComponentResource {
    *
    * @throws if `namespaces` has none for this purpose
    */
-  nameOf(place: NamespaceRole): pulumi.Output<string> {
-    const found = this.names.get(place);
+  nameOf(namespaceRole: NamespaceRole): pulumi.Output<string> {
+    const found = this.names.get(namespaceRole);
     if (found === undefined)
-      throw new pulumi.ResourceError(`there is no namespace for "${place}"; plan one for it`, this);
+      throw new pulumi.ResourceError(`there is no namespace for "${namespaceRole}"; plan one for it`, this);
     return found;
   }
 
   private prepare(
     name: string,
-    place: NamespaceRole,
+    namespaceRole: NamespaceRole,
     namespace: pulumi.Output<string>,
     args: SecurityBaselineArgs,
     clusterWide: readonly pulumi.Output<string>[],
   ): pulumi.Output<string> {
-    const quota = args.quotas[place];
-    const quotas = quota && new Quotas(`${name}-${place}`, { namespace, quota, range: args.range }, { parent: this });
-    const pull = this.pull(`${name}-${place}`, namespace, args);
+    const quota = args.quotas[namespaceRole];
+    const quotas =
+      quota && new Quotas(`${name}-${namespaceRole}`, { namespace, quota, range: args.range }, { parent: this });
+    const pull = this.pull(`${name}-${namespaceRole}`, namespace, args);
     const before = pulumi.all([...(quotas?.names ?? []), ...pull, ...clusterWide]);
     return pulumi.all([namespace, before]).apply(([first]) => first);
   }

@@ -134,7 +134,7 @@ export class ServiceIngress extends pulumi.ComponentResource {
   ): k8s.core.v1.Secret {
     const lines = pulumi
       .all([namespace, serviceName, pulumi.secret(basicAuth)])
-      .apply(([place, service, users]) => htpasswd(`${place}/${service}`, users));
+      .apply(([location, service, users]) => htpasswd(`${location}/${service}`, users));
     return new k8s.core.v1.Secret(
       `${name}-basic-auth`,
       {

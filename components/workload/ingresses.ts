@@ -90,13 +90,13 @@ export class Ingresses extends pulumi.ComponentResource {
    * @returns services whose Ingress needs no certificate of its own
    */
   private certificates(name: string, { namespace, elsewhere, services }: IngressesArgs): ReadonlySet<string> {
-    const places = Map.groupBy(Object.entries(services), ([, item]) => namespaceRoleOf(item));
-    const certified = [...places].flatMap(([place, exists]) => {
+    const locations = Map.groupBy(Object.entries(services), ([, item]) => namespaceRoleOf(item));
+    const certified = [...locations].flatMap(([location, exists]) => {
       const [first = ""] = exists[0] ?? [];
       return sharedCertificates(Object.fromEntries(exists)).flatMap(({ hostnames, ...shared }) => {
         const { secretName } = shared;
         certificate(
-          `${name}-${secretName}${place === "apps" ? "" : `-${place}`}`,
+          `${name}-${secretName}${location === "apps" ? "" : `-${location}`}`,
           { ...shared, dnsNames: hostnames, namespace: elsewhere?.[first] ?? namespace },
           { parent: this },
         );

@@ -27,7 +27,7 @@ export function tracing(
   given: readonly string[],
 ): { readonly place: readonly EnvVar[]; readonly settings: readonly EnvVar[] } {
   if (tracesEndpoint === undefined) return { place: [], settings: [] };
-  const place = { POD_NAMESPACE: "metadata.namespace", POD_NAME: "metadata.name", NODE_NAME: "spec.nodeName" };
+  const downwardFields = { POD_NAMESPACE: "metadata.namespace", POD_NAME: "metadata.name", NODE_NAME: "spec.nodeName" };
   const settings = {
     OTEL_EXPORTER_OTLP_ENDPOINT: tracesEndpoint,
     ...(tracesAuthority !== undefined && { OTEL_EXPORTER_OTLP_CERTIFICATE: `${authorityDirectory}/ca.crt` }),
@@ -36,7 +36,10 @@ export function tracing(
     OTEL_RESOURCE_ATTRIBUTES: `k8s.namespace.name=$(POD_NAMESPACE),k8s.pod.name=$(POD_NAME),k8s.node.name=$(NODE_NAME)${version === undefined ? "" : `,service.version=${version}`}`,
   };
   return {
-    place: notGiven(place, given).map(([name, fieldPath]) => ({ name, valueFrom: { fieldRef: { fieldPath } } })),
+    place: notGiven(downwardFields, given).map(([name, fieldPath]) => ({
+      name,
+      valueFrom: { fieldRef: { fieldPath } },
+    })),
     settings: notGiven(settings, given).map(([name, value]) => ({ name, value })),
   };
 }

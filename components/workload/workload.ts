@@ -60,14 +60,19 @@ export class Workload extends pulumi.ComponentResource {
     const workloads = workloadsOf(args).map(({ version, settings }) => {
       const own = withVersion({ ...settings, pod: args.pod, container: args.container }, version);
       const plan = planWorkload(own, args.hosts, args.scaledBy?.[versionedName(serviceName, version)]);
-      const created = version === undefined ? name : `${name}-${slugOf(version)}`;
+      const workloadName = version === undefined ? name : `${name}-${slugOf(version)}`;
       const changes = version === undefined ? undefined : args.versions?.[version];
       const hasFiles = Object.keys(changes?.config ?? {}).length > 0;
-      const ownFiles = hasFiles ? workloadFiles(created, serviceName, { ...own, version }, this) : files;
+      const ownFiles = hasFiles ? workloadFiles(workloadName, serviceName, { ...own, version }, this) : files;
       const template = podTemplate({ ...common, files: ownFiles, version, changes }, plan, own);
       const isProbed = hasReadinessProbe(own, [args, changes ?? {}], serviceName);
-      const controller = createController({ ...common, name: created, version, template, isProbed }, plan, own, parent);
-      const scale = () => createScaling(created, controller, plan, { ...own, serviceName, version }, parent);
+      const controller = createController(
+        { ...common, name: workloadName, version, template, isProbed },
+        plan,
+        own,
+        parent,
+      );
+      const scale = () => createScaling(workloadName, controller, plan, { ...own, serviceName, version }, parent);
       return { controller, template, scale };
     });
     this.podSpec = workloads[0]?.template.spec as k8s.types.input.core.v1.PodSpec;

@@ -10,7 +10,7 @@ export const defaultDeny: StackRule = {
   name: "default-deny",
   scope: "stack",
   description: "Each namespace with pods has a default-deny NetworkPolicy.",
-  check: (input) => undenied(input),
+  check: (input) => withoutDefaultDeny(input),
 };
 
 export const closedEgress: StackRule = {
@@ -32,7 +32,7 @@ export const closedEgress: StackRule = {
 const directions = ["Ingress", "Egress"] as const;
 
 /** Namespaces of the stack that have pods, but no default-deny policy for a direction. */
-function undenied(input: PolicyInput): Finding[] {
+function withoutDefaultDeny(input: PolicyInput): Finding[] {
   const inhabited = new Set(podsOf(input).map(({ object }) => object.metadata.namespace));
   const closed = new Set(
     objectsOf(input, "NetworkPolicy")

@@ -22,10 +22,10 @@ function namespaceFindings({ facts, resources }: PolicyInput): Finding[] {
   return objectsOf({ facts, resources }, "Namespace").flatMap((namespace) => {
     const level = namespace.metadata.labels?.[label];
     // Pods that request more privileges by podSecurity are each reported separately.
-    const requested = facts.given.some(
+    const isRequested = facts.given.some(
       (item) => item.namespace === namespace.metadata.name && levelOf(item) !== "restricted" && levelOf(item) === level,
     );
-    if (level === "restricted" || requested) return [];
+    if (level === "restricted" || isRequested) return [];
     return [
       finding(
         namespace,
@@ -39,9 +39,9 @@ function namespaceFindings({ facts, resources }: PolicyInput): Finding[] {
 /** A pod's use of the requested level is one finding; anything beyond that level is one finding for each field. */
 function findingsOf(pod: PodAtPath, input: PolicyInput): Finding[] {
   const own = ownerOf(pod, input);
-  const requested = levels.indexOf(levelOf(own));
+  const level = levels.indexOf(levelOf(own));
   const found = podFindings(pod);
-  const beyond = found.filter(({ admittedBy }) => levels.indexOf(admittedBy) > requested);
+  const beyond = found.filter(({ admittedBy }) => levels.indexOf(admittedBy) > level);
   const needed = beyond.some(({ admittedBy }) => admittedBy === "privileged") ? "privileged" : "baseline";
   return [
     ...(beyond.length < found.length && own !== undefined ? [levelFinding(pod, own)] : []),

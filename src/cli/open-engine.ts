@@ -5,7 +5,7 @@ import type { PushedImage } from "../engine/images/image.ts";
 import type { PulumiEngine } from "../engine/pulumi-cli/pulumi-engine.ts";
 import { programFile } from "../engine/runtime/entry-point.ts";
 import type { Session } from "../engine/runtime/session.ts";
-import { enforce, judge } from "../engine/stack-file/enforce-policy.ts";
+import { enforce, evaluatePolicies } from "../engine/stack-file/enforce-policy.ts";
 import { type Stack, workspace } from "../engine/stack-file/load-stack.ts";
 import { newOwner } from "../engine/stack-file/owner.ts";
 import type { Log } from "./output.ts";
@@ -75,8 +75,8 @@ export async function openSession(run: Run, secrets: "required" | "available" = 
     loadsInto: stack.options.loadsInto,
     ownHosts: config.controlPlane.mode === "kubeadm" && config.controlPlane.local,
     pushed: (image) => attachDocuments(image, log),
-    judge: (objects) => {
-      enforce(judge(config, stack.name, objects), log);
+    enforcePolicy: (objects) => {
+      enforce(evaluatePolicies(config, stack.name, objects), log);
     },
     log,
   };

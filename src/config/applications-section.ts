@@ -59,7 +59,7 @@ export function readApplications(
   const services = readEach(whole("services", given), "services", read, serviceName, serviceSchema);
   const jobs = readEach(whole("jobs", spelled("jobs", Object.keys(jobSchema.shape))), "jobs", read, jobName, jobSchema);
   const known = knownImages();
-  const withAccount = <One extends Service | Job>(section: "services" | "jobs", name: string, item: One): One => {
+  const withAccount = <Item extends Service | Job>(section: "services" | "jobs", name: string, item: Item): Item => {
     const owner = defaults.inheritsAccess ? accountOwner(mapOf(raw[section])[name], mapOf(given)) : undefined;
     return owner === undefined ? item : { ...item, serviceAccount: { name: owner, hasToken: false } };
   };

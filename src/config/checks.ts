@@ -46,7 +46,7 @@ export interface Sections extends Omit<ParsedSections, "edition" | "owner" | "po
   readonly namespaces: NamespaceNames;
   readonly backup: (Backup & { readonly outbound: NonNullable<Backup["outbound"]> }) | undefined;
   /** As written; `monitoring` has the default of each component's `enabled`. */
-  readonly wantedParts: Monitoring;
+  readonly requestedParts: Monitoring;
   readonly monitoring: PresentParts<Monitoring>;
   readonly controlPlane: ControlPlaneConfig;
   /** Names of Prometheus' scrape jobs. */
@@ -71,7 +71,7 @@ type Check = (all: Sections, context: CheckContext) => readonly Problem[];
 const checks: readonly Check[] = [
   ({ images }, { catalog, complete }) => imageProblems(images, catalog, complete),
   ({ namespaces }) => namespaceProblems(namespaces),
-  ({ platform, namespaces, security, storage, wantedParts: monitoring, ingress, mesh, controlPlane }) =>
+  ({ platform, namespaces, security, storage, requestedParts: monitoring, ingress, mesh, controlPlane }) =>
     platformProblems({ platform, namespaces, security, storage, monitoring, ingress, mesh, controlPlane }),
   (all) => securityProblems(all),
   ({ controlPlane }, { catalog }) => hostProblems(controlPlane, catalog),

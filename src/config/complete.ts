@@ -47,7 +47,7 @@ export function completeService(given: GivenService, known: KnownImages, isBuilt
     port,
     ports: expose?.ports === undefined ? ports : withExposedPorts({ port, ports, protocol, expose }),
     known: image && { protocol: image.protocol, http: image.http, peers: image.peers },
-    scrape: scrape?.wanted ?? (defaults.scrape && port !== undefined && servesHttp(given.protocol)),
+    scrape: scrape?.enabled ?? (defaults.scrape && port !== undefined && servesHttp(given.protocol)),
     scrapeAt: scrape && { path: scrape.path, port: scrape.port },
     ...byKind(env),
     versions: versions && mapValues(versions, completeVersion),

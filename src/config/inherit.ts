@@ -18,7 +18,7 @@ const taken = [
 ];
 
 /** A service or a job after `like`. */
-interface Heir {
+interface Inheritor {
   readonly value: unknown;
   readonly problems: readonly Problem[];
   /** What it would also inherit with `inheritsAccess`. */
@@ -32,7 +32,7 @@ interface Heir {
  * @param services as in the stack file
  * @param inheritsAccess whether it also gets the service's identity, and each of its secrets and files
  */
-export function inheritFrom(key: string, given: unknown, services: Mapping, inheritsAccess = false): Heir {
+export function inheritFrom(key: string, given: unknown, services: Mapping, inheritsAccess = false): Inheritor {
   if (!isMapping(given) || typeof given["like"] !== "string") return { value: given, problems: [], warnings: [] };
   const { like, ...own } = given;
   const other = Object.hasOwn(services, like) ? services[like] : undefined;

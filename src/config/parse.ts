@@ -42,7 +42,7 @@ import { rawConfigWarnings } from "./warnings.ts";
 export { imageCatalog } from "./catalog.ts";
 
 /** A complete, validated configuration, with all defaults filled in. */
-export interface Config extends Omit<Sections, "wantedParts" | "scrapeJobs"> {
+export interface Config extends Omit<Sections, "requestedParts" | "scrapeJobs"> {
   readonly owner: string | undefined;
   readonly edition: number;
   /** Keys of the volumes, manifests and charts that say `backup: false`, which is also the default. */
@@ -111,7 +111,7 @@ export function parseConfig(given: Raw, options: ParseOptions = {}): Config {
   const { all, edition, owner, policy, wrong, problems, warnings } = read;
   const written = givenKeys(raw["monitoring"]);
   const sized = (stack: Omit<Sections, "scrapeJobs">) => withSizes(stack.monitoring, written, stack);
-  const withParts = wrong.has("monitoring") ? undefined : { ...all, monitoring: presentParts(all.wantedParts, all) };
+  const withParts = wrong.has("monitoring") ? undefined : { ...all, monitoring: presentParts(all.requestedParts, all) };
   const monitoring = withParts && sized(withParts);
   const jobs =
     monitoring && !wrong.has("namespaces") ? scrapeJobs({ ...all, monitoring }).map(({ job_name }) => job_name) : [];
@@ -194,7 +194,7 @@ function readSections({ raw, ...own }: OwnKeys, stored: StoredConfig, cluster: C
     ingress: ingress && completeIngress(ingress, cluster),
     loadBalancer: section("loadBalancer"),
     registry: section("registry"),
-    wantedParts: section("monitoring", {}),
+    requestedParts: section("monitoring", {}),
     mesh: section("mesh", {}),
     ui: section("ui", {}),
     controlPlane: controlPlane && completeControlPlane(controlPlane, defaultsOf(edition), cluster),
@@ -241,7 +241,7 @@ export function encryptedProblems(sections: Raw): readonly Problem[] {
   }
 }
 
-type Known = Omit<Sections, "wantedParts" | "scrapeJobs">;
+type Known = Omit<Sections, "requestedParts" | "scrapeJobs">;
 
 /** Fills in the defaults that depend on other sections, skips components without images, and adds the Secrets that the others need. */
 function withDefaults(

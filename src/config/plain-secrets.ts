@@ -8,9 +8,9 @@ const others =
 
 /** The secrets that a stack file has in plain text, without their values. */
 export function plainSecrets({ raw, secretSections, encrypted }: StoredConfig): Problem[] {
-  const isEncrypted = (place: ValuePath) =>
-    secretSections.includes(place[0] ?? "") &&
-    (encrypted === undefined || encrypted.some((path) => path.every((key, index) => key === place[index])));
+  const isEncrypted = (location: ValuePath) =>
+    secretSections.includes(location[0] ?? "") &&
+    (encrypted === undefined || encrypted.some((path) => path.every((key, index) => key === location[index])));
   return stringsIn(raw)
     .filter(({ path, text }) => isSecret(path, text) && !isEncrypted(path))
     .map(({ path }) =>
@@ -21,9 +21,9 @@ export function plainSecrets({ raw, secretSections, encrypted }: StoredConfig): 
     );
 }
 
-function isSecret(place: ValuePath, text: string): boolean {
+function isSecret(location: ValuePath, text: string): boolean {
   // A reference to another variable discloses nothing.
   if (text === "" || text.includes("$(")) return false;
-  if (isSecretItself(place)) return true;
-  return others.test(place.join(".")) && (secretIn(text) !== undefined || secretName.test(place.at(-1) ?? ""));
+  if (isSecretItself(location)) return true;
+  return others.test(location.join(".")) && (secretIn(text) !== undefined || secretName.test(location.at(-1) ?? ""));
 }

@@ -24,13 +24,13 @@ export function respellResources(resources: Mapping, renamed: (ours: string, wri
     if (amounts === undefined) continue;
     if (typeof amounts !== "object" || amounts === null) return resources;
     for (const [name, amount] of Object.entries(amounts)) {
-      const place = `${part}.${name}`;
-      if (!Object.hasOwn(keys, place)) (left[part] ??= {})[name] = amount;
+      const path = `${part}.${name}`;
+      if (!Object.hasOwn(keys, path)) (left[part] ??= {})[name] = amount;
       else {
-        const [key, unit] = keys[place as keyof typeof keys];
+        const [key, unit] = keys[path as keyof typeof keys];
         if (own[key] !== undefined) continue;
         created[key] = inUnit(amount, unit, key);
-        renamed(key, place);
+        renamed(key, path);
       }
     }
   }

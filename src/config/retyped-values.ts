@@ -14,11 +14,11 @@ export function retypedValues(document: Document.Parsed): Problem[] {
   visit(document, {
     Pair(_, { key, value }, above) {
       if (!isScalar(key) || (key.value !== "env" && key.value !== "values")) return;
-      const place = pathOf(above);
-      const [outer, section = ""] = place;
+      const path = pathOf(above);
+      const [outer, section = ""] = path;
       // `config:` also contains keys of other programs.
       if (outer === "config" && /^(?!quorum:)[^:]+:/.test(section)) return;
-      const at = [...(outer === "config" ? place.slice(1) : place), key.value].join(".");
+      const at = [...(outer === "config" ? path.slice(1) : path), key.value].join(".");
       if (key.value === "env") problems.push(...retypedVariables(at, isAlias(value) ? targets.get(value) : value));
       else if (/^(quorum:)?charts$/.test(section)) problems.push(...truthWords(at, value as Node | null));
     },

@@ -97,9 +97,9 @@ function kubernetesFix(at: string, name: string, known: readonly string[]): stri
   if (part !== undefined) return `set resources other than cpu and memory in container: { resources: { ${part}: … } }`;
   const [, of] = /^quorum:(?:services|jobs)\.([^.]+)\.[^.]+$/.exec(at) ?? [];
   if (of === undefined) return undefined;
-  const place = suggestedFieldPath(name, known);
-  if (place === undefined) return undefined;
-  return `write it as ${place}${name.endsWith("Probe") ? ", or write probes: /healthz" : ""}`;
+  const path = suggestedFieldPath(name, known);
+  if (path === undefined) return undefined;
+  return `write it as ${path}${name.endsWith("Probe") ? ", or write probes: /healthz" : ""}`;
 }
 
 function show(value: unknown): string {

@@ -73,8 +73,8 @@ export type WithSecrets<Value, A extends string = Always, E extends string = Whe
   ? Value
   : Value extends Promise<unknown> | pulumi.OutputInstance<unknown>
     ? Value
-    : Value extends readonly (infer One)[]
-      ? readonly At<One, A, E, "0">[]
+    : Value extends readonly (infer Item)[]
+      ? readonly At<Item, A, E, "0">[]
       : Value extends object
         ? { readonly [Key in keyof Value]: At<Value[Key], A, E, Key> }
         : Value;
@@ -83,18 +83,20 @@ const steps = (paths: readonly string[]) => paths.map((path) => path.split("."))
 const always = steps([...secrets, ...partlySecret]);
 
 /** Whether components treat the value at a path in the sections as a secret. */
-export function isSecretKey(place: ValuePath): boolean {
-  return isAt(place, [...always, ...steps(whereEncrypted)]);
+export function isSecretKey(location: ValuePath): boolean {
+  return isAt(location, [...always, ...steps(whereEncrypted)]);
 }
 
 /** Whether the value at a path is always a secret. */
-export function isSecretItself(place: ValuePath): boolean {
+export function isSecretItself(location: ValuePath): boolean {
   // These two are read before components get them.
-  return isAt(place, steps([...secrets, "controlPlane.ssh.privateKey", "registry.internalSecret"]));
+  return isAt(location, steps([...secrets, "controlPlane.ssh.privateKey", "registry.internalSecret"]));
 }
 
-function isAt(place: ValuePath, keys: readonly ValuePath[]): boolean {
-  return keys.some((path) => path.length === place.length && path.every((key, i) => key === "*" || key === place[i]));
+function isAt(location: ValuePath, keys: readonly ValuePath[]): boolean {
+  return keys.some(
+    (path) => path.length === location.length && path.every((key, i) => key === "*" || key === location[i]),
+  );
 }
 
 /** Marks the secrets of a configuration, so that no state, log or diff shows them. */

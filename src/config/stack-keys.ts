@@ -73,10 +73,10 @@ function innerProblem(key: string, keys: readonly string[], project: string): Pr
     });
   const [section = "", ...path] = name.split(".");
   if (path.length === 0) return undefined;
-  const place = `${path.join(".")} belongs into ${project}:${section}`;
+  const hint = `${path.join(".")} belongs into ${project}:${section}`;
   return problemAt(key, {
     value: "one key with dots in its name",
-    rule: place,
+    rule: hint,
     fix: "with pulumi config set, add --path",
   });
 }

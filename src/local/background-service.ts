@@ -13,7 +13,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { attempt } from "../plan/util/index.ts";
 import { ensureDir, stateDir } from "../system/paths.ts";
-import { processBeginning, processLives } from "../system/lock.ts";
+import { processStartTime, isProcessAlive } from "../system/lock.ts";
 import { lastLines } from "../system/process.ts";
 import { readJsonFile } from "../system/files.ts";
 
@@ -45,26 +45,26 @@ function readRecord(file: string): ProcessRecord | undefined {
   return attempt(() => readJsonFile<ProcessRecord>(file));
 }
 
-function livingPid(file: string): number | undefined {
+function runningPid(file: string): number | undefined {
   const record = readRecord(file);
-  return record !== undefined && processBeginning(record.pid) === record.began ? record.pid : undefined;
+  return record !== undefined && processStartTime(record.pid) === record.began ? record.pid : undefined;
 }
 
 /** The service's process ID, while it is running. */
 export function servicePid(name: string): number | undefined {
-  return livingPid(recordFile(name));
+  return runningPid(recordFile(name));
 }
 
 /** Services that were started and not stopped since. */
 export function serviceNames(): string[] {
-  const folder = join(stateDir, "services");
-  return existsSync(folder) ? readdirSync(folder).map((file) => file.replace(/\.json$/, "")) : [];
+  const directory = join(stateDir, "services");
+  return existsSync(directory) ? readdirSync(directory).map((file) => file.replace(/\.json$/, "")) : [];
 }
 
 /** Whether any service of this state directory is still running; the directory may belong to another checkout. */
-export function anyServiceRuns(folder: string): boolean {
-  const services = join(folder, "services");
-  return existsSync(services) && readdirSync(services).some((file) => livingPid(join(services, file)) !== undefined);
+export function anyServiceRuns(directory: string): boolean {
+  const services = join(directory, "services");
+  return existsSync(services) && readdirSync(services).some((file) => runningPid(join(services, file)) !== undefined);
 }
 
 export function serviceState(name: string): ServiceState {
@@ -83,8 +83,8 @@ export function serviceListens(name: string, port: number): boolean {
     .map((line) => line.trim().split(/\s+/))
     .filter((fields) => fields[1] === local && fields[3] === listening)
     .map((fields) => `socket:[${fields[9]}]`);
-  const folder = `/proc/${pid}/fd`;
-  return readdirSync(folder).some((file) => sockets.includes(linkTarget(join(folder, file))));
+  const directory = `/proc/${pid}/fd`;
+  return readdirSync(directory).some((file) => sockets.includes(linkTarget(join(directory, file))));
 }
 
 function linkTarget(path: string): string {
@@ -125,12 +125,12 @@ export async function startService(service: BackgroundService): Promise<boolean>
     child.unref();
     pid = child.pid;
     // Also record a process that has already exited, so that the failure is visible.
-    const record: ProcessRecord = { pid, began: processBeginning(pid) ?? "gone", commandLine };
+    const record: ProcessRecord = { pid, began: processStartTime(pid) ?? "gone", commandLine };
     writeFileSync(recordFile(service.name), JSON.stringify(record));
   }
   const deadline = Date.now() + (service.readySeconds ?? 30) * 1000;
   while (!(await service.ready())) {
-    if (pid === undefined || !processLives(pid)) {
+    if (pid === undefined || !isProcessAlive(pid)) {
       throw new Error(
         `${service.name} exited during its start; the last lines of ${logFile(service.name)}:\n${logTail(service.name)}`,
       );

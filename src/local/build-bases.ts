@@ -15,8 +15,8 @@ export function shorterTags(tag: string): string[] {
   const [version = "", ...variant] = tag.split("-");
   const numbers = version.split(".");
   const versions = numbers.map((_, index) => numbers.slice(0, index + 1).join("."));
-  const variants = variant.reduce((all, word) => [...all, ...all.map((one) => `${one}-${word}`)], [""]);
-  return versions.flatMap((one) => variants.map((other) => `${one}${other}`)).filter((one) => one !== tag);
+  const variants = variant.reduce((all, word) => [...all, ...all.map((item) => `${item}-${word}`)], [""]);
+  return versions.flatMap((item) => variants.map((other) => `${item}${other}`)).filter((item) => item !== tag);
 }
 
 /** Adds the shorter tags to the local registry's base images, so that it can replace Docker Hub in builds. */

@@ -17,19 +17,19 @@ function hierarchies(type = "cgroup"): string[] {
 }
 
 /** Creates the host's cgroup in every hierarchy. @returns the cgroup directories to add a process to */
-export function makeCgroups(name: string): string[] {
+export function createCgroups(name: string): string[] {
   return hierarchies().map((hierarchy) => {
     let parent = hierarchy;
     for (const level of ["quorum", name]) {
-      const folder = ensureDir(join(parent, level));
+      const directory = ensureDir(join(parent, level));
       for (const file of ["cpuset.cpus", "cpuset.mems"]) {
         // In v1 a new cpuset is empty, and accepts no process until it has CPUs and memory nodes.
         if (
           hierarchy !== root &&
-          existsSync(join(folder, file)) &&
-          readFileSync(join(folder, file), "utf8").trim() === ""
+          existsSync(join(directory, file)) &&
+          readFileSync(join(directory, file), "utf8").trim() === ""
         ) {
-          writeFileSync(join(folder, file), readFileSync(join(parent, file), "utf8"));
+          writeFileSync(join(directory, file), readFileSync(join(parent, file), "utf8"));
         }
       }
       if (hierarchy === root) {
@@ -39,17 +39,17 @@ export function makeCgroups(name: string): string[] {
           attempt(() => writeFileSync(join(parent, "cgroup.subtree_control"), `+${controller}`));
         }
       }
-      parent = folder;
+      parent = directory;
     }
     // In v2 only leaf cgroups can contain processes, and pods get sibling leaves.
     return hierarchy === root ? ensureDir(join(parent, "system")) : parent;
   });
 }
 
-function subfolders(folder: string): string[] {
-  return readdirSync(folder, { withFileTypes: true })
+function subfolders(directory: string): string[] {
+  return readdirSync(directory, { withFileTypes: true })
     .filter((entry) => entry.isDirectory())
-    .map((entry) => join(folder, entry.name));
+    .map((entry) => join(directory, entry.name));
 }
 
 /**
@@ -61,12 +61,12 @@ const allHierarchies = () => [...new Set([...hierarchies(), ...hierarchies("cgro
 /** All processes in the host's cgroups, including those of pods. */
 function hostProcesses(name: string): number[] {
   const found = new Set<number>();
-  const visit = (folder: string) => {
-    if (!existsSync(folder)) return;
+  const visit = (directory: string) => {
+    if (!existsSync(directory)) return;
     try {
-      for (const line of readFileSync(join(folder, "cgroup.procs"), "utf8").split("\n"))
+      for (const line of readFileSync(join(directory, "cgroup.procs"), "utf8").split("\n"))
         if (line !== "") found.add(Number(line));
-      subfolders(folder).forEach(visit);
+      subfolders(directory).forEach(visit);
     } catch {
       // The cgroup was removed during the read, so it has no processes.
     }
@@ -99,11 +99,11 @@ export async function removeCgroups(name: string): Promise<void> {
 }
 
 function tryRemove(name: string): void {
-  const remove = (folder: string) => {
-    if (!existsSync(folder)) return;
-    subfolders(folder).forEach(remove);
+  const remove = (directory: string) => {
+    if (!existsSync(directory)) return;
+    subfolders(directory).forEach(remove);
     // If it is busy, the caller retries.
-    attempt(() => rmdirSync(folder));
+    attempt(() => rmdirSync(directory));
   };
   for (const hierarchy of allHierarchies()) {
     remove(join(hierarchy, "quorum", name));

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { parseJson } from "../plan/util/index.ts";
 import { findProgram } from "./packages.ts";
 import { tryRun } from "../system/run.ts";
-import { goProgram, partFolder } from "./toolchain/index.ts";
+import { goProgram, partDirectory } from "./toolchain/index.ts";
 
 let found: Promise<string> | undefined;
 
@@ -22,18 +22,18 @@ async function fetchCharts(): Promise<string> {
     "set quorum:mesh.charts to a directory with the charts base, istiod, cni and gateway, or to the URL of their repository";
   if (findProgram("go") === undefined)
     throw new Error(`Istio's charts are in its Go module, which needs Go 1.26; install it, or ${advice}`);
-  const answer = await tryRun(goProgram(), ["mod", "download", "-json", "istio.io/istio"], {
-    cwd: partFolder("istiod"),
+  const response = await tryRun(goProgram(), ["mod", "download", "-json", "istio.io/istio"], {
+    cwd: partDirectory("istiod"),
   });
-  const { Dir: folder, Error: reason } = (
-    answer.stdout === "" ? {} : parseJson(answer.stdout, "the output of go mod download")
+  const { Dir: directory, Error: reason } = (
+    response.stdout === "" ? {} : parseJson(response.stdout, "the output of go mod download")
   ) as {
     readonly Dir?: string;
     readonly Error?: string;
   };
-  const charts = folder === undefined ? undefined : join(folder, "manifests", "charts");
-  if (answer.code === 0 && charts !== undefined && existsSync(charts)) return charts;
+  const charts = directory === undefined ? undefined : join(directory, "manifests", "charts");
+  if (response.code === 0 && charts !== undefined && existsSync(charts)) return charts;
   throw new Error(
-    `Istio's charts cannot be downloaded with its Go module: ${reason ?? answer.stderr.trim()}; ${advice}`,
+    `Istio's charts cannot be downloaded with its Go module: ${reason ?? response.stderr.trim()}; ${advice}`,
   );
 }

@@ -1,4 +1,4 @@
-import { madeHosts } from "./hosts.ts";
+import { existingHosts } from "./hosts.ts";
 import { localRelease } from "./local-kubernetes.ts";
 import { fetchPart, notePackaged, packagedParts, runsPackaged } from "./toolchain/index.ts";
 
@@ -17,7 +17,7 @@ export function chooseRelease(log: (line: string) => void): Promise<void> {
 
 async function choose(log: (line: string) => void): Promise<void> {
   const compiles = process.env[compileVariable] === "1";
-  if (madeHosts().length > 0) {
+  if (existingHosts().length > 0) {
     if (!compiles || !runsPackaged()) return;
     throw new Error(
       `--compile is given, but this checkout has hosts that run Kubernetes ${localRelease()}; delete them first: npm run local -- reset`,

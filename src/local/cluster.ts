@@ -1,13 +1,13 @@
 import { rmSync } from "node:fs";
 import { createServer } from "node:net";
 import { join } from "node:path";
-import { thisMachine, unfitReasons } from "../system/machine-facts.ts";
+import { thisMachine, unsupportedReasons } from "../system/machine-facts.ts";
 import { timed } from "../system/phases.ts";
 import { chooseRelease } from "./choose-release.ts";
 import { removeDocker } from "./docker.ts";
 import {
   gatewayOf,
-  madeHosts,
+  existingHosts,
   noteOwner,
   ownerOf,
   releaseOf,
@@ -36,7 +36,7 @@ import {
 } from "./background-service.ts";
 import { ensureParts, hasParts, hostParts } from "./toolchain/index.ts";
 
-export interface LocalNeeds {
+export interface LocalRequirements {
   readonly stack: string;
   readonly hosts: readonly LocalHost[];
   readonly serviceSubnet: string;
@@ -54,7 +54,7 @@ const balancers = () => serviceNames().filter((name) => name === loadBalancer ||
 const ownCluster = "or use your own cluster: npm start -- --context NAME";
 
 function refuseUnfitMachine(): void {
-  const reasons = unfitReasons(thisMachine());
+  const reasons = unsupportedReasons(thisMachine());
   if (reasons.length > 0)
     throw new Error(`this machine cannot run the local cluster: ${reasons.join("; ")}; fix that, ${ownCluster}`);
 }
@@ -67,7 +67,7 @@ function portIsFree(port: number): Promise<boolean> {
   });
 }
 
-async function refusePortsInUse({ stack, ports }: LocalNeeds): Promise<void> {
+async function refusePortsInUse({ stack, ports }: LocalRequirements): Promise<void> {
   const taken: number[] = [];
   for (const port of new Set([registryPort, ...ports])) {
     const holder = port === registryPort ? "registry" : balancerOf(stack);
@@ -83,7 +83,7 @@ async function refusePortsInUse({ stack, ports }: LocalNeeds): Promise<void> {
 }
 
 /** Prepares this machine for a stack: packages, components, registry, images and hosts. Running parts are not changed. */
-export async function ensureLocal(needs: LocalNeeds, log: Log): Promise<{ unavailable: string[] }> {
+export async function ensureLocal(needs: LocalRequirements, log: Log): Promise<{ unavailable: string[] }> {
   refuseUnfitMachine();
   // First, as the hosts of another checkout use the same ports. Without `ip` there cannot be any.
   if (findProgram("ip") !== undefined) await refuseForeignBridge();
@@ -118,12 +118,12 @@ export async function ensureLocal(needs: LocalNeeds, log: Log): Promise<{ unavai
 /** Restarts a host, like a reboot. */
 export async function restartLocalHost(
   name: string,
-  needs: Pick<LocalNeeds, "hosts" | "serviceSubnet">,
+  inputs: Pick<LocalRequirements, "hosts" | "serviceSubnet">,
 ): Promise<void> {
-  const host = needs.hosts.find((one) => one.name === name);
+  const host = inputs.hosts.find((item) => item.name === name);
   if (host === undefined) throw new Error(`this machine has no host ${name}`);
   await stopHost(name);
-  await startHost(host, needs.hosts, { gateway: gatewayOf(needs.hosts), serviceSubnet: needs.serviceSubnet });
+  await startHost(host, inputs.hosts, { gateway: gatewayOf(inputs.hosts), serviceSubnet: inputs.serviceSubnet });
 }
 
 /** Forwards the loopback ports of the LoadBalancer Services of a stack's cluster. */
@@ -154,7 +154,7 @@ export interface PartStatus {
 /** The state of every component of the local cluster. */
 export async function status(): Promise<PartStatus[]> {
   const releases = new Map<string, string | undefined>();
-  for (const name of madeHosts()) releases.set(`host-${name}`, await releaseOf(name));
+  for (const name of existingHosts()) releases.set(`host-${name}`, await releaseOf(name));
   const hosts = [...releases.keys()];
   const services = ["registry", "registry-hosts", "docker", ...new Set([loadBalancer, ...balancers()]), ...hosts];
   return services.map((name) => {
@@ -170,7 +170,7 @@ export async function status(): Promise<PartStatus[]> {
 /** Stops every process that this checkout's local cluster started; keeps disks, networks and images. */
 export async function stopLocal(): Promise<void> {
   for (const name of balancers()) await stopService(name);
-  for (const name of madeHosts()) await stopHost(name);
+  for (const name of existingHosts()) await stopHost(name);
   for (const name of ["docker", "registry-hosts", "registry"]) await stopService(name);
 }
 
@@ -180,11 +180,11 @@ export async function stopLocal(): Promise<void> {
  * @param stack owner of the hosts that have no recorded one
  */
 export async function resetLocal(stack: string): Promise<void> {
-  const stacks = new Set([stack, ...madeHosts().flatMap((name) => ownerOf(name)?.stack ?? [])]);
+  const stacks = new Set([stack, ...existingHosts().flatMap((name) => ownerOf(name)?.stack ?? [])]);
   await stopLocal();
   // First, while the hosts can still be removed again: an interrupted reset must not leave records of hosts that no longer exist.
   stacks.forEach(forgetStack);
-  for (const name of madeHosts()) await removeHost(name);
+  for (const name of existingHosts()) await removeHost(name);
   await removeBridge();
   // The limits are the machine's, not the checkout's: the last checkout that removes its hosts restores them.
   if ((await otherCheckout()) === undefined) restoreLimits();
@@ -206,7 +206,7 @@ export async function resetLocal(stack: string): Promise<void> {
 
 /** Removes one stack's hosts; keeps everything that other stacks' hosts need. @returns the removed hosts */
 export async function removeStackHosts(stack: string): Promise<LocalHost[]> {
-  const owned = madeHosts().flatMap((name) => {
+  const owned = existingHosts().flatMap((name) => {
     const owner = ownerOf(name);
     return owner?.stack === stack ? [{ name, address: owner.address }] : [];
   });

@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { parseJson } from "../plan/util/index.ts";
 import { cacheDir, ensureDir } from "../system/paths.ts";
 import { run } from "../system/run.ts";
-import { madeOnce } from "../system/concurrency.ts";
-import { type Layer, makeLayer } from "../oci/build-image.ts";
+import { createOnce } from "../system/concurrency.ts";
+import { type Layer, createLayer } from "../oci/build-image.ts";
 
 const debianSuite = "bookworm";
 
@@ -15,23 +15,23 @@ export const onlyExtracted = { options: ["--variant=extract"], key: "extract" };
 /**
  * A minimal Debian root file system with the given packages, as an image layer, cached after the first build.
  *
- * @param further options of mmdebstrap, such as hooks, with a key for the cache
+ * @param extra options of mmdebstrap, such as hooks, with a key for the cache
  */
 export async function debianLayer(
   packages: readonly string[],
   log: (line: string) => void,
-  further: { readonly options: readonly string[]; readonly key: string } = { options: [], key: "" },
+  extra: { readonly options: readonly string[]; readonly key: string } = { options: [], key: "" },
 ): Promise<Layer> {
   const hash = createHash("sha256")
-    .update(`${packages.join(",")}${further.key}`)
+    .update(`${packages.join(",")}${extra.key}`)
     .digest("hex")
     .slice(0, 16);
   const file = join(ensureDir(join(cacheDir, "rootfs")), `${debianSuite}-${hash}.tar.gz`);
   const note = `${file}.json`;
-  await madeOnce(note, async () => {
+  await createOnce(note, async () => {
     const archive = `${file}.making`;
-    await makeRootfs(archive, packages, log, further.options);
-    const layer = await makeLayer(createReadStream(archive), file);
+    await createRootfs(archive, packages, log, extra.options);
+    const layer = await createLayer(createReadStream(archive), file);
     rmSync(archive);
     writeFileSync(`${note}.making`, JSON.stringify(layer));
     renameSync(`${note}.making`, note);
@@ -39,11 +39,11 @@ export async function debianLayer(
   return { ...(parseJson(readFileSync(note, "utf8"), note) as Layer), file };
 }
 
-async function makeRootfs(
+async function createRootfs(
   target: string,
   packages: readonly string[],
   log: (line: string) => void,
-  further: readonly string[],
+  extra: readonly string[],
 ): Promise<void> {
   log(`  making a Debian ${debianSuite} root file system with ${packages.join(", ")}`);
   const logFile = join(ensureDir(join(cacheDir, "logs")), "mmdebstrap.log");
@@ -56,7 +56,7 @@ async function makeRootfs(
       // The files that dpkg's path-exclude would skip. With that option mmdebstrap first extracts each package
       // separately, which is twice the work.
       `--customize-hook=cd "$1" && rm -rf usr/share/doc/* usr/share/man/* usr/share/locale/* usr/share/info/* etc/alternatives/*.[0-9].gz etc/dpkg/dpkg.cfg.d/99mmdebstrap`,
-      ...further,
+      ...extra,
       `--include=${packages.join(",")}`,
       "--format=tar",
       debianSuite,

@@ -1,6 +1,6 @@
 import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { whyUnreachable } from "../oci/reach.ts";
+import { unreachableReason } from "../oci/reach.ts";
 import { tagBases } from "./build-bases.ts";
 import { findProgram } from "./packages.ts";
 import { ensureDir, removeIfEmpty, socketDir, stateDir } from "../system/paths.ts";
@@ -11,11 +11,11 @@ import { serviceState, startService, stopService } from "./background-service.ts
 export const dockerSocket = join(socketDir, "docker.sock");
 
 /** Directories that a Docker daemon always uses, regardless of its options. */
-const sharedFolders = ["/run/docker", "/run/containerd"];
+const sharedDirectories = ["/run/docker", "/run/containerd"];
 
 /** If Docker Hub is unreachable, builds use the base images in the local registry. */
 async function mirrorOptions(): Promise<string[]> {
-  if (serviceState("registry") !== "running" || (await whyUnreachable("docker.io")) === undefined) return [];
+  if (serviceState("registry") !== "running" || (await unreachableReason("docker.io")) === undefined) return [];
   await tagBases();
   return [`--registry-mirror=http://127.0.0.1:${registryPort}`];
 }
@@ -26,8 +26,8 @@ async function mirrorOptions(): Promise<string[]> {
  */
 export async function startDocker(): Promise<void> {
   ensureDir(socketDir, 0o700);
-  sharedFolders.forEach((folder) => ensureDir(folder));
-  const alone = `${sharedFolders.map((folder) => `mount -t tmpfs tmpfs ${folder}`).join(" && ")} && exec "$@"`;
+  sharedDirectories.forEach((directory) => ensureDir(directory));
+  const alone = `${sharedDirectories.map((directory) => `mount -t tmpfs tmpfs ${directory}`).join(" && ")} && exec "$@"`;
   await startService({
     name: "docker",
     command: "unshare",
@@ -58,5 +58,5 @@ export async function removeDocker(): Promise<void> {
   await stopService("docker");
   rmSync(socketDir, { recursive: true, force: true });
   rmSync(join(stateDir, "docker"), { recursive: true, force: true });
-  sharedFolders.forEach(removeIfEmpty);
+  sharedDirectories.forEach(removeIfEmpty);
 }

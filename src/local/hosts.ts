@@ -2,9 +2,9 @@ import { chmodSync, cpSync, existsSync, readdirSync, readFileSync, rmSync, write
 import { connect } from "node:net";
 import { join } from "node:path";
 import { readJsonFile } from "../system/files.ts";
-import { endHostProcesses, makeCgroups, removeCgroups } from "./cgroups.ts";
+import { endHostProcesses, createCgroups, removeCgroups } from "./cgroups.ts";
 import { kernelSettings } from "../plan/control-plane/hardening/index.ts";
-import { cutLink, isForeign, makeHostNetwork, namespaceFile, removeHostNetwork } from "./network.ts";
+import { cutLink, isForeign, createHostNetwork, namespaceFile, removeHostNetwork } from "./network.ts";
 import { localCatalog } from "./local-kubernetes.ts";
 import { ensureDir, root, stateDir } from "../system/paths.ts";
 import { registryPort } from "./local-registry.ts";
@@ -39,9 +39,9 @@ export const gatewayOf = (hosts: readonly LocalHost[]) =>
 async function ensureSshKeys({ name, address }: LocalHost): Promise<void> {
   ensureDir(join(stateDir, "ssh"), 0o700);
   await ensureKey(sshKeyFile);
-  const folder = ensureDir(join(hostDir(name), "etc-upper", "quorum"), 0o700);
+  const directory = ensureDir(join(hostDir(name), "etc-upper", "quorum"), 0o700);
   // The address may have belonged to another machine, whose host key no longer applies.
-  if (await ensureKey(join(folder, "ssh_host_ed25519_key"))) forgetHostKey({ stateDir }, address, 22);
+  if (await ensureKey(join(directory, "ssh_host_ed25519_key"))) forgetHostKey({ stateDir }, address, 22);
 }
 
 /** @returns whether the key was just created */
@@ -130,7 +130,7 @@ function writeHostFiles(host: LocalHost, hosts: readonly LocalHost[], network: H
   cpSync(join(root, "src/local/host/boot.sh"), join(hostDir(host.name), "boot.sh"));
 }
 
-function answers(address: string, port: number): Promise<boolean> {
+function responses(address: string, port: number): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect({ host: address, port, timeout: 500 });
     const end = (value: boolean) => {
@@ -151,13 +151,13 @@ export async function startHost(host: LocalHost, hosts: readonly LocalHost[], ne
     await endHostProcesses(host.name);
     // A freshly booted machine has no stale pod cgroups; the kubelet would spend 1.5 s looking for the container of each.
     await removeCgroups(host.name);
-    await makeHostNetwork(host, network);
+    await createHostNetwork(host, network);
     writeHostFiles(host, hosts, network);
     ensureDir(join(hostDir(host.name), "var-lib"));
     await linkUnpacked(containerdDir(host.name));
   }
-  const cgroups = makeCgroups(host.name);
-  const enter = `for folder in ${cgroups.map((folder) => `'${folder}'`).join(" ")}; do echo $$ >"$folder/cgroup.procs"; done; exec "$@"`;
+  const cgroups = createCgroups(host.name);
+  const enter = `for folder in ${cgroups.map((directory) => `'${directory}'`).join(" ")}; do echo $$ >"$folder/cgroup.procs"; done; exec "$@"`;
   return startService({
     name: serviceName(host.name),
     command: "/bin/bash",
@@ -168,7 +168,7 @@ export async function startHost(host: LocalHost, hosts: readonly LocalHost[], ne
       ...["/bin/bash", join(hostDir(host.name), "boot.sh"), host.name, hostDir(host.name)],
     ],
     ready: async () =>
-      (await answers(host.address, 22)) && existsSync(join(hostDir(host.name), "var-log", "containerd.log")),
+      (await responses(host.address, 22)) && existsSync(join(hostDir(host.name), "var-log", "containerd.log")),
   });
 }
 
@@ -184,9 +184,9 @@ export async function stopHost(name: string): Promise<void> {
 export const hostState = (name: string): ServiceState => serviceState(serviceName(name));
 
 /** The hosts that this checkout has created. */
-export function madeHosts(): string[] {
-  const folder = join(stateDir, "hosts");
-  return existsSync(folder) ? readdirSync(folder) : [];
+export function existingHosts(): string[] {
+  const directory = join(stateDir, "hosts");
+  return existsSync(directory) ? readdirSync(directory) : [];
 }
 
 /** The Kubernetes version that a host reports, without the leading v. */

@@ -6,13 +6,13 @@ import { imageInArchive } from "../oci/archive.ts";
 import type { ImageOrigin } from "../oci/copy.ts";
 import { root } from "../system/paths.ts";
 import { run, tryRun } from "../system/run.ts";
-import { inTemporaryFolder } from "../system/files.ts";
+import { inTemporaryDirectory } from "../system/files.ts";
 import { runningDocker } from "./tools.ts";
 
 type Docker = NonNullable<Awaited<ReturnType<typeof runningDocker>>>;
 
 /** Images on this machine outside registries: in its Docker daemon and in archives. */
-export class ImagesHere {
+export class LocalImageSources {
   readonly #archives: readonly string[];
   #docker: Promise<{ docker: Docker; names: ReadonlySet<string> } | undefined> | undefined;
 
@@ -33,8 +33,8 @@ export class ImagesHere {
     }
     const found = await (this.#docker ??= imagesOfDocker());
     if (found?.names.has(name) !== true) return undefined;
-    return inTemporaryFolder(join(tmpdir(), "quorum-image-"), async (folder) => {
-      const file = join(folder, "image.tar");
+    return inTemporaryDirectory(join(tmpdir(), "quorum-image-"), async (directory) => {
+      const file = join(directory, "image.tar");
       await run(found.docker.path, ["save", "--output", file, name], { env: environment(found.docker) });
       const origin = await imageInArchive(file, name);
       return origin && (await use(origin));

@@ -3,7 +3,7 @@ import { readFileSync, renameSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { ensureDir, cacheDir } from "../system/paths.ts";
 import { run } from "../system/run.ts";
-import { inTemporaryFolder } from "../system/files.ts";
+import { inTemporaryDirectory } from "../system/files.ts";
 
 /** A release in the Maven repositories. */
 interface Jar {
@@ -29,7 +29,7 @@ const copyGoal = "org.apache.maven.plugins:maven-dependency-plugin:3.6.1:copy";
 export async function fetchJar({ coordinates, file, sha256 }: Jar, target: string): Promise<void> {
   const logFile = join(ensureDir(join(cacheDir, "logs")), "maven.log");
   // On the same file system as the target, so that it can be renamed; in a separate directory, as Maven would use an existing pom.xml.
-  await inTemporaryFolder(join(dirname(target), "maven-"), async (folder) => {
+  await inTemporaryDirectory(join(dirname(target), "maven-"), async (directory) => {
     await run(
       "mvn",
       [
@@ -38,11 +38,11 @@ export async function fetchJar({ coordinates, file, sha256 }: Jar, target: strin
         "--strict-checksums",
         copyGoal,
         `-Dartifact=${coordinates}`,
-        `-DoutputDirectory=${folder}`,
+        `-DoutputDirectory=${directory}`,
       ],
-      { cwd: folder, logFile },
+      { cwd: directory, logFile },
     );
-    const fetched = join(folder, file);
+    const fetched = join(directory, file);
     const found = createHash("sha256").update(readFileSync(fetched)).digest("hex");
     if (found !== sha256)
       throw new Error(`${coordinates} has the checksum ${found}, but ${sha256} is pinned in src/local/jars.ts`);

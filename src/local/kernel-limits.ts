@@ -5,7 +5,7 @@ import { readJsonFile } from "../system/files.ts";
  * Machine-wide limits that several hosts would exceed: each host's kubelet, containers and other processes need one or two dozen inotify
  * instances, and the kernel allows 128 per user. A kubelet that cannot get one exits at startup.
  */
-const least: Readonly<Record<string, number>> = {
+const min: Readonly<Record<string, number>> = {
   "/proc/sys/fs/inotify/max_user_instances": 1024,
   "/proc/sys/fs/inotify/max_user_watches": 262_144,
 };
@@ -15,12 +15,12 @@ const noteFile = "/run/quorum-limits.json";
 /** Raises limits that are too low, and records their previous values. A machine that does not allow it stays unchanged. */
 export function raiseLimits(): void {
   const before = readNote();
-  for (const [file, wanted] of Object.entries(least)) {
+  for (const [file, desired] of Object.entries(min)) {
     if (!existsSync(file)) continue;
     const now = Number(readFileSync(file, "utf8"));
-    if (now >= wanted) continue;
+    if (now >= desired) continue;
     try {
-      writeFileSync(file, String(wanted));
+      writeFileSync(file, String(desired));
       before[file] ??= now;
     } catch {
       // Read-only, as in some containers: the current limits are enough for a few hosts.
@@ -32,7 +32,7 @@ export function raiseLimits(): void {
 /** Restores the limits that `raiseLimits` raised, unless they have been changed since. */
 export function restoreLimits(): void {
   for (const [file, value] of Object.entries(readNote())) {
-    if (existsSync(file) && Number(readFileSync(file, "utf8")) === least[file]) writeFileSync(file, String(value));
+    if (existsSync(file) && Number(readFileSync(file, "utf8")) === min[file]) writeFileSync(file, String(value));
   }
   rmSync(noteFile, { force: true });
 }

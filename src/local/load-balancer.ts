@@ -46,13 +46,13 @@ function call<T>(method: string, path: string, body?: unknown): Promise<T> {
         key: decode(user["client-key-data"]),
         headers: body === undefined ? {} : { "content-type": "application/merge-patch+json" },
       },
-      (answer) => {
+      (response) => {
         let text = "";
-        answer.setEncoding("utf8").on("data", (chunk: string) => (text += chunk));
-        answer.on("end", () =>
-          answer.statusCode === 200
+        response.setEncoding("utf8").on("data", (chunk: string) => (text += chunk));
+        response.on("end", () =>
+          response.statusCode === 200
             ? resolve(parseJson(text, "the API server's answer") as T)
-            : reject(new Error(`${method} ${path}: ${answer.statusCode} ${text.slice(0, 200)}`)),
+            : reject(new Error(`${method} ${path}: ${response.statusCode} ${text.slice(0, 200)}`)),
         );
       },
     );
@@ -69,7 +69,7 @@ interface Listener {
 const listeners = new Map<number, Listener>();
 
 /** Timeout for a host before the next is tried; the last host gets as long as clients wait. */
-const patience = { withOthers: 3000, last: 30_000 };
+const timeouts = { withOthers: 3000, last: 30_000 };
 /** Number of passes over all hosts, and the delay between them: a pod that is being replaced is briefly unavailable. */
 const rounds = { most: 10, milliseconds: 300 };
 
@@ -98,7 +98,7 @@ async function reach(listener: Listener, client: Socket): Promise<Socket | undef
     for (const index of addresses.keys()) {
       if (client.destroyed) return undefined;
       const host = addresses[(first + index) % addresses.length] ?? "";
-      const timeout = index === addresses.length - 1 ? patience.last : patience.withOthers;
+      const timeout = index === addresses.length - 1 ? timeouts.last : timeouts.withOthers;
       try {
         return await connected(host, listener.nodePort, timeout);
       } catch (error) {
@@ -143,18 +143,18 @@ function listen(port: number, nodePort: number): void {
 
 async function reconcile(): Promise<void> {
   const { items } = await call<{ items: Service[] }>("GET", "/api/v1/services");
-  const wanted = new Map<number, number>();
+  const desired = new Map<number, number>();
   // The oldest Service keeps a port that several request.
   items.sort((a, b) => a.metadata.creationTimestamp.localeCompare(b.metadata.creationTimestamp));
   for (const service of items) {
     if (service.spec.type !== "LoadBalancer") continue;
     let served = true;
     for (const { port, nodePort, protocol } of service.spec.ports) {
-      if (nodePort === undefined || (protocol ?? "TCP") !== "TCP" || wanted.has(port)) {
+      if (nodePort === undefined || (protocol ?? "TCP") !== "TCP" || desired.has(port)) {
         served = false;
         continue;
       }
-      wanted.set(port, nodePort);
+      desired.set(port, nodePort);
       const known = listeners.get(port);
       if (known === undefined) listen(port, nodePort);
       else known.nodePort = nodePort;
@@ -165,7 +165,7 @@ async function reconcile(): Promise<void> {
     }
   }
   for (const [port, { server }] of listeners) {
-    if (wanted.has(port)) continue;
+    if (desired.has(port)) continue;
     server.close();
     listeners.delete(port);
     console.log(`port ${port}: closed, as its Service was deleted`);

@@ -5,15 +5,15 @@ import { type CatalogImage, type ImageCatalog, imageReference } from "../plan/im
 import { machineArch } from "../system/machine-facts.ts";
 import { ensureDir, stateDir } from "../system/paths.ts";
 import { twoAtATime } from "../system/concurrency.ts";
-import { makeLayer, putImage } from "../oci/build-image.ts";
+import { createLayer, putImage } from "../oci/build-image.ts";
 import { copyImage, type ImageOrigin } from "../oci/copy.ts";
-import { whyUnreachable } from "../oci/reach.ts";
+import { unreachableReason } from "../oci/reach.ts";
 import { parseReference } from "../oci/reference.ts";
 import { Repository } from "../oci/repository.ts";
-import { inTemporaryFolder } from "../system/files.ts";
+import { inTemporaryDirectory } from "../system/files.ts";
 import { debianLayer, onlyExtracted } from "./debian-layer.ts";
 import { putFile, type Recipe, recipes } from "./image-recipes.ts";
-import { ImagesHere } from "./image-sources.ts";
+import { LocalImageSources } from "./image-sources.ts";
 import { localCatalog } from "./local-kubernetes.ts";
 import { binaryPath, ensurePart, partKey, type ToolchainPartName, partNotNeeded } from "./toolchain/index.ts";
 import { registryPort } from "./local-registry.ts";
@@ -26,8 +26,8 @@ export const machinePlatform = `linux/${machineArch}`;
 
 /** The digest that the local registry has for a tag. */
 async function digestOf(repository: string, tag: string): Promise<string | undefined> {
-  const answer = await new Repository(registry, repository).find(tag);
-  return answer.state === "found" ? answer.digest : undefined;
+  const response = await new Repository(registry, repository).find(tag);
+  return response.state === "found" ? response.digest : undefined;
 }
 
 function recipeOf(name: string): Recipe {
@@ -54,8 +54,8 @@ async function buildByRecipe(
   log: (line: string) => void,
 ): Promise<void> {
   const { part, debian, extracted, programs = [], prepare, settings } = recipeOf(name);
-  await inTemporaryFolder(join(ensureDir(join(stateDir, "build")), `${name}-`), async (folder) => {
-    const image = ensureDir(join(folder, "image"));
+  await inTemporaryDirectory(join(ensureDir(join(stateDir, "build")), `${name}-`), async (directory) => {
+    const image = ensureDir(join(directory, "image"));
     if (part !== undefined) {
       await ensurePart(part, log);
       for (const path of programs) putFile(image, path, binaryPath(part, basename(path)));
@@ -63,18 +63,18 @@ async function buildByRecipe(
     await prepare?.(image, log);
     const layers = debian === undefined ? [] : [await debianLayer(debian, log, extracted && onlyExtracted)];
     if (programs.length > 0 || prepare !== undefined)
-      layers.push(await makeLayer(archiveOf(image), join(folder, "layer.tar.gz")));
+      layers.push(await createLayer(archiveOf(image), join(directory, "layer.tar.gz")));
     await putImage(repository, { layers, settings, platform: machinePlatform, tags });
   });
 }
 
 /** Packs a directory as a layer: reproducible, and readable for every user of the image. */
-export async function* archiveOf(folder: string): AsyncGenerator<Uint8Array> {
-  const words = ["--sort=name", "--mtime=@0", "--numeric-owner", "--mode=go+rX", "-C", folder, "-c", "."];
+export async function* archiveOf(directory: string): AsyncGenerator<Uint8Array> {
+  const words = ["--sort=name", "--mtime=@0", "--numeric-owner", "--mode=go+rX", "-C", directory, "-c", "."];
   const tar = spawn("tar", words, { stdio: ["ignore", "pipe", "inherit"] });
-  const ended = new Promise<number | null>((resolve, reject) => tar.once("error", reject).once("close", resolve));
+  const exited = new Promise<number | null>((resolve, reject) => tar.once("error", reject).once("close", resolve));
   yield* tar.stdout as AsyncIterable<Uint8Array>;
-  if ((await ended) !== 0) throw new Error(`tar could not pack ${folder}; its output is above`);
+  if ((await exited) !== 0) throw new Error(`tar could not pack ${directory}; its output is above`);
 }
 
 /** The images that have to be built by their recipes, because their registries are unreachable. */
@@ -83,7 +83,8 @@ export async function imagesToBuild(names: readonly string[]): Promise<string[]>
   const found: string[] = [];
   for (const name of names) {
     const { image = "", recipe } = catalog[name] ?? {};
-    if (recipe !== undefined && (await whyUnreachable(parseReference(image).registry)) !== undefined) found.push(name);
+    if (recipe !== undefined && (await unreachableReason(parseReference(image).registry)) !== undefined)
+      found.push(name);
   }
   return found;
 }
@@ -104,18 +105,18 @@ export const partsOf = (names: readonly string[], catalog: ImageCatalog = localC
 /** Whether the local registry has all available images of the list, as published or built by the current recipes. */
 export async function hasImages(names: readonly string[], catalog: ImageCatalog = localCatalog()): Promise<boolean> {
   const canBeHad = async ({ image, recipe }: CatalogImage) =>
-    recipe !== undefined || (await whyUnreachable(parseReference(image).registry)) === undefined;
+    recipe !== undefined || (await unreachableReason(parseReference(image).registry)) === undefined;
   const found = await Promise.all(
     names.map(async (name) => {
-      const { entry, isThere } = await lookUp(name, catalog);
-      return isThere || !(await canBeHad(entry));
+      const { entry, exists } = await lookUp(name, catalog);
+      return exists || !(await canBeHad(entry));
     }),
   );
   return found.every(Boolean);
 }
 
 /** Location of an image in the local registry, under its own tag and the tag of its current recipe. */
-export function placeOfImage(name: string, catalog: ImageCatalog = localCatalog()) {
+export function localImageLocation(name: string, catalog: ImageCatalog = localCatalog()) {
   const entry = catalog[name];
   if (entry === undefined) throw new Error(`image "${name}" is not in data/images.yaml; add it there`);
   const reference = imageReference(catalog, name, mirror);
@@ -125,12 +126,12 @@ export function placeOfImage(name: string, catalog: ImageCatalog = localCatalog(
 }
 
 async function lookUp(name: string, catalog: ImageCatalog) {
-  const { entry, repository, tag, key } = placeOfImage(name, catalog);
+  const { entry, repository, tag, key } = localImageLocation(name, catalog);
   const [present, recipeBuilt, published] = await Promise.all(
     [tag, key ?? tag, "upstream"].map((each) => digestOf(repository, each)),
   );
-  const isThere = present !== undefined && ((key !== undefined && present === recipeBuilt) || present === published);
-  return { entry, repository, tag, key, isThere };
+  const exists = present !== undefined && ((key !== undefined && present === recipeBuilt) || present === published);
+  return { entry, repository, tag, key, exists };
 }
 
 /**
@@ -143,10 +144,10 @@ export async function ensureImages(
   catalog: ImageCatalog = localCatalog(),
 ): Promise<string[]> {
   const unavailable = new Set<string>();
-  const here = new ImagesHere();
+  const here = new LocalImageSources();
   await twoAtATime(oneOfEachPart(names, catalog), async (name) => {
-    const { entry, repository, tag, key, isThere } = await lookUp(name, catalog);
-    if (isThere) return;
+    const { entry, repository, tag, key, exists } = await lookUp(name, catalog);
+    if (exists) return;
     const started = Date.now();
     let how = "copied from its registry";
     const missing = await copyPublished(entry, new Repository(registry, repository), here);
@@ -182,13 +183,13 @@ function oneOfEachPart(names: readonly string[], catalog: ImageCatalog): string[
 async function copyPublished(
   { image, tag }: CatalogImage,
   target: Repository,
-  here: ImagesHere,
+  here: LocalImageSources,
 ): Promise<string | undefined> {
   const copied = { reference: tag, tags: [tag, "upstream"], platforms: [machinePlatform] };
   const copy = (origin: ImageOrigin) => copyImage(origin, target, copied);
   if ((await here.with(`${image}:${tag}`, copy)) === true) return undefined;
   const { registry: host, repository } = parseReference(image);
-  const unreachable = await whyUnreachable(host);
+  const unreachable = await unreachableReason(host);
   if (unreachable !== undefined) return `${host}: ${unreachable}`;
   return copy(new Repository(host, repository)).then(
     (found) => (found ? undefined : `${host} does not have it`),

@@ -14,11 +14,11 @@ export function usesLocalRegistry({ controlPlane, images }: Config): boolean {
 }
 
 /** The registry's storage directory. */
-export const registryFolder = join(cacheDir, "registry");
+export const registryDirectory = join(cacheDir, "registry");
 
 /** The digest of a tag, read from the registry's directory, so the registry need not be running. */
 export function taggedDigest(repository: string, tag: string): string | undefined {
-  const tags = join(registryFolder, "docker", "registry", "v2", "repositories", repository, "_manifests", "tags");
+  const tags = join(registryDirectory, "docker", "registry", "v2", "repositories", repository, "_manifests", "tags");
   const link = join(tags, tag, "current", "link");
   return existsSync(link) ? readFileSync(link, "utf8").trim() : undefined;
 }
@@ -32,7 +32,7 @@ async function serve(name: string, address: string): Promise<void> {
     JSON.stringify({
       version: 0.1,
       log: { level: "warn" },
-      storage: { filesystem: { rootdirectory: ensureDir(registryFolder) }, delete: { enabled: true } },
+      storage: { filesystem: { rootdirectory: ensureDir(registryDirectory) }, delete: { enabled: true } },
       // Multi-platform images only include this machine's platform here.
       validation: { manifests: { indexes: { platforms: "none" } } },
       http: { addr: `${address}:${registryPort}` },

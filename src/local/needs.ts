@@ -2,13 +2,13 @@ import { exposuresOf, otherExposures } from "../config/exposures.ts";
 import type { Config } from "../config/parse.ts";
 import { requiredImages } from "../plan/features/index.ts";
 import { parts } from "../plan/catalog/index.ts";
-import type { LocalNeeds } from "./cluster.ts";
+import type { LocalRequirements } from "./cluster.ts";
 
 /**
  * A stack's requirements on this machine.
  * @throws if the stack's hosts are not local
  */
-export function localNeeds(config: Config, stack: string): LocalNeeds {
+export function localRequirements(config: Config, stack: string): LocalRequirements {
   const { controlPlane } = config;
   if (controlPlane.mode !== "kubeadm" || !controlPlane.local) {
     throw new Error(

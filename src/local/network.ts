@@ -30,18 +30,18 @@ function hardwareAddress(of: string): string {
 
 /** The checkout that a link belongs to, from the link's alias. Undefined if the link does not exist. */
 async function ownerOf(link: string): Promise<string | undefined> {
-  const answer = await tryRun("ip", ["-json", "-details", "link", "show", link]);
-  if (answer.code !== 0) return undefined;
-  return (parseJson(answer.stdout, "the output of ip") as { ifalias?: string }[])[0]?.ifalias ?? "";
+  const response = await tryRun("ip", ["-json", "-details", "link", "show", link]);
+  if (response.code !== 0) return undefined;
+  return (parseJson(response.stdout, "the output of ip") as { ifalias?: string }[])[0]?.ifalias ?? "";
 }
 
-const runsElsewhere = (owner: string | undefined): owner is string =>
+const isOtherCheckout = (owner: string | undefined): owner is string =>
   owner !== undefined && owner !== "" && owner !== root && anyServiceRuns(join(owner, ".quorum"));
 
 /** The other checkout whose hosts run on this machine, if there is one. */
 export async function otherCheckout(): Promise<string | undefined> {
   const owner = await ownerOf(bridge);
-  return runsElsewhere(owner) ? owner : undefined;
+  return isOtherCheckout(owner) ? owner : undefined;
 }
 
 /**
@@ -51,14 +51,14 @@ export async function otherCheckout(): Promise<string | undefined> {
 export async function isForeign(name: string): Promise<boolean> {
   const owner = await ownerOf(linkName(name));
   // A link whose creation was interrupted has no owner; use the bridge's.
-  return owner === undefined || owner === "" ? (await otherCheckout()) !== undefined : runsElsewhere(owner);
+  return owner === undefined || owner === "" ? (await otherCheckout()) !== undefined : isOtherCheckout(owner);
 }
 
 /** Adopts a bridge whose checkout no longer exists or runs no hosts. @throws if another checkout's hosts use it */
 export async function refuseForeignBridge(): Promise<void> {
   const owner = await ownerOf(bridge);
   if (owner === undefined || owner === root) return;
-  if (runsElsewhere(owner)) {
+  if (isOtherCheckout(owner)) {
     throw new Error(
       `the local hosts of this machine belong to another checkout, ${owner}; run \`npm run local -- reset\` there first`,
     );
@@ -97,8 +97,8 @@ export async function ensureBridge(network: HostNetwork): Promise<void> {
  */
 export async function refuseFirewall(name: string, { gateway }: HostNetwork): Promise<void> {
   const connect = `exec 3<>/dev/tcp/${gateway}/${registryPort}`;
-  const asked = await tryRun("nsenter", [`--net=${namespaceFile(name)}`, "timeout", "5", "bash", "-c", connect]);
-  if (asked.code === 0) return;
+  const result = await tryRun("nsenter", [`--net=${namespaceFile(name)}`, "timeout", "5", "bash", "-c", connect]);
+  if (result.code === 0) return;
   throw new Error(
     `host ${name} cannot connect to the registry at ${gateway}:${registryPort}: this machine's firewall blocks it; allow TCP port ${registryPort} and UDP port 53 from ${bridge} (with firewalld: firewall-cmd --zone=trusted --add-interface=${bridge}), then run the command again`,
   );
@@ -118,7 +118,7 @@ export async function removeBridge(): Promise<void> {
 }
 
 /** Creates the host's network from scratch at each start, so that nothing of an interrupted start remains. */
-export async function makeHostNetwork(host: LocalHost, network: HostNetwork): Promise<void> {
+export async function createHostNetwork(host: LocalHost, network: HostNetwork): Promise<void> {
   const namespace = networkNamespace(host.name);
   const outside = linkName(host.name);
   const inside = "eth0";

@@ -44,16 +44,16 @@ const searchPath = windows
   : ["/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin", "/usr/local/go/bin"];
 
 /** Where binaries are looked for: the PATH, then the system's directories. */
-export const programFolders = (): string[] => [
-  ...(process.env["PATH"] ?? "").split(delimiter).filter((folder) => folder !== ""),
+export const programDirectories = (): string[] => [
+  ...(process.env["PATH"] ?? "").split(delimiter).filter((directory) => directory !== ""),
   ...searchPath,
 ];
 
 /** Path of a binary on this machine. */
 export function findProgram(name: string): string | undefined {
   const names = windows ? [`${name}.exe`, `${name}.cmd`] : [name];
-  return programFolders()
-    .flatMap((folder) => names.map((file) => join(folder, file)))
+  return programDirectories()
+    .flatMap((directory) => names.map((file) => join(directory, file)))
     .find((path) => existsSync(path));
 }
 

@@ -3,7 +3,7 @@ import { run } from "../system/run.ts";
 import {
   goProgram,
   type ToolchainPart,
-  partFolder,
+  partDirectory,
   type ToolchainPartName,
   parts,
   partVersion,
@@ -25,8 +25,8 @@ export async function partAges(): Promise<PartAge[]> {
   return Promise.all(
     names.map(async (name) => {
       const args = ["list", "-m", "-versions", "-json", parts[name].module];
-      const answer = await run(goProgram(), args, { cwd: partFolder(name) });
-      const { Versions: versions = [] } = parseJson(answer, "the answer of go list") as { Versions?: string[] };
+      const response = await run(goProgram(), args, { cwd: partDirectory(name) });
+      const { Versions: versions = [] } = parseJson(response, "the answer of go list") as { Versions?: string[] };
       const version = partVersion(name);
       const { held }: ToolchainPart = parts[name];
       return {

@@ -5,7 +5,7 @@ import { Interrupted } from "../system/errors.ts";
 import { writePrivate } from "../system/files.ts";
 import { stateDir } from "../system/paths.ts";
 import { lastLines, type ProcessResult, runProcess } from "../system/process.ts";
-import { whyUnreachable } from "../oci/reach.ts";
+import { unreachableReason } from "../oci/reach.ts";
 import { registryUrl } from "../oci/reference.ts";
 import { findProgram } from "./packages.ts";
 import { toolPath } from "./tools.ts";
@@ -45,8 +45,8 @@ export function toolCluster(context: string, view: KubeconfigView): ToolCluster 
     return { tool, context, load: (image) => ["kind", "load", "docker-image", image, "--name", name] };
   if (tool === "k3d") return { tool, context, load: (image) => ["k3d", "image", "import", image, "--cluster", name] };
   if (/^docker-(for-)?desktop$/.test(context)) return { tool: "Docker Desktop", context, load: undefined };
-  const cluster = view.contexts?.find((one) => one.name === context)?.context.cluster;
-  const extensions = view.clusters?.find((one) => one.name === cluster)?.cluster.extensions ?? [];
+  const cluster = view.contexts?.find((item) => item.name === context)?.context.cluster;
+  const extensions = view.clusters?.find((item) => item.name === cluster)?.cluster.extensions ?? [];
   if (!extensions.some(({ extension }) => extension?.provider === "minikube.sigs.k8s.io")) return undefined;
   // The context is named after the profile.
   const load = (image: string) => ["minikube", "image", "load", image, "--profile", context] as const;
@@ -66,25 +66,25 @@ export async function kubectl(args: readonly string[]): Promise<ProcessResult | 
 /** The kubeconfig that kubectl reads, without its secrets; empty if kubectl is not available. */
 export async function readKubeconfig(file?: string): Promise<KubeconfigView> {
   const flags = file === undefined ? [] : ["--kubeconfig", file];
-  const asked = await kubectl([...flags, "config", "view", "--output=json"]);
-  return asked?.code === 0 ? (parseJson(asked.stdout, "kubectl's output") as KubeconfigView) : {};
+  const result = await kubectl([...flags, "config", "view", "--output=json"]);
+  return result?.code === 0 ? (parseJson(result.stdout, "kubectl's output") as KubeconfigView) : {};
 }
 
 /** File with the context that a stack for local hosts is deployed to instead, so that later commands use the same cluster. */
-const answerFile = (stack: string) => join(stateDir, `${stack}.context`);
+const responseFile = (stack: string) => join(stateDir, `${stack}.context`);
 
 export function rememberContext(stack: string, context: string): void {
-  writePrivate(answerFile(stack), `${context}\n`);
+  writePrivate(responseFile(stack), `${context}\n`);
 }
 
 export function rememberedContext(stack: string, { contexts }: KubeconfigView): string | undefined {
-  const file = answerFile(stack);
+  const file = responseFile(stack);
   const before = existsSync(file) ? readFileSync(file, "utf8").trim() : "";
   return contexts?.some(({ name }) => name === before) === true ? before : undefined;
 }
 
 /** The unambiguous context: the current one if a local tool runs its cluster, else the only such context. */
-export function surelyMeant(view: KubeconfigView): string | undefined {
+export function unambiguousContext(view: KubeconfigView): string | undefined {
   const here = (view.contexts ?? []).map(({ name }) => name).filter((name) => toolCluster(name, view) !== undefined);
   const current = view["current-context"] ?? "";
   return here.includes(current) ? current : here.length === 1 ? here[0] : undefined;
@@ -101,7 +101,7 @@ export async function needsLoading(cluster: ToolCluster, { registry, builds }: B
   const host = registry.split("/")[0] ?? registry;
   if (Object.values(builds).every(({ digest }) => digest !== undefined)) return false;
   if (!registryUrl(host).startsWith("http:")) return false;
-  return (await whyUnreachable(host)) !== undefined || !(await pullsFrom(cluster, host));
+  return (await unreachableReason(host)) !== undefined || !(await pullsFrom(cluster, host));
 }
 
 /**
@@ -110,30 +110,30 @@ export async function needsLoading(cluster: ToolCluster, { registry, builds }: B
  * @see https://kind.sigs.k8s.io/docs/user/local-registry
  */
 export async function pullsFrom({ context }: ToolCluster, registry: string): Promise<boolean> {
-  const asked = await kubectl([
+  const result = await kubectl([
     ...["--context", context, "get", "configmap", "local-registry-hosting", "--namespace", "kube-public"],
     ...["--ignore-not-found", "--request-timeout=5s", "--output=jsonpath={.data.localRegistryHosting\\.v1}"],
   ]);
-  if (asked?.code !== 0 || asked.stdout.trim() === "") return false;
-  return (parseYaml(asked.stdout, "the cluster's local-registry-hosting") as { host?: string }).host === registry;
+  if (result?.code !== 0 || result.stdout.trim() === "") return false;
+  return (parseYaml(result.stdout, "the cluster's local-registry-hosting") as { host?: string }).host === registry;
 }
 
 /** A field of each node; empty if the cluster does not respond. */
-async function askNodes({ context }: ToolCluster, path: string): Promise<string[]> {
+async function queryNodes({ context }: ToolCluster, path: string): Promise<string[]> {
   const output = `--output=jsonpath={range .items[*]}${path} {"\\n"}{end}`;
-  const asked = await kubectl(["--context", context, "get", "nodes", "--request-timeout=5s", output]);
-  return (asked?.code === 0 ? asked.stdout : "").split("\n").filter((line) => line !== "");
+  const result = await kubectl(["--context", context, "get", "nodes", "--request-timeout=5s", output]);
+  return (result?.code === 0 ? result.stdout : "").split("\n").filter((line) => line !== "");
 }
 
 /** Whether every node reports the image; nodes only list their largest images. */
 async function nodesHave(cluster: ToolCluster, image: string): Promise<boolean> {
-  const nodes = await askNodes(cluster, "{.status.images[*].names[*]}");
+  const nodes = await queryNodes(cluster, "{.status.images[*].names[*]}");
   return nodes.length > 0 && nodes.every((line) => line.split(" ").includes(image));
 }
 
 /** UIDs of the nodes: a re-created node has a new one, and none of the images that were loaded before. */
 export async function nodeIds(cluster: ToolCluster): Promise<string[]> {
-  return (await askNodes(cluster, "{.metadata.uid}")).map((id) => id.trim()).sort();
+  return (await queryNodes(cluster, "{.metadata.uid}")).map((id) => id.trim()).sort();
 }
 
 /**
@@ -149,6 +149,6 @@ export async function loadImage(cluster: ToolCluster, image: string, dockerHost?
   const env = dockerHost === undefined ? {} : { DOCKER_HOST: dockerHost };
   const { code, stdout, stderr } = await runProcess(program, args, { env });
   if (code === 0) return true;
-  const said = lastLines(stderr === "" ? stdout : stderr, 3).join("\n");
-  throw new Error(`${tool} did not accept the image ${image}, so its pods could not start:\n${said}`);
+  const output = lastLines(stderr === "" ? stdout : stderr, 3).join("\n");
+  throw new Error(`${tool} did not accept the image ${image}, so its pods could not start:\n${output}`);
 }

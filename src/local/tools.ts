@@ -82,8 +82,8 @@ export async function runningDocker(
   if (docker === undefined) return undefined;
   for (const host of [undefined, ...(existsSync(dockerSocket) ? [ownDockerHost] : [])]) {
     const env: Record<string, string> = host === undefined ? {} : { DOCKER_HOST: host };
-    const answer = await tryRun(docker, ["version", "--format", "{{.Server.Version}}"], { env });
-    if (answer.code === 0) return { path: docker, host };
+    const response = await tryRun(docker, ["version", "--format", "{{.Server.Version}}"], { env });
+    if (response.code === 0) return { path: docker, host };
   }
   return undefined;
 }

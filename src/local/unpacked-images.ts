@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { parseJson } from "../plan/util/index.ts";
 import { cacheDir, ensureDir, root } from "../system/paths.ts";
 import { tryRun } from "../system/run.ts";
-import { inTemporaryFolder } from "../system/files.ts";
-import { placeOfImage } from "./local-images.ts";
+import { inTemporaryDirectory } from "../system/files.ts";
+import { localImageLocation } from "./local-images.ts";
 import { localCatalog } from "./local-kubernetes.ts";
 import { taggedDigest } from "./local-registry.ts";
 
@@ -44,12 +44,12 @@ async function withoutOld(containerd: string, images: Images): Promise<boolean> 
 
 /** Caches the current images that a stopped host's containerd has unpacked, if any of them is new. */
 export async function keepUnpacked(containerd: string): Promise<void> {
-  const has = (folder: string, digest: string) =>
-    existsSync(join(folder, "io.containerd.content.v1.content/blobs", digest.replace(":", "/")));
+  const has = (directory: string, digest: string) =>
+    existsSync(join(directory, "io.containerd.content.v1.content/blobs", digest.replace(":", "/")));
   const images = Object.entries(imagesOfRegistry()).filter(([, digest]) => has(containerd, digest));
   if (images.every(([, digest]) => has(unpacked, digest))) return;
   if (statSync(containerd).dev !== statSync(cacheDir).dev) return;
-  return inTemporaryFolder(join(cacheDir, ".unpacked-"), async (work) => {
+  return inTemporaryDirectory(join(cacheDir, ".unpacked-"), async (work) => {
     const next = join(work, "next");
     renameSync(containerd, next);
     const kept = Object.fromEntries(images);
@@ -62,7 +62,7 @@ export async function keepUnpacked(containerd: string): Promise<void> {
 
 /** Removes all other images from a containerd directory. @returns whether it succeeded */
 async function keepOnly(containerd: string, names: readonly string[]): Promise<boolean> {
-  return inTemporaryFolder(join(tmpdir(), "quorum-images-"), async (state) => {
+  return inTemporaryDirectory(join(tmpdir(), "quorum-images-"), async (state) => {
     const logFile = join(ensureDir(join(cacheDir, "logs")), "unpacked.log");
     const input = names.map((name) => `${name}\n`).join("");
     const script = join(root, "src/local/host/keep-images.sh");
@@ -77,9 +77,9 @@ async function keepOnly(containerd: string, names: readonly string[]): Promise<b
 function imagesOfRegistry(): Images {
   return Object.fromEntries(
     Object.keys(localCatalog()).flatMap((name) => {
-      const { reference, repository, tag, key } = placeOfImage(name);
+      const { reference, repository, tag, key } = localImageLocation(name);
       const digest = taggedDigest(repository, tag);
-      const isToday = [key, "upstream"].some((one) => one !== undefined && taggedDigest(repository, one) === digest);
+      const isToday = [key, "upstream"].some((item) => item !== undefined && taggedDigest(repository, item) === digest);
       return digest !== undefined && isToday ? [[reference, digest]] : [];
     }),
   );

@@ -1,7 +1,7 @@
 import { fullName, parseImage } from "../plan/images/index.ts";
 import { parseJson } from "../plan/util/index.ts";
 import type { ImageOrigin } from "./copy.ts";
-import { describeBlob, type Descriptor, type FoundManifest, type Manifest, manifestType } from "./repository.ts";
+import { describeBlob, type Descriptor, type FetchedManifest, type Manifest, manifestType } from "./repository.ts";
 import { TarIndex } from "./tar-index.ts";
 
 const blobPath = (digest: string) => `blobs/${digest.replace(":", "/")}`;
@@ -15,36 +15,36 @@ const blobPath = (digest: string) => `blobs/${digest.replace(":", "/")}`;
 export async function imageInArchive(file: string, name: string): Promise<ImageOrigin | undefined> {
   const tar = await TarIndex.open(file);
   // An air-gap bundle has the images in a subdirectory.
-  for (const folder of ["", "images/"])
-    if (tar.size(`${folder}index.json`) !== undefined) return inLayout(tar, folder, name);
+  for (const directory of ["", "images/"])
+    if (tar.size(`${directory}index.json`) !== undefined) return inLayout(tar, directory, name);
   if (tar.size("manifest.json") !== undefined) return savedByDocker(tar, name);
   throw new Error(`${file} has no images; use an archive of docker save or skopeo`);
 }
 
-const isNamed = (said: string | undefined, name: string) => {
-  const parsed = said === undefined ? undefined : parseImage(said);
+const isNamed = (reference: string | undefined, name: string) => {
+  const parsed = reference === undefined ? undefined : parseImage(reference);
   return parsed !== undefined && fullName(parsed) === name;
 };
 
-async function inLayout(tar: TarIndex, folder: string, name: string): Promise<ImageOrigin | undefined> {
-  const { manifests = [] } = parseJson((await tar.read(`${folder}index.json`)).toString(), "index.json") as Manifest;
+async function inLayout(tar: TarIndex, directory: string, name: string): Promise<ImageOrigin | undefined> {
+  const { manifests = [] } = parseJson((await tar.read(`${directory}index.json`)).toString(), "index.json") as Manifest;
   const named = manifests.find(({ annotations }) =>
     ["io.containerd.image.name", "org.opencontainers.image.ref.name"].some((key) => isNamed(annotations?.[key], name)),
   );
   const digest = parseImage(name)?.digest;
-  const has = (one: string) => tar.size(`${folder}${blobPath(one)}`) !== undefined;
+  const has = (item: string) => tar.size(`${directory}${blobPath(item)}`) !== undefined;
   if (named === undefined && (digest === undefined || !has(digest))) return undefined;
   return {
     manifest: async (reference) => {
-      const wanted = reference.startsWith("sha256:") ? reference : named?.digest;
-      if (wanted === undefined || !has(wanted)) return undefined;
-      return foundManifest(await tar.read(`${folder}${blobPath(wanted)}`));
+      const desired = reference.startsWith("sha256:") ? reference : named?.digest;
+      if (desired === undefined || !has(desired)) return undefined;
+      return foundManifest(await tar.read(`${directory}${blobPath(desired)}`));
     },
-    stream: (part) => Promise.resolve(tar.stream(`${folder}${blobPath(part)}`)),
+    stream: (part) => Promise.resolve(tar.stream(`${directory}${blobPath(part)}`)),
   };
 }
 
-function foundManifest(bytes: Buffer): FoundManifest {
+function foundManifest(bytes: Buffer): FetchedManifest {
   const manifest = parseJson(bytes.toString(), "a manifest") as Manifest;
   return { manifest, bytes, descriptor: describeBlob(manifest.mediaType ?? manifestType, bytes) };
 }

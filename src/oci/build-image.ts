@@ -31,7 +31,7 @@ const digestOf = (hash: Hash) => `sha256:${hash.digest("hex")}`;
 const compression = { level: 1, chunkSize: 256 * 1024 };
 
 /** Compresses a streamed tar archive into a file. */
-export async function makeLayer(archive: AsyncIterable<Uint8Array>, file: string): Promise<Layer> {
+export async function createLayer(archive: AsyncIterable<Uint8Array>, file: string): Promise<Layer> {
   const [plain, packed] = [createHash("sha256"), createHash("sha256")];
   let size = 0;
   const hashed = (hash: Hash, count: (chunk: Uint8Array) => void = () => undefined) =>

@@ -13,12 +13,12 @@ export interface RegistryRequest {
 }
 
 /** Only the wait for a response times out: transferring a large layer can take any amount of time. */
-const answerTimeoutMilliseconds = 60_000;
+const responseTimeoutMilliseconds = 60_000;
 /** Status codes of a registry that is rate limiting or restarting. */
 const busy = [429, 503];
-const mostTries = 5;
+const maxTries = 5;
 /** A longer wait is reported as an error, with its reason. */
-const longestWaitSeconds = 60;
+const maxWaitSeconds = 60;
 
 /** Limits for requests that are not worth a long wait. */
 export interface RequestLimits {
@@ -43,23 +43,23 @@ export class RegistryClient {
   }
 
   /** Sends a request, and retries while the registry is busy. @throws if the registry is unreachable */
-  async ask(method: string, url: string, question: RegistryRequest): Promise<Response> {
-    const { tries: most = mostTries } = this.#limits;
+  async request(method: string, url: string, request: RegistryRequest): Promise<Response> {
+    const { tries: max = maxTries } = this.#limits;
     for (let tries = 1; ; tries++) {
-      const response = await this.#askAs(method, url, question);
-      const seconds = busy.includes(response.status) && tries < most ? waitSeconds(response, tries) : Infinity;
-      if (seconds > longestWaitSeconds) return response;
+      const response = await this.#sendAuthenticated(method, url, request);
+      const seconds = busy.includes(response.status) && tries < max ? waitSeconds(response, tries) : Infinity;
+      if (seconds > maxWaitSeconds) return response;
       await response.body?.cancel();
       await pause(seconds * 1000);
     }
   }
 
-  async #askAs(method: string, url: string, question: RegistryRequest): Promise<Response> {
-    const response = await this.#send(method, url, question);
+  async #sendAuthenticated(method: string, url: string, request: RegistryRequest): Promise<Response> {
+    const response = await this.#send(method, url, request);
     if (response.status !== 401) return response;
     if (!(await this.#fetchToken(response.headers.get("www-authenticate") ?? ""))) return response;
     await response.body?.cancel();
-    return this.#send(method, url, question);
+    return this.#send(method, url, request);
   }
 
   #basic(): string | undefined {
@@ -73,9 +73,9 @@ export class RegistryClient {
     const headers = new Headers(given);
     if (authorization !== undefined) headers.set("Authorization", authorization);
     const limit = new AbortController();
-    const timer = setTimeout(() => limit.abort(), answerTimeoutMilliseconds);
+    const timer = setTimeout(() => limit.abort(), responseTimeoutMilliseconds);
     const signal = AbortSignal.any([limit.signal, ...(this.#limits.signal === undefined ? [] : [this.#limits.signal])]);
-    const sent = open === undefined ? body && { body } : { body: whileItFlows(await open(), timer), duplex: "half" };
+    const sent = open === undefined ? body && { body } : { body: resettingTimer(await open(), timer), duplex: "half" };
     try {
       return await fetch(url, { method, headers, signal, ...sent } as RequestInit);
     } catch (error) {
@@ -98,13 +98,13 @@ export class RegistryClient {
       [...challenge.matchAll(/(\w+)="([^"]*)"/g)].map(([, key = "", value = ""]) => [key.toLowerCase(), value]),
     );
     const url = new URL(fields.get("realm") ?? "");
-    const asked = new URLSearchParams();
+    const params = new URLSearchParams();
     for (const key of ["service", "scope"]) {
       const value = fields.get(key);
-      if (value !== undefined) asked.set(key, value);
+      if (value !== undefined) params.set(key, value);
     }
     this.#token = undefined;
-    const response = await this.#askForToken(url, asked);
+    const response = await this.#requestToken(url, params);
     if (!response.ok) return false;
     const body = (await response.json()) as { token?: string; access_token?: string };
     const token = body.token ?? body.access_token;
@@ -112,27 +112,27 @@ export class RegistryClient {
     return token !== undefined;
   }
 
-  #askForToken(url: URL, asked: URLSearchParams): Promise<Response> {
+  #requestToken(url: URL, params: URLSearchParams): Promise<Response> {
     const { username, password = "" } = this.#credentials ?? {};
     if (username !== identityUser) {
-      for (const [key, value] of asked) url.searchParams.set(key, value);
+      for (const [key, value] of params) url.searchParams.set(key, value);
       return this.#send("GET", url.href, {});
     }
     const refresh = { grant_type: "refresh_token", client_id: "quorum", refresh_token: password };
-    return this.#send("POST", url.href, { body: new URLSearchParams({ ...Object.fromEntries(asked), ...refresh }) });
+    return this.#send("POST", url.href, { body: new URLSearchParams({ ...Object.fromEntries(params), ...refresh }) });
   }
 }
 
 /** Delay before retrying a busy registry: its Retry-After in seconds or as a date, else a backoff that increases with each attempt. */
 function waitSeconds(response: Response, tries: number): number {
-  const said = response.headers.get("retry-after");
-  if (said === null) return 2 ** (tries - 1);
-  const seconds = /^\d+$/.test(said) ? Number(said) : (Date.parse(said) - Date.now()) / 1000;
+  const retryAfter = response.headers.get("retry-after");
+  if (retryAfter === null) return 2 ** (tries - 1);
+  const seconds = /^\d+$/.test(retryAfter) ? Number(retryAfter) : (Date.parse(retryAfter) - Date.now()) / 1000;
   return Number.isNaN(seconds) ? 2 ** (tries - 1) : Math.max(0, seconds);
 }
 
 /** Restarts the response timeout with each chunk that is sent. */
-async function* whileItFlows(chunks: Chunks, timer: NodeJS.Timeout): AsyncGenerator<Uint8Array> {
+async function* resettingTimer(chunks: Chunks, timer: NodeJS.Timeout): AsyncGenerator<Uint8Array> {
   for await (const chunk of chunks) {
     timer.refresh();
     yield chunk;

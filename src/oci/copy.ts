@@ -1,9 +1,9 @@
-import type { Descriptor, FoundManifest, Repository } from "./repository.ts";
+import type { Descriptor, FetchedManifest, Repository } from "./repository.ts";
 
 /** A source of images: a registry's repository, or an archive. */
 export interface ImageOrigin {
   /** A manifest by tag or digest; undefined if it does not exist. */
-  manifest(reference: string): Promise<FoundManifest | undefined>;
+  manifest(reference: string): Promise<FetchedManifest | undefined>;
   /** Streams a blob without verifying its digest. */
   stream(digest: string): Promise<AsyncIterable<Uint8Array>>;
 }
@@ -28,16 +28,16 @@ export async function copyImage(from: ImageOrigin, to: Repository, image: Copied
   const found = await from.manifest(image.reference);
   if (found === undefined) return false;
   const all = found.manifest.manifests ?? [];
-  const wanted = all.filter((each) => isFor(each, image.platforms));
-  if (all.length > 0 && wanted.length === 0)
+  const desired = all.filter((each) => isFor(each, image.platforms));
+  if (all.length > 0 && desired.length === 0)
     throw new Error(
       `${image.reference} is for ${[...new Set(all.map(platformOf))].filter((name) => !name.startsWith("unknown")).join(", ")}, not for ${image.platforms?.join(", ") ?? ""}`,
     );
   await copyParts(from, to, found);
-  for (const each of wanted) await copyByDigest(from, to, each.digest);
+  for (const each of desired) await copyByDigest(from, to, each.digest);
   const names = [found.descriptor.digest, ...image.tags];
   if (all.length > 0 && !(await to.offerManifest(found, found.descriptor.digest)))
-    for (const each of all) if (!wanted.includes(each)) await copyByDigest(from, to, each.digest);
+    for (const each of all) if (!desired.includes(each)) await copyByDigest(from, to, each.digest);
   for (const name of names) await to.putFound(found, name);
   return true;
 }
@@ -56,7 +56,7 @@ async function copyByDigest(from: ImageOrigin, to: Repository, digest: string): 
   await to.putFound(found, digest);
 }
 
-async function copyParts(from: ImageOrigin, to: Repository, { manifest }: FoundManifest): Promise<void> {
+async function copyParts(from: ImageOrigin, to: Repository, { manifest }: FetchedManifest): Promise<void> {
   for (const part of [...(manifest.layers ?? []), ...(manifest.config === undefined ? [] : [manifest.config])])
     await to.putStream(part, () => from.stream(part.digest));
 }

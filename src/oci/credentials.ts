@@ -23,11 +23,11 @@ interface DockerConfig {
 export const serverName = (registry: string) => (registry === "docker.io" ? "https://index.docker.io/v1/" : registry);
 
 /** Docker's user configuration directory. */
-export const dockerFolder = () => process.env["DOCKER_CONFIG"] ?? join(homedir(), ".docker");
+export const dockerDirectory = () => process.env["DOCKER_CONFIG"] ?? join(homedir(), ".docker");
 
 /** Docker's configuration. An unreadable file counts as missing, as it does for Docker, which reports it during a build. */
-export function readDockerConfig(folder: string): DockerConfig | undefined {
-  return attempt(() => readJsonFile<DockerConfig>(join(folder, "config.json")));
+export function readDockerConfig(directory: string): DockerConfig | undefined {
+  return attempt(() => readJsonFile<DockerConfig>(join(directory, "config.json")));
 }
 
 /**
@@ -37,12 +37,12 @@ export function readDockerConfig(folder: string): DockerConfig | undefined {
  */
 export function podmanLogins(): NonNullable<DockerConfig["auths"]> {
   const { REGISTRY_AUTH_FILE: chosen, XDG_RUNTIME_DIR: runtime } = process.env;
-  const usual = [
+  const defaults = [
     join(homedir(), ".config", "containers"),
     runtime === undefined ? `/run/containers/${process.getuid?.()}` : join(runtime, "containers"),
-  ].map((place) => join(place, "auth.json"));
+  ].map((location) => join(location, "auth.json"));
   const logins = (file: string) => attempt(() => readJsonFile<DockerConfig>(file))?.auths;
-  return (chosen === undefined ? usual : [chosen]).reduce((all, file) => ({ ...all, ...logins(file) }), {});
+  return (chosen === undefined ? defaults : [chosen]).reduce((all, file) => ({ ...all, ...logins(file) }), {});
 }
 
 /**
@@ -51,8 +51,8 @@ export function podmanLogins(): NonNullable<DockerConfig["auths"]> {
  *
  * @see https://github.com/docker/docker-credential-helpers
  */
-export function dockerCredentials(registry: string, folder = dockerFolder()): RegistryCredentials | undefined {
-  const { auths, credHelpers, credsStore } = readDockerConfig(folder) ?? {};
+export function dockerCredentials(registry: string, directory = dockerDirectory()): RegistryCredentials | undefined {
+  const { auths, credHelpers, credsStore } = readDockerConfig(directory) ?? {};
   const server = serverName(registry);
   const helper = credHelpers?.[server] ?? credsStore;
   if (helper !== undefined && helper !== "") return fromHelper(helper, server);
@@ -64,16 +64,16 @@ export function dockerCredentials(registry: string, folder = dockerFolder()): Re
 }
 
 /** Cached results by credential helper and server: each call starts a process, and a stack has many images in one registry. */
-const helped = new Map<string, RegistryCredentials | undefined>();
+const helperResults = new Map<string, RegistryCredentials | undefined>();
 
 function fromHelper(name: string, server: string): RegistryCredentials | undefined {
   const key = `${name} ${server}`;
-  if (!helped.has(key)) helped.set(key, askHelper(name, server));
-  return helped.get(key);
+  if (!helperResults.has(key)) helperResults.set(key, runCredentialHelper(name, server));
+  return helperResults.get(key);
 }
 
 /** A helper that is missing or has no credentials fails; the registry then reports what it requires. */
-function askHelper(name: string, server: string): RegistryCredentials | undefined {
+function runCredentialHelper(name: string, server: string): RegistryCredentials | undefined {
   const { status, stdout } = spawnSync(`docker-credential-${name}`, ["get"], { input: server, encoding: "utf8" });
   if (status !== 0) return undefined;
   const { Username: username, Secret: password } = parseJson(stdout, `the output of docker-credential-${name}`) as {

@@ -2,7 +2,7 @@ import { pipeline } from "node:stream";
 import { constants, createGunzip, createZstdDecompress } from "node:zlib";
 import { parseJson } from "../plan/util/index.ts";
 import type { ImageOrigin } from "./copy.ts";
-import { type Descriptor, digestOfBytes, type FoundManifest } from "./repository.ts";
+import { type Descriptor, digestOfBytes, type FetchedManifest } from "./repository.ts";
 import { filesInTar } from "./tar-entries.ts";
 
 /**
@@ -35,10 +35,10 @@ interface HistoryEntry {
   readonly empty_layer?: boolean;
 }
 
-const mostConfigBytes = 4 * 1024 * 1024;
+const maxConfigBytes = 4 * 1024 * 1024;
 /** Layers are compressed, so this is several times as much on disk. */
-const mostLayerBytes = 64 * 1024 * 1024;
-const usualPlatform = "linux/amd64";
+const maxLayerBytes = 64 * 1024 * 1024;
+const defaultPlatform = "linux/amd64";
 
 /**
  * Reads the configuration of an image; undefined if the registry does not have the image.
@@ -55,9 +55,11 @@ export async function readImageConfig(
   if (found === undefined) return undefined;
   const { manifests = [] } = found.manifest;
   // Attestations are listed as images for an unknown platform.
-  const images = manifests.flatMap((one) => (isAttestation(one) ? [] : [{ ...one, name: platformOf(one) }]));
-  const wanted = [...platforms, usualPlatform].flatMap((name) => images.find((one) => one.name === name) ?? []);
-  const [chosen] = [...wanted, ...images.filter(({ name }) => name.startsWith("linux/")), ...images];
+  const images = manifests.flatMap((manifest) =>
+    isAttestation(manifest) ? [] : [{ ...manifest, name: platformOf(manifest) }],
+  );
+  const desired = [...platforms, defaultPlatform].flatMap((name) => images.find((image) => image.name === name) ?? []);
+  const [chosen] = [...desired, ...images.filter(({ name }) => name.startsWith("linux/")), ...images];
   const single = chosen === undefined ? found : await origin.manifest(chosen.digest);
   return single && { ...(await configOf(origin, single)), platforms: images.map(({ name }) => name) };
 }
@@ -67,10 +69,10 @@ const isAttestation = ({ platform }: Descriptor) => platform?.os === "unknown";
 
 async function configOf(
   origin: ImageOrigin,
-  { manifest, descriptor }: FoundManifest,
+  { manifest, descriptor }: FetchedManifest,
 ): Promise<Pick<ConfiguredImage, "config" | "history" | "layers">> {
   const { config, layers = [] } = manifest;
-  if (config === undefined || config.size > mostConfigBytes)
+  if (config === undefined || config.size > maxConfigBytes)
     throw new Error(`${descriptor.digest} has no configuration of a usual size; push the image again`);
   const chunks: Uint8Array[] = [];
   let size = 0;
@@ -101,13 +103,13 @@ export async function readUsers(
   { layers, history }: Pick<ConfiguredImage, "layers" | "history">,
 ): Promise<UserFiles> {
   const paths = { passwd: "etc/passwd", group: "etc/group" };
-  const created = history.filter(({ empty_layer: isEmpty }) => isEmpty !== true).map((one) => one.created_by ?? "");
-  const latest = layers.map((layer, index) => ({ layer, by: created[index] ?? "" })).reverse();
+  const commands = history.filter(({ empty_layer: isEmpty }) => isEmpty !== true).map((item) => item.created_by ?? "");
+  const latest = layers.map((layer, index) => ({ layer, by: commands[index] ?? "" })).reverse();
   // Only few images copy these files, and copied layers may be large.
   const isCopied = ({ by }: { readonly by: string }) => /\bCOPY\b/.test(by) && !/passwd|\s\/\s/.test(by);
   const found = new Map<string, string>();
-  let left = mostLayerBytes;
-  for (const { layer } of [...latest.filter((one) => !isCopied(one)), ...latest.filter(isCopied)]) {
+  let left = maxLayerBytes;
+  for (const { layer } of [...latest.filter((item) => !isCopied(item)), ...latest.filter(isCopied)]) {
     const missing = Object.values(paths).filter((path) => !found.has(path));
     if (missing.length === 0 || left <= 0) break;
     const counted = (count: number) => (left -= count) > 0;

@@ -3,7 +3,7 @@ import { list } from "../plan/util/index.ts";
 import { twoAtATime } from "../system/concurrency.ts";
 import { copyImage, type ImageOrigin } from "./copy.ts";
 import type { RegistryCredentials } from "./credentials.ts";
-import { whyUnreachable } from "./reach.ts";
+import { unreachableReason } from "./reach.ts";
 import { failureReason, RegistryError } from "./registry-error.ts";
 import { Repository } from "./repository.ts";
 
@@ -36,11 +36,11 @@ interface Missing {
  *
  * @returns a line for each reason why images are unavailable, except for problems that only the nodes can detect
  */
-export async function bringImages(wanted: readonly ImageToPull[], around: RegistryContext): Promise<string[]> {
+export async function copyToMirror(desired: readonly ImageToPull[], context: RegistryContext): Promise<string[]> {
   const missing: Missing[] = [];
-  const once = new Map(wanted.map((image) => [image.reference, image]));
+  const once = new Map(desired.map((image) => [image.reference, image]));
   await twoAtATime(once.values(), async (image) => {
-    const rival = wanted.find((other) => other.reference === image.reference && other.upstream !== image.upstream);
+    const rival = desired.find((other) => other.reference === image.reference && other.upstream !== image.upstream);
     if (rival !== undefined) {
       missing.push({
         written: image.written,
@@ -48,14 +48,14 @@ export async function bringImages(wanted: readonly ImageToPull[], around: Regist
       });
       return;
     }
-    const reason = await bringImage(image, around).catch((error: unknown) =>
+    const reason = await mirrorImage(image, context).catch((error: unknown) =>
       error instanceof Error ? error.message : String(error),
     );
     if (reason !== undefined) missing.push({ written: image.written, reason });
   });
   const reasons = [...new Set(missing.map(({ reason }) => reason))].sort();
   return reasons.map((reason) => {
-    const names = missing.flatMap((one) => (one.reason === reason ? one.written : [])).sort();
+    const names = missing.flatMap((item) => (item.reason === reason ? item.written : [])).sort();
     return `${names.length === 1 ? "image" : "images"} ${list(names)} cannot be pulled: ${reason}`;
   });
 }
@@ -64,29 +64,29 @@ export async function bringImages(wanted: readonly ImageToPull[], around: Regist
 const otherwise = "load it into Docker on this machine, or add an archive of it to quorum:images.archives";
 
 /** @returns why the image is missing; undefined if it exists, or if only the nodes can check */
-async function bringImage(image: ImageToPull, around: RegistryContext): Promise<string | undefined> {
-  const target = placeOf(image.reference, around);
+async function mirrorImage(image: ImageToPull, context: RegistryContext): Promise<string | undefined> {
+  const target = locationOf(image.reference, context);
   // Nodes may have network access and credentials that this machine does not.
-  const unreachable = await whyUnreachable(target.registry);
-  const answer = unreachable === undefined ? await target.repository.find(target.asked) : undefined;
-  if (answer?.state === "found") return undefined;
-  if (!around.ours.some((own) => image.reference.startsWith(`${own}/`)))
-    return answer?.state === "absent" ? `registry ${target.registry} does not have it; correct its name` : undefined;
+  const unreachable = await unreachableReason(target.registry);
+  const response = unreachable === undefined ? await target.repository.find(target.reference) : undefined;
+  if (response?.state === "found") return undefined;
+  if (!context.ours.some((own) => image.reference.startsWith(`${own}/`)))
+    return response?.state === "absent" ? `registry ${target.registry} does not have it; correct its name` : undefined;
   const unchecked = (reason: string) =>
-    void around.log(`  image ${image.written} was neither checked nor copied: registry ${target.registry} ${reason}`);
-  if (answer === undefined) return unchecked(`cannot be reached (${unreachable ?? ""})`);
+    void context.log(`  image ${image.written} was neither checked nor copied: registry ${target.registry} ${reason}`);
+  if (response === undefined) return unchecked(`cannot be reached (${unreachable ?? ""})`);
 
   // Some registries refuse requests for a repository that does not exist yet: the push shows whether access is denied.
   const started = performance.now();
-  const copied = { reference: target.asked, tags: target.tags, platforms: around.platforms };
+  const copied = { reference: target.reference, tags: target.tags, platforms: context.platforms };
   const copy = (origin: ImageOrigin) => copyImage(origin, target.repository, copied);
-  const here = (await around.here.with(image.upstream, copy)) === true;
-  if (!here && answer.state === "refused" && image.upstream === image.reference)
-    return unchecked(`answered ${answer.status}`);
-  const problem = here ? undefined : await fromItsRegistry(image, around, copy);
+  const here = (await context.here.with(image.upstream, copy)) === true;
+  if (!here && response.state === "refused" && image.upstream === image.reference)
+    return unchecked(`answered ${response.status}`);
+  const problem = here ? undefined : await fromItsRegistry(image, context, copy);
   if (problem !== undefined) return problem;
   const seconds = Math.round((performance.now() - started) / 1000);
-  around.log(
+  context.log(
     `  image ${image.written} ${here ? "copied from this machine" : "copied from its registry"} in ${seconds} s`,
   );
   return undefined;
@@ -94,12 +94,12 @@ async function bringImage(image: ImageToPull, around: RegistryContext): Promise<
 
 async function fromItsRegistry(
   { upstream, reference }: ImageToPull,
-  around: RegistryContext,
+  context: RegistryContext,
   copy: (origin: ImageOrigin) => Promise<boolean>,
 ): Promise<string | undefined> {
-  const { registry, repository } = placeOf(upstream, around);
+  const { registry, repository } = locationOf(upstream, context);
   if (upstream === reference) return `registry ${registry} does not have it; push it, or ${otherwise}`;
-  const unreachable = await whyUnreachable(registry);
+  const unreachable = await unreachableReason(registry);
   if (unreachable !== undefined) return `registry ${registry} cannot be reached (${unreachable}); ${otherwise}`;
   try {
     return (await copy(repository))
@@ -113,14 +113,14 @@ async function fromItsRegistry(
   }
 }
 
-function placeOf(name: string, { credentials }: RegistryContext) {
+function locationOf(name: string, { credentials }: RegistryContext) {
   const parsed = parseImage(name);
   if (parsed === undefined) throw new Error(`${name} is not an image name; write it like postgres:18`);
   const { registry, repository, tag, digest } = parsed;
   return {
     registry,
     repository: new Repository(registry, repository, credentials(registry)),
-    asked: digest ?? tag ?? "latest",
+    reference: digest ?? tag ?? "latest",
     tags: tag === undefined ? [] : [tag],
   };
 }

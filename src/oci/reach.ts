@@ -3,16 +3,16 @@ import { reasonOf } from "./client.ts";
 
 /** A network that drops packets would otherwise delay each image by a minute. */
 const limitMilliseconds = 5000;
-const asked = new Map<string, Promise<string | undefined>>();
+const probes = new Map<string, Promise<string | undefined>>();
 
 /** Why a registry is unreachable; undefined if it is reachable. Checked only once. */
-export function whyUnreachable(registry: string): Promise<string | undefined> {
-  const known = asked.get(registry) ?? ask(registry);
-  asked.set(registry, known);
+export function unreachableReason(registry: string): Promise<string | undefined> {
+  const known = probes.get(registry) ?? query(registry);
+  probes.set(registry, known);
   return known;
 }
 
-async function ask(registry: string): Promise<string | undefined> {
+async function query(registry: string): Promise<string | undefined> {
   try {
     const { status } = await fetch(`${registryUrl(registry)}/v2/`, { signal: AbortSignal.timeout(limitMilliseconds) });
     // A registry that requires authentication responds with 401.

@@ -29,14 +29,14 @@ export interface Manifest {
 }
 
 /** A manifest as the registry returned it. */
-export interface FoundManifest {
+export interface FetchedManifest {
   readonly manifest: Manifest;
   readonly descriptor: Descriptor;
   readonly bytes: Buffer;
 }
 
 /** The result of looking up a tag. */
-export type TagAnswer =
+export type TagResponse =
   | { readonly state: "found"; readonly digest: string }
   | { readonly state: "absent" }
   /** Credentials are missing; Quay and Artifactory also answer this for a repository that does not exist yet. */
@@ -82,9 +82,9 @@ export class Repository {
    *
    * @throws if the registry is unreachable or returns an unexpected error
    */
-  async find(tag: string): Promise<TagAnswer> {
-    const asked = { headers: { Accept: accepted } };
-    const { status, headers } = await this.#ask("HEAD", `/manifests/${tag}`, asked, [401, 403, 404]);
+  async find(tag: string): Promise<TagResponse> {
+    const request = { headers: { Accept: accepted } };
+    const { status, headers } = await this.#request("HEAD", `/manifests/${tag}`, request, [401, 403, 404]);
     if (status === 404) return { state: "absent" };
     if (status === 401 || status === 403) return { state: "refused", status };
     const digest = headers.get("docker-content-digest");
@@ -97,8 +97,8 @@ export class Repository {
   }
 
   /** A manifest by tag or digest; undefined if it does not exist. @throws if its content does not match the digest */
-  async manifest(reference: string): Promise<FoundManifest | undefined> {
-    const response = await this.#ask("GET", `/manifests/${reference}`, { headers: { Accept: accepted } }, [404]);
+  async manifest(reference: string): Promise<FetchedManifest | undefined> {
+    const response = await this.#request("GET", `/manifests/${reference}`, { headers: { Accept: accepted } }, [404]);
     if (response.status === 404) return undefined;
     const bytes = Buffer.from(await response.arrayBuffer());
     const digest = digestOfBytes(bytes);
@@ -116,7 +116,7 @@ export class Repository {
 
   /** Streams a blob without verifying its digest. */
   async stream(digest: string): Promise<AsyncIterable<Uint8Array>> {
-    const { body } = await this.#ask("GET", `/blobs/${digest}`, {});
+    const { body } = await this.#request("GET", `/blobs/${digest}`, {});
     if (body === null) throw new Error(`registry ${this.#registry} returned nothing for ${this.#name(digest)}`);
     return body;
   }
@@ -141,13 +141,13 @@ export class Repository {
 
   /** Uploads a streamed blob unless it exists; the registry rejects content that does not match the digest. */
   async putStream({ digest, size }: Descriptor, open: () => Promise<Chunks>): Promise<void> {
-    const there = await this.#ask("HEAD", `/blobs/${digest}`, {}, [401, 403, 404]);
-    if (there.ok) return;
-    const begun = await this.#ask("POST", "/blobs/uploads/", {});
-    const place = new URL(begun.headers.get("location") ?? "", registryUrl(this.#registry));
-    place.searchParams.set("digest", digest);
+    const head = await this.#request("HEAD", `/blobs/${digest}`, {}, [401, 403, 404]);
+    if (head.ok) return;
+    const started = await this.#request("POST", "/blobs/uploads/", {});
+    const location = new URL(started.headers.get("location") ?? "", registryUrl(this.#registry));
+    location.searchParams.set("digest", digest);
     const headers = { "Content-Type": "application/octet-stream", "Content-Length": String(size) };
-    await this.#ask("PUT", place, { headers, open });
+    await this.#request("PUT", location, { headers, open });
   }
 
   /** Pushes a manifest under a tag, or only by digest. */
@@ -159,49 +159,52 @@ export class Repository {
   }
 
   /** Pushes a copied manifest byte for byte, preserving its digest. */
-  async putFound(found: Pick<FoundManifest, "descriptor" | "bytes">, name: string): Promise<void> {
+  async putFound(found: Pick<FetchedManifest, "descriptor" | "bytes">, name: string): Promise<void> {
     await this.#putManifest(found, name, []);
   }
 
   /** Like `putFound`, but returns false if the registry rejects the manifest because referenced content is missing. */
-  async offerManifest(found: Pick<FoundManifest, "descriptor" | "bytes">, name: string): Promise<boolean> {
+  async offerManifest(found: Pick<FetchedManifest, "descriptor" | "bytes">, name: string): Promise<boolean> {
     return (await this.#putManifest(found, name, [400, 404, 422])).ok;
   }
 
   #putManifest(
-    { descriptor, bytes }: Pick<FoundManifest, "descriptor" | "bytes">,
+    { descriptor, bytes }: Pick<FetchedManifest, "descriptor" | "bytes">,
     name: string,
     expected: readonly number[],
   ): Promise<Response> {
     const headers = { "Content-Type": descriptor.mediaType };
-    return this.#ask("PUT", `/manifests/${name}`, { headers, body: new Uint8Array(bytes) }, expected);
+    return this.#request("PUT", `/manifests/${name}`, { headers, body: new Uint8Array(bytes) }, expected);
   }
 
   /** The artifacts attached to a manifest. In registries without the referrers API, clients maintain the list under a tag. */
   async referrers(digest: string): Promise<readonly Descriptor[]> {
-    return (
-      (await this.#askForReferrers(digest)) ?? (await this.manifest(fallbackTag(digest)))?.manifest.manifests ?? []
-    );
+    return (await this.#fetchReferrers(digest)) ?? (await this.manifest(fallbackTag(digest)))?.manifest.manifests ?? [];
   }
 
   /** Whether the registry supports the referrers API. */
   async hasReferrersApi(digest: string): Promise<boolean> {
-    return (await this.#askForReferrers(digest)) !== undefined;
+    return (await this.#fetchReferrers(digest)) !== undefined;
   }
 
   /**
    * Reads all pages of the referrers API; undefined if it is not supported. The specification requires 404 in that case, but registries
    * respond as they do for any unknown path, even with a web page.
    */
-  async #askForReferrers(digest: string): Promise<readonly Descriptor[] | undefined> {
+  async #fetchReferrers(digest: string): Promise<readonly Descriptor[] | undefined> {
     const found: Descriptor[] = [];
-    for (let place: string | URL | undefined = `/referrers/${digest}`; place !== undefined;) {
-      const response = await this.#ask("GET", place, { headers: { Accept: indexType } }, [400, 404, 405, 406, 501]);
+    for (let location: string | URL | undefined = `/referrers/${digest}`; location !== undefined;) {
+      const response = await this.#request(
+        "GET",
+        location,
+        { headers: { Accept: indexType } },
+        [400, 404, 405, 406, 501],
+      );
       const manifests = response.ok ? listOf(await response.text()) : undefined;
       if (manifests === undefined) return undefined;
       found.push(...manifests);
       const next = /<([^>]+)>\s*;\s*rel="?next"?/i.exec(response.headers.get("link") ?? "")?.[1];
-      place = next === undefined ? undefined : new URL(next, response.url);
+      location = next === undefined ? undefined : new URL(next, response.url);
     }
     return found;
   }
@@ -210,18 +213,19 @@ export class Repository {
     return `${this.#path}${reference.startsWith("sha256:") ? "@" : ":"}${reference}`;
   }
 
-  /** @param place a path relative to the repository, or a location that the registry returned */
-  async #ask(
+  /** @param location a path relative to the repository, or a location that the registry returned */
+  async #request(
     method: string,
-    place: string | URL,
-    question: RegistryRequest,
+    location: string | URL,
+    request: RegistryRequest,
     expected: readonly number[] = [],
   ): Promise<Response> {
-    const url = typeof place === "string" ? `${registryUrl(this.#registry)}/v2/${this.#path}${place}` : place.href;
-    const response = await this.#client.ask(method, url, question);
+    const url =
+      typeof location === "string" ? `${registryUrl(this.#registry)}/v2/${this.#path}${location}` : location.href;
+    const response = await this.#client.request(method, url, request);
     if (response.ok || expected.includes(response.status)) return response;
     const reference =
-      typeof place === "string" ? /^\/(?:manifests|blobs|referrers)\/(.+)$/.exec(place)?.[1] : undefined;
+      typeof location === "string" ? /^\/(?:manifests|blobs|referrers)\/(.+)$/.exec(location)?.[1] : undefined;
     const what = reference === undefined || reference === "uploads/" ? this.#path : this.#name(reference);
     const signIn = `sign in with docker login ${this.#registry}, or set quorum:images.builds.<name>.credentials, as a user who can`;
     const { status } = response;

@@ -21,7 +21,7 @@ export interface ArchivedFile {
 }
 
 /** Larger contents are not read into memory. */
-const mostBytes = 4 * 1024 * 1024;
+const maxBytes = 4 * 1024 * 1024;
 
 /**
  * The entries of a tar archive.
@@ -46,7 +46,7 @@ export async function* tarEntries(
     if (Number.isNaN(size)) return;
     at = offset + paddedTo(size);
     if (type === "x" || type === "L") {
-      const content = size > mostBytes ? "" : (await read(offset, size)).toString();
+      const content = size > maxBytes ? "" : (await read(offset, size)).toString();
       next = type === "x" ? extended(content) : { path: content.replace(/\0.*$/s, "") };
       continue;
     }
@@ -74,8 +74,8 @@ const textIn = (header: Buffer, at: number, length: number) =>
   header.toString("utf8", at, at + length).replace(/\0.*$/s, "");
 
 function nameIn(header: Buffer): string {
-  const folder = textIn(header, 345, 155);
-  return folder === "" ? textIn(header, 0, 100) : `${folder}/${textIn(header, 0, 100)}`;
+  const directory = textIn(header, 345, 155);
+  return directory === "" ? textIn(header, 0, 100) : `${directory}/${textIn(header, 0, 100)}`;
 }
 
 /** Octal digits, or for 8 GiB and more a binary number, marked by its first bit. */
@@ -102,7 +102,7 @@ export async function filesInTar(
   };
   try {
     for await (const { name, isFile, offset, size } of tarEntries(read, check)) {
-      if (!isFile || !names.includes(name) || size > mostBytes) continue;
+      if (!isFile || !names.includes(name) || size > maxBytes) continue;
       const content = await read(offset, paddedTo(size));
       found.set(name, content.length < paddedTo(size) ? "" : content.toString("utf8", 0, size));
       if (found.size === names.length) break;

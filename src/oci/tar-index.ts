@@ -4,7 +4,7 @@ import { buffer } from "node:stream/consumers";
 import { isHeader, type ReadAt, tarEntries } from "./tar-entries.ts";
 
 /** Position of a file in an archive. */
-interface Place {
+interface TarPosition {
   readonly offset: number;
   readonly size: number;
 }
@@ -12,29 +12,29 @@ interface Place {
 /** The files of a tar archive, read in place without extracting them. */
 export class TarIndex {
   readonly #file: string;
-  readonly #places: ReadonlyMap<string, Place>;
+  readonly #positions: ReadonlyMap<string, TarPosition>;
 
-  private constructor(file: string, places: ReadonlyMap<string, Place>) {
+  private constructor(file: string, locations: ReadonlyMap<string, TarPosition>) {
     this.#file = file;
-    this.#places = places;
+    this.#positions = locations;
   }
 
   /** @throws if the file is not a tar archive, or is truncated */
   static async open(file: string): Promise<TarIndex> {
     const handle = await open(file);
     try {
-      return new TarIndex(file, await readPlaces(handle, file));
+      return new TarIndex(file, await readPositions(handle, file));
     } finally {
       await handle.close();
     }
   }
 
   size(name: string): number | undefined {
-    return this.#places.get(name)?.size;
+    return this.#positions.get(name)?.size;
   }
 
   stream(name: string): AsyncIterable<Uint8Array> {
-    const { offset, size } = this.#place(name);
+    const { offset, size } = this.#position(name);
     return size === 0 ? emptyStream() : createReadStream(this.#file, { start: offset, end: offset + size - 1 });
   }
 
@@ -42,17 +42,17 @@ export class TarIndex {
     return buffer(this.stream(name));
   }
 
-  #place(name: string): Place {
-    const place = this.#places.get(name);
-    if (place === undefined) throw new Error(`${this.#file} has no ${name}; create the archive again`);
-    return place;
+  #position(name: string): TarPosition {
+    const position = this.#positions.get(name);
+    if (position === undefined) throw new Error(`${this.#file} has no ${name}; create the archive again`);
+    return position;
   }
 }
 
 async function* emptyStream(): AsyncGenerator<Uint8Array> {}
 
-async function readPlaces(handle: FileHandle, file: string): Promise<Map<string, Place>> {
-  const places = new Map<string, Place>();
+async function readPositions(handle: FileHandle, file: string): Promise<Map<string, TarPosition>> {
+  const locations = new Map<string, TarPosition>();
   const links: [name: string, target: string][] = [];
   const { size: length } = await handle.stat();
   const read: ReadAt = async (offset, size) => {
@@ -64,13 +64,13 @@ async function readPlaces(handle: FileHandle, file: string): Promise<Map<string,
     if (end > length) throw new Error(`${file} is truncated; copy it again`);
   };
   for await (const { name, isFile, link, offset, size } of tarEntries(read, check)) {
-    if (isFile) places.set(name, { offset, size });
+    if (isFile) locations.set(name, { offset, size });
     if (link !== undefined) links.push([name, link]);
   }
   for (const [name, target] of links) {
     // Docker's archives store a layer that several images share as a link.
-    const place = places.get(target) ?? places.get(new URL(target, `file:///${name}`).pathname.slice(1));
-    if (place !== undefined) places.set(name, place);
+    const location = locations.get(target) ?? locations.get(new URL(target, `file:///${name}`).pathname.slice(1));
+    if (location !== undefined) locations.set(name, location);
   }
-  return places;
+  return locations;
 }

@@ -105,10 +105,10 @@ function createServices(context: StackContext, platform: Platform): Map<string, 
       if (item === undefined) return [];
       const callees = [
         ...calleesOf(item).flatMap((callee) => workloads.get(callee) ?? []),
-        ...item.calls.flatMap((call) => platform.answering?.(call) ?? []),
+        ...item.calls.flatMap((call) => platform.servers?.(call) ?? []),
       ];
-      const around = { context, platform: waitingFor(callees, platform), workloads };
-      const job = created.get(name) ?? createJobs(`jobs-${name}`, { [name]: item }, around);
+      const serviceContext = { context, platform: waitingFor(callees, platform), workloads };
+      const job = created.get(name) ?? createJobs(`jobs-${name}`, { [name]: item }, serviceContext);
       created.set(name, job);
       return job.oneOff.map((run) => run.job);
     });
@@ -132,8 +132,8 @@ function waitingFor(resources: readonly pulumi.Resource[], platform: Platform): 
   const last = (name: pulumi.Output<string>) => pulumi.all([name, urns]).apply(([known]) => known);
   return {
     ...platform,
-    nameOf: (place) => last(platform.nameOf(place)),
-    withSecrets: (place) => last(platform.withSecrets(place)),
+    nameOf: (namespaceRole) => last(platform.nameOf(namespaceRole)),
+    withSecrets: (namespaceRole) => last(platform.withSecrets(namespaceRole)),
   };
 }
 

@@ -15,12 +15,12 @@ const kustomizations = ["kustomization.yaml", "kustomization.yml", "Kustomizatio
  * @param refuse receives a problem of the path, as the message that follows its key
  */
 export async function readManifestFiles(path: string, refuse: (text: string) => void): Promise<ManifestFile[]> {
-  const place = resolve(root, path);
-  const isDirectory = existsSync(place) && statSync(place).isDirectory();
-  const directory = isDirectory ? place : dirname(place);
-  if (isKustomization(isDirectory ? place : "") || kustomizations.includes(basename(place)))
+  const itemPath = resolve(root, path);
+  const isDirectory = existsSync(itemPath) && statSync(itemPath).isDirectory();
+  const directory = isDirectory ? itemPath : dirname(itemPath);
+  if (isKustomization(isDirectory ? itemPath : "") || kustomizations.includes(basename(itemPath)))
     return renderKustomization(directory, path, refuse);
-  const found = globSync(isDirectory ? join(place, "**/*") : place)
+  const found = globSync(isDirectory ? join(itemPath, "**/*") : itemPath)
     .filter((file) => statSync(file).isFile())
     .sort();
   const below = found

@@ -36,10 +36,10 @@ export async function withManifestSources(config: StackConfig): Promise<StackCon
     ...manifestProblems(additions, config, { complete: problems.length === 0 }),
   ]);
   const { images } = config;
-  const places = { ...images, builds: Object.keys(images.builds) };
+  const locations = { ...images, builds: Object.keys(images.builds) };
   const named = images.trustsNamed
     ? [
-        ...namedImages({ additions }, places).map(({ reference }) => repositoryOf(reference)),
+        ...namedImages({ additions }, locations).map(({ reference }) => repositoryOf(reference)),
         ...mentionedRepositories(additions),
       ]
     : [];
@@ -48,7 +48,7 @@ export async function withManifestSources(config: StackConfig): Promise<StackCon
   return {
     ...config,
     images: { ...images, trusted: [...new Set([...images.trusted, ...named])] },
-    additions: mapValues(placed, (item, name) => settled(name, item, config, places, known)),
+    additions: mapValues(placed, (item, name) => settled(name, item, config, locations, known)),
   };
 }
 
@@ -60,16 +60,16 @@ export async function withManifestSources(config: StackConfig): Promise<StackCon
 export function createManifestObjects({ config, provider, connections }: StackContext, before: Platform): Platform {
   const { namespaces: names, platform, storage } = config;
   const given = config.additions ?? {};
-  const created = connections.places.map((place) => names[place]);
-  const sources = platform === "owned" ? withAdmittedTokens(given, created, config.patches) : given;
+  const namespaces = connections.places.map((namespaceRole) => names[namespaceRole]);
+  const sources = platform === "owned" ? withAdmittedTokens(given, namespaces, config.patches) : given;
   const retained = storage.retain ? volumeHolders(config) : undefined;
-  const made: Manifests[] = [];
+  const components: Manifests[] = [];
   for (const name of operatorsFirst(sources)) {
     const { objects, namespace } = sources[name] as ManifestSource;
-    const args = { objects, namespace, after: [before.policies], operators: [...made], retained };
-    made.push(new Manifests(name, args, { provider }));
+    const args = { objects, namespace, after: [before.policies], operators: [...components], retained };
+    components.push(new Manifests(name, args, { provider }));
   }
-  const resourcesFor = (objects: readonly ChartObject[]) => made.flatMap((item) => item.resourcesFor(objects));
+  const resourcesFor = (objects: readonly ChartObject[]) => components.flatMap((item) => item.resourcesFor(objects));
   const added = Object.fromEntries(
     Object.values(sources)
       .flatMap(({ objects }) => objects.first.filter(({ kind }) => kind === "Namespace"))
@@ -81,5 +81,5 @@ export function createManifestObjects({ config, provider, connections }: StackCo
   if (Object.keys(credentials).length > 0)
     for (const [name, namespace] of Object.entries(added))
       new PullSecret(`added-${name}-pull`, { namespace, credentials }, { provider });
-  return { ...before, added, answering: (call) => resourcesFor(calledObjects(call, sources)) };
+  return { ...before, added, servers: (call) => resourcesFor(calledObjects(call, sources)) };
 }

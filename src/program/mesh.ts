@@ -30,9 +30,11 @@ export async function createMesh(context: StackContext, platform: Platform): Pro
     pulumi.all([name, pulumi.all(ready.map(({ urn }) => urn))]).apply(([namespace]) => namespace);
   return {
     ...platform,
-    nameOf: (place) => (place === "apps" ? after(platform.nameOf(place)) : platform.nameOf(place)),
-    withSecrets: (place) => (place === "apps" ? after(platform.withSecrets(place)) : platform.withSecrets(place)),
-    inMesh: (place) => after(platform.nameOf(place)),
+    nameOf: (namespaceRole) =>
+      namespaceRole === "apps" ? after(platform.nameOf(namespaceRole)) : platform.nameOf(namespaceRole),
+    withSecrets: (namespaceRole) =>
+      namespaceRole === "apps" ? after(platform.withSecrets(namespaceRole)) : platform.withSecrets(namespaceRole),
+    inMesh: (namespaceRole) => after(platform.nameOf(namespaceRole)),
   };
 }
 

@@ -65,8 +65,8 @@ export class ObjectPatches {
     if (patches.length === 0) return;
     const objects = await Promise.all(
       this.#objects.map(async ({ namespace, ...object }) => {
-        const place = await knownValue(pulumi.output({ namespace }));
-        return { ...object, namespace: place?.namespace, isPlaced: place !== undefined };
+        const known = await knownValue(pulumi.output({ namespace }));
+        return { ...object, namespace: known?.namespace, isPlaced: known !== undefined };
       }),
     );
     const problems = patches.flatMap(([pattern, change]) => {
@@ -83,7 +83,7 @@ function isMet(pattern: string, { namespace, ...object }: DeclaredObject): boole
   if (namespace === undefined || typeof namespace === "string") return isFor(pattern, { ...object, namespace });
   return (
     mayBeFor(pattern, object) &&
-    pulumi.output(namespace).apply((place) => isFor(pattern, { ...object, namespace: place }))
+    pulumi.output(namespace).apply((location) => isFor(pattern, { ...object, namespace: location }))
   );
 }
 

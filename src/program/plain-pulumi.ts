@@ -12,7 +12,7 @@ import { encryptedProblems, parseValue } from "../config/parse.ts";
 import { runnerOf } from "../config/runner.ts";
 import { readStackFile } from "../config/stack-file.ts";
 import { renamedProblem, sectionPrefix } from "../config/stack-keys.ts";
-import { thisMachine, unfitReasons } from "../system/machine-facts.ts";
+import { thisMachine, unsupportedReasons } from "../system/machine-facts.ts";
 import { serviceState } from "../local/background-service.ts";
 import * as tools from "../local/tool-clusters.ts";
 import { root } from "../system/paths.ts";
@@ -76,10 +76,10 @@ async function findCluster(
     const view = await tools.readKubeconfig(typeof kubeconfig === "string" ? fromHome(kubeconfig) : undefined);
     return typeof context === "string" ? { sections, cluster: tools.toolCluster(context, view) } : undefined;
   }
-  const reasons = local === true ? unfitReasons(thisMachine()) : [];
+  const reasons = local === true ? unsupportedReasons(thisMachine()) : [];
   if (reasons.length === 0) return undefined;
   const view = await tools.readKubeconfig();
-  const chosen = tools.rememberedContext(stack, view) ?? tools.surelyMeant(view);
+  const chosen = tools.rememberedContext(stack, view) ?? tools.unambiguousContext(view);
   if (chosen !== undefined) {
     const localRegistryRuns = serviceState("registry") === "running";
     void pulumi.log.info(`this machine cannot run local hosts, so stack ${stack} is deployed to context ${chosen}`);

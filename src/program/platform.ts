@@ -33,16 +33,16 @@ import type { StackContext } from "./context.ts";
 /** The foundation of applications and monitoring. */
 export interface Platform {
   /** Name of a namespace, as an output that waits for its policies, so that its users are created after them. */
-  readonly nameOf: (place: NamespaceRole) => pulumi.Output<string>;
+  readonly nameOf: (namespaceRole: NamespaceRole) => pulumi.Output<string>;
   /** Like `nameOf`, but also waits until the stack's mesh, if any, can inject proxies there. */
-  readonly inMesh: (place: NamespaceRole) => pulumi.Output<string>;
+  readonly inMesh: (namespaceRole: NamespaceRole) => pulumi.Output<string>;
   /** Like `nameOf`, but also waits for the namespace's generated secrets. */
-  readonly withSecrets: (place: NamespaceRole) => pulumi.Output<string>;
+  readonly withSecrets: (namespaceRole: NamespaceRole) => pulumi.Output<string>;
   readonly policies: NetworkPolicies;
   /** Namespaces that manifests and charts create, by name, each as an output that waits for it. @default none */
   readonly added?: Readonly<Record<string, pulumi.Output<string>>>;
   /** Objects of manifests and charts that serve a call. @default none */
-  readonly answering?: (call: Call) => readonly pulumi.Resource[];
+  readonly servers?: (call: Call) => readonly pulumi.Resource[];
   /** StorageClass of volumes; undefined: the cluster's default class. */
   readonly storageClassName: pulumi.Input<string> | undefined;
 }
@@ -66,16 +66,18 @@ export function createPlatform(context: StackContext): Platform {
     "network-policies",
     {
       policies: planNetworkPolicies(connections, config.namespaces),
-      namespaces: Object.fromEntries(connections.places.map((place) => [place, namespaces.nameOf(place)])),
+      namespaces: Object.fromEntries(
+        connections.places.map((namespaceRole) => [namespaceRole, namespaces.nameOf(namespaceRole)]),
+      ),
     },
     { provider },
   );
   if (enforced) new PolicyEnforcer("policy-enforcer", { image: images.thirdParty(policyEnforcer) }, { provider });
-  const nameOf = (place: NamespaceRole) => policies.nameOf(place);
+  const nameOf = (namespaceRole: NamespaceRole) => policies.nameOf(namespaceRole);
   const generated = new Map<NamespaceRole, pulumi.Output<string>>();
-  const jobOf = (place: NamespaceRole) => {
-    const job = generatorOf(place);
-    return job.place === place ? undefined : { namespace: nameOf(job.place), name: job.name };
+  const jobOf = (namespaceRole: NamespaceRole) => {
+    const job = generatorOf(namespaceRole);
+    return job.place === namespaceRole ? undefined : { namespace: nameOf(job.place), name: job.name };
   };
   for (const { place, secrets } of planGeneratedSecrets(config.security.generatedSecrets)) {
     const args = {
@@ -88,27 +90,31 @@ export function createPlatform(context: StackContext): Platform {
     generated.set(place, new GeneratedSecrets(`generated-secrets-${place}`, args, { provider }).namespace);
   }
   const copies = { ...secretCopies(workloadEntries(config)), ...copiesForBackups(config) };
-  const created = generated.get("apps");
-  if (created !== undefined && Object.keys(copies).length > 0) {
+  const appSecrets = generated.get("apps");
+  if (appSecrets !== undefined && Object.keys(copies).length > 0) {
     const desired = Object.entries(copies) as [AppNamespaceRole, string[]][];
     const args = {
-      from: created,
+      from: appSecrets,
       job: jobOf("apps"),
-      copies: Object.fromEntries(desired.map(([place, secrets]) => [place, { namespace: nameOf(place), secrets }])),
+      copies: Object.fromEntries(
+        desired.map(([namespaceRole, secrets]) => [namespaceRole, { namespace: nameOf(namespaceRole), secrets }]),
+      ),
       image: images.thirdParty("node"),
     };
     const { done } = new SecretCopies("secret-copies", args, { provider });
-    for (const [place] of desired)
+    for (const [namespaceRole] of desired)
       generated.set(
-        place,
-        pulumi.all([nameOf(place), done]).apply(([name]) => name),
+        namespaceRole,
+        pulumi.all([nameOf(namespaceRole), done]).apply(([name]) => name),
       );
   }
   const storage = createStorage(context);
   if (limitsCriticalPods(config.cluster?.platform)) {
-    const onNodes = connections.places.filter((place) => place === "agents" || place === "meshAgents");
+    const onNodes = connections.places.filter(
+      (namespaceRole) => namespaceRole === "agents" || namespaceRole === "meshAgents",
+    );
     const critical = {
-      ...Object.fromEntries(onNodes.map((place) => [place, nameOf(place)])),
+      ...Object.fromEntries(onNodes.map((location) => [location, nameOf(location)])),
       ...(storage && { "local-path": storage.namespace }),
     };
     new CriticalPods("critical-pods", { namespaces: critical }, { provider });
@@ -116,7 +122,7 @@ export function createPlatform(context: StackContext): Platform {
   return {
     nameOf,
     inMesh: nameOf,
-    withSecrets: (place) => generated.get(place) ?? nameOf(place),
+    withSecrets: (namespaceRole) => generated.get(namespaceRole) ?? nameOf(namespaceRole),
     policies,
     storageClassName: storage?.className ?? config.storage.className,
   };
@@ -150,10 +156,10 @@ function createStorage({ config, provider, images }: StackContext): LocalPath | 
 
 /** Additional namespaces that have services with an ingress. */
 function namespaceRolesWithIngress(services: StackContext["config"]["services"]): AppNamespaceRole[] {
-  const places = Object.values(services).flatMap((service) =>
+  const namespaceRoles = Object.values(services).flatMap((service) =>
     service.ingress === undefined ? [] : [namespaceRoleOf(service)],
   );
-  return [...new Set(places)].filter((place) => place !== "apps").sort();
+  return [...new Set(namespaceRoles)].filter((namespaceRole) => namespaceRole !== "apps").sort();
 }
 
 /** The stack's ingress controller; undefined if the cluster's existing one is used. */
@@ -170,7 +176,9 @@ export function createIngressController(
       namespace: nameOf("ingress"),
       served: {
         apps: nameOf("apps"),
-        ...Object.fromEntries(namespaceRolesWithIngress(services).map((place) => [place, nameOf(place)])),
+        ...Object.fromEntries(
+          namespaceRolesWithIngress(services).map((namespaceRole) => [namespaceRole, nameOf(namespaceRole)]),
+        ),
         ...(partsWithIngress(monitoring).length > 0 && { monitoring: nameOf("monitoring") }),
       },
       image: images.thirdParty("traefik"),
@@ -219,7 +227,7 @@ export async function createRegistry({ config, provider, images }: StackContext,
 /** Creates the cluster's web UI, if enabled. */
 export function createUi({ config, provider, images, connections }: StackContext, { nameOf }: Platform): void {
   if (!config.ui.headlamp.enabled) return;
-  const own = Object.fromEntries(connections.places.map((place) => [place, nameOf(place)]));
+  const own = Object.fromEntries(connections.places.map((namespaceRole) => [namespaceRole, nameOf(namespaceRole)]));
   new ClusterUi(
     "cluster-ui",
     {

@@ -45,8 +45,9 @@ export function createTraffic(context: StackContext, platform: Platform): Traffi
   return {
     platform: {
       ...platform,
-      nameOf: (place) => (place === "apps" ? policies.namespace : platform.nameOf(place)),
-      withSecrets: (place) => (place === "apps" ? after(platform.withSecrets(place)) : platform.withSecrets(place)),
+      nameOf: (namespaceRole) => (namespaceRole === "apps" ? policies.namespace : platform.nameOf(namespaceRole)),
+      withSecrets: (namespaceRole) =>
+        namespaceRole === "apps" ? after(platform.withSecrets(namespaceRole)) : platform.withSecrets(namespaceRole),
     },
     createRoutes: (workloads) => createRoutes(context, platform, plan, workloads),
   };

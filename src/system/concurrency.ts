@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { oneAtATime } from "./lock.ts";
+import { withLock } from "./lock.ts";
 
 /**
  * Processes the items two at a time: one can compile while the other downloads or links, which uses at most one CPU.
@@ -20,15 +20,15 @@ export async function twoAtATime<Item>(items: Iterable<Item>, work: (item: Item)
   if (failures.length > 0) throw failures[0];
 }
 
-const underWay = new Map<string, Promise<void>>();
+const inProgress = new Map<string, Promise<void>>();
 
 /** Creates a file or directory unless it exists. Concurrent callers, in any process on this machine, wait for the same creation. */
-export async function madeOnce(path: string, make: () => Promise<void>): Promise<void> {
+export async function createOnce(path: string, create: () => Promise<void>): Promise<void> {
   if (existsSync(path)) return;
-  const makeMissing = async () => {
-    if (!existsSync(path)) await make();
+  const createMissing = async () => {
+    if (!existsSync(path)) await create();
   };
-  const making = underWay.get(path) ?? oneAtATime(`${path}.lock`, makeMissing).finally(() => underWay.delete(path));
-  underWay.set(path, making);
+  const making = inProgress.get(path) ?? withLock(`${path}.lock`, createMissing).finally(() => inProgress.delete(path));
+  inProgress.set(path, making);
   await making;
 }

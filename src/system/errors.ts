@@ -18,7 +18,7 @@ export class ExitError extends Error {
 }
 
 /** Problem and fix by error code, for a path that the user specified. */
-const fileFaults: Readonly<Record<string, string>> = {
+const fileErrors: Readonly<Record<string, string>> = {
   ENOENT: "does not exist, or its directory does not; create it, or use another",
   ENOTDIR: "is a file or below one, but must be a directory; use another",
   EISDIR: "is a directory, but must be a file; use a file",
@@ -35,8 +35,8 @@ export function describeFailure(error: unknown, debug: boolean): string {
   if ("code" in error && error.code === "ENOSPC") {
     return `${error.message}: the disk is full; free some space and run the command again, which continues from there`;
   }
-  if ("code" in error && "path" in error && fileFaults[String(error.code)] !== undefined)
-    return `${String(error.path)} ${fileFaults[String(error.code)] ?? ""}`;
+  if ("code" in error && "path" in error && fileErrors[String(error.code)] !== undefined)
+    return `${String(error.path)} ${fileErrors[String(error.code)] ?? ""}`;
   if (defects.has(error.name))
     return `${error.message} (a defect in quorum or in the stack's program; QUORUM_DEBUG=1 shows where)`;
   return error.message;

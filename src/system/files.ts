@@ -13,26 +13,26 @@ export interface Workspace {
 /** Atomically writes a file that only its owner can read. */
 export function writePrivate(path: string, content: string): void {
   mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
-  writeWhole(path, content, 0o600);
+  writeAtomically(path, content, 0o600);
 }
 
 /** Writes a file atomically. */
-export function writeWhole(path: string, content: string | Uint8Array, mode = 0o666): void {
+export function writeAtomically(path: string, content: string | Uint8Array, mode = 0o666): void {
   const temporary = `${path}.${process.pid}.new`;
   writeFileSync(temporary, content, { mode });
   renameSync(temporary, path);
 }
 
 /** Runs work in a new directory, whose path starts with a prefix, and deletes that directory afterwards. */
-export async function inTemporaryFolder<Result>(
+export async function inTemporaryDirectory<Result>(
   prefix: string,
-  work: (folder: string) => Result | Promise<Result>,
+  work: (directory: string) => Result | Promise<Result>,
 ): Promise<Result> {
-  const folder = mkdtempSync(prefix);
+  const directory = mkdtempSync(prefix);
   try {
-    return await work(folder);
+    return await work(directory);
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   }
 }
 

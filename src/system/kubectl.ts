@@ -48,8 +48,8 @@ export class KubectlError extends Error {
 }
 
 /** The API server does not respond: there is no cluster, or a part of its control plane has just failed. */
-export class UnansweredError extends Error {
-  override readonly name = "UnansweredError";
+export class NoResponseError extends Error {
+  override readonly name = "NoResponseError";
 }
 
 /** Maximum outage of the API: within this time another host takes over from a failed one, even on a busy machine. */
@@ -101,11 +101,11 @@ export class KubectlClient {
   async exec(args: readonly string[], source?: Readable): Promise<Pick<ProcessResult, "code" | "stderr">> {
     const words = this.#withCluster(["exec", ...(source === undefined ? [] : ["-i"]), ...args]);
     const child = spawn(this.#settings.path, words, { stdio: ["pipe", "ignore", "pipe"] });
-    const ended = endOf(child);
+    const exited = endOf(child);
     // A command that fails stops reading; its exit code and message report the cause.
     if (source === undefined) child.stdin.end();
     else await pipeline(source, child.stdin).catch(() => undefined);
-    const { code, stderr } = await ended;
+    const { code, stderr } = await exited;
     return { code: code ?? 128, stderr };
   }
 
@@ -118,12 +118,12 @@ export class KubectlClient {
     const ends = performance.now() + (timeoutSeconds ?? outageSeconds) * 1000;
     for (let attempt = 1; ; attempt++) {
       const result = await runProcess(this.#settings.path, words, call);
-      const said = result.code === 0 ? "" : aboutApiServer(errorLines(result.stderr));
-      if (!noConnection.test(said) && !transient.test(said)) {
+      const message = result.code === 0 ? "" : aboutApiServer(errorLines(result.stderr));
+      if (!noConnection.test(message) && !transient.test(message)) {
         this.#hasResponded = true;
         return result;
       }
-      const mayRecover = this.#hasResponded || (transient.test(said) && attempt < firstAttempts);
+      const mayRecover = this.#hasResponded || (transient.test(message) && attempt < firstAttempts);
       if (!idempotent || !mayRecover || performance.now() > ends) return result;
       await sleep(1000);
     }
@@ -154,11 +154,11 @@ export function resourceName({ apiVersion, kind }: { readonly apiVersion: string
 
 /** One line for each error: indented lines belong to the previous one. */
 function errorLines(stderr: string): string[] {
-  const said = withoutKubeconfig(stderr)
+  const message = withoutKubeconfig(stderr)
     .split("\n")
     .filter((line) => line.trim() !== "" && !/^([EWI]\d{4} |Warning: )/.test(line));
   const lines: string[] = [];
-  for (const line of said) {
+  for (const line of message) {
     if (/^\s/.test(line) && lines.length > 0) lines.push(`${lines.pop() ?? ""} ${line.trim()}`);
     else lines.push(line.trim());
   }
@@ -190,34 +190,36 @@ const transient = new RegExp(
 );
 
 /** One message for a cluster that is unreachable or denies access, regardless of the request. */
-function unreachable(said: string, { access, ...settings }: KubectlSettings): Error | undefined {
+function unreachable(message: string, { access, ...settings }: KubectlSettings): Error | undefined {
   const cluster =
     settings.cluster ??
     (access.context === undefined
       ? `the cluster of ${access.kubeconfig ?? "the kubeconfig"}`
       : `the cluster of context "${access.context}"`);
-  const context = /context was not found for specified context: (\S+)|context "([^"]+)" does not exist/.exec(said);
+  const context = /context was not found for specified context: (\S+)|context "([^"]+)" does not exist/.exec(message);
   if (context !== null) {
     return new Error(
       `context "${context[1] ?? context[2]}" is not in the kubeconfig; list its contexts with kubectl config get-contexts`,
     );
   }
   // Without a user in the context, kubectl prompts for a name and a password, and fails without a terminal.
-  if (/must be logged in|Unauthorized|provide credentials|error reading input for|^error: EOF$/m.test(said)) {
+  if (/must be logged in|Unauthorized|provide credentials|error reading input for|^error: EOF$/m.test(message)) {
     return new Error(
       `${cluster} does not accept the credentials of the kubeconfig; renew them (kubectl get ns must work)`,
     );
   }
-  const [reason] = noConnection.exec(said) ?? [];
+  const [reason] = noConnection.exec(message) ?? [];
   if (reason !== undefined) {
-    const address = /(?:dial tcp:? (?:lookup )?|connection to the server )([^:\s]+:\d+|\[[^\]]+\]:\d+)/.exec(said)?.[1];
-    return new UnansweredError(
+    const address = /(?:dial tcp:? (?:lookup )?|connection to the server )([^:\s]+:\d+|\[[^\]]+\]:\d+)/.exec(
+      message,
+    )?.[1];
+    return new NoResponseError(
       `${cluster} is unreachable${address === undefined ? "" : ` at ${address}`} (${reason.replace(/^\w+ refused/, "connection refused")}); start it (npm run local -- status, for the local one) or fix the network connection`,
     );
   }
-  const [fault] = transient.exec(said) ?? [];
+  const [fault] = transient.exec(message) ?? [];
   if (fault === undefined) return undefined;
-  return new UnansweredError(
+  return new NoResponseError(
     `${cluster} does not serve requests (${fault}); check its API servers and their load balancer (npm run local -- status, for the local one), and run the command again`,
   );
 }

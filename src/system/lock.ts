@@ -29,7 +29,7 @@ export function takeLock(workspace: Workspace, stack: string): Disposable {
 }
 
 /** Runs `work` under a machine-wide lock; other processes wait without a timeout. */
-export async function oneAtATime<Result>(file: string, work: () => Promise<Result>): Promise<Result> {
+export async function withLock<Result>(file: string, work: () => Promise<Result>): Promise<Result> {
   let taken = tryLock(file);
   for (; typeof taken !== "function"; taken = tryLock(file)) await pause(200);
   try {
@@ -42,10 +42,10 @@ export async function oneAtATime<Result>(file: string, work: () => Promise<Resul
 function tryLock(file: string): (() => void) | Holder {
   const content = JSON.stringify({
     pid: process.pid,
-    began: processBeginning(process.pid),
+    began: processStartTime(process.pid),
     since: new Date().toISOString(),
   } satisfies Holder);
-  while (!createWhole(file, content)) {
+  while (!createAtomically(file, content)) {
     const holder = readHolder(file);
     if (holder === "released") continue;
     if (holder !== "dead") return holder;
@@ -59,7 +59,7 @@ function tryLock(file: string): (() => void) | Holder {
 }
 
 /** Creates a file that others never see without its content. @returns false if it exists */
-function createWhole(file: string, content: string): boolean {
+function createAtomically(file: string, content: string): boolean {
   const whole = `${file}.${process.pid}`;
   writeFileSync(whole, content);
   try {
@@ -89,12 +89,12 @@ export function machineToken(): string | undefined {
 export function runIsDead(identity: string, machine: string | undefined): boolean {
   const [host, pid] = identity.split("/");
   if (machine === undefined || machine !== machineToken() || host !== hostname()) return false;
-  return pid !== undefined && !processLives(Number(pid));
+  return pid !== undefined && !isProcessAlive(Number(pid));
 }
 
 /** Whether a process is still running; a zombie is not. */
-export function processLives(pid: number): boolean {
-  if (existsSync("/proc/self/stat")) return processBeginning(pid) !== undefined;
+export function isProcessAlive(pid: number): boolean {
+  if (existsSync("/proc/self/stat")) return processStartTime(pid) !== undefined;
   try {
     process.kill(pid, 0);
     return true;
@@ -104,16 +104,16 @@ export function processLives(pid: number): boolean {
 }
 
 /** Removes entries named `<prefix>-<pid>-…` whose process has exited: a killed run cannot clean up its secrets. */
-export function removeLeftovers(folder: string, prefix: string): void {
-  for (const name of readdirSync(folder)) {
+export function removeLeftovers(directory: string, prefix: string): void {
+  for (const name of readdirSync(directory)) {
     const [kind, pid] = name.split("-");
-    if (kind === prefix && /^\d+$/.test(pid ?? "") && !processLives(Number(pid)))
-      rmSync(join(folder, name), { recursive: true, force: true });
+    if (kind === prefix && /^\d+$/.test(pid ?? "") && !isProcessAlive(Number(pid)))
+      rmSync(join(directory, name), { recursive: true, force: true });
   }
 }
 
-function lives(holder: Holder): boolean {
-  return processLives(holder.pid) && (holder.began === undefined || holder.began === processBeginning(holder.pid));
+function isAlive(holder: Holder): boolean {
+  return isProcessAlive(holder.pid) && (holder.began === undefined || holder.began === processStartTime(holder.pid));
 }
 
 function readHolder(file: string): Holder | "released" | "dead" {
@@ -125,7 +125,7 @@ function readHolder(file: string): Holder | "released" | "dead" {
   }
   // After a power loss, the file can be incomplete.
   const holder = attempt(() => parseJson(text, file) as Holder);
-  if (holder !== undefined && lives(holder)) return holder;
+  if (holder !== undefined && isAlive(holder)) return holder;
   // The holder may have released the lock and exited since the file was read.
   return attempt(() => readFileSync(file, "utf8")) === text ? "dead" : "released";
 }
@@ -134,7 +134,7 @@ function readHolder(file: string): Holder | "released" | "dead" {
  * Start time of a running process in kernel ticks since boot: distinguishes it from a later process with the same PID.
  * Undefined if the process has exited or there is no /proc, as outside Linux.
  */
-export function processBeginning(pid: number): string | undefined {
+export function processStartTime(pid: number): string | undefined {
   const stat = attempt(() => readFileSync(`/proc/${pid}/stat`, "utf8"));
   const fields = stat?.slice(stat.lastIndexOf(")") + 2).split(" ") ?? [];
   return /^[ZX]$/.test(fields[0] ?? "") ? undefined : fields[19];

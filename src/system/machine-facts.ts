@@ -9,7 +9,7 @@ export interface MachineFacts {
 }
 
 /** Why local hosts cannot run on such a machine; empty if they can. */
-export function unfitReasons(facts: MachineFacts): string[] {
+export function unsupportedReasons(facts: MachineFacts): string[] {
   if (facts.platform !== "linux") return [`it runs ${facts.platform}, but local hosts need Linux`];
   const reasons: string[] = [];
   if (facts.uid !== 0) reasons.push("the user is not root, but namespaces and mounts need root (sudo npm start)");

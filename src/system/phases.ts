@@ -20,7 +20,7 @@ export function recordPhases(): void {
 /** Not a phase: the key for the seconds from process start until the apps respond. */
 export const answered = "until the apps respond";
 
-export function recordAnswer(): void {
+export function recordFirstResponse(): void {
   record(answered, performance.now() / 1000);
 }
 

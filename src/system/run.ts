@@ -24,12 +24,12 @@ export function tryRun(command: string, args: readonly string[], options: RunOpt
 export async function run(command: string, args: readonly string[], options: RunOptions = {}): Promise<string> {
   const result = await tryRun(command, args, options);
   if (result.code !== 0) {
-    const said = lastLines(result.stderr || result.stdout, 15).join("\n");
+    const output = lastLines(result.stderr || result.stdout, 15).join("\n");
     const whole = options.logFile === undefined ? "" : `\nall of it: ${options.logFile}`;
-    const reason = /no space left on device/i.test(said)
+    const reason = /no space left on device/i.test(output)
       ? "the disk is full; free some space and run the command again (finished builds are kept)"
       : `it exited with code ${result.code}`;
-    throw new Error(`${command} ${args.slice(0, 3).join(" ")}: ${reason}\n${said}${whole}`);
+    throw new Error(`${command} ${args.slice(0, 3).join(" ")}: ${reason}\n${output}${whole}`);
   }
   return result.stdout;
 }

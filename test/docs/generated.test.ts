@@ -8,7 +8,7 @@ import { sections } from "../../src/config/schema/sections.ts";
 import { formsOf } from "../../src/config/schema-walk.ts";
 import { descriptionOf, type JsonSchema, stackSchema } from "../../tools/docs/stack-schema.ts";
 import { between } from "../../tools/docs/configuration.ts";
-import { madeFiles } from "../../tools/docs/generated-files.ts";
+import { generatedFiles } from "../../tools/docs/generated-files.ts";
 import { undocumentedMembers } from "./undocumented-members.ts";
 import { root } from "../../src/system/paths.ts";
 
@@ -34,7 +34,7 @@ function silentKeys(schema: z.core.$ZodType, path: string): string[] {
 }
 
 it("generated documents are up to date", async () => {
-  for (const { path, text } of await madeFiles(root))
+  for (const { path, text } of await generatedFiles(root))
     expect(readFileSync(join(root, path), "utf8") === text, `${path} is out of date; run npm run docs`).toBe(true);
 });
 

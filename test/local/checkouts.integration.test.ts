@@ -23,18 +23,18 @@ const withBoth = (rest: string) => `
       return Object.assign({ checkout }, ...parts);
     };
     const [first, second] = [await load("first"), await load("second")];
-    const make = async ({ checkout, raiseLimits, ensureBridge, makeHostNetwork }, names) => {
+    const make = async ({ checkout, raiseLimits, ensureBridge, createHostNetwork }, names) => {
       const network = { gateway: "10.210.0.1", serviceSubnet: "10.96.0.0/16" };
       raiseLimits();
       await ensureBridge(network);
       for (const name of names) {
         mkdirSync("/media/" + checkout + "/.quorum/hosts/" + name, { recursive: true });
-        await makeHostNetwork({ name, address: "10.210.0.11" }, network);
+        await createHostNetwork({ name, address: "10.210.0.11" }, network);
       }
     };
     await make(first, ["${host}", "${host}-more"]);
     await make(second, ["${host}"]);
-    const enter = second.makeCgroups("${host}").map((folder) => "echo $$ >" + folder + "/cgroup.procs;");
+    const enter = second.createCgroups("${host}").map((folder) => "echo $$ >" + folder + "/cgroup.procs;");
     await second.startService({
       name: "host-${host}",
       command: "/bin/bash",
@@ -92,12 +92,12 @@ describe.skipIf(!hasNamespaces)("a checkout with hosts of several stacks", () =>
         for (const [index, stack] of ["one", "two"].entries()) {
           const host = { name: "${host}-" + stack, address: "10.210.0.1" + index };
           mkdirSync(state + "hosts/" + host.name, { recursive: true });
-          await network.makeHostNetwork(host, { gateway: "10.210.0.1", serviceSubnet: "10.96.0.0/16" });
+          await network.createHostNetwork(host, { gateway: "10.210.0.1", serviceSubnet: "10.96.0.0/16" });
           hosts.noteOwner(host, stack);
         }
         for (const stack of ["one", "two", "elsewhere"]) writeFileSync(state + stack + ".kubeconfig", "");
         const show = () => console.log(
-          [...hosts.madeHosts(), ...readdirSync(state).filter((name) => name.endsWith("config"))].join(" "),
+          [...hosts.existingHosts(), ...readdirSync(state).filter((name) => name.endsWith("config"))].join(" "),
         );
         console.log((await cluster.removeStackHosts("none")).length);
         await cluster.removeStackHosts("one");

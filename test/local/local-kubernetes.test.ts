@@ -5,7 +5,7 @@ import { initDocuments } from "../../src/plan/control-plane/hardening/kubeadm-co
 import { planControlPlane } from "../../src/plan/control-plane/control-plane.ts";
 import { imageReference } from "../../src/plan/images/images.ts";
 import { imageCatalog, parseConfig } from "../../src/config/parse.ts";
-import { wantedImages } from "../../src/cli/bundle/image-sources.ts";
+import { requiredImages } from "../../src/cli/bundle/image-sources.ts";
 import { loadStack } from "../../src/engine/stack-file/load-stack.ts";
 import { fetchFromCondaForge } from "../../src/local/toolchain/conda-forge.ts";
 import { localCatalog, localRelease, onLocalRelease } from "../../src/local/local-kubernetes.ts";
@@ -60,7 +60,7 @@ test("hosts with conda-forge's Kubernetes have its version everywhere, and the s
   expect(named("etcd")).toBe(imageCatalog()["etcd"]?.tag);
   expect(`v${named("caddy")}`).toBe(partVersion("caddy", true));
   // As a bundle includes them.
-  expect(wantedImages(config, []).map(({ named }) => named)).toContainEqual(
+  expect(requiredImages(config, []).map(({ named }) => named)).toContainEqual(
     expect.stringMatching(`kube-apiserver:v${release}$`),
   );
   expect(localCatalog(false)).toEqual(imageCatalog());

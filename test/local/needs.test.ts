@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
 import { parseConfig } from "../../src/config/parse.ts";
-import { localNeeds } from "../../src/local/needs.ts";
+import { localRequirements } from "../../src/local/needs.ts";
 import { runnableSections } from "../support/stack-sections.ts";
 
 const dev = runnableSections("dev");
 const portsOf = (more: Record<string, unknown> = {}) =>
-  [...localNeeds(parseConfig({ ...dev, ...more }), "dev").ports].sort((a, b) => a - b);
+  [...localRequirements(parseConfig({ ...dev, ...more }), "dev").ports].sort((a, b) => a - b);
 
 describe("a stack's local requirements", () => {
   it("include a port for each exposed service and component", () => {
@@ -29,7 +29,7 @@ describe("a stack's local requirements", () => {
   });
 
   it("are rejected for a stack with remote hosts", () => {
-    expect(() => localNeeds(parseConfig(runnableSections("prod")), "prod")).toThrow(
+    expect(() => localRequirements(parseConfig(runnableSections("prod")), "prod")).toThrow(
       /^quorum:controlPlane\.local of stack prod is not true, .*; use a stack that has, such as --stack dev$/,
     );
   });

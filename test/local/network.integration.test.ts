@@ -6,11 +6,11 @@ const withHost = (rest: string) =>
   module(`
     import { spawnSync } from "node:child_process";
     import { createServer } from "node:net";
-    import { ensureBridge, makeHostNetwork, refuseFirewall, removeBridge, removeHostNetwork } from "/media/a/src/local/network.ts";
+    import { ensureBridge, createHostNetwork, refuseFirewall, removeBridge, removeHostNetwork } from "/media/a/src/local/network.ts";
     const shell = (command) => spawnSync("bash", ["-c", command], { encoding: "utf8" });
     const network = { gateway: "10.210.0.1", serviceSubnet: "10.96.0.0/16" };
     await ensureBridge(network);
-    await makeHostNetwork({ name: "h", address: "10.210.0.11" }, network);
+    await createHostNetwork({ name: "h", address: "10.210.0.11" }, network);
     const registry = createServer((socket) => socket.destroy());
     await new Promise((listening) => registry.listen(5000, network.gateway, listening));
     ${rest}

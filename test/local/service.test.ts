@@ -3,7 +3,7 @@ import { createServer, type AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { stateDir } from "../../src/system/paths.ts";
-import { processLives } from "../../src/system/lock.ts";
+import { isProcessAlive } from "../../src/system/lock.ts";
 import { afterEach, describe, expect, test, vi } from "vitest";
 import {
   anyServiceRuns,
@@ -40,7 +40,7 @@ describe("a service of the local run", () => {
     expect(servicePid(name)).toBe(pid);
     await stopService(name);
     expect(serviceState(name)).toBe("stopped");
-    expect(processLives(pid ?? 0)).toBe(false);
+    expect(isProcessAlive(pid ?? 0)).toBe(false);
   });
 
   test("counts as running for another checkout until its process exits, regardless of its record", async () => {

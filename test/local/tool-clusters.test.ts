@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { contentName } from "../../src/plan/images/images.ts";
-import { ImageMaker } from "../../src/engine/images/image.ts";
+import { ImageProvider } from "../../src/engine/images/image.ts";
 import { type KubeconfigView, loadImage, pullsFrom, toolCluster } from "../../src/local/tool-clusters.ts";
 import { registration } from "../support/engine-objects.ts";
 import { failureOf } from "../support/failure.ts";
@@ -55,7 +55,13 @@ describe.each([...Object.keys(tools), "docker-desktop"])("an image for %s", (con
     );
     const made = (preview: boolean) => {
       const docker = () => Promise.resolve({ path: "docker", host: undefined });
-      const images = new ImageMaker({ workspace, preview, log: () => undefined, docker, loadsInto: cluster(context) });
+      const images = new ImageProvider({
+        workspace,
+        preview,
+        log: () => undefined,
+        docker,
+        loadsInto: cluster(context),
+      });
       const inputs = { imageName: "localhost:5000/quorum/app:dev", build: { context: "app" } };
       return images.make(registration({ type: "docker:index/image:Image", name: "app", inputs }));
     };

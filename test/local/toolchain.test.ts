@@ -3,9 +3,9 @@ import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { imageCatalog } from "../../src/config/parse.ts";
 import { zipkinJar } from "../../src/local/jars.ts";
-import { partFolder, parts, partVersion, type ToolchainPartName } from "../../src/local/toolchain/parts.ts";
+import { partDirectory, parts, partVersion, type ToolchainPartName } from "../../src/local/toolchain/parts.ts";
 import { istioRelease } from "../../src/local/toolchain/releases.ts";
-import { partKey, triedAgain } from "../../src/local/toolchain/programs.ts";
+import { partKey, withRetries } from "../../src/local/toolchain/programs.ts";
 
 const names = Object.keys(parts) as ToolchainPartName[];
 
@@ -14,12 +14,12 @@ describe("the toolchain's components", () => {
     // For Istio the module proxy has only commits, and none of them is a release commit.
     const release = parts[name].module === "istio.io/istio" ? /^v0\.0\.0-\d{14}-[0-9a-f]{12}$/ : /^v\d+\.\d+\.\d+$/;
     expect(partVersion(name, false)).toMatch(release);
-    const pins = readFileSync(join(partFolder(name, false), "go.mod"), "utf8");
+    const pins = readFileSync(join(partDirectory(name, false), "go.mod"), "utf8");
     for (const path of Object.values(parts[name].binaries)) expect(pins).toContain(path);
   });
 
   const librariesOf = (part: ToolchainPartName) => {
-    const text = readFileSync(join(partFolder(part, false), "go.mod"), "utf8");
+    const text = readFileSync(join(partDirectory(part, false), "go.mod"), "utf8");
     // The module proxy has no later release of the example module whose types kube-state-metrics uses.
     return new Map(
       [...text.matchAll(/^\s+(k8s\.io\/(?!sample-)\S+) (v0\.[1-9]\d*\.\d+)(?=\s)/gm)].map(([, path, version]) => [
@@ -79,5 +79,5 @@ test.each([
 ])("%s a reason to build again", async (_, reason, tries) => {
   let tried = 0;
   const build = () => Promise.reject(new Error(`${reason} ${++tried}`));
-  await expect(triedAgain(build)).rejects.toThrow(`${reason} ${tries}`);
+  await expect(withRetries(build)).rejects.toThrow(`${reason} ${tries}`);
 });

@@ -6,7 +6,7 @@ import { specOf, templateOf } from "../../src/engine/kubernetes/live-fields.ts";
 import { leavesReplicas } from "../../src/engine/inventory/scale.ts";
 import type { DesiredObject, KubeObject } from "../../src/engine/runtime/objects.ts";
 import { planWaves } from "../../src/engine/runtime/waves.ts";
-import { judge } from "../../src/engine/stack-file/enforce-policy.ts";
+import { evaluatePolicies } from "../../src/engine/stack-file/enforce-policy.ts";
 import { root } from "../../src/system/paths.ts";
 import { policyText } from "../../policy/format.ts";
 import { temporaryFolder } from "../support/temporary-files.ts";
@@ -29,7 +29,7 @@ function manifest(...objects: readonly object[]): string {
 /** The policy's report for a stack prod, whose rules are mandatory. */
 async function reportOf(sections: object) {
   const { objects, warnings } = await previewShop(sections);
-  const report = judge(parseConfig(shopSections(sections)), "prod", objects);
+  const report = evaluatePolicies(parseConfig(shopSections(sections)), "prod", objects);
   return { objects, warnings, report, backups: report.violations.filter(({ rule }) => rule === "backups") };
 }
 

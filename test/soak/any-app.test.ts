@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { ensureImages, placeOfImage } from "../../src/local/local-images.ts";
+import { ensureImages, localImageLocation } from "../../src/local/local-images.ts";
 import { eventually, kubectl } from "../e2e/support/quorum.ts";
 import { AnyApp } from "./support/any-app.ts";
 import { ClusterMonitoring, namespace, prometheusPod } from "./support/prometheus-operator.ts";
@@ -48,7 +48,7 @@ it.concurrent(
     expect(observed.monitoring["prometheus"]).toEqual({ enabled: false });
     await monitoring.ready();
     await observed.up({ visitor: { calledFrom: [{ namespace }] }, services: { counter } });
-    const from = ["--namespace", namespace, "--image", placeOfImage("busybox").reference, "--restart=Never"];
+    const from = ["--namespace", namespace, "--image", localImageLocation("busybox").reference, "--restart=Never"];
     // The option -T crashes Debian's BusyBox.
     const script = `timeout 20 wget -O - http://counter.${observed.namespace}.svc.cluster.local:8080/metrics.html; echo ended $?`;
     await kubectl(["run", "neighbour", ...from, "--command", "--", "sh", "-c", script]);

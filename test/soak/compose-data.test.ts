@@ -10,7 +10,7 @@ import { machinePlatform } from "../../src/local/local-images.ts";
 import { registryPort } from "../../src/local/local-registry.ts";
 import { fetchFromCondaForge } from "../../src/local/toolchain/conda-forge.ts";
 import { binaryPath } from "../../src/local/toolchain/programs.ts";
-import { makeLayer, putImage } from "../../src/oci/build-image.ts";
+import { createLayer, putImage } from "../../src/oci/build-image.ts";
 import { Repository } from "../../src/oci/repository.ts";
 import { eventually, kubectl, shell, succeed } from "../e2e/support/quorum.ts";
 import { ensureOfficialImages } from "../e2e/support/official-images/build.ts";
@@ -48,7 +48,7 @@ async function pushStore(): Promise<void> {
   expect(await fetchFromCondaForge(["seaweedfs"], "4", ["weed"], folder)).toBeUndefined();
   const weed = join(folder, "weed");
   const entry = { name: "usr/bin/weed", size: statSync(weed).size, executable: true };
-  const layer = await makeLayer(tarOf([{ ...entry, content: () => createReadStream(weed) }]), `${weed}.tar.gz`);
+  const layer = await createLayer(tarOf([{ ...entry, content: () => createReadStream(weed) }]), `${weed}.tar.gz`);
   await putImage(new Repository(registry, "chrislusf/seaweedfs"), {
     layers: [await debianLayer(["curl"], console.log), layer],
     settings: { Entrypoint: ["/usr/bin/weed"], WorkingDir: "/data", ExposedPorts: { "8888/tcp": {} } },

@@ -3,7 +3,7 @@ import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
-import { ImageMaker } from "../../src/engine/images/image.ts";
+import { ImageProvider } from "../../src/engine/images/image.ts";
 import { findProgram } from "../../src/local/packages.ts";
 import { binaryPath } from "../../src/local/toolchain/programs.ts";
 import { runningDocker } from "../../src/local/tools.ts";
@@ -30,7 +30,7 @@ function make(dockerfile: string, ofStack: object = credentials) {
     build: { context: "app", platform: "linux/amd64", args: { TITLE: "shop" } },
     registry: ofStack,
   };
-  const maker = new ImageMaker({ workspace, preview: false, log: () => undefined, docker });
+  const maker = new ImageProvider({ workspace, preview: false, log: () => undefined, docker });
   return maker.make(registration({ type: "docker:index/image:Image", name: "web", inputs }));
 }
 

@@ -11,7 +11,7 @@ import {
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import type { TestProject } from "vitest/node";
-import { programFolders } from "../../src/local/packages.ts";
+import { programDirectories } from "../../src/local/packages.ts";
 
 /** What every contributor's Linux has: Node with npm, Git, a shell and its utilities. */
 const allowed = `
@@ -30,7 +30,7 @@ export default function hidePrograms({ config }: TestProject): () => void {
   const script = ['call="a unit test ran ${0##*/} $*"', `echo "$call" >>'${calls}'`, 'echo "$call" >&2', "exit 127"];
   writeFileSync(stub, `#!/bin/sh\n${script.join("\n")}\n`, { mode: 0o755 });
   mkdirSync(bin);
-  const installed = programFolders()
+  const installed = programDirectories()
     .filter((one) => existsSync(one))
     .flatMap((one) => readdirSync(one));
   for (const name of new Set(installed)) if (!allowed.includes(name)) symlinkSync(stub, join(bin, name));

@@ -4,7 +4,13 @@ import type { RegisterResourceOutputsRequest, RegisterResourceRequest } from "@p
 import { type ClusterRecordFile, withRecord } from "../../src/config/record-file.ts";
 import { type ValuePath, withEncrypted } from "../../src/config/encrypted.ts";
 import { withRunner } from "../../src/config/runner.ts";
-import { decode, encode, makeUrn, readRegistration, type Registration } from "../../src/engine/runtime/registration.ts";
+import {
+  decode,
+  encode,
+  createUrn,
+  readRegistration,
+  type Registration,
+} from "../../src/engine/runtime/registration.ts";
 
 export interface RecordOptions {
   /** In a preview the monitor returns neither IDs nor computed outputs. @default false */
@@ -66,7 +72,7 @@ export async function record(program: () => unknown, options: RecordOptions = {}
   let failure: Error | undefined;
 
   const answer = (request: RegisterResourceRequest) => {
-    const urn = makeUrn(stack, project, request.getParent(), request.getType(), request.getName());
+    const urn = createUrn(stack, project, request.getParent(), request.getType(), request.getName());
     if (resources.has(urn)) throw new Error(`two resources have the URN ${urn}`);
     const resource = readRegistration(request, urn);
     resources.set(urn, resource);

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { runProcess } from "../../src/system/process.ts";
-import { madeOnce, twoAtATime } from "../../src/system/concurrency.ts";
+import { createOnce, twoAtATime } from "../../src/system/concurrency.ts";
 import { temporaryFolder } from "../support/temporary-files.ts";
 import { root } from "../../src/system/paths.ts";
 
@@ -37,10 +37,10 @@ it("shares one build between concurrent callers, and retries after a failure", a
     if (++made === 1) throw new Error("no network");
   };
   const path = join(temporaryFolder(), "made");
-  const both = await Promise.allSettled([madeOnce(path, make), madeOnce(path, make)]);
+  const both = await Promise.allSettled([createOnce(path, make), createOnce(path, make)]);
   expect(both.map(({ status }) => status)).toEqual(["rejected", "rejected"]);
   expect(made).toBe(1);
-  await madeOnce(path, make);
+  await createOnce(path, make);
   expect(made).toBe(2);
 });
 
@@ -48,8 +48,8 @@ it("a process waits for a build that another process has started", async () => {
   const folder = temporaryFolder();
   const code = `
     import { appendFileSync } from "node:fs";
-    import { oneAtATime } from "${join(root, "src/system/lock.ts")}";
-    await oneAtATime("${folder}/lock", async () => {
+    import { withLock } from "${join(root, "src/system/lock.ts")}";
+    await withLock("${folder}/lock", async () => {
       appendFileSync("${folder}/log", "begins ");
       await new Promise((resolve) => setTimeout(resolve, 300));
       appendFileSync("${folder}/log", "ends ");

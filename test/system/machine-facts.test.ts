@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
-import { unfitReasons, type MachineFacts } from "../../src/system/machine-facts.ts";
+import { unsupportedReasons, type MachineFacts } from "../../src/system/machine-facts.ts";
 
 const fit: MachineFacts = { platform: "linux", uid: 0, hasNamespaces: true };
 
 describe("a machine for local hosts", () => {
-  test("needs Linux with namespaces and root", () => expect(unfitReasons(fit)).toEqual([]));
+  test("needs Linux with namespaces and root", () => expect(unsupportedReasons(fit)).toEqual([]));
 
   test.each<[string, Partial<MachineFacts>, RegExp]>([
     ["macOS", { platform: "darwin", hasNamespaces: false }, /runs darwin, but local hosts need Linux/],
@@ -12,10 +12,10 @@ describe("a machine for local hosts", () => {
     ["not root", { uid: 1000 }, /not root.*sudo npm start/],
     ["no namespaces", { hasNamespaces: false }, /network namespaces/],
   ])("%s is rejected with the reason", (_, facts, reason) => {
-    expect(unfitReasons({ ...fit, ...facts })).toEqual([expect.stringMatching(reason)]);
+    expect(unsupportedReasons({ ...fit, ...facts })).toEqual([expect.stringMatching(reason)]);
   });
 
   test("all missing requirements are reported at once", () => {
-    expect(unfitReasons({ platform: "linux", uid: 1000, hasNamespaces: false })).toHaveLength(2);
+    expect(unsupportedReasons({ platform: "linux", uid: 1000, hasNamespaces: false })).toHaveLength(2);
   });
 });

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { auditIn, checkSteps, lockedFolders } from "../../tools/check-steps.ts";
+import { auditIn, checkSteps, lockedDirectories } from "../../tools/check-steps.ts";
 import { runProcess } from "../../src/system/process.ts";
 import { tryRun } from "../../src/system/run.ts";
 import { root } from "../../src/system/paths.ts";
@@ -87,7 +87,7 @@ test("a registry without an advisory endpoint fails the step instead of passing 
 
 test("every lock file is audited", async () => {
   const files = (await tryRun("git", ["ls-files", "*package-lock.json"], { cwd: root })).stdout.trim().split("\n");
-  expect(files.sort()).toEqual(lockedFolders.map((name) => join(name, "package-lock.json")).sort());
+  expect(files.sort()).toEqual(lockedDirectories.map((name) => join(name, "package-lock.json")).sort());
   const step = checkSteps.find(({ name }) => name === "dependencies");
-  expect(step?.runs().map(({ cwd }) => cwd)).toEqual(lockedFolders.map((name) => join(root, name)));
+  expect(step?.runs().map(({ cwd }) => cwd)).toEqual(lockedDirectories.map((name) => join(root, name)));
 });

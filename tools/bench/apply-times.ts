@@ -37,14 +37,14 @@ const ours = "quorum";
 // Same name as in the render that the other tools take their objects from: it appears in the labels.
 const stack = "bench";
 const release = "bench";
-const folder = join(benchDir, "delivery");
+const directory = join(benchDir, "delivery");
 
 /**
  * Deploys the same objects to the local cluster with each tool, and measures a diff (one changed service), the first apply and a no-op
  * apply.
  */
 export async function benchDelivery(options: RenderOptions): Promise<Row[]> {
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
   const { contexts } = parse(readFileSync(kubeconfig, "utf8")) as { contexts: { name: string }[] };
   const cluster: BenchCluster = { kubeconfig, context: contexts[0]?.name ?? "" };
   const model = await renderModel(cluster);
@@ -61,10 +61,10 @@ export async function benchDelivery(options: RenderOptions): Promise<Row[]> {
     }
     const note = `${countByKind(objects)}, of which no pod is scheduled; diff: of one service's change; quorum waits until all is ready, the others do not`;
     for (const step of steps) {
-      const figures = new Map([...taken].map(([name, samples]) => [name, summarize(samples[step])]));
-      results[step].set(size, figures);
+      const metrics = new Map([...taken].map(([name, samples]) => [name, summarize(samples[step])]));
+      results[step].set(size, metrics);
       const what = `${size.toLocaleString("en")} services, ${step}`;
-      rows.push(...comparedRows(what, figures, ours, step === "diff" ? { note } : {}));
+      rows.push(...comparedRows(what, metrics, ours, step === "diff" ? { note } : {}));
     }
   }
   return [...rows, ...steps.flatMap((step) => growthRows(results[step], ours, `${step}, each further service`))];
@@ -106,11 +106,11 @@ export async function prepareSize(
   options: Pick<RenderOptions, "cdk8s" | "helm" | "first" | "log">,
 ): Promise<{ contestants: ReadonlyMap<string, Contestant>; objects: readonly ManifestObject[] }> {
   const kubectl = await toolPath("kubectl");
-  const place = (when: "before" | "after") => join(folder, String(size), when);
+  const location = (when: "before" | "after") => join(directory, String(size), when);
   options.log(`${size} services: checking that all make the same objects`);
-  const before = await prepare(place("before"), generateServices(size), model, options, cluster);
+  const before = await prepare(location("before"), generateServices(size), model, options, cluster);
   const objects = await proveSame(before.proofs);
-  const after = await prepare(place("after"), changedService(size), model, options, cluster);
+  const after = await prepare(location("after"), changedService(size), model, options, cluster);
   const changed = await proveSame(after.proofs);
 
   const kube = (...args: string[]): MeasuredCommand => ({ file: kubectl, args: ["--kubeconfig", kubeconfig, ...args] });
@@ -125,7 +125,7 @@ export async function prepareSize(
   const byQuorum = (run: typeof quorum): Contestant => {
     const command = (name: string, when: "before" | "after") =>
       run(
-        ...[name, "--stack", stack, "--config-file", join(place(when), "stack.yaml")],
+        ...[name, "--stack", stack, "--config-file", join(location(when), "stack.yaml")],
         ...["--engine", "direct", ...(name === "preview" ? [] : ["--timeout", "3600"])],
       );
     return {
@@ -146,7 +146,7 @@ export async function prepareSize(
     );
 
   const manifests = (when: "before" | "after", all: readonly ManifestObject[]) => {
-    const file = join(place(when), "objects.yaml");
+    const file = join(location(when), "objects.yaml");
     writeFileSync(file, all.map(toManifest).join("---\n"));
     return file;
   };
@@ -164,9 +164,9 @@ export async function prepareSize(
   if (synth !== undefined && synthChanged !== undefined) {
     contestants.set("cdk8s synth and kubectl", {
       commands: {
-        "first apply": inTurn(synth, apply(join(place("before"), "cdk8s"))),
-        "no-change apply": inTurn(synth, apply(join(place("before"), "cdk8s"))),
-        diff: inTurn(synthChanged, diff(join(place("after"), "cdk8s"))),
+        "first apply": chain(synth, apply(join(location("before"), "cdk8s"))),
+        "no-change apply": chain(synth, apply(join(location("before"), "cdk8s"))),
+        diff: chain(synthChanged, diff(join(location("after"), "cdk8s"))),
       },
       remove: [sweep],
     });
@@ -180,9 +180,9 @@ export async function prepareSize(
     });
     contestants.set("helm", {
       commands: {
-        "first apply": helm("install", release, join(place("before"), "chart")),
-        "no-change apply": helm("upgrade", release, join(place("before"), "chart")),
-        diff: helm("upgrade", release, join(place("after"), "chart"), "--dry-run=server"),
+        "first apply": helm("install", release, join(location("before"), "chart")),
+        "no-change apply": helm("upgrade", release, join(location("before"), "chart")),
+        diff: helm("upgrade", release, join(location("after"), "chart"), "--dry-run=server"),
       },
       remove: [helm("uninstall", release), sweep],
     });
@@ -191,7 +191,7 @@ export async function prepareSize(
 }
 
 /** Chains two commands: the second runs if the first succeeds. */
-function inTurn(first: MeasuredCommand, second: MeasuredCommand): MeasuredCommand {
+function chain(first: MeasuredCommand, second: MeasuredCommand): MeasuredCommand {
   const quoted = ({ file, args }: MeasuredCommand) => [file, ...args].map(shellQuote).join(" ");
   return {
     file: "/bin/sh",

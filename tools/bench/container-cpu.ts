@@ -15,8 +15,8 @@ interface Status {
 
 /** Runtime IDs by container name for an app's pods in namespace `apps`, including sidecars. */
 export async function containersOf(own: OwnHosts, app: string): Promise<Map<string, string>> {
-  const answer = await own.kubectl(["get", "pods", "-n", "apps", "-l", `app=${app}`, "-o", "json"]);
-  const { items } = JSON.parse(answer) as { items: readonly Pod[] };
+  const response = await own.kubectl(["get", "pods", "-n", "apps", "-l", `app=${app}`, "-o", "json"]);
+  const { items } = JSON.parse(response) as { items: readonly Pod[] };
   const found = items.flatMap(({ status: { containerStatuses = [], initContainerStatuses = [] } }) =>
     [...containerStatuses, ...initContainerStatuses].flatMap(({ name, containerID }): [string, string][] =>
       containerID === undefined ? [] : [[name, containerID.replace(/^.*:\/\//, "")]],
@@ -53,7 +53,7 @@ function sumOverProcesses(container: string, file: string, valueOf: (text: strin
     }
   });
   if (values.length === 0) throw new Error(`no process of container ${container} runs on this machine`);
-  return values.reduce((sum, one) => sum + one, 0);
+  return values.reduce((sum, item) => sum + item, 0);
 }
 
 /** User and system time from /proc/PID/stat, in ticks. The process name before them may contain spaces and brackets. */

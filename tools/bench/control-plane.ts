@@ -4,7 +4,7 @@ import type { Log } from "../../src/cli/output.ts";
 import { loadStack } from "../../src/engine/stack-file/load-stack.ts";
 import { behindBalancer } from "../../test/e2e/support/host-loss.ts";
 import { type OwnHosts, type OwnHostsOptions, withOwnHosts } from "../../test/e2e/support/own-hosts.ts";
-import { beginByHand } from "./kubeadm-by-hand.ts";
+import { startManually } from "./kubeadm-by-hand.ts";
 import { median, timed } from "./measure.ts";
 import type { Row } from "./table.ts";
 
@@ -16,11 +16,11 @@ const writingMillis = 15_000;
 export async function benchControlPlane(log: Log): Promise<Row[]> {
   const three = behindBalancer("bench");
   const [name = "", address = ""] = Object.entries(three.hosts)[0] ?? [];
-  const one: OwnHostsOptions = { name: "bench", hosts: { [name]: address } };
+  const item: OwnHostsOptions = { name: "bench", hosts: { [name]: address } };
   const direct = { ...three, controlPlane: { endpoint: `${address}:6443` } };
   return [
     ...[10, 100, 1000].map(benchPlan),
-    ...(await benchHosts("1 host", "1 member", one, one, log)),
+    ...(await benchHosts("1 host", "1 member", item, item, log)),
     ...(await benchHosts("3 hosts", "3 members", three, direct, log)),
   ];
 }
@@ -37,9 +37,9 @@ export function benchPlan(count: number): Row {
   const network = { ...controlPlane.network, podSubnet: "10.16.0.0/12" };
   const settings: KubeadmSettings = { ...controlPlane, network, hosts: Object.fromEntries(hosts) };
   const taken = Array.from({ length: planRounds }, () => {
-    const began = performance.now();
+    const startedAt = performance.now();
     planControlPlane(settings);
-    return (performance.now() - began) / 1000;
+    return (performance.now() - startedAt) / 1000;
   });
   return row(`plan of ${count} hosts`, taken, {
     note: `every loss of one and of two hosts is counted; ${planRounds} rounds`,
@@ -55,7 +55,7 @@ async function benchHosts(
   log: Log,
 ): Promise<Row[]> {
   log(`kubeadm by hand on ${what}`);
-  const byHand = await withOwnHosts(theirs, async (own) => timed(() => beginByHand(own)));
+  const isManual = await withOwnHosts(theirs, async (own) => timed(() => startManually(own)));
   log(`up on ${what}`);
   return withOwnHosts(ours, async (own) => {
     const up = await timed(() => own.up());
@@ -66,8 +66,8 @@ async function benchHosts(
         note: "with checks, hardening, encryption and, for 3, the load balancer; and the stack's 26 objects",
       },
       {
-        ...row(`kubeadm by hand, ${what}`, [byHand]),
-        ratio: byHand / up,
+        ...row(`kubeadm by hand, ${what}`, [isManual]),
+        ratio: isManual / up,
         note: "without any of these; its endpoint is the first host",
       },
       await benchWrites(members, own, log),

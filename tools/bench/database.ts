@@ -1,7 +1,7 @@
 import { chmodSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { inTemporaryFolder } from "../../src/system/files.ts";
+import { inTemporaryDirectory } from "../../src/system/files.ts";
 import { run } from "../../src/system/run.ts";
 import { databaseScript, volumeBackupScript } from "../../src/plan/platform/index.ts";
 import { freePort } from "../../test/support/free-port.ts";
@@ -37,9 +37,9 @@ new_repository() { rm -rf repository cache; cp -r empty repository; mkdir -p vol
 
 /** The backup script's dump and restore of PostgreSQL, next to plain pipes between the same programs. It needs no cluster. */
 export function benchDatabase({ rounds = 3, log }: BenchOptions): Promise<Row[]> {
-  return inTemporaryFolder(join(tmpdir(), "quorum-bench-"), async (folder) => {
-    chmodSync(folder, 0o777);
-    const at = (name: string) => join(folder, name);
+  return inTemporaryDirectory(join(tmpdir(), "quorum-bench-"), async (directory) => {
+    chmodSync(directory, 0o777);
+    const at = (name: string) => join(directory, name);
     const packages = ["postgresql=18", `restic=${imageCatalog()["restic"]?.tag ?? ""}`];
     await run("micromamba", [
       "create",
@@ -60,14 +60,14 @@ export function benchDatabase({ rounds = 3, log }: BenchOptions): Promise<Row[]>
       PATH: `${at("programs/bin")}:${process.env["PATH"] ?? ""}`,
       ...{ PGHOST: "127.0.0.1", PGPORT: port, PGUSER: "postgres", DATABASE_HOST: "127.0.0.1", DATABASE_PORT: port },
       ...{ RESTIC_REPOSITORY: at("repository"), RESTIC_PASSWORD_FILE: at("password"), RESTIC_CACHE_DIR: at("cache") },
-      ...{ DATABASE: "postgres", DATABASE_SCRIPT: at("postgres.sh"), TMPDIR: folder, REPORT_PATH: at("report") },
+      ...{ DATABASE: "postgres", DATABASE_SCRIPT: at("postgres.sh"), TMPDIR: directory, REPORT_PATH: at("report") },
       ...{ VOLUME_PATH: at("volume"), HOST_TAG: "db-data", VOLUME_TAG: "db/data", SNAPSHOT: "latest", OVERWRITE: "no" },
       // Without a number of latest snapshots, even the first backup looks for older ones to delete, as later ones do.
       ...{ CHECK_PERCENT: "5", KEEP_LAST: "0", KEEP_DAILY: "7", KEEP_WEEKLY: "4", KEEP_MONTHLY: "6" },
     };
     const shell = (script: string, ...before: string[]) => {
       const [program = "", ...words] = [...before, "bash", "-eo", "pipefail", "-c", `${functions}${script}`];
-      return run(program, words, { cwd: folder, env });
+      return run(program, words, { cwd: directory, env });
     };
     try {
       await shell("restic --repo empty init");

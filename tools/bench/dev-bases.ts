@@ -5,7 +5,7 @@ import { debianLayer } from "../../src/local/debian-layer.ts";
 import { machineAuthorities, putFile } from "../../src/local/image-recipes.ts";
 import { archiveOf, machinePlatform } from "../../src/local/local-images.ts";
 import { registryPort } from "../../src/local/local-registry.ts";
-import { makeLayer, putImage } from "../../src/oci/build-image.ts";
+import { createLayer, putImage } from "../../src/oci/build-image.ts";
 import { Repository } from "../../src/oci/repository.ts";
 
 /**
@@ -20,11 +20,11 @@ const bases = {
 
 /** Adds the base images to the local registry if Docker Hub's are unavailable. */
 export async function provideBases(log: (line: string) => void): Promise<void> {
-  const folder = mkdtempSync(join(ensureDir(join(stateDir, "bench")), "bases-"));
+  const directory = mkdtempSync(join(ensureDir(join(stateDir, "bench")), "bases-"));
   try {
     // Package managers trust the same CAs as this machine.
-    putFile(folder, machineAuthorities, machineAuthorities);
-    const own = await makeLayer(archiveOf(folder), `${folder}.tar.gz`);
+    putFile(directory, machineAuthorities, machineAuthorities);
+    const own = await createLayer(archiveOf(directory), `${directory}.tar.gz`);
     for (const [name, { tag, packages }] of Object.entries(bases)) {
       const repository = new Repository(`127.0.0.1:${registryPort}`, `library/${name}`);
       if ((await repository.find(tag)).state === "found") continue;
@@ -37,7 +37,7 @@ export async function provideBases(log: (line: string) => void): Promise<void> {
       await putImage(repository, { layers, settings: { Env }, platform: machinePlatform, tags: [tag] });
     }
   } finally {
-    rmSync(folder, { recursive: true, force: true });
-    rmSync(`${folder}.tar.gz`, { force: true });
+    rmSync(directory, { recursive: true, force: true });
+    rmSync(`${directory}.tar.gz`, { force: true });
   }
 }

@@ -23,7 +23,7 @@ const apps = {
 
 type AppName = keyof typeof apps;
 
-const answerSeconds = 300;
+const responseSeconds = 300;
 
 /** Time from saving a change until the cluster serves it: with `npm run dev`, and manually with Docker and kubectl. */
 export async function benchDev({ rounds = 5, log }: BenchOptions): Promise<Row[]> {
@@ -42,19 +42,20 @@ export async function benchDev({ rounds = 5, log }: BenchOptions): Promise<Row[]
 
 async function benchApp(name: AppName, rounds: number): Promise<Row[]> {
   const stack = `bench-${name}`;
-  const folder = join(mkdtempSync(join(tmpdir(), "quorum-bench-")), "page");
+  const directory = join(mkdtempSync(join(tmpdir(), "quorum-bench-")), "page");
   const stackFile = join(root, `Pulumi.${stack}.yaml`);
-  cpSync(join(import.meta.dirname, "apps", name), folder, { recursive: true });
+  cpSync(join(import.meta.dirname, "apps", name), directory, { recursive: true });
   try {
-    await runCommand(quorum("new", stack, "--from", folder));
+    await runCommand(quorum("new", stack, "--from", directory));
     const [ours, dependency] = await developed(
       stack,
-      async (url) => [await changes(name, folder, url, rounds), await changedDependency(name, folder, url)] as const,
+      async (url) =>
+        [await changes(name, directory, url, rounds), await changedDependency(name, directory, url)] as const,
     );
-    const byHand = await changesByHand(name, folder, rounds);
+    const isManual = await plainPulumiChanges(name, directory, rounds);
     addVolume(stackFile);
-    const withVolume = await developed(stack, (url) => changes(name, folder, url, rounds));
-    const manual = spread(`${name}: the same by docker build, docker push and kubectl set image`, byHand);
+    const withVolume = await developed(stack, (url) => changes(name, directory, url, rounds));
+    const manual = spread(`${name}: the same by docker build, docker push and kubectl set image`, isManual);
     return [
       spread(`${name}: a changed line runs`, ours),
       { ...manual, ratio: (manual.seconds ?? 0) / (median(ours) ?? 1) },
@@ -66,82 +67,82 @@ async function benchApp(name: AppName, rounds: number): Promise<Row[]> {
     // `down` keeps the volume, and the namespace with it.
     await runProcess(await toolPath("kubectl"), ["--kubeconfig", kubeconfig, "delete", "namespace", stack]);
     rmSync(stackFile, { force: true });
-    rmSync(join(folder, ".."), { recursive: true, force: true });
+    rmSync(join(directory, ".."), { recursive: true, force: true });
   }
 }
 
 /** Runs `work` while `npm run dev` watches the stack's directory. */
 async function developed<Result>(stack: string, work: (url: string) => Promise<Result>): Promise<Result> {
   const child = spawn(process.execPath, [launcher, "dev", "--stack", stack], { cwd: root });
-  let said = "";
-  for (const stream of [child.stdout, child.stderr]) stream.on("data", (text: Buffer) => (said += text.toString()));
-  const ended = new Promise((resolve) => child.once("exit", resolve));
+  let output = "";
+  for (const stream of [child.stdout, child.stderr]) stream.on("data", (text: Buffer) => (output += text.toString()));
+  const exited = new Promise((resolve) => child.once("exit", resolve));
   try {
     const isFollowed = () => {
-      if (child.exitCode !== null) throw new Error(`npm run dev ended:\n${said}`);
-      return /^urls\.\S+\s+(\S+)$[^]*^watching /m.exec(said)?.[1];
+      if (child.exitCode !== null) throw new Error(`npm run dev ended:\n${output}`);
+      return /^urls\.\S+\s+(\S+)$[^]*^watching /m.exec(output)?.[1];
     };
-    const url = await until(isFollowed, () => said);
+    const url = await until(isFollowed, () => output);
     return await work(url);
   } finally {
     child.kill("SIGINT");
-    await ended;
+    await exited;
   }
 }
 
-/** @param said output to show on timeout */
-async function until<Result>(look: () => Promise<Result | undefined> | Result | undefined, said: () => string) {
-  const ends = performance.now() + answerSeconds * 1000;
+/** @param output output to show on timeout */
+async function until<Result>(look: () => Promise<Result | undefined> | Result | undefined, output: () => string) {
+  const ends = performance.now() + responseSeconds * 1000;
   while (performance.now() < ends) {
     const found = await look();
     if (found !== undefined) return found;
     await pause(50);
   }
-  throw new Error(`nothing came of it in ${answerSeconds} s:\n${said()}`);
+  throw new Error(`nothing came of it in ${responseSeconds} s:\n${output()}`);
 }
 
 let version = 0;
 
 /** Changes the version in the app's code. */
-function edit(name: AppName, folder: string): string {
-  const file = join(folder, apps[name].code);
+function edit(name: AppName, directory: string): string {
+  const file = join(directory, apps[name].code);
   const next = `version ${++version}`;
   writeFileSync(file, readFileSync(file, "utf8").replace(/version \d+/, next));
   return next;
 }
 
-const answers = async (url: string, text: string) => {
-  const answer = await fetch(url, { signal: AbortSignal.timeout(1000) }).then(
+const responses = async (url: string, text: string) => {
+  const response = await fetch(url, { signal: AbortSignal.timeout(1000) }).then(
     (response) => response.text(),
     () => "",
   );
-  return answer === text ? true : undefined;
+  return response === text ? true : undefined;
 };
 
-async function changes(name: AppName, folder: string, url: string, rounds: number): Promise<number[]> {
+async function changes(name: AppName, directory: string, url: string, rounds: number): Promise<number[]> {
   const taken: number[] = [];
   for (let round = 0; round < rounds; round++) {
-    const began = performance.now();
-    const next = edit(name, folder);
+    const startedAt = performance.now();
+    const next = edit(name, directory);
     await until(
-      () => answers(url, next),
+      () => responses(url, next),
       () => `${url} does not answer "${next}"`,
     );
-    taken.push((performance.now() - began) / 1000);
+    taken.push((performance.now() - startedAt) / 1000);
   }
   return taken;
 }
 
-async function changedDependency(name: AppName, folder: string, url: string): Promise<number[]> {
+async function changedDependency(name: AppName, directory: string, url: string): Promise<number[]> {
   const { dependency } = apps[name];
   if (dependency === undefined) return [];
-  const file = join(folder, dependency.file);
+  const file = join(directory, dependency.file);
   writeFileSync(file, readFileSync(file, "utf8").replace(dependency.from, dependency.to));
-  return changes(name, folder, url, 1);
+  return changes(name, directory, url, 1);
 }
 
 /** The manual workflow without quorum, in a separate namespace. */
-async function changesByHand(name: AppName, folder: string, rounds: number): Promise<number[]> {
+async function plainPulumiChanges(name: AppName, directory: string, rounds: number): Promise<number[]> {
   const namespace = `bench-by-hand-${name}`;
   const access = ["--kubeconfig", kubeconfig];
   const host = await dockerHost();
@@ -149,8 +150,8 @@ async function changesByHand(name: AppName, folder: string, rounds: number): Pro
   const [docker, kubectl] = [await toolPath("docker"), await toolPath("kubectl")];
   const cluster = (...args: string[]) => runCommand({ file: kubectl, args: [...access, "-n", namespace, ...args] });
   const build = async () => {
-    const image = `localhost:${registryPort}/by-hand/${name}:${edit(name, folder).replace(" ", "-")}`;
-    await runCommand({ file: docker, args: ["build", "--network", "host", "--tag", image, folder], env });
+    const image = `localhost:${registryPort}/by-hand/${name}:${edit(name, directory).replace(" ", "-")}`;
+    await runCommand({ file: docker, args: ["build", "--network", "host", "--tag", image, directory], env });
     await runCommand({ file: docker, args: ["push", image], env });
     return image;
   };
@@ -160,10 +161,10 @@ async function changesByHand(name: AppName, folder: string, rounds: number): Pro
     await cluster("rollout", "status", "deployment/page", "--timeout=300s");
     const taken: number[] = [];
     for (let round = 0; round < rounds; round++) {
-      const began = performance.now();
+      const startedAt = performance.now();
       await cluster("set", "image", "deployment/page", `*=${await build()}`);
       await cluster("rollout", "status", "deployment/page", "--timeout=300s");
-      taken.push((performance.now() - began) / 1000);
+      taken.push((performance.now() - startedAt) / 1000);
     }
     return taken;
   } finally {

@@ -18,11 +18,11 @@ import { type Row, spread } from "./table.ts";
 const sizes = [10_000, 100_000];
 /** Roughly the size of a Kubernetes object. */
 const valueBytes = 1024;
-const usualRounds = 3;
+const defaultRounds = 3;
 const mebibyte = 1024 * 1024;
 
 /** Duration of a backup of etcd, a restore and a restore drill, compared with etcd's own tools on the same member at the same time. */
-export async function benchEtcd({ rounds = usualRounds, log }: BenchOptions): Promise<Row[]> {
+export async function benchEtcd({ rounds = defaultRounds, log }: BenchOptions): Promise<Row[]> {
   await ensurePart("etcd", log);
   const rows: Row[] = [];
   for (const keys of sizes) rows.push(...(await benchSize(keys, rounds, log)));
@@ -31,7 +31,7 @@ export async function benchEtcd({ rounds = usualRounds, log }: BenchOptions): Pr
 
 async function benchSize(keys: number, rounds: number, log: Log): Promise<Row[]> {
   mkdirSync(benchDir, { recursive: true });
-  const folder = mkdtempSync(join(benchDir, "etcd-"));
+  const directory = mkdtempSync(join(benchDir, "etcd-"));
   const etcd = await RealEtcd.start(1, ["--max-txn-ops=2000"]);
   const quiet = console.log;
   try {
@@ -39,7 +39,7 @@ async function benchSize(keys: number, rounds: number, log: Log): Promise<Row[]>
     etcd.fill(0, keys, valueBytes, 1000);
     // The scripts' output would be repeated in each round.
     console.log = () => undefined;
-    const world = await worldOf(etcd, folder);
+    const world = await worldOf(etcd, directory);
     const taken = new Map<string, number[]>();
     for (let round = 0; round < rounds; round += 1) {
       for (const [name, work] of world.contestants) taken.set(name, [...(taken.get(name) ?? []), await timed(work)]);
@@ -48,14 +48,14 @@ async function benchSize(keys: number, rounds: number, log: Log): Promise<Row[]>
   } finally {
     console.log = quiet;
     await etcd.stop();
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   }
 }
 
 /** The measured operations, in the order of their dependencies. */
-async function worldOf(etcd: RealEtcd, folder: string) {
+async function worldOf(etcd: RealEtcd, directory: string) {
   const at = (name: string) => {
-    const path = join(folder, name);
+    const path = join(directory, name);
     mkdirSync(path, { recursive: true });
     return path;
   };
@@ -76,7 +76,7 @@ async function worldOf(etcd: RealEtcd, folder: string) {
     kubernetesVersion: "1.37.2",
   };
   const ports = { port: await freePort(), peer: await freePort() };
-  const snapshot = join(folder, "bare.db");
+  const snapshot = join(directory, "bare.db");
   const newest = async () => {
     const key = JSON.parse(readFileSync(join(settings.state, "archive-key.json"), "utf8")) as {
       name: string;
@@ -85,7 +85,7 @@ async function worldOf(etcd: RealEtcd, folder: string) {
     return chooseArchive(await archivesOf(store, "bench"), key);
   };
   const emptied = (name: string) => {
-    rmSync(join(folder, name), { recursive: true, force: true });
+    rmSync(join(directory, name), { recursive: true, force: true });
     return at(name);
   };
   const healthy = async (file: string, skipped: number) => {
@@ -112,7 +112,7 @@ async function worldOf(etcd: RealEtcd, folder: string) {
         const { archive } = await newest();
         const opened = emptied("opened");
         const keys = { identities: readIdentities(site.identity) };
-        await unpackArchive({ source: createReadStream(join(folder, "store", archive.name)), keys, folder: opened });
+        await unpackArchive({ source: createReadStream(join(directory, "store", archive.name)), keys, folder: opened });
         await healthy(join(opened, "snapshot.db"), bump);
       },
     ],

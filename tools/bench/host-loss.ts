@@ -67,10 +67,10 @@ async function lead(own: OwnHosts, host: string): Promise<void> {
 /** Waits until every API server is ready and the virtual IP is back on its original host. */
 async function recovered(own: OwnHosts): Promise<void> {
   await eventually("every host is back", 240, async () => {
-    const asked = own.hosts.map(({ name }) =>
+    const requested = own.hosts.map(({ name }) =>
       own.trySsh(name, "curl --silent --fail http://127.0.0.1:8404/api-server"),
     );
-    const well = (await Promise.all(asked)).every(({ code }) => code === 0);
+    const well = (await Promise.all(requested)).every(({ code }) => code === 0);
     return well && (await holdersOf(own))[0] === own.hosts[0]?.name ? true : undefined;
   });
 }

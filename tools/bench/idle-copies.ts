@@ -64,24 +64,24 @@ export async function copiesOf(rendered: readonly Manifest[], namespace: string,
   const metadata = (name: string) => ({ name, namespace, labels: { ...labels, copy: name } });
   const kinds = "deployments,statefulsets,daemonsets";
   const { items: live } = await cluster.get<{ items: Manifest[] }>(kinds, "--all-namespaces");
-  const isCopied = (one: Manifest) => names.includes(one.metadata.name) && one.spec?.template !== undefined;
-  const pods = rendered.filter(isCopied).map((one) => {
-    const { name, namespace: home } = one.metadata;
+  const isCopied = (item: Manifest) => names.includes(item.metadata.name) && item.spec?.template !== undefined;
+  const pods = rendered.filter(isCopied).map((item) => {
+    const { name, namespace: home } = item.metadata;
     const running = live.find((other) => other.metadata.name === name && other.metadata.namespace === home);
     if (running === undefined) throw new Error(`stack ${stack} has no ${name}; run: npm start`);
-    return { apiVersion: "v1", kind: "Pod", metadata: metadata(name), spec: podOf(one, running) };
+    return { apiVersion: "v1", kind: "Pod", metadata: metadata(name), spec: podOf(item, running) };
   });
-  const toOwnStore = (one: object) =>
-    JSON.parse(JSON.stringify(one).replaceAll(`//${logStore}.${monitoring}`, `//${logStore}.${namespace}`)) as object;
+  const toOwnStore = (item: object) =>
+    JSON.parse(JSON.stringify(item).replaceAll(`//${logStore}.${monitoring}`, `//${logStore}.${namespace}`)) as object;
   const configMaps = rendered
     .filter(({ kind, metadata: { name } }) => kind === "ConfigMap" && JSON.stringify(pods).includes(`"${name}"`))
-    .map((one) => toOwnStore({ ...one, metadata: metadata(one.metadata.name) }));
-  const bindings = rendered.flatMap((one) => {
-    const subjects = (one.subjects ?? []).filter(({ name }) => names.includes(name));
-    const own = { ...one.metadata, name: `${namespace}-${one.metadata.name}`, labels };
+    .map((item) => toOwnStore({ ...item, metadata: metadata(item.metadata.name) }));
+  const bindings = rendered.flatMap((item) => {
+    const subjects = (item.subjects ?? []).filter(({ name }) => names.includes(name));
+    const own = { ...item.metadata, name: `${namespace}-${item.metadata.name}`, labels };
     return subjects.length === 0
       ? []
-      : [{ ...one, metadata: own, subjects: subjects.map((it) => ({ ...it, namespace })) }];
+      : [{ ...item, metadata: own, subjects: subjects.map((it) => ({ ...it, namespace })) }];
   });
   const privileged = { ...labels, "pod-security.kubernetes.io/enforce": "privileged" };
   const store = { selector: { copy: logStore }, ports: [{ port: 9428 }] };
@@ -118,7 +118,9 @@ function podOf({ spec = {} }: Manifest, running: Manifest): object {
     dnsConfig: { searches: [`${monitoring}.svc.cluster.local`] },
     containers: containers.map((container) => ({ ...container, image })),
     volumes: [
-      ...volumes.map((one) => (one.hostPath && isWritten(one.name) ? { name: one.name, emptyDir: {} } : one)),
+      ...volumes.map((volume) =>
+        volume.hostPath && isWritten(volume.name) ? { name: volume.name, emptyDir: {} } : volume,
+      ),
       ...claims,
     ],
   };

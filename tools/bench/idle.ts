@@ -89,7 +89,7 @@ async function sameTargets(cluster: Cluster): Promise<number> {
 }
 
 function sumOf(all: readonly Usage[]): Usage {
-  const sum = (field: keyof Usage) => all.reduce((total, one) => total + one[field], 0);
+  const sum = (field: keyof Usage) => all.reduce((total, item) => total + item[field], 0);
   return { cpuSeconds: sum("cpuSeconds"), memoryMiB: sum("memoryMiB") };
 }
 

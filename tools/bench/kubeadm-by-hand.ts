@@ -10,7 +10,7 @@ import type { OwnHosts } from "../../test/e2e/support/own-hosts.ts";
  * The baseline: `kubeadm init` and `kubeadm join` as documented, on the same hosts and with no extras: no load balancer, hardening,
  * encryption or checks. The endpoint is the first host.
  */
-export async function beginByHand(own: OwnHosts): Promise<void> {
+export async function startManually(own: OwnHosts): Promise<void> {
   const [first, ...others] = own.hosts;
   if (first === undefined) throw new Error(`${own.name} has no host`);
   const { controlPlane } = loadStack(own.name, { configFile: own.stackFile() });

@@ -23,28 +23,28 @@ service.apply(console.log);
  * and runs the first example with it. From Git, the last commit is installed.
  */
 export async function benchLibrary(log: Log): Promise<Row[]> {
-  const folder = mkdtempSync(join(tmpdir(), "quorum-library-"));
-  const repository = join(folder, "quorum.git");
+  const directory = mkdtempSync(join(tmpdir(), "quorum-library-"));
+  const repository = join(directory, "quorum.git");
   await run("git", ["clone", "--quiet", "--bare", root, repository]);
   await run("git", ["update-server-info"], { cwd: repository });
-  const server = await serve(folder);
+  const server = await serve(directory);
   try {
     log("npm install of the peer dependencies");
-    const peers = join(folder, "peers");
+    const peers = join(directory, "peers");
     mkdirSync(peers);
     cpSync(join(root, "examples", "package.json"), join(peers, "package.json"));
     cpSync(join(root, "examples", "service", "index.ts"), join(peers, "index.ts"));
     await npm(["install", "@pulumi/command", "@pulumi/docker"], peers);
     const { port } = server.address() as AddressInfo;
-    await buildLibrary(root, join(folder, "dist"));
-    const archive = (await npm(["pack", "./dist", "--silent"], folder)).trim();
-    const ways = { "its archive": join(folder, archive), Git: `git+http://127.0.0.1:${port}/quorum.git` };
+    await buildLibrary(root, join(directory, "dist"));
+    const archive = (await npm(["pack", "./dist", "--silent"], directory)).trim();
+    const ways = { "its archive": join(directory, archive), Git: `git+http://127.0.0.1:${port}/quorum.git` };
     const rows: Row[] = [];
     for (const [name, source] of Object.entries(ways)) rows.push(await install(name, source, peers, log));
     return rows;
   } finally {
     server.close();
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   }
 }
 
@@ -68,9 +68,9 @@ const npm = (args: readonly string[], cwd: string) =>
   run("npm", [...args, "--no-audit", "--no-fund", "--loglevel=error"], { cwd });
 
 /** Git can clone from a static file server. */
-async function serve(folder: string): Promise<Server> {
+async function serve(directory: string): Promise<Server> {
   const server = createServer((request, response) => {
-    const file = join(folder, new URL(request.url ?? "/", "http://localhost").pathname);
+    const file = join(directory, new URL(request.url ?? "/", "http://localhost").pathname);
     if (existsSync(file) && statSync(file).isFile()) createReadStream(file).pipe(response);
     else response.writeHead(404).end();
   });
@@ -78,7 +78,7 @@ async function serve(folder: string): Promise<Server> {
   return server;
 }
 
-function sizeOf(folder: string): number {
-  const files = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((file) => file.isFile());
+function sizeOf(directory: string): number {
+  const files = readdirSync(directory, { recursive: true, withFileTypes: true }).filter((file) => file.isFile());
   return files.reduce((sum, { parentPath, name }) => sum + statSync(join(parentPath, name)).size, 0);
 }

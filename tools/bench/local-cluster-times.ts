@@ -4,7 +4,7 @@ import { stringify } from "yaml";
 import { toManifest } from "../../src/engine/runtime/manifest.ts";
 import { workspace } from "../../src/engine/stack-file/load-stack.ts";
 import { readUnavailable } from "../../src/engine/stack-file/unavailable.ts";
-import { hostState, madeHosts } from "../../src/local/hosts.ts";
+import { hostState, existingHosts } from "../../src/local/hosts.ts";
 import { toolPath } from "../../src/local/tools.ts";
 import { type BenchOptions, type MeasuredCommand, measureInTurn, quorum, runCommand } from "./measure.ts";
 import { kubeconfig, readStackDocument, stack } from "./monitoring-cluster.ts";
@@ -18,7 +18,7 @@ const manifestsFile = join(benchDir, "cluster-objects.yaml");
 
 /** Why the local cluster cannot be measured now; undefined when it can. */
 export function clusterProblem(): string | undefined {
-  return madeHosts().some((name) => hostState(name) === "running") && existsSync(kubeconfig)
+  return existingHosts().some((name) => hostState(name) === "running") && existsSync(kubeconfig)
     ? undefined
     : "the local cluster does not run; npm start brings it up";
 }
@@ -29,7 +29,7 @@ export function refuseWithoutCluster(): void {
 }
 
 /** Replaces all results of the local cluster, so that an incomplete run is not mistaken for a complete one. */
-export function leftOutRow(problem: string): Row {
+export function skippedRow(problem: string): Row {
   return { measurement: "diff, apply and up on the local cluster", remark: `left out: ${problem}` };
 }
 
@@ -48,10 +48,10 @@ export async function benchCluster({ rounds = 5, log }: BenchOptions): Promise<R
     [names.up, up],
     [names.kubectl, applyCommand(kubectl)],
   ]);
-  const figures = await measureInTurn(commands, rounds);
+  const metrics = await measureInTurn(commands, rounds);
   const after = await readVersions(kubectl);
   const changed = [...after].filter(([key, version]) => before.get(key) !== version).map(([key]) => key);
-  const own = figures.get(names.up)?.seconds ?? NaN;
+  const own = metrics.get(names.up)?.seconds ?? NaN;
   const about: Record<string, Pick<Row, "remark" | "note">> = {
     [names.up]: {
       remark: `aim ≤ ${aimedSeconds} s: ${own <= aimedSeconds ? "met" : "missed"}`,
@@ -59,7 +59,7 @@ export async function benchCluster({ rounds = 5, log }: BenchOptions): Promise<R
     },
     [names.kubectl]: { note: `as a dry run on the server, of ${countByKind(objects)}` },
   };
-  return [...figures].map(([name, taken]) => ({
+  return [...metrics].map(([name, taken]) => ({
     measurement: name,
     ...taken,
     ratio: taken.seconds / own,
@@ -69,10 +69,10 @@ export async function benchCluster({ rounds = 5, log }: BenchOptions): Promise<R
 
 /** Renders the stack into a single file for kubectl. */
 async function renderAsStarted(): Promise<ManifestObject[]> {
-  const folder = join(benchDir, "cluster");
-  rmSync(folder, { recursive: true, force: true });
-  await runCommand(quorum("render", "--stack", stack, "--config-file", asStarted(), "--out", folder));
-  const objects = readManifests(folder);
+  const directory = join(benchDir, "cluster");
+  rmSync(directory, { recursive: true, force: true });
+  await runCommand(quorum("render", "--stack", stack, "--config-file", asStarted(), "--out", directory));
+  const objects = readManifests(directory);
   writeFileSync(manifestsFile, objects.map(toManifest).join("---\n"));
   return objects;
 }

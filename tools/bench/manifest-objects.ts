@@ -6,9 +6,9 @@ import type { ChartObject } from "../../src/plan/objects/index.ts";
 export type ManifestObject = ChartObject;
 
 /** All objects in the YAML files of a directory and its subdirectories. */
-export function readManifests(folder: string): ManifestObject[] {
-  const files = readdirSync(folder, { recursive: true, encoding: "utf8" }).filter((file) => /\.ya?ml$/.test(file));
-  return files.sort().flatMap((file) => parseManifests(readFileSync(join(folder, file), "utf8")));
+export function readManifests(directory: string): ManifestObject[] {
+  const files = readdirSync(directory, { recursive: true, encoding: "utf8" }).filter((file) => /\.ya?ml$/.test(file));
+  return files.sort().flatMap((file) => parseManifests(readFileSync(join(directory, file), "utf8")));
 }
 
 export function parseManifests(text: string): ManifestObject[] {

@@ -50,17 +50,17 @@ export function quorum(...args: readonly string[]): MeasuredCommand {
 
 /** Duration of some work in seconds. */
 export async function timed(work: () => unknown): Promise<number> {
-  const began = performance.now();
+  const startedAt = performance.now();
   await work();
-  return (performance.now() - began) / 1000;
+  return (performance.now() - startedAt) / 1000;
 }
 
 /** Runs a command once. @throws with the last lines of its output if it fails */
 export async function runCommand(command: MeasuredCommand): Promise<ProcessResult> {
   const result = await runProcess(command.file, command.args, { cwd: root, env: command.env ?? {} });
   if ((command.codes ?? [0]).includes(result.code)) return result;
-  const said = lastLines(result.stderr || result.stdout, 15).join("\n");
-  throw new Error(`${[command.file, ...command.args].join(" ")} ended with exit code ${result.code}\n${said}`);
+  const output = lastLines(result.stderr || result.stdout, 15).join("\n");
+  throw new Error(`${[command.file, ...command.args].join(" ")} ended with exit code ${result.code}\n${output}`);
 }
 
 export async function measure(command: MeasuredCommand): Promise<Sample> {

@@ -28,7 +28,7 @@ export function benchRoutes(rounds = defaultRounds): Row[] {
 }
 
 function planOnce(sections: Readonly<Record<string, unknown>>) {
-  const began = performance.now();
+  const startedAt = performance.now();
   const config = parseConfig(sections);
   const checked = performance.now();
   const connections = planConnections(config);
@@ -41,10 +41,10 @@ function planOnce(sections: Readonly<Record<string, unknown>>) {
   });
   // Serialize as a render does, so that everything has to be built in full.
   JSON.stringify([policies, traffic, routes]);
-  const ended = performance.now();
+  const endedAt = performance.now();
   return {
-    total: (ended - began) / 1000,
-    checked: (checked - began) / 1000,
+    total: (endedAt - startedAt) / 1000,
+    checked: (checked - startedAt) / 1000,
     objects: traffic.authorization.length + traffic.reach.length + routes.length,
   };
 }

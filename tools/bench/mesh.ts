@@ -65,13 +65,13 @@ export function sections(versions: Map): Map {
   };
 }
 
-interface Way {
+interface Route {
   readonly from: string;
   readonly to: string;
 }
 
-const meshed: Way = { from: "front", to: "svca" };
-const bare: Way = { from: "bare-front", to: "bare-svca" };
+const meshed: Route = { from: "front", to: "svca" };
+const bare: Route = { from: "bare-front", to: "bare-svca" };
 
 interface Measured {
   readonly p50: number;
@@ -112,16 +112,16 @@ type Cpu = Record<keyof Measured["cpu"], number>;
 async function cpuDuring<Result>(watched: Watched, work: () => Promise<Result>) {
   const look = () =>
     Object.entries(watched).map(([what, id]): [string, number] => [what, id === undefined ? 0 : cpuSeconds(id)]);
-  const began = performance.now();
+  const startedAt = performance.now();
   const before = new Map(look());
   const result = await work();
   const cpu = Object.fromEntries(look().map(([what, after]) => [what, after - (before.get(what) ?? 0)])) as Cpu;
-  return { result, cpu, seconds: (performance.now() - began) / 1000 };
+  return { result, cpu, seconds: (performance.now() - startedAt) / 1000 };
 }
 
 async function loadOnce(
   own: OwnHosts,
-  { from, to }: Way,
+  { from, to }: Route,
   watched: Watched,
   idle: { readonly cpu: Cpu; readonly seconds: number },
 ): Promise<Measured> {
@@ -138,21 +138,21 @@ async function loadOnce(
     p50: quantile(result.seconds, 0.5),
     p99: quantile(result.seconds, 0.99),
     sent,
-    failed: Object.values(failed).reduce((sum, one) => sum + one, 0),
+    failed: Object.values(failed).reduce((sum, item) => sum + item, 0),
     cpu: perRequest as Cpu,
   };
 }
 
 /** Rows of alternating rounds, with the results inside the mesh next to those outside. */
 export function loadRows(inMesh: readonly Measured[], outside: readonly Measured[]): Row[] {
-  const failed = [...inMesh, ...outside].reduce((sum, one) => sum + one.failed, 0);
-  const sent = [...inMesh, ...outside].reduce((sum, one) => sum + one.sent, 0);
+  const failed = [...inMesh, ...outside].reduce((sum, item) => sum + item.failed, 0);
+  const sent = [...inMesh, ...outside].reduce((sum, item) => sum + item.sent, 0);
   const cores = (of: readonly Measured[], what: keyof Cpu) => 1000 * (median(of.map(({ cpu }) => cpu[what])) ?? NaN);
   const [caller, callee] = [cores(inMesh, "callerProxy"), cores(inMesh, "calleeProxy")];
   return [
     ...(["p50", "p99"] as const).flatMap((which) => {
-      const [ours, theirs] = [inMesh, outside].map((of) => of.map((one) => one[which]));
-      const added = inMesh.map((one, round) => one[which] - (outside[round]?.[which] ?? NaN));
+      const [ours, theirs] = [inMesh, outside].map((of) => of.map((item) => item[which]));
+      const added = inMesh.map((item, round) => item[which] - (outside[round]?.[which] ?? NaN));
       return [
         { ...spread(`a request in the mesh, ${which}`, ours ?? []), ratio: 1 },
         {

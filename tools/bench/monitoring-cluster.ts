@@ -32,10 +32,10 @@ export class Cluster {
 
   async kubectl(args: readonly string[], input?: object): Promise<string> {
     const from = input === undefined ? {} : { input: JSON.stringify(input) };
-    const ended = await runProcess(this.#kubectl, ["--kubeconfig", this.#kubeconfig, ...args], from);
-    if (ended.code !== 0)
-      throw new Error(`kubectl ${args.join(" ")} ended with exit code ${ended.code}\n${ended.stderr}`);
-    return ended.stdout;
+    const result = await runProcess(this.#kubectl, ["--kubeconfig", this.#kubeconfig, ...args], from);
+    if (result.code !== 0)
+      throw new Error(`kubectl ${args.join(" ")} ended with exit code ${result.code}\n${result.stderr}`);
+    return result.stdout;
   }
 
   /** The objects that `kubectl get` returns for these arguments. */
@@ -43,16 +43,16 @@ export class Cluster {
     return JSON.parse(await this.kubectl(["get", ...args, "-o", "json"])) as Found;
   }
 
-  async vector(query: string, pod = "prometheus-0", place = namespace): Promise<MetricSample[]> {
-    const base = `/api/v1/namespaces/${place}/pods/${pod}:9090/proxy/api/v1/query`;
-    const answer = await this.kubectl(["get", "--raw", `${base}?${new URLSearchParams({ query }).toString()}`]);
-    const { data } = JSON.parse(answer) as {
+  async vector(query: string, pod = "prometheus-0", location = namespace): Promise<MetricSample[]> {
+    const base = `/api/v1/namespaces/${location}/pods/${pod}:9090/proxy/api/v1/query`;
+    const response = await this.kubectl(["get", "--raw", `${base}?${new URLSearchParams({ query }).toString()}`]);
+    const { data } = JSON.parse(response) as {
       data: { result: { metric: Record<string, string>; value: [number, string] }[] };
     };
     return data.result.map(({ metric, value }) => ({ labels: metric, value: Number(value[1]) }));
   }
 
-  async number(query: string, pod?: string, place?: string): Promise<number> {
-    return (await this.vector(query, pod, place))[0]?.value ?? NaN;
+  async number(query: string, pod?: string, location?: string): Promise<number> {
+    return (await this.vector(query, pod, location))[0]?.value ?? NaN;
   }
 }

@@ -40,12 +40,12 @@ async function timesOf(cluster: Cluster): Promise<Row[]> {
 }
 
 async function timesOver(cluster: Cluster, query: string, name: (job: string) => string): Promise<Row[]> {
-  const [mean = [], least = [], most = []] = await Promise.all(
+  const [mean = [], min = [], max = []] = await Promise.all(
     ["avg", "min", "max"].map((how) => cluster.vector(`${how}_over_time((${query})[10m:15s])`)),
   );
   const byJob = (samples: readonly MetricSample[]) =>
     new Map(samples.map(({ labels, value }) => [labels["job"] ?? "", value]));
-  const [low, high] = [byJob(least), byJob(most)];
+  const [low, high] = [byJob(min), byJob(max)];
   return [...byJob(mean)]
     .sort(([, a], [, b]) => b - a)
     .map(([job, seconds]) => ({
@@ -170,14 +170,14 @@ async function measureNewRule(cluster: Cluster, rounds: number): Promise<Row> {
       const group = { name: "bench", rules: [{ record, expr: "vector(1)" }] };
       writeFileSync(rules, stringify({ groups: [group] }));
       writeFileSync(config, withRules(relative(root, rules)));
-      const began = performance.now();
+      const startedAt = performance.now();
       await up("--config-file", config);
       const applied = performance.now();
       while (Number.isNaN(await cluster.number(record))) {
         if (performance.now() - applied > 300_000) throw new Error(`${record} was not recorded within 5 minutes`);
         await sleep(500);
       }
-      taken.push({ up: (applied - began) / 1000, all: (performance.now() - began) / 1000 });
+      taken.push({ up: (applied - startedAt) / 1000, all: (performance.now() - startedAt) / 1000 });
     }
   } finally {
     rmSync(rules, { force: true });

@@ -9,7 +9,7 @@ import { registryPort } from "../../src/local/local-registry.ts";
 import { binaryPath } from "../../src/local/toolchain/index.ts";
 import { type OwnHosts, withOwnHosts } from "../../test/e2e/support/own-hosts.ts";
 import { succeed } from "../../test/e2e/support/quorum.ts";
-import { beginByHand } from "./kubeadm-by-hand.ts";
+import { startManually } from "./kubeadm-by-hand.ts";
 import type { BenchOptions } from "./measure.ts";
 import { Cluster, namespace as monitoring } from "./monitoring-cluster.ts";
 import { namespace as load, podsPerNode, SimulatedNodes } from "./simulated-nodes.ts";
@@ -52,7 +52,7 @@ export async function benchNodes({ log }: Pick<BenchOptions, "log">): Promise<Ro
 }
 
 async function beginCluster(own: OwnHosts): Promise<void> {
-  await beginByHand(own);
+  await startManually(own);
   writeFileSync(own.kubeconfig, await own.ssh(name, "cat /etc/kubernetes/admin.conf"), { mode: 0o600 });
   await own.kubectl(["taint", "nodes", "--all", "node-role.kubernetes.io/control-plane-"]);
 }

@@ -24,15 +24,15 @@ export async function findHelm(): Promise<FoundTool> {
 
 /** Installs bench's dependencies from its lock file, again only when that file changes. */
 export function findCdk8s(log: (line: string) => void): FoundTool {
-  const folder = import.meta.dirname;
+  const directory = import.meta.dirname;
   const lock = createHash("sha256")
-    .update(readFileSync(join(folder, "package-lock.json")))
+    .update(readFileSync(join(directory, "package-lock.json")))
     .digest("hex");
-  const stamp = join(folder, "node_modules", ".quorum-lock");
+  const stamp = join(directory, "node_modules", ".quorum-lock");
   if (!existsSync(stamp) || readFileSync(stamp, "utf8") !== lock) {
     log("installing cdk8s for the comparison (npm ci in bench)");
     const npm = spawnSync("npm", ["ci", "--no-audit", "--no-fund", "--loglevel=error"], {
-      cwd: folder,
+      cwd: directory,
       encoding: "utf8",
       shell: process.platform === "win32",
     });
@@ -42,14 +42,14 @@ export function findCdk8s(log: (line: string) => void): FoundTool {
     }
     writeFileSync(stamp, lock);
   }
-  const { version } = JSON.parse(readFileSync(join(folder, "node_modules", "cdk8s", "package.json"), "utf8")) as {
+  const { version } = JSON.parse(readFileSync(join(directory, "node_modules", "cdk8s", "package.json"), "utf8")) as {
     version: string;
   };
-  return { path: join(folder, "peers", "cdk8s.js"), version };
+  return { path: join(directory, "peers", "cdk8s.js"), version };
 }
 
 /** The machine and the versions, for the line above the table. */
-export async function describeSurroundings(peers: {
+export async function describeMachine(peers: {
   readonly helm?: FoundTool;
   readonly cdk8s?: FoundTool;
 }): Promise<string> {
@@ -79,7 +79,7 @@ async function kubectlVersion(): Promise<string | undefined> {
   const built = binaryPath("kubernetes", "kubectl");
   const path = existsSync(built) ? built : findProgram("kubectl");
   if (path === undefined) return undefined;
-  const answer = await tryRun(path, ["version", "--client", "--output=json"]);
-  if (answer.code !== 0) return undefined;
-  return (JSON.parse(answer.stdout) as { clientVersion: { gitVersion: string } }).clientVersion.gitVersion;
+  const response = await tryRun(path, ["version", "--client", "--output=json"]);
+  if (response.code !== 0) return undefined;
+  return (JSON.parse(response.stdout) as { clientVersion: { gitVersion: string } }).clientVersion.gitVersion;
 }

@@ -11,14 +11,14 @@ import {
   partVersion,
   publishedFiles,
 } from "../../src/local/toolchain/index.ts";
-import { registryFolder, taggedDigest } from "../../src/local/local-registry.ts";
+import { registryDirectory, taggedDigest } from "../../src/local/local-registry.ts";
 import { ensureDir } from "../../src/system/paths.ts";
 import { run } from "../../src/system/run.ts";
 import { parseReference, registryUrl } from "../../src/oci/reference.ts";
 import { benchDir } from "./bench-paths.ts";
 
-const folder = join(benchDir, "published");
-const images = join(registryFolder, "docker", "registry", "v2");
+const directory = join(benchDir, "published");
+const images = join(registryDirectory, "docker", "registry", "v2");
 
 /** Content of the release sites by URL: files and checksums. */
 type Published = ReadonlyMap<string, { readonly file: string } | { readonly text: string }>;
@@ -28,17 +28,17 @@ type Published = ReadonlyMap<string, { readonly file: string } | { readonly text
  *
  * @returns the environment that makes quorum's processes use them, and a function that stops them
  */
-export async function playPublishers(): Promise<{ env: Record<string, string>; close: () => void }> {
-  rmSync(folder, { recursive: true, force: true });
+export async function fakePublishers(): Promise<{ env: Record<string, string>; close: () => void }> {
+  rmSync(directory, { recursive: true, force: true });
   const published = await publishParts();
-  const server = createServer(({ url = "" }, answer) => {
-    const asked = `https:/${url}`;
+  const server = createServer(({ url = "" }, response) => {
+    const requested = `https:/${url}`;
     const image = /^\/[^/]+\/v2\/(?<path>.*)$/.exec(url)?.groups?.["path"];
-    if (image !== undefined) return answerImage(image, answer);
-    const found = published.get(asked);
-    if (found === undefined) return void answer.writeHead(404).end();
-    if ("text" in found) return void answer.end(found.text);
-    return sendFile(found.file, answer);
+    if (image !== undefined) return responseImage(image, response);
+    const found = published.get(requested);
+    if (found === undefined) return void response.writeHead(404).end();
+    if ("text" in found) return void response.end(found.text);
+    return sendFile(found.file, response);
   });
   await new Promise<void>((listening) => server.listen(0, "127.0.0.1", listening));
   const registries = Object.values(imageCatalog()).map(({ image }) => registryUrl(parseReference(image).registry));
@@ -52,7 +52,7 @@ export async function playPublishers(): Promise<{ env: Record<string, string>; c
     close: () => {
       server.close();
       server.closeAllConnections();
-      rmSync(folder, { recursive: true, force: true });
+      rmSync(directory, { recursive: true, force: true });
     },
   };
 }
@@ -70,7 +70,7 @@ async function publishParts(): Promise<Published> {
       const fileName = url.slice(url.lastIndexOf("/") + 1);
       let file = join(partDir(name), fileName);
       if (/\.(tar\.gz|tgz)$/.test(fileName)) {
-        file = join(ensureDir(join(folder, name)), fileName);
+        file = join(ensureDir(join(directory, name)), fileName);
         await run("tar", ["-C", partDir(name), "-czf", file, ...programs]);
       }
       const before = published.get(checksums);
@@ -83,22 +83,22 @@ async function publishParts(): Promise<Published> {
 }
 
 /** Serves an image request from the local registry's directory, which is not written to in the meantime. */
-function answerImage(path: string, answer: ServerResponse): void {
+function responseImage(path: string, response: ServerResponse): void {
   const [, repository = "", kind, reference = ""] = /^(.+)\/(manifests|blobs)\/([^/]+)$/.exec(path) ?? [];
-  if (path === "") return void answer.end();
+  if (path === "") return void response.end();
   const digest = taggedDigest(repository, reference) ?? reference;
   const hash = digest.replace("sha256:", "");
   const file = join(images, "blobs", "sha256", hash.slice(0, 2), hash, "data");
-  if (!existsSync(file)) return void answer.writeHead(404).end();
-  answer.setHeader("Docker-Content-Digest", digest);
+  if (!existsSync(file)) return void response.writeHead(404).end();
+  response.setHeader("Docker-Content-Digest", digest);
   if (kind === "manifests") {
     const { mediaType } = JSON.parse(readFileSync(file, "utf8")) as { mediaType: string };
-    answer.setHeader("Content-Type", mediaType);
+    response.setHeader("Content-Type", mediaType);
   }
-  sendFile(file, answer);
+  sendFile(file, response);
 }
 
-function sendFile(file: string, answer: ServerResponse): void {
-  answer.setHeader("Content-Length", statSync(file).size);
-  createReadStream(file).pipe(answer);
+function sendFile(file: string, response: ServerResponse): void {
+  response.setHeader("Content-Length", statSync(file).size);
+  createReadStream(file).pipe(response);
 }

@@ -35,7 +35,7 @@ export interface RenderOptions {
 }
 
 const sizes = [10, 100, 1000] as const;
-export const sizesUpTo = (most: number = sizes[2]) => sizes.filter((size) => size <= most);
+export const sizesUpTo = (max: number = sizes[2]) => sizes.filter((size) => size <= max);
 /** Target duration of the largest render, as a multiple of the baseline. */
 const aimedMultipleOfFloor = 1.5;
 
@@ -48,8 +48,8 @@ type Results = ReadonlyMap<Contestant, Medians>;
 
 /** Measures renders of dev and of generated services, compared with other tools that produce the same objects. */
 export async function benchRender(options: RenderOptions): Promise<Row[]> {
-  rmSync(benchFolder(), { recursive: true, force: true });
-  mkdirSync(benchFolder(), { recursive: true });
+  rmSync(benchDirectory(), { recursive: true, force: true });
+  mkdirSync(benchDirectory(), { recursive: true });
   const rows = await benchDev(options);
   const model = await renderModel();
   const results = new Map<number, Results>();
@@ -69,7 +69,7 @@ export async function benchRender(options: RenderOptions): Promise<Row[]> {
   return rows;
 }
 
-const benchFolder = () => join(benchDir, "render");
+const benchDirectory = () => join(benchDir, "render");
 
 function renderArguments(stack: string, out: string, configFile?: string): string[] {
   const config = configFile === undefined ? [] : ["--config-file", configFile];
@@ -80,22 +80,22 @@ const renderCommand = (...render: Parameters<typeof renderArguments>) => quorum(
 
 /** Stack dev as each release ships it. */
 async function benchDev({ rounds = 5, first, log }: RenderOptions): Promise<Row[]> {
-  const out = (name: string) => join(benchFolder(), name);
+  const out = (name: string) => join(benchDirectory(), name);
   const commands = new Map<Contestant, MeasuredCommand>([[ours, renderCommand("dev", out("dev"))]]);
   if ("path" in first)
     commands.set(asAtFirst, byFirstRelease(first.path, renderArguments("dev", out("dev-of-first-release"))));
   log("render of dev");
   for (const command of commands.values()) await runCommand(command);
-  const figures = await measureInTurn(commands, rounds);
-  return comparedRows("dev", figures, ours, { note: countByKind(readManifests(out("dev"))) });
+  const metrics = await measureInTurn(commands, rounds);
+  return comparedRows("dev", metrics, ours, { note: countByKind(readManifests(out("dev"))) });
 }
 
 /** The objects of the model service. */
 export async function renderModel(cluster?: BenchCluster): Promise<ManifestObject[]> {
-  mkdirSync(benchFolder(), { recursive: true });
-  const configFile = join(benchFolder(), "model.yaml");
+  mkdirSync(benchDirectory(), { recursive: true });
+  const configFile = join(benchDirectory(), "model.yaml");
   writeFileSync(configFile, benchStack([modelService], cluster));
-  const out = join(benchFolder(), "model");
+  const out = join(benchDirectory(), "model");
   await runCommand(renderCommand("bench", out, configFile));
   return ofModelService(readManifests(out));
 }
@@ -105,8 +105,8 @@ async function benchSize(
   model: readonly ManifestObject[],
   options: RenderOptions,
 ): Promise<{ objects: ManifestObject[]; figures: Results }> {
-  const folder = join(benchFolder(), String(size));
-  const { commands, proofs } = await prepare(folder, generateServices(size), model, options);
+  const directory = join(benchDirectory(), String(size));
+  const { commands, proofs } = await prepare(directory, generateServices(size), model, options);
   options.log(`${size} services: checking that all make the same objects`);
   const objects = await proveSame(proofs);
   const rounds = options.rounds ?? (size === sizes.at(-1) ? 3 : 5);
@@ -118,23 +118,23 @@ type Proofs = ReadonlyMap<Contestant, () => Promise<ManifestObject[]>>;
 
 /** @returns quorum's objects @throws if another tool produces different ones */
 export async function proveSame(proofs: Proofs): Promise<ManifestObject[]> {
-  const made = new Map<Contestant, ManifestObject[]>();
-  for (const [name, prove] of proofs) made.set(name, await prove());
-  const objects = made.get(ours) ?? [];
-  for (const [name, theirs] of made) refuseOtherObjects(name, objects, theirs);
+  const created = new Map<Contestant, ManifestObject[]>();
+  for (const [name, prove] of proofs) created.set(name, await prove());
+  const objects = created.get(ours) ?? [];
+  for (const [name, theirs] of created) refuseOtherObjects(name, objects, theirs);
   return objects;
 }
 
 /** Writes each tool's input; returns the commands to measure, and runs that show each tool's output. */
 export async function prepare(
-  folder: string,
+  directory: string,
   services: readonly BenchService[],
   model: readonly ManifestObject[],
   options: Pick<RenderOptions, "cdk8s" | "helm" | "first">,
   cluster?: BenchCluster,
 ) {
-  const file = (name: string) => join(folder, name);
-  mkdirSync(folder, { recursive: true });
+  const file = (name: string) => join(directory, name);
+  mkdirSync(directory, { recursive: true });
   writeFileSync(file("stack.yaml"), benchStack(services, cluster));
   writeFileSync(file("services.json"), JSON.stringify(services));
   const render = renderCommand("bench", file("quorum"), file("stack.yaml"));
@@ -182,22 +182,22 @@ export async function prepare(
 
 /** A separate Helm home, so that the user's repositories and plugins are not read. */
 export function helmHome(): Record<string, string> {
-  const home = (name: string) => join(benchFolder(), "helm", name);
+  const home = (name: string) => join(benchDirectory(), "helm", name);
   return { HELM_CACHE_HOME: home("cache"), HELM_CONFIG_HOME: home("config"), HELM_DATA_HOME: home("data") };
 }
 
-function sizeRows(size: number, objects: readonly ManifestObject[], figures: Results): Row[] {
-  const own = figures.get(ours)?.seconds ?? NaN;
-  return comparedRows(`${size.toLocaleString("en")} services`, figures, ours, {
-    remark: ofFloor(size, own / (figures.get(floor)?.seconds ?? NaN)),
+function sizeRows(size: number, objects: readonly ManifestObject[], metrics: Results): Row[] {
+  const own = metrics.get(ours)?.seconds ?? NaN;
+  return comparedRows(`${size.toLocaleString("en")} services`, metrics, ours, {
+    remark: ofFloor(size, own / (metrics.get(floor)?.seconds ?? NaN)),
     note: `${countByKind(objects)}; the peers make the same, field by field`,
   });
 }
 
 function ofFloor(size: number, multiple: number): string {
-  const said = `${multiple.toFixed(2)} × the floor`;
-  if (size !== sizes.at(-1)) return said;
-  return `${said}; aim ≤ ${aimedMultipleOfFloor}: ${multiple <= aimedMultipleOfFloor ? "met" : "missed"}`;
+  const remark = `${multiple.toFixed(2)} × the floor`;
+  if (size !== sizes.at(-1)) return remark;
+  return `${remark}; aim ≤ ${aimedMultipleOfFloor}: ${multiple <= aimedMultipleOfFloor ? "met" : "missed"}`;
 }
 
 /** Marginal cost per service between two sizes; constant if the cost is linear. */

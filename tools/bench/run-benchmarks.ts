@@ -3,7 +3,7 @@ import { allowCompiling } from "../../src/local/toolchain/index.ts";
 import { list } from "../../src/plan/util/index.ts";
 import { maintainerCommands } from "../command-table.ts";
 import { readWords } from "../../src/cli/options/options.ts";
-import { benchCluster, clusterProblem, leftOutRow, refuseWithoutCluster } from "./local-cluster-times.ts";
+import { benchCluster, clusterProblem, skippedRow, refuseWithoutCluster } from "./local-cluster-times.ts";
 import type { BenchOptions } from "./measure.ts";
 import { benchControlPlane } from "./control-plane.ts";
 import { benchDelivery } from "./apply-times.ts";
@@ -21,12 +21,12 @@ import { benchDir } from "./bench-paths.ts";
 import { benchRender } from "./render.ts";
 import { benchStart, type StartKind, startRows } from "./start.ts";
 import { formatReport, type Row } from "./table.ts";
-import { describeSurroundings, findCdk8s, findHelm, type FoundTool } from "./peer-tools.ts";
+import { describeMachine, findCdk8s, findHelm, type FoundTool } from "./peer-tools.ts";
 
 const log = (line: string) => console.error(line);
 
 /** The benchmarks that compare with no other tool. */
-const withoutPeers: Readonly<Record<string, (options: Wanted & BenchOptions) => Promise<Row[]>>> = {
+const withoutPeers: Readonly<Record<string, (options: Requested & BenchOptions) => Promise<Row[]>>> = {
   cluster: async (options) => [...(await benchCluster(options)), ...startRows()],
   "control-plane": () => benchControlPlane(log),
   "host-loss": benchHostLoss,
@@ -51,28 +51,28 @@ interface Measured {
   readonly failed?: boolean;
 }
 
-interface MeasuredBeside extends Measured {
+interface MeasuredWithPeer extends Measured {
   readonly peers: { readonly helm: FoundTool; readonly cdk8s: FoundTool; readonly first: FoundTool };
 }
 
 /** `npm run bench`: measures quorum and comparable tools. */
 export async function main(argv: string[]): Promise<number> {
-  const { part, ...wanted } = readArguments(argv);
+  const { part, ...desired } = readArguments(argv);
   allowCompiling();
   mkdirSync(benchDir, { recursive: true });
-  const { rows, peers, failed = false } = await measurePart(part, wanted);
-  console.log(`${await describeSurroundings(peers)}\n\n${formatReport(rows)}`);
+  const { rows, peers, failed = false } = await measurePart(part, desired);
+  console.log(`${await describeMachine(peers)}\n\n${formatReport(rows)}`);
   return failed ? 1 : 0;
 }
 
-interface Wanted {
+interface Requested {
   readonly rounds: number | undefined;
   /** Maximum number of services in a render or delivery. */
   readonly most: number | undefined;
   readonly start: StartKind;
 }
 
-function readArguments(argv: string[]): Wanted & { readonly part: string | undefined } {
+function readArguments(argv: string[]): Requested & { readonly part: string | undefined } {
   const { words, options } = readWords("bench", argv, maintainerCommands.bench.options);
   const { cold = false, published = false, rounds, most } = options;
   const [part, ...rest] = words;
@@ -95,30 +95,30 @@ function readArguments(argv: string[]): Wanted & { readonly part: string | undef
   return { part, rounds: number(rounds), most: number(most), start };
 }
 
-async function measurePart(part: string | undefined, wanted: Wanted): Promise<Measured> {
+async function measurePart(part: string | undefined, desired: Requested): Promise<Measured> {
   if (part === undefined)
-    return measureUsual(clusterProblem(), {
-      render: () => measureRender(wanted),
-      delivery: (peers) => benchDelivery({ ...peers, ...wanted, log }),
-      cluster: () => benchCluster({ ...wanted, log }),
+    return measureDefault(clusterProblem(), {
+      render: () => measureRender(desired),
+      delivery: (peers) => benchDelivery({ ...peers, ...desired, log }),
+      cluster: () => benchCluster({ ...desired, log }),
     });
-  if (part === "render") return measureRender(wanted);
-  if (part === "delivery") return measureDelivery(wanted);
+  if (part === "render") return measureRender(desired);
+  if (part === "delivery") return measureDelivery(desired);
   const bench = Object.hasOwn(withoutPeers, part) ? withoutPeers[part] : undefined;
   if (bench === undefined) throw new Error(`bench is asked for "${part}", but it knows ${list(known)}; ${usage}`);
-  return { rows: await bench({ ...wanted, log }), peers: {} };
+  return { rows: await bench({ ...desired, log }), peers: {} };
 }
 
-interface UsualParts<Beside extends Measured> {
+interface DefaultParts<Beside extends Measured> {
   readonly render: () => Promise<Beside>;
   readonly delivery: (peers: Beside["peers"]) => Promise<Row[]>;
   readonly cluster: () => Promise<Row[]>;
 }
 
 /** The benchmarks that run by default. @param problem why the local cluster cannot be measured */
-export async function measureUsual<Beside extends Measured>(
+export async function measureDefault<Beside extends Measured>(
   problem: string | undefined,
-  { render, delivery, cluster }: UsualParts<Beside>,
+  { render, delivery, cluster }: DefaultParts<Beside>,
 ): Promise<Measured> {
   const first = await render();
   const all =
@@ -128,7 +128,7 @@ export async function measureUsual<Beside extends Measured>(
           "up of dev, no change",
           cluster,
         )
-      : { ...first, rows: [...first.rows, leftOutRow(problem)] };
+      : { ...first, rows: [...first.rows, skippedRow(problem)] };
   return { ...all, rows: [...all.rows, ...startRows()] };
 }
 
@@ -144,14 +144,14 @@ async function withMore(before: Measured, part: string, measureMore: () => Promi
   }
 }
 
-async function measureRender({ rounds, most }: Wanted): Promise<MeasuredBeside> {
+async function measureRender({ rounds, most }: Requested): Promise<MeasuredWithPeer> {
   const peers = { helm: await findHelm(), cdk8s: findCdk8s(log), first: findFirstRelease() };
   return { rows: await benchRender({ ...peers, rounds, most, log }), peers };
 }
 
 /** Includes the renders: they are the first step of a delivery and need no cluster. */
-async function measureDelivery(wanted: Wanted): Promise<Measured> {
+async function measureDelivery(desired: Requested): Promise<Measured> {
   refuseWithoutCluster();
-  const renders = await measureRender(wanted);
-  return withMore(renders, "deliveries", () => benchDelivery({ ...renders.peers, ...wanted, log }));
+  const renders = await measureRender(desired);
+  return withMore(renders, "deliveries", () => benchDelivery({ ...renders.peers, ...desired, log }));
 }

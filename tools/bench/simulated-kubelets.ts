@@ -14,23 +14,23 @@ const [kwok = "", key = "", certificate = ""] = process.argv.slice(2);
 const sameMillis = 10_000;
 const pages = new Map<string, { readonly at: number; readonly text: Promise<string> }>();
 
-async function ask(node: string): Promise<string> {
-  const answer = await fetch(`${kwok}${pagesPath}/${node}`);
-  if (!answer.ok) throw new Error(`kwok answers ${answer.status} for ${node}`);
-  return answer.text();
+async function query(node: string): Promise<string> {
+  const response = await fetch(`${kwok}${pagesPath}/${node}`);
+  if (!response.ok) throw new Error(`kwok answers ${response.status} for ${node}`);
+  return response.text();
 }
 
 function pageOf(node: string): Promise<string> {
   const known = pages.get(node);
   if (known !== undefined && Date.now() - known.at < sameMillis) return known.text;
-  const text = ask(node);
+  const text = query(node);
   pages.set(node, { at: Date.now(), text });
   return text;
 }
 
-createServer({ key: readFileSync(key), cert: readFileSync(certificate) }, ({ socket }, answer) => {
+createServer({ key: readFileSync(key), cert: readFileSync(certificate) }, ({ socket }, response) => {
   pageOf(nodeAt(socket.localAddress ?? "")).then(
-    (text) => answer.writeHead(200, { "content-type": "text/plain; version=0.0.4" }).end(text),
-    (error: unknown) => answer.writeHead(502).end((error as Error).message),
+    (text) => response.writeHead(200, { "content-type": "text/plain; version=0.0.4" }).end(text),
+    (error: unknown) => response.writeHead(502).end((error as Error).message),
   );
 }).listen(kubeletPort, "0.0.0.0");

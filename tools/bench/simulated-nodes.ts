@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { stringify } from "yaml";
 import { namespaceFile } from "../../src/local/network.ts";
 import { ensureDir } from "../../src/system/paths.ts";
-import { binaryPath, ensurePart, goProgram, partFolder } from "../../src/local/toolchain/index.ts";
+import { binaryPath, ensurePart, goProgram, partDirectory } from "../../src/local/toolchain/index.ts";
 import { run } from "../../src/system/run.ts";
 import type { OwnHosts } from "../../test/e2e/support/own-hosts.ts";
 import { eventually } from "../../test/e2e/support/quorum.ts";
@@ -74,7 +74,7 @@ export class SimulatedNodes {
 
   async #writeConfig(): Promise<string> {
     const list = ["list", "-m", "-f", "{{.Dir}}", "sigs.k8s.io/kwok"];
-    const source = (await run(goProgram(), list, { cwd: partFolder("kwok") })).trim();
+    const source = (await run(goProgram(), list, { cwd: partDirectory("kwok") })).trim();
     const documents = [
       ...stages.map((stage) => readFileSync(join(source, "kustomize", "stage", `${stage}.yaml`), "utf8")),
       // A kubelet reports pod metrics only some time after the pods have started.
@@ -86,10 +86,10 @@ export class SimulatedNodes {
   }
 
   async #pages(): Promise<object> {
-    const ask = (path: string) => this.#own.kubectl(["get", "--raw", `/api/v1/nodes/${this.#host}/proxy/${path}`]);
+    const query = (path: string) => this.#own.kubectl(["get", "--raw", `/api/v1/nodes/${this.#host}/proxy/${path}`]);
     const name = "jsonpath={.items[0].metadata.name}";
     const dns = await this.#own.kubectl(["get", "pods", "-n", "kube-system", "-l", "k8s-app=kube-dns", "-o", name]);
-    return kubeletPages({ metrics: await ask("metrics"), cadvisor: await ask("metrics/cadvisor") }, dns);
+    return kubeletPages({ metrics: await query("metrics"), cadvisor: await query("metrics/cadvisor") }, dns);
   }
 
   /** Creates a self-signed certificate, as a kubelet does. */
@@ -139,9 +139,9 @@ export class SimulatedNodes {
   async stop(): Promise<void> {
     for (const program of this.#programs.splice(0)) {
       if (program.exitCode !== null || program.signalCode !== null) continue;
-      const ended = once(program, "exit");
+      const exited = once(program, "exit");
       program.kill("SIGKILL");
-      await ended;
+      await exited;
     }
   }
 }

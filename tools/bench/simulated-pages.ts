@@ -54,10 +54,10 @@ export function kubeletPages(real: { readonly metrics: string; readonly cadvisor
 
 /** The samples of these metric families in Prometheus text format. */
 function samplesIn(page: string, families: readonly string[]): Sample[] {
-  const wanted = new RegExp(`^${oneOf(families)}$`);
+  const desired = new RegExp(`^${oneOf(families)}$`);
   return page.split("\n").flatMap((line) => {
     const [, name, labels = "", value] = /^([a-zA-Z_:][\w:]*)(?:\{(.*)\})? (\S+)/.exec(line) ?? [];
-    if (name === undefined || !wanted.test(name) || !Number.isFinite(Number(value))) return [];
+    if (name === undefined || !desired.test(name) || !Number.isFinite(Number(value))) return [];
     const pairs = [...labels.matchAll(/(\w+)=("(?:[^"\\]|\\.)*")/g)];
     return [
       {

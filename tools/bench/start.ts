@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { lastLines, runProcess } from "../../src/system/process.ts";
 import { answered, readPhases } from "../../src/system/phases.ts";
 import { benchDir, launcher, root } from "./bench-paths.ts";
-import { playPublishers } from "./publishers.ts";
+import { fakePublishers } from "./publishers.ts";
 import { type Row, time } from "./table.ts";
 import { revision } from "./peer-tools.ts";
 
@@ -50,7 +50,7 @@ export async function benchStart({ kind, log }: StartOptions): Promise<Row[]> {
   }
   await runQuorum(["local", "reset"], {});
   rmSync(caches, { recursive: true, force: true });
-  const publishers = kind === "published" ? await playPublishers() : undefined;
+  const publishers = kind === "published" ? await fakePublishers() : undefined;
   // Keep the module cache: the download speed of sources does not depend on quorum.
   const empty = { XDG_CACHE_HOME: join(caches, "xdg"), GOCACHE: join(caches, "go") };
   const env: Caches = kind === "warm" ? {} : { ...empty, ...publishers?.env };
@@ -76,15 +76,15 @@ const today = () => new Date().toISOString().slice(0, 10);
 
 /** Runs a quorum command, shows its output, and returns its duration in seconds. @throws when it fails */
 async function runQuorum(args: readonly string[], env: Caches, evenIfInterrupted = false): Promise<number> {
-  const began = performance.now();
+  const startedAt = performance.now();
   const show = (text: string) => process.stderr.write(text);
   const options = { cwd: root, env, onStdout: show, onStderr: show, evenIfInterrupted };
   const result = await runProcess(process.execPath, [launcher, ...args], options);
   if (result.code !== 0) {
-    const said = lastLines(result.stderr, 15).join("\n");
-    throw new Error(`${args.join(" ")} ended with exit code ${result.code}\n${said}`);
+    const output = lastLines(result.stderr, 15).join("\n");
+    throw new Error(`${args.join(" ")} ended with exit code ${result.code}\n${output}`);
   }
-  return (performance.now() - began) / 1000;
+  return (performance.now() - startedAt) / 1000;
 }
 
 /** The starts that were timed in this checkout, else the phases of the last `npm start`. */
@@ -97,16 +97,16 @@ export function startRows(): Row[] {
 
 function recordRows(kind: StartKind): Row[] {
   const record = JSON.parse(readFileSync(recordFile(kind), "utf8")) as StartRecord;
-  const { date, revision: made, seconds, againSeconds } = record;
-  const { [answered]: untilAnswer, ...phases } = record.phases;
+  const { date, revision: created, seconds, againSeconds } = record;
+  const { [answered]: untilResponse, ...phases } = record.phases;
   const remark = `aim ≤ ${aimedSeconds[kind]} s: ${seconds <= aimedSeconds[kind] ? "met" : "missed"}`;
   const rest = seconds - Object.values(phases).reduce((sum, phase) => sum + phase, 0);
-  const note = `phases: ${describePhases({ ...phases, "all else": rest })} (${date}, quorum ${made})`;
+  const note = `phases: ${describePhases({ ...phases, "all else": rest })} (${date}, quorum ${created})`;
   return [
     { measurement: `npm start, ${kind}`, seconds, remark, note },
-    ...(untilAnswer === undefined
+    ...(untilResponse === undefined
       ? []
-      : [{ measurement: `npm start, ${kind}, until the apps responded`, seconds: untilAnswer }]),
+      : [{ measurement: `npm start, ${kind}, until the apps responded`, seconds: untilResponse }]),
     { measurement: `npm start, nothing to do (after ${kind})`, seconds: againSeconds },
   ];
 }

@@ -28,14 +28,14 @@ export function spread(measurement: string, taken: readonly number[]): Row {
  */
 export function comparedRows(
   what: string,
-  figures: ReadonlyMap<string, Medians>,
+  metrics: ReadonlyMap<string, Medians>,
   ours: string,
   about: Pick<Row, "remark" | "note">,
 ): Row[] {
-  return [...figures].map(([name, taken]) => ({
+  return [...metrics].map(([name, taken]) => ({
     measurement: `${what}: ${name}`,
     ...taken,
-    ratio: taken.seconds / (figures.get(ours)?.seconds ?? NaN),
+    ratio: taken.seconds / (metrics.get(ours)?.seconds ?? NaN),
     ...(name === ours && about),
   }));
 }

@@ -108,13 +108,13 @@ function toTemplate(object: ManifestObject): string {
 }
 
 /** Writes a chart that ranges over the services in its values. */
-export function writeChart(folder: string, { shared, ofService }: Model, services: readonly BenchService[]): void {
-  mkdirSync(join(folder, "templates"), { recursive: true });
+export function writeChart(directory: string, { shared, ofService }: Model, services: readonly BenchService[]): void {
+  mkdirSync(join(directory, "templates"), { recursive: true });
   const files = {
     "Chart.yaml": stringify({ apiVersion: "v2", name: "services", version: "0.1.0" }),
     "values.yaml": stringify({ services }),
     "templates/shared.yaml": shared.map(toTemplate).join("---\n"),
     "templates/services.yaml": `{{- range .Values.services }}\n${ofService.map((object) => `---\n${toTemplate(object)}`).join("")}{{- end }}\n`,
   };
-  for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(directory, name), text);
 }

@@ -17,11 +17,11 @@ export async function build(argv: string[]): Promise<number> {
 /** `npm run release`: raises the version, commits and tags it, and packs the library; with `--show` it only prints the notes. */
 export async function release(argv: string[]): Promise<number> {
   const { show, name } = readOptions("release", argv, maintainerCommands.release.options);
-  const { makeRelease, planRelease } = await import("../package/release.ts");
+  const { createRelease, planRelease } = await import("../package/release.ts");
   const planned = await planRelease(root);
   printLine(`# ${planned.version}\n\n${planned.notes}`);
   if (show) return 0;
-  await makeRelease(root, planned);
+  await createRelease(root, planned);
   const { buildLibrary } = await import("../package/build-library.ts");
   await buildLibrary(root, join(root, "dist"), { name });
   const archive = (await run("npm", ["pack", "./dist", "--silent"], { cwd: root })).trim();

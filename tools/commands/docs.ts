@@ -8,8 +8,8 @@ import { maintainerCommands } from "../command-table.ts";
 /** `npm run docs`: generates the documentation of the schema and the docstrings; with `--check` it only reports what is out of date. */
 export async function docs(argv: string[]): Promise<number> {
   const { check } = readOptions("docs", argv, maintainerCommands.docs.options);
-  const { madeFiles } = await import("../docs/generated-files.ts");
-  const files = await madeFiles(root);
+  const { generatedFiles } = await import("../docs/generated-files.ts");
+  const files = await generatedFiles(root);
   const stale = files.filter(({ path, text }) => current(path) !== text);
   if (check === true) {
     for (const { path } of stale) printLine(`${path} is out of date; run npm run docs`);

@@ -7,9 +7,9 @@ import ts from "typescript";
  * Uses the TypeScript compiler, so that no additional tool is needed; see docs/design-notes.md for the alternatives.
  */
 export function referencePage(root: string): string {
-  const byFolder = Map.groupBy(typesOf(root), ({ folder }) => folder);
-  const text = [...byFolder].map(
-    ([folder, types]) => `## ${folder}\n\n${types.map(({ type }) => describe(type)).join("\n\n")}`,
+  const byDirectory = Map.groupBy(typesOf(root), ({ directory }) => directory);
+  const text = [...byDirectory].map(
+    ([directory, types]) => `## ${directory}\n\n${types.map(({ type }) => describe(type)).join("\n\n")}`,
   );
   return `# Component API reference
 
@@ -23,19 +23,19 @@ ${text.join("\n\n")}
 type Described = ts.ClassDeclaration | ts.InterfaceDeclaration;
 
 /** The types in the reference, in the order of the index. */
-export function typesOf(root: string): { readonly folder: string; readonly type: Described }[] {
+export function typesOf(root: string): { readonly directory: string; readonly type: Described }[] {
   const components = join(root, "components");
-  const typesIn = (index: string, wanted?: readonly string[]): { folder: string; type: Described }[] =>
+  const typesIn = (index: string, desired?: readonly string[]): { directory: string; type: Described }[] =>
     exportsOf(index).flatMap(({ file, names }) => {
-      const shown = names.filter((name) => wanted?.includes(name) ?? true);
+      const shown = names.filter((name) => desired?.includes(name) ?? true);
       const path = join(dirname(index), file);
       if (basename(path) === "index.ts") return typesIn(path, shown);
       // A type that plans share is shown with the component that takes it.
-      const folder = relative(components, dirname(path)).replace(/^\.\.\/plan\//, "");
+      const directory = relative(components, dirname(path)).replace(/^\.\.\/plan\//, "");
       return parse(path)
-        .statements.filter((one) => ts.isClassDeclaration(one) || ts.isInterfaceDeclaration(one))
+        .statements.filter((statement) => ts.isClassDeclaration(statement) || ts.isInterfaceDeclaration(statement))
         .filter(({ name }) => shown.includes(name?.text ?? ""))
-        .map((type) => ({ folder, type }));
+        .map((type) => ({ directory, type }));
     });
   return typesIn(join(components, "index.ts"));
 }
@@ -43,11 +43,16 @@ export function typesOf(root: string): { readonly folder: string; readonly type:
 const parse = (file: string) => ts.createSourceFile(file, readFileSync(file, "utf8"), ts.ScriptTarget.Latest, true);
 
 function exportsOf(index: string): { file: string; names: string[] }[] {
-  return parse(index).statements.flatMap((one) => {
-    if (!ts.isExportDeclaration(one) || one.moduleSpecifier === undefined || one.exportClause === undefined) return [];
-    if (!ts.isNamedExports(one.exportClause)) return [];
-    const file = (one.moduleSpecifier as ts.StringLiteral).text;
-    return [{ file, names: one.exportClause.elements.map(({ name }) => name.text) }];
+  return parse(index).statements.flatMap((statement) => {
+    if (
+      !ts.isExportDeclaration(statement) ||
+      statement.moduleSpecifier === undefined ||
+      statement.exportClause === undefined
+    )
+      return [];
+    if (!ts.isNamedExports(statement.exportClause)) return [];
+    const file = (statement.moduleSpecifier as ts.StringLiteral).text;
+    return [{ file, names: statement.exportClause.elements.map(({ name }) => name.text) }];
   });
 }
 
@@ -69,8 +74,8 @@ function describe(node: Described): string {
   const head = `${isClass ? "###" : "####"} ${node.name?.text ?? ""}`;
   const members = membersOf(node).map(lineOf);
   const lines = members.length === 0 ? "" : `\n\n${isClass ? "Outputs:\n\n" : ""}${members.join("\n")}`;
-  const said = wordsOf(node);
-  return `${head}${said === "" ? "" : `\n\n${said}`}${lines}`;
+  const description = wordsOf(node);
+  return `${head}${description === "" ? "" : `\n\n${description}`}${lines}`;
 }
 
 function lineOf(member: Member): string {
@@ -79,8 +84,8 @@ function lineOf(member: Member): string {
   const type = ts.isMethodDeclaration(member)
     ? `(${member.parameters.map((each) => each.getText()).join(", ")}) => ${member.type?.getText() ?? "void"}`
     : (member.type?.getText() ?? "");
-  const said = wordsOf(member);
-  return `- \`${name}${optional}\`: \`${type.replaceAll(/\s+/g, " ").replaceAll("`", "'")}\`${said === "" ? "" : `. ${said}`}`;
+  const description = wordsOf(member);
+  return `- \`${name}${optional}\`: \`${type.replaceAll(/\s+/g, " ").replaceAll("`", "'")}\`${description === "" ? "" : `. ${description}`}`;
 }
 
 const docOf = (node: ts.Node) => ts.getJSDocCommentsAndTags(node).find(ts.isJSDoc);

@@ -42,14 +42,14 @@ const anchorOf = (name: string) => name.toLowerCase().replaceAll(/[^a-z0-9-]/g, 
 export function configurationPage(schema: JsonSchema): string {
   const parts = sectionsOf(schema).map(([name, section]) => {
     // A list, since all cells of a table would be as wide as the longest.
-    const said = section.description ?? "";
+    const description = section.description ?? "";
     const keys = keysOf(section, "").map(({ path, key, required }) => {
       const fallback = required ? "required" : defaultOf(key) && `default ${defaultOf(key)}`;
       const facts = [typeOf(key), fallback].filter((fact) => fact !== "").join("; ");
       return `- \`${path}\` (${facts}): ${(key.description ?? "").replace(/ ?Default: .*$/, "")}`.replace(/: $/, "");
     });
     const whole = `${typeOf(section)}; default ${defaultOf(section)}.`;
-    return `## ${name}\n\n${said}\n\n${keys.length === 0 ? whole : keys.join("\n")}`;
+    return `## ${name}\n\n${description}\n\n${keys.length === 0 ? whole : keys.join("\n")}`;
   });
   return `# Stack file reference
 
@@ -77,7 +77,7 @@ function keysOf(schema: JsonSchema, path: string): Key[] {
   const named = typeof each === "object" ? keysOf(each, path === "" ? "NAME" : `${path}.NAME`) : [];
   const items = schema.items === undefined ? [] : keysOf(schema.items, `${path}[]`);
   const kinds = (schema.anyOf ?? schema.oneOf ?? []).flatMap((kind) => keysOf(kind, path));
-  return once([...own, ...named, ...items, ...kinds.filter(({ path: one }) => !one.endsWith("secure"))]);
+  return once([...own, ...named, ...items, ...kinds.filter(({ path: item }) => !item.endsWith("secure"))]);
 }
 
 /** Removes duplicates: the variants of a union share keys. */
@@ -104,6 +104,6 @@ function rangeOf({ minimum, maximum }: JsonSchema): string {
 }
 
 function defaultOf(schema: JsonSchema): string {
-  const said = /Default: (.*?)\.?$/.exec(schema.description ?? "")?.[1];
-  return said ?? (schema.default === undefined ? "" : `\`${JSON.stringify(schema.default)}\``);
+  const description = /Default: (.*?)\.?$/.exec(schema.description ?? "")?.[1];
+  return description ?? (schema.default === undefined ? "" : `\`${JSON.stringify(schema.default)}\``);
 }

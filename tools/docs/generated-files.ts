@@ -7,7 +7,7 @@ import { referencePage } from "./component-reference.ts";
 import { schemaText, stackSchema } from "./stack-schema.ts";
 
 /** A generated file, which must not be edited by hand. */
-export interface MadeFile {
+export interface GeneratedFile {
   /** Relative to the project's directory. */
   readonly path: string;
   readonly text: string;
@@ -17,7 +17,7 @@ export interface MadeFile {
  * The files that `npm run docs` generates. From the schema: the JSON schema of stack files, docs/configuration.md and a table in the
  * README. From docstrings: docs/components.md. From the command table: docs/commands.md.
  */
-export async function madeFiles(root: string): Promise<MadeFile[]> {
+export async function generatedFiles(root: string): Promise<GeneratedFile[]> {
   const schema = stackSchema();
   const readme = between(readFileSync(join(root, "README.md"), "utf8"), "configuration", sectionTable(schema));
   return [

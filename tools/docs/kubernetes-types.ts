@@ -33,8 +33,8 @@ export async function releaseDefinitions(version: string): Promise<Definitions> 
     cwd: ensureDir(cacheDir),
   });
   if (code !== 0) throw new Error(`${module} cannot be downloaded: ${stdout}${stderr}`);
-  const { Dir: folder } = parseJson(stdout, "the output of go mod download") as { Dir: string };
-  const read = (file: string) => readFileSync(join(folder, file), "utf8");
+  const { Dir: directory } = parseJson(stdout, "the output of go mod download") as { Dir: string };
+  const read = (file: string) => readFileSync(join(directory, file), "utf8");
   const { definitions } = parseJson(read("api/openapi-spec/swagger.json"), "Kubernetes' OpenAPI document") as {
     definitions: Definitions;
   };
@@ -96,7 +96,7 @@ export function kubernetesTypes(definitions: Definitions, version: string): Kube
     const properties = Object.entries(definition["properties"] as Definitions).filter(
       ([field]) => kindOf(definition) === undefined || field !== "status",
     );
-    types[short] = Object.fromEntries(properties.map(([field, one]) => [field, fieldOf(one, definitions)]));
+    types[short] = Object.fromEntries(properties.map(([field, item]) => [field, fieldOf(item, definitions)]));
     for (const [, next = ""] of JSON.stringify(properties).matchAll(/"#\/definitions\/([^"]+)"/g)) add(next);
   };
   for (const [name, definition] of Object.entries(definitions)) {
@@ -181,7 +181,7 @@ function linesOf(value: object): string {
   const inner = (part: unknown) =>
     typeof part === "object" && part !== null
       ? `{\n${Object.entries(part)
-          .map(([key, one]) => `    ${JSON.stringify(key)}: ${JSON.stringify(one)}`)
+          .map(([key, item]) => `    ${JSON.stringify(key)}: ${JSON.stringify(item)}`)
           .join(",\n")}\n  }`
       : JSON.stringify(part);
   return `{\n${Object.entries(value)
@@ -208,6 +208,6 @@ const pick = <Value>(record: Readonly<Record<string, Value>>, names: ReadonlySet
   Object.fromEntries(Object.entries(record).filter(([name]) => names.has(name)));
 
 if (import.meta.main) {
-  const folder = ensureDir(join(root, "data", "kubernetes"));
-  for (const [name, text] of Object.entries(await kubernetesFiles())) writeFileSync(join(folder, name), text);
+  const directory = ensureDir(join(root, "data", "kubernetes"));
+  for (const [name, text] of Object.entries(await kubernetesFiles())) writeFileSync(join(directory, name), text);
 }

@@ -3,7 +3,7 @@ import { directive, type Field, fieldsOf, kubernetesTypes } from "../../src/plan
 import { reachableTypes } from "./kubernetes-types.ts";
 import type { JsonSchema } from "./stack-schema.ts";
 
-const said: Readonly<Record<string, Readonly<Record<string, string>>>> = descriptions.types;
+const descriptionsByType: Readonly<Record<string, Readonly<Record<string, string>>>> = descriptions.types;
 
 /** Schemas of a pod's types, by type name. `null` is valid everywhere, as it removes a field. */
 export function podDefinitions(): Record<string, JsonSchema> {
@@ -13,7 +13,7 @@ export function podDefinitions(): Record<string, JsonSchema> {
 
 function definitionOf(name: string): JsonSchema {
   const properties = Object.entries(fieldsOf(name) ?? {}).map(([field, type]): [string, JsonSchema] => {
-    const description = said[name]?.[field] ?? "";
+    const description = descriptionsByType[name]?.[field] ?? "";
     return [field, { ...(description !== "" && { description }), ...schemaOf(type) }];
   });
   return {

@@ -77,19 +77,21 @@ export function stackSchema(): JsonSchema {
 
 /** The schema as JSON, with one line for each definition: there are many, and they are not meant for reading. */
 export function schemaText({ definitions = {}, ...schema }: JsonSchema): string {
-  const lines = Object.entries(definitions).map(([name, one]) => `    ${JSON.stringify(name)}: ${JSON.stringify(one)}`);
+  const lines = Object.entries(definitions).map(
+    ([name, item]) => `    ${JSON.stringify(name)}: ${JSON.stringify(item)}`,
+  );
   return `${JSON.stringify(schema, null, 2).slice(0, -2)},\n  "definitions": {\n${lines.join(",\n")}\n  }\n}\n`;
 }
 
 function schemaOf(schema: z.ZodType): JsonSchema {
-  const made = z.toJSONSchema(schema, {
+  const json = z.toJSONSchema(schema, {
     target: "draft-7",
     io: "input",
     unrepresentable: "any",
     override: ({ zodSchema, jsonSchema }) => improve(zodSchema as unknown as z.ZodType, jsonSchema as JsonSchema),
   }) as JsonSchema;
-  delete made.$schema;
-  return made;
+  delete json.$schema;
+  return json;
 }
 
 /** Adds constraints that the schema library does not convert to JSON Schema. */
@@ -103,8 +105,8 @@ function improve(schema: z.ZodType, json: JsonSchema): void {
   const alternatives = alternativesOf(schema);
   if (alternatives !== undefined) json.anyOf = alternatives.map(schemaOf);
   const [, text = "", fallback = ""] = /^(.*?) ?(Default: .*)?$/.exec(descriptionOf(schema)) ?? [];
-  const said = [text, allowedText(valueOf(schema)), fallback].filter((part) => part !== undefined && part !== "");
-  if (said.length > 0) json.description = said.map(sentence).join(" ");
+  const sentences = [text, allowedText(valueOf(schema)), fallback].filter((part) => part !== undefined && part !== "");
+  if (sentences.length > 0) json.description = sentences.map(sentence).join(" ");
   // zod omits the default of a value that is transformed.
   if (schema instanceof z.ZodDefault) json.default ??= schema.def.defaultValue;
   if (json.propertyNames !== undefined) json.propertyNames = withoutSecret(json.propertyNames);
@@ -118,7 +120,7 @@ function improve(schema: z.ZodType, json: JsonSchema): void {
 /** Adds the keys that `resolveAliases` and `withOwnKeys` convert. */
 function addOtherKeys(schema: z.ZodObject, json: JsonSchema): void {
   const { properties = {}, required = [] } = json;
-  for (const [name, one] of Object.entries(respelledOf(schema).keys ?? {})) properties[name] = schemaOf(one);
+  for (const [name, item] of Object.entries(respelledOf(schema).keys ?? {})) properties[name] = schemaOf(item);
   for (const [name, path] of aliasesIn(schema)) {
     const [key = "", inner] = path.split(".");
     const own = schema.shape[key] as z.ZodType;
@@ -161,8 +163,8 @@ function withoutSecret(json: JsonSchema): JsonSchema {
 }
 
 const sentence = (text: string | undefined) => {
-  const begun = `${(text ?? "").charAt(0).toUpperCase()}${(text ?? "").slice(1)}`;
-  return /[.!?:]$/.test(begun) ? begun : `${begun}.`;
+  const capitalized = `${(text ?? "").charAt(0).toUpperCase()}${(text ?? "").slice(1)}`;
+  return /[.!?:]$/.test(capitalized) ? capitalized : `${capitalized}.`;
 };
 
 const isWrapper = (schema: z.ZodType) =>

@@ -70,7 +70,7 @@ const manifests = ["package.json", "package-lock.json"];
  *
  * @throws if there are uncommitted changes, or the tag exists
  */
-export async function makeRelease(root: string, { version, notes }: Release): Promise<void> {
+export async function createRelease(root: string, { version, notes }: Release): Promise<void> {
   if ((await git(root, "status", "--porcelain", "--untracked-files=no")) !== "")
     throw new Error("there are uncommitted changes, which the release would not have; commit or stash them");
   const before = readPackage(root).version;

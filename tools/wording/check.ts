@@ -4,16 +4,16 @@
  *   npx node tools/wording/check.ts                 fails with the places of all banned terms
  *   npx node tools/wording/check.ts --list [WORD]   lists the places of all terms of words.tsv, or of the rows that contain WORD
  */
-import { findPlaces, words, type Place } from "./occurrences.ts";
+import { findOccurrences, words, type Occurrence } from "./occurrences.ts";
 
-const show = ({ file, line, kind, found, word, text }: Place) =>
+const show = ({ file, line, kind, found, word, text }: Occurrence) =>
   console.log(`${file}:${line} ${kind} "${found}": write ${word.term}\n    ${text.slice(0, 160)}`);
 
 const [option, searched = ""] = process.argv.slice(2);
 if (option === "--list") {
-  findPlaces(words.filter(({ pattern }) => pattern.includes(searched))).forEach(show);
+  findOccurrences(words.filter(({ pattern }) => pattern.includes(searched))).forEach(show);
 } else {
-  const places = findPlaces(words.filter(({ isBanned }) => isBanned));
-  places.forEach(show);
-  if (places.length > 0) process.exitCode = 1;
+  const locations = findOccurrences(words.filter(({ isBanned }) => isBanned));
+  locations.forEach(show);
+  if (locations.length > 0) process.exitCode = 1;
 }

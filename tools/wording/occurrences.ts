@@ -13,7 +13,7 @@ export interface Word {
 export const kinds = ["comments", "docs", "messages", "titles", "tests"] as const;
 export type Kind = (typeof kinds)[number];
 
-export interface Place {
+export interface Occurrence {
   readonly word: Word;
   readonly file: string;
   readonly line: number;
@@ -108,7 +108,7 @@ function kindOf(file: string, line: string, at: number): Kind | undefined {
 }
 
 /** Every place of these words in the files that Git tracks. A phrase that is broken across two lines is not found. */
-export function findPlaces(searched: readonly Word[]): Place[] {
+export function findOccurrences(searched: readonly Word[]): Occurrence[] {
   const expressions = searched.map((word) => ({ word, expression: new RegExp(matches(word.pattern), "gi") }));
   return grep(searched.map(({ pattern }) => pattern)).flatMap((hit) => {
     const [, file = "", number, text = ""] = /^([^:]+):(\d+):(.*)$/s.exec(hit) ?? [];

@@ -47,11 +47,11 @@ export async function refuseDamaged(file: string, expected: StoredFile | undefin
 export async function openArchive(
   archive: string,
   identityFile: string | undefined,
-  folder: string,
+  directory: string,
 ): Promise<ArchiveMetadata> {
   const { stream: source, keys, expected } = archiveSource(archive, identityFile);
-  mkdirSync(folder, { recursive: true, mode: 0o700 });
-  return unpackArchive({ source, keys, expected, folder, only: [] });
+  mkdirSync(directory, { recursive: true, mode: 0o700 });
+  return unpackArchive({ source, keys, expected, folder: directory, only: [] });
 }
 
 /** An archive file and its key. @throws ExitError if either is missing */

@@ -12,7 +12,7 @@ import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import type { KubeObject } from "../../engine/runtime/objects.ts";
 import { getOne } from "../../engine/kubernetes/read-objects.ts";
 import { ExitError } from "../../system/errors.ts";
-import { inTemporaryFolder } from "../../system/files.ts";
+import { inTemporaryDirectory } from "../../system/files.ts";
 import { archiveSource, describedFile, openArchive, refuseDamaged } from "./etcd-archive.ts";
 import { runningPod, waitForJob } from "../jobs/job-end.ts";
 import type { Options } from "../options/options.ts";
@@ -59,17 +59,17 @@ export async function open(
 }
 
 /** Verifies on this machine that the environment's key decrypts an archive, and that a cluster can be restored from it. */
-export async function drillHere(archive: string, key: string | undefined): Promise<number> {
-  return inTemporaryFolder(join(tmpdir(), "quorum-drill-"), async (work) => {
+export async function drillLocally(archive: string, key: string | undefined): Promise<number> {
+  return inTemporaryDirectory(join(tmpdir(), "quorum-drill-"), async (work) => {
     const source = archiveSource(archive, key);
-    const { snapshot, time } = await drill({ source, programs: programsHere(), work });
+    const { snapshot, time } = await drill({ source, programs: localEtcdPrograms(), work });
     printLine(`the drill succeeded: ${snapshot.keys} keys at revision ${snapshot.revision}, of ${time}`);
     return 0;
   });
 }
 
 /** etcd's binaries on this machine: from PATH, or else those built for the local cluster. */
-function programsHere(): EtcdPrograms {
+function localEtcdPrograms(): EtcdPrograms {
   const find = (name: "etcd" | "etcdctl" | "etcdutl") => {
     const built = binaryPath("etcd", name);
     const found = findProgram(name) ?? (existsSync(built) ? built : undefined);

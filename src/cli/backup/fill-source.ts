@@ -28,21 +28,21 @@ export async function openFillSource(source: string): Promise<FillSource> {
     return { name: "the archive", open: () => completeArchive(process.stdin) };
   }
   if (source.startsWith("docker:")) return fromDocker(source.slice("docker:".length));
-  const folder = resolveUserPath(source);
-  if (!existsSync(folder))
+  const directory = resolveUserPath(source);
+  if (!existsSync(directory))
     throw new Error(`${source} does not exist; name a directory, docker:VOLUME, or - for a tar archive`);
-  if (!statSync(folder).isDirectory())
+  if (!statSync(directory).isDirectory())
     throw new Error(`${source} is a file; name its directory, or send it: tar -cf - FILE | npm run -s fill -- …`);
-  const closed = unreadable(folder);
+  const closed = unreadable(directory);
   if (closed !== undefined)
     throw new Error(
       `you cannot read ${closed}; send the files as root: sudo tar -C ${source} -cf - . | npm run -s fill -- … -`,
     );
-  if (existsSync(join(folder, "postmaster.pid")))
+  if (existsSync(join(directory, "postmaster.pid")))
     throw new Error(
       `the database in ${source} is running or was not shut down; stop it by docker compose stop, then run this again`,
     );
-  return { name: source, open: () => archiveOf(source, "tar", ["-C", folder, "-cf", "-", "."]) };
+  return { name: source, open: () => archiveOf(source, "tar", ["-C", directory, "-cf", "-", "."]) };
 }
 
 async function fromDocker(volume: string): Promise<FillSource> {
@@ -67,10 +67,10 @@ function archiveOf(source: string, program: string, args: readonly string[]): Op
 }
 
 /** The first file below a directory that this user cannot read. */
-function unreadable(folder: string): string | undefined {
+function unreadable(directory: string): string | undefined {
   try {
-    for (const entry of readdirSync(folder, { withFileTypes: true })) {
-      const path = join(folder, entry.name);
+    for (const entry of readdirSync(directory, { withFileTypes: true })) {
+      const path = join(directory, entry.name);
       if (entry.isDirectory()) {
         const inside = unreadable(path);
         if (inside !== undefined) return inside;
@@ -78,6 +78,6 @@ function unreadable(folder: string): string | undefined {
     }
     return undefined;
   } catch (error) {
-    return (error as NodeJS.ErrnoException).path ?? folder;
+    return (error as NodeJS.ErrnoException).path ?? directory;
   }
 }

@@ -20,7 +20,7 @@ import { type BackupRun, nameOf, namespaceOf, runTask } from "./volume-backups.t
 type FirstBackupRun = Pick<BackupRun, "config" | "kubectl" | "options">;
 
 /** Annotation of a backup's CronJob: a hash of the settings and the claim with which a backup has succeeded. */
-const provenAnnotation = "quorum.dev/backup-proven";
+const verifiedAnnotation = "quorum.dev/backup-proven";
 
 /**
  * Backs up each claim whose repository, credentials, method or claim is new, so that a mistake fails now and not at night. Says so if a
@@ -66,7 +66,7 @@ async function runFirstBackup(run: FirstBackupRun, each: VolumeBackupPlan, log: 
       config.backup?.outbound,
     ]),
   });
-  if (annotationsOf(cronJob)[provenAnnotation] === proof) return [];
+  if (annotationsOf(cronJob)[verifiedAnnotation] === proof) return [];
   const name = nameOf(each);
   const command = (words: string) => `npm run backup -- ${words} --stack ${options.stack}`;
   log(`${name}: first backup with these settings`);
@@ -88,7 +88,7 @@ async function runFirstBackup(run: FirstBackupRun, each: VolumeBackupPlan, log: 
       "-n",
       namespace,
       "--overwrite",
-      `${provenAnnotation}=${proof}`,
+      `${verifiedAnnotation}=${proof}`,
     ]);
   } else if (end.exitCode === newVolumeExitCode) {
     log(`${name}: this volume is new, but BACKUPS EXIST of an earlier one. It is not backed up until you choose:`);

@@ -14,7 +14,7 @@ import type { Options } from "../options/options.ts";
 import { printLine } from "../output.ts";
 import { changePasswords, isChangeable, type SecretInNamespace, storedPasswords } from "./stored-passwords.ts";
 
-type Texts = Readonly<Record<string, string>>;
+type Strings = Readonly<Record<string, string>>;
 
 /** A stack's generated secrets, and a client for their cluster. */
 export interface SecretRun {
@@ -56,16 +56,16 @@ export function secretRunOf(config: Config, kubectl: KubectlCaller, { stack, tim
 export async function rotateSecret(run: SecretRun, name: string, secretOnly = false): Promise<void> {
   const { kubectl, log } = run;
   const { namespace, settings } = find(run, name);
-  const made = await kubectl.call(["get", "secret", name, "-n", namespace, "--ignore-not-found", "-o", "name"]);
-  if (made.trim() === "")
+  const existing = await kubectl.call(["get", "secret", name, "-n", namespace, "--ignore-not-found", "-o", "name"]);
+  if (existing.trim() === "")
     throw new Error(
       `Secret ${namespace}/${name} does not exist yet; create it with npm run up -- --stack ${run.stack}`,
     );
   const keys = [...new Set(settings.keys)].sort();
   const namespaces = await namespacesOfSecret(run, name);
-  const inNamespaces = namespaces.map((one) => ({ name, keys, namespace: one }));
+  const inNamespaces = namespaces.map((item) => ({ name, keys, namespace: item }));
   const stored = await storedPasswords(kubectl, inNamespaces, run.engines);
-  const fixed = stored.find((one) => !isChangeable(one));
+  const fixed = stored.find((item) => !isChangeable(item));
   if (fixed !== undefined && !secretOnly)
     throw new Error(
       `${referenceOf(fixed.workload)} reads ${name}/${fixed.key} ${fixed.variable === undefined ? "from a file" : `as ${fixed.variable}`} and may have stored it in its volume, where quorum cannot change it, so a new value would lock its clients out; run the command with --secret-only, then give the server the new value: kubectl get secret ${name} -n ${namespace} -o jsonpath='{.data.${fixed.key}}' | base64 -d`,
@@ -84,9 +84,9 @@ export async function rotateSecret(run: SecretRun, name: string, secretOnly = fa
       log,
     );
   }
-  for (const one of namespaces) {
-    await writeSecret(kubectl, name, one, data);
-    log(`${one}/${name}: ${one === namespace ? `new values for ${list(keys)}` : "the same"}`);
+  for (const item of namespaces) {
+    await writeSecret(kubectl, name, item, data);
+    log(`${item}/${name}: ${item === namespace ? `new values for ${list(keys)}` : "the same"}`);
   }
   const restarted = await restartUsers(run, inNamespaces);
   if (passwords.length > 0) await kubectl.call(["delete", "secret", pending, "-n", namespace, "--ignore-not-found"]);
@@ -94,7 +94,12 @@ export async function rotateSecret(run: SecretRun, name: string, secretOnly = fa
 }
 
 /** @param data in Base64 */
-export async function writeSecret(kubectl: KubectlCaller, name: string, namespace: string, data: Texts): Promise<void> {
+export async function writeSecret(
+  kubectl: KubectlCaller,
+  name: string,
+  namespace: string,
+  data: Strings,
+): Promise<void> {
   const apply = ["apply", "--server-side", "--force-conflicts", "--field-manager=quorum-rotate", "-f", "-"];
   const secret = { apiVersion: "v1", kind: "Secret", metadata: { name, namespace }, data };
   await kubectl.call(apply, { input: JSON.stringify(secret) });
@@ -104,7 +109,7 @@ export async function writeSecret(kubectl: KubectlCaller, name: string, namespac
 export async function namespacesOfSecret(run: SecretRun, name: string): Promise<string[]> {
   const { kubectl, stack, secrets, namespaces } = run;
   const own = find(run, name).namespace;
-  const others = [namespaces["appsBaseline"], namespaces["appsPrivileged"]].filter((one) => one !== undefined);
+  const others = [namespaces["appsBaseline"], namespaces["appsPrivileged"]].filter((item) => item !== undefined);
   if (secrets[name]?.namespace !== "apps" || others.length === 0) return [own];
   const found = await labelledSecrets(kubectl, stack);
   return [own, ...others.filter((namespace) => found.includes(`${namespace}/${name}`))];
@@ -122,7 +127,7 @@ export async function restartUsers(
   secrets: readonly SecretInNamespace[],
 ): Promise<Restarted[]> {
   const restarted: Restarted[] = [];
-  for (const [namespace, all] of Map.groupBy(secrets, (one) => one.namespace)) {
+  for (const [namespace, all] of Map.groupBy(secrets, (item) => item.namespace)) {
     const users = await usersOf(kubectl, namespace, ...all.map(({ name }) => name));
     if (users.length === 0) {
       log("no Deployment, StatefulSet or DaemonSet uses it, so no pod is replaced; jobs read it in their next run");
@@ -149,11 +154,11 @@ export async function listSecrets(run: SecretRun): Promise<void> {
   const entries = Object.entries(secrets).sort(([a], [b]) => (a < b ? -1 : 1));
   if (entries.length === 0)
     log(`stack ${stack} has no generated secrets; configure them in quorum:security.generatedSecrets`);
-  for (const [name, { keys, namespace: place }] of entries) {
-    const namespace = namespaces[place] ?? place;
-    const made = await createdAt(kubectl, namespace, name);
-    const users = made === undefined ? [] : await usersOf(kubectl, namespace, name);
-    const state = made === undefined ? "not created yet" : `made ${made}`;
+  for (const [name, { keys, namespace: namespaceRole }] of entries) {
+    const namespace = namespaces[namespaceRole] ?? namespaceRole;
+    const createdTime = await createdAt(kubectl, namespace, name);
+    const users = createdTime === undefined ? [] : await usersOf(kubectl, namespace, name);
+    const state = createdTime === undefined ? "not created yet" : `made ${createdTime}`;
     const used = users.length === 0 ? "" : `  used by ${list(users.map(referenceOf))}`;
     log(`${namespace}/${name}  ${keys.join(", ")}  ${state}${used}`);
   }
@@ -173,23 +178,24 @@ function find({ secrets, namespaces, stack }: SecretRun, name: string) {
 /** Only requests metadata: no value leaves the cluster. */
 async function createdAt(kubectl: KubectlCaller, namespace: string, name: string): Promise<string | undefined> {
   const path = "jsonpath={.metadata.creationTimestamp}";
-  const answer = await kubectl.call(["get", "secret", name, "-n", namespace, "--ignore-not-found", "-o", path]);
-  return answer.trim() === "" ? undefined : answer.trim();
+  const response = await kubectl.call(["get", "secret", name, "-n", namespace, "--ignore-not-found", "-o", path]);
+  return response.trim() === "" ? undefined : response.trim();
 }
 
 /** The stack's labeled Secrets in all namespaces, as `namespace/name`. */
 async function labelledSecrets(kubectl: KubectlCaller, stack: string): Promise<string[]> {
   const path = 'jsonpath={range .items[*]}{.metadata.namespace}/{.metadata.name}{"\\n"}{end}';
-  const answer = await kubectl.call(["get", "secrets", "-A", "-l", `${generatedLabel}=${stack}`, "-o", path]);
-  return answer.split("\n").filter((each) => each !== "");
+  const response = await kubectl.call(["get", "secrets", "-A", "-l", `${generatedLabel}=${stack}`, "-o", path]);
+  return response.split("\n").filter((each) => each !== "");
 }
 
 async function orphans({ kubectl, stack, secrets, namespaces }: SecretRun): Promise<string[]> {
-  const places = (place: string) => (place === "apps" ? ["apps", "appsBaseline", "appsPrivileged"] : [place]);
-  const wanted = Object.entries(secrets).flatMap(([name, { namespace }]) =>
-    places(namespace).map((place) => `${namespaces[place] ?? place}/${name}`),
+  const locations = (location: string) =>
+    location === "apps" ? ["apps", "appsBaseline", "appsPrivileged"] : [location];
+  const desired = Object.entries(secrets).flatMap(([name, { namespace }]) =>
+    locations(namespace).map((location) => `${namespaces[location] ?? location}/${name}`),
   );
-  return (await labelledSecrets(kubectl, stack)).filter((each) => !wanted.includes(each));
+  return (await labelledSecrets(kubectl, stack)).filter((each) => !desired.includes(each));
 }
 
 async function usersOf(kubectl: KubectlCaller, namespace: string, ...secrets: string[]): Promise<KubeObject[]> {
@@ -204,8 +210,8 @@ function referenceOf({ kind, metadata }: KubeObject): string {
 async function waitFor(run: SecretRun, namespace: string, users: readonly KubeObject[]): Promise<void> {
   const ends = performance.now() + run.timeoutSeconds * 1000;
   for (;;) {
-    const answer = await run.kubectl.call(["get", ...users.map(referenceOf), "-n", namespace, "-o", "json"]);
-    const found = parseJson(answer, "kubectl's output") as KubeObject & { readonly items?: KubeObject[] };
+    const response = await run.kubectl.call(["get", ...users.map(referenceOf), "-n", namespace, "-o", "json"]);
+    const found = parseJson(response, "kubectl's output") as KubeObject & { readonly items?: KubeObject[] };
     const waiting = (found.items ?? [found]).flatMap((each) => {
       const { ready, reason } = readinessOf(each);
       return ready ? [] : [`${referenceOf(each)}: ${reason}`];

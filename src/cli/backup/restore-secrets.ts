@@ -55,16 +55,16 @@ export async function restoreSecrets(
     const isRestored = ({ workload }: StoredPassword) =>
       workload.metadata.namespace === run.namespace && workload.metadata.name === backup.service;
     // The restore has given a database this cluster's password, if it could.
-    const staysInUse = (one: StoredPassword) =>
-      !isRestored(one) || (report.login === true && (one.variable === undefined || isInitialPassword(one.variable)));
-    const inUse = differing.filter((key) => stored.some((one) => one.key === key && staysInUse(one)));
-    const wanted = differing.filter((key) => !inUse.includes(key));
+    const staysInUse = (item: StoredPassword) =>
+      !isRestored(item) || (report.login === true && (item.variable === undefined || isInitialPassword(item.variable)));
+    const inUse = differing.filter((key) => stored.some((item) => item.key === key && staysInUse(item)));
+    const desired = differing.filter((key) => !inUse.includes(key));
     const named = (some: readonly string[]) => list(some.map((key) => `${name}/${key}`));
     if (inUse.length > 0) printLine(`${named(inUse)}: stays, as a database of this cluster has that value`);
-    if (wanted.length === 0) continue;
+    if (desired.length === 0) continue;
     const isLost = !(Date.parse(String(live?.metadata["creationTimestamp"])) < Date.parse(report.time));
-    const needed = wanted.filter((key) => policy === "all" || isLost || stored.some((one) => one.key === key));
-    const rotated = wanted.filter((key) => !needed.includes(key));
+    const needed = desired.filter((key) => policy === "all" || isLost || stored.some((item) => item.key === key));
+    const rotated = desired.filter((key) => !needed.includes(key));
     if (rotated.length > 0)
       printLine(
         `${named(rotated)}: was rotated after the backup, and stays; if the data need the old value, add --with-secrets`,
@@ -74,7 +74,7 @@ export async function restoreSecrets(
     printLine(`${named(needed)}: gets the value of the backup`);
     for (const namespace of namespaces) await writeSecret(run.kubectl, name, namespace, { ...data, ...values });
     written.push(...inNamespaces);
-    hasPassword ||= stored.some((one) => needed.includes(one.key));
+    hasPassword ||= stored.some((item) => needed.includes(item.key));
   }
   return { restarted: await restartUsers(secretRun, written), hasPassword };
 }

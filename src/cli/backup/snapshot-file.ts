@@ -65,12 +65,12 @@ export async function readSnapshotFile(file: string): Promise<SnapshotFile> {
 /** Size of the database according to its first two pages, of which the one with the later transaction is valid. */
 function pagesOf(file: string): number {
   const pageSize = numberAt(file, magicOffset + 8);
-  const said = [0, pageSize].flatMap((start): { transaction: bigint; pages: bigint }[] => {
+  const metaPages = [0, pageSize].flatMap((start): { transaction: bigint; pages: bigint }[] => {
     const meta = bytesAt(file, start + magicOffset, 64);
     if (meta.length < 64 || meta.readUInt32LE(0) !== magic) return [];
     return [{ pages: meta.readBigUInt64LE(40), transaction: meta.readBigUInt64LE(48) }];
   });
-  const last = said.reduce((a, b) => (b.transaction > a.transaction ? b : a), { transaction: 0n, pages: 0n });
+  const last = metaPages.reduce((a, b) => (b.transaction > a.transaction ? b : a), { transaction: 0n, pages: 0n });
   return Number(last.pages) * pageSize;
 }
 

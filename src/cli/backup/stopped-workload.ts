@@ -39,7 +39,7 @@ const reconciles = "kustomize.toolkit.fluxcd.io/reconcile";
 
 /** Only needed to wait for the stack's other runs: `up` asks who owns an older stack, and a restore must not wait for that answer. */
 export async function leaseOfStack(kubectl: Kubectl, stack: string, owner: string | undefined): Promise<Lease> {
-  const home = await findHome(kubectl, { stack, owner, answer: "mine", ownHosts: false }, undefined);
+  const home = await findHome(kubectl, { stack, owner, existing: "mine", ownHosts: false }, undefined);
   return Lease.acquire(kubectl, home.name);
 }
 

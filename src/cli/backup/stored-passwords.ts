@@ -44,8 +44,8 @@ export async function storedPasswords(
         const own = container.name === workload.metadata.name ? engines[container.name] : undefined;
         const engine = databaseOf(container.image ?? "")?.engine ?? own;
         read.push(
-          ...secretReads(secret, container, templateOf(workload).spec?.volumes).map((one) => ({
-            ...one,
+          ...secretReads(secret, container, templateOf(workload).spec?.volumes).map((item) => ({
+            ...item,
             workload,
             container,
             engine,
@@ -54,8 +54,10 @@ export async function storedPasswords(
       }
   // A database's initialization can store any value. Apps name their variables as their database does, but only log in with them.
   const isOfClient = ({ key, variable }: StoredPassword) =>
-    read.some((one) => one.engine !== undefined && one.key === key && one.variable === variable);
-  return read.filter((one) => one.engine !== undefined || (isInitialPassword(one.variable ?? "") && !isOfClient(one)));
+    read.some((item) => item.engine !== undefined && item.key === key && item.variable === variable);
+  return read.filter(
+    (item) => item.engine !== undefined || (isInitialPassword(item.variable ?? "") && !isOfClient(item)),
+  );
 }
 
 function containersWithClaims(workload: KubeObject): Container[] {

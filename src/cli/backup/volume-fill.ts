@@ -39,7 +39,7 @@ export interface FillTarget {
   readonly service: string;
   readonly volume: string;
   /** @default the volume's root */
-  readonly folder: string;
+  readonly directory: string;
 }
 
 /**
@@ -83,8 +83,8 @@ export async function fillVolume(target: FillTarget, source: string, options: Op
     await waitUntilUnused(run, claim);
     const template = podSettingsOf(workloads, target.service, namespace);
     const environment = {
-      DIRECTORY: target.folder,
-      PGDATA_DIRECTORY: postgresDirectory(service, mountPath) ?? target.folder,
+      DIRECTORY: target.directory,
+      PGDATA_DIRECTORY: postgresDirectory(service, mountPath) ?? target.directory,
       RELEASE: postgresRelease(service.image) ?? "",
       OVERWRITE: options.overwrite === true ? "yes" : "no",
       // Only the host's root can assign files to other users, which the image then switches to.

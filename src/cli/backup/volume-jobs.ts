@@ -86,7 +86,7 @@ export function volumeJob(cronJob: KubeObject, request: VolumeJobRequest): KubeO
   const others = request.inPlace === true ? (annotationsOf(cronJob)[dataVolumesAnnotation] ?? "[]") : "[]";
   return jobFromCronJob(cronJob, metadata, (spec) => {
     // An earlier release's script would ignore it, and restore other data.
-    if (sources.length > 0 && !spec.containers.some(({ env = [] }) => env.some((one) => one.name === "SOURCES")))
+    if (sources.length > 0 && !spec.containers.some(({ env = [] }) => env.some((item) => item.name === "SOURCES")))
       throw new Error(`--from needs the current CronJob ${cronJob.metadata.name}; update it with npm run up`);
     return withVolume(
       withEnvironment(spec, environment),
@@ -115,7 +115,9 @@ const runsScript = ({ env = [] }: Container): boolean => env.some(({ name }) => 
 
 function withEnvironment(spec: LivePodSpec, values: Readonly<Record<string, string>>): LivePodSpec {
   const change = (container: Container): Container => {
-    const env = container.env?.map((one) => (one.name in values ? { ...one, value: values[one.name] ?? "" } : one));
+    const env = container.env?.map((item) =>
+      item.name in values ? { ...item, value: values[item.name] ?? "" } : item,
+    );
     return runsScript(container) && env !== undefined ? { ...container, env } : container;
   };
   const { containers, initContainers } = spec;
@@ -172,20 +174,22 @@ export async function waitForVolumeJob(kubectl: Kubectl, job: KubeObject, option
       const words = ["logs", pod?.metadata.name ?? "", "-n", namespace, "-c", container, ...flags];
       return (await kubectl.call(words).catch(() => "")).split("\n").filter((line) => line !== "");
     };
-    const server = initContainerStatuses.find((one) => one.name === serverContainer);
-    const prepare = initContainerStatuses.find((one) => one.name === prepareContainer);
+    const server = initContainerStatuses.find((status) => status.name === serverContainer);
+    const prepare = initContainerStatuses.find((status) => status.name === prepareContainer);
     return { log, server, prepare, main: containerStatuses[0] };
   };
-  const hasServer = (templateOf(job).spec?.initContainers ?? []).some((one) => one.name === prepareContainer);
+  const hasServer = (templateOf(job).spec?.initContainers ?? []).some(
+    (container) => container.name === prepareContainer,
+  );
   const hasCrashed = async () => hasServer && ((await steps()).server?.restartCount ?? 0) > 0;
-  const end = await waitForJob(kubectl, job, { ...options, givesUp: hasCrashed });
+  const end = await waitForJob(kubectl, job, { ...options, shouldStop: hasCrashed });
   const { log, server, prepare, main } = await steps();
   const before = prepare === undefined ? [] : await log(prepare.name);
   if (server !== undefined && server.restartCount > 0 && !end.succeeded) {
-    const said = await log(server.name, "--previous", `--tail=${serverLines}`);
+    const output = await log(server.name, "--previous", `--tail=${serverLines}`);
     const { reason = "Error" } = server.lastState?.terminated ?? {};
     await kubectl.call(["delete", "job", name, "-n", namespace, "--ignore-not-found", "--cascade=foreground"]);
-    return { succeeded: false, exitCode: 1, lines: [...before, `the database's server ended (${reason}):`, ...said] };
+    return { succeeded: false, exitCode: 1, lines: [...before, `the database's server ended (${reason}):`, ...output] };
   }
   const { exitCode = 0 } = prepare?.state?.terminated ?? {};
   if (exitCode !== 0) return { succeeded: false, exitCode, lines: before };

@@ -47,7 +47,7 @@ export async function restoreVolumes(run: BackupRun, request: RestoreRequest): P
   }
   const own = { kind: first.ordinal === undefined ? "deployment" : "statefulset", name: first.service } as const;
   const using = request.into === undefined ? (first.mountedBy ?? [own]) : [];
-  const workloads = await Promise.all(using.map(({ kind, name }) => findWorkload(around(run), kind, name)));
+  const workloads = await Promise.all(using.map(({ kind, name }) => findWorkload(context(run), kind, name)));
   for (const line of await describe(run, request, workloads)) printLine(line);
   if (!request.yes) {
     printLine("nothing was changed; run it with --yes");
@@ -56,7 +56,7 @@ export async function restoreVolumes(run: BackupRun, request: RestoreRequest): P
   // Before anything is stopped, as these can fail.
   const jobs = await Promise.all(backups.map(async (each) => ({ each, ...(await restoreJob(run, request, each)) })));
   await using _lease = await leaseOfStack(kubectl, options.stack, run.config.owner);
-  for (const workload of workloads) await stopWorkload(around(run), workload);
+  for (const workload of workloads) await stopWorkload(context(run), workload);
   const outcomes: Outcome[] = [];
   for (const job of jobs) outcomes.push(await restoreOne(run, job, workloads));
   if (outcomes.some(({ state }) => state === "half")) return 1;
@@ -66,7 +66,7 @@ export async function restoreVolumes(run: BackupRun, request: RestoreRequest): P
   const secrets =
     report && (await restoreSecrets(run, first, report, request.secrets ? "all" : isOwn ? "lost" : "none"));
   const done = isRestored ? "the data is restored" : "the volume is unchanged";
-  await Promise.all(workloads.map((workload) => startWorkload(around(run), workload, done)));
+  await Promise.all(workloads.map((workload) => startWorkload(context(run), workload, done)));
   // Only now: until the pods have started, an existing Job shows a later run what is already done.
   for (const each of backups) await removeJob(run, each);
   await waitForRestarts(secretRunOf(run.config, kubectl, options), secrets?.restarted ?? []);
@@ -78,7 +78,7 @@ export async function restoreVolumes(run: BackupRun, request: RestoreRequest): P
 }
 
 /** Context for stopping and starting a workload. */
-const around = ({ kubectl, namespace, options }: BackupRun): WorkloadRun => ({
+const context = ({ kubectl, namespace, options }: BackupRun): WorkloadRun => ({
   kubectl,
   namespace,
   timeoutSeconds: options.timeoutSeconds,
@@ -144,28 +144,30 @@ async function restoreJob(run: BackupRun, request: RestoreRequest, each: VolumeB
   };
   const drill = each.dump && drillOf(each);
   const template = drill && (await getOne(run.kubectl, "cronjob", run.namespace, drill.job));
-  return { asked, job: volumeJob(template ?? (await cronJobOf(run, each)), asked) };
+  return { request: asked, job: volumeJob(template ?? (await cronJobOf(run, each)), asked) };
 }
 
 async function restoreOne(
   run: BackupRun,
-  { each, asked, job }: { readonly each: VolumeBackupPlan } & Awaited<ReturnType<typeof restoreJob>>,
+  { each, request, job }: { readonly each: VolumeBackupPlan } & Awaited<ReturnType<typeof restoreJob>>,
   workloads: readonly StoppedWorkload[],
 ): Promise<Outcome> {
   const { kubectl, namespace, options } = run;
-  const claim = asked.into;
-  const earlier = await getOne(kubectl, "job", namespace, asked.name);
-  const running = earlier !== undefined && !conditionsOf(earlier).some((one) => one === "Complete" || one === "Failed");
-  const isSame = earlier !== undefined && requestOf(earlier) === requestText(asked);
+  const claim = request.into;
+  const earlier = await getOne(kubectl, "job", namespace, request.name);
+  const running =
+    earlier !== undefined &&
+    !conditionsOf(earlier).some((condition) => condition === "Complete" || condition === "Failed");
+  const isSame = earlier !== undefined && requestOf(earlier) === requestText(request);
   if (running && !isSame)
     throw new Error(
-      `another restore of ${nameOf(each)} is running (Job ${namespace}/${asked.name}); wait until it ends`,
+      `another restore of ${nameOf(each)} is running (Job ${namespace}/${request.name}); wait until it ends`,
     );
   const done = isSame && workloads.some(({ interrupted }) => interrupted) && conditionsOf(earlier).includes("Complete");
   if (!running && !done) {
     if (earlier !== undefined) await removeJob(run, each);
-    await waitUntilUnused(around(run), claim);
-    await ensureClaim(run, claim, asked.inPlace ? claimObject(run, each, workloads) : undefined);
+    await waitUntilUnused(context(run), claim);
+    await ensureClaim(run, claim, request.inPlace ? claimObject(run, each, workloads) : undefined);
     await kubectl.call(["create", "-f", "-"], { input: JSON.stringify(job) });
   }
   const { succeeded, exitCode, lines, report } = await waitForVolumeJob(kubectl, job, options);
@@ -177,7 +179,7 @@ async function restoreOne(
   if (exitCode === untouchedExitCode && !isDoubtful) return { state: "refused" };
   const stopped = workloads.map(({ kind, name }) => `, so ${kind} ${name} stays stopped`).join("");
   printLine(`claim ${claim} may be incomplete${stopped}; fix the error above and run the same command again`);
-  if (asked.overwrite)
+  if (request.overwrite)
     printLine(
       `to go back, restore the snapshot with the tag before-restore: npm run backup -- list ${nameOf(each)} shows its ID`,
     );

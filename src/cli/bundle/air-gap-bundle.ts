@@ -7,13 +7,13 @@ import { render } from "../../engine/runtime/render-program.ts";
 import { sectionPrefix } from "../../config/stack-keys.ts";
 import type { PulumiConfig } from "../../engine/stack-file/read-stack.ts";
 import { withObjects } from "../../engine/stack-file/with-objects.ts";
-import { inTemporaryFolder } from "../../system/files.ts";
-import { findImages, type FoundImage } from "./bundled-images.ts";
+import { inTemporaryDirectory } from "../../system/files.ts";
+import { findImages, type ResolvedImage } from "./bundled-images.ts";
 import { checksums, layoutEntries, pushList, textEntry } from "./oci-layout.ts";
 import { bundledManifests, imagesOf, workloadList } from "./bundled-manifests.ts";
 import { atSite } from "./image-references.ts";
 import type { TarEntry } from "./tar.ts";
-import { ownFolder, sourceIn, wantedImages } from "./image-sources.ts";
+import { ownDirectory, sourceIn, requiredImages } from "./image-sources.ts";
 
 export interface BundleInput {
   /** The configuration as the program reads it, with placeholders for secrets. */
@@ -27,7 +27,7 @@ export interface BundleInput {
 
 export interface Bundle {
   readonly entries: readonly TarEntry[];
-  readonly images: readonly FoundImage[];
+  readonly images: readonly ResolvedImage[];
   /** Files with placeholders for values that have to be filled in at the installation. */
   readonly secrets: readonly string[];
 }
@@ -37,11 +37,11 @@ export interface Bundle {
  *
  * @throws with every unavailable image
  */
-export async function makeBundle(input: BundleInput): Promise<Bundle> {
+export async function createBundle(input: BundleInput): Promise<Bundle> {
   const { stack, config } = input;
   const platform = Object.values(config.images.builds)[0]?.platform ?? "linux/amd64";
   const rendered = await renderAtSite(input, await ownDigests(input, platform));
-  const images = await findImages(wantedImages(await withObjects(config), imagesOf(rendered)), platform);
+  const images = await findImages(requiredImages(await withObjects(config), imagesOf(rendered)), platform);
   const digests = new Map(
     images.map(({ named, digest, manifest }) => [digest === undefined ? named : `${named}@${digest}`, manifest.digest]),
   );
@@ -67,14 +67,14 @@ async function ownDigests(
   { stack, config: { images } }: BundleInput,
   platform: string,
 ): Promise<Record<string, string>> {
-  const wanted = Object.entries(images.builds)
+  const desired = Object.entries(images.builds)
     .filter(([, { digest }]) => digest === undefined)
     .map(([name]) => {
-      const source = sourceIn(images.registry, `${ownFolder}/${name}`);
+      const source = sourceIn(images.registry, `${ownDirectory}/${name}`);
       return { named: name, repository: source.from, tag: stack.stack, digest: undefined, ...source };
     });
   // A tag has a single digest for all platforms, so the bundled image is the one that runs.
-  const found = await findImages(wanted, platform);
+  const found = await findImages(desired, platform);
   const digests = new Map(found.map(({ named, manifest }) => [named, manifest.digest]));
   return mapValues(images.builds, ({ digest }: { digest?: string }, name) => digest ?? digests.get(name) ?? "");
 }
@@ -87,12 +87,12 @@ async function renderAtSite(
   const key = `${sectionPrefix}:images`;
   const images = parseJson(stack.values[key] ?? "{}", key) as Record<string, unknown>;
   const values = { ...stack.values, [key]: JSON.stringify(atSite(images, digests)) };
-  return inTemporaryFolder(join(tmpdir(), "quorum-bundle-"), async (folder) => {
-    await render({ config: { ...stack, values }, program, log }, folder);
-    const files = readdirSync(folder)
+  return inTemporaryDirectory(join(tmpdir(), "quorum-bundle-"), async (directory) => {
+    await render({ config: { ...stack, values }, program, log }, directory);
+    const files = readdirSync(directory)
       .filter((name) => name.endsWith(".yaml"))
       .sort();
-    return new Map(files.map((name) => [name, readFileSync(join(folder, name), "utf8")]));
+    return new Map(files.map((name) => [name, readFileSync(join(directory, name), "utf8")]));
   });
 }
 

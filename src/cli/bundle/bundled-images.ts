@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { type Descriptor, type FoundManifest, Repository } from "../../oci/repository.ts";
+import { type Descriptor, type FetchedManifest, Repository } from "../../oci/repository.ts";
 import type { BundledReference } from "./image-references.ts";
 
 /** Source of a bundled image, and its name in the target environment. */
@@ -11,7 +11,7 @@ export interface ImageToBundle extends BundledReference {
 }
 
 /** An image that was found, with its manifest and blobs. */
-export interface FoundImage extends ImageToBundle {
+export interface ResolvedImage extends ImageToBundle {
   readonly at: Repository;
   readonly manifest: Descriptor & { readonly content: Buffer };
   readonly blobs: readonly Descriptor[];
@@ -26,19 +26,19 @@ const named = ({ host, from, tag, digest }: ImageToBundle) =>
  *
  * @throws with every missing image
  */
-export async function findImages(wanted: readonly ImageToBundle[], platform: string): Promise<FoundImage[]> {
-  const found: FoundImage[] = [];
+export async function findImages(desired: readonly ImageToBundle[], platform: string): Promise<ResolvedImage[]> {
+  const found: ResolvedImage[] = [];
   const missing: string[] = [];
-  for (const image of wanted) {
+  for (const image of desired) {
     const at = new Repository(image.host, image.from);
-    const answer = await findManifest(image, at, platform);
-    if (answer === undefined) missing.push(named(image));
+    const response = await findManifest(image, at, platform);
+    if (response === undefined) missing.push(named(image));
     else
       found.push({
         ...image,
         at,
-        manifest: { ...answer.descriptor, content: answer.bytes },
-        blobs: blobsOf(answer, named(image)),
+        manifest: { ...response.descriptor, content: response.bytes },
+        blobs: blobsOf(response, named(image)),
       });
   }
   if (missing.length === 0) return found;
@@ -52,24 +52,24 @@ async function findManifest(
   image: ImageToBundle,
   at: Repository,
   platform: string,
-): Promise<FoundManifest | undefined> {
+): Promise<FetchedManifest | undefined> {
   const found = await at.manifest(image.digest ?? image.tag ?? "latest");
   const platforms = found?.manifest.manifests;
   if (platforms === undefined) return found;
   const [os, architecture, variant] = platform.split("/");
-  const one = platforms.find(
+  const item = platforms.find(
     (each) =>
       each.platform?.os === os &&
       each.platform?.architecture === architecture &&
       (variant === undefined || each.platform?.variant === variant),
   );
-  if (one !== undefined) return at.manifest(one.digest);
+  if (item !== undefined) return at.manifest(item.digest);
   throw new Error(
     `image ${named(image)} does not support ${platform}; use another image, or another platform in quorum:images.builds`,
   );
 }
 
-function blobsOf({ manifest: { config, layers }, descriptor }: FoundManifest, name: string): Descriptor[] {
+function blobsOf({ manifest: { config, layers }, descriptor }: FetchedManifest, name: string): Descriptor[] {
   if (config === undefined || layers === undefined)
     throw new Error(
       `image ${name} has an outdated manifest type (${descriptor.mediaType}); push the image again with a newer version of Docker`,
@@ -78,7 +78,7 @@ function blobsOf({ manifest: { config, layers }, descriptor }: FoundManifest, na
 }
 
 /** Streams a blob. @throws with the image's name if the content does not match the digest */
-export async function* checkedBlob(image: FoundImage, blob: Descriptor): AsyncGenerator<Uint8Array> {
+export async function* checkedBlob(image: ResolvedImage, blob: Descriptor): AsyncGenerator<Uint8Array> {
   const hash = createHash("sha256");
   for await (const chunk of await image.at.stream(blob.digest)) {
     hash.update(chunk);

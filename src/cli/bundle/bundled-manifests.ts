@@ -33,8 +33,8 @@ export function bundledManifests(
     const object = parseYaml(text, file) as Rendered;
     const unset = object.kind === "Secret" ? withPlainText(object) : undefined;
     if (unset !== undefined) return { name: shortened(`secrets/${file}`), text: toManifest(unset) };
-    const folder = placeholders.some((one) => text.includes(one)) ? "secrets" : "manifests";
-    return { name: shortened(`${folder}/${file}`), text: isPolicy(text) ? text : byDigest(text, digests) };
+    const directory = placeholders.some((placeholder) => text.includes(placeholder)) ? "secrets" : "manifests";
+    return { name: shortened(`${directory}/${file}`), text: isPolicy(text) ? text : byDigest(text, digests) };
   });
 }
 
@@ -43,8 +43,8 @@ function withPlainText(secret: Rendered): Record<string, unknown> | undefined {
   const { data, ...others } = secret as Rendered & { readonly stringData?: Readonly<Record<string, string>> };
   const decoded = Object.entries(data ?? {}).map(([key, value]) => [key, Buffer.from(value, "base64")] as const);
   const isText = decoded.every(([, bytes]) => Buffer.from(bytes.toString("utf8")).equals(bytes));
-  const texts = Object.fromEntries(decoded.map(([key, bytes]) => [key, bytes.toString("utf8")]));
-  const all = { ...texts, ...others.stringData };
+  const strings = Object.fromEntries(decoded.map(([key, bytes]) => [key, bytes.toString("utf8")]));
+  const all = { ...strings, ...others.stringData };
   if (!Object.values(all).some((text) => text.includes("unset:"))) return undefined;
   if (!isText) throw new Error(`Secret ${secret.metadata.name} has binary data and a secret that is not set`);
   return { ...others, stringData: all };

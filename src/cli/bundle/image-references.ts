@@ -34,7 +34,7 @@ const referencePattern = new RegExp(
 export function atSite(images: Raw, digests: Readonly<Record<string, string>>): Raw {
   const builds = mapValues(mapOf(images["builds"]), (build, name) => ({ ...mapOf(build), digest: digests[name] }));
   const { trusted, ...others } = withoutKeys(images, "pull");
-  const replaced = (trusted as string[] | undefined)?.map((one) => replaceHost(one, images));
+  const replaced = (trusted as string[] | undefined)?.map((item) => replaceHost(item, images));
   return {
     ...others,
     registry: siteRegistry,

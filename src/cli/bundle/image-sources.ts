@@ -7,7 +7,7 @@ import type { ImageToBundle } from "./bundled-images.ts";
 import { type BundledReference, siteRegistry } from "./image-references.ts";
 
 /** A registry's host and the path within it. */
-function place(repository: string): { host: string; path: string } {
+function location(repository: string): { host: string; path: string } {
   const slash = repository.indexOf("/");
   return slash < 0
     ? { host: repository, path: "" }
@@ -23,10 +23,10 @@ const joined = (...parts: readonly string[]) => parts.filter((part) => part !== 
  */
 function hostImages({ controlPlane, images }: Config): BundledReference[] {
   if (controlPlane.mode !== "kubeadm") return [];
-  const [asked, known] = [controlPlane.kubernetesVersion, catalogRelease(images.catalog)];
-  if (asked !== known)
+  const [requested, known] = [controlPlane.kubernetesVersion, catalogRelease(images.catalog)];
+  if (requested !== known)
     throw new Error(
-      `quorum:controlPlane.kubernetesVersion is ${asked}, but data/images.yaml has the control plane images of ${known ?? "none"}; add those that "kubeadm config images list" of ${asked} prints, or set it to ${known ?? "an existing one"}`,
+      `quorum:controlPlane.kubernetesVersion is ${requested}, but data/images.yaml has the control plane images of ${known ?? "none"}; add those that "kubeadm config images list" of ${requested} prints, or set it to ${known ?? "an existing one"}`,
     );
   return [...controlPlaneImages, ...balancerImages(controlPlane.balancer)].map((name) => {
     const reference = imageReference(images.catalog, name, siteRegistry);
@@ -37,7 +37,7 @@ function hostImages({ controlPlane, images }: Config): BundledReference[] {
 }
 
 /** First path segment of first-party images, regardless of what a fork of this project is called. */
-export const ownFolder = "quorum";
+export const ownDirectory = "quorum";
 
 /**
  * The source of each image of the manifests and hosts: the stack's registry for first-party images, else its mirror or the upstream
@@ -45,31 +45,31 @@ export const ownFolder = "quorum";
  *
  * @throws if the control plane's images are unknown
  */
-export function wantedImages(config: Config, manifests: readonly BundledReference[]): ImageToBundle[] {
+export function requiredImages(config: Config, manifests: readonly BundledReference[]): ImageToBundle[] {
   const { images } = config;
   const named = namedImages(config, { ...images, builds: Object.keys(images.builds) });
   const hosts = new Map(
     [
       ...Object.values(images.catalog).map(({ image }) => image),
       ...named.map(({ upstream }) => repositoryOf(upstream)),
-    ].map((repository) => [place(repository).path, place(repository).host] as const),
+    ].map((repository) => [location(repository).path, location(repository).host] as const),
   );
-  const builds = new Set(Object.keys(images.builds).map((name) => `${ownFolder}/${name}`));
+  const builds = new Set(Object.keys(images.builds).map((name) => `${ownDirectory}/${name}`));
   const all = new Map(
-    [...manifests, ...hostImages(config)].map((one) => [`${one.named}@${one.digest ?? ""}`, one] as const),
+    [...manifests, ...hostImages(config)].map((item) => [`${item.named}@${item.digest ?? ""}`, item] as const),
   );
   return [...all.values()]
-    .map((one): ImageToBundle => {
-      if (builds.has(one.repository)) return { ...one, ...sourceIn(images.registry, one.repository) };
-      const host = hosts.get(one.repository);
-      if (host === place(images.registry).host || images.mirror === undefined)
-        return { ...one, host: host ?? place(images.registry).host, from: one.repository };
-      return { ...one, ...sourceIn(images.mirror, one.repository) };
+    .map((item): ImageToBundle => {
+      if (builds.has(item.repository)) return { ...item, ...sourceIn(images.registry, item.repository) };
+      const host = hosts.get(item.repository);
+      if (host === location(images.registry).host || images.mirror === undefined)
+        return { ...item, host: host ?? location(images.registry).host, from: item.repository };
+      return { ...item, ...sourceIn(images.mirror, item.repository) };
     })
     .sort((a, b) => compareText(a.named, b.named));
 }
 
 export function sourceIn(registry: string, repository: string): { host: string; from: string } {
-  const { host, path } = place(registry);
+  const { host, path } = location(registry);
   return { host, from: joined(path, repository) };
 }

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { checkedBlob, type FoundImage } from "./bundled-images.ts";
+import { checkedBlob, type ResolvedImage } from "./bundled-images.ts";
 import type { TarEntry } from "./tar.ts";
 
 const blobPath = (digest: string) => `images/blobs/${digest.replace(":", "/")}`;
@@ -13,7 +13,7 @@ export function textEntry(name: string, text: string | Buffer, executable = fals
  * Images as an OCI image layout: shared manifests and layers are stored once.
  * @see https://github.com/opencontainers/image-spec/blob/main/image-layout.md
  */
-export function layoutEntries(images: readonly FoundImage[]): TarEntry[] {
+export function layoutEntries(images: readonly ResolvedImage[]): TarEntry[] {
   const blobs = new Map<string, TarEntry>();
   for (const image of images) {
     for (const blob of image.blobs) {
@@ -42,7 +42,7 @@ export function layoutEntries(images: readonly FoundImage[]): TarEntry[] {
 }
 
 /** The list that install.sh pushes: one line per image with repository, tag, manifest media type, and the digests of all its content. */
-export function pushList(images: readonly FoundImage[]): string {
+export function pushList(images: readonly ResolvedImage[]): string {
   return images
     .map(({ repository, tag, manifest, blobs }) =>
       [

@@ -9,7 +9,7 @@ export interface TarEntry {
 }
 
 /** Largest size that fits in the header's twelve-byte octal field. */
-const mostBytes = 8 ** 11 - 1;
+const maxBytes = 8 ** 11 - 1;
 
 /**
  * Streams a tar archive (ustar). Times, owners and modes are fixed, so that the archive is reproducible.
@@ -42,7 +42,7 @@ export const tarSize = (entries: readonly Pick<TarEntry, "size">[]) =>
 function header({ name, size, executable = false }: TarEntry): Buffer {
   if (Buffer.byteLength(name) > 100)
     throw new Error(`the name ${name} is longer than 100 bytes, the maximum in a tar archive`);
-  if (size > mostBytes) throw new Error(`${name} has ${size} bytes, but the maximum in a tar archive is ${mostBytes}`);
+  if (size > maxBytes) throw new Error(`${name} has ${size} bytes, but the maximum in a tar archive is ${maxBytes}`);
   const buffer = Buffer.alloc(block);
   const octal = (value: number, at: number, length: number) =>
     buffer.write(`${value.toString(8).padStart(length - 1, "0")}\0`, at);

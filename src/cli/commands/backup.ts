@@ -7,7 +7,7 @@ import { createRun } from "../run.ts";
 import { restoreVolumes } from "../backup/volume-restore.ts";
 import { resolveUserPath } from "../options/user-path.ts";
 import { withObjects } from "../../engine/stack-file/with-objects.ts";
-import { drillHere, etcdUsage, fetchArchive, keygen, listArchives, open, runTask } from "../backup/etcd-backup.ts";
+import { drillLocally, etcdUsage, fetchArchive, keygen, listArchives, open, runTask } from "../backup/etcd-backup.ts";
 import { type BackupRun, listBackups, nameOf, namespaceOf, runAll, volumeOf } from "../backup/volume-backups.ts";
 
 const usage =
@@ -34,7 +34,7 @@ export async function backup(argv: string[]): Promise<number> {
   if (verb === "keygen") return keygen(target && resolveUserPath(target));
   if (verb === "open") return open(target && resolveUserPath(target), key, to);
   if (target === "etcd") {
-    if (verb === "drill" && from !== undefined) return drillHere(resolveUserPath(from), key);
+    if (verb === "drill" && from !== undefined) return drillLocally(resolveUserPath(from), key);
     const run = { ...(await openStackCluster(createRun(options).stack)), options };
     if (verb === "list") return listArchives(run);
     if (verb === "run") return runTask(run, "backup");

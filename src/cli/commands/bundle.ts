@@ -10,11 +10,11 @@ export async function bundle(argv: string[]): Promise<number> {
   const options = readOptions("bundle", argv);
   const { out } = options;
   if (out === undefined) throw new Error("bundle needs --out FILE, the output file, such as dev.tar");
-  const { makeBundle } = await import("../bundle/air-gap-bundle.ts");
+  const { createBundle } = await import("../bundle/air-gap-bundle.ts");
   const { writeTar } = await import("../bundle/write-tar.ts");
   const stack = createRun(options).stack.onThisMachine();
   const config = stack.config();
-  const { entries, images, secrets } = await makeBundle({
+  const { entries, images, secrets } = await createBundle({
     stack: stack.values(),
     config,
     program: programFile(workspace),

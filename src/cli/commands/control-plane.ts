@@ -15,10 +15,10 @@ import { workspace } from "../../engine/stack-file/load-stack.ts";
 import type { OptionName } from "../options/option-table.ts";
 import { readWords } from "../options/options.ts";
 import { presentCluster } from "../control-plane/query-cluster.ts";
-import { askHosts } from "../control-plane/run-operation.ts";
+import { queryHosts } from "../control-plane/run-operation.ts";
 import { forgetHostKey } from "../../system/host-keys.ts";
 import { printLine } from "../output.ts";
-import { carryOut, type OperationContext } from "../control-plane/operation-context.ts";
+import { executeOperation, type OperationContext } from "../control-plane/operation-context.ts";
 import { recover } from "../control-plane/recover.ts";
 import { resize } from "../control-plane/resize.ts";
 import { restart } from "../control-plane/restart.ts";
@@ -98,7 +98,7 @@ async function changeEndpoint(context: OperationContext): Promise<void> {
     refuse("the change of the endpoint", endpointProblems(steps, found, previous));
     // A load balancer on local hosts pulls its images before `up` would provide them.
     if (!options.show) await fillLocalRegistry(context);
-    if (!(await carryOut(endpointOperation(steps, found, previous), context))) return;
+    if (!(await executeOperation(endpointOperation(steps, found, previous), context))) return;
   }
   // Also without a change: an earlier run may have ended during its `up`.
   if (!options.show) await runSteps(context, deploySteps);
@@ -106,7 +106,7 @@ async function changeEndpoint(context: OperationContext): Promise<void> {
 }
 
 async function renew(context: OperationContext): Promise<void> {
-  if (await carryOut(renewOperation(context.plan, context.steps.settings), context))
+  if (await executeOperation(renewOperation(context.plan, context.steps.settings), context))
     printLine(
       "the control plane's certificates are renewed, except for its CAs; run up, so that the stack uses the administrator's new kubeconfig",
     );
@@ -118,10 +118,10 @@ async function replace(context: OperationContext, [name = ""]: readonly string[]
   const host = machinesOf(plan).find((each) => each.name === name);
   if (host === undefined) return;
   const operation = replaceOperation(settings.controlPlane, plan, host);
-  const [found] = options.show ? [] : await askHosts([name], settings);
+  const [found] = options.show ? [] : await queryHosts([name], settings);
   if (found !== undefined && isJoining(plan, host, found)) {
     printLine(`an earlier run has started to add ${name} at ${host.address}; up continues with that`);
-  } else if (await carryOut(operation, context)) {
+  } else if (await executeOperation(operation, context)) {
     forgetHostKey(workspace, host.sshAddress ?? host.address, settings.controlPlane.ssh.port);
     printLine(`${name} is removed; up adds the new machine at ${host.address}`);
   } else if (options.show) return;

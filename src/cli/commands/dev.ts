@@ -7,7 +7,7 @@ import { describeFailure, Interrupted } from "../../system/errors.ts";
 import { pause } from "../../system/process.ts";
 import { withBalancedUrls } from "../access-hints.ts";
 import { refuseDelivered } from "../gitops/refuse-delivered.ts";
-import { watchFolders } from "../images/watch-directories.ts";
+import { watchDirectories } from "../images/watch-directories.ts";
 import { openStackCluster } from "../open-cluster.ts";
 import { openSession } from "../open-engine.ts";
 import { dataLossPrompt } from "../options/data-loss-prompt.ts";
@@ -44,15 +44,15 @@ function refuseHandedOver({ stack }: Run): Promise<void> {
 
 async function applyAndWatch(run: Run): Promise<void> {
   const { options, stack, log } = run;
-  const [{ DirectEngine }, { openCluster }, { buildFolders, LiveImages }] = await Promise.all([
+  const [{ DirectEngine }, { openCluster }, { buildDirectories, LiveImages }] = await Promise.all([
     import("../../engine/direct/index.ts"),
     import("../../engine/runtime/session.ts"),
     import("../../engine/images/live-images.ts"),
   ]);
   const confirm = dataLossPrompt("up", options, log);
-  const engine = new DirectEngine({ ...(await openSession(run)), confirm, develops: true });
+  const engine = new DirectEngine({ ...(await openSession(run)), confirm, isDev: true });
   const { outputs, evaluation } = await engine.up(steps.upHooks(run));
-  const directories = buildFolders(evaluation);
+  const directories = buildDirectories(evaluation);
   if (directories.length === 0 || evaluation.cluster === undefined)
     throw new Error(
       `stack ${stack.name} builds no image, so there is nothing to watch; add your app's directory to quorum:images.builds`,
@@ -72,7 +72,7 @@ async function watch(directories: readonly string[], live: LiveImages): Promise<
   const afterMinReady = () => performance.now() + minReadySeconds * 1000;
   let checksAt = afterMinReady();
   const paths = directories.map((directory) => resolve(workspace.root, directory));
-  const stopWatching = await watchFolders(paths, () => (changed = true));
+  const stopWatching = await watchDirectories(paths, () => (changed = true));
   printLine(`watching ${list(directories)}; stop with Ctrl-C, then run npm run up to check and deploy the whole stack`);
   try {
     for (;;) {

@@ -18,7 +18,7 @@ import { type ControlPlaneReport, diffMarkdown } from "../diff/markdown.ts";
 import { emptyRender, readRendered, type Rendered } from "../diff/rendered.ts";
 import { alertFacts, imageFacts, policyFacts, routeFacts } from "../diff/topics.ts";
 import { readStack } from "../../engine/stack-file/read-stack.ts";
-import { inTemporaryFolder } from "../../system/files.ts";
+import { inTemporaryDirectory } from "../../system/files.ts";
 import { printLine, printToStderr } from "../output.ts";
 import { programFile } from "../../engine/runtime/entry-point.ts";
 
@@ -41,7 +41,7 @@ export async function diff(argv: string[]): Promise<number> {
   const config = loadStack(options.stack, { configFile: options.configFile });
   const { stack, configFile } = options;
   const hasSecrets = readStack(workspace, { stack, configFile, secrets: "placeholder" }).secretKeys.length > 0;
-  return inTemporaryFolder(join(tmpdir(), "quorum-diff-"), async (directory) => {
+  return inTemporaryDirectory(join(tmpdir(), "quorum-diff-"), async (directory) => {
     const before = await readBase(options, config, directory);
     const head =
       headDir === undefined ? await renderHead(options, join(directory, "head")) : readRendered(headDir, "--head-dir");
@@ -98,7 +98,7 @@ async function readBase(options: Options, head: Config, directory: string): Prom
     };
   return withRevision(workspace.root, base, async (checkout) => {
     const name = `${base} (${checkout.commit.slice(0, 10)})`;
-    const file = join(checkout.folder, `Pulumi.${stack}.yaml`);
+    const file = join(checkout.directory, `Pulumi.${stack}.yaml`);
     if (!existsSync(file)) {
       const notes = [`The stack is new: ${base} has no Pulumi.${stack}.yaml.`];
       return { name, render: emptyRender, controlPlane: controlPlaneReport(undefined, head), builds: [], notes };
@@ -134,7 +134,7 @@ async function settingsOf(
     ];
     return { controlPlane: { summary: undefined, problems: [] }, builds: [], notes };
   }
-  const [old, now, base] = [before.images.builds, head.images.builds, checkout.folder];
+  const [old, now, base] = [before.images.builds, head.images.builds, checkout.directory];
   const compared =
     options.headDir === undefined
       ? await compareBuilds(old, now, { base, head: workspace.root })

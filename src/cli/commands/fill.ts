@@ -9,8 +9,8 @@ export async function fill(argv: string[]): Promise<number> {
   const [target, source, extra] = words;
   if (target === undefined || source === undefined) throw new Error(`fill needs two arguments: ${usage}`);
   if (extra !== undefined) throw new Error(`"${extra}" is one argument too many; ${usage}`);
-  const [service = "", volume, ...folders] = target.split("/").filter((part) => part !== "");
-  if (volume === undefined || folders.includes(".."))
+  const [service = "", volume, ...directories] = target.split("/").filter((part) => part !== "");
+  if (volume === undefined || directories.includes(".."))
     throw new Error(`"${target}" is not a volume; ${usage}, such as: fill db/data ./postgres`);
-  return fillVolume({ service, volume, folder: folders.join("/") }, source, options);
+  return fillVolume({ service, volume, directory: directories.join("/") }, source, options);
 }

@@ -2,7 +2,7 @@ import { basename } from "node:path";
 import { list } from "../../plan/util/index.ts";
 import { differencesOf } from "../../plan/cluster/index.ts";
 import { readRecord, recordText } from "../../config/record-file.ts";
-import { writeWhole } from "../../system/files.ts";
+import { writeAtomically } from "../../system/files.ts";
 import { readClusterId } from "../../program/cluster/cluster-identity.ts";
 import { readPath, withCluster } from "../../program/cluster/cluster-reads.ts";
 import { readCluster, type UnreadFact } from "../../program/cluster/read-cluster.ts";
@@ -60,7 +60,7 @@ export async function inspectStack(options: Options, log: Log): Promise<void> {
   const changes = before === undefined ? [] : differencesOf(before, record);
   for (const { key, recorded, live } of changes) log(`${key}: ${recorded} → ${live}`);
   const text = recordText(record, stack);
-  writeWhole(file, text);
+  writeAtomically(file, text);
   if (before === undefined) log(`${name} is written: what the plan depends on in this cluster; commit it`);
   else if (text !== recordText(before, stack))
     log(`${name} is updated; npm run preview -- --stack ${stack} shows what changes`);

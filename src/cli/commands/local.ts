@@ -11,7 +11,7 @@ import {
   stopLocal,
 } from "../../local/cluster.ts";
 import { releaseLine } from "../../local/local-kubernetes.ts";
-import { localNeeds } from "../../local/needs.ts";
+import { localRequirements } from "../../local/needs.ts";
 import { allowCompiling } from "../../local/toolchain/index.ts";
 import { stateDir } from "../../system/paths.ts";
 
@@ -26,7 +26,7 @@ export async function main(argv: string[]): Promise<number> {
   switch (action) {
     case "start": {
       allowCompiling();
-      const needs = localNeeds(loadStack(stack), stack);
+      const needs = localRequirements(loadStack(stack), stack);
       await ensureLocal(needs, console.log);
       console.log(releaseLine());
       const kubeconfig = join(stateDir, `${stack}.kubeconfig`);

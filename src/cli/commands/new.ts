@@ -5,7 +5,7 @@ import { newestEdition } from "../../config/schema/editions.ts";
 import { writePrivate } from "../../system/files.ts";
 import { prompt, canPrompt } from "../options/prompt.ts";
 import { workspace } from "../../engine/stack-file/load-stack.ts";
-import { clusterFacts, hasNamespaces } from "../new/cluster-facts.ts";
+import { clusterCapabilities, hasNamespaces } from "../new/cluster-facts.ts";
 import { withDigests } from "../new/digests.ts";
 import { dockerImage, dockerVolumes } from "../new/docker-command.ts";
 import { readImages } from "../new/images/read-images.ts";
@@ -16,7 +16,7 @@ import { appOf, type ClusterChoice, withCluster } from "../new/new-stack.ts";
 import { inLines } from "../new/remarks.ts";
 import { openSource, type Source } from "../new/sources.ts";
 import { stackText } from "../new/stack-file-text.ts";
-import type { Answers, Translation } from "../new/translate.ts";
+import type { UserInput, Translation } from "../new/translate.ts";
 import { type Options, readOptions, readWords } from "../options/options.ts";
 import { runProcess } from "../../system/process.ts";
 import { stackFile } from "../../engine/stack-file/read-stack.ts";
@@ -43,7 +43,7 @@ export async function newStack(argv: string[], findLocal = localCluster, read = 
   const cluster = await selectCluster(options, findLocal);
   const [isShared, { platforms, hasUserNamespaces, hasPrometheus }, volumes] = await Promise.all([
     hasNamespaces(cluster),
-    clusterFacts(cluster),
+    clusterCapabilities(cluster),
     source?.kind === "compose" ? dockerVolumes() : undefined,
   ]);
   const apart = isShared ? stack.toLowerCase().replace(/[^a-z0-9]+/g, "-") : undefined;
@@ -119,17 +119,17 @@ function hasClaims(services: object): boolean {
 }
 
 /** The translated app, after prompts for missing values if there is a terminal. */
-async function translateWithPrompts(source: Source | undefined, known: Answers): Promise<Translation> {
+async function translateWithPrompts(source: Source | undefined, known: UserInput): Promise<Translation> {
   const first = appOf(source, known);
   const { variables, ports } = first.open;
   if (variables.length + ports.length === 0 || !canPrompt()) return first;
-  const answers = { variables: {} as Record<string, string>, ports: {} as Record<string, number> };
-  for (const name of variables) answers.variables[name] = await prompt(`Value of ${name}: `);
+  const responses = { variables: {} as Record<string, string>, ports: {} as Record<string, number> };
+  for (const name of variables) responses.variables[name] = await prompt(`Value of ${name}: `);
   for (const name of ports) {
     const port = Number(await prompt(`Port that ${name} listens on (empty for none): `));
-    if (Number.isInteger(port) && port > 0) answers.ports[name] = port;
+    if (Number.isInteger(port) && port > 0) responses.ports[name] = port;
   }
-  return appOf(source, { ...known, ...answers });
+  return appOf(source, { ...known, ...responses });
 }
 
 /** The given cluster, else the local one if it runs, else the one of the current context. */

@@ -15,14 +15,14 @@ import { clusterWarnings } from "../../plan/cluster/index.ts";
 import { policyEnforcerWarnings } from "../../plan/platform/index.ts";
 import type { ControlPlanePlan } from "../../plan/control-plane/layout/index.ts";
 import { refuse } from "../../plan/util/index.ts";
-import { askStack, clusterJson } from "../control-plane/query-cluster.ts";
+import { queryStack, clusterJson } from "../control-plane/query-cluster.ts";
 import { kubeconfigFile } from "../../engine/kubernetes/cluster-access.ts";
 import { writeBundle } from "../control-plane/plan-bundle.ts";
 import { formatExisting, reportExisting } from "../control-plane/existing-report.ts";
 import { loadStack, Stack, workspace } from "../../engine/stack-file/load-stack.ts";
 import { type Options, readOptions } from "../options/options.ts";
 import { runProcess } from "../../system/process.ts";
-import { inTemporaryFolder } from "../../system/files.ts";
+import { inTemporaryDirectory } from "../../system/files.ts";
 import { printLine, printToStderr } from "../output.ts";
 import { kubectlFor } from "../open-cluster.ts";
 
@@ -68,10 +68,11 @@ export async function plan(argv: string[]): Promise<number> {
   }
   if (base === undefined) {
     const isDeployed = existsSync(kubeconfigFile(workspace, stack));
-    const cluster = isDeployed && options.offline !== true ? await askStack(loaded) : undefined;
-    const answer = cluster?.answer;
-    const livePlan = answer !== undefined && "value" in answer ? planWithLiveMembers(planned, answer.value) : planned;
-    const clusterStatus = answer && clusterLines(planned, answer);
+    const cluster = isDeployed && options.offline !== true ? await queryStack(loaded) : undefined;
+    const response = cluster?.answer;
+    const livePlan =
+      response !== undefined && "value" in response ? planWithLiveMembers(planned, response.value) : planned;
+    const clusterStatus = response && clusterLines(planned, response);
     const page = () =>
       formatPlan(livePlan, format, planConnections(withLayout(config)), controlPlane.ssh.port, clusterStatus);
     const document = () => ({ ...livePlan, ...(cluster && { cluster: clusterJson(cluster) }) });
@@ -95,7 +96,7 @@ async function planAt(base: string, options: Options): Promise<ControlPlanePlan 
   const file = `Pulumi.${options.stack}.yaml`;
   const { code, stdout, stderr } = await runProcess("git", ["show", `${base}:./${file}`], { cwd: workspace.root });
   if (code !== 0) throw new Error(`--base is "${base}", but ${file} cannot be read there: ${stderr.trim()}`);
-  return inTemporaryFolder(join(tmpdir(), "quorum-plan-"), (directory) => {
+  return inTemporaryDirectory(join(tmpdir(), "quorum-plan-"), (directory) => {
     const copy = join(directory, file);
     writeFileSync(copy, stdout);
     const { controlPlane } = loadStack(options.stack, { configFile: copy });

@@ -1,5 +1,5 @@
 import { driftLines } from "../../plan/control-plane/index.ts";
-import { askStack, clusterJson } from "../control-plane/query-cluster.ts";
+import { queryStack, clusterJson } from "../control-plane/query-cluster.ts";
 import { previewPins } from "../images/pin-tags.ts";
 import { openEngine } from "../open-engine.ts";
 import { chooseCluster } from "../options/choose-cluster.ts";
@@ -18,7 +18,7 @@ export async function preview(argv: string[]): Promise<number> {
 
 async function printChanges(run: Run): Promise<void> {
   const engine = await openEngine(run);
-  const [cluster, document] = await Promise.all([askStack(run.stack), engine.preview(run.options.json)]);
+  const [cluster, document] = await Promise.all([queryStack(run.stack), engine.preview(run.options.json)]);
   if (document !== undefined)
     printLine(JSON.stringify({ ...document, ...(cluster && { cluster: clusterJson(cluster) }) }, null, 2));
   else if (cluster) for (const line of driftLines(cluster.plan, cluster.answer)) run.log(line);

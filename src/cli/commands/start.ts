@@ -8,7 +8,7 @@ import { workspace } from "../../engine/stack-file/load-stack.ts";
 import { writeUnavailable } from "../../engine/stack-file/unavailable.ts";
 import { releaseLine } from "../../local/local-kubernetes.ts";
 import { allowCompiling, announceParts, hostParts } from "../../local/toolchain/index.ts";
-import { recordAnswer, recordPhases } from "../../system/phases.ts";
+import { recordFirstResponse, recordPhases } from "../../system/phases.ts";
 import { interrupt, pause } from "../../system/process.ts";
 import { chooseCluster } from "../options/choose-cluster.ts";
 import { type Options, readOptions } from "../options/options.ts";
@@ -49,14 +49,14 @@ async function startLocalCluster(run: Run): Promise<Run> {
   if (options.compile === true) process.env[compileVariable] = "1";
   await chooseRelease(printLine);
   printLine(releaseLine());
-  const [local, { localNeeds }, images, { madeHosts }] = await Promise.all([
+  const [local, { localRequirements }, images, { existingHosts }] = await Promise.all([
     import("../../local/cluster.ts"),
     import("../../local/needs.ts"),
     import("../../local/local-images.ts"),
     import("../../local/hosts.ts"),
   ]);
-  const needs = localNeeds(config, options.stack);
-  const existing = madeHosts();
+  const needs = localRequirements(config, options.stack);
+  const existing = existingHosts();
   const areNew = needs.hosts.every(({ name }) => !existing.includes(name));
   const apps = areNew ? appImages(config) : needs.images;
   const awaited = areNew ? imagesOfFirstApp(config) : apps;
@@ -138,7 +138,7 @@ function announceApps(config: Config, options: Options): (outputs: unknown) => P
     const all = Object.entries((outputs as Outputs)["urls"] ?? {}) as [string, string][];
     const urls = Object.fromEntries(all.filter(([, url]) => ports.includes(new URL(url).port)));
     await openPorts(config, { urls }, options);
-    recordAnswer();
+    recordFirstResponse();
     announced = true;
     const responding = Object.values(urls).join(", ");
     if (responding !== "") printLine(`the apps respond: ${responding}; deploying the monitoring`);

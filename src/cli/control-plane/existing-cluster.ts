@@ -11,11 +11,11 @@ import { statusOf, templateOf, trueCondition } from "../../engine/kubernetes/liv
 import type { KubeObject } from "../../engine/runtime/objects.ts";
 
 /** Timeout of each request: errors are reported, and nothing waits for them. */
-const questionSeconds = 5;
+const querySeconds = 5;
 /** kubeadm's port for etcd's metrics; on loopback unless the cluster's operator has exposed it. */
 const etcdMetricsPort = 2381;
 /** Maximum number of nodes whose kubelet certificates are checked, with one request each. */
-const mostNodes = 20;
+const maxNodes = 20;
 
 interface Kubeconfig {
   readonly clusters?: readonly { readonly cluster: { readonly server: string } }[];
@@ -25,11 +25,11 @@ interface Kubeconfig {
 }
 
 /** Reads the state of a cluster, as far as the kubeconfig's permissions allow. Changes nothing. */
-export async function askExistingCluster(kubectl: Kubectl): Promise<ExistingCluster> {
-  const ask = (args: readonly string[]) => kubectl.call(args, { timeoutSeconds: questionSeconds });
-  const list: List = (words) => getItems(kubectl, words, { timeoutSeconds: questionSeconds });
-  const version = await answered(async () => {
-    const { gitVersion } = parseJson(await ask(["get", "--raw", "/version"]), "the cluster's version") as {
+export async function queryExistingCluster(kubectl: Kubectl): Promise<ExistingCluster> {
+  const query = (args: readonly string[]) => kubectl.call(args, { timeoutSeconds: querySeconds });
+  const list: List = (words) => getItems(kubectl, words, { timeoutSeconds: querySeconds });
+  const version = await attemptQuery(async () => {
+    const { gitVersion } = parseJson(await query(["get", "--raw", "/version"]), "the cluster's version") as {
       gitVersion: string;
     };
     return gitVersion.replace(/^v/, "");
@@ -39,10 +39,10 @@ export async function askExistingCluster(kubectl: Kubectl): Promise<ExistingClus
     return { version, nodes: none, etcd: none, failing: none, certificates: [], backups: none, images: none };
   }
   const [nodes, etcd, failing, backups, images, own] = await Promise.all([
-    answered(async () => (await list(["nodes"])).map(nodeOf)),
-    answered(() => askEtcd(ask, list)),
-    answered(() => failingChecks(ask)),
-    answered(async () => {
+    attemptQuery(async () => (await list(["nodes"])).map(nodeOf)),
+    attemptQuery(() => queryEtcd(query, list)),
+    attemptQuery(() => failingChecks(query)),
+    attemptQuery(async () => {
       const jobs = await list(["cronjobs", "--all-namespaces"]);
       return jobs.filter(savesEtcd).map((job) => {
         const dateOf = (time: unknown) => (typeof time === "string" ? new Date(time) : undefined);
@@ -53,33 +53,36 @@ export async function askExistingCluster(kubectl: Kubectl): Promise<ExistingClus
         };
       });
     }),
-    answered(async () => {
+    attemptQuery(async () => {
       const workloads = await list(["deployments,daemonsets,statefulsets", "--all-namespaces"]);
       return workloads.flatMap((workload) => {
         const { namespace = "" } = workload.metadata;
         return (templateOf(workload).spec?.containers ?? []).map(({ image = "" }) => ({ namespace, image }));
       });
     }),
-    ownCertificates(ask),
+    ownCertificates(query),
   ]);
-  const names = "value" in nodes ? nodes.value.slice(0, mostNodes).map(({ name }) => name) : [];
+  const names = "value" in nodes ? nodes.value.slice(0, maxNodes).map(({ name }) => name) : [];
   const kubelets = await Promise.all(
-    names.map(async (name) => ({ what: `kubelet of ${name}`, ends: await answered(() => kubeletEnds(ask, name)) })),
+    names.map(async (name) => ({
+      what: `kubelet of ${name}`,
+      ends: await attemptQuery(() => kubeletEnds(query, name)),
+    })),
   );
   return { version, nodes, etcd, failing, certificates: [...own, ...kubelets], backups, images };
 }
 
 /** The result, or the last line of the error. */
-async function answered<T>(question: () => Promise<T>): Promise<QueryResult<T>> {
+async function attemptQuery<T>(query: () => Promise<T>): Promise<QueryResult<T>> {
   try {
-    return { value: await question() };
+    return { value: await query() };
   } catch (error) {
     const [reason = "no answer"] = lastLines(error instanceof Error ? error.message : String(error), 1);
     return { reason: reason.replace(/^Error from server /, "").slice(0, 200) };
   }
 }
 
-type Ask = (args: readonly string[]) => Promise<string>;
+type Query = (args: readonly string[]) => Promise<string>;
 type List = (words: readonly string[]) => Promise<KubeObject[]>;
 
 const isReady = (object: KubeObject) => trueCondition(object, "Ready") !== undefined;
@@ -90,7 +93,7 @@ const nodeOf = (node: KubeObject) => ({
   ready: isReady(node),
 });
 
-async function askEtcd(ask: Ask, list: List): Promise<EtcdResponse[]> {
+async function queryEtcd(query: Query, list: List): Promise<EtcdResponse[]> {
   const pods = await list(["pods", "--namespace", "kube-system", "-l", "component=etcd"]);
   if (pods.length === 0)
     throw new Error("no pod in kube-system has the label component=etcd: etcd runs outside the cluster");
@@ -98,13 +101,13 @@ async function askEtcd(ask: Ask, list: List): Promise<EtcdResponse[]> {
     pods.map(async (pod) => ({
       pod: pod.metadata.name,
       ready: isReady(pod),
-      metrics: await answered(async () => {
+      metrics: await attemptQuery(async () => {
         const path = `/api/v1/namespaces/kube-system/pods/${pod.metadata.name}:${etcdMetricsPort}/proxy/metrics`;
-        const text = await ask(["get", "--raw", path]);
+        const text = await query(["get", "--raw", path]);
         return {
-          leader: figure(text, "etcd_server_has_leader") === 1,
-          bytes: figure(text, "etcd_mvcc_db_total_size_in_bytes"),
-          quota: figure(text, "etcd_server_quota_backend_bytes"),
+          leader: metric(text, "etcd_server_has_leader") === 1,
+          bytes: metric(text, "etcd_mvcc_db_total_size_in_bytes"),
+          quota: metric(text, "etcd_server_quota_backend_bytes"),
         };
       }),
     })),
@@ -112,15 +115,15 @@ async function askEtcd(ask: Ask, list: List): Promise<EtcdResponse[]> {
 }
 
 /** @throws when the metrics have no such series */
-function figure(metrics: string, name: string): number {
+function metric(metrics: string, name: string): number {
   const value = new RegExp(`^${name}(?:\\{[^}]*\\})? (\\S+)$`, "m").exec(metrics)?.[1];
   if (value === undefined) throw new Error(`its metrics have no ${name}`);
   return Number(value);
 }
 
-async function failingChecks(ask: Ask): Promise<string[]> {
+async function failingChecks(query: Query): Promise<string[]> {
   // A failed check returns an error that quotes the same lines.
-  const text = await ask(["get", "--raw", "/readyz?verbose"]).catch((error: unknown) =>
+  const text = await query(["get", "--raw", "/readyz?verbose"]).catch((error: unknown) =>
     error instanceof Error && /\[[-+]\]/.test(error.message) ? error.message : Promise.reject(error as Error),
   );
   return [...text.matchAll(/\[-\](\S+)/g)].map(([, name = ""]) => name);
@@ -129,9 +132,9 @@ async function failingChecks(ask: Ask): Promise<string[]> {
 /** quorum's own backup job, or another with such a name. */
 const savesEtcd = ({ metadata: { name } }: KubeObject) => /etcd/.test(name) && /backup|snapshot/.test(name);
 
-async function ownCertificates(ask: Ask): Promise<{ what: string; ends: QueryResult<Date> }[]> {
-  const config = await answered(async () => {
-    const text = await ask(["config", "view", "--minify", "--raw", "-o", "json"]);
+async function ownCertificates(query: Query): Promise<{ what: string; ends: QueryResult<Date> }[]> {
+  const config = await attemptQuery(async () => {
+    const text = await query(["config", "view", "--minify", "--raw", "-o", "json"]);
     return parseJson(text, "kubectl's output") as Kubeconfig;
   });
   if ("reason" in config) return [{ what: "API server", ends: config }];
@@ -141,7 +144,7 @@ async function ownCertificates(ask: Ask): Promise<{ what: string; ends: QueryRes
   const file = user?.["client-certificate"];
   const pem = given !== undefined ? Buffer.from(given, "base64") : file === undefined ? undefined : readFileSync(file);
   return [
-    { what: "API server", ends: await answered(() => servedUntil(server ?? "")) },
+    { what: "API server", ends: await attemptQuery(() => servedUntil(server ?? "")) },
     ...(pem === undefined
       ? []
       : [{ what: "this kubeconfig's", ends: { value: new Date(new X509Certificate(pem).validTo) } }]),
@@ -158,7 +161,7 @@ function servedUntil(url: string): Promise<Date> {
       rejectUnauthorized: false,
       servername: /^[\d.:[\]]+$/.test(hostname) ? "" : hostname,
     });
-    socket.setTimeout(questionSeconds * 1000, () => socket.destroy(new Error(`${hostname} is unreachable`)));
+    socket.setTimeout(querySeconds * 1000, () => socket.destroy(new Error(`${hostname} is unreachable`)));
     socket.once("secureConnect", () => {
       const { valid_to: end } = socket.getPeerCertificate();
       socket.destroy();
@@ -168,9 +171,9 @@ function servedUntil(url: string): Promise<Date> {
   });
 }
 
-async function kubeletEnds(ask: Ask, node: string): Promise<Date> {
-  const metrics = await ask(["get", "--raw", `/api/v1/nodes/${node}/proxy/metrics`]);
-  const left = figure(metrics, "kubelet_certificate_manager_client_ttl_seconds");
+async function kubeletEnds(query: Query, node: string): Promise<Date> {
+  const metrics = await query(["get", "--raw", `/api/v1/nodes/${node}/proxy/metrics`]);
+  const left = metric(metrics, "kubelet_certificate_manager_client_ttl_seconds");
   if (!Number.isFinite(left)) throw new Error("it does not renew its certificate automatically");
   return new Date(Date.now() + left * 1000);
 }

@@ -2,7 +2,7 @@ import { releaseScript } from "../../plan/control-plane/balancer/index.ts";
 import { driftLines, type ControlPlaneDrift, planControlPlane } from "../../plan/control-plane/index.ts";
 import type { ControlPlanePlan } from "../../plan/control-plane/layout/index.ts";
 import { lastLines } from "../../system/process.ts";
-import { askCluster } from "./query-cluster.ts";
+import { queryCluster } from "./query-cluster.ts";
 import { HostUnreachable, Ssh } from "../../engine/hosts/ssh.ts";
 import { refuseUnreachableHosts } from "./reach-hosts.ts";
 import { addressAt, addressOf, type OperationSettings, runOn } from "./run-operation.ts";
@@ -28,19 +28,19 @@ export interface HostCheck {
  */
 export async function compareHosts(settings: OperationSettings, requiresLogin: boolean): Promise<HostCheck> {
   const plan = planControlPlane(settings.controlPlane);
-  const [answer] = await Promise.all([
-    askCluster(settings, plan, timeoutSeconds),
+  const [response] = await Promise.all([
+    queryCluster(settings, plan, timeoutSeconds),
     requiresLogin ? refuseUnreachableHosts(settings) : undefined,
   ]);
-  const report = answer !== undefined && "value" in answer ? answer.value : undefined;
-  const differences = answer === undefined ? [] : driftLines(plan, answer);
+  const report = response !== undefined && "value" in response ? response.value : undefined;
+  const differences = response === undefined ? [] : driftLines(plan, response);
   if (report?.differences.some(({ blocks }) => blocks) === true) throw new Error(differences.join("\n"));
   return {
     differences,
     releaseAddress: async () => (report === undefined ? undefined : releaseAddress(settings, plan, report)),
     remainingDifferences: async () => {
       if (report === undefined || differences.length === 0) return [];
-      const after = await askCluster(settings, plan, timeoutSeconds);
+      const after = await queryCluster(settings, plan, timeoutSeconds);
       return driftLines(plan, after !== undefined && "value" in after ? after : { value: report });
     },
   };
@@ -54,7 +54,7 @@ async function releaseAddress(
   if (balancer?.kind !== "haproxy") return;
   using ssh = new Ssh(workspace);
   for (const name of addressHolders.filter((holder) => !balancer.hosts.some((host) => host.name === holder))) {
-    const node = nodes.find((one) => one.name === name);
+    const node = nodes.find((item) => item.name === name);
     const address = controlPlane.hosts[name]
       ? addressOf(controlPlane, name)
       : addressAt(controlPlane, node?.addresses[0] ?? name);

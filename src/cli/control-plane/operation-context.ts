@@ -16,7 +16,7 @@ export interface OperationContext extends Run {
 }
 
 /** Prints an operation, and runs it unless `--show` is set. @returns whether to continue afterwards */
-export async function carryOut(operation: Operation, context: OperationContext): Promise<boolean> {
+export async function executeOperation(operation: Operation, context: OperationContext): Promise<boolean> {
   const { options, settings } = context;
   printLine(formatOperation(operation, options.markdown ? "markdown" : "text"));
   if (options.show) return false;

@@ -17,21 +17,21 @@ interface Marker {
  *
  * @throws if the directory contains anything else, or if a file needs an encrypted value
  */
-export function writeBundle(context: StepContext, folder: string): BundleFile[] {
+export function writeBundle(context: StepContext, directory: string): BundleFile[] {
   const files = bundleFiles(context);
   refuseEncrypted(files);
-  const earlier = readMarker(folder);
-  if (earlier === undefined) refuseOthers(folder);
+  const earlier = readMarker(directory);
+  if (earlier === undefined) refuseOthers(directory);
   else {
     const { clusterName } = context.plan;
     if (earlier.cluster !== clusterName)
       throw new Error(
-        `--bundle is "${folder}", but that is a bundle of cluster ${earlier.cluster}, not of ${clusterName}; use another directory`,
+        `--bundle is "${directory}", but that is a bundle of cluster ${earlier.cluster}, not of ${clusterName}; use another directory`,
       );
-    for (const path of earlier.files) rmSync(join(folder, inside(folder, path)), { force: true });
+    for (const path of earlier.files) rmSync(join(directory, inside(directory, path)), { force: true });
   }
   for (const { path, text } of files) {
-    const target = join(folder, path);
+    const target = join(directory, path);
     mkdirSync(dirname(target), { recursive: true });
     writeFileSync(target, text);
   }
@@ -49,32 +49,33 @@ function refuseEncrypted(files: readonly BundleFile[]): void {
 }
 
 /** Nothing outside the directory is deleted, regardless of the marker's content. */
-function inside(folder: string, path: string): string {
+function inside(directory: string, path: string): string {
   const plain = normalize(path);
   if (plain.startsWith("..") || plain.startsWith("/"))
     throw new Error(
-      `--bundle is "${folder}", but its ${bundleMarker} refers to "${path}" outside it; use another directory`,
+      `--bundle is "${directory}", but its ${bundleMarker} refers to "${path}" outside it; use another directory`,
     );
   return plain;
 }
 
-function readMarker(folder: string): Marker | undefined {
-  const path = join(folder, bundleMarker);
+function readMarker(directory: string): Marker | undefined {
+  const path = join(directory, bundleMarker);
   if (!existsSync(path)) return undefined;
   // A file that cannot be parsed is not a marker that quorum wrote.
   const marker = attempt(() => readJsonFile<Marker>(path));
   if (marker?.format === 1 && typeof marker.cluster === "string" && Array.isArray(marker.files)) return marker;
   throw new Error(
-    `--bundle is "${folder}", but its ${bundleMarker} does not belong to a bundle; use another directory`,
+    `--bundle is "${directory}", but its ${bundleMarker} does not belong to a bundle; use another directory`,
   );
 }
 
-function refuseOthers(folder: string): void {
-  if (!existsSync(folder)) return;
-  if (!statSync(folder).isDirectory()) throw new Error(`--bundle is "${folder}", but that is a file; use a directory`);
-  const others = readdirSync(folder).filter((name) => !bundleMemory.includes(name));
+function refuseOthers(directory: string): void {
+  if (!existsSync(directory)) return;
+  if (!statSync(directory).isDirectory())
+    throw new Error(`--bundle is "${directory}", but that is a file; use a directory`);
+  const others = readdirSync(directory).filter((name) => !bundleMemory.includes(name));
   if (others.length === 0) return;
   throw new Error(
-    `--bundle is "${folder}", but that directory contains other files (${others.slice(0, 3).join(", ")}${others.length > 3 ? ", …" : ""}); use a new or an empty one`,
+    `--bundle is "${directory}", but that directory contains other files (${others.slice(0, 3).join(", ")}${others.length > 3 ? ", …" : ""}); use a new or an empty one`,
   );
 }

@@ -13,7 +13,7 @@ import { type Stack, workspace } from "../../engine/stack-file/load-stack.ts";
 import { addressOf, type OperationSettings, runOn } from "./run-operation.ts";
 
 /** Timeout of the query. */
-const askSeconds = 5;
+const querySeconds = 5;
 
 /**
  * Queries a control plane's hosts in parallel, and compares their cluster with its plan. Changes nothing.
@@ -21,29 +21,29 @@ const askSeconds = 5;
  * @returns the reason if the query fails; undefined if the hosts do not belong to a cluster yet
  * @throws only Interrupted
  */
-export async function askCluster(
+export async function queryCluster(
   settings: Pick<OperationSettings, "workspace" | "controlPlane">,
   plan: ControlPlanePlan,
-  seconds = askSeconds,
+  seconds = querySeconds,
 ): Promise<QueryResult<ControlPlaneDrift> | undefined> {
   const found = await findCluster(settings, plan, seconds);
   return found === undefined || "reason" in found ? found : { value: controlPlaneDrift(plan, found.value) };
 }
 
 /**
- * Like `askCluster`, without the comparison.
+ * Like `queryCluster`, without the comparison.
  *
  * @param seconds timeout
  */
 export async function findCluster(
   { workspace, controlPlane }: Pick<OperationSettings, "workspace" | "controlPlane">,
   plan: ControlPlanePlan,
-  seconds = askSeconds,
+  seconds = querySeconds,
 ): Promise<QueryResult<ControlPlaneStatus> | undefined> {
   using ssh = new Ssh(workspace);
   const signal = AbortSignal.timeout(seconds * 1000);
   const machines = [...plan.hosts.filter(({ role }) => role === "control-plane"), ...plan.etcdHosts];
-  const answers = new Map<string, string>();
+  const responses = new Map<string, string>();
   const reasons: string[] = [];
   try {
     await Promise.all(
@@ -51,14 +51,14 @@ export async function findCluster(
         try {
           const script = clusterScript(name, Math.max(3, Math.floor(seconds / 5)));
           const { code, stdout } = await runOn(ssh, addressOf(controlPlane, name), script, signal);
-          if (code === 0) answers.set(name, stdout);
+          if (code === 0) responses.set(name, stdout);
           else reasons.push(`${name} exited with code ${code}`);
         } catch (error) {
           reasons.push(reasonOf(error));
         }
       }),
     );
-    const found = answers.size === 0 ? undefined : parseControlPlaneStatus(plan, answers);
+    const found = responses.size === 0 ? undefined : parseControlPlaneStatus(plan, responses);
     if (found !== undefined) return found;
     if (signal.aborted) return { reason: `no response within ${seconds} s` };
     return reasons[0] === undefined ? undefined : { reason: reasons[0] };
@@ -77,16 +77,16 @@ export async function presentCluster(
   settings: Pick<OperationSettings, "workspace" | "controlPlane">,
   plan: ControlPlanePlan,
 ): Promise<ControlPlaneStatus> {
-  const ask = async () => {
-    const answer = await findCluster(settings, plan, operationSeconds);
+  const query = async () => {
+    const response = await findCluster(settings, plan, operationSeconds);
     // Without the nodes, workers that left the file and hosts that still claim the API's address would be overlooked.
-    const blind = answer !== undefined && "value" in answer && answer.value.nodes.length === 0;
-    return blind ? { reason: "etcd responds, but no API server lists the nodes" } : answer;
+    const blind = response !== undefined && "value" in response && response.value.nodes.length === 0;
+    return blind ? { reason: "etcd responds, but no API server lists the nodes" } : response;
   };
-  let found = await ask();
+  let found = await query();
   for (let tries = 1; tries < operationTries && found !== undefined && "reason" in found; tries++) {
     await pause(5000);
-    found = await ask();
+    found = await query();
   }
   if (found === undefined)
     throw new ExitError(`there is no cluster ${plan.clusterName} yet; create it with \`npm run up\``, 2);
@@ -95,19 +95,19 @@ export async function presentCluster(
 }
 
 /** A stack's plan, and its cluster's response. */
-export interface AskedStack {
+export interface QueriedStack {
   readonly plan: ControlPlanePlan;
   readonly answer: QueryResult<ControlPlaneDrift>;
 }
 
 /** Queries a stack's cluster for read-only commands. @returns undefined if the stack has no cluster yet */
-export async function askStack(stack: Stack): Promise<AskedStack | undefined> {
+export async function queryStack(stack: Stack): Promise<QueriedStack | undefined> {
   const { controlPlane: planned } = stack.config();
   if (planned.mode === "existing") return undefined;
   const plan = planControlPlane(planned);
   try {
     const { controlPlane } = stack.config({ secrets: "available" });
-    const answer = controlPlane.mode === "kubeadm" ? await askCluster({ workspace, controlPlane }, plan) : undefined;
+    const answer = controlPlane.mode === "kubeadm" ? await queryCluster({ workspace, controlPlane }, plan) : undefined;
     return answer && { plan, answer };
   } catch (error) {
     return { plan, answer: { reason: reasonOf(error) } };
@@ -115,7 +115,7 @@ export async function askStack(stack: Stack): Promise<AskedStack | undefined> {
 }
 
 /** The value of `cluster` in a command's JSON output. */
-export function clusterJson({ answer }: AskedStack): object {
+export function clusterJson({ answer }: QueriedStack): object {
   return "value" in answer ? answer.value : answer;
 }
 

@@ -15,15 +15,15 @@ import {
 import { list, type Problem, problemAt, refuse } from "../../plan/util/index.ts";
 import { ExitError } from "../../system/errors.ts";
 import { workspace } from "../../engine/stack-file/load-stack.ts";
-import { askHosts, runOperation } from "./run-operation.ts";
+import { queryHosts, runOperation } from "./run-operation.ts";
 import { forgetHostKey } from "../../system/host-keys.ts";
 import { readSnapshotFile } from "../backup/snapshot-file.ts";
 import { runProcess } from "../../system/process.ts";
 import { printLine } from "../output.ts";
-import { carryOut, type OperationContext } from "./operation-context.ts";
+import { executeOperation, type OperationContext } from "./operation-context.ts";
 import { runSteps } from "../run.ts";
 import { deploySteps } from "../steps.ts";
-import { inTemporaryFolder } from "../../system/files.ts";
+import { inTemporaryDirectory } from "../../system/files.ts";
 
 /** `control-plane recover`: restores a lost quorum, or with `--member` a single member whose host is up. */
 export async function recover(context: OperationContext): Promise<void> {
@@ -43,20 +43,20 @@ export async function recover(context: OperationContext): Promise<void> {
     for (const host of machines)
       if (dead.includes(host.name))
         forgetHostKey(workspace, host.sshAddress ?? host.address, settings.controlPlane.ssh.port);
-  const asked = await askHosts(names, settings);
-  const findings = asked.map((found) => (dead.includes(found.host) ? asDead(found, plan.first.name) : found));
+  const result = await queryHosts(names, settings);
+  const findings = result.map((found) => (dead.includes(found.host) ? asDead(found, plan.first.name) : found));
   refuse("the recovery", clockProblems(findings));
   if (member === undefined) await recoverQuorum(context, findings);
-  else await mendMember(context, member, findings);
+  else await repairMember(context, member, findings);
 }
 
 /** A host that is declared lost counts as having no cluster data, regardless of which machine has its address. */
 function asDead(found: HostFindings, first: string): HostFindings {
   if (found.unreachable !== undefined) return found;
-  const gone = unreachableHost(found.host, "its machine is new (--dead)");
+  const unreachable = unreachableHost(found.host, "its machine is new (--dead)");
   return found.host === first
     ? { ...found, etcd: "off", data: found.recovery === undefined ? "none" : found.data }
-    : gone;
+    : unreachable;
 }
 
 function unknownHosts(dead: readonly string[], names: readonly string[]): Problem[] {
@@ -79,7 +79,7 @@ function clockProblems(findings: readonly HostFindings[]): Problem[] {
   );
 }
 
-async function mendMember(context: OperationContext, name: string, findings: readonly HostFindings[]): Promise<void> {
+async function repairMember(context: OperationContext, name: string, findings: readonly HostFindings[]): Promise<void> {
   const { plan } = context;
   refuse("the recovery", repairProblems(plan, name, findings));
   const host = plan.hosts.find((each) => each.name === name);
@@ -87,7 +87,7 @@ async function mendMember(context: OperationContext, name: string, findings: rea
     (each) => each !== host && findings.some((found) => found.host === each.name && found.etcd === "answers"),
   );
   if (host === undefined || helper === undefined) return;
-  if (await carryOut(repairOperation(plan, host, helper, stamp()), context))
+  if (await executeOperation(repairOperation(plan, host, helper, stamp()), context))
     printLine(`the member of ${name} is a voter again`);
 }
 
@@ -96,27 +96,29 @@ async function recoverQuorum(context: OperationContext, findings: readonly HostF
   const lead = findings.find(({ host }) => host === plan.first.name);
   if (lead?.etcd === "answers" && lead.joining && lead.recovery === undefined) {
     if (options.show) printLine("the data is already restored; the other hosts rejoin with the next up");
-    else await letOthersIn(context);
+    else await joinOtherHosts(context);
     return;
   }
   const from = options.from === undefined || options.from === "survivor" ? options.from : "snapshot";
   refuse("the recovery", recoverProblems(steps, findings, from));
-  const isRestored = await inTemporaryFolder(join(tmpdir(), "quorum-recover-"), async (folder) => {
-    const begun = lead?.recovery;
+  const isRestored = await inTemporaryDirectory(join(tmpdir(), "quorum-recover-"), async (directory) => {
+    const started = lead?.recovery;
     // Several hosts restore sequentially, so one restored host does not mean that all are.
     const source =
-      begun?.restored === true && plan.etcdMode === "stacked" ? undefined : await sourceOf(context, findings, folder);
+      started?.restored === true && plan.etcdMode === "stacked"
+        ? undefined
+        : await sourceOf(context, findings, directory);
     refuse("the recovery", source === undefined ? [] : sourceProblems(steps, findings, source));
-    const recovery = { context: steps, findings, id: begun?.id ?? stamp(), source };
-    return carryOut(recoverOperation(recovery), context);
+    const recovery = { context: steps, findings, id: started?.id ?? stamp(), source };
+    return executeOperation(recoverOperation(recovery), context);
   });
-  if (isRestored) await letOthersIn(context);
+  if (isRestored) await joinOtherHosts(context);
 }
 
 /** The other control plane hosts join through `up`, once all machines are available. */
-async function letOthersIn(context: OperationContext): Promise<void> {
+async function joinOtherHosts(context: OperationContext): Promise<void> {
   const { plan, settings } = context;
-  const found = await askHosts(
+  const found = await queryHosts(
     plan.hosts.map(({ name }) => name),
     settings,
   );
@@ -136,7 +138,7 @@ async function letOthersIn(context: OperationContext): Promise<void> {
 async function sourceOf(
   context: OperationContext,
   findings: readonly HostFindings[],
-  folder: string,
+  directory: string,
 ): Promise<RecoverySource> {
   const { plan, settings, options } = context;
   const { from } = options;
@@ -150,7 +152,7 @@ async function sourceOf(
     return { kind: "survivor", host: survivor.host, revision: survivor.revision };
   }
   const archive = /\.tar(\.age)?$/.test(from);
-  const opened = archive ? await openKept(from, options.key, folder) : undefined;
+  const opened = archive ? await openKept(from, options.key, directory) : undefined;
   const file = opened?.snapshot ?? from;
   const { summed, clusters } = await readSnapshotFile(file);
   const known = [...clusters, ...(opened === undefined ? [] : [opened.cluster])];
@@ -180,15 +182,15 @@ interface OpenedArchive {
 }
 
 /** Opens an EtcdBackup archive, only on this machine. */
-async function openKept(file: string, key: string | undefined, folder: string): Promise<OpenedArchive> {
+async function openKept(file: string, key: string | undefined, directory: string): Promise<OpenedArchive> {
   const { openArchive } = await import("../backup/etcd-archive.ts");
-  const { cluster, time, snapshot, kubernetesVersion } = await openArchive(file, key, folder);
-  const kept = join(folder, "kept.tar");
-  const { code, stderr } = await runProcess("tar", ["-C", join(folder, "kubernetes"), "-cf", kept, "."]);
+  const { cluster, time, snapshot, kubernetesVersion } = await openArchive(file, key, directory);
+  const kept = join(directory, "kept.tar");
+  const { code, stderr } = await runProcess("tar", ["-C", join(directory, "kubernetes"), "-cf", kept, "."]);
   if (code !== 0) throw new Error(`the files of the snapshot's archive could not be packed: ${stderr.trim()}`);
   return {
     cluster,
-    snapshot: join(folder, "snapshot.db"),
+    snapshot: join(directory, "snapshot.db"),
     kept,
     shown: `the snapshot of ${time}, revision ${snapshot.revision}, with its CAs`,
     kubernetesVersion: kubernetesVersion.replace(/^v/, ""),

@@ -44,7 +44,7 @@ export async function resize(context: OperationContext): Promise<void> {
     printLine(
       `${name} is not in the stack file, but quorum has not added it either, or has no access to it: it is kept`,
     );
-  const { volumes, blocked } = await residentsOf(context, found);
+  const { volumes, blocked } = await drainBlockersOf(context, found);
   const abandoned = options.volumes === "abandon" ? volumes : [];
   refuse("the resize", resizeProblems(plan, found, dead, { blocked, volumes: abandoned.length > 0 ? [] : volumes }));
   const input: ResizeInput = { settings: steps.settings, plan, found, dead, abandoned };
@@ -85,25 +85,25 @@ export async function resize(context: OperationContext): Promise<void> {
 async function present(context: OperationContext): Promise<ControlPlaneStatus> {
   const { plan, settings, options } = context;
   const found = await presentCluster(settings, plan);
-  const reached = await reachOthers(context, otherAddresses(plan, found));
+  const reached = await probeUnlistedHosts(context, otherAddresses(plan, found));
   const own = (name: string) =>
     found.members.some(({ host }) => host === name) ||
     found.leaving.some(({ host }) => host === name) ||
     options.dead.includes(name);
   const ready = (name: string) => found.nodes.some((node) => node.name === name && node.ready);
-  const foreign = [...reached].flatMap(([name, answer]) =>
-    !own(name) && (answer === "foreign" || (answer === "none" && ready(name))) ? [name] : [],
+  const foreign = [...reached].flatMap(([name, response]) =>
+    !own(name) && (response === "foreign" || (response === "none" && ready(name))) ? [name] : [],
   );
   return {
     ...found,
     nodes: found.nodes.filter(({ name }) => !foreign.includes(name)),
-    others: Object.fromEntries([...reached].map(([name, answer]) => [name, answer !== "none"])),
+    others: Object.fromEntries([...reached].map(([name, response]) => [name, response !== "none"])),
     foreign,
   };
 }
 
 /** How hosts that the stack's file does not have respond to SSH: as one of this cluster's, as a foreign one, or not at all. */
-async function reachOthers(
+async function probeUnlistedHosts(
   { settings }: OperationContext,
   others: ReadonlyMap<string, string>,
 ): Promise<ReadonlyMap<string, "own" | "foreign" | "none">> {
@@ -122,7 +122,10 @@ async function reachOthers(
 }
 
 /** Anything that keeps pods on the nodes being removed; read on a control plane host that remains. */
-async function residentsOf({ plan, settings }: OperationContext, found: ControlPlaneStatus): Promise<DrainBlockers> {
+async function drainBlockersOf(
+  { plan, settings }: OperationContext,
+  found: ControlPlaneStatus,
+): Promise<DrainBlockers> {
   const nodes = leavingHosts(plan, found).flatMap(({ name, to, isNode, down }) =>
     to === "out" && isNode && !down ? [name] : [],
   );

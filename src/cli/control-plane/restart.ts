@@ -12,7 +12,7 @@ import { readTextFile } from "../../config/text-file.ts";
 import { ExitError } from "../../system/errors.ts";
 import { lastLines } from "../../system/process.ts";
 import { presentCluster } from "./query-cluster.ts";
-import { carryOut, type OperationContext } from "./operation-context.ts";
+import { executeOperation, type OperationContext } from "./operation-context.ts";
 import { addressOf, runOn } from "./run-operation.ts";
 import { Ssh } from "../../engine/hosts/ssh.ts";
 
@@ -24,12 +24,12 @@ export async function restart(context: OperationContext, words: readonly string[
   const named = words.length > 0 ? words : machinesOf(plan).map(({ name }) => name);
   const all: Restart = { plan, found: await presentCluster(settings, plan), hosts: named, script };
   refuse("the restart", restartProblems(all));
-  const hosts = options.needed === true ? await needing(context, named) : named;
+  const hosts = options.needed === true ? await hostsToRestart(context, named) : named;
   if (hosts.length === 0) {
     printLine("no host reports that it needs a restart");
     return;
   }
-  if (await carryOut(restartOperation({ ...all, hosts }), context))
+  if (await executeOperation(restartOperation({ ...all, hosts }), context))
     printLine(`${hosts.length} of ${hosts.length} hosts restarted`);
 }
 
@@ -40,9 +40,9 @@ function readScript(file: string): string {
   return text;
 }
 
-async function needing({ settings }: OperationContext, names: readonly string[]): Promise<string[]> {
+async function hostsToRestart({ settings }: OperationContext, names: readonly string[]): Promise<string[]> {
   using ssh = new Ssh(settings.workspace);
-  const answers = await Promise.all(
+  const responses = await Promise.all(
     names.map(async (name) => {
       const { code, stdout, stderr } = await runOn(ssh, addressOf(settings.controlPlane, name), needsRestartScript);
       if (code !== 0)
@@ -52,5 +52,5 @@ async function needing({ settings }: OperationContext, names: readonly string[])
       return stdout.trim() === "yes" ? [name] : [];
     }),
   );
-  return answers.flat();
+  return responses.flat();
 }

@@ -60,8 +60,8 @@ export async function runOperation(operation: Operation, settings: OperationSett
       if (settings.controlPlane.local) await restartLocal(settings.controlPlane, host);
       await waitForRestart(ssh, at(host), host);
     }
-    const standing = standingLine(stdout);
-    if (standing !== undefined) log(`  ${standing}`);
+    const health = healthLine(stdout);
+    if (health !== undefined) log(`  ${health}`);
     if (/^done$/m.test(stdout)) {
       for (const line of lastLines(stderr, 3)) log(`  ${line}`);
       return false;
@@ -110,7 +110,7 @@ export function runOn(ssh: Ssh, address: HostAddress, script: string, signal?: A
 }
 
 /** Findings about each host, collected in parallel; for a host that denies the login, the reason. */
-export async function askHosts(
+export async function queryHosts(
   hosts: readonly string[],
   { workspace, controlPlane }: OperationSettings,
 ): Promise<HostFindings[]> {
@@ -129,12 +129,12 @@ export async function askHosts(
 }
 
 /** A line that describes etcd's state after a step, if the step reported it. */
-export function standingLine(output: string): string | undefined {
+export function healthLine(output: string): string | undefined {
   if (/^standing unknown$/m.test(output))
     return "etcd does not list its members now, so the number of healthy ones is unknown";
-  const told = /^standing (?<voters>\d+) (?<alive>\d+)$/m.exec(output)?.groups;
-  if (told === undefined) return undefined;
-  const [voters, alive] = [Number(told["voters"]), Number(told["alive"])];
+  const counts = /^standing (?<voters>\d+) (?<alive>\d+)$/m.exec(output)?.groups;
+  if (counts === undefined) return undefined;
+  const [voters, alive] = [Number(counts["voters"]), Number(counts["alive"])];
   const { quorum, tolerance } = healthOf(voters, alive);
   const spare = tolerance < 0 ? "the quorum is lost" : `${tolerance} can fail`;
   return `${alive} of ${voters} etcd members are healthy, quorum is ${quorum}: ${spare}`;

@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import { tmpdir } from "node:os";
 import { dirname, isAbsolute, join, parse, relative, resolve, sep } from "node:path";
 import { lastLines, runProcess } from "../../system/process.ts";
-import { inTemporaryFolder } from "../../system/files.ts";
+import { inTemporaryDirectory } from "../../system/files.ts";
 import { run, runGit } from "../../system/run.ts";
 
 /** The entry of the commands, today and in earlier releases. */
@@ -12,7 +12,7 @@ const launchers = ["src/cli/launch.js", "engine/launch.js"];
 /** A revision's files in a separate directory. */
 export interface Checkout {
   /** The project's directory in them. */
-  readonly folder: string;
+  readonly directory: string;
   /** The full hash: 40 or 64 hex digits. */
   readonly commit: string;
 }
@@ -29,24 +29,24 @@ export async function withRevision<T>(
 ): Promise<T> {
   const commit = await commitOf(root, revision);
   const top = await topOf(root);
-  return inTemporaryFolder(join(tmpdir(), "quorum-diff-"), async (folder) => {
+  return inTemporaryDirectory(join(tmpdir(), "quorum-diff-"), async (directory) => {
     // At its whole path, so that no `..` of a stack file leaves the temporary directory.
-    const copyOf = (path: string) => join(folder, "base", relative(parse(path).root, path));
+    const copyOf = (path: string) => join(directory, "base", relative(parse(path).root, path));
     // Not `git archive`, which leaves out files with the attribute export-ignore.
-    const options = { cwd: top, env: { GIT_INDEX_FILE: join(folder, "index") } };
+    const options = { cwd: top, env: { GIT_INDEX_FILE: join(directory, "index") } };
     await run("git", ["-c", "core.splitIndex=false", "read-tree", commit], options);
     await run("git", ["checkout-index", "--all", `--prefix=${copyOf(top)}/`], options);
-    return await work({ folder: copyOf(realpathSync(root)), commit });
+    return await work({ directory: copyOf(realpathSync(root)), commit });
   });
 }
 
 /** The top directory of the repository that a directory is in. */
-export async function topOf(folder: string): Promise<string> {
-  return resolve((await runGit(folder, ["rev-parse", "--show-toplevel"])).trim());
+export async function topOf(directory: string): Promise<string> {
+  return resolve((await runGit(directory, ["rev-parse", "--show-toplevel"])).trim());
 }
 
-export function isInside(folder: string, path: string): boolean {
-  const below = relative(folder, path);
+export function isInside(directory: string, path: string): boolean {
+  const below = relative(directory, path);
   return !isAbsolute(below) && below.split(sep)[0] !== "..";
 }
 
@@ -56,7 +56,7 @@ export function isInside(folder: string, path: string): boolean {
  * @param values the strings of the checkout's stack file
  * @returns those that are such paths
  */
-export async function linkOutside(root: string, { folder }: Checkout, values: readonly string[]): Promise<string[]> {
+export async function linkOutside(root: string, { directory }: Checkout, values: readonly string[]): Promise<string[]> {
   const [project, top] = [realpathSync(root), await topOf(root)];
   const outside = [...new Set(values)].filter((text) => {
     const path = resolve(project, text);
@@ -64,7 +64,7 @@ export async function linkOutside(root: string, { folder }: Checkout, values: re
   });
   // A directory before the paths in it.
   for (const path of outside.map((text) => resolve(project, text)).sort()) {
-    const link = join(folder, relative(project, path));
+    const link = join(directory, relative(project, path));
     if (existsSync(link)) continue;
     mkdirSync(dirname(link), { recursive: true });
     symlinkSync(path, link, statSync(path).isDirectory() ? "junction" : "file");
@@ -74,12 +74,12 @@ export async function linkOutside(root: string, { folder }: Checkout, values: re
 
 /** @throws with the revision, and the fix if the clone is too shallow to contain it */
 async function commitOf(root: string, revision: string): Promise<string> {
-  const asked = ["rev-parse", "--verify", "--quiet", "--end-of-options", `${revision}^{commit}`];
-  const { code, stdout, stderr } = await runProcess("git", asked, { cwd: root });
+  const args = ["rev-parse", "--verify", "--quiet", "--end-of-options", `${revision}^{commit}`];
+  const { code, stdout, stderr } = await runProcess("git", args, { cwd: root });
   if (code === 0) return stdout.trim();
-  const why = stderr.trim() === "" ? "" : ` (${stderr.trim()})`;
+  const reason = stderr.trim() === "" ? "" : ` (${stderr.trim()})`;
   throw new Error(
-    `--base is "${revision}", but it must be a commit of this repository${why}; use a branch, a tag or a commit, and fetch it first if the clone is shallow (git fetch origin ${revision.replace(/^origin\//, "")})`,
+    `--base is "${revision}", but it must be a commit of this repository${reason}; use a branch, a tag or a commit, and fetch it first if the clone is shallow (git fetch origin ${revision.replace(/^origin\//, "")})`,
   );
 }
 
@@ -89,7 +89,7 @@ async function commitOf(root: string, revision: string): Promise<string> {
  * @throws with its last output if the render fails
  */
 export async function renderCheckout(
-  { folder, commit }: Checkout,
+  { directory, commit }: Checkout,
   {
     root,
     stack,
@@ -97,38 +97,38 @@ export async function renderCheckout(
     log,
   }: { readonly root: string; readonly stack: string; readonly out: string; readonly log: (line: string) => void },
 ): Promise<void> {
-  const launcher = launchers.map((path) => join(folder, path)).find(existsSync);
+  const launcher = launchers.map((path) => join(directory, path)).find(existsSync);
   const short = commit.slice(0, 10);
   if (launcher === undefined)
     throw new Error(
       `--base is ${short}, but that commit has no \`npm run render\`; use a later one, or set --base-dir`,
     );
-  shareDependencies(root, folder);
+  shareDependencies(root, directory);
   log(`rendering stack ${stack} as of ${short}`);
   const { code, stderr, stdout } = await runProcess(
     process.execPath,
     [launcher, "render", "--stack", stack, "--out", out],
     {
-      cwd: folder,
+      cwd: directory,
     },
   );
   if (code === 0) return;
-  const said = lastLines(`${stdout}\n${stderr}`, 5).join("\n  ");
+  const output = lastLines(`${stdout}\n${stderr}`, 5).join("\n  ");
   throw new Error(
-    `stack ${stack} does not render as of ${short}, so there is nothing to compare with; use another --base, or set --base-dir. Its output:\n  ${said}`,
+    `stack ${stack} does not render as of ${short}, so there is nothing to compare with; use another --base, or set --base-dir. Its output:\n  ${output}`,
   );
 }
 
 /** Shares this checkout's installed packages with the other if both lock files are the same. */
-function shareDependencies(root: string, folder: string): void {
-  const lock = (place: string) => {
-    const file = join(place, "package-lock.json");
+function shareDependencies(root: string, directory: string): void {
+  const lock = (location: string) => {
+    const file = join(location, "package-lock.json");
     return existsSync(file) ? createHash("sha256").update(readFileSync(file)).digest("hex") : undefined;
   };
   const modules = join(root, "node_modules");
   const stamp = join(modules, ".quorum-lock");
   // The other checkout's launcher must find its stamp, or it would install through the link, over this checkout's packages.
-  if (!existsSync(stamp) || existsSync(join(folder, "node_modules"))) return;
-  if (readFileSync(stamp, "utf8") !== lock(folder) || lock(root) !== lock(folder)) return;
-  symlinkSync(modules, join(folder, "node_modules"), "junction");
+  if (!existsSync(stamp) || existsSync(join(directory, "node_modules"))) return;
+  if (readFileSync(stamp, "utf8") !== lock(directory) || lock(root) !== lock(directory)) return;
+  symlinkSync(modules, join(directory, "node_modules"), "junction");
 }

@@ -28,7 +28,7 @@ export async function compareBuilds(
     isSubmodule: line.startsWith("160000"),
   }));
   const tracked = new Set<string>();
-  for (const { path } of entries) for (let one = path; !tracked.has(one); one = dirname(one)) tracked.add(one);
+  for (const { path } of entries) for (let item = path; !tracked.has(item); item = dirname(item)) tracked.add(item);
   const others = [
     ...(await files("--others", "--exclude-standard")).map((file) => join(top, file)),
     ...entries.flatMap(({ path, isSubmodule }) => (isSubmodule ? path : [])),

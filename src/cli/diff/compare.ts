@@ -28,7 +28,7 @@ export function compareRenders(base: Rendered, head: Rendered): RenderedChange[]
   const changes: RenderedChange[] = [];
   for (const [key, object] of head.objects) {
     const before = base.objects.get(key) ?? again.get(key);
-    const change = before === undefined ? addition(object) : difference(before, object);
+    const change = before === undefined ? source(object) : difference(before, object);
     if (change !== undefined) changes.push(change);
   }
   const renamed = new Set(again.values());
@@ -39,26 +39,26 @@ export function compareRenders(base: Rendered, head: Rendered): RenderedChange[]
 
 /** A Job's name contains a hash of its content: a Job with other content is the successor of the old one. */
 function jobsRunAgain(base: Rendered, head: Rendered): Map<string, KubeObject> {
-  const place = (object: KubeObject) => {
+  const location = (object: KubeObject) => {
     const job = object.metadata.labels?.[jobLabel];
     const own = job ?? object.metadata.name.replace(/-[0-9a-f]{8}$/, "");
     return object.kind === "Job" ? `${object.metadata.namespace ?? ""}/${own}` : undefined;
   };
-  const gone = new Map<string, KubeObject>();
+  const removed = new Map<string, KubeObject>();
   for (const [key, object] of base.objects) {
-    const job = place(object);
-    if (job !== undefined && !head.objects.has(key)) gone.set(job, object);
+    const job = location(object);
+    if (job !== undefined && !head.objects.has(key)) removed.set(job, object);
   }
   const pairs = new Map<string, KubeObject>();
   for (const [key, object] of head.objects) {
-    const job = place(object);
-    const before = job === undefined || base.objects.has(key) ? undefined : gone.get(job);
+    const job = location(object);
+    const before = job === undefined || base.objects.has(key) ? undefined : removed.get(job);
     if (before !== undefined) pairs.set(key, before);
   }
   return pairs;
 }
 
-function addition(object: KubeObject): RenderedChange {
+function source(object: KubeObject): RenderedChange {
   const reasons = widening(undefined, object);
   return {
     identity: identityOf(object),

@@ -24,19 +24,19 @@ export function controlPlaneReport(before: Config | undefined, after: Config): C
   const details = formatChange(change, "markdown").trim();
   const same = /No change of the layout\.\s+No change of etcd members\.$/.test(details);
   if (same && change.problems.length === 0) return { summary: undefined, problems: [] };
-  const least = Math.min(
+  const min = Math.min(
     ...[...change.members, ...change.events].flatMap(({ before, after }) => [before.tolerance, after.tolerance]),
   );
-  const byHand = [...new Set(change.differences.map(({ host }) => host))];
+  const isManual = [...new Set(change.differences.map(({ host }) => host))];
   const parts = [
     moved("Kubernetes", change.from.kubernetesVersion, change.to.kubernetesVersion),
     moved("API at", change.from.endpoint, change.to.endpoint),
     moved("quorum", change.from.quorum, change.to.quorum),
     `tolerates the failure of ${change.from.tolerance}${change.from.tolerance === change.to.tolerance ? ", unchanged" : ` → ${change.to.tolerance}`}`,
-    ...(Number.isFinite(least) ? [`at its weakest step of ${least}`] : []),
+    ...(Number.isFinite(min) ? [`at its weakest step of ${min}`] : []),
     ...(change.added.length > 0 ? [`added hosts: ${change.added.join(", ")}`] : []),
     ...(change.removed.length > 0 ? [`removed hosts: ${change.removed.join(", ")}`] : []),
-    ...(byHand.length > 0 ? [`manual steps, which \`up\` does not do: ${byHand.join(", ")}`] : []),
+    ...(isManual.length > 0 ? [`manual steps, which \`up\` does not do: ${isManual.join(", ")}`] : []),
   ];
   return {
     summary: parts.filter((part) => part !== undefined).join("; "),

@@ -7,7 +7,7 @@ const secretName =
   /pass(word|wd|phrase)?|[-_]pwd\b|secret|token|(api|private|access|signing|encryption)[-_]?key|credential|authorization/i;
 /** A key that is the secret itself, not the name of its location. */
 const ownKey = /(api|private|access|secret|signing|encryption)[-_]?key$/i;
-const placeOnly = /(name|ref|file|path|dir|namespace|policy|seconds|audience|key|url|uri|type|version)s?$/i;
+const referenceKey = /(name|ref|file|path|dir|namespace|policy|seconds|audience|key|url|uri|type|version)s?$/i;
 
 /** Strings that are secrets wherever they occur. The formats are those of gitleaks' default rules for these vendors. */
 const secretForms: readonly RegExp[] = [
@@ -39,7 +39,7 @@ function lastName(path: string): string {
 }
 
 function isSecretName(name: string): boolean {
-  return secretName.test(name) && !placeOnly.test(name.replace(ownKey, ""));
+  return secretName.test(name) && !referenceKey.test(name.replace(ownKey, ""));
 }
 
 function isLiteral(value: unknown): boolean {

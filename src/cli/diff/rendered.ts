@@ -20,13 +20,13 @@ export const emptyRender: Rendered = { objects: new Map(), kept: new Set() };
  *
  * @throws naming the directory or the file that is not a render
  */
-export function readRendered(folder: string, option: string): Rendered {
-  if (!existsSync(folder) || !existsSync(join(folder, renderMarker)))
-    throw new Error(`${option} is "${folder}", but it must be a directory that \`npm run render\` has written`);
-  const marker = parseJson(readFileSync(join(folder, renderMarker), "utf8"), renderMarker) as RenderMarker;
+export function readRendered(directory: string, option: string): Rendered {
+  if (!existsSync(directory) || !existsSync(join(directory, renderMarker)))
+    throw new Error(`${option} is "${directory}", but it must be a directory that \`npm run render\` has written`);
+  const marker = parseJson(readFileSync(join(directory, renderMarker), "utf8"), renderMarker) as RenderMarker;
   const objects = new Map<string, KubeObject>();
   const isDeployable = marker.layout === layoutVersion;
-  const files = isDeployable ? filesBelow(folder, layers) : filesIn(folder);
+  const files = isDeployable ? filesBelow(directory, layers) : filesIn(directory);
   for (const file of files.filter((name) => name.endsWith(".yaml")).sort()) {
     const object = withoutDeliveryAnnotations(readObject(file));
     const key = keyOf(identityOf(object));
@@ -37,16 +37,16 @@ export function readRendered(folder: string, option: string): Rendered {
 }
 
 /** A symbolic link could point to any file of this machine, and an error would show its content. */
-function filesIn(folder: string): string[] {
-  const entries = readdirSync(folder, { withFileTypes: true });
-  return entries.filter((entry) => entry.isFile()).map(({ name }) => join(folder, name));
+function filesIn(directory: string): string[] {
+  const entries = readdirSync(directory, { withFileTypes: true });
+  return entries.filter((entry) => entry.isFile()).map(({ name }) => join(directory, name));
 }
 
 /** @param names directories to read, with those below them */
-function filesBelow(folder: string, names?: readonly string[]): string[] {
-  return readdirSync(folder, { withFileTypes: true })
+function filesBelow(directory: string, names?: readonly string[]): string[] {
+  return readdirSync(directory, { withFileTypes: true })
     .filter((entry) => entry.isDirectory() && (names?.includes(entry.name) ?? true))
-    .flatMap(({ name }) => [...filesIn(join(folder, name)), ...filesBelow(join(folder, name))]);
+    .flatMap(({ name }) => [...filesIn(join(directory, name)), ...filesBelow(join(directory, name))]);
 }
 
 /** The first `up` adds an owner to every object, which is noise for reviewers. */

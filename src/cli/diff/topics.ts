@@ -69,20 +69,20 @@ function routesOf({ objects }: Rendered): Map<string, string> {
     rules.forEach((rule, index) => {
       const name = at(rule, "name");
       const id = `${kind} ${metadata.namespace === undefined ? "" : `${metadata.namespace}/`}${metadata.name}`;
-      const place = `${id} ${typeof name === "string" ? name : `rule ${index + 1}`}`;
+      const location = `${id} ${typeof name === "string" ? name : `rule ${index + 1}`}`;
       const ends = listOf(at(rule, mesh ? "route" : "backendRefs"));
       const shares = ends.map((end) => shareOf(end, mesh, ends.length)).join(", ");
-      if (shares !== "") routes.set(place, shares);
+      if (shares !== "") routes.set(location, shares);
     });
   }
   return routes;
 }
 
 function shareOf(end: unknown, mesh: boolean, ends: number): string {
-  const place = mesh ? mapOf(at(end, "destination")) : mapOf(end);
+  const destination = mesh ? mapOf(at(end, "destination")) : mapOf(end);
   const to = mesh
-    ? `${text(place["host"])}${place["subset"] === undefined ? "" : ` ${text(place["subset"])}`}`
-    : text(place["name"]);
+    ? `${text(destination["host"])}${destination["subset"] === undefined ? "" : ` ${text(destination["subset"])}`}`
+    : text(destination["name"]);
   return `${to} ${text(at(end, "weight"), ends === 1 ? "100" : mesh ? "0" : "1")}`;
 }
 

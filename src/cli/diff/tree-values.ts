@@ -12,7 +12,7 @@ export function at(value: unknown, ...path: readonly string[]): unknown {
   return here;
 }
 
-export function texts(value: unknown): readonly string[] {
+export function strings(value: unknown): readonly string[] {
   return listOf(value).map((item) => text(item));
 }
 

@@ -1,7 +1,7 @@
 import { digestsLabel, signaturesLabel } from "../../plan/security/index.ts";
 import { groupOf, type KubeObject } from "../../engine/runtime/objects.ts";
 import { listOf, mapOf } from "../../plan/util/index.ts";
-import { at, canonical, containersOf, podSpec, text, texts, type Tree } from "./tree-values.ts";
+import { at, canonical, containersOf, podSpec, text, strings, type Tree } from "./tree-values.ts";
 
 /** How a change widens permissions or exposure; empty if it does not. `before` is undefined for a new object. */
 export function widening(before: KubeObject | undefined, after: KubeObject): string[] {
@@ -44,13 +44,13 @@ interface Grant {
 /** Each verb on each resource of a role. */
 function grantsOf(role: KubeObject | undefined): Grant[] {
   return listOf(role?.["rules"]).flatMap((rule) => {
-    const names = texts(at(rule, "resourceNames"));
-    const urls = texts(at(rule, "nonResourceURLs"));
-    const groups = urls.length > 0 ? [""] : texts(at(rule, "apiGroups"));
-    const resources = urls.length > 0 ? urls : texts(at(rule, "resources"));
+    const names = strings(at(rule, "resourceNames"));
+    const urls = strings(at(rule, "nonResourceURLs"));
+    const groups = urls.length > 0 ? [""] : strings(at(rule, "apiGroups"));
+    const resources = urls.length > 0 ? urls : strings(at(rule, "resources"));
     return groups.flatMap((group) =>
       resources.flatMap((resource) =>
-        texts(at(rule, "verbs")).flatMap((verb) =>
+        strings(at(rule, "verbs")).flatMap((verb) =>
           (names.length === 0 ? ["*"] : names).map((name) => ({
             text: `${verb} ${resource}${group === "" ? "" : `.${group}`}${name === "*" ? "" : ` ${name}`}`,
             parts: [[group], [resource], [verb], [name]],
@@ -108,7 +108,7 @@ function openingsOf(policy: KubeObject | undefined): Opening[] {
 }
 
 function policyTypes(policy: KubeObject): readonly string[] {
-  const given = texts(at(policy, "spec", "policyTypes"));
+  const given = strings(at(policy, "spec", "policyTypes"));
   if (given.length > 0) return given;
   return at(policy, "spec", "egress") === undefined ? ["Ingress"] : ["Ingress", "Egress"];
 }
@@ -190,7 +190,7 @@ function serviceWidening(before: KubeObject | undefined, after: KubeObject): str
       type === "ClusterIP"
         ? []
         : listOf(at(object, "spec", "ports")).map((port) => `${type} ${text(mapOf(port)["port"])}`);
-    return [...ports, ...texts(at(object, "spec", "externalIPs"))];
+    return [...ports, ...strings(at(object, "spec", "externalIPs"))];
   };
   const had = open(before);
   const more = open(after).filter((each) => !had.includes(each));
@@ -202,8 +202,8 @@ const anyName = "any name";
 
 function hostWidening(before: KubeObject | undefined, after: KubeObject): string[] {
   const hosts = (object: KubeObject | undefined) => [
-    ...texts(at(object, "spec", "hostnames")),
-    ...texts(at(object, "spec", "hosts")),
+    ...strings(at(object, "spec", "hostnames")),
+    ...strings(at(object, "spec", "hosts")),
     // A rule without a host, and the default backend of an Ingress, match every hostname.
     ...(object?.kind === "Ingress"
       ? [
@@ -213,9 +213,9 @@ function hostWidening(before: KubeObject | undefined, after: KubeObject): string
       : []),
     ...(object?.kind === "HTTPRoute" && listOf(at(object, "spec", "hostnames")).length === 0 ? [anyName] : []),
     ...listOf(at(object, "spec", "listeners")).map(
-      (one) => `${text(at(one, "hostname"), "*")}:${text(at(one, "port"))}`,
+      (item) => `${text(at(item, "hostname"), "*")}:${text(at(item, "port"))}`,
     ),
-    ...listOf(at(object, "spec", "servers")).flatMap((server) => texts(at(server, "hosts"))),
+    ...listOf(at(object, "spec", "servers")).flatMap((server) => strings(at(server, "hosts"))),
   ];
   const had = hosts(before);
   const more = hosts(after).filter((host) => !had.includes(host) && !had.includes(anyName));
@@ -244,7 +244,7 @@ function powersOf(spec: Tree | undefined): string[] {
     const setting = (key: string) => own[key] ?? at(spec, "securityContext", key);
     const seccomp = at(setting("seccompProfile"), "type");
     const found = [
-      ...texts(at(own, "capabilities", "add")).map((name) => `capability ${name}`),
+      ...strings(at(own, "capabilities", "add")).map((name) => `capability ${name}`),
       ...listOf(container["ports"]).flatMap((port) => {
         const number = at(port, "hostPort");
         return number === undefined ? [] : [`port ${text(number)} of its node`];
@@ -253,7 +253,7 @@ function powersOf(spec: Tree | undefined): string[] {
       ...(own["allowPrivilegeEscalation"] === false ? [] : ["allowPrivilegeEscalation"]),
       ...(own["readOnlyRootFilesystem"] === true ? [] : ["a writable root file system"]),
       ...(seccomp === "RuntimeDefault" || seccomp === "Localhost" ? [] : ["no seccomp profile"]),
-      ...(texts(at(own, "capabilities", "drop")).includes("ALL") ? [] : ["capabilities that are not dropped"]),
+      ...(strings(at(own, "capabilities", "drop")).includes("ALL") ? [] : ["capabilities that are not dropped"]),
     ];
     return found.map((power) => `${power} (${text(container["name"])})`);
   });
@@ -275,7 +275,7 @@ function podWidening(before: KubeObject | undefined, after: KubeObject): string[
   ];
 }
 
-function enumerate(items: readonly string[], most = 4): string {
-  const more = items.length - most;
-  return `${items.slice(0, most).join("; ")}${more > 0 ? `; and ${more} more` : ""}`;
+function enumerate(items: readonly string[], max = 4): string {
+  const more = items.length - max;
+  return `${items.slice(0, max).join("; ")}${more > 0 ? `; and ${more} more` : ""}`;
 }

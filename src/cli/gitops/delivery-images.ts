@@ -1,10 +1,10 @@
 import type { Session } from "../../engine/runtime/session.ts";
 import type { Outcome } from "../../engine/runtime/monitor.ts";
 import type { Registration } from "../../engine/runtime/registration.ts";
-import { ImageMaker } from "../../engine/images/image.ts";
+import { ImageProvider } from "../../engine/images/image.ts";
 import { secretReader } from "../../engine/stack-file/stack-secrets.ts";
 import { mapStrings } from "../../plan/util/index.ts";
-import { placeholderMakers } from "../../engine/runtime/render-program.ts";
+import { placeholderProviders } from "../../engine/runtime/render-program.ts";
 
 /**
  * Finds the images of a deployable render by their content, which `up` and `--push` give them as a tag. The stack's own tag is never used:
@@ -13,11 +13,11 @@ import { placeholderMakers } from "../../engine/runtime/render-program.ts";
 export class DeliveryImages {
   /** One for each image that the registry does not have. */
   readonly problems: string[] = [];
-  readonly #maker: ImageMaker;
+  readonly #maker: ImageProvider;
   readonly #secrets: ReturnType<typeof secretReader>;
 
   constructor({ workspace, config, tools, pushed, log }: Session, push: boolean) {
-    this.#maker = new ImageMaker({ workspace, preview: !push, log, docker: () => tools.docker(), pushed });
+    this.#maker = new ImageProvider({ workspace, preview: !push, log, docker: () => tools.docker(), pushed });
     this.#secrets = secretReader(workspace, "quorum", { stack: config.stack, secrets: "available" });
   }
 
@@ -33,7 +33,7 @@ export class DeliveryImages {
         : `image ${name}: ${result.fault}`,
     );
     // The rest of the stack is still checked.
-    return placeholderMakers.image(resource);
+    return placeholderProviders.image(resource);
   }
 
   #inputsOf({ inputs }: Registration): Registration["inputs"] {

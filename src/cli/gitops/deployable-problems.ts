@@ -19,7 +19,7 @@ export function stackProblems(
     ...missingRecord(config, stack, isRecorded),
     ...config.plainSecrets.map(formatProblem),
     ...unsetDigests(config),
-    ...lockOut(config, objects, stack),
+    ...lockoutProblems(config, objects, stack),
     ...(sops
       ? ["quorum:delivery.secrets.kind is sops, which Argo CD only decrypts with a plugin; use external or sealed"]
       : []),
@@ -37,7 +37,7 @@ function missingRecord({ controlPlane, platform, monitoring }: Config, stack: st
 }
 
 /** A tool whose pods cannot start could not deliver a correction either. Patches can remove the exemption. */
-function lockOut({ delivery }: Config, objects: readonly DesiredObject[], stack: string): string[] {
+function lockoutProblems({ delivery }: Config, objects: readonly DesiredObject[], stack: string): string[] {
   const policy = objects.find(
     ({ object: { kind, metadata } }) =>
       kind === "ValidatingAdmissionPolicy" && metadata.name === clusterWideName(stack, "trusted-images"),

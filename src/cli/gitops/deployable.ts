@@ -26,13 +26,13 @@ import { toManifest } from "../../engine/runtime/manifest.ts";
 import { collectObjects, type DesiredObject } from "../../engine/runtime/objects.ts";
 import { evaluateWith } from "../../engine/runtime/session.ts";
 import { workspace } from "../../engine/stack-file/load-stack.ts";
-import { enforce, judge } from "../../engine/stack-file/enforce-policy.ts";
+import { enforce, evaluatePolicies } from "../../engine/stack-file/enforce-policy.ts";
 import type { DeliveryTool } from "../../plan/enums/index.ts";
 import { objectProblems, pathProblems, stackProblems } from "./deployable-problems.ts";
 import { deliverSecret } from "./deliver-secret.ts";
 import { DeliveryImages } from "./delivery-images.ts";
 import { encryptSecret, type Encryption, isEncrypting } from "./encrypt.ts";
-import { placeholderMakers } from "../../engine/runtime/render-program.ts";
+import { placeholderProviders } from "../../engine/runtime/render-program.ts";
 import { programFile } from "../../engine/runtime/entry-point.ts";
 
 /** An object with its file. */
@@ -76,35 +76,35 @@ export async function renderDeployable(run: Run, settings: Settings): Promise<De
   const config = run.stack.onThisMachine().config({ deliveryTool: tool });
   const program = await runStack(run, config, settings);
   const { objects, placeholders } = program;
-  enforce(judge(config, stack, objects), run.log);
+  enforce(evaluatePolicies(config, stack, objects), run.log);
   const { secrets } = config.delivery;
   const hasValues = isEncrypting(secrets);
   const isEncrypted = (desired: DesiredObject) => hasValues && isSecretWithValues(desired);
   const delivered = objects
     .filter((desired) => !isEncrypted(desired))
     .map((desired) => ({ desired, ...deliverSecret(desired.object, placeholders, secrets, stack) }));
-  const place = (desired: DesiredObject, object: DeliveredObject) => ({
+  const namespaceRole = (desired: DesiredObject, object: DeliveredObject) => ({
     desired,
     object,
     layer: layerOf(object, appNamespaces(config)),
   });
-  const plain = delivered.flatMap((one) => one.objects.map((object) => place(one.desired, object)));
-  const encrypted = objects.filter(isEncrypted).map((desired) => place(desired, desired.object));
+  const plain = delivered.flatMap((item) => item.objects.map((object) => namespaceRole(item.desired, object)));
+  const encrypted = objects.filter(isEncrypted).map((desired) => namespaceRole(desired, desired.object));
   const waves = syncWaves([...plain, ...encrypted]);
-  const files = plain.map((one) => fileOf(one, tool, waves));
+  const files = plain.map((item) => fileOf(item, tool, waves));
   const source = sourceOf(config, stack, tool, out);
   const problems = [
     ...program.problems,
     ...stackProblems(config, stack, objects, program.isRecorded),
     ...objects.flatMap((desired) => objectProblems(desired, placeholders, hasValues)),
-    ...delivered.flatMap((one) => one.problems ?? []),
+    ...delivered.flatMap((item) => item.problems ?? []),
     ...pathProblems(files),
     ...(tool === "argocd" && source.repository === undefined ? [withoutRepository] : []),
   ];
   if (problems.length > 0)
-    throw new Error(`stack ${stack} is not deployable:\n${problems.map((one) => `  ${one}`).join("\n")}`);
+    throw new Error(`stack ${stack} is not deployable:\n${problems.map((problem) => `  ${problem}`).join("\n")}`);
   if (isEncrypting(secrets))
-    for (const one of encrypted) files.push(await encryptedFile(fileOf(one, tool, waves), secrets, out, config));
+    for (const item of encrypted) files.push(await encryptedFile(fileOf(item, tool, waves), secrets, out, config));
   const entries = entryObjects(tool, {
     stack,
     namespace: toolNamespace(config.delivery) ?? "",
@@ -118,7 +118,7 @@ export async function renderDeployable(run: Run, settings: Settings): Promise<De
     tool,
     files: files.sort((a, b) => (a.path < b.path ? -1 : 1)),
     entry: entries.length === 0 ? undefined : entries.map(toManifest).join("---\n"),
-    expected: delivered.flatMap((one) => one.expected ?? []),
+    expected: delivered.flatMap((item) => item.expected ?? []),
   };
 }
 
@@ -133,13 +133,13 @@ async function runStack(run: Run, config: Config, { tool, push }: Settings) {
   const { values, ...others } = stack.onThisMachine().values({ deliveryTool: tool, secrets });
   const images = new DeliveryImages(await openSession(run, "available"), push);
   const omitted: string[] = [];
-  const leaveOut = (what: string) => void omitted.push(what);
+  const skip = (what: string) => void omitted.push(what);
   const { resources } = await evaluateWith(
-    { config: offline({ values, ...others }), program: programFile(workspace), log, leaveOut },
-    { ...placeholderMakers, image: (resource) => images.make(resource) },
+    { config: offline({ values, ...others }), program: programFile(workspace), log, skip },
+    { ...placeholderProviders, image: (resource) => images.make(resource) },
     true,
   );
-  const objects = collectObjects(resources, stack.name, leaveOut);
+  const objects = collectObjects(resources, stack.name, skip);
   return {
     objects,
     placeholders: new Placeholders(placeholderKeys(Object.values(values).map(parseValue))),
@@ -178,8 +178,8 @@ function fileOf(
 ): DeliveredFile {
   const object = settled(tool === "argocd" ? withoutHook(given) : given);
   const { protect, retain, ignoreChanges } = desired;
-  const care = { layer, kept: protect || retain, ignoreChanges, wave: waves.get(given) };
-  const annotations = { ...object.metadata.annotations, ...deliveryAnnotations(tool, object, care) };
+  const etcdJobs = { layer, kept: protect || retain, ignoreChanges, wave: waves.get(given) };
+  const annotations = { ...object.metadata.annotations, ...deliveryAnnotations(tool, object, etcdJobs) };
   const metadata = { ...object.metadata, ...(Object.keys(annotations).length > 0 && { annotations }) };
   return { path: pathOf(object, layer), layer, desired, object: { ...object, metadata } };
 }
@@ -187,7 +187,7 @@ function fileOf(
 /** Without a setting, the repository that the output directory is in. */
 function sourceOf({ delivery }: Config, stack: string, tool: DeliveryTool, out: string): DeliverySource {
   const { repository, path = stack, ...source } = delivery.source;
-  let folder = resolve(out);
-  while (!existsSync(folder)) folder = dirname(folder);
-  return { ...source, path, repository: repository ?? (tool === "argocd" ? cloneUrl(folder) : undefined) };
+  let directory = resolve(out);
+  while (!existsSync(directory)) directory = dirname(directory);
+  return { ...source, path, repository: repository ?? (tool === "argocd" ? cloneUrl(directory) : undefined) };
 }

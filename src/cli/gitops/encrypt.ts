@@ -84,8 +84,13 @@ async function sops(secret: DeliveredObject, age: readonly string[]): Promise<st
 
 async function seal(secret: DeliveredObject, encryption: Extract<Secrets, { kind: "sealed" }>): Promise<string> {
   const args = ["--cert", resolve(workspace.root, encryption.certificate), "--scope", "strict", "--format", "json"];
-  const answer = await encryptWith("kubeseal", "github.com/bitnami-labs/sealed-secrets", args, JSON.stringify(secret));
-  const sealed = parseYaml(answer, "kubeseal's answer") as DeliveredObject;
+  const response = await encryptWith(
+    "kubeseal",
+    "github.com/bitnami-labs/sealed-secrets",
+    args,
+    JSON.stringify(secret),
+  );
+  const sealed = parseYaml(response, "kubeseal's answer") as DeliveredObject;
   const { name, namespace, labels, annotations } = secret.metadata;
   return toManifest({ ...sealed, metadata: { name, namespace, labels, annotations } });
 }

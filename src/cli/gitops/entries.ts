@@ -6,7 +6,7 @@ import { annotationsOf } from "../../engine/kubernetes/live-fields.ts";
 import { getItems } from "../../engine/kubernetes/read-objects.ts";
 
 /** An Application or a Kustomization that applies objects of a stack. */
-export interface FoundEntry {
+export interface ExistingEntry {
   readonly tool: "argocd" | "flux";
   readonly name: string;
   /** Argo CD does not record it on the objects. */
@@ -16,7 +16,7 @@ export interface FoundEntry {
 const flux = "kustomize.toolkit.fluxcd.io";
 
 /** The entry object that applied an object, as recorded in that object's metadata. */
-export function entryOf({ metadata }: Pick<KubeObject, "metadata">): FoundEntry | undefined {
+export function entryOf({ metadata }: Pick<KubeObject, "metadata">): ExistingEntry | undefined {
   const { labels = {} } = metadata;
   const kustomization = labels[`${flux}/name`];
   if (kustomization !== undefined) return { tool: "flux", name: kustomization, namespace: labels[`${flux}/namespace`] };

@@ -18,10 +18,10 @@ export async function firstSyncLines(
   tool: string,
 ): Promise<string[]> {
   const live = new LiveObjects(present);
-  const wanted = files.map(({ object }) => object as KubeObject);
+  const desired = files.map(({ object }) => object as KubeObject);
   const name = (object: KubeObject) => describe(identityOf(object)).replace(/^\S+ /, "");
-  const isThere = (object: KubeObject) => live.find(identityOf(object)) !== undefined;
-  const existing = wanted.filter(isThere);
+  const exists = (object: KubeObject) => live.find(identityOf(object)) !== undefined;
+  const existing = desired.filter(exists);
   const outcomes = new LiveObjects(await kubectl.apply(existing, { dryRun: true, manager }));
   const changes = existing.flatMap((object) => {
     const [before, after] = [live, outcomes].map((all) => all.find(identityOf(object)));
@@ -32,8 +32,8 @@ export async function firstSyncLines(
     ({ object, fields }) =>
       servingKinds.has(object.kind) && fields.some(({ path }) => path.startsWith("spec.template")),
   );
-  const keys = new Set(wanted.map((object) => keyOf(identityOf(object))));
-  const fresh = wanted.filter((object) => !isThere(object));
+  const keys = new Set(desired.map((object) => keyOf(identityOf(object))));
+  const fresh = desired.filter((object) => !exists(object));
   const created = fresh.filter(({ kind }) => kind !== "Job");
   // One-off Jobs run again if they ran before.
   const run = fresh.filter(({ kind }) => kind === "Job");

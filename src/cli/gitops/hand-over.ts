@@ -55,7 +55,7 @@ export async function handOverTo(run: Run, tool: DeliveryTool, settings: HandOve
     { tool, push: false, out: workspace.root },
   );
   const { kubectl } = await openStackCluster(run.stack);
-  const present = await findPresent(run, kubectl, wantedOf(deployable));
+  const present = await findPresent(run, kubectl, desiredOf(deployable));
   const title = toolTitles[tool];
   if (present.objects.length === 0)
     throw new Error(
@@ -91,9 +91,9 @@ export async function handBack(run: Run, settings: Omit<HandOverSettings, "relea
   const { show, confirm } = settings;
   const { stack } = options;
   const config = run.stack.values();
-  const wanted = await renderObjects({ config, program: programFile(workspace), log: () => undefined });
+  const desired = await renderObjects({ config, program: programFile(workspace), log: () => undefined });
   const { kubectl } = await openStackCluster(run.stack);
-  const present = await findPresent(run, kubectl, wanted);
+  const present = await findPresent(run, kubectl, desired);
   if (present.tool === undefined) return log(`stack ${stack} is not handed over: npm run up deploys it`);
   await refuseEntries(kubectl, present.tool, present.objects);
   const title = toolTitles[present.tool];
@@ -128,13 +128,13 @@ async function allowSealing(kubectl: Kubectl, { files }: Deployable, present: re
   }
 }
 
-const wantedOf = ({ files }: Deployable): DesiredObject[] => files.map(({ desired }) => desired);
+const desiredOf = ({ files }: Deployable): DesiredObject[] => files.map(({ desired }) => desired);
 
-async function findPresent(run: Run, kubectl: Kubectl, wanted: readonly DesiredObject[]): Promise<Present> {
+async function findPresent(run: Run, kubectl: Kubectl, desired: readonly DesiredObject[]): Promise<Present> {
   const session = await openSession({ ...run, log: () => undefined }, "available");
-  const home = await findHome(kubectl, claimOf(session), wanted);
+  const home = await findHome(kubectl, claimOf(session), desired);
   const [stored] = await kubectl.get([inventoryIdentity(home.name)]);
-  const labelled = await findLabelled(kubectl, home.stack, wanted);
+  const labelled = await findLabelled(kubectl, home.stack, desired);
   const entries = [...(stored === undefined ? [] : readInventory(stored).entries), ...labelled.map(identityOf)];
   const unique = [...new Map(entries.map((entry) => [keyOf(entry), entry])).values()];
   const found = await kubectl.get(unique);

@@ -15,7 +15,7 @@ export async function handover(argv: string[]): Promise<number> {
   const confirmInTerminal = async () => {
     if (options.yes !== true && canPrompt()) await confirm();
   };
-  const tool = deliveryTools.find((one) => one === verb);
+  const tool = deliveryTools.find((item) => item === verb);
   const choice = chooseEngine(options.engine);
   const run = createRun(options);
   if (tool === undefined) {

@@ -29,16 +29,16 @@ export function contentsOf({ stack, tool, files, entry }: Deployable): Map<strin
  * @throws if a file exists that no render has written
  */
 export function writeContents(out: string, contents: ReadonlyMap<string, string>): void {
-  const folder = resolve(out);
-  const own = ownFiles(folder);
-  const foreign = [...contents.keys()].filter((path) => !own.includes(path) && existsSync(join(folder, path)));
+  const directory = resolve(out);
+  const own = ownFiles(directory);
+  const foreign = [...contents.keys()].filter((path) => !own.includes(path) && existsSync(join(directory, path)));
   if (foreign.length > 0)
     throw new Error(
-      `--out is ${folder}, but ${foreign.slice(0, 3).join(", ")}${foreign.length > 3 ? ", …" : ""} there ${foreign.length === 1 ? "is" : "are"} not from a render; use an empty directory, or one of an earlier render`,
+      `--out is ${directory}, but ${foreign.slice(0, 3).join(", ")}${foreign.length > 3 ? ", …" : ""} there ${foreign.length === 1 ? "is" : "are"} not from a render; use an empty directory, or one of an earlier render`,
     );
-  for (const path of own) if (!contents.has(path)) removeFile(folder, path);
+  for (const path of own) if (!contents.has(path)) removeFile(directory, path);
   for (const [path, text] of contents) {
-    const file = join(folder, path);
+    const file = join(directory, path);
     mkdirSync(dirname(file), { recursive: true });
     writeFileSync(file, text);
   }
@@ -46,42 +46,42 @@ export function writeContents(out: string, contents: ReadonlyMap<string, string>
 
 /** The differences between a directory and a render, one line per file. */
 export function differingFiles(out: string, contents: ReadonlyMap<string, string>): string[] {
-  const folder = resolve(out);
+  const directory = resolve(out);
   const differing = [...contents].flatMap(([path, text]) => {
-    const file = join(folder, path);
+    const file = join(directory, path);
     if (!existsSync(file)) return [`+ ${path}`];
     return readFileSync(file, "utf8") === text ? [] : [`~ ${path}`];
   });
-  return [...differing, ...ownFiles(folder).flatMap((path) => (contents.has(path) ? [] : [`- ${path}`]))];
+  return [...differing, ...ownFiles(directory).flatMap((path) => (contents.has(path) ? [] : [`- ${path}`]))];
 }
 
 /** The files of the last render: they have the stack's label, as all of its objects. */
-function ownFiles(folder: string): string[] {
-  const marker = readRenderMarker(folder);
+function ownFiles(directory: string): string[] {
+  const marker = readRenderMarker(directory);
   if (marker === undefined) return [];
   const { stack, tool, files } = marker;
   // Such a list comes from a repository that others can write to.
-  const inFolder = (files ?? [`${tool ?? ""}.yaml`]).filter((name) => /^[\w.-]+\.yaml$/.test(name));
+  const inDirectory = (files ?? [`${tool ?? ""}.yaml`]).filter((name) => /^[\w.-]+\.yaml$/.test(name));
   // SOPS uses a different indentation.
   const lines = new RegExp(`^ +${stackLabel}: "?${stack}"?$`, "m");
   const below = layers
-    .flatMap((layer) => (existsSync(join(folder, layer)) ? yamlBelow(folder, layer) : []))
-    .filter((path) => lines.test(readFileSync(join(folder, path), "utf8")));
-  return [renderMarker, ...inFolder.filter((name) => existsSync(join(folder, name))), ...below];
+    .flatMap((layer) => (existsSync(join(directory, layer)) ? yamlBelow(directory, layer) : []))
+    .filter((path) => lines.test(readFileSync(join(directory, path), "utf8")));
+  return [renderMarker, ...inDirectory.filter((name) => existsSync(join(directory, name))), ...below];
 }
 
-function yamlBelow(folder: string, directory: string): string[] {
-  return readdirSync(join(folder, directory), { withFileTypes: true }).flatMap((entry) => {
+function yamlBelow(dir: string, directory: string): string[] {
+  return readdirSync(join(dir, directory), { withFileTypes: true }).flatMap((entry) => {
     const path = `${directory}/${entry.name}`;
-    if (entry.isDirectory()) return yamlBelow(folder, path);
+    if (entry.isDirectory()) return yamlBelow(dir, path);
     return entry.isFile() && path.endsWith(".yaml") ? [path] : [];
   });
 }
 
-function removeFile(folder: string, path: string): void {
-  rmSync(join(folder, path), { force: true });
+function removeFile(dir: string, path: string): void {
+  rmSync(join(dir, path), { force: true });
   for (let parent = dirname(path); parent !== "."; parent = dirname(parent)) {
-    const directory = join(folder, parent);
+    const directory = join(dir, parent);
     if (readdirSync(directory).length > 0) return;
     rmdirSync(directory);
   }

@@ -2,10 +2,10 @@ import { namedImages, requiredImages } from "../../plan/features/index.ts";
 import { type CatalogImage, imageReference } from "../../plan/images/index.ts";
 import type { Config } from "../../config/parse.ts";
 import { machinePlatform } from "../../local/local-images.ts";
-import { ImagesHere } from "../../local/image-sources.ts";
+import { LocalImageSources } from "../../local/image-sources.ts";
 import type { Stack } from "../../engine/stack-file/load-stack.ts";
 import { withObjects } from "../../engine/stack-file/with-objects.ts";
-import { bringImages, type ImageToPull } from "../../oci/mirror.ts";
+import { copyToMirror, type ImageToPull } from "../../oci/mirror.ts";
 import type { RegistryCredentials } from "../../oci/credentials.ts";
 import { openStackCluster } from "../open-cluster.ts";
 import { usesLocalRegistry } from "../../local/local-registry.ts";
@@ -21,14 +21,14 @@ export async function mirrorImages({ stack, log }: Run): Promise<void> {
   const config = stack.onThisMachine().config({ secrets: "available" });
   const local = usesLocalRegistry(config);
   const { registry, mirror, archives, builds } = config.images;
-  const wanted: ImageToPull[] = [
+  const desired: ImageToPull[] = [
     ...namedImages(await withObjects(config), { ...config.images, builds: Object.keys(builds) }),
     ...(local || mirror === undefined ? [] : ownParts(config, mirror)),
   ];
-  if (wanted.length === 0) return;
-  const problems = await bringImages(wanted, {
+  if (desired.length === 0) return;
+  const problems = await copyToMirror(desired, {
     ours: [registry, ...(mirror === undefined ? [] : [mirror])],
-    here: new ImagesHere(archives),
+    here: new LocalImageSources(archives),
     credentials: (host) => credentialsFor(host, config),
     platforms: local ? [machinePlatform] : mirror === undefined ? undefined : await nodePlatforms(stack),
     log,
@@ -59,8 +59,8 @@ async function nodePlatforms(stack: Stack): Promise<string[] | undefined> {
   const path = '{range .items[*]}{.status.nodeInfo.operatingSystem}/{.status.nodeInfo.architecture}{"\\n"}{end}';
   try {
     const { kubectl } = await openStackCluster(stack);
-    const said = await kubectl.call(["get", "nodes", "--request-timeout=10s", "-o", `jsonpath=${path}`]);
-    const platforms = [...new Set(said.split("\n").filter((line) => line !== ""))];
+    const output = await kubectl.call(["get", "nodes", "--request-timeout=10s", "-o", `jsonpath=${path}`]);
+    const platforms = [...new Set(output.split("\n").filter((line) => line !== ""))];
     return platforms.length === 0 ? undefined : platforms;
   } catch {
     return undefined;

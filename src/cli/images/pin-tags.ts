@@ -8,11 +8,11 @@ import { usesLocalRegistry } from "../../local/local-registry.ts";
 import type { Run } from "../run.ts";
 import {
   imagesIn,
-  type PlacedImage,
+  type TaggedImage,
   type Resolved,
   resolveTag,
   shortDigest,
-  unplacedLines,
+  unpinnableLines,
   unresolvedLines,
   writeDigests,
 } from "./stack-digests.ts";
@@ -49,7 +49,7 @@ export async function previewPins(run: Run): Promise<void> {
 
 interface Pins {
   readonly file: string;
-  readonly pinned: readonly PlacedImage[];
+  readonly pinned: readonly TaggedImage[];
   /** Messages about the others. */
   readonly unresolved: readonly string[];
 }
@@ -60,22 +60,24 @@ async function resolveTags(run: Run): Promise<Pins> {
   const config = stack.config();
   const { "quorum:edition": edition = "1" } = stack.values().values;
   // With targets, all other workloads stay as they are.
-  const isWanted = defaultsOf(Number(edition)).pinsTags && run.options.targets === undefined;
+  const isRequested = defaultsOf(Number(edition)).pinsTags && run.options.targets === undefined;
   const named = namedImages(config, { ...config.images, builds: Object.keys(config.images.builds) });
   const open = named.filter(({ written }) => !hasDigest(written));
-  const unique = new Map(open.map((one) => [one.written, one]));
-  if (!isWanted || open.length === 0) return { file, pinned: [], unresolved: [] };
+  const unique = new Map(open.map((item) => [item.written, item]));
+  if (!isRequested || open.length === 0) return { file, pinned: [], unresolved: [] };
   const signedIn = stack.config({ secrets: "available" });
-  const answers = await Promise.all([...unique.values()].map((image) => digestToRun(image, signedIn)));
+  const responses = await Promise.all([...unique.values()].map((image) => digestToRun(image, signedIn)));
   const resolved = new Map(
-    [...unique.keys()].flatMap((written, index) => (answers[index] === undefined ? [] : [[written, answers[index]]])),
+    [...unique.keys()].flatMap((written, index) =>
+      responses[index] === undefined ? [] : [[written, responses[index]]],
+    ),
   );
   const placed = imagesIn(file);
   const pinned = placed.flatMap((image) => {
-    const answer = image.digest === undefined ? resolved.get(image.tagged) : undefined;
-    return answer !== undefined && "digest" in answer ? [{ ...image, digest: answer.digest }] : [];
+    const response = image.digest === undefined ? resolved.get(image.tagged) : undefined;
+    return response !== undefined && "digest" in response ? [{ ...image, digest: response.digest }] : [];
   });
-  return { file, pinned, unresolved: [...unresolvedLines(resolved), ...unplacedLines(open, placed)] };
+  return { file, pinned, unresolved: [...unresolvedLines(resolved), ...unpinnableLines(open, placed)] };
 }
 
 /** The digest of what the nodes would pull; undefined for a copy whose digest may exist on this machine only. */

@@ -4,7 +4,7 @@ import { stackFile } from "../../engine/stack-file/read-stack.ts";
 import { printLine } from "../output.ts";
 import { namedImages } from "../../plan/features/index.ts";
 import { count } from "../../plan/util/index.ts";
-import { imagesIn, resolveTag, shortDigest, unplacedLines, unresolvedLines, writeDigests } from "./stack-digests.ts";
+import { imagesIn, resolveTag, shortDigest, unpinnableLines, unresolvedLines, writeDigests } from "./stack-digests.ts";
 
 /** `npm run pull`: pins the third-party images of a stack to the digests that their tags have now. */
 export async function pull(argv: string[]): Promise<number> {
@@ -20,7 +20,7 @@ export async function pull(argv: string[]): Promise<number> {
     return isNew ? [{ ...image, before: image.digest, digest: latest.digest }] : [];
   });
   const named = namedImages(config, { ...config.images, builds: Object.keys(config.images.builds) });
-  const unresolved = [...unresolvedLines(resolved), ...unplacedLines(named, images)];
+  const unresolved = [...unresolvedLines(resolved), ...unpinnableLines(named, images)];
   const changes = changed.map(
     ({ tagged, before, digest }) => `${tagged}: ${shortDigest(before)} → ${shortDigest(digest)}`,
   );

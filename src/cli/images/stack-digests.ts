@@ -3,14 +3,14 @@ import { isAlias, isMap, isScalar, isSeq, type Scalar } from "yaml";
 import { type NamedImage, parseImage } from "../../plan/images/index.ts";
 import { aliasTargets, list, parseYamlDocument } from "../../plan/util/index.ts";
 import { readTextFile } from "../../config/text-file.ts";
-import { writeWhole } from "../../system/files.ts";
+import { writeAtomically } from "../../system/files.ts";
 import type { Config } from "../../config/parse.ts";
-import { whyUnreachable } from "../../oci/reach.ts";
+import { unreachableReason } from "../../oci/reach.ts";
 import { failureReason } from "../../oci/registry-error.ts";
 import { Repository } from "../../oci/repository.ts";
 
 /** An image with a tag in a stack file. */
-export interface PlacedImage {
+export interface TaggedImage {
   /** Name and tag. */
   readonly tagged: string;
   readonly digest: string | undefined;
@@ -23,7 +23,7 @@ export interface PlacedImage {
 const freeNames = /^(env|args|files|nodeSelector|\w*([lL]abels|[aA]nnotations))$/;
 
 /** Images with a tag, in the order of the file; for an alias, its anchor. The stack's own have none. */
-export function imagesIn(file: string): PlacedImage[] {
+export function imagesIn(file: string): TaggedImage[] {
   const text = readTextFile(file);
   const document = parseYamlDocument(text, file);
   const targets = aliasTargets(document);
@@ -42,7 +42,7 @@ export function imagesIn(file: string): PlacedImage[] {
     }
   };
   walk(document.contents, []);
-  return [...found].flatMap((node) => placeOf(node, text) ?? []).sort((a, b) => a.from - b.from);
+  return [...found].flatMap((node) => rangeOf(node, text) ?? []).sort((a, b) => a.from - b.from);
 }
 
 function mayHaveImages(path: readonly string[], key: string): boolean {
@@ -54,7 +54,7 @@ function mayHaveImages(path: readonly string[], key: string): boolean {
   return isEntryName || !(freeNames.test(key) || hasFiles);
 }
 
-function placeOf({ value, range, type }: Scalar, text: string): PlacedImage | undefined {
+function rangeOf({ value, range, type }: Scalar, text: string): TaggedImage | undefined {
   if (typeof value !== "string" || !range) return undefined;
   const { tag, digest } = parseImage(value) ?? {};
   if (tag === undefined) return undefined;
@@ -73,22 +73,22 @@ function writtenOffset(text: string, parsed: number): number {
 }
 
 /** A line about the images with a tag that workloads run, but that are not written as a value of the file. */
-export function unplacedLines(named: readonly NamedImage[], placed: readonly PlacedImage[]): string[] {
+export function unpinnableLines(named: readonly NamedImage[], placed: readonly TaggedImage[]): string[] {
   const written = new Set(placed.map(({ tagged, digest }) => (digest === undefined ? tagged : `${tagged}@${digest}`)));
-  const keys = named.flatMap((one) => (parseImage(one.written)?.tag && !written.has(one.written) ? one.key : []));
+  const keys = named.flatMap((item) => (parseImage(item.written)?.tag && !written.has(item.written) ? item.key : []));
   return keys.length === 0
     ? []
     : [`no digest can be written for ${list(keys)}: not a plain value of the stack file; set it where it is defined`];
 }
 
 /** Writes digests at the places of images, and leaves every other character of the file, and its encoding, as it is. */
-export function writeDigests(file: string, images: readonly PlacedImage[]): void {
+export function writeDigests(file: string, images: readonly TaggedImage[]): void {
   // From the end, so that the places before stay valid.
   const updated = images.reduceRight(
     (text, { tagged, digest = "", from, to }) => `${text.slice(0, from)}${tagged}@${digest}${text.slice(to)}`,
     readTextFile(file),
   );
-  writeWhole(realpathSync(file), encodedLike(readFileSync(file), updated), statSync(file).mode);
+  writeAtomically(realpathSync(file), encodedLike(readFileSync(file), updated), statSync(file).mode);
 }
 
 /** Encodes text as the byte-order mark of a file's bytes specifies. */
@@ -105,16 +105,18 @@ export type Resolved = { readonly digest: string } | { readonly reason: string; 
 /** Asks the registry of an image for the digest of its tag, with the stack's credentials or those of `docker login`. */
 export async function resolveTag(image: string, config: Config): Promise<Resolved> {
   const { registry = "", repository = "", tag = "latest" } = parseImage(image) ?? {};
-  const unreachable = await whyUnreachable(registry);
+  const unreachable = await unreachableReason(registry);
   if (unreachable !== undefined) return { reason: `${registry} cannot be reached (${unreachable})` };
   // Most runs resolve nothing, and need not load it.
   const { credentialsFor } = await import("./mirror-images.ts");
   try {
-    const answer = await new Repository(registry, repository, credentialsFor(registry, config), { tries: 1 }).find(tag);
-    if (answer.state === "found") return { digest: answer.digest };
-    if (answer.state === "absent") return { reason: `${registry} does not have the tag`, mayBeAbsent: true };
+    const response = await new Repository(registry, repository, credentialsFor(registry, config), { tries: 1 }).find(
+      tag,
+    );
+    if (response.state === "found") return { digest: response.digest };
+    if (response.state === "absent") return { reason: `${registry} does not have the tag`, mayBeAbsent: true };
     return {
-      reason: `${registry} answered ${answer.status}; sign in with docker login ${registry}`,
+      reason: `${registry} answered ${response.status}; sign in with docker login ${registry}`,
       mayBeAbsent: true,
     };
   } catch (error) {
@@ -124,7 +126,7 @@ export async function resolveTag(image: string, config: Config): Promise<Resolve
 
 /** One line for each reason, with its images. */
 export function unresolvedLines(resolved: ReadonlyMap<string, Resolved>): string[] {
-  const failed = [...resolved].flatMap(([image, one]) => ("reason" in one ? [{ image, reason: one.reason }] : []));
+  const failed = [...resolved].flatMap(([image, item]) => ("reason" in item ? [{ image, reason: item.reason }] : []));
   return [...Map.groupBy(failed, ({ reason }) => reason)].map(
     ([reason, all]) => `no digest was read for ${all.map(({ image }) => image).join(", ")}: ${reason}`,
   );

@@ -10,8 +10,11 @@ const unwatched = new Set(["node_modules", ".git", ".quorum"]);
  *
  * @returns a function that stops it, once every file is watched
  */
-export async function watchFolders(folders: readonly string[], changed: () => void): Promise<() => Promise<void>> {
-  const watcher = watch([...folders], { ignoreInitial: true, ignored: (path) => unwatched.has(basename(path)) });
+export async function watchDirectories(
+  directories: readonly string[],
+  changed: () => void,
+): Promise<() => Promise<void>> {
+  const watcher = watch([...directories], { ignoreInitial: true, ignored: (path) => unwatched.has(basename(path)) });
   watcher.on("all", changed);
   await once(watcher, "ready");
   return () => watcher.close();

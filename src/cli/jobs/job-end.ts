@@ -15,7 +15,7 @@ export interface JobEnd {
 export interface WaitOptions {
   readonly timeoutSeconds: number;
   /** Whether a Job that is still running counts as failed. @default never */
-  readonly givesUp?: () => Promise<boolean>;
+  readonly shouldStop?: () => Promise<boolean>;
 }
 
 /** A Job has not finished in time, and keeps running. */
@@ -33,7 +33,7 @@ export class JobTimeoutError extends Error {
 export async function waitForJob(
   kubectl: Kubectl,
   job: KubeObject,
-  { timeoutSeconds, givesUp }: WaitOptions,
+  { timeoutSeconds, shouldStop: givesUp }: WaitOptions,
 ): Promise<JobEnd> {
   const { name, namespace = "default" } = job.metadata;
   const ends = performance.now() + timeoutSeconds * 1000;
@@ -45,12 +45,12 @@ export async function waitForJob(
     if (succeeded || conditions.includes("Failed")) {
       const { exitCode, lines } = await lastPod(kubectl, namespace, name);
       const wordless = !succeeded && lines.length === 0;
-      return { succeeded, exitCode, lines: wordless ? await whyFailed(kubectl, namespace, present) : lines };
+      return { succeeded, exitCode, lines: wordless ? await failureReason(kubectl, namespace, present) : lines };
     }
     if (await givesUp?.()) return { succeeded: false, exitCode: undefined, lines: [] };
     if (performance.now() > ends) {
       throw new JobTimeoutError(
-        `Job ${namespace}/${name} has not finished after ${timeoutSeconds} s${await whyPending(kubectl, namespace, name)}; it keeps running: run the command again to wait for it, with --timeout SECONDS for longer`,
+        `Job ${namespace}/${name} has not finished after ${timeoutSeconds} s${await pendingReason(kubectl, namespace, name)}; it keeps running: run the command again to wait for it, with --timeout SECONDS for longer`,
         statusOf(await lastPodOf(kubectl, namespace, name)).phase === "Running",
       );
     }
@@ -84,7 +84,7 @@ async function lastPod(kubectl: Kubectl, namespace: string, job: string): Promis
 }
 
 /** Kubernetes' reason for a failed Job, and the last warning about its pods: events still exist for deleted pods. */
-async function whyFailed(kubectl: Kubectl, namespace: string, job: KubeObject): Promise<string[]> {
+async function failureReason(kubectl: Kubectl, namespace: string, job: KubeObject): Promise<string[]> {
   const { conditions = [] } = statusOf(job);
   const failed = conditions.find(({ type }) => type === "Failed");
   const ofPod = await lastWarning(kubectl, namespace, job.metadata.name);
@@ -111,7 +111,7 @@ async function lastWarning(kubectl: Kubectl, namespace: string, job: string): Pr
 }
 
 /** Why a Job's pod does not start, according to the scheduler and the kubelet. */
-async function whyPending(kubectl: Kubectl, namespace: string, job: string): Promise<string> {
+async function pendingReason(kubectl: Kubectl, namespace: string, job: string): Promise<string> {
   const [pod] = await getMany(kubectl, "pods", namespace, podsOf(job)).catch(() => []);
   if (pod === undefined) return " (it has no pod: see kubectl describe job)";
   const { phase, conditions = [], containerStatuses = [] } = statusOf(pod);

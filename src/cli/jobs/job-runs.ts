@@ -37,14 +37,14 @@ export async function runJob(run: JobRun, name: string): Promise<number> {
   }
   if ((await getOne(kubectl, "cronjob", namespace, name)) === undefined)
     throw new Error(`CronJob ${namespace}/${name} does not exist; create it with npm run up`);
-  const made = runName(name, run.now());
-  await kubectl.call(["create", "job", made, `--from=cronjob/${name}`, "-n", namespace]);
-  const identity = { apiVersion: "batch/v1", kind: "Job", metadata: { name: made, namespace } };
-  const ended = await waitForJob(kubectl, identity, { timeoutSeconds: run.timeoutSeconds });
-  for (const line of ended.lines) log(line);
-  const code = ended.exitCode === undefined ? "" : ` with exit code ${ended.exitCode}`;
-  log(`Job ${namespace}/${made} ${ended.succeeded ? "succeeded" : `failed${code}`}`);
-  return ended.succeeded ? 0 : 1;
+  const jobName = runName(name, run.now());
+  await kubectl.call(["create", "job", jobName, `--from=cronjob/${name}`, "-n", namespace]);
+  const identity = { apiVersion: "batch/v1", kind: "Job", metadata: { name: jobName, namespace } };
+  const result = await waitForJob(kubectl, identity, { timeoutSeconds: run.timeoutSeconds });
+  for (const line of result.lines) log(line);
+  const code = result.exitCode === undefined ? "" : ` with exit code ${result.exitCode}`;
+  log(`Job ${namespace}/${jobName} ${result.succeeded ? "succeeded" : `failed${code}`}`);
+  return result.succeeded ? 0 : 1;
 }
 
 /** A Job for a manual run of a CronJob, with changes to its pods. */

@@ -20,11 +20,11 @@ export interface ComposeService {
   /** Configuration of its public image, or of the one that its own is based on. */
   readonly image?: ImageFacts | undefined;
   /** Strings of the files that are mounted into it. */
-  readonly texts?: readonly string[];
+  readonly strings?: readonly string[];
 }
 
 /**
  * Reports a setting that was not translated exactly, and what to do about it. `{}` in the message is replaced with the
  * names of all services that it applies to.
  */
-export type Tell = (path: readonly (string | number)[], text: string, name?: string) => void;
+export type Report = (path: readonly (string | number)[], text: string, name?: string) => void;

@@ -5,7 +5,7 @@ import { kubectl } from "../../local/tool-clusters.ts";
 import type { ClusterChoice } from "./new-stack.ts";
 
 /** Properties of a cluster that determine the settings of services. */
-export interface ClusterFacts {
+export interface ClusterCapabilities {
   /** Platforms of the nodes, such as linux/amd64; empty if unknown. */
   readonly platforms: readonly string[];
   /** Whether processes can be root in a user namespace, in the namespace of the services. */
@@ -28,7 +28,7 @@ interface Node extends RuntimeNode {
 const firstRelease = 35;
 
 /** Reads the cluster's nodes. If it does not respond, or does not allow it, nothing is assumed. */
-export async function clusterFacts(cluster: ClusterChoice): Promise<ClusterFacts> {
+export async function clusterCapabilities(cluster: ClusterChoice): Promise<ClusterCapabilities> {
   const [nodes, prometheuses] = await Promise.all([
     itemsOf<Node>(cluster, "nodes"),
     itemsOf<LivePrometheus>(cluster, "prometheuses.monitoring.coreos.com", "--all-namespaces"),
@@ -61,6 +61,6 @@ async function itemsOf<Item>(cluster: ClusterChoice, ...resource: string[]): Pro
 /** The output of `kubectl get`; empty if it fails. */
 async function get({ context, kubeconfig }: ClusterChoice, words: readonly string[]): Promise<string> {
   const access = [...(kubeconfig === undefined ? [] : ["--kubeconfig", kubeconfig]), "--context", context];
-  const asked = await kubectl([...access, "get", ...words, "--request-timeout=5s"]);
-  return asked?.code === 0 ? asked.stdout : "";
+  const result = await kubectl([...access, "get", ...words, "--request-timeout=5s"]);
+  return result?.code === 0 ? result.stdout : "";
 }

@@ -5,7 +5,7 @@ const at = (value: Typed | undefined, ...path: string[]): Typed | undefined =>
   path.reduce<Typed | undefined>((part, key) => (isTypedMap(part) ? part[key] : undefined), value);
 
 /** A stack's default memory limit, 1 GiB, which applies if Compose sets none. */
-const usualLimitMiB = 1024;
+const defaultLimitMiB = 1024;
 /** Memory per unit of heap, including the overhead of Java and Node. */
 const perHeap = 1.5;
 
@@ -15,7 +15,7 @@ const perHeap = 1.5;
  */
 export function resourcesOf(
   keys: TypedMap,
-  texts: readonly string[] = [],
+  strings: readonly string[] = [],
   imageMemoryMiB?: number,
 ): Record<string, unknown> {
   const limits = at(keys, "deploy", "resources", "limits");
@@ -23,11 +23,11 @@ export function resourcesOf(
   const cpuMillis = (value: Typed | undefined) =>
     typeof value === "string" ? Math.ceil(Number(value) * 1000) : undefined;
   const cpuLimit = cpuMillis(at(limits, "cpus") ?? keys["cpus"]);
-  const heaps = texts.flatMap((text) => [...text.matchAll(/-Xmx(\d+[kmg]?)\b|--max-old-space-size=(\d+)/gi)]);
+  const heaps = strings.flatMap((text) => [...text.matchAll(/-Xmx(\d+[kmg]?)\b|--max-old-space-size=(\d+)/gi)]);
   const heap = Math.max(0, ...heaps.map(([, java, node]) => memoryMiB(java ?? `${node ?? ""}m`) ?? 0)) * perHeap;
   const needed = Math.max(Math.ceil(heap), imageMemoryMiB ?? 0);
   const memoryLimit =
-    memoryMiB(at(limits, "memory") ?? keys["mem_limit"]) ?? (needed > usualLimitMiB ? needed : undefined);
+    memoryMiB(at(limits, "memory") ?? keys["mem_limit"]) ?? (needed > defaultLimitMiB ? needed : undefined);
   return withoutEmptyFields({
     cpuMillis: cpuMillis(at(set, "cpus")),
     cpuLimitMillis: cpuLimit,

@@ -1,12 +1,12 @@
 import { parseImage } from "../../plan/images/index.ts";
 import { withoutEmptyFields } from "../../plan/util/index.ts";
-import type { ComposeService, ProjectFiles, Tell } from "./app.ts";
+import type { ComposeService, ProjectFiles, Report } from "./app.ts";
 import { publicImage } from "./images/builds.ts";
 import type { CallGraph } from "./network/call-graph.ts";
 import { commandOf, withLabels, wordsWithLabels } from "./network/detected-calls.ts";
-import { textsOf, type Typed, type TypedMap } from "./compose/compose-file.ts";
+import { stringsOf, type Typed, type TypedMap } from "./compose/compose-file.ts";
 import { homeOf } from "./home.ts";
-import { ownFieldsOf, tellLost } from "./kernel.ts";
+import { ownFieldsOf, reportDropped } from "./kernel.ts";
 import { portsOf } from "./images/image-ports.ts";
 import { memoryOfImage, outboundOfImage, publicImageFacts } from "./images/public-images.ts";
 import { resourcesOf } from "./compose-limits.ts";
@@ -16,8 +16,8 @@ import type { ChosenUser } from "./images/image-users.ts";
 import type { SecretPlan, ServiceEnvironment } from "./secrets/plan-secrets.ts";
 import { servedOf } from "./served.ts";
 import { isWithin } from "./compose/mounts.ts";
-import { forPostgres, tellOfData } from "./volumes/existing-data.ts";
-import { startable } from "./volumes/scripts.ts";
+import { forPostgres, reportData } from "./volumes/existing-data.ts";
+import { withInterpreter } from "./volumes/scripts.ts";
 import type { Storage } from "./volumes/compose-volumes.ts";
 import { mountedFilesOf } from "./volumes/texts.ts";
 import { writableOf } from "./writable.ts";
@@ -44,12 +44,12 @@ export interface App {
   readonly content: TypedMap;
   readonly variables: Readonly<Record<string, string>>;
   readonly files: ProjectFiles;
-  readonly folder: string;
+  readonly directory: string;
   /** Namespace of the services, and of their generated secrets. */
   readonly namespace: string;
   /** Name of the new stack. */
   readonly stack: string;
-  readonly tell: Tell;
+  readonly report: Report;
 }
 
 export interface TranslatedService {
@@ -77,15 +77,15 @@ export function translateService(service: ComposeService, app: App): TranslatedS
   const { name, label, keys } = service;
   const isJob = app.jobs.has(name);
   const built = app.builds.get(name);
-  const image = textsOf(keys["image"])[0];
+  const image = stringsOf(keys["image"])[0];
   const known = portsOf(publicImage(keys, app.files));
   const section = isJob ? "jobs" : "services";
-  const { volumes = {}, texts = {} } = app.storage.get(name) ?? {};
-  const workingDir = textsOf(keys["working_dir"])[0];
+  const { volumes = {}, strings = {} } = app.storage.get(name) ?? {};
+  const workingDir = stringsOf(keys["working_dir"])[0];
   const words = (value: Typed | undefined, before?: Typed) => {
     const written = wordsOf(value);
-    const started = written && startable(written, { texts, workingDir, before: wordsOf(before) });
-    return started && wordsWithLabels(app.secrets.inWords(name, started), app.services);
+    const started = written && withInterpreter(written, { strings, workingDir, before: wordsOf(before) });
+    return started && wordsWithLabels(app.secrets.inArguments(name, started), app.services);
   };
   const { config, secrets: secretFiles } = mountedFilesOf(service, app);
   const command = words(keys["entrypoint"]);
@@ -93,10 +93,10 @@ export function translateService(service: ComposeService, app: App): TranslatedS
   const served = isJob ? {} : servedOf(service, app);
   // Commands and checks add the secrets that they refer to.
   const parted = app.secrets.services.get(name);
-  const here = (texts: Readonly<Record<string, string>> = {}) =>
-    Object.fromEntries(Object.entries(texts).map(([key, text]) => [key, withLabels(text, key, app.services)]));
+  const here = (strings: Readonly<Record<string, string>> = {}) =>
+    Object.fromEntries(Object.entries(strings).map(([key, text]) => [key, withLabels(text, key, app.services)]));
   const [env, kept, generated = {}] = [here(parted?.env), here(parted?.kept), parted?.generated];
-  tellLost(service, app.tell);
+  reportDropped(service, app.report);
   for (const [variable, source] of Object.entries(generated)) {
     const [secret = "", key = ""] = source.split("/");
     const read = `kubectl get secret ${secret} -n ${app.namespace} -o jsonpath='{.data.${key}}' | base64 -d`;
@@ -104,10 +104,10 @@ export function translateService(service: ComposeService, app: App): TranslatedS
     const isShared = [...app.secrets.services].some(
       ([other, { generated: ofOther }]) => other !== name && Object.values(ofOther).includes(source),
     );
-    const isForPeople =
+    const isWebPort =
       login.test(variable) || (/pass|pwd/i.test(variable) && !isShared && served["expose"] !== undefined);
-    if (isForPeople && known?.internal !== true)
-      app.tell(
+    if (isWebPort && known?.internal !== true)
+      app.report(
         ["services", name, "environment", variable],
         `${variable} of {} is generated; to sign in, read it with: ${read}`,
         name,
@@ -116,11 +116,11 @@ export function translateService(service: ComposeService, app: App): TranslatedS
   // The directory may also be set in a custom configuration file.
   const isPlaced = "PGDATA" in env || commandOf(service).some((word) => word.startsWith("config_file="));
   const data = isPlaced ? { volumes } : forPostgres(publicImage(keys, app.files), volumes);
-  tellOfData(service, { isPlaced, data, app });
+  reportData(service, { isPlaced, data, app });
   const calls = calleesOf(service, app);
   const { user } = app.users.get(name) ?? {};
-  const said = [...Object.values(env), ...commandOf(service)];
-  const resources = resourcesOf(keys, said, memoryOfImage(publicImage(keys, app.files)));
+  const output = [...Object.values(env), ...commandOf(service)];
+  const resources = resourcesOf(keys, output, memoryOfImage(publicImage(keys, app.files)));
   const shared = {
     image: built ?? withTag(image),
     command,

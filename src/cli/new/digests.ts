@@ -15,8 +15,8 @@ export function withDigests(sections: Sections, find: (image: string) => string 
   const isBuilt = (image: string) => Object.hasOwn(images.builds ?? {}, image);
   const parts = [sections["services"], sections["jobs"]].map((part) => (part ?? {}) as Workloads);
   const named = new Set(parts.flatMap((part) => Object.values(part).flatMap(({ image }) => image ?? [])));
-  const asked = [...named].filter((image) => !isBuilt(image) && parseImage(image)?.digest === undefined);
-  const found = new Map(asked.map((image) => [image, find(image)]));
+  const requested = [...named].filter((image) => !isBuilt(image) && parseImage(image)?.digest === undefined);
+  const found = new Map(requested.map((image) => [image, find(image)]));
   // Manifests are not changed, and few of them pin their images by digest.
   const isOpen =
     ["manifests", "charts"].some((section) => sections[section] !== undefined) ||

@@ -7,8 +7,8 @@ const limitMilliseconds = 5000;
 /** The output of Docker on this machine; undefined without Docker, or if the command fails. */
 async function docker(args: readonly string[]): Promise<string | undefined> {
   const signal = AbortSignal.timeout(limitMilliseconds);
-  const asked = await runProcess("docker", args, { signal }).catch(() => undefined);
-  return asked?.code === 0 ? asked.stdout : undefined;
+  const result = await runProcess("docker", args, { signal }).catch(() => undefined);
+  return result?.code === 0 ? result.stdout : undefined;
 }
 
 /** Names of Docker's volumes; undefined without Docker. */

@@ -12,10 +12,10 @@ const ownChecks =
 const byAdvertisedName = /\bkafka-(topics|broker-api-versions|metadata-quorum)\b/;
 
 /** Maximum that a stack file accepts. */
-const longestTimeoutSeconds = 300;
+const maxTimeoutSeconds = 300;
 
-const longestPeriodSeconds = 300;
-const usualPeriodSeconds = 5;
+const maxPeriodSeconds = 300;
+const defaultPeriodSeconds = 5;
 
 export interface Health {
   readonly probes: string | { readonly command?: readonly string[]; readonly path?: string } | undefined;
@@ -43,14 +43,14 @@ export function healthOf(
   if ((known && ownChecks.test(text)) || byAdvertisedName.test(text)) return none;
   const command = withLocalhost(written, { hosts });
   const start = secondsOf(check["start_period"]);
-  const timeout = Math.min(secondsOf(check["timeout"]), longestTimeoutSeconds);
+  const timeout = Math.min(secondsOf(check["timeout"]), maxTimeoutSeconds);
   const startupSeconds = start > 300 ? { startupSeconds: start } : {};
   const request = isByName ? undefined : plainRequest(command);
   if (request === undefined) {
     const patience = timeout > commandTimeoutSeconds ? { timeoutSeconds: timeout } : {};
     // Each check starts a process, which can take seconds.
-    const interval = Math.min(secondsOf(check["interval"]), longestPeriodSeconds);
-    const pause = interval > usualPeriodSeconds ? { periodSeconds: interval } : {};
+    const interval = Math.min(secondsOf(check["interval"]), maxPeriodSeconds);
+    const pause = interval > defaultPeriodSeconds ? { periodSeconds: interval } : {};
     return { probes: { command, ...pause, ...patience, ...startupSeconds }, port: undefined };
   }
   const { scheme, port, path } = request;
@@ -63,7 +63,10 @@ export function healthOf(
 }
 
 /** A check's command, or else its HTTP path. */
-export function askedBy(probes: Health["probes"]): { readonly command?: readonly string[]; readonly path?: string } {
+export function probeTarget(probes: Health["probes"]): {
+  readonly command?: readonly string[];
+  readonly path?: string;
+} {
   return typeof probes === "string" ? { path: probes } : (probes ?? {});
 }
 

@@ -1,7 +1,7 @@
 import { baselineCapabilities } from "../../../policy/rules/pod-security.ts";
 import { withoutEmptyFields } from "../../plan/util/index.ts";
-import type { ComposeService, Tell } from "./app.ts";
-import { pairsOf, textsOf, type Typed, type TypedMap } from "./compose/compose-file.ts";
+import type { ComposeService, Report } from "./app.ts";
+import { pairsOf, stringsOf, type Typed, type TypedMap } from "./compose/compose-file.ts";
 import { secondsOf } from "./health.ts";
 import type { Storage } from "./volumes/compose-volumes.ts";
 
@@ -58,7 +58,7 @@ export function ownFieldsOf(
       hostAliases: hosts,
     }),
     container: withoutEmptyFields({
-      workingDir: textsOf(keys["working_dir"])[0],
+      workingDir: stringsOf(keys["working_dir"])[0],
       // Shells and some development servers end when their input is closed.
       stdin: keys["stdin_open"] === "true" ? true : undefined,
       tty: keys["tty"] === "true" ? true : undefined,
@@ -70,41 +70,41 @@ export function ownFieldsOf(
 
 /** Some servers name their data after the hostname, which differs in each pod. RabbitMQ always does. */
 function hostnameOf(label: string, keys: TypedMap): string | undefined {
-  const [name = ""] = textsOf(keys["hostname"])[0]?.toLowerCase().split(".") ?? [];
+  const [name = ""] = stringsOf(keys["hostname"])[0]?.toLowerCase().split(".") ?? [];
   if (/^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/.test(name)) return name;
-  return /(^|\/)rabbitmq(:|@|$)/.test(textsOf(keys["image"])[0] ?? "") ? label : undefined;
+  return /(^|\/)rabbitmq(:|@|$)/.test(stringsOf(keys["image"])[0] ?? "") ? label : undefined;
 }
 
 /** Privilege escalation is always disabled here. */
-const isAlwaysSo = (key: string, value: Typed) =>
-  key === "security_opt" && textsOf(value).every((option) => /^no-new-privileges(:true)?$/.test(option));
+const isImplied = (key: string, value: Typed) =>
+  key === "security_opt" && stringsOf(value).every((option) => /^no-new-privileges(:true)?$/.test(option));
 
 /** Reports every key that has no equivalent in a stack file. */
-export function tellLost({ name, keys }: ComposeService, tell: Tell): void {
+export function reportDropped({ name, keys }: ComposeService, report: Report): void {
   for (const [key, value] of Object.entries(keys)) {
     const at = ["services", name, key];
     const way = privileged[key];
-    if (value === null || value === "false" || key.startsWith("x-") || isAlwaysSo(key, value)) continue;
+    if (value === null || value === "false" || key.startsWith("x-") || isImplied(key, value)) continue;
     if (key === "network_mode") {
-      const [mode = ""] = textsOf(value);
+      const [mode = ""] = stringsOf(value);
       if (mode === "host")
-        tell(at, `${name} is not on the host network; if it needs that: pod: { hostNetwork: true } and ${onHost}`);
+        report(at, `${name} is not on the host network; if it needs that: pod: { hostNetwork: true } and ${onHost}`);
       else if (/^(service|container):/.test(mode))
-        tell(
+        report(
           at,
           `${name} has its own network, not that of ${mode}; if it needs the same one: pod: { containers: ... } of that service`,
         );
-    } else if (way !== undefined) tell(at, `${key} of {} is skipped; if it needs it: ${way}`, name);
+    } else if (way !== undefined) report(at, `${key} of {} is skipped; if it needs it: ${way}`, name);
     else if (!needless.has(key) && !carried.has(key))
-      tell(
+      report(
         at,
         `${key} of {} is skipped, as it has no equivalent; see pod and container in docs/configuration.md`,
         name,
       );
   }
-  const hosts = textsOf(keys["extra_hosts"]).find((host) => host.includes("host-gateway"));
+  const hosts = stringsOf(keys["extra_hosts"]).find((host) => host.includes("host-gateway"));
   if (hosts !== undefined)
-    tell(
+    report(
       ["services", name, "extra_hosts"],
       "{} cannot connect to the developer's machine; add its address there to outbound",
       name,
@@ -112,26 +112,26 @@ export function tellLost({ name, keys }: ComposeService, tell: Tell): void {
   const lost = capabilitiesOf(keys).filter((capability) => !baselineCapabilities.includes(capability));
   if (lost.length > 0) {
     const add = `container: { securityContext: { capabilities: { add: [${lost.join(", ")}] } } }`;
-    tell(
+    report(
       ["services", name, "cap_add"],
       `${lost.join(", ")} of ${name} is skipped; if it needs it: ${add} and ${onHost}`,
     );
   }
-  if (installs.test([...textsOf(keys["entrypoint"]), ...textsOf(keys["command"])].join(" ")))
-    tell(
+  if (installs.test([...stringsOf(keys["entrypoint"]), ...stringsOf(keys["command"])].join(" ")))
+    report(
       ["services", name, "command"],
       "{} installs packages when it starts, which requires root and internet access; build an image with them",
       name,
     );
   if (isGpu(keys))
-    tell(
+    report(
       ["services", name, "deploy"],
       `${name} requests a GPU: container: { resources: { limits: { nvidia.com/gpu: 1 } } }`,
     );
 }
 
 function capabilitiesOf(keys: TypedMap): string[] {
-  return textsOf(keys["cap_add"]).map((name) => name.toUpperCase().replace(/^CAP_/, ""));
+  return stringsOf(keys["cap_add"]).map((name) => name.toUpperCase().replace(/^CAP_/, ""));
 }
 
 function isGpu(keys: TypedMap): boolean {

@@ -4,12 +4,12 @@ import { isMapping } from "../../plan/util/index.ts";
 
 type Workload = Readonly<Record<string, unknown>>;
 type Workloads = Readonly<Record<string, Workload>>;
-type Texts = Readonly<Record<string, string>>;
+type Strings = Readonly<Record<string, string>>;
 
 interface Stack {
   readonly sections: Readonly<Record<string, unknown>>;
   /** For the secrets file: key in the stack file to value. */
-  readonly secrets: Texts;
+  readonly secrets: Strings;
 }
 
 /** Keys that a service or a job inherits by `like`, and that it can omit if it has the same value. */
@@ -18,9 +18,9 @@ const inherited = [
   ...["calls", "outbound", "placement"],
 ];
 /** With fewer variables in common, a reference is harder to read than its content. */
-const leastVariables = 4;
+const minVariables = 4;
 
-const same = (one: unknown, other: unknown) => JSON.stringify(one) === JSON.stringify(other);
+const same = (item: unknown, other: unknown) => JSON.stringify(item) === JSON.stringify(other);
 const envOf = ({ env }: Workload): Record<string, unknown> => (isMapping(env) ? env : {});
 
 /**
@@ -60,13 +60,13 @@ interface Named {
 }
 
 /** The same image, or two of which one has the other's name with a suffix, such as example/shop and example/shop-worker. */
-function isSameApp(one: unknown, other: unknown): boolean {
-  const [first = "", second = ""] = [one, other].map((image) => parseImage(String(image))?.repository ?? "").sort();
-  return one === other || (!first.startsWith("library/") && second.startsWith(`${first}-`));
+function isSameApp(item: unknown, other: unknown): boolean {
+  const [first = "", second = ""] = [item, other].map((image) => parseImage(String(image))?.repository ?? "").sort();
+  return item === other || (!first.startsWith("library/") && second.startsWith(`${first}-`));
 }
 
 /** Whether a workload has everything that it would inherit. */
-function canInherit({ key, one }: Named, base: Named, secrets: Texts): boolean {
+function canInherit({ key, one }: Named, base: Named, secrets: Strings): boolean {
   const [own, others] = [envOf(one), envOf(base.one)];
   const missing = [
     ...inherited.filter((name) => base.one[name] !== undefined && one[name] === undefined),
@@ -87,13 +87,13 @@ function canInherit({ key, one }: Named, base: Named, secrets: Texts): boolean {
   if (hasSecrets && !same(valuesOf(key), valuesOf(base.key))) return false;
   const shared = Object.entries(others).filter(([name, value]) => same(own[name], value)).length;
   const groups = hasSecrets && isMapping(one["secrets"]) ? Object.values(one["secrets"]).filter(isMapping) : [];
-  return shared + groups.reduce((sum, names) => sum + Object.keys(names).length, 0) >= leastVariables;
+  return shared + groups.reduce((sum, names) => sum + Object.keys(names).length, 0) >= minVariables;
 }
 
-function different(one: Workload, base: Workload): Workload {
+function different(item: Workload, base: Workload): Workload {
   const others = envOf(base);
-  const env = Object.fromEntries(Object.entries(envOf(one)).filter(([name, value]) => !same(value, others[name])));
-  const kept = Object.entries(one).filter(
+  const env = Object.fromEntries(Object.entries(envOf(item)).filter(([name, value]) => !same(value, others[name])));
+  const kept = Object.entries(item).filter(
     ([name, value]) => name !== "env" && !(inherited.includes(name) && same(value, base[name])),
   );
   return { ...Object.fromEntries(kept), ...(Object.keys(env).length > 0 && { env }) };

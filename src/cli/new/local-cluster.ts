@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { relative } from "node:path";
-import { hostState, madeHosts, ownerOf } from "../../local/hosts.ts";
+import { hostState, existingHosts, ownerOf } from "../../local/hosts.ts";
 import { registryPort } from "../../local/local-registry.ts";
 import { readKubeconfig } from "../../local/tool-clusters.ts";
 import { kubeconfigFile } from "../../engine/kubernetes/cluster-access.ts";
@@ -9,7 +9,7 @@ import type { ClusterChoice } from "./new-stack.ts";
 
 /** This checkout's local cluster, preferring that of stack dev; undefined if none is running. */
 export async function localCluster(): Promise<(ClusterChoice & { readonly stack: string }) | undefined> {
-  const running = madeHosts().filter((name) => hostState(name) === "running");
+  const running = existingHosts().filter((name) => hostState(name) === "running");
   const stacks = new Set(running.flatMap((name) => ownerOf(name)?.stack ?? []));
   const stack = stacks.has("dev") ? "dev" : [...stacks][0];
   if (stack === undefined) return undefined;

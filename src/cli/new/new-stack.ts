@@ -5,7 +5,7 @@ import { portsOf } from "./images/image-ports.ts";
 import { isOnThisMachine, withOwnDisk, withSmallRequests } from "./own-disk.ts";
 import type { Remark } from "./remarks.ts";
 import type { Source } from "./sources.ts";
-import { type Answers, translateCompose, type Translation } from "./translate.ts";
+import { type UserInput, translateCompose, type Translation } from "./translate.ts";
 
 export interface ClusterChoice {
   /** The kubeconfig context. */
@@ -29,7 +29,7 @@ export interface ClusterChoice {
 const sampleImage = "nginx:1.29";
 
 /** The app's sections of a stack's file, from any source. */
-export function appOf(source: Source | undefined, answers: Answers): Translation {
+export function appOf(source: Source | undefined, responses: UserInput): Translation {
   const nothing = { remarks: [] as Remark[], secrets: {}, open: { variables: [], ports: [], images: [] } };
   if (source === undefined)
     return {
@@ -50,16 +50,16 @@ export function appOf(source: Source | undefined, answers: Answers): Translation
   }
   if (source.kind === "chart") return { ...nothing, sections: { charts: { [source.name]: { chart: source.path } } } };
   if (source.kind === "compose")
-    return translateCompose(source.compose, source.files, { ...answers, folder: source.folder });
-  const { name, text, folder } = source;
+    return translateCompose(source.compose, source.files, { ...responses, directory: source.directory });
+  const { name, text, directory } = source;
   const from = baseOfDockerfile(text);
   const base = portsOf(from);
-  const facts = answers.images?.get(from ?? "");
+  const facts = responses.images?.get(from ?? "");
   const user = userOfDockerfile(text) ?? base?.user ?? userInBase(text, facts);
-  const isOpen = answers.images === undefined && user === undefined && from !== undefined && from !== "scratch";
-  const port = answers.ports?.[name] ?? portOfDockerfile(text) ?? base?.port ?? facts?.ports[0]?.number;
+  const isOpen = responses.images === undefined && user === undefined && from !== undefined && from !== "scratch";
+  const port = responses.ports?.[name] ?? portOfDockerfile(text) ?? base?.port ?? facts?.ports[0]?.number;
   const served = port === undefined ? {} : { port, expose: { port } };
-  const canBeRoot = answers.hasUserNamespaces === true;
+  const canBeRoot = responses.hasUserNamespaces === true;
   const own = withoutEmptyFields({
     user: user === "root" && !canBeRoot ? undefined : user,
     writable: base?.writable,
@@ -72,7 +72,7 @@ export function appOf(source: Source | undefined, answers: Answers): Translation
       images: isOpen ? [{ image: from, users: written === undefined ? [] : [written] }] : [],
     },
     sections: {
-      images: { builds: { [name]: { context: folder } } },
+      images: { builds: { [name]: { context: directory } } },
       services: { [name]: { image: name, ...served, ...own } },
     },
   };

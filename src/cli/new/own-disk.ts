@@ -21,11 +21,11 @@ export const isOnThisMachine = (context: string): boolean =>
  * @see https://github.com/rancher/local-path-provisioner
  */
 export function withOwnDisk(sections: Sections): Sections {
-  return mapWorkloads(sections, (one) => {
-    const { replicas, volumes } = one;
+  return mapWorkloads(sections, (item) => {
+    const { replicas, volumes } = item;
     // Several pods of one service must not share any other.
-    if (volumes === undefined || replicas !== undefined) return one;
-    return { ...one, volumes: mapValues(volumes, (fields: Fields) => withoutKeys(fields, "accessMode")) };
+    if (volumes === undefined || replicas !== undefined) return item;
+    return { ...item, volumes: mapValues(volumes, (fields: Fields) => withoutKeys(fields, "accessMode")) };
   });
 }
 
@@ -34,7 +34,7 @@ const smallRequest = 20;
 
 /** Lowers CPU requests so that the stack fits next to others on this machine; limits are unchanged. */
 export function withSmallRequests(sections: Sections): Sections {
-  return mapWorkloads(sections, (one) => ({ ...one, resources: { cpuMillis: smallRequest, ...one.resources } }));
+  return mapWorkloads(sections, (item) => ({ ...item, resources: { cpuMillis: smallRequest, ...item.resources } }));
 }
 
 /** The sections with each service and job replaced. */

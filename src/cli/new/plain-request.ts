@@ -81,7 +81,7 @@ export function plainRequest(command: readonly string[]): PlainRequest | undefin
     const hasValue = known[flags.at(-1) ?? ""] === true;
     if (hasValue && value === undefined && name.endsWith(flags.at(-1)?.slice(-1) ?? "")) index++;
   }
-  if (urls.length !== 1 || (kind === "curl" && !used.some((one) => failing.includes(one)))) return undefined;
+  if (urls.length !== 1 || (kind === "curl" && !used.some((item) => failing.includes(item)))) return undefined;
   return requestTo(urls[0] ?? "");
 }
 

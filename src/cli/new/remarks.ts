@@ -1,4 +1,4 @@
-import type { Tell } from "./app.ts";
+import type { Report } from "./app.ts";
 import type { ComposeFile } from "./compose/compose-file.ts";
 
 /** A setting that was not translated exactly, and what to do about it. */
@@ -9,25 +9,25 @@ export interface Remark {
 }
 
 /** Maximum number of names that are listed. */
-const mostNames = 8;
+const maxNames = 8;
 
 /** Collects remarks: one that applies to several services is reported once, at its first line. */
-export function remarksOn({ lineOf }: ComposeFile): { readonly tell: Tell; readonly remarks: () => Remark[] } {
-  const told = new Map<string, { readonly line: number; readonly names: Set<string> }>();
+export function remarksOn({ lineOf }: ComposeFile): { readonly report: Report; readonly remarks: () => Remark[] } {
+  const byText = new Map<string, { readonly line: number; readonly names: Set<string> }>();
   return {
-    tell: (path, text, name) => {
-      const one = told.get(text) ?? { line: lineOf(path), names: new Set() };
-      told.set(text, one);
-      if (name !== undefined) one.names.add(name);
+    report: (path, text, name) => {
+      const item = byText.get(text) ?? { line: lineOf(path), names: new Set() };
+      byText.set(text, item);
+      if (name !== undefined) item.names.add(name);
     },
     remarks: () =>
-      [...told]
+      [...byText]
         .map(([text, { line, names }]) => ({ line, text: text.replaceAll("{}", () => listOf([...names])) }))
         .sort((a, b) => a.line - b.line),
   };
 }
 
-const longestLine = 160;
+const maxLine = 160;
 
 /**
  * A message in lines of at most 160 characters. It is only split between its clauses, so that commands and keys stay whole.
@@ -38,7 +38,7 @@ export function inLines(message: string, before = 0): string {
   const lines: string[] = [];
   for (const clause of message.split(/(?<=;|\b(?:with|then|it|there):) /)) {
     const last = lines.at(-1);
-    const room = longestLine - (lines.length === 1 ? before : 0);
+    const room = maxLine - (lines.length === 1 ? before : 0);
     if (last === undefined) lines.push(clause);
     else if (last.length + 1 + clause.length <= room) lines[lines.length - 1] = `${last} ${clause}`;
     else lines.push(`  ${clause}`);
@@ -47,6 +47,6 @@ export function inLines(message: string, before = 0): string {
 }
 
 function listOf(names: readonly string[]): string {
-  const more = names.length - mostNames;
-  return more > 1 ? `${names.slice(0, mostNames).join(", ")} and ${more} more` : names.join(", ");
+  const more = names.length - maxNames;
+  return more > 1 ? `${names.slice(0, maxNames).join(", ")} and ${more} more` : names.join(", ");
 }

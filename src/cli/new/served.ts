@@ -1,13 +1,13 @@
 import type { ComposeService } from "./app.ts";
 import { isTypedMap, type Typed } from "./compose/compose-file.ts";
-import { askedBy, type Health, healthOf } from "./health.ts";
+import { probeTarget, type Health, healthOf } from "./health.ts";
 import { hasInContext, publicImage } from "./images/builds.ts";
 import { isForPrograms, portsOf } from "./images/image-ports.ts";
 import { publicImageFacts } from "./images/public-images.ts";
 import { replicasOf } from "./compose-limits.ts";
 import type { Port } from "./network/ports.ts";
 import type { App } from "./compose-service.ts";
-import { startable } from "./volumes/scripts.ts";
+import { withInterpreter } from "./volumes/scripts.ts";
 
 /** A service's ports and probes. */
 export function servedOf(service: ComposeService, app: App): Record<string, unknown> {
@@ -20,16 +20,16 @@ export function servedOf(service: ComposeService, app: App): Record<string, unkn
   const additional = isInternal ? [] : others.filter((port) => port.published !== undefined);
   if (published === undefined)
     for (const { number, protocol } of additional)
-      app.tell(
+      app.report(
         ["services", name, "ports"],
         `port {} of ${name} is only available in the cluster, as its main port is not published; set port to it, and expose`,
         `${number}/${protocol}`,
       );
   const { probes, port } = checkOf(service, known?.port !== undefined, app);
-  const { probes: usual } = publicImageFacts(publicImage(keys, app.files));
+  const { probes: defaults } = publicImageFacts(publicImage(keys, app.files));
   // `port` refers to the first entry of `ports` with its number, regardless of its protocol.
   const named = found !== undefined && others.some(({ number }) => number === main) ? [found, ...others] : others;
-  const asksOther = port !== undefined && port !== main;
+  const callsOther = port !== undefined && port !== main;
   return {
     // With several ports, the main one must be specified.
     port: main === known?.port && !app.builds.has(name) && others.length === 0 ? undefined : main,
@@ -52,7 +52,7 @@ export function servedOf(service: ComposeService, app: App): Record<string, unkn
         ? undefined
         : { port: published, ...(additional.length > 0 && { ports: additional.map(exposedPort) }) },
     replicas: replicasOf(keys),
-    probes: asksOther ? { ...askedBy(probes), port } : (probes ?? usual),
+    probes: callsOther ? { ...probeTarget(probes), port } : (probes ?? defaults),
   };
 }
 
@@ -80,15 +80,15 @@ function checkOf(service: ComposeService, hasDefault: boolean, app: App): Health
   const isByName = checksHostHeader(service, app);
   if (isTypedMap(check) && check["test"] !== undefined) {
     const { probes: written, port } = healthOf(service, hasDefault, isByName);
-    const { command } = askedBy(written);
+    const { command } = probeTarget(written);
     if (command === undefined) return { probes: written, port };
-    const started = startable(command, { texts: app.storage.get(name)?.texts ?? {} });
-    return { probes: { ...askedBy(written), command: app.secrets.inCheck(name, started) }, port };
+    const started = withInterpreter(command, { strings: app.storage.get(name)?.strings ?? {} });
+    return { probes: { ...probeTarget(written), command: app.secrets.inCheck(name, started) }, port };
   }
   const isOff = isTypedMap(check) && check["disable"] === "true";
   const test: Typed = image?.check ?? [];
   const { probes, port } = healthOf({ ...service, keys: { healthcheck: { test } } }, hasDefault, isByName);
-  const isPath = askedBy(probes).path !== undefined;
+  const isPath = probeTarget(probes).path !== undefined;
   const isOpen = (app.ports.get(name) ?? []).some(({ number }) => number === port);
   return isPath && isOpen && !isOff ? { probes, port } : { probes: undefined, port: undefined };
 }

@@ -4,13 +4,18 @@ import { parseYamlStream, UnreadableBytes } from "../../plan/util/index.ts";
 import { readTextFile } from "../../config/text-file.ts";
 import type { ProjectFiles } from "./app.ts";
 import { type ComposeFile, readComposeFile } from "./compose/compose-file.ts";
-import { manifestPaths, manifestsBesideCode } from "./manifests/manifest-paths.ts";
+import { manifestPaths, manifestsNextToCode } from "./manifests/manifest-paths.ts";
 import { labelOf } from "./label-names.ts";
 import { withParts } from "./compose/compose-parts.ts";
 
 /** The source of a new stack; `folder` is its path relative to the stack's file. */
 export type Source =
-  | { readonly kind: "compose"; readonly compose: ComposeFile; readonly files: ProjectFiles; readonly folder: string }
+  | {
+      readonly kind: "compose";
+      readonly compose: ComposeFile;
+      readonly files: ProjectFiles;
+      readonly directory: string;
+    }
   | {
       readonly kind: "manifests";
       readonly name: string;
@@ -19,7 +24,7 @@ export type Source =
       readonly context?: string;
     }
   | { readonly kind: "chart"; readonly name: string; readonly path: string }
-  | { readonly kind: "dockerfile"; readonly name: string; readonly text: string; readonly folder: string };
+  | { readonly kind: "dockerfile"; readonly name: string; readonly text: string; readonly directory: string };
 
 const composeNames = ["compose.yaml", "compose.yml", "docker-compose.yaml", "docker-compose.yml"];
 /** Compose merges the first of these over a file that it finds automatically. */
@@ -46,9 +51,9 @@ export function openSource(from: string, root: string): Source {
   const name = labelOf(basename(path));
   if (names.includes("Chart.yaml")) return { kind: "chart", name, path: inside(path) };
   if (names.includes("Dockerfile")) {
-    const paths = manifestsBesideCode(path).map(inside);
+    const paths = manifestsNextToCode(path).map(inside);
     if (paths.length > 0) return { kind: "manifests", name, paths, context: inside(path) };
-    return { kind: "dockerfile", name, text: readTextFile(join(path, "Dockerfile")), folder: inside(path) };
+    return { kind: "dockerfile", name, text: readTextFile(join(path, "Dockerfile")), directory: inside(path) };
   }
   const paths = manifestsIn(path, from);
   if (paths !== undefined) return { kind: "manifests", name, paths: paths.map(inside) };
@@ -71,9 +76,9 @@ function openFile(path: string, from: string, inside: (file: string) => string, 
   const isCompose = /^services\s*:/m.test(text) && !/^kind\s*:/m.test(text);
   if (!isCompose && parseYamlStream(text, from).some(isObject))
     return { kind: "manifests", name: labelOf(basename(path).replace(/\.\w+$/, "")), paths: [inside(path)] };
-  const folder = inside(dirname(path));
+  const directory = inside(dirname(path));
   const files = filesIn(dirname(path));
-  return { kind: "compose", compose: withParts(readComposeFile(text, from), files, over), files, folder };
+  return { kind: "compose", compose: withParts(readComposeFile(text, from), files, over), files, directory };
 }
 
 /** Largest file for a ConfigMap, leaving space for other files. */
@@ -82,9 +87,9 @@ const largestText = 500_000;
 /** Whether only another user can read a file. Databases keep their directories like that. */
 const isClosed = (error: unknown) => ["EACCES", "EPERM"].includes((error as NodeJS.ErrnoException).code ?? "");
 
-function filesIn(folder: string): ProjectFiles {
+function filesIn(directory: string): ProjectFiles {
   const find = (path: string) => {
-    const file = resolve(folder, path.replace(/^~(?=\/)/, process.env["HOME"] ?? "~"));
+    const file = resolve(directory, path.replace(/^~(?=\/)/, process.env["HOME"] ?? "~"));
     return existsSync(file) ? { file, stats: statSync(file) } : undefined;
   };
   return {

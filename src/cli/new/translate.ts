@@ -4,36 +4,36 @@ import {
   argumentsOf,
   buildsOf,
   publicImage,
-  wantedImages,
+  requiredImages,
   withArguments,
   withoutRemoteBuild,
 } from "./images/builds.ts";
 import { commandOf, dependenciesOf, hostsOf, isCalled } from "./network/detected-calls.ts";
 import { calledIn, callGraph, withOpened, withoutClients } from "./network/call-graph.ts";
-import { type ComposeFile, isTypedMap, textsOf, type TypedMap } from "./compose/compose-file.ts";
+import { type ComposeFile, isTypedMap, stringsOf, type TypedMap } from "./compose/compose-file.ts";
 import { environmentOf } from "./compose/compose-environment.ts";
-import { filledContent, isAskedFor } from "./compose/content.ts";
-import { endsByItself, onlyPrepares } from "./one-off.ts";
-import { askedBy, healthOf } from "./health.ts";
+import { filledContent, isRequested } from "./compose/content.ts";
+import { runsToCompletion, isVolumeInitializer } from "./one-off.ts";
+import { probeTarget, healthOf } from "./health.ts";
 import type { ImageFacts } from "./images/image-facts.ts";
 import { portsOf } from "./images/image-ports.ts";
 import type { ImageToRead } from "./images/read-images.ts";
 import { raisedServices, userOfService } from "./images/image-users.ts";
 import { labelOf } from "./label-names.ts";
 import { portsOfAll } from "./network/open-ports.ts";
-import { tellOfNetwork } from "./network/undeclared-calls.ts";
+import { reportNetwork } from "./network/undeclared-calls.ts";
 import { wordEnd } from "./secrets/spans.ts";
-import type { Told } from "./secrets/secret-judge.ts";
+import type { SecretSources } from "./secrets/secret-judge.ts";
 import { planSecrets } from "./secrets/plan-secrets.ts";
 import { type Remark, remarksOn } from "./remarks.ts";
 import { isMark, isSecret, withoutMarks } from "./secrets/secret-names.ts";
 import { type App, translateService } from "./compose-service.ts";
-import { declaredTexts } from "./volumes/texts.ts";
+import { declaredStrings } from "./volumes/texts.ts";
 import { projectName } from "./volumes/docker-volumes.ts";
 import { storageOf } from "./volumes/compose-volumes.ts";
 
 /** Values that a Compose file does not specify. */
-export interface Answers {
+export interface UserInput {
   /** Name of the new stack, for commands in messages. @default STACK */
   readonly stack?: string;
   /** Take precedence over those of .env. */
@@ -42,7 +42,7 @@ export interface Answers {
   readonly ports?: Readonly<Record<string, number>>;
   readonly profiles?: readonly string[];
   /** Path of the Compose file's directory relative to the stack's file, such as `../shop`. @default the same directory */
-  readonly folder?: string;
+  readonly directory?: string;
   /** Namespace of the services. @default apps */
   readonly namespace?: string | undefined;
   /** Configurations of public images, as far as they could be read. Undefined: not read yet. */
@@ -70,66 +70,68 @@ export interface Translation {
 const comment = /^\s*(#|;|\/\/).*$/gm;
 
 /** Converts a Compose file's services to a stack's services and jobs. */
-export function translateCompose(compose: ComposeFile, files: ProjectFiles, answers: Answers = {}): Translation {
-  const { folder = "", profiles = [], namespace = "apps", images, stack = "STACK" } = answers;
-  const { tell, remarks } = remarksOn(compose);
-  for (const note of compose.notes ?? []) tell([], note);
-  const { content, variables, made, unset } = filledContent(compose, files, {
-    given: answers.variables ?? {},
+export function translateCompose(compose: ComposeFile, files: ProjectFiles, responses: UserInput = {}): Translation {
+  const { directory = "", profiles = [], namespace = "apps", images, stack = "STACK" } = responses;
+  const { report, remarks } = remarksOn(compose);
+  for (const note of compose.notes ?? []) report([], note);
+  const { content, variables, generated, unset } = filledContent(compose, files, {
+    given: responses.variables ?? {},
     profiles,
-    tell,
+    report,
   });
-  const taken = takenServices(content["services"] as TypedMap, { profiles, compose, tell }).map((service) => {
-    const keys = withArguments(withoutRemoteBuild(service, tell), variables);
+  const taken = takenServices(content["services"] as TypedMap, { profiles, compose, report }).map((service) => {
+    const keys = withArguments(withoutRemoteBuild(service, report), variables);
     return { ...service, keys, image: images?.get(publicImage(keys, files) ?? "") };
   });
   const written = compose.content["services"] as TypedMap;
   const storage = storageOf(taken, {
     files,
-    folder,
+    directory,
     declared: content["volumes"],
-    isJob: (service) => endsByItself(service, taken, { files, isCalled: true }),
+    isJob: (service) => runsToCompletion(service, taken, { files, isCalled: true }),
     isRead: images !== undefined,
-    docker: { project: projectName(content, folder, variables), volumes: answers.dockerVolumes ?? new Set() },
-    tell,
+    docker: { project: projectName(content, directory, variables), volumes: responses.dockerVolumes ?? new Set() },
+    report,
   });
   const services = taken.map((service) => {
-    const texts = Object.values(storage.get(service.name)?.texts ?? {});
-    return { ...service, texts: texts.map((text) => text.replace(comment, "")) };
+    const strings = Object.values(storage.get(service.name)?.strings ?? {});
+    return { ...service, strings: strings.map((text) => text.replace(comment, "")) };
   });
   const environments = new Map(
-    services.map((service) => [service.name, environmentOf(service, { written, variables, made, files, tell })]),
+    services.map((service) => [service.name, environmentOf(service, { written, variables, generated, files, report })]),
   );
   const jobs = new Set(
     services
-      .filter((one) => endsByItself(one, services, { files, isCalled: isCalled(one, services, environments) }))
+      .filter((service) =>
+        runsToCompletion(service, services, { files, isCalled: isCalled(service, services, environments) }),
+      )
       .map(({ name }) => name),
   );
-  const ports = portsOfAll(services, environments, { files, given: answers.ports ?? {} });
+  const ports = portsOfAll(services, environments, { files, given: responses.ports ?? {} });
   const sources = { environments, files, jobs };
   const named = callGraph(services, sources);
   const opened = withoutClients(services, named, { ...sources, ports });
   const calls = withOpened(named, opened, services, files);
   const called = calledIn(calls);
-  const told = toldBy(services, { content, variables, files });
+  const secretInputs = secretSources(services, { content, variables, files });
   // Keys and salts of a database's clients belong to its data too.
   const withData = new Set(
     services.flatMap(({ name }) =>
-      [name, ...(calls.get(name) ?? [])].some((one) => storage.get(one)?.hasData === true) ? [name] : [],
+      [name, ...(calls.get(name) ?? [])].some((item) => storage.get(item)?.hasData === true) ? [name] : [],
     ),
   );
-  const secrets = planSecrets([...environments.values()], { ...told, called, withData });
+  const secrets = planSecrets([...environments.values()], { ...secretInputs, called, withData });
   const {
     builds,
     imageOf,
     secrets: ofBuilds,
   } = buildsOf(services, {
-    folder,
+    directory,
     isSecret: (name, value) => value !== "" && !isMark(value) && (isSecret(name, value) || secrets.isIn(value)),
   });
-  const hasUserNamespaces = answers.hasUserNamespaces ?? false;
+  const hasUserNamespaces = responses.hasUserNamespaces ?? false;
   const users = new Map(
-    services.map((service) => [service.name, userOfService(service, { ...sources, hasUserNamespaces, tell })]),
+    services.map((service) => [service.name, userOfService(service, { ...sources, hasUserNamespaces, report })]),
   );
   const app: App = {
     services,
@@ -146,12 +148,12 @@ export function translateCompose(compose: ComposeFile, files: ProjectFiles, answ
     content,
     variables,
     files,
-    folder,
+    directory,
     namespace,
     stack,
-    tell,
+    report,
   };
-  tellOfNetwork(app, opened);
+  reportNetwork(app, opened);
   const translated = services.map((service) => ({ service, ...translateService(service, app) }));
   const sectionOf = (job: boolean) =>
     Object.fromEntries(
@@ -165,29 +167,29 @@ export function translateCompose(compose: ComposeFile, files: ProjectFiles, answ
       security: withoutEmptyFields({ generatedSecrets: app.secrets.generatedSecrets }),
     }),
     remarks: remarks(),
-    secrets: Object.assign({}, ofBuilds, ...translated.map((one) => one.secrets)) as Record<string, string>,
+    secrets: Object.assign({}, ofBuilds, ...translated.map((item) => item.secrets)) as Record<string, string>,
     open: {
       variables: unset,
       ports: [...calledIn(named)].filter((name) => !app.ports.has(name) && !app.jobs.has(name)),
-      images: images === undefined ? wantedImages(services, files) : [],
+      images: images === undefined ? requiredImages(services, files) : [],
     },
   });
 }
 
 /** Everything other than environments that may contain a secret. */
-function toldBy(
+function secretSources(
   services: readonly Required<Omit<ComposeService, "image">>[],
   { content, variables, files }: Pick<App, "content" | "variables" | "files">,
-): Pick<Told, "commands" | "fixed"> {
+): Pick<SecretSources, "commands" | "fixed"> {
   const checks = services.map((service) =>
-    askedBy(healthOf(service, portsOf(publicImage(service.keys, files)) !== undefined).probes),
+    probeTarget(healthOf(service, portsOf(publicImage(service.keys, files)) !== undefined).probes),
   );
   const commands = [...services.map(commandOf), ...checks.map(({ command }) => command ?? [])];
   return {
     commands: commands.map((words) => words.join(wordEnd)),
     fixed: [
-      ...services.flatMap(({ keys, texts }) => [...texts, ...Object.values(argumentsOf(keys))]),
-      ...declaredTexts(content, files, variables),
+      ...services.flatMap(({ keys, strings }) => [...strings, ...Object.values(argumentsOf(keys))]),
+      ...declaredStrings(content, files, variables),
       ...checks.flatMap(({ path }) => path ?? []),
     ],
   };
@@ -198,28 +200,28 @@ function takenServices(
   {
     profiles,
     compose,
-    tell,
-  }: { readonly profiles: readonly string[]; readonly compose: ComposeFile; readonly tell: App["tell"] },
+    report,
+  }: { readonly profiles: readonly string[]; readonly compose: ComposeFile; readonly report: App["report"] },
 ): ComposeService[] {
   const taken = new Set<string>();
   return Object.entries(services).flatMap(([name, keys]) => {
     if (!isTypedMap(keys)) return [];
-    if (!isAskedFor(keys, profiles)) {
-      const [profile = ""] = textsOf(keys["profiles"]);
-      tell(
+    if (!isRequested(keys, profiles)) {
+      const [profile = ""] = stringsOf(keys["profiles"]);
+      report(
         ["services", name, "profiles"],
         `the profile ${profile} is not enabled, so {} is skipped; include it with --profile ${profile}`,
         name,
       );
       return [];
     }
-    if (onlyPrepares(keys)) return [];
+    if (isVolumeInitializer(keys)) return [];
     if (compose.parts?.has(name) === true && isOnlyPart(name, services)) {
-      tell(["services", name], "{} is skipped, as it is only a template for other services", name);
+      report(["services", name], "{} is skipped, as it is only a template for other services", name);
       return [];
     }
     if (keys["image"] === undefined && keys["build"] === undefined) {
-      tell(
+      report(
         ["services", name],
         "{} is skipped, as it has no image; another file may add one, with override or include",
         name,

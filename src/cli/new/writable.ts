@@ -20,9 +20,11 @@ export function writableOf(service: ComposeService, app: App): readonly string[]
   const isKept =
     known?.data !== undefined && mounted.some((target) => target === known.data || isWithin(target, known.data ?? ""));
   // They replace the defaults of a known image.
-  const usual = isJob ? [] : [...(known?.writable ?? []), ...(known?.data === undefined || isKept ? [] : [known.data])];
-  const folders = [...new Set([...own, ...usual])].filter((folder) => !mounted.includes(folder)).sort();
-  return [...(keys["read_only"] === "true" ? [] : ["/"]), ...folders];
+  const defaults = isJob
+    ? []
+    : [...(known?.writable ?? []), ...(known?.data === undefined || isKept ? [] : [known.data])];
+  const directories = [...new Set([...own, ...defaults])].filter((directory) => !mounted.includes(directory)).sort();
+  return [...(keys["read_only"] === "true" ? [] : ["/"]), ...directories];
 }
 
 /** Directory that nginx's image writes its configuration to: only from templates, as its default site is there. */

@@ -1,12 +1,12 @@
 import { fromHome } from "../../config/home-path.ts";
-import { thisMachine, unfitReasons } from "../../system/machine-facts.ts";
+import { thisMachine, unsupportedReasons } from "../../system/machine-facts.ts";
 import {
   type KubeconfigView,
   needsLoading,
   readKubeconfig,
   rememberContext,
   rememberedContext,
-  surelyMeant,
+  unambiguousContext,
   toolCluster,
 } from "../../local/tool-clusters.ts";
 import { expectedClusterId } from "../../program/cluster/cluster-identity.ts";
@@ -24,7 +24,7 @@ import type { Run } from "../run.ts";
 export async function chooseCluster(run: Run): Promise<Run> {
   const { controlPlane } = run.stack.config();
   const needsOtherCluster =
-    controlPlane.mode === "kubeadm" && controlPlane.local && unfitReasons(thisMachine()).length > 0;
+    controlPlane.mode === "kubeadm" && controlPlane.local && unsupportedReasons(thisMachine()).length > 0;
   if (controlPlane.mode === "kubeadm" && !needsOtherCluster) return run;
   const existing = controlPlane.mode === "existing" ? controlPlane : undefined;
   const view = await readKubeconfig(existing?.kubeconfig && fromHome(existing.kubeconfig));
@@ -46,7 +46,7 @@ async function chooseContext(stack: string, view: KubeconfigView, log: Log): Pro
   const remembered = rememberedContext(stack, view);
   if (remembered !== undefined) return remembered;
   const context =
-    surelyMeant(view) ??
+    unambiguousContext(view) ??
     (await promptForContext(
       stack,
       (view.contexts ?? []).map(({ name }) => name),
@@ -64,8 +64,8 @@ async function chooseContext(stack: string, view: KubeconfigView, log: Log): Pro
 async function promptForContext(stack: string, contexts: readonly string[]): Promise<string | undefined> {
   if (contexts.length === 0 || !canPrompt()) return undefined;
   const lines = contexts.map((name, index) => `  ${index + 1}  ${name}`);
-  const answer = await prompt(
+  const response = await prompt(
     `Which cluster should stack ${stack} be deployed to?\n${lines.join("\n")}\nNumber (empty for none): `,
   );
-  return contexts[Number(answer) - 1];
+  return contexts[Number(response) - 1];
 }

@@ -15,14 +15,14 @@ export function dataLossPrompt(
 export function createLossPrompt(
   action: string,
   log: (line: string) => void,
-  answer: (question: string) => Promise<string>,
+  response: (query: string) => Promise<string>,
 ): (losses: readonly DataLoss[]) => Promise<void> {
   const confirmed = new Set<string>();
   return async (losses) => {
     const lines = lossLines(losses).filter((line) => !confirmed.has(line));
     if (lines.length === 0) return;
     for (const line of [`${action} permanently deletes:`, ...lines]) log(line);
-    await confirm("", answer);
+    await confirm("", response);
     for (const line of lines) confirmed.add(line);
   };
 }

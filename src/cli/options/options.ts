@@ -3,7 +3,7 @@ import { didYouMean, list } from "../../plan/util/index.ts";
 import { type DeliveryTool, deliveryTools } from "../../plan/enums/index.ts";
 import type { EngineName } from "../../engine/choose-engine.ts";
 import { commands } from "../command-table.ts";
-import type { ExistingAnswer } from "../../engine/inventory/find-home.ts";
+import type { ExistingChoice } from "../../engine/inventory/find-home.ts";
 import { type OptionName, optionTable } from "./option-table.ts";
 import { readTarget, type Target } from "../../engine/targets.ts";
 import { resolveUserPath } from "./user-path.ts";
@@ -44,7 +44,7 @@ interface ConvertedOptions {
   readonly volumes?: "refuse" | "abandon" | undefined;
   readonly timeoutSeconds: number;
   readonly profiles: readonly string[];
-  readonly existing: ExistingAnswer | undefined;
+  readonly existing: ExistingChoice | undefined;
   /** Restricts the change to these targets. @default the whole stack */
   readonly targets?: readonly Target[] | undefined;
 }

@@ -12,28 +12,28 @@ export function canPrompt(): boolean {
 
 /** The user's input after a prompt; empty if the input is closed. @throws Interrupted after Ctrl-C */
 export async function prompt(
-  question: string,
+  query: string,
   streams: ReadLineOptions = { input: process.stdin, output: process.stdout },
 ): Promise<string> {
   const terminal = createInterface(streams);
-  const answers: (string | Interrupted)[] = [];
-  terminal.once("close", () => answers.push(""));
-  terminal.once("SIGINT", () => answers.push(new Interrupted()));
-  terminal.question(question, (line) => answers.push(line));
+  const responses: (string | Interrupted)[] = [];
+  terminal.once("close", () => responses.push(""));
+  terminal.once("SIGINT", () => responses.push(new Interrupted()));
+  terminal.question(query, (line) => responses.push(line));
   try {
-    while (answers.length === 0) await pause(pollMilliseconds);
-    const [answer = ""] = answers;
+    while (responses.length === 0) await pause(pollMilliseconds);
+    const [response = ""] = responses;
     // Without the Enter key, the next output would be on the prompt's line.
-    if (answer === "" || answer instanceof Interrupted) streams.output?.write("\n");
-    if (answer instanceof Interrupted) throw answer;
-    return answer;
+    if (response === "" || response instanceof Interrupted) streams.output?.write("\n");
+    if (response instanceof Interrupted) throw response;
+    return response;
   } finally {
     terminal.close();
   }
 }
 
 /** @throws unless the user types yes */
-export async function confirm(before = "", answer: (question: string) => Promise<string> = prompt): Promise<void> {
-  if ((await answer(`${before}Continue? Type yes to confirm: `)).trim() !== "yes")
+export async function confirm(before = "", response: (query: string) => Promise<string> = prompt): Promise<void> {
+  if ((await response(`${before}Continue? Type yes to confirm: `)).trim() !== "yes")
     throw new Error("not confirmed, so nothing was changed");
 }

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { gunzipSync, zstdDecompressSync } from "node:zlib";
 import { parseJson } from "../../plan/util/index.ts";
 import { root } from "../../system/paths.ts";
-import { inTemporaryFolder } from "../../system/files.ts";
+import { inTemporaryDirectory } from "../../system/files.ts";
 import { tarEntries } from "../../oci/tar-entries.ts";
 import { remembered } from "./remembered.ts";
 import { lastLines, runProcess } from "../../system/process.ts";
@@ -54,7 +54,7 @@ interface Distribution {
 }
 
 /** An image's SBOM: the npm packages of its build's lock file, and the underlying system. */
-export async function makeSbom(
+export async function createSbom(
   image: { readonly repository: Repository; readonly name: string; readonly subject: Descriptor },
   context: string,
 ): Promise<Sbom> {
@@ -76,9 +76,9 @@ export function mergeSbom(
     "bom-ref": "image",
     hashes: [{ alg: "SHA-256", content: image.digest.replace("sha256:", "") }],
   };
-  const system = debian.map((one): Component => {
-    const purl = debianPurl(one, distribution);
-    return { type: "library", name: one.name, version: one.version, purl, "bom-ref": purl };
+  const system = debian.map((item): Component => {
+    const purl = debianPurl(item, distribution);
+    return { type: "library", name: item.name, version: item.version, purl, "bom-ref": purl };
   });
   return {
     ...npm,
@@ -127,15 +127,15 @@ function npmSbom(context: string): Promise<Sbom> {
 
 /** Reads the packages with CycloneDX's own tool. */
 async function readPackages(context: string): Promise<Sbom> {
-  return inTemporaryFolder(join(tmpdir(), "quorum-sbom-"), async (folder) => {
-    const file = join(folder, "sbom.json");
+  return inTemporaryDirectory(join(tmpdir(), "quorum-sbom-"), async (directory) => {
+    const file = join(directory, "sbom.json");
     const tool = join(root, "node_modules/@cyclonedx/cyclonedx-npm/bin/cyclonedx-npm-cli.js");
     const options = ["--package-lock-only", "--omit", "dev", "--output-reproducible", "--no-validate"];
     const args = [tool, ...options, "--spec-version", "1.6", "--output-file", file, join(context, "package.json")];
-    const ended = await runProcess(process.execPath, args, { cwd: context });
-    if (ended.code !== 0)
+    const result = await runProcess(process.execPath, args, { cwd: context });
+    if (result.code !== 0)
       throw new Error(
-        `the SBOM of ${context} failed: ${lastLines(ended.stderr, 5).join("\n")}; fix its package-lock.json`,
+        `the SBOM of ${context} failed: ${lastLines(result.stderr, 5).join("\n")}; fix its package-lock.json`,
       );
     return parseJson(readFileSync(file, "utf8"), file) as Sbom;
   });

@@ -64,7 +64,7 @@ export async function signImage(
     architecture: "",
     os: "",
     config: {},
-    rootfs: { type: "layers", diff_ids: layers.map((one) => one.digest) },
+    rootfs: { type: "layers", diff_ids: layers.map((item) => item.digest) },
   };
   const config = await to.putBlob(
     "application/vnd.oci.image.config.v1+json",

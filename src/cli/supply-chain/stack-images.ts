@@ -7,7 +7,7 @@ import { parseReference } from "../../oci/reference.ts";
 import { type Descriptor, Repository } from "../../oci/repository.ts";
 import type { Log } from "../output.ts";
 import { attach } from "./attach.ts";
-import { makeSbom, type Sbom, sbomType } from "./sbom.ts";
+import { createSbom, type Sbom, sbomType } from "./sbom.ts";
 import { signatureProblem, signImage } from "./signature.ts";
 
 /** A first-party image, as a stack runs it. */
@@ -56,7 +56,7 @@ export interface Attached {
 export async function attachTo(image: StackImage, privateKey: string | undefined): Promise<Attached> {
   const { repository, name, context } = image;
   const subject = await find(image);
-  const sbom = hasSbom(image) ? await makeSbom({ repository, name, subject }, context) : undefined;
+  const sbom = hasSbom(image) ? await createSbom({ repository, name, subject }, context) : undefined;
   if (sbom !== undefined)
     await attach(repository, subject, sbomType, Buffer.from(JSON.stringify(sbom)), {
       "org.opencontainers.image.title": `${image.key}.cdx.json`,

@@ -25,8 +25,8 @@ const transport = choice(["TCP", "UDP"]);
 
 const numberedPort = portNumber.transform((port) => ({ port, protocol: "TCP" as const }));
 const portWithTransport = text("a port, optionally with /UDP or /TCP", "53/UDP", /^\d{1,5}(\/(UDP|TCP))?$/).transform(
-  (output) => {
-    const [port, protocol = "TCP"] = output.split("/");
+  (written) => {
+    const [port, protocol = "TCP"] = written.split("/");
     return { port: Number(port), protocol: protocol as "TCP" | "UDP" };
   },
 );
@@ -39,7 +39,7 @@ const port = forms(
       protocol: transport.default("TCP").describe("Protocol of the port."),
     }),
   ],
-  (value, [number, output, long]) => (typeof value === "number" ? number : typeof value === "string" ? output : long),
+  (value, [number, written, long]) => (typeof value === "number" ? number : typeof value === "string" ? written : long),
 );
 
 /** Additional ports for clients outside the cluster, each with its target port in the container. */
@@ -54,7 +54,8 @@ export const exposedPorts = list(
         protocol: transport.default("TCP").describe("Protocol of the port."),
       }).transform(({ port, targetPort = port, protocol }) => ({ port, targetPort, protocol })),
     ],
-    (value, [number, output, long]) => (typeof value === "number" ? number : typeof value === "string" ? output : long),
+    (value, [number, written, long]) =>
+      typeof value === "number" ? number : typeof value === "string" ? written : long,
   ),
   "ports",
 );
@@ -110,8 +111,8 @@ const detailedProbes = mapping({
 
 const probes = forms(
   [
-    text("a path that begins with /, or grpc", "/healthz", orPlaceholder(/^(grpc|\/[^\s]*)$/)).transform((output) =>
-      output === "grpc" ? { grpc: true } : { path: output },
+    text("a path that begins with /, or grpc", "/healthz", orPlaceholder(/^(grpc|\/[^\s]*)$/)).transform((written) =>
+      written === "grpc" ? { grpc: true } : { path: written },
     ),
     z.literal(false, { error: "false, a path, grpc or a mapping; write one of them" }),
     detailedProbes,
@@ -121,13 +122,13 @@ const probes = forms(
 
 const scrape = forms(
   [
-    flag().transform((wanted): Scrape => ({ wanted })),
-    path("/metrics").transform((output): Scrape => ({ wanted: true, path: output })),
+    flag().transform((wanted): Scrape => ({ enabled: wanted })),
+    path("/metrics").transform((written): Scrape => ({ enabled: true, path: written })),
     mapping({
       path: path("/metrics").optional().describe("Path of the metrics."),
       port: portNumber.optional().describe("Port of the metrics. Default: the main port."),
     }).transform((at): Scrape => ({
-      wanted: true,
+      enabled: true,
       ...at,
     })),
   ],
@@ -137,7 +138,7 @@ const scrape = forms(
 
 /** Whether it is scraped, with path and port. */
 export interface Scrape {
-  readonly wanted: boolean;
+  readonly enabled: boolean;
   readonly path?: string | undefined;
   readonly port?: number | undefined;
 }

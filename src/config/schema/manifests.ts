@@ -20,7 +20,7 @@ const reached = {
   calledFrom,
 };
 
-const place = {
+const namespaceKeys = {
   namespace: label("the name of a namespace", "argocd")
     .optional()
     .describe(
@@ -45,7 +45,7 @@ const manifests = mapping({
     .min(1, { error: "at least one file or directory; add one" })
     .describe("YAML manifests, or directories with a kustomization."),
   ...reached,
-  ...place,
+  ...namespaceKeys,
   ...workloadKeys,
 });
 
@@ -68,7 +68,7 @@ const chart = mapping({
     .describe("Version of the chart. Required if it is not in the project."),
   values: fields.default({}).describe("Values of the chart, as in its values.yaml."),
   ...reached,
-  ...place,
+  ...namespaceKeys,
   ...workloadKeys,
 }).refine(
   ({ chart, repository, version }) =>

@@ -9,9 +9,9 @@ export const kubernetesTypeOf = (schema: z.ZodType) => types.get(schema);
 
 /** Any fields of a Kubernetes type. They are validated together with quorum's short keys: see `podProblems`. */
 function fieldsOf<Fields>(type: string, name: string): z.ZodType<Fields> {
-  const created = z.record(z.string(), z.unknown(), { error: `a mapping of the fields of ${name}; ${asMapping}` });
-  types.set(created, type);
-  return created as unknown as z.ZodType<Fields>;
+  const schema = z.record(z.string(), z.unknown(), { error: `a mapping of the fields of ${name}; ${asMapping}` });
+  types.set(schema, type);
+  return schema as unknown as z.ZodType<Fields>;
 }
 
 /** Kubernetes' own fields, for both services and jobs. */

@@ -165,15 +165,15 @@ export function forms<const Forms extends readonly z.ZodType[]>(
   all: Forms,
   intended: (value: unknown, all: Forms) => Forms[number],
 ) {
-  const created = z.unknown().transform((value, context): z.output<Forms[number]> => {
+  const schema = z.unknown().transform((value, context): z.output<Forms[number]> => {
     const result = intended(value, all).safeParse(value);
     if (result.success) return result.data;
     const { issues }: { readonly issues: readonly object[] } = result.error;
     for (const issue of issues) context.issues.push({ ...issue, input: value } as z.core.$ZodRawIssue);
     return z.NEVER;
   });
-  alternatives.add(created, all);
-  return created;
+  alternatives.add(schema, all);
+  return schema;
 }
 
 /** A string, or a mapping with more settings. */
@@ -185,9 +185,9 @@ export const fields = z.record(z.string(), z.unknown(), {
   error: `a mapping of the fields of its kind; ${asMapping}`,
 });
 /** Fields of a Kubernetes component, whose parser reads `yes` and `no` as booleans, unlike YAML 1.2 and Pulumi. */
-export const settings = fields.overwrite((given) => mapStrings(given, asTruthValue) as Record<string, unknown>);
+export const settings = fields.overwrite((given) => mapStrings(given, asBoolean) as Record<string, unknown>);
 
-const asTruthValue = (text: string) => (/^(yes|on)$/i.test(text) ? true : /^(no|off)$/i.test(text) ? false : text);
+const asBoolean = (text: string) => (/^(yes|on)$/i.test(text) ? true : /^(no|off)$/i.test(text) ? false : text);
 
 export const strings = (what: string) =>
   z.record(z.string(), anyText, {
@@ -229,7 +229,7 @@ export const processEnvironment = () =>
     forms: [z.array(z.union([z.string().regex(/=/), namedVariable]))],
   });
 const filePath = "the path of a file, relative to the project";
-function readOrFault(file: string): { readonly text?: string | undefined; readonly fault: string } {
+function tryReadFile(file: string): { readonly text?: string | undefined; readonly fault: string } {
   const fault = "it does not exist; use an existing one";
   try {
     return { text: fileText(file), fault };
@@ -251,7 +251,7 @@ export const files = () =>
       anyText,
       /** The content of a file next to the stack file. */
       mapping({ file: text(filePath, "site.conf").describe("Path of the file.") }).transform(({ file }, { issues }) => {
-        const found = readOrFault(file);
+        const found = tryReadFile(file);
         if (found.text !== undefined) return found.text;
         const message = `${filePath}, but ${found.fault}`;
         issues.push({ code: "custom", input: file, path: ["file"], message });

@@ -146,7 +146,7 @@ export const match = mapping({
   ...handling,
 });
 
-const place = text(
+const locality = text(
   "region, region/zone or region/zone/subzone by the labels of hosts, with * as a wildcard at the end",
   "eu-central/eu-central-1a",
   /^(\*|[\w.-]+(\/[\w.-]+){0,2}|[\w.-]+(\/[\w.-]+)?\/\*)$/,
@@ -155,8 +155,8 @@ const place = text(
 
 /** Distribution of requests over localities in percent, by the caller's locality. Localities that are not listed get none. */
 const localityWeights = named(
-  place,
-  named(place, integer(1, 100, 80), "shares, by place"),
+  locality,
+  named(locality, integer(1, 100, 80), "shares, by place"),
   "shares, by place of callers",
 );
 

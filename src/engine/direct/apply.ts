@@ -11,8 +11,8 @@ import type { Lease } from "../inventory/lease.ts";
 import { type DesiredObject, describe, type KubeObject, type ObjectIdentity } from "../runtime/objects.ts";
 import { OneOffJobs, rememberEnded } from "./one-off.ts";
 import { readRefusals, refusalError } from "../kubernetes/rejections.ts";
-import { goesBack, readGoodStates } from "../kubernetes/last-good.ts";
-import { restoreByApply, waitOrGoBack } from "../inventory/rollback.ts";
+import { rollsBack, readGoodStates } from "../kubernetes/last-good.ts";
+import { restoreByApply, waitOrRollBack } from "../inventory/rollback.ts";
 import type { Removal } from "../inventory/removals.ts";
 import { releaseReplicas } from "../inventory/scale.ts";
 import { timed } from "../../system/phases.ts";
@@ -44,7 +44,7 @@ export function isEmptyPlan(plan: ChangePlan): boolean {
  * Applies the program's objects to the cluster. The inventory lists every object before it is created, and objects are
  * deleted last, so an interrupted run leaves nothing that the next one does not know.
  */
-export async function carryOut(
+export async function applyPlan(
   plan: ChangePlan,
   waves: readonly Wave[],
   outputs: unknown,
@@ -68,7 +68,7 @@ export async function carryOut(
   await waitForLeaving(plan, settings);
   await takeOver(kubectl, plan.changes);
   await releaseReplicas(kubectl, plan.changes);
-  const goodStates = await readGoodStates(kubectl, goingBack(plan.changes));
+  const goodStates = await readGoodStates(kubectl, rollbackStates(plan.changes));
   const changes = new Map(plan.changes.map((change) => [change.desired, change]));
   const assertLease = () => lease.assertHeld();
   const restore = restoreByApply(kubectl, plan.changes);
@@ -76,10 +76,10 @@ export async function carryOut(
   const waiting = { kubectl, log, timeoutSeconds, assertLease, jobs, before: goodStates, restore };
   const wait = (objects: readonly DesiredObject[]) => {
     const { ended } = jobs;
-    const there = objects.filter(({ key }) => !ended.has(key));
+    const existing = objects.filter(({ key }) => !ended.has(key));
     return timed("ready", () =>
-      waitOrGoBack(
-        there.map(({ object }) => object),
+      waitOrRollBack(
+        existing.map(({ object }) => object),
         waiting,
       ),
     );
@@ -127,8 +127,8 @@ function isAutoscaler({ kind }: InventoryEntry): boolean {
 }
 
 /** Present state of the workloads with automatic rollback. */
-function goingBack(changes: readonly ObjectChange[]): KubeObject[] {
-  return changes.flatMap(({ live, object }) => (live !== undefined && goesBack(object) ? [live] : []));
+function rollbackStates(changes: readonly ObjectChange[]): KubeObject[] {
+  return changes.flatMap(({ live, object }) => (live !== undefined && rollsBack(object) ? [live] : []));
 }
 
 /** Takes ownership of the fields of objects that Pulumi's provider created, before they are applied. */
@@ -138,13 +138,13 @@ async function takeOver(kubectl: Kubectl, changes: readonly ObjectChange[]): Pro
 }
 
 /** Rejections that depend on other objects: a webhook that is starting, a terminating namespace, a new kind, a quota that is being updated. */
-const notYet =
+const transientRejection =
   /failed calling webhook|conversion webhook|no endpoints available|being terminated|no matches for kind|has been modified/i;
 
 async function applyWave(work: readonly ObjectChange[], settings: ApplySettings): Promise<void> {
   const objects = work.map(({ object }) => object);
   const ends = performance.now() + settings.timeoutSeconds * 1000;
-  let said = "";
+  let output = "";
   for (;;) {
     try {
       await timed("apply", () => settings.kubectl.apply(objects, { dryRun: false, onWarning: settings.log }));
@@ -153,10 +153,10 @@ async function applyWave(work: readonly ObjectChange[], settings: ApplySettings)
       if (!(error instanceof KubectlError)) throw error;
       const refusals = readRefusals(error, objects);
       if (refusals.length > 0) throw refusalError(refusals);
-      if (!error.lines.every((line) => notYet.test(line)) || performance.now() > ends) throw error;
+      if (!error.lines.every((line) => transientRejection.test(line)) || performance.now() > ends) throw error;
       const [first = ""] = error.message.split("\n");
-      if (first !== said) settings.log(`trying again: ${first}`);
-      said = first;
+      if (first !== output) settings.log(`trying again: ${first}`);
+      output = first;
       await pause(2000);
     }
   }
@@ -169,7 +169,7 @@ const workloads = new Set(["APIService", "CronJob", "DaemonSet", "Deployment", "
 const routes = new Set(["HTTPRoute", "Ingress", "VirtualService"]);
 
 /** A claim is deleted after all pods that refer to it, including those of finished jobs. */
-function turnOf({ kind }: InventoryEntry): number {
+function deletionRank({ kind }: InventoryEntry): number {
   if (routes.has(kind)) return 0;
   if (kind === "PersistentVolumeClaim") return 2;
   return kind === "Namespace" ? 3 : 1;
@@ -177,13 +177,13 @@ function turnOf({ kind }: InventoryEntry): number {
 
 /** Objects to delete, in reverse order of creation: routes first, workloads before their dependencies, claims and namespaces last. */
 export function deletions(removals: readonly Removal[]): InventoryEntry[] {
-  const gone = removals.filter(({ keptBecause }) => keptBecause === undefined).map(({ entry }) => entry);
+  const removed = removals.filter(({ keptBecause }) => keptBecause === undefined).map(({ entry }) => entry);
   const first = (entry: InventoryEntry) => (workloads.has(entry.kind) ? 0 : 1);
-  return gone
+  return removed
     .map((entry, index) => ({ entry, index }))
     .sort(
       (a, b) =>
-        turnOf(a.entry) - turnOf(b.entry) ||
+        deletionRank(a.entry) - deletionRank(b.entry) ||
         b.entry.wave - a.entry.wave ||
         first(a.entry) - first(b.entry) ||
         b.index - a.index,
@@ -201,7 +201,7 @@ export async function removeAll(
   settings: Pick<ApplySettings, "kubectl" | "timeoutSeconds" | "log">,
 ): Promise<void> {
   const groups = Map.groupBy(entries, (entry) => {
-    const turn = turnOf(entry);
+    const turn = deletionRank(entry);
     return turn === 1 ? `${entry.wave} ${workloads.has(entry.kind)}` : String(turn);
   });
   for (const group of groups.values()) {

@@ -18,7 +18,7 @@ import {
   unionOf,
   withoutThose,
 } from "../inventory/inventory.ts";
-import type { KnownSame } from "../kubernetes/unchanged-cache.ts";
+import type { UnchangedCache } from "../kubernetes/unchanged-cache.ts";
 import { type Kubectl, KubectlError, LiveObjects } from "../kubernetes/kubectl.ts";
 import {
   type DesiredObject,
@@ -78,7 +78,7 @@ export async function planChanges(
   home: StackHome,
   program: readonly Wave[],
   targets: readonly Target[] = [],
-  same?: KnownSame,
+  same?: UnchangedCache,
   allowsEmpty = false,
 ): Promise<ChangePlan> {
   const inProgram = program.flatMap((wave) => wave.objects);
@@ -92,23 +92,26 @@ export async function planChanges(
     throw new Error(`another run has just created a stack ${home.stack} in this cluster; run the command again`);
   const tool = deliveredBy(home.stack, found);
   if (tool !== undefined) throw new DeliveredError(home.stack, tool, deliveryFix(home.stack, tool));
-  const ended = endedJobs(inventory);
-  const isMade = (entry: InventoryEntry) => isOurs(live.find(entry)?.metadata.labels, home);
+  const finished = endedJobs(inventory);
+  const isCreated = (entry: InventoryEntry) => isOurs(live.find(entry)?.metadata.labels, home);
   const known =
     inventory?.entries ??
     // The inventory lists the whole stack, even if this run only changes a part of it.
-    unionOf(await findByLabel(kubectl, home, inProgram), targets.length === 0 ? [] : entriesOf(program).filter(isMade));
-  const isThere = ({ key, object }: DesiredObject) => ended.has(key) || live.find(identityOf(object)) !== undefined;
-  const chosen = targets.length === 0 ? undefined : chooseTargets(program, targets, known, isThere);
+    unionOf(
+      await findByLabel(kubectl, home, inProgram),
+      targets.length === 0 ? [] : entriesOf(program).filter(isCreated),
+    );
+  const exists = ({ key, object }: DesiredObject) => finished.has(key) || live.find(identityOf(object)) !== undefined;
+  const chosen = targets.length === 0 ? undefined : chooseTargets(program, targets, known, exists);
   const waves = chosen?.waves ?? program;
   const all = waves
     .flatMap((wave) => wave.objects)
     .map((desired) => candidateOf(desired, live.find(identityOf(desired.object))));
-  const isGone = (candidate: Candidate) => candidate.live === undefined && ended.has(candidate.desired.key);
+  const isGone = (candidate: Candidate) => candidate.live === undefined && finished.has(candidate.desired.key);
   const candidates = all.filter((candidate) => !isGone(candidate));
   const left = withoutThose(known.filter(isServing), entriesOf(program));
   const existing = [...found, ...(left.length === 0 ? [] : await kubectl.get(left))];
-  const before = existing.filter((one) => !leaving.includes(one) && isOurs(one.metadata.labels, home));
+  const before = existing.filter((item) => !leaving.includes(item) && isOurs(item.metadata.labels, home));
   // Before the dry run, whose errors for the same changes name no fix.
   const guarded = { before, desired: inProgram, allowsEmpty, hasTargets: chosen !== undefined };
   const { replaced, adopted } = await guardData(kubectl, guarded);
@@ -117,9 +120,9 @@ export async function planChanges(
     home,
     inventory,
   );
-  const namespaces = namespacesAmong(inProgram.filter(isThere));
-  const asked = candidates.filter(({ live, trial }) => live === undefined || same?.has({ live, trial }) !== true);
-  const outcomes = await tryHandOver(kubectl, asked, await tryOut(kubectl, asked, namespaces));
+  const namespaces = namespacesAmong(inProgram.filter(exists));
+  const requested = candidates.filter(({ live, dryRun }) => live === undefined || same?.has({ live, dryRun }) !== true);
+  const outcomes = await tryHandOver(kubectl, requested, await dryRunObjects(kubectl, requested, namespaces));
   const removals = await planRemovals(kubectl, home, known, [...entriesOf(program), ...(chosen?.others ?? [])]);
   const changes = all.map((candidate): ObjectChange => {
     const { desired, object } = candidate;
@@ -129,14 +132,14 @@ export async function planChanges(
   });
   if (chosen === undefined)
     same?.keep(
-      all.flatMap(({ desired, live, trial }, index) =>
-        live !== undefined && changes[index]?.action === "same" && !holdsSecret(desired) ? [{ live, trial }] : [],
+      all.flatMap(({ desired, live, dryRun }, index) =>
+        live !== undefined && changes[index]?.action === "same" && !holdsSecret(desired) ? [{ live, dryRun }] : [],
       ),
     );
   const deleted = removals.filter(({ keptBecause }) => keptBecause === undefined).map(({ entry }) => entry);
   const remembered = chosen === undefined ? [] : withoutThose(known, deleted);
-  const wanted = new Set([...all.map(({ desired }) => desired.key), keyOf(inventoryAt)]);
-  const awaited = leaving.map(identityOf).filter((identity) => wanted.has(keyOf(identity)));
+  const desired = new Set([...all.map(({ desired }) => desired.key), keyOf(inventoryAt)]);
+  const awaited = leaving.map(identityOf).filter((identity) => desired.has(keyOf(identity)));
   return { waves, changes, removals, remembered, inventory, leaving: awaited, replaced };
 }
 
@@ -155,12 +158,12 @@ interface Candidate {
   readonly live: KubeObject | undefined;
   readonly object: KubeObject;
   /** `object` with live or dummy values instead of unknown ones, for the dry run. */
-  readonly trial: KubeObject;
+  readonly dryRun: KubeObject;
 }
 
 function candidateOf(desired: DesiredObject, live: KubeObject | undefined): Candidate {
   if (live === undefined)
-    return { desired, live, object: desired.object, trial: fillUnknowns(desired.object, live) as KubeObject };
+    return { desired, live, object: desired.object, dryRun: fillUnknowns(desired.object, live) as KubeObject };
   const kept = desired.ignoreChanges.reduce(
     (object: unknown, path) => keepLive(object, live, parsePath(path)),
     desired.object,
@@ -168,7 +171,7 @@ function candidateOf(desired: DesiredObject, live: KubeObject | undefined): Cand
   const object = leavesReplicas(desired) ? withoutReplicas(kept) : kept;
   // If quorum still owns `replicas`, it hands the field over before omitting it, which a dry run cannot show.
   const handedOver = leavesReplicas(desired) && claimsReplicas(live) ? withLiveReplicas(object, live) : object;
-  return { desired, live, object, trial: fillUnknowns(handedOver, live) as KubeObject };
+  return { desired, live, object, dryRun: fillUnknowns(handedOver, live) as KubeObject };
 }
 
 function fillUnknowns(value: unknown, live: unknown): unknown {
@@ -186,13 +189,13 @@ function fillUnknowns(value: unknown, live: unknown): unknown {
  * The result of a server-side dry run of each object. New objects are only validated, and only if they could be created
  * immediately: their namespace and kind must already exist.
  */
-async function tryOut(
+async function dryRunObjects(
   kubectl: Kubectl,
   candidates: readonly Candidate[],
   namespaces: ReadonlySet<string>,
 ): Promise<LiveObjects> {
-  const existing = candidates.filter(({ live }) => live !== undefined).map(({ trial }) => trial);
-  const creatable = candidates.filter((candidate) => canTryCreation(candidate, namespaces)).map(({ trial }) => trial);
+  const existing = candidates.filter(({ live }) => live !== undefined).map(({ dryRun }) => dryRun);
+  const creatable = candidates.filter((candidate) => canTryCreation(candidate, namespaces)).map(({ dryRun }) => dryRun);
   try {
     return new LiveObjects(await kubectl.apply([...existing, ...creatable], { dryRun: true }));
   } catch (error) {
@@ -211,9 +214,9 @@ async function tryHandOver(
   candidates: readonly Candidate[],
   outcomes: LiveObjects,
 ): Promise<LiveObjects> {
-  const theirs = candidates.flatMap(({ live, trial }) => {
+  const theirs = candidates.flatMap(({ live, dryRun }) => {
     if (live === undefined || !isPulumiManaged(live)) return [];
-    return [withoutPulumiFields(outcomes.find(identityOf(trial)) ?? live, live, trial)];
+    return [withoutPulumiFields(outcomes.find(identityOf(dryRun)) ?? live, live, dryRun)];
   });
   return theirs.length === 0 ? outcomes : outcomes.overlaidBy(await kubectl.replace(theirs, { dryRun: true }));
 }

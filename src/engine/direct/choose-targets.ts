@@ -18,14 +18,14 @@ export interface Chosen {
 
 /**
  * @param known inventory entries of the stack
- * @param isThere whether an object need not be created, because it exists or is a finished Job
+ * @param exists whether an object need not be created, because it exists or is a finished Job
  * @throws naming a target that matches no object
  */
 export function chooseTargets(
   waves: readonly Wave[],
   targets: readonly Target[],
   known: readonly InventoryEntry[],
-  isThere: (desired: DesiredObject) => boolean,
+  exists: (desired: DesiredObject) => boolean,
 ): Chosen {
   const program = waves.flatMap(({ objects }) => objects);
   const isNamed = (object: ObjectIdentity, urn?: string) => targets.some(({ names }) => names(object, urn));
@@ -35,11 +35,11 @@ export function chooseTargets(
   ]);
   const chosen = new Set(program.filter(({ object, urn }) => isNamed(identityOf(object), urn)));
   const needed = new Set<string>();
-  const needs = needsOf(program);
+  const needs = requestsOf(program);
   // The loop also visits objects that are added in the meantime.
   for (const desired of chosen)
     for (const { other, isRead } of needs.get(desired) ?? []) {
-      if (chosen.has(other) || (!isRead && isThere(other))) continue;
+      if (chosen.has(other) || (!isRead && exists(other))) continue;
       chosen.add(other);
       needed.add(other.key);
     }
@@ -64,7 +64,7 @@ interface Need {
 }
 
 /** Dependencies of each object: those of the program, and objects that its pods refer to by name. */
-function needsOf(program: readonly DesiredObject[]): Map<DesiredObject, Need[]> {
+function requestsOf(program: readonly DesiredObject[]): Map<DesiredObject, Need[]> {
   const byKey = new Map(program.map((desired) => [desired.key, desired]));
   return new Map(
     linkNodes(program).map(({ desired, before }) => {
@@ -83,9 +83,9 @@ function needsOf(program: readonly DesiredObject[]): Map<DesiredObject, Need[]> 
 /** API groups whose objects have standard pod specs. */
 const withPods = /^(v1|apps\/.+|batch\/.+)$/;
 
-function referredObjects(wanted: KubeObject): ObjectIdentity[] {
-  if (!withPods.test(wanted.apiVersion)) return [];
-  const object = withoutUnknowns(wanted) as KubeObject;
+function referredObjects(desired: KubeObject): ObjectIdentity[] {
+  if (!withPods.test(desired.apiVersion)) return [];
+  const object = withoutUnknowns(desired) as KubeObject;
   const { namespace } = object.metadata;
   const template =
     object.kind === "Pod" ? (object as LivePodTemplate) : templateOf(specOf(object).jobTemplate ?? object);

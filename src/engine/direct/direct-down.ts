@@ -5,7 +5,7 @@ import { findHome } from "../inventory/find-home.ts";
 import type { StackHome } from "../inventory/stack-home.ts";
 import { entriesOf, inventoryIdentity, readInventory, unionOf } from "../inventory/inventory.ts";
 import type { Kubectl } from "../kubernetes/kubectl.ts";
-import { findLosses, goingSets } from "../inventory/data-loss.ts";
+import { findLosses, deletedStatefulSets } from "../inventory/data-loss.ts";
 import { planRemovals, type Removal } from "../inventory/removals.ts";
 import { Lease } from "../inventory/lease.ts";
 import { removeSystemNamespace } from "../inventory/system-namespace.ts";
@@ -30,10 +30,12 @@ export async function down(session: Session): Promise<void> {
     return;
   }
   if (session.confirm !== undefined) {
-    const gone = removals.filter(({ keptBecause }) => keptBecause === undefined).map(({ entry }) => entry);
-    await session.confirm(await findLosses(kubectl, { changes: await goingSets(kubectl, gone), removals }));
+    const removed = removals.filter(({ keptBecause }) => keptBecause === undefined).map(({ entry }) => entry);
+    await session.confirm(
+      await findLosses(kubectl, { changes: await deletedStatefulSets(kubectl, removed), removals }),
+    );
   }
-  await takeAway(session, kubectl, home, removals);
+  await removeObjects(session, kubectl, home, removals);
 }
 
 async function findRemovals(
@@ -51,7 +53,7 @@ async function findRemovals(
   return { removals: await planRemovals(kubectl, home, entries, []), hasInventory: stored !== undefined };
 }
 
-async function takeAway(
+async function removeObjects(
   session: Session,
   kubectl: Kubectl,
   home: StackHome,
@@ -59,11 +61,11 @@ async function takeAway(
 ): Promise<void> {
   const { log, timeoutSeconds } = session;
   const lease = await Lease.acquire(kubectl, home.name);
-  const gone = deletions(removals);
+  const removed = deletions(removals);
   const kept = removals.filter(({ keptBecause }) => keptBecause !== undefined);
   try {
     for (const { entry, keptBecause } of kept) log(`! ${describe(entry)} stays: ${keptBecause ?? ""}`);
-    await removeAll(gone, { kubectl, timeoutSeconds, log });
+    await removeAll(removed, { kubectl, timeoutSeconds, log });
     for (const claim of await claimsLeft(kubectl, kept)) log(`! ${describe(claim)} stays: its namespace is kept`);
     const ours = kept.filter(({ keptBecause }) => !keptBecause?.startsWith("its label")).map(({ entry }) => entry);
     if (ours.length > 0) await recordInventory(kubectl, home, ours, {});
@@ -72,7 +74,7 @@ async function takeAway(
     await lease.release();
   }
   await removeSystemNamespace(kubectl, timeoutSeconds);
-  log(`${gone.length} deleted, ${kept.length} kept; hosts keep their control plane`);
+  log(`${removed.length} deleted, ${kept.length} kept; hosts keep their control plane`);
 }
 
 /** Claims in the kept namespaces that are not objects of the program, as those of StatefulSets and operators. */

@@ -1,16 +1,16 @@
 import { type ChangePlan, planChanges } from "./changes.ts";
 import { chooseTargets } from "./choose-targets.ts";
 import { findHome } from "../inventory/find-home.ts";
-import { makeImportFile } from "../pulumi-cli/import-file.ts";
+import { createImportFile } from "../pulumi-cli/import-file.ts";
 import { findLosses, type DataLoss, lossLines } from "../inventory/data-loss.ts";
 import { pulumiId } from "../runtime/objects.ts";
 import { countChanges, objectLines, previewJson, previewLines, summarize } from "./report.ts";
-import { claimOf, type Evaluation, evaluate, knownSame, openCluster, type Session } from "../runtime/session.ts";
+import { claimOf, type Evaluation, evaluate, unchangedCache, openCluster, type Session } from "../runtime/session.ts";
 
 /** Prints what `up` would change; changes nothing. With `json`, returns the same in machine-readable form. */
 export async function preview(session: Session, json: boolean): Promise<object | undefined> {
   const evaluation = await evaluate(session, "preview");
-  session.judge?.(evaluation.objects);
+  session.enforcePolicy?.(evaluation.objects);
   const { plan, losses } = await planOf(session, evaluation);
   if (json)
     return { ...previewJson(session.config.stack, evaluation, plan), losses, import: importOf(evaluation, plan) };
@@ -25,7 +25,7 @@ function importOf({ resources }: Evaluation, plan: ChangePlan): object {
   const present = plan.changes
     .filter(({ live }) => live !== undefined)
     .map(({ desired }) => ({ urn: desired.urn, id: pulumiId(desired.object) }));
-  const { nameTable, resources: specs } = makeImportFile(resources, present);
+  const { nameTable, resources: specs } = createImportFile(resources, present);
   return { nameTable, resources: specs };
 }
 
@@ -38,7 +38,7 @@ async function planOf(
   if (cluster !== undefined) {
     const kubectl = await openCluster(session, cluster);
     const home = await findHome(kubectl, claimOf(session), objects);
-    const plan = await planChanges(kubectl, home, program, targets, knownSame(session, home), session.allowsEmpty);
+    const plan = await planChanges(kubectl, home, program, targets, unchangedCache(session, home), session.allowsEmpty);
     return { plan, losses: await findLosses(kubectl, plan) };
   }
   if (objects.length > 0)

@@ -1,6 +1,6 @@
 import { takeLock } from "../../system/lock.ts";
 import type { Outputs } from "../engine.ts";
-import { carryOut, isEmptyPlan, recordInventory } from "./apply.ts";
+import { applyPlan, isEmptyPlan, recordInventory } from "./apply.ts";
 import { type ChangePlan, planChanges } from "./changes.ts";
 import { DeliveredError } from "../inventory/delivered.ts";
 import { findHome } from "../inventory/find-home.ts";
@@ -13,8 +13,8 @@ import { showOutput } from "../runtime/monitor.ts";
 import { OneOffJobs, rememberEnded } from "./one-off.ts";
 import { noteRead } from "./read-ahead.ts";
 import { countChanges, nothingToChange, objectLines, summarize } from "./report.ts";
-import { claimOf, type Evaluation, evaluate, knownSame, openCluster, type Session } from "../runtime/session.ts";
-import { restoreByApply, waitOrGoBack } from "../inventory/rollback.ts";
+import { claimOf, type Evaluation, evaluate, unchangedCache, openCluster, type Session } from "../runtime/session.ts";
+import { restoreByApply, waitOrRollBack } from "../inventory/rollback.ts";
 import { servingKinds } from "../kubernetes/live-fields.ts";
 import { pendingOf } from "../kubernetes/wait.ts";
 
@@ -30,7 +30,7 @@ export async function up(session: Session): Promise<UpResult> {
   const { workspace, config } = session;
   using _lock = takeLock(workspace, config.stack);
   const evaluation = await evaluate(session, "up");
-  session.judge?.(evaluation.objects);
+  session.enforcePolicy?.(evaluation.objects);
   await session.ready;
   const outputs = showOutput(evaluation.outputs) as Record<string, unknown>;
   if (evaluation.cluster === undefined) {
@@ -54,25 +54,25 @@ export async function up(session: Session): Promise<UpResult> {
 async function applyObjects(
   session: Session,
   evaluation: Evaluation,
-  made: unknown,
+  created: unknown,
   { kubectl, lease, home }: { readonly kubectl: Kubectl; readonly lease: Lease; readonly home: StackHome },
 ): Promise<void> {
   const { log, timeoutSeconds, targets = [], confirm, recent, applied } = session;
-  const counts = recent !== undefined && (await recent.stillCounts(kubectl, inventoryIdentity(home.name)));
+  const counts = recent !== undefined && (await recent.isFresh(kubectl, inventoryIdentity(home.name)));
   const plan = await planChanges(
     counts ? recent : kubectl,
     home,
     evaluation.waves,
     targets,
-    knownSame(session, home),
+    unchangedCache(session, home),
     session.allowsEmpty,
   );
   // The outputs describe the whole stack, and only the selected part matches the program.
-  const outputs = targets.length > 0 && plan.inventory !== undefined ? plan.inventory.outputs : made;
+  const outputs = targets.length > 0 && plan.inventory !== undefined ? plan.inventory.outputs : created;
   for (const line of objectLines(plan)) log(line);
   if (confirm !== undefined) await confirm(await findLosses(kubectl, plan));
   if (!isEmptyPlan(plan)) {
-    await carryOut(plan, plan.waves, outputs, {
+    await applyPlan(plan, plan.waves, outputs, {
       kubectl,
       lease,
       home,
@@ -92,11 +92,11 @@ async function applyObjects(
     const assertLease = () => lease.assertHeld();
     const jobs = new OneOffJobs(kubectl, home, plan.changes, inventory);
     const awaited = live.filter((object) => servingKinds.has(object.kind) || pending.includes(object));
-    await waitOrGoBack(awaited, { kubectl, log, timeoutSeconds, assertLease, jobs, before: new Map(), restore });
+    await waitOrRollBack(awaited, { kubectl, log, timeoutSeconds, assertLease, jobs, before: new Map(), restore });
   }
-  const hasMade =
+  const hasCreated =
     evaluation.images.some(({ built }) => built) || evaluation.steps.some(({ action }) => action !== "same");
-  log(hasMade || targets.length > 0 ? summarize(countChanges(plan)) : nothingToChange(evaluation));
+  log(hasCreated || targets.length > 0 ? summarize(countChanges(plan)) : nothingToChange(evaluation));
 }
 
 /** Even if no object changes, outputs may be new, and an earlier run may have been interrupted before its final write. */

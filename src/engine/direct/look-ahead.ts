@@ -8,15 +8,22 @@ import { type Inventory, sameInventory } from "../inventory/inventory.ts";
 import { findLosses, type DataLoss } from "../inventory/data-loss.ts";
 import { showOutput } from "../runtime/monitor.ts";
 import { readAhead } from "./read-ahead.ts";
-import { RecentAnswers } from "../kubernetes/caching-kubectl.ts";
+import { CachingKubectl } from "../kubernetes/caching-kubectl.ts";
 import { nothingToChange } from "./report.ts";
-import { claimOf, evaluate, type Evaluation, knownSame, kubectlSettings, type Session } from "../runtime/session.ts";
+import {
+  claimOf,
+  evaluate,
+  type Evaluation,
+  unchangedCache,
+  kubectlSettings,
+  type Session,
+} from "../runtime/session.ts";
 import { unchangedInventory, type UpResult } from "./direct-up.ts";
 import { pendingOf } from "../kubernetes/wait.ts";
 
 /** Results of the check that `up` can reuse. */
 export interface Seen {
-  readonly recent?: RecentAnswers | undefined;
+  readonly recent?: CachingKubectl | undefined;
   /** Set if `up` has nothing to do. */
   readonly settled?: UpResult | undefined;
 }
@@ -32,33 +39,33 @@ export async function lookAhead(session: Session): Promise<Seen> {
   // Hosts that are not a cluster yet have no data to lose.
   if (targets.length === 0 && ownHosts === true && !existsSync(kubeconfigFile(workspace, config.stack))) return {};
   // `up` prints all of this again, unless it has nothing to do.
-  const said: string[] = [];
-  const log = (line: string) => void said.push(line);
-  const { losses, recent, settled } = await see({ ...session, log }).catch((error: unknown): Sight => {
+  const lines: string[] = [];
+  const log = (line: string) => void lines.push(line);
+  const { losses, recent, settled } = await evaluateAhead({ ...session, log }).catch((error: unknown): Lookahead => {
     // `up` reports the error, unless it fixes it: the cluster may need a host step first. It then prompts once the cluster responds.
     if (targets.length > 0 || (error instanceof Error && error.name === "Interrupted")) throw error;
     return { losses: [] };
   });
   await confirm?.(losses);
-  if (settled !== undefined) for (const line of [...said, nothingToChange(settled.evaluation)]) session.log(line);
+  if (settled !== undefined) for (const line of [...lines, nothingToChange(settled.evaluation)]) session.log(line);
   return { recent, settled };
 }
 
-interface Sight extends Seen {
+interface Lookahead extends Seen {
   readonly losses: readonly DataLoss[];
 }
 
-async function see(session: Session): Promise<Sight> {
+async function evaluateAhead(session: Session): Promise<Lookahead> {
   const ahead = await readAhead(session);
   const evaluation = await evaluate(session, "preview");
-  session.judge?.(evaluation.objects);
+  session.enforcePolicy?.(evaluation.objects);
   const { targets = [], confirm } = session;
   if (targets.length > 0) refuseSteps(evaluation);
   const { cluster, objects, waves } = evaluation;
   if (cluster === undefined) return { losses: [] };
-  const recent = ahead ?? new RecentAnswers(await kubectlSettings(session, cluster));
+  const recent = ahead ?? new CachingKubectl(await kubectlSettings(session, cluster));
   const home = await findHome(recent, claimOf(session), objects);
-  const plan = await planChanges(recent, home, waves, targets, knownSame(session, home), session.allowsEmpty);
+  const plan = await planChanges(recent, home, waves, targets, unchangedCache(session, home), session.allowsEmpty);
   const outputs = showOutput(evaluation.outputs) as UpResult["outputs"];
   const settled =
     targets.length === 0 && isSettled(evaluation, plan, unchangedInventory(home, plan, outputs))

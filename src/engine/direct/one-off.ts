@@ -7,7 +7,7 @@ import { hasSucceeded } from "../kubernetes/readiness.ts";
 import type { Wave } from "../runtime/waves.ts";
 
 /** Whether an object is a Job that is deleted after it finishes, so that its absence does not mean that it never ran. */
-function leavesByItself({ kind, spec }: KubeObject): boolean {
+function hasTtl({ kind, spec }: KubeObject): boolean {
   const { ttlSecondsAfterFinished, suspend } = (spec ?? {}) as Record<string, unknown>;
   return kind === "Job" && typeof ttlSecondsAfterFinished === "number" && suspend !== true;
 }
@@ -27,15 +27,15 @@ export function rememberEnded(
   changes: readonly ObjectChange[],
   allReady: boolean,
 ): InventoryEntry[] {
-  const ended = new Set(
+  const finished = new Set(
     changes
       .filter(({ ended, object, live }) => {
         if (ended === true) return true;
-        return leavesByItself(object) && (allReady || (live !== undefined && hasSucceeded(live)));
+        return hasTtl(object) && (allReady || (live !== undefined && hasSucceeded(live)));
       })
       .map(({ desired }) => desired.key),
   );
-  return entriesOf(waves).map((entry) => (ended.has(keyOf(entry)) ? { ...entry, ended: true } : entry));
+  return entriesOf(waves).map((entry) => (finished.has(keyOf(entry)) ? { ...entry, ended: true } : entry));
 }
 
 /**
@@ -51,7 +51,7 @@ export class OneOffJobs {
   constructor(kubectl: Kubectl, home: StackHome, changes: readonly ObjectChange[], inventory: Inventory) {
     this.#kubectl = kubectl;
     this.#home = home;
-    this.#keys = new Set(changes.filter(({ object }) => leavesByItself(object)).map(({ desired }) => desired.key));
+    this.#keys = new Set(changes.filter(({ object }) => hasTtl(object)).map(({ desired }) => desired.key));
     this.#inventory = inventory;
   }
 
@@ -68,10 +68,10 @@ export class OneOffJobs {
   /** Records the objects' current state. */
   async see(objects: readonly KubeObject[]): Promise<void> {
     const succeeded = new Set(objects.filter(hasSucceeded).map((object) => keyOf(identityOf(object))));
-    const ended = new Set(this.running.map(keyOf).filter((key) => succeeded.has(key)));
-    if (ended.size === 0) return;
+    const finished = new Set(this.running.map(keyOf).filter((key) => succeeded.has(key)));
+    if (finished.size === 0) return;
     const entries = this.#inventory.entries.map((entry) =>
-      ended.has(keyOf(entry)) ? { ...entry, ended: true } : entry,
+      finished.has(keyOf(entry)) ? { ...entry, ended: true } : entry,
     );
     this.#inventory = { ...this.#inventory, entries };
     await this.#kubectl.apply([inventoryObject(this.#home, this.#inventory)], { dryRun: false });

@@ -5,7 +5,7 @@ import { writePrivate } from "../../system/files.ts";
 import { kubeCache, kubeconfigFile } from "../kubernetes/cluster-access.ts";
 import { inventoryIdentity } from "../inventory/inventory.ts";
 import { identityOf, type ObjectIdentity } from "../runtime/objects.ts";
-import { RecentAnswers } from "../kubernetes/caching-kubectl.ts";
+import { CachingKubectl } from "../kubernetes/caching-kubectl.ts";
 import { type Evaluation, kubectlSettings, type Session } from "../runtime/session.ts";
 
 const noteFile = ({ workspace, config }: Session) => join(kubeCache(workspace), `read-${config.stack}.json`);
@@ -14,12 +14,12 @@ const noteFile = ({ workspace, config }: Session) => join(kubeCache(workspace), 
  * Starts reading the stack's objects while its program still runs: those of the last `up`, as the program rarely
  * changes much. Only for local hosts, whose cluster is known before the program runs; undefined for others.
  */
-export async function readAhead(session: Session): Promise<RecentAnswers | undefined> {
+export async function readAhead(session: Session): Promise<CachingKubectl | undefined> {
   const { workspace, config, ownHosts } = session;
   const [kubeconfig, file] = [kubeconfigFile(workspace, config.stack), noteFile(session)];
   if (ownHosts !== true || !existsSync(kubeconfig) || !existsSync(file)) return undefined;
   const identities = parseJson(readFileSync(file, "utf8"), file) as ObjectIdentity[];
-  const recent = new RecentAnswers(await kubectlSettings(session, { kubeconfig }));
+  const recent = new CachingKubectl(await kubectlSettings(session, { kubeconfig }));
   recent.begin(identities);
   return recent;
 }

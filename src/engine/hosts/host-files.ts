@@ -20,16 +20,16 @@ const marker = "quorum-file";
  */
 export async function sendFile(ssh: Ssh, source: FileSource, address: HostAddress, path: string): Promise<void> {
   const sum = await sumOf(ssh, source);
-  const [target, folder, part] = [path, dirname(path), `${path}.new`].map(shellQuote) as [string, string, string];
+  const [target, directory, part] = [path, dirname(path), `${path}.new`].map(shellQuote) as [string, string, string];
   const has = (file: string) => `[ "$(sha256sum < ${file} | cut -d" " -f1)" = ${sum} ]`;
-  const there = await ssh.run(
+  const probe = await ssh.run(
     address,
     `echo ${marker}\n[ -e ${target} ] && ${has(target)} && echo there\ntrue\n`,
     marker,
   );
-  if (there.stdout.trim() === "there") return;
+  if (probe.stdout.trim() === "there") return;
   // A broken connection truncates the file, which only the checksum detects.
-  const take = `umask 077; mkdir -p ${folder} && cat > ${part} && ${has(part)} && mv -f ${part} ${target}`;
+  const take = `umask 077; mkdir -p ${directory} && cat > ${part} && ${has(part)} && mv -f ${part} ${target}`;
   await through(open(ssh, source), ssh, address, take);
 }
 

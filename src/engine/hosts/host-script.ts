@@ -14,14 +14,14 @@ export interface StepScript {
 /** First lines that the scripts print; they distinguish script output from a login message or an ssh error. */
 export const stepMarkers = { host: "quorum-host", step: "quorum-step" } as const;
 
-const folder = "/var/lib/quorum";
+const directory = "/var/lib/quorum";
 
 /** Replaces the hash of a step that a host operation has invalidated, so that `up` runs it again. */
 export const voidHash = "void";
 
 /** Prints one line for each step that the host has recorded: name, hash, output in base64. */
 export const readStampsScript = `echo ${stepMarkers.host}
-cd ${folder}/steps 2>/dev/null || exit 0
+cd ${directory}/steps 2>/dev/null || exit 0
 for file in *.stdout; do
   name=\${file%.stdout}
   [ -f "$file" ] && printf '%s %s %s\\n' "$name" "$(cat "$name.sha256" 2>/dev/null || echo ${voidHash})" "$(base64 <"$file" | tr -d '\\n')"
@@ -34,15 +34,15 @@ exit 0
  * its output is a marker; the step's own output follows.
  */
 export function runStepScript(step: StepScript): string {
-  const stamp = `${folder}/steps/${step.name}`;
+  const stamp = `${directory}/steps/${step.name}`;
   return `set -eu
 umask 077
-mkdir -p ${folder}/steps
-exec 9>${folder}/lock
+mkdir -p ${directory}/steps
+exec 9>${directory}/lock
 echo ${stepMarkers.step}
 flock -n 9 || { echo 'waiting for another step on this host' >&2; flock 9; }
 if [ -f ${stamp}.stdout ] && [ "$(cat ${stamp}.sha256 2>/dev/null)" = ${step.hash} ]; then cat ${stamp}.stdout; exit 0; fi
-work=$(mktemp -d ${folder}/run.XXXXXX)
+work=$(mktemp -d ${directory}/run.XXXXXX)
 trap 'rm -rf "$work"' EXIT
 ${file("create", step.create)}${step.update === undefined ? "" : file("update", step.update)}${file("stdin", step.stdin)}${file("environment", exports(step))}script=create
 if [ -f "$work/update" ] && [ -f ${stamp}.sha256 ]; then script=update; fi

@@ -33,7 +33,7 @@ interface Stamp {
 const progressMilliseconds = 3000;
 
 /** Implements `command:remote:Command` resources: runs a script on a host unless the host has recorded the same one. */
-export class HostStepMaker {
+export class HostStepProvider {
   readonly results: HostStepResult[] = [];
   readonly #settings: HostStepSettings;
   readonly #stamps = new Map<string, Promise<ReadonlyMap<string, Stamp> | undefined>>();
@@ -45,7 +45,7 @@ export class HostStepMaker {
 
   async make(resource: Registration): Promise<Outcome> {
     refuseInputs(resource);
-    if (hasUnknown(resource.inputs)) return this.#notYet(resource, hostOf(resource), undefined);
+    if (hasUnknown(resource.inputs)) return this.#pendingOutcome(resource, hostOf(resource), undefined);
     const address = readAddress(resource);
     const script = readScript(resource);
     const key = `${address.host}\0${script.name}`;
@@ -55,7 +55,7 @@ export class HostStepMaker {
     const stamps = await this.#readStamps(address);
     const stamp = stamps?.get(script.name);
     if (stamp?.hash === script.hash) return this.#outcome(resource, address.host, "same", stamp.stdout);
-    if (this.#settings.purpose !== "up") return this.#notYet(resource, address.host, stamp);
+    if (this.#settings.purpose !== "up") return this.#pendingOutcome(resource, address.host, stamp);
     const stdout = await this.#run(resource, address, script);
     return this.#outcome(resource, address.host, stamp === undefined ? "new" : "changed", stdout);
   }
@@ -65,8 +65,8 @@ export class HostStepMaker {
     return { id: resource.name, outputs: { stdout: stdout.replace(/\n$/, ""), stderr: "" } };
   }
 
-  #notYet(resource: Registration, host: string, stamp: Stamp | undefined): Outcome {
-    if (stamp !== undefined && this.#stillTells(stamp)) return this.#outcome(resource, host, "changed", stamp.stdout);
+  #pendingOutcome(resource: Registration, host: string, stamp: Stamp | undefined): Outcome {
+    if (stamp !== undefined && this.#isStampValid(stamp)) return this.#outcome(resource, host, "changed", stamp.stdout);
     this.results.push({ name: resource.name, host, action: stamp === undefined ? "new" : "changed" });
     return { id: resource.name, outputs: { stdout: unknown, stderr: unknown } };
   }
@@ -75,7 +75,7 @@ export class HostStepMaker {
    * Whether the last output is valid until the step runs again. A step that was reverted is still the same step: a new
    * kubeconfig is for the same cluster. And `down` deletes what earlier runs created, regardless of the next one's.
    */
-  #stillTells({ hash }: Stamp): boolean {
+  #isStampValid({ hash }: Stamp): boolean {
     return hash === voidHash || this.#settings.purpose === "down";
   }
 
@@ -117,9 +117,9 @@ export class HostStepMaker {
     );
     const { stdout } = result;
     if (result.code !== 0) {
-      const said = lastLines(hidesStdout(resource) ? result.stderr : `${stdout}\n${result.stderr}`, 20);
+      const output = lastLines(hidesStdout(resource) ? result.stderr : `${stdout}\n${result.stderr}`, 20);
       throw new Error(
-        `step ${resource.name} failed on host ${address.host} with exit code ${result.code}; fix the cause and run up again, which continues from there (log: ${shown}):\n${said.join("\n")}`,
+        `step ${resource.name} failed on host ${address.host} with exit code ${result.code}; fix the cause and run up again, which continues from there (log: ${shown}):\n${output.join("\n")}`,
       );
     }
     log(`step ${resource.name} on ${address.host} done in ${((performance.now() - started) / 1000).toFixed(1)} s`);

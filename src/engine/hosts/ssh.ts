@@ -90,19 +90,21 @@ export class Ssh {
    */
   commandLine(address: HostAddress, command = standardInput): string[] {
     const { host, port, user, bastion } = address;
-    const asked = command === standardInput ? command : `bash -c ${shellQuote(command)}`;
+    const remoteCommand = command === standardInput ? command : `bash -c ${shellQuote(command)}`;
     return [
       "-T",
       ...this.#options(address),
       ...(bastion === undefined ? [] : ["-o", `ProxyCommand=${this.#proxyCommand(address, bastion)}`]),
-      ...["-p", String(port), "-l", user, "--", host, user === "root" ? command : `sudo -n ${asked}`],
+      ...["-p", String(port), "-l", user, "--", host, user === "root" ? command : `sudo -n ${remoteCommand}`],
     ];
   }
 
   /** Not ssh's ProxyJump, which would use neither this key nor this known_hosts file. */
   #proxyCommand({ privateKey }: HostAddress, bastion: NonNullable<HostAddress["bastion"]>): string {
     const { host, port, user, hostKey } = bastion;
-    const options = this.#options({ host, port, user, privateKey, hostKey }).map((one) => one.replaceAll("%", "%%"));
+    const options = this.#options({ host, port, user, privateKey, hostKey }).map((option) =>
+      option.replaceAll("%", "%%"),
+    );
     const words = ["ssh", ...options, "-W", "%h:%p", "-p", String(port), "-l", user, "--", host];
     return words.map(shellQuote).join(" ");
   }
@@ -148,7 +150,7 @@ export class Ssh {
   }
 }
 
-function explainFailure(address: HostAddress, result: ProcessResult, folder: string): ProblemDetails {
+function explainFailure(address: HostAddress, result: ProcessResult, directory: string): ProblemDetails {
   const { host, port, user } = address;
   const reason = lastLines(result.stderr, 1).join("") || `ssh exited with code ${result.code}`;
   const where = `is not accessible as ${user}`;
@@ -160,7 +162,7 @@ function explainFailure(address: HostAddress, result: ProcessResult, folder: str
       };
     return {
       rule: `${where}: its host key has changed`,
-      fix: `if the machine was re-created, run: ssh-keygen -R "${knownAs(host, port)}" -f ${join(folder, "known_hosts")}`,
+      fix: `if the machine was re-created, run: ssh-keygen -R "${knownAs(host, port)}" -f ${join(directory, "known_hosts")}`,
     };
   }
   if (/permission denied/i.test(result.stderr))

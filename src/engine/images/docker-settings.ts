@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { type RegistryCredentials, dockerFolder, podmanLogins, readDockerConfig } from "../../oci/credentials.ts";
+import { type RegistryCredentials, dockerDirectory, podmanLogins, readDockerConfig } from "../../oci/credentials.ts";
 
 const configFile = "config.json";
 
@@ -11,15 +11,15 @@ const configFile = "config.json";
  * @param server the registry, as Docker calls it
  * @returns the variables that select these settings
  */
-export function signInApart(
-  folder: string,
+export function isolatedDockerConfig(
+  directory: string,
   server: string,
   { username, password }: RegistryCredentials,
   isPodman: boolean,
 ): Record<string, string> {
-  const own = resolve(dockerFolder());
+  const own = resolve(dockerDirectory());
   const names = existsSync(own) ? readdirSync(own) : [];
-  for (const name of names) if (name !== configFile) symlinkSync(join(own, name), join(folder, name));
+  for (const name of names) if (name !== configFile) symlinkSync(join(own, name), join(directory, name));
   const config = readDockerConfig(own) ?? {};
   const auth = Buffer.from(`${username}:${password}`).toString("base64");
   const mixed = {
@@ -29,7 +29,7 @@ export function signInApart(
     // With an empty helper Docker reads `auths`; with none it would ask the user's `credsStore`. Podman would run the empty one.
     credHelpers: { ...config.credHelpers, [server]: isPodman ? undefined : "" },
   };
-  const file = join(folder, configFile);
+  const file = join(directory, configFile);
   writeFileSync(file, JSON.stringify(mixed), { mode: 0o600 });
-  return isPodman ? { REGISTRY_AUTH_FILE: file } : { DOCKER_CONFIG: folder };
+  return isPodman ? { REGISTRY_AUTH_FILE: file } : { DOCKER_CONFIG: directory };
 }

@@ -1,6 +1,6 @@
 import { appendFileSync, mkdirSync, writeFileSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
-import { inTemporaryFolder, type Workspace } from "../../system/files.ts";
+import { inTemporaryDirectory, type Workspace } from "../../system/files.ts";
 import { removeLeftovers } from "../../system/lock.ts";
 import { lastLines, type ProcessResult, runProcess } from "../../system/process.ts";
 import { type RegistryCredentials, serverName } from "../../oci/credentials.ts";
@@ -10,7 +10,7 @@ import { Repository } from "../../oci/repository.ts";
 import { loadImage, type ToolCluster } from "../../local/tool-clusters.ts";
 import { type BuildInputs, contentTag } from "../../../components/image/context-hash.ts";
 import { stateInContext } from "../../program/state-in-context.ts";
-import { signInApart } from "./docker-settings.ts";
+import { isolatedDockerConfig } from "./docker-settings.ts";
 import type { Outcome } from "../runtime/monitor.ts";
 import { hasUnknown, isSecret, type Registration, unknown } from "../runtime/registration.ts";
 
@@ -70,7 +70,7 @@ interface ImageJob {
 /**
  * Implements `docker:index/image:Image` resources with the Docker CLI. Skips the build if the registry has an image of the same context.
  */
-export class ImageMaker {
+export class ImageProvider {
   readonly results: ImageResult[] = [];
   readonly #settings: ImageBuildSettings;
 
@@ -96,7 +96,7 @@ export class ImageMaker {
     const before = await job.repository.find(job.contextTag);
     if (before.state === "found") {
       // Repeated, as the run that pushed the image may have been interrupted before this step.
-      await this.#tell(job, before.digest);
+      await this.#report(job, before.digest);
       return this.#outcome(resource, byDigest(job, before.digest), false);
     }
     // A refusal may only mean that the repository does not exist yet: the push shows whether access is denied.
@@ -115,7 +115,7 @@ export class ImageMaker {
     return this.#outcome(resource, reference, !isBuilt);
   }
 
-  async #tell({ imageName, repository, inputs: { context } }: ImageJob, digest: string): Promise<void> {
+  async #report({ imageName, repository, inputs: { context } }: ImageJob, digest: string): Promise<void> {
     await this.#settings.pushed?.({ name: withoutTag(imageName), digest, context, repository });
   }
 
@@ -143,7 +143,7 @@ export class ImageMaker {
         throw new Error(
           `${job.imageName} was pushed, but registry ${job.reference.registry} does not have it; check its log`,
         );
-      await this.#tell(job, digest);
+      await this.#report(job, digest);
       return byDigest(job, digest);
     });
   }
@@ -164,7 +164,7 @@ export class ImageMaker {
     mkdirSync(join(workspace.stateDir, "logs"), { recursive: true });
     writeFileSync(logFile, "", { mode: 0o600 });
     removeLeftovers(workspace.stateDir, "docker");
-    return inTemporaryFolder(join(workspace.stateDir, `docker-${process.pid}-`), async (folder) => {
+    return inTemporaryDirectory(join(workspace.stateDir, `docker-${process.pid}-`), async (directory) => {
       const env: Record<string, string> = docker.host === undefined ? {} : { DOCKER_HOST: docker.host };
       const run = (args: readonly string[], extra: Readonly<Record<string, string>> = {}) => {
         const keep = (text: string) => appendFileSync(logFile, text);
@@ -185,9 +185,12 @@ export class ImageMaker {
       const isLegacy = builder.code !== 0 || job.build["builderVersion"] === "BuilderV1";
       // In a separate file, so that credentials appear neither in a process list nor in the user's settings.
       if (job.credentials !== undefined)
-        Object.assign(env, signInApart(folder, serverName(job.reference.registry), job.credentials, isPodman));
+        Object.assign(
+          env,
+          isolatedDockerConfig(directory, serverName(job.reference.registry), job.credentials, isPodman),
+        );
       const names = [job.imageName, `${withoutTag(job.imageName)}:${job.contextTag}`];
-      const found = await onFoundBase(job);
+      const found = await withResolvedBase(job);
       const build = await run(buildArguments(found, names, docker.network), {
         ...valuesOf(found.secretArgs, found.inputs),
         ...(isLegacy && { DOCKER_BUILDKIT: "0" }),
@@ -249,7 +252,7 @@ function byDigest(job: ImageJob, digest: string): string {
 }
 
 /** Resolves the base image's tag to its present digest, for the image's labels; unchanged if no registry responds. */
-async function onFoundBase(job: ImageJob): Promise<ImageJob> {
+async function withResolvedBase(job: ImageJob): Promise<ImageJob> {
   const { BASE, BASE_DIGEST } = job.inputs.args;
   if (BASE === undefined || BASE.includes("@") || BASE_DIGEST !== "") return job;
   // Docker reports the invalid reference.
@@ -262,9 +265,9 @@ async function onFoundBase(job: ImageJob): Promise<ImageJob> {
   return { ...job, inputs: { ...job.inputs, args } };
 }
 
-function buildArguments(job: ImageJob, names: readonly string[], usualNetwork: string | undefined): string[] {
+function buildArguments(job: ImageJob, names: readonly string[], defaultNetwork: string | undefined): string[] {
   const { inputs, build } = job;
-  const network = build["network"] ?? usualNetwork;
+  const network = build["network"] ?? defaultNetwork;
   const list = (value: unknown) => (Array.isArray(value) ? value.map(String) : []);
   const cacheFrom = list((build["cacheFrom"] as Record<string, unknown> | undefined)?.["images"]);
   return [
@@ -291,27 +294,27 @@ const allowHttp =
   "add it to insecure-registries in Docker's daemon.json, or with insecure = true to Podman's registries.conf";
 
 function buildMessage(job: ImageJob, { stdout, stderr }: ProcessResult): string {
-  const said = `${stdout}\n${stderr}`;
-  if (noDaemon.test(said)) {
+  const output = `${stdout}\n${stderr}`;
+  if (noDaemon.test(output)) {
     return `no Docker daemon is running, but ${job.imageName} must be built; start Docker, set DOCKER_HOST, or set the image's digest in quorum:images.builds`;
   }
-  const fix = /no space left on device/i.test(said)
+  const fix = /no space left on device/i.test(output)
     ? "the disk is full; free some space (docker system prune)"
-    : noTls.test(said)
+    : noTls.test(output)
       ? `the registry of a base image uses HTTP; ${allowHttp}`
       : "fix the Dockerfile or its commands";
-  return `building ${job.imageName} failed; ${fix}; its last lines:\n${lastLines(said, 20).join("\n")}`;
+  return `building ${job.imageName} failed; ${fix}; its last lines:\n${lastLines(output, 20).join("\n")}`;
 }
 
 function pushMessage(job: ImageJob, { stdout, stderr }: ProcessResult): string {
-  const said = `${stdout}\n${stderr}`;
-  const last = lastLines(stderr === "" ? said : stderr, 1).join("");
+  const output = `${stdout}\n${stderr}`;
+  const last = lastLines(stderr === "" ? output : stderr, 1).join("");
   const { registry } = job.reference;
-  if (noTls.test(said)) {
+  if (noTls.test(output)) {
     return `registry ${registry} uses HTTP, but Docker requires HTTPS; configure a certificate, or ${allowHttp}`;
   }
-  if (/denied|unauthorized|authentication required|forbidden/i.test(said)) return refusedMessage(job, last);
-  if (/connection refused|no such host|i\/o timeout|no route to host/i.test(said)) {
+  if (/denied|unauthorized|authentication required|forbidden/i.test(output)) return refusedMessage(job, last);
+  if (/connection refused|no such host|i\/o timeout|no route to host/i.test(output)) {
     return `registry ${registry} is unreachable for Docker (${last}); start it, or set quorum:images.registry`;
   }
   return `pushing ${job.imageName} failed (${last}); check the log of registry ${registry}`;

@@ -5,7 +5,7 @@ import { getItems } from "../kubernetes/read-objects.ts";
 import { podsOf, recentExit } from "../kubernetes/stuck-pods.ts";
 import { type KubeObject, namespaceFlags } from "../runtime/objects.ts";
 import { imageType, type Registration } from "../runtime/registration.ts";
-import { type Evaluation, imageMaker, type Session } from "../runtime/session.ts";
+import { type Evaluation, imageProvider, type Session } from "../runtime/session.ts";
 import { NotReadyError, waitUntilReady } from "../kubernetes/wait.ts";
 
 /** Kinds that are updated with a changed image; a completed Job is not rerun. */
@@ -43,7 +43,7 @@ export class LiveImages {
    * @throws if a build fails or pods do not become ready; the previous pods then keep running
    */
   async refresh(): Promise<string[]> {
-    const maker = imageMaker(this.#session, false);
+    const maker = imageProvider(this.#session, false);
     const moved = new Map<string, string>();
     for (const image of this.#images) {
       const before = this.#digests.get(image.urn);
@@ -81,7 +81,7 @@ export class LiveImages {
 
   async #rollOut(objects: readonly KubeObject[]): Promise<void> {
     const { timeoutSeconds } = this.#session;
-    await this.#kubectl.apply(objects.map(allAtOnce), { dryRun: false });
+    await this.#kubectl.apply(objects.map(withRecreateStrategy), { dryRun: false });
     await waitUntilReady(objects, { kubectl: this.#kubectl, timeoutSeconds, log: () => undefined });
     this.#lastRollout = { workloads: objects, time: Date.now() };
   }
@@ -93,13 +93,13 @@ function withDigests<Value>(value: Value, moved: ReadonlyMap<string, string>): V
     return [...moved].reduce((text: string, [from, to]) => text.replaceAll(from, to), value) as Value;
   if (typeof value !== "object" || value === null) return value;
   const before = Object.entries(value);
-  const now = before.map(([key, one]) => [key, withDigests(one as unknown, moved)] as const);
-  if (now.every(([, one], index) => one === before[index]?.[1])) return value;
-  return (Array.isArray(value) ? now.map(([, one]) => one) : Object.fromEntries(now)) as Value;
+  const now = before.map(([key, item]) => [key, withDigests(item as unknown, moved)] as const);
+  if (now.every(([, item], index) => item === before[index]?.[1])) return value;
+  return (Array.isArray(value) ? now.map(([, item]) => item) : Object.fromEntries(now)) as Value;
 }
 
 /** Replaces all pods at the same time; the next `up` restores the rollout strategy. */
-function allAtOnce(object: KubeObject): KubeObject {
+function withRecreateStrategy(object: KubeObject): KubeObject {
   const spec = object["spec"] as { strategy?: { type?: string; rollingUpdate?: object } };
   if (object.kind !== "Deployment" || spec.strategy?.type === "Recreate") return object;
   const rollingUpdate = { ...spec.strategy?.rollingUpdate, maxSurge: "100%" };
@@ -107,7 +107,7 @@ function allAtOnce(object: KubeObject): KubeObject {
 }
 
 /** The directories that a stack's images are built from. */
-export function buildFolders({ resources }: Evaluation): string[] {
+export function buildDirectories({ resources }: Evaluation): string[] {
   const builds = resources.filter(({ type }) => type === imageType).map(({ inputs }) => inputs["build"]);
   return [...new Set(builds.map((build) => String((build as { context?: string }).context ?? ".")))];
 }

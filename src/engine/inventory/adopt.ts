@@ -42,10 +42,10 @@ const definitionsFirst = new Set(["Namespace", "CustomResourceDefinition"]);
 export async function findByLabel(
   kubectl: Kubectl,
   home: StackHome,
-  wanted: readonly DesiredObject[],
+  desired: readonly DesiredObject[],
 ): Promise<InventoryEntry[]> {
-  const keys = new Set(wanted.map(({ key }) => key));
-  return (await findLabelled(kubectl, home.stack, wanted))
+  const keys = new Set(desired.map(({ key }) => key));
+  return (await findLabelled(kubectl, home.stack, desired))
     .filter((object) => isOurs(object.metadata.labels, home) && !keys.has(keyOf(identityOf(object))))
     .map(liveEntry);
 }
@@ -66,10 +66,10 @@ export function liveEntry(object: KubeObject): InventoryEntry {
 export async function findLabelled(
   kubectl: Kubectl,
   stack: string,
-  wanted: readonly DesiredObject[],
+  desired: readonly DesiredObject[],
 ): Promise<KubeObject[]> {
   const kinds = new Map(
-    [...commonKinds, ...wanted.map(({ object }) => object)].map(({ apiVersion, kind }) => [
+    [...commonKinds, ...desired.map(({ object }) => object)].map(({ apiVersion, kind }) => [
       `${groupOf(apiVersion)}/${kind}`,
       { apiVersion, kind },
     ]),
@@ -195,15 +195,15 @@ function mergeFields(a: Record<string, unknown>, b: Record<string, unknown>): Re
  * An object without the fields that only Pulumi owns and that the desired object does not have: the handover removes them.
  * A dry run of apply cannot show that, because it cannot transfer ownership first.
  */
-export function withoutPulumiFields(object: KubeObject, live: KubeObject, wanted: KubeObject): KubeObject {
+export function withoutPulumiFields(object: KubeObject, live: KubeObject, desired: KubeObject): KubeObject {
   const others = fieldsOf(managersOf(live).filter((entry) => !isPulumi(entry)));
   const theirs = fieldsOf(managersOf(live).filter(isPulumi));
-  return strip(object, wanted, theirs, others) as KubeObject;
+  return strip(object, desired, theirs, others) as KubeObject;
 }
 
 function strip(
   value: unknown,
-  wanted: unknown,
+  desired: unknown,
   theirs: Record<string, unknown>,
   others: Record<string, unknown> | undefined,
 ): unknown {
@@ -213,9 +213,9 @@ function strip(
     const part = partOf(key, value);
     if (part === undefined) continue;
     const claimed = others?.[key] as Record<string, unknown> | undefined;
-    const wantedValue = child(wanted, partOf(key, wanted));
-    if (wantedValue === undefined && claimed === undefined) Reflect.deleteProperty(result, part);
-    else if (Object.keys(below).length > 0) result[part] = strip(result[part], wantedValue, below, claimed);
+    const desiredValue = child(desired, partOf(key, desired));
+    if (desiredValue === undefined && claimed === undefined) Reflect.deleteProperty(result, part);
+    else if (Object.keys(below).length > 0) result[part] = strip(result[part], desiredValue, below, claimed);
   }
   return Array.isArray(value) ? Object.values(result) : result;
 }
@@ -224,9 +224,9 @@ function strip(
 function partOf(key: string, value: unknown): string | undefined {
   if (key.startsWith("f:")) return key.slice(2);
   if (!key.startsWith("k:") || !Array.isArray(value)) return undefined;
-  const wanted = Object.entries(parseJson(key.slice(2), "a key of a list") as Record<string, unknown>);
+  const desired = Object.entries(parseJson(key.slice(2), "a key of a list") as Record<string, unknown>);
   const index = value.findIndex((item: unknown) =>
-    wanted.every(([field, expected]) => child(item, field) === expected),
+    desired.every(([field, expected]) => child(item, field) === expected),
   );
   return index === -1 ? undefined : String(index);
 }

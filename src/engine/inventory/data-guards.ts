@@ -70,11 +70,11 @@ export const refusedOf = (changes: readonly DataChange[], allowsEmpty: boolean):
   changes.filter(({ startsEmpty }) => !startsEmpty || !allowsEmpty);
 
 async function boundClaims(kubectl: Kubectl, ids: readonly string[]): Promise<Set<string>> {
-  const asked = ids.map((id) => {
+  const identities = ids.map((id) => {
     const [namespace, name = ""] = id.split("/");
     return { apiVersion: "v1", kind: "PersistentVolumeClaim", namespace, name };
   });
-  const bound = (await kubectl.get(asked)).filter((claim) => (specOf(claim).volumeName ?? "") !== "");
+  const bound = (await kubectl.get(identities)).filter((claim) => (specOf(claim).volumeName ?? "") !== "");
   return new Set(bound.map(claimId));
 }
 

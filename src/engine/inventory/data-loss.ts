@@ -23,7 +23,7 @@ export interface DataLoss {
 }
 
 /** Content that is deleted with an object: claims, whose volumes may be retained, and a description of everything else. */
-interface Holding {
+interface Contents {
   readonly object: KubeObject;
   readonly claims?: readonly KubeObject[];
   readonly others?: readonly string[];
@@ -49,7 +49,7 @@ export interface Resizing extends Pick<ObjectChange, "object" | "live"> {
 }
 
 /** An object that the program no longer has. */
-interface Leaving {
+interface RemovedObject {
   readonly entry: ObjectIdentity;
   /** Why it is kept anyway. */
   readonly keptBecause: string | undefined;
@@ -58,27 +58,27 @@ interface Leaving {
 /** The data that applying a plan would permanently delete. Changes nothing. */
 export async function findLosses(
   kubectl: Kubectl,
-  { changes, removals }: { readonly changes: readonly Resizing[]; readonly removals: readonly Leaving[] },
+  { changes, removals }: { readonly changes: readonly Resizing[]; readonly removals: readonly RemovedObject[] },
 ): Promise<DataLoss[]> {
-  const gone = removals.filter(({ keptBecause }) => keptBecause === undefined).map(({ entry }) => entry);
-  const asked = gone.filter(mayHold);
-  const live = asked.length === 0 ? [] : await kubectl.get(asked);
-  const spaces = new Set(live.filter(({ kind }) => kind === "Namespace").map(({ metadata }) => metadata.name));
+  const removed = removals.filter(({ keptBecause }) => keptBecause === undefined).map(({ entry }) => entry);
+  const identities = removed.filter(mayHold);
+  const live = identities.length === 0 ? [] : await kubectl.get(identities);
+  const namespaces = new Set(live.filter(({ kind }) => kind === "Namespace").map(({ metadata }) => metadata.name));
   // Objects in a namespace that is being deleted are listed with the namespace.
-  const apart = live.filter(({ metadata }) => !spaces.has(metadata.namespace ?? ""));
-  const operated = apart.filter((object) => isOperated(identityOf(object)));
+  const outside = live.filter(({ metadata }) => !namespaces.has(metadata.namespace ?? ""));
+  const operated = outside.filter((object) => isOperated(identityOf(object)));
   const found = await Promise.all([
     ownedClaims(kubectl, operated),
-    Promise.all(apart.map((object) => heldBy(kubectl, object, gone))),
+    Promise.all(outside.map((object) => heldBy(kubectl, object, removed))),
     Promise.all(changes.filter(dropsClaims).map((change) => droppedBy(kubectl, change))),
   ]);
-  const holdings = found.flat();
-  const lasting = await volumesThatStay(
+  const contents = found.flat();
+  const retained = await volumesThatStay(
     kubectl,
-    holdings.flatMap(({ claims = [] }) => claims),
+    contents.flatMap(({ claims = [] }) => claims),
   );
-  return holdings.flatMap(({ object, claims = [], others = [] }) => {
-    const emptied = claims.filter((claim) => isBound(claim) && !lasting.has(volumeOf(claim)));
+  return contents.flatMap(({ object, claims = [], others = [] }) => {
+    const emptied = claims.filter((claim) => isBound(claim) && !retained.has(volumeOf(claim)));
     const lost = [...emptied.map((claim) => (claim === object ? contentOf(claim) : named(claim))), ...others];
     return lost.length === 0 ? [] : [{ object: identityOf(object), lost }];
   });
@@ -88,9 +88,9 @@ export async function findLosses(
  * The StatefulSets among deleted objects, each treated as scaled to zero under its claim retention policy for deletion.
  * Skips those in a deleted namespace, whose claims are all deleted anyway. An `up` of the direct engine keeps these claims.
  */
-export async function goingSets(kubectl: Kubectl, gone: readonly ObjectIdentity[]): Promise<Resizing[]> {
-  const spaces = new Set(gone.filter(({ kind }) => kind === "Namespace").map(({ name }) => name));
-  const sets = gone.filter(({ kind, namespace = "" }) => kind === "StatefulSet" && !spaces.has(namespace));
+export async function deletedStatefulSets(kubectl: Kubectl, removed: readonly ObjectIdentity[]): Promise<Resizing[]> {
+  const namespaces = new Set(removed.filter(({ kind }) => kind === "Namespace").map(({ name }) => name));
+  const sets = removed.filter(({ kind, namespace = "" }) => kind === "StatefulSet" && !namespaces.has(namespace));
   return (await kubectl.get(sets)).map((live): Resizing => {
     const spec = specOf(live);
     const whenScaled = spec.persistentVolumeClaimRetentionPolicy?.whenDeleted ?? "Retain";
@@ -114,9 +114,9 @@ function isOperated(identity: ObjectIdentity): boolean {
 }
 
 /** The claims that are deleted with operators' custom resources. */
-async function ownedClaims(kubectl: Kubectl, objects: readonly KubeObject[]): Promise<Holding[]> {
+async function ownedClaims(kubectl: Kubectl, objects: readonly KubeObject[]): Promise<Contents[]> {
   const byNamespace = Map.groupBy(objects, ({ metadata }) => metadata.namespace);
-  const holdings = await Promise.all(
+  const contents = await Promise.all(
     [...byNamespace].map(async ([namespace, owners]) => {
       if (namespace === undefined) return [];
       const claims = (await getPermitted(kubectl, ["persistentvolumeclaims", "-n", namespace, managed])) ?? [];
@@ -126,10 +126,10 @@ async function ownedClaims(kubectl: Kubectl, objects: readonly KubeObject[]): Pr
       }));
     }),
   );
-  return holdings.flat();
+  return contents.flat();
 }
 
-async function heldBy(kubectl: Kubectl, object: KubeObject, gone: readonly ObjectIdentity[]): Promise<Holding> {
+async function heldBy(kubectl: Kubectl, object: KubeObject, removed: readonly ObjectIdentity[]): Promise<Contents> {
   switch (object.kind) {
     case "PersistentVolumeClaim":
       return { object, claims: [object] };
@@ -138,13 +138,13 @@ async function heldBy(kubectl: Kubectl, object: KubeObject, gone: readonly Objec
       return { object, others: policy === "Delete" ? [`${capacity?.storage ?? "all"} of data`] : [] };
     }
     case "Secret": {
-      const keys = valuesMadeElsewhere(object);
+      const keys = externalValues(object);
       return { object, others: keys.length === 0 ? [] : [`the values of ${list(keys)}`] };
     }
     case "Namespace":
-      return heldByNamespace(kubectl, object, gone);
+      return heldByNamespace(kubectl, object, removed);
     case "CustomResourceDefinition":
-      return heldByDefinition(kubectl, object, gone);
+      return heldByDefinition(kubectl, object, removed);
     default:
       return { object };
   }
@@ -155,12 +155,12 @@ const unread = "contents unknown (no permission)";
 async function heldByNamespace(
   kubectl: Kubectl,
   object: KubeObject,
-  gone: readonly ObjectIdentity[],
-): Promise<Holding> {
+  removed: readonly ObjectIdentity[],
+): Promise<Contents> {
   const inside = await getPermitted(kubectl, [listedKinds, "-n", object.metadata.name, managed]);
   if (inside === undefined) return { object, others: [unread] };
-  const ours = new Set(gone.map(keyOf));
-  const secrets = inside.filter((each) => each.kind === "Secret" && valuesMadeElsewhere(each).length > 0);
+  const ours = new Set(removed.map(keyOf));
+  const secrets = inside.filter((each) => each.kind === "Secret" && externalValues(each).length > 0);
   const foreign = inside.filter(
     (each) =>
       !["PersistentVolumeClaim", "Secret"].includes(each.kind) &&
@@ -181,9 +181,9 @@ async function heldByNamespace(
 async function heldByDefinition(
   kubectl: Kubectl,
   object: KubeObject,
-  gone: readonly ObjectIdentity[],
-): Promise<Holding> {
-  const ours = new Set(gone.map(keyOf));
+  removed: readonly ObjectIdentity[],
+): Promise<Contents> {
+  const ours = new Set(removed.map(keyOf));
   const all = await getPermitted(kubectl, [object.metadata.name, "-A", managed]);
   if (all === undefined) return { object, others: [unread] };
   const foreign = all.filter((each) => ownersOf(each).length === 0 && !ours.has(keyOf(identityOf(each))));
@@ -195,20 +195,20 @@ async function heldByDefinition(
 }
 
 /** Secret types whose values controllers regenerate automatically. */
-const remadeTypes = /^(kubernetes\.io\/service-account-token$|istio\.io\/)/;
+const recreatedTypes = /^(kubernetes\.io\/service-account-token$|istio\.io\/)/;
 
 /** Keys of a Secret that the program did not write: generated in the cluster, or added manually. */
-function valuesMadeElsewhere(secret: KubeObject): string[] {
+function externalValues(secret: KubeObject): string[] {
   const { type = "", data = {} } = secret as {
     readonly type?: string;
     readonly data?: Readonly<Record<string, string>>;
   };
   const annotations = annotationsOf(secret);
-  const isRemade =
+  const isRecreated =
     ownersOf(secret).length > 0 ||
-    remadeTypes.test(type) ||
+    recreatedTypes.test(type) ||
     annotations["cert-manager.io/certificate-name"] !== undefined;
-  if (isRemade) return [];
+  if (isRecreated) return [];
   const written = (appliedFields(secret)["f:data"] ?? {}) as Readonly<Record<string, unknown>>;
   return Object.keys(data).filter((key) => !Object.hasOwn(written, `f:${key}`));
 }
@@ -223,7 +223,7 @@ function dropsClaims({ desired, object, live }: Resizing): boolean {
   );
 }
 
-async function droppedBy(kubectl: Kubectl, { object, live = object }: Resizing): Promise<Holding> {
+async function droppedBy(kubectl: Kubectl, { object, live = object }: Resizing): Promise<Contents> {
   const stays = new Set(claimsOf(object).map(({ name }) => name));
   const claims = await kubectl.get(claimsOf(live).filter(({ name }) => !stays.has(name)));
   return { object, claims };
@@ -236,8 +236,8 @@ async function droppedBy(kubectl: Kubectl, { object, live = object }: Resizing):
 async function volumesThatStay(kubectl: Kubectl, claims: readonly KubeObject[]): Promise<ReadonlySet<string>> {
   const names = new Set(claims.filter(isBound).map(volumeOf));
   if (names.size === 0) return names;
-  const asked = [...names].map((name) => ({ apiVersion: "v1", kind: "PersistentVolume", name }));
-  const volumes = await kubectl.get(asked).catch((error: unknown) => {
+  const identities = [...names].map((name) => ({ apiVersion: "v1", kind: "PersistentVolume", name }));
+  const volumes = await kubectl.get(identities).catch((error: unknown) => {
     if (error instanceof KubectlError) return [];
     throw error;
   });

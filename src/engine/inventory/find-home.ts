@@ -7,13 +7,13 @@ import { type Kubectl, LiveObjects } from "../kubernetes/kubectl.ts";
 import { describe, type DesiredObject, identityOf, type ObjectIdentity } from "../runtime/objects.ts";
 
 /** The user's decision about existing objects with the stack's name and no owner: they belong to this repository, or stay unchanged. */
-export type ExistingAnswer = "mine" | "leave";
+export type ExistingChoice = "mine" | "leave";
 
 /** Inputs that determine who owns a stack's name. */
 export interface StackClaim {
   readonly stack: string;
   readonly owner: string | undefined;
-  readonly answer: ExistingAnswer | undefined;
+  readonly existing: ExistingChoice | undefined;
   /** The cluster's hosts are processes of this checkout. */
   readonly ownHosts: boolean;
 }
@@ -24,50 +24,50 @@ export class OwnerQuestion extends Error {}
 /**
  * Finds the name of this repository's stack in a cluster. Changes nothing.
  *
- * @param wanted the program's objects; undefined if the Pulumi CLI's state lists the stack's objects
+ * @param desired the program's objects; undefined if the Pulumi CLI's state lists the stack's objects
  * @throws OwnerQuestion with the objects that may belong to another repository, and both possible fixes
  */
 export async function findHome(
   kubectl: Kubectl,
   claim: StackClaim,
-  wanted: readonly DesiredObject[] | undefined,
+  desired: readonly DesiredObject[] | undefined,
 ): Promise<StackHome> {
-  const { stack, owner, answer, ownHosts } = claim;
+  const { stack, owner, existing, ownHosts } = claim;
   const plain = plainHome(stack, owner);
   if (owner === undefined) return plain;
-  const apart = { stack, owner, name: `${stack}--${owner}` };
-  const names = [plain, apart].map(({ name }) => inventoryIdentity(name));
+  const ownHome = { stack, owner, name: `${stack}--${owner}` };
+  const names = [plain, ownHome].map(({ name }) => inventoryIdentity(name));
   const [plainAt, apartAt] = names as [ObjectIdentity, ObjectIdentity];
   const live = new LiveObjects(await kubectl.get(names));
-  if (live.find(apartAt) !== undefined) return apart;
+  if (live.find(apartAt) !== undefined) return ownHome;
   const stored = live.find(plainAt);
   const inventory = stored && readInventory(stored);
   if (inventory?.owner === owner) return plain;
-  if (inventory?.owner !== undefined) return apart;
-  if (inventory !== undefined && ownHosts && madeOnHosts(inventory)) return { ...plain, takesOver: true };
-  const found = inventory?.entries ?? (wanted === undefined ? [] : await withoutOwner(kubectl, stack, wanted));
-  if (found.length === 0 || answer === "mine") return { ...plain, takesOver: true };
-  if (answer === "leave") return apart;
-  throw new OwnerQuestion(question(stack, found));
+  if (inventory?.owner !== undefined) return ownHome;
+  if (inventory !== undefined && ownHosts && createdOnHosts(inventory)) return { ...plain, takesOver: true };
+  const found = inventory?.entries ?? (desired === undefined ? [] : await withoutOwner(kubectl, stack, desired));
+  if (found.length === 0 || existing === "mine") return { ...plain, takesOver: true };
+  if (existing === "leave") return ownHome;
+  throw new OwnerQuestion(query(stack, found));
 }
 
 /** Hosts are prepared with a key that only their checkout has; other checkouts use them as an existing cluster. */
-function madeOnHosts({ outputs }: Inventory): boolean {
+function createdOnHosts({ outputs }: Inventory): boolean {
   return (outputs as { controlPlane?: { mode?: string } } | undefined)?.controlPlane?.mode === "kubeadm";
 }
 
 async function withoutOwner(
   kubectl: Kubectl,
   stack: string,
-  wanted: readonly DesiredObject[],
+  desired: readonly DesiredObject[],
 ): Promise<ObjectIdentity[]> {
-  const labelled = await findLabelled(kubectl, stack, wanted);
+  const labelled = await findLabelled(kubectl, stack, desired);
   return labelled.filter(({ metadata }) => metadata.labels?.[ownerLabel] === undefined).map(identityOf);
 }
 
 const listed = 20;
 
-function question(stack: string, found: readonly ObjectIdentity[]): string {
+function query(stack: string, found: readonly ObjectIdentity[]): string {
   const lines = found.slice(0, listed).map((each) => `  ${describe(each)}`);
   const more =
     found.length > listed ? [`  … and ${found.length - listed} more with the label ${stackLabel}=${stack}`] : [];

@@ -20,7 +20,7 @@ export function refuseForeign(
     live === undefined || ours.has(desired.key) || isOurs(live.metadata.labels, home) ? [] : [live],
   );
   if (foreign.length === 0) return;
-  const lines = foreign.map((live) => `  ${describe(identityOf(live))}${whose(live)}`);
+  const lines = foreign.map((live) => `  ${describe(identityOf(live))}${ownerDescription(live)}`);
   const owners = new Set(
     foreign
       .filter(({ metadata }) => metadata.labels?.[stackLabel] === home.stack)
@@ -39,7 +39,7 @@ export function refuseForeign(
   );
 }
 
-function whose({ metadata }: KubeObject): string {
+function ownerDescription({ metadata }: KubeObject): string {
   const { [stackLabel]: stack, [ownerLabel]: owner } = metadata.labels ?? {};
   if (stack === undefined) return "";
   return ` (of stack ${stack}${owner === undefined ? "" : ` of ${owner}`})`;

@@ -14,8 +14,8 @@ export async function keepClaims(
 ): Promise<void> {
   // A claim is deleted with its namespace anyway.
   const spaces = new Set(entries.filter(({ kind }) => kind === "Namespace").map(({ name }) => name));
-  const asked = entries.filter(({ kind, namespace }) => kind === "StatefulSet" && !spaces.has(namespace ?? ""));
-  const sets = (await kubectl.get(asked)).filter(
+  const identities = entries.filter(({ kind, namespace }) => kind === "StatefulSet" && !spaces.has(namespace ?? ""));
+  const sets = (await kubectl.get(identities)).filter(
     (set) => specOf(set).persistentVolumeClaimRetentionPolicy?.whenDeleted === "Delete",
   );
   const claims = sets.flatMap(claimsOf);

@@ -57,19 +57,19 @@ export class Lease {
 
   /** @throws with the holder and the time of acquisition if another run holds the Lease */
   static async acquire(kubectl: Kubectl, stack: string): Promise<Lease> {
-    const wanted = leaseObject(stack, {}, 0);
+    const desired = leaseObject(stack, {}, 0);
     for (let attempt = 0; attempt < 5; attempt++) {
-      const answer = await write(kubectl, "create", wanted, { idempotent: true });
-      if (typeof answer !== "string") return new Lease(kubectl, stack, answer);
-      if (/namespaces .* not found/.test(answer)) {
+      const response = await write(kubectl, "create", desired, { idempotent: true });
+      if (typeof response !== "string") return new Lease(kubectl, stack, response);
+      if (/namespaces .* not found/.test(response)) {
         await kubectl.apply([systemNamespaceObject], { dryRun: false });
         continue;
       }
-      if (!/AlreadyExists|already exists/.test(answer)) throw new KubectlError([answer]);
+      if (!/AlreadyExists|already exists/.test(response)) throw new KubectlError([response]);
       const present = await read(kubectl, stack);
       if (present === undefined) continue;
       // A write whose response was lost.
-      if (isSameHold(present, wanted)) return new Lease(kubectl, stack, present);
+      if (isSameLeaseTerm(present, desired)) return new Lease(kubectl, stack, present);
       if (!isFree(present, Date.now())) {
         const { holderIdentity, acquireTime } = present.spec;
         throw new Error(
@@ -79,7 +79,7 @@ export class Lease {
       const taken = await write(
         kubectl,
         "replace",
-        leaseObject(stack, present.metadata, (present.spec.leaseTransitions ?? 0) + 1, wanted.spec.acquireTime),
+        leaseObject(stack, present.metadata, (present.spec.leaseTransitions ?? 0) + 1, desired.spec.acquireTime),
       );
       if (typeof taken !== "string") return new Lease(kubectl, stack, taken);
     }
@@ -109,17 +109,17 @@ export class Lease {
   }
 
   async #renew(): Promise<void> {
-    const began = performance.now();
-    const answer = await this.#write().catch(String);
-    if (typeof answer !== "string") {
-      this.#object = answer;
-      this.#renewedAt = began;
+    const startedAt = performance.now();
+    const response = await this.#write().catch(String);
+    if (typeof response !== "string") {
+      this.#object = response;
+      this.#renewedAt = startedAt;
     } else if (
-      /Conflict|NotFound|not found/.test(answer) ||
+      /Conflict|NotFound|not found/.test(response) ||
       performance.now() - this.#renewedAt > durationSeconds * 1000
     ) {
       this.#lost = new Error(
-        `this run lost the Lease of stack ${this.#stack} (${answer}); check whether another run is active, then run the command again`,
+        `this run lost the Lease of stack ${this.#stack} (${response}); check whether another run is active, then run the command again`,
       );
       this.#stop();
     } else {
@@ -134,11 +134,11 @@ export class Lease {
 
   /** The renewed Lease, or the API server's error message. */
   async #write(): Promise<LeaseObject | string> {
-    const answer = await this.#replace();
-    if (typeof answer !== "string" || !answer.includes("Conflict")) return answer;
+    const response = await this.#replace();
+    if (typeof response !== "string" || !response.includes("Conflict")) return response;
     // A renewal whose response was lost has also changed the resourceVersion.
     const present = await read(this.#kubectl, this.#stack, renewal);
-    if (present === undefined || !isSameHold(present, this.#object)) return answer;
+    if (present === undefined || !isSameLeaseTerm(present, this.#object)) return response;
     this.#object = present;
     return this.#replace();
   }
@@ -151,7 +151,7 @@ export class Lease {
 }
 
 /** Whether one run has held the Lease continuously: a run's name alone may recur on another machine. */
-function isSameHold({ spec: a }: LeaseObject, { spec: b }: LeaseObject): boolean {
+function isSameLeaseTerm({ spec: a }: LeaseObject, { spec: b }: LeaseObject): boolean {
   return a.holderIdentity === b.holderIdentity && a.acquireTime === b.acquireTime;
 }
 

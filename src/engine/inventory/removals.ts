@@ -18,10 +18,10 @@ export async function planRemovals(
   before: readonly InventoryEntry[],
   now: readonly InventoryEntry[],
 ): Promise<Removal[]> {
-  const gone = withoutThose(before, now);
-  if (gone.length === 0) return [];
-  const live = new LiveObjects(await kubectl.get(gone));
-  const present = gone.filter((entry) => live.find(entry) !== undefined);
+  const removed = withoutThose(before, now);
+  if (removed.length === 0) return [];
+  const live = new LiveObjects(await kubectl.get(removed));
+  const present = removed.filter((entry) => live.find(entry) !== undefined);
   const removals = present.map((entry) => {
     if (entry.keep !== undefined) return { entry, keptBecause: `it is ${entry.keep}` };
     const labels = live.find(entry)?.metadata.labels;

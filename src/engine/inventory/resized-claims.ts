@@ -10,9 +10,9 @@ const sizeOf = (claim: KubeObject | undefined): unknown => valueAt(claim, ["spec
 /** Undefined if the size stays, or is unknown. */
 function sizesOf(
   old: KubeObject | undefined,
-  wanted: KubeObject,
+  desired: KubeObject,
 ): { from: string; to: string; grows: boolean } | undefined {
-  const [from, to] = [sizeOf(old), sizeOf(wanted)];
+  const [from, to] = [sizeOf(old), sizeOf(desired)];
   const [was, is] = [parseQuantity(from), parseQuantity(to)];
   if (was === undefined || is === undefined || was === is) return undefined;
   return { from: String(from), to: String(to), grows: is > was };
@@ -87,7 +87,7 @@ async function growthObstacle(kubectl: Kubectl, claim: KubeObject | undefined): 
 
 function keyOfClaim(claim: KubeObject, objects: readonly KubeObject[], services: readonly string[]): string {
   const { name, namespace, labels } = claim.metadata;
-  const service = services.find((one) => one === labels?.["app"]);
+  const service = services.find((item) => item === labels?.["app"]);
   const mount = claimUsers(objects, {})
     .filter(({ workload: { metadata } }) => metadata.name === service && metadata.namespace === namespace)
     .flatMap(({ mounts }) => mounts)

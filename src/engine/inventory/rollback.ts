@@ -1,6 +1,6 @@
 import type { ObjectChange } from "../direct/index.ts";
-import { type Kubectl, KubectlError, LiveObjects, UnansweredError } from "../kubernetes/kubectl.ts";
-import { type GoodState, goesBack, servingTemplate } from "../kubernetes/last-good.ts";
+import { type Kubectl, KubectlError, LiveObjects, NoResponseError } from "../kubernetes/kubectl.ts";
+import { type GoodState, rollsBack, servingTemplate } from "../kubernetes/last-good.ts";
 import { describe, identityOf, keyOf, type KubeObject } from "../runtime/objects.ts";
 import { NotReadyError, type WaitSettings, waitUntilReady } from "../kubernetes/wait.ts";
 import { withoutKeys } from "../../plan/util/index.ts";
@@ -10,7 +10,7 @@ export interface RollbackSettings extends WaitSettings {
   /** Workloads that were good before the run, by key. */
   readonly before: ReadonlyMap<string, GoodState>;
   /** Restores a workload's template, and the content of its files that have changed since. */
-  readonly restore: (workload: KubeObject, good: GoodState) => Promise<void>;
+  readonly restore: (workload: KubeObject, goodStates: GoodState) => Promise<void>;
 }
 
 /**
@@ -19,39 +19,39 @@ export interface RollbackSettings extends WaitSettings {
  *
  * @throws NotReadyError, whose message also lists what was rolled back
  */
-export async function waitOrGoBack(objects: readonly KubeObject[], settings: RollbackSettings): Promise<void> {
+export async function waitOrRollBack(objects: readonly KubeObject[], settings: RollbackSettings): Promise<void> {
   try {
     await waitUntilReady(objects, settings);
   } catch (error) {
-    if (error instanceof UnansweredError && objects.some(goesBack))
-      throw new UnansweredError(
+    if (error instanceof NoResponseError && objects.some(rollsBack))
+      throw new NoResponseError(
         `${error.message}\nthe rollout continues, and nothing was rolled back; the next up waits for it, and rolls back what has failed`,
       );
     if (!(error instanceof NotReadyError)) throw error;
-    const said = await goBack(error.objects.filter(goesBack), settings);
-    throw said.length === 0 ? error : new NotReadyError([error.message, ...said].join("\n"), error.objects);
+    const lines = await rollBack(error.objects.filter(rollsBack), settings);
+    throw lines.length === 0 ? error : new NotReadyError([error.message, ...lines].join("\n"), error.objects);
   }
 }
 
 /** Returns one line per workload. */
-async function goBack(failed: readonly KubeObject[], settings: RollbackSettings): Promise<string[]> {
+async function rollBack(failed: readonly KubeObject[], settings: RollbackSettings): Promise<string[]> {
   const { kubectl, log, restore } = settings;
   const lines: string[] = [];
   for (const workload of failed) {
     settings.assertLease?.();
     const name = describe(identityOf(workload));
-    const good = await lastGood(workload, settings);
-    if (typeof good === "string") {
-      lines.push(`${name} is not rolled back: ${good}`);
+    const goodStates = await lastGood(workload, settings);
+    if (typeof goodStates === "string") {
+      lines.push(`${name} is not rolled back: ${goodStates}`);
       continue;
     }
-    log(`rolling ${name} back to its last working revision (image ${imagesOf(good.template)})`);
+    log(`rolling ${name} back to its last working revision (image ${imagesOf(goodStates.template)})`);
     try {
-      await restore(workload, good);
+      await restore(workload, goodStates);
       await removeBadPods(kubectl, workload);
       await waitUntilReady([workload], settings);
       lines.push(
-        `${name} was rolled back to its last working revision (image ${imagesOf(good.template)}) and is ready; the change is not deployed, so fix it and run up again`,
+        `${name} was rolled back to its last working revision (image ${imagesOf(goodStates.template)}) and is ready; the change is not deployed, so fix it and run up again`,
       );
     } catch (error) {
       if (!(error instanceof Error) || error.name === "Interrupted") throw error;
@@ -101,12 +101,12 @@ function imagesOf(template: LivePodTemplate): string {
 
 /** Rolls back by server-side apply, so that quorum still owns all fields and the next run can remove any that are restored here. */
 export function restoreByApply(kubectl: Kubectl, changes: readonly ObjectChange[]): RollbackSettings["restore"] {
-  const wanted = new Map(changes.map(({ object }) => [keyOf(identityOf(object)), object]));
+  const desired = new Map(changes.map(({ object }) => [keyOf(identityOf(object)), object]));
   return async (workload, { template, files }) => {
-    const object = wanted.get(keyOf(identityOf(workload)));
+    const object = desired.get(keyOf(identityOf(workload)));
     if (object === undefined) return;
     const contents = files.flatMap((file) => {
-      const now = wanted.get(keyOf(identityOf(file)));
+      const now = desired.get(keyOf(identityOf(file)));
       return now === undefined || now["immutable"] === true ? [] : [withContent(now, file)];
     });
     await kubectl.apply([...contents, withTemplate(object, template)], { dryRun: false });

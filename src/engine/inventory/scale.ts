@@ -38,13 +38,13 @@ export function withLiveReplicas(object: KubeObject, live: KubeObject): KubeObje
  * @see kubernetes.io/docs/reference/using-api/server-side-apply, "Transferring ownership"
  */
 export async function releaseReplicas(kubectl: Kubectl, changes: readonly ObjectChange[]): Promise<void> {
-  let asked = changes
+  let requested = changes
     .filter(({ desired, live, action }) => action !== "same" && live !== undefined && leavesReplicas(desired))
     .filter(({ live }) => live !== undefined && claimsReplicas(live))
     .map(({ object }) => identityOf(object));
-  for (let attempt = 1; asked.length > 0; attempt++) {
-    const found = new LiveObjects(await kubectl.get(asked));
-    const ours = asked.flatMap((identity) => found.find(identity) ?? []).filter(claimsReplicas);
+  for (let attempt = 1; requested.length > 0; attempt++) {
+    const found = new LiveObjects(await kubectl.get(requested));
+    const ours = requested.flatMap((identity) => found.find(identity) ?? []).filter(claimsReplicas);
     if (ours.length === 0) return;
     const claims = ours.map(({ apiVersion, kind, metadata: { name, namespace }, spec }): KubeObject => ({
       apiVersion,
@@ -63,7 +63,7 @@ export async function releaseReplicas(kubectl: Kubectl, changes: readonly Object
           `spec.replicas of ${ours.map((each) => describe(identityOf(each))).join(", ")} changed again while its ownership was transferred; run up again`,
           { cause: error },
         );
-      asked = ours.map(identityOf);
+      requested = ours.map(identityOf);
     }
   }
 }

@@ -8,7 +8,7 @@ const recentMilliseconds = 60_000;
  * A kubectl for plans only. A command that plans ahead before it deploys plans twice; the second plan only requests
  * what the first one did not, such as objects with an image that was built in between.
  */
-export class RecentAnswers extends Kubectl {
+export class CachingKubectl extends Kubectl {
   readonly #since = performance.now();
   readonly #live = new Map<string, KubeObject | undefined>();
   readonly #outcomes = new Map<string, KubeObject>();
@@ -21,7 +21,7 @@ export class RecentAnswers extends Kubectl {
   }
 
   /** Whether the cached objects are still valid: above all, another user's `up` changes the inventory. */
-  async stillCounts(kubectl: Kubectl, inventory: ObjectIdentity): Promise<boolean> {
+  async isFresh(kubectl: Kubectl, inventory: ObjectIdentity): Promise<boolean> {
     if (performance.now() - this.#since > recentMilliseconds) return false;
     await this.#reading;
     const [now] = await kubectl.get([inventory]);

@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { fromHome } from "../../config/home-path.ts";
 import type { Config } from "../../config/parse.ts";
 import { type Workspace, writePrivate } from "../../system/files.ts";
-import { isKubernetesObject, type LeaveOut } from "../runtime/monitor.ts";
+import { isKubernetesObject, type Skip } from "../runtime/monitor.ts";
 import type { KubectlTarget } from "./kubectl.ts";
 import { type Registration, unknown } from "../runtime/registration.ts";
 
@@ -47,11 +47,11 @@ export function findCluster(
 }
 
 /** Filters out the objects of providers other than the stack's own, which comes first: they may be in any cluster. */
-export function withoutOtherClusters(resources: readonly Registration[], leaveOut: LeaveOut): Registration[] {
+export function withoutOtherClusters(resources: readonly Registration[], skip: Skip): Registration[] {
   const own = resources.find(({ type }) => type === providerType)?.urn;
   return resources.filter((resource) => {
     if (!isKubernetesObject(resource) || resource.provider.startsWith(`${own ?? ""}::`)) return true;
-    leaveOut(`"${resource.name}" (${resource.type})`);
+    skip(`"${resource.name}" (${resource.type})`);
     return false;
   });
 }

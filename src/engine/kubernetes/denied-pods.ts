@@ -4,7 +4,7 @@ import { getPermitted } from "./read-objects.ts";
 import type { LiveEvent } from "./live-fields.ts";
 
 /** Permanent denials. A quota may have headroom later, and a missing ServiceAccount may still be created. */
-const lasting = /violates PodSecurity|denied (?:the )?request/;
+const permanentDenial = /violates PodSecurity|denied (?:the )?request/;
 
 /** Tracks workloads whose pods are denied by admission control. */
 export class DeniedPods {
@@ -32,7 +32,7 @@ export class DeniedPods {
       const isNew = this.#looked && count > (this.#counts.get(id) ?? 0);
       this.#counts.set(id, count);
       const owner = isNew ? workloads.find((workload) => isAbout(event, workload)) : undefined;
-      if (owner !== undefined && lasting.test(event.message ?? "")) denied.set(owner, event.message ?? "");
+      if (owner !== undefined && permanentDenial.test(event.message ?? "")) denied.set(owner, event.message ?? "");
     }
     this.#looked = true;
     return denied;

@@ -14,7 +14,7 @@ function waitsForOldPods(object: KubeObject): boolean {
 }
 
 /** Reports workloads whose rollout waits for a process that does not end after SIGTERM. */
-export class SlowEnds {
+export class SlowTerminations {
   readonly #since = new Map<string, number>();
   readonly #reported = new Set<string>();
 
@@ -44,7 +44,7 @@ export class SlowEnds {
  * otherwise use its full grace period on each change; new pods with its volume wait for that, and browsers keep their connection and see
  * the old page in the meantime. New pods count as available as soon as they are ready.
  */
-export function endingAtOnce(
+export function withShortGracePeriod(
   objects: readonly DesiredObject[],
   images: readonly { readonly reference: string | undefined }[],
 ): DesiredObject[] {

@@ -10,7 +10,7 @@ export {
   type KubectlCall,
   KubectlError,
   type KubectlSettings,
-  UnansweredError,
+  NoResponseError,
 } from "../../system/kubectl.ts";
 
 export interface ApplyOptions {
@@ -57,16 +57,16 @@ export class Kubectl extends KubectlClient {
     const groups = Map.groupBy(identities, ({ apiVersion, kind, namespace }) =>
       [apiVersion, kind, namespace].join(" "),
     );
-    const answers = await Promise.all(
+    const responses = await Promise.all(
       [...groups.values()].map(async (group) => ({
         group,
         found: group.length < listFrom ? undefined : await this.#findInList(group),
       })),
     );
-    const others = answers.flatMap(({ group, found }) => (found === undefined ? group : []));
+    const others = responses.flatMap(({ group, found }) => (found === undefined ? group : []));
     const result = await this.#onKnownKinds("get", readFlags, others);
     return [
-      ...answers.flatMap(({ found = [] }) => found),
+      ...responses.flatMap(({ found = [] }) => found),
       ...(result === undefined ? [] : parseObjects(result.stdout)),
     ];
   }
@@ -143,13 +143,13 @@ export class Kubectl extends KubectlClient {
 
   /** Deletes these objects, owners first, and waits until they are gone. @throws if any still exists after the timeout */
   async remove(identities: readonly ObjectIdentity[], timeoutSeconds: number): Promise<void> {
-    const began = performance.now();
+    const startedAt = performance.now();
     const flags = ["--ignore-not-found", "--wait=false"];
     // With foreground deletion an owner exists until its pods are gone, so their dependencies outlive them; it is slow for each object.
     await this.#onKnownKinds("delete", ["--cascade=foreground", ...flags], identities.filter(mayOwn));
     const others = identities.filter((identity) => !mayOwn(identity));
     await this.#onKnownKinds("delete", ["--cascade=background", ...flags], others);
-    await this.waitUntilGone(identities, timeoutSeconds, began);
+    await this.waitUntilGone(identities, timeoutSeconds, startedAt);
   }
 
   /** Waits until none of these objects is terminating. @throws if one still is after the timeout */
@@ -160,12 +160,12 @@ export class Kubectl extends KubectlClient {
   ): Promise<void> {
     const ends = since + timeoutSeconds * 1000;
     // kubectl's own wait checks objects sequentially, five per second.
-    for (let asked = identities; ; await pause(500)) {
+    for (let remaining = identities; ; await pause(500)) {
       // An object without a deletion timestamp has been created again in the meantime.
-      const left = (await this.get(asked)).filter(({ metadata }) => metadata.deletionTimestamp !== undefined);
+      const left = (await this.get(remaining)).filter(({ metadata }) => metadata.deletionTimestamp !== undefined);
       if (left.length === 0) return;
-      if (performance.now() > ends) throw new Error(stillThere(left, timeoutSeconds));
-      asked = left.map(identityOf);
+      if (performance.now() > ends) throw new Error(stillExists(left, timeoutSeconds));
+      remaining = left.map(identityOf);
     }
   }
 
@@ -185,10 +185,10 @@ export class Kubectl extends KubectlClient {
     flags: readonly string[],
     identities: readonly ObjectIdentity[],
   ): Promise<ProcessResult | undefined> {
-    let asked = identities;
-    while (asked.length > 0) {
+    let remaining = identities;
+    while (remaining.length > 0) {
       const input = list(
-        asked.map(({ apiVersion, kind, namespace, name }) => ({
+        remaining.map(({ apiVersion, kind, namespace, name }) => ({
           apiVersion,
           kind,
           metadata: namespace === undefined ? { name } : { name, namespace },
@@ -196,15 +196,15 @@ export class Kubectl extends KubectlClient {
       );
       const result = await this.run([verb, "-f", "-", ...flags], { input });
       if (result.code === 0) return result;
-      const known = withoutMissingKinds(asked, result.stderr);
-      if (known.length === asked.length) throw this.failure(result.stderr);
-      asked = known;
+      const known = withoutMissingKinds(remaining, result.stderr);
+      if (known.length === remaining.length) throw this.failure(result.stderr);
+      remaining = known;
     }
     return undefined;
   }
 }
 
-function stillThere(left: readonly KubeObject[], seconds: number): string {
+function stillExists(left: readonly KubeObject[], seconds: number): string {
   const named = left.map((object) => {
     const { finalizers = [] } = object.metadata;
     return `${describe(identityOf(object))}${finalizers.length === 0 ? "" : ` (held by ${finalizers.join(", ")})`}`;
@@ -221,8 +221,10 @@ function parseObjects(text: string): KubeObject[] {
   // replace prints concatenated JSON documents, while get and apply print a List.
   if (/^\}\s*\{$/m.test(text))
     return text.split(/(?<=^\})\s*(?=^\{)/m).map((each) => parseJson(each, "kubectl's output") as KubeObject);
-  const answer = parseJson(text, "kubectl's output") as KubeObject;
-  return answer.kind === "List" || Array.isArray(answer["items"]) ? (answer["items"] as KubeObject[]) : [answer];
+  const response = parseJson(text, "kubectl's output") as KubeObject;
+  return response.kind === "List" || Array.isArray(response["items"])
+    ? (response["items"] as KubeObject[])
+    : [response];
 }
 
 function withoutMissingKinds(identities: readonly ObjectIdentity[], stderr: string): ObjectIdentity[] {

@@ -15,18 +15,18 @@ export interface GoodState {
 /** Marks a workload that is rolled back automatically when its rollout fails. */
 export const rollbackAnnotation = "quorum.dev/rollback";
 
-export function goesBack(object: KubeObject): boolean {
+export function rollsBack(object: KubeObject): boolean {
   return servingKinds.has(object.kind) && annotationsOf(object)[rollbackAnnotation] === "true";
 }
 
 /** The state of every ready workload among these, by key, as a rollback target. */
 export async function readGoodStates(kubectl: Kubectl, live: readonly KubeObject[]): Promise<Map<string, GoodState>> {
-  const good = live.filter((object) => servingKinds.has(object.kind) && readinessOf(object).ready);
-  const referred = good.map((object) => referredFiles(templateOf(object), object.metadata.namespace));
+  const lastGood = live.filter((object) => servingKinds.has(object.kind) && readinessOf(object).ready);
+  const referred = lastGood.map((object) => referredFiles(templateOf(object), object.metadata.namespace));
   const distinct = [...new Map(referred.flat().map((identity) => [keyOf(identity), identity])).values()];
   const files = distinct.length === 0 ? [] : await kubectl.get(distinct);
   return new Map(
-    good.map((object, index) => {
+    lastGood.map((object, index) => {
       const mine = new Set((referred[index] ?? []).map(keyOf));
       const state = { template: templateOf(object), files: files.filter((file) => mine.has(keyOf(identityOf(file)))) };
       return [keyOf(identityOf(object)), state];

@@ -97,5 +97,5 @@ export const withTemplate = (workload: KubeObject, template: LivePodTemplate): K
 });
 
 /** An object's condition of a type, if it is true. */
-export const trueCondition = (object: KubeObject | undefined, wanted: string): LiveCondition | undefined =>
-  statusOf(object).conditions?.find(({ type, status }) => type === wanted && status === "True");
+export const trueCondition = (object: KubeObject | undefined, desired: string): LiveCondition | undefined =>
+  statusOf(object).conditions?.find(({ type, status }) => type === desired && status === "True");

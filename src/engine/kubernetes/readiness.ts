@@ -54,26 +54,26 @@ export function hasReadiness(kind: string): boolean {
 }
 
 function deployment(object: KubeObject): Readiness {
-  const { replicas: wanted = 1 } = specOf(object);
+  const { replicas: desired = 1 } = specOf(object);
   const { replicas = 0, updatedReplicas: updated = 0, availableReplicas: available = 0 } = statusOf(object);
   const refused = trueCondition(object, "ReplicaFailure");
   if (refused !== undefined) return no(`its pods cannot be created: ${causeOf(refused)}`);
   if (!observed(object)) return unobserved;
-  if (updated < wanted) return no(`${updated} of ${wanted} replicas updated`);
+  if (updated < desired) return no(`${updated} of ${desired} replicas updated`);
   const old = replicas - updated;
   if (old > 0) return no(`${old} old ${old === 1 ? "replica" : "replicas"} still there`);
-  return available < wanted ? no(`${available} of ${wanted} replicas available`) : yes;
+  return available < desired ? no(`${available} of ${desired} replicas available`) : yes;
 }
 
 function statefulSet(object: KubeObject): Readiness {
-  const { replicas: wanted = 1, updateStrategy, minReadySeconds = 0 } = specOf(object);
+  const { replicas: desired = 1, updateStrategy, minReadySeconds = 0 } = specOf(object);
   const { readyReplicas: ready = 0, updatedReplicas: updated = 0, currentRevision, updateRevision } = statusOf(object);
   if (!observed(object)) return unobserved;
-  if (ready < wanted) return no(`${ready} of ${wanted} replicas ready`);
+  if (ready < desired) return no(`${ready} of ${desired} replicas ready`);
   const { availableReplicas: available = 0 } = statusOf(object);
-  if (minReadySeconds > 0 && available < wanted) return no(`${available} of ${wanted} replicas available`);
+  if (minReadySeconds > 0 && available < desired) return no(`${available} of ${desired} replicas available`);
   if (updateStrategy?.type === "OnDelete") return yes;
-  const toUpdate = Math.max(0, wanted - (updateStrategy?.rollingUpdate?.partition ?? 0));
+  const toUpdate = Math.max(0, desired - (updateStrategy?.rollingUpdate?.partition ?? 0));
   const rolling = updateRevision !== undefined && currentRevision !== updateRevision;
   return rolling && updated < toUpdate ? no(`${updated} of ${toUpdate} replicas updated`) : yes;
 }
@@ -81,13 +81,13 @@ function statefulSet(object: KubeObject): Readiness {
 function daemonSet(object: KubeObject): Readiness {
   if (!observed(object)) return unobserved;
   const {
-    desiredNumberScheduled: wanted = 0,
+    desiredNumberScheduled: desired = 0,
     updatedNumberScheduled: updated = 0,
     numberAvailable = 0,
   } = statusOf(object);
-  if (specOf(object).updateStrategy?.type !== "OnDelete" && updated < wanted)
-    return no(`${updated} of ${wanted} pods updated`);
-  return numberAvailable < wanted ? no(`${numberAvailable} of ${wanted} pods available`) : yes;
+  if (specOf(object).updateStrategy?.type !== "OnDelete" && updated < desired)
+    return no(`${updated} of ${desired} pods updated`);
+  return numberAvailable < desired ? no(`${numberAvailable} of ${desired} pods available`) : yes;
 }
 
 function job(object: KubeObject): Readiness {

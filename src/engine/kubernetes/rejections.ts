@@ -42,11 +42,11 @@ function names(line: string, { apiVersion, kind, metadata }: KubeObject): boolea
 }
 
 function explain(line: string, object: KubeObject): string {
-  const said = line
+  const message = line
     .replace(/^.*?(?:is invalid: |failed to create typed patch object \([^)]*\): )/, "")
     .replace(/^errors:\s*/, "");
-  if (!fixedFields.test(said)) return shorten(maskSecrets(said));
-  const field = /^\[?([\w.[\]"/-]+):/.exec(said)?.[1] ?? "a field";
+  if (!fixedFields.test(message)) return shorten(maskSecrets(message));
+  const field = /^\[?([\w.[\]"/-]+):/.exec(message)?.[1] ?? "a field";
   const { namespace } = object.metadata;
   const remove = `kubectl delete ${object.kind.toLowerCase()} ${object.metadata.name}${namespace === undefined ? "" : ` -n ${namespace}`}`;
   // Deleting it with its dependents can delete its claims, and a new name gives it empty ones.
@@ -56,8 +56,8 @@ function explain(line: string, object: KubeObject): string {
 }
 
 /** The server repeats entire pod templates in Go's notation; only the actual error matters. */
-function shorten(said: string): string {
-  const text = said.replace(/Invalid value: (?:\{.*\}|v\d\.\S*\{.*\}|&v\d.*\}): /g, "");
+function shorten(message: string): string {
+  const text = message.replace(/Invalid value: (?:\{.*\}|v\d\.\S*\{.*\}|&v\d.*\}): /g, "");
   return text.length > 400 ? `${text.slice(0, 400)}…` : text;
 }
 

@@ -4,7 +4,7 @@ import { describe, identityOf, type KubeObject } from "../runtime/objects.ts";
 import { type ContainerEnd, type ContainerStatus, specOf, statusOf } from "./live-fields.ts";
 
 /** A problem that blocks a pod. */
-export interface Trouble {
+export interface PodFailure {
   readonly pod: string;
   /** Undefined if the pod is blocked before its containers are created. */
   readonly container: string | undefined;
@@ -36,9 +36,10 @@ export function selects(owner: KubeObject, { metadata }: KubeObject): boolean {
   if (owner.metadata.namespace !== metadata.namespace) return false;
   if (owner.kind === "Pod") return owner.metadata.name === metadata.name;
   const { selector } = specOf(owner);
-  const wanted = owner.kind === "Job" ? { "batch.kubernetes.io/job-name": owner.metadata.name } : selector?.matchLabels;
-  if (wanted === undefined) return false;
-  return Object.entries(wanted).every(([key, value]) => metadata.labels?.[key] === value);
+  const desired =
+    owner.kind === "Job" ? { "batch.kubernetes.io/job-name": owner.metadata.name } : selector?.matchLabels;
+  if (desired === undefined) return false;
+  return Object.entries(desired).every(([key, value]) => metadata.labels?.[key] === value);
 }
 
 /** The pods of a workload with its latest template, which is that of the latest pod. */
@@ -53,27 +54,27 @@ export function podsOf(owner: KubeObject, pods: readonly KubeObject[]): KubeObje
 }
 
 /** A pod's problems: an image that cannot be pulled, a container that cannot start or is in a crash loop, or being unschedulable. */
-export function troublesOf(pod: KubeObject): Trouble[] {
+export function podFailures(pod: KubeObject): PodFailure[] {
   const status = statusOf(pod);
   const name = `pod ${pod.metadata.namespace ?? ""}/${pod.metadata.name}`;
   const containers = [...(status.initContainerStatuses ?? []), ...(status.containerStatuses ?? [])];
-  const troubles = containers.flatMap((container) => containerTrouble(pod, name, container));
+  const failures = containers.flatMap((container) => containerFailure(pod, name, container));
   const scheduled = status.conditions?.find(({ type }) => type === "PodScheduled");
   if (scheduled?.status === "False" && scheduled.reason === "Unschedulable" && !passing.test(scheduled.message ?? "")) {
     const message = `${name} cannot be scheduled: ${scheduled.message ?? "no reason given"}; reduce its requests, or add a node`;
-    troubles.push({ pod: pod.metadata.name, container: undefined, family: "scheduling", message });
+    failures.push({ pod: pod.metadata.name, container: undefined, family: "scheduling", message });
   }
-  return troubles;
+  return failures;
 }
 
 /** The fix for a crash with a recognized cause. */
-function fixOfEnd(pod: KubeObject, ended: ContainerEnd | undefined): string | undefined {
+function fixOfEnd(pod: KubeObject, result: ContainerEnd | undefined): string | undefined {
   const isAdded = pod.metadata.labels?.[manifestLabel] !== undefined;
-  if (ended?.reason === "OOMKilled" && isAdded)
+  if (result?.reason === "OOMKilled" && isAdded)
     return "it needs more memory than its limit: increase resources.limits.memory of the container, in the manifest or with quorum:patches";
-  if (ended?.reason === "OOMKilled")
+  if (result?.reason === "OOMKilled")
     return "it needs more memory than its limit: increase resources.memoryLimitMiB of the service, or memoryMiB of a platform component";
-  return closedFolder(ended?.message ?? "");
+  return closedDirectory(result?.message ?? "");
 }
 
 /** The fix for a container that the kubelet does not start because of its user; undefined for any other reason. */
@@ -93,17 +94,17 @@ function fixOfUser(pod: KubeObject, { image = "IMAGE", state }: ContainerStatus)
   return `${write} a user that the image can run as${asRoot}`;
 }
 
-function containerTrouble(pod: KubeObject, name: string, container: ContainerStatus): Trouble[] {
+function containerFailure(pod: KubeObject, name: string, container: ContainerStatus): PodFailure[] {
   const { reason, message } = container.state?.waiting ?? {};
-  const ended = container.lastState?.terminated;
+  const terminated = container.lastState?.terminated;
   const crashes = reason === "CrashLoopBackOff";
-  const fix = (crashes ? fixOfEnd(pod, ended) : fixOfUser(pod, container)) ?? (reason && fixes[reason]);
+  const fix = (crashes ? fixOfEnd(pod, terminated) : fixOfUser(pod, container)) ?? (reason && fixes[reason]);
   if (reason === undefined || fix === undefined) return [];
   const details = [
     container.image === undefined ? undefined : `image ${container.image}`,
-    ended === undefined
+    terminated === undefined
       ? undefined
-      : `last ended with exit code ${ended.exitCode ?? "unknown"}${ended.reason === undefined ? "" : ` (${ended.reason})`}`,
+      : `last ended with exit code ${terminated.exitCode ?? "unknown"}${terminated.reason === undefined ? "" : ` (${terminated.reason})`}`,
     container.restartCount === undefined || container.restartCount === 0
       ? undefined
       : `${container.restartCount} restarts`,
@@ -126,13 +127,13 @@ function containerTrouble(pod: KubeObject, name: string, container: ContainerSta
  * A fix for a process that has no write permission; undefined if its last log lines show no such error. They are not
  * quoted, as they may contain a secret.
  */
-export function closedFolder(lastWords: string): string | undefined {
+export function closedDirectory(lastWords: string): string | undefined {
   const line = lastWords.split("\n").findLast((each) => /permission denied|read-only file system/i.test(each));
   const path = /(?<![\w:/.-])\/[\w.@+/-]*[\w@+]/.exec(line ?? "")?.[0];
   if (path === undefined) return undefined;
-  const folder = path.slice(0, path.lastIndexOf("/"));
-  const folders = folder === "" ? "/" : `/, ${folder}`;
-  return `it has no write permission for ${path}: add writable: [${folders}] to the service, which mounts an empty directory there; or user: with the ID of the image's user, if it needs files of the image there; or a volume for persistent data`;
+  const directory = path.slice(0, path.lastIndexOf("/"));
+  const directories = directory === "" ? "/" : `/, ${directory}`;
+  return `it has no write permission for ${path}: add writable: [${directories}] to the service, which mounts an empty directory there; or user: with the ID of the image's user, if it needs files of the image there; or a volume for persistent data`;
 }
 
 /** Names of the containers of a pod that are ready. */
@@ -157,7 +158,7 @@ export function recentExit(pods: readonly KubeObject[], since: number): string |
   return undefined;
 }
 
-function keyOfTrouble({ pod, container, family }: Trouble): string {
+function keyOfFailure({ pod, container, family }: PodFailure): string {
   return `${pod}/${container ?? ""}/${family}`;
 }
 
@@ -165,19 +166,19 @@ function keyOfTrouble({ pod, container, family }: Trouble): string {
  * Tracks how long pods have had problems. A crashing container runs briefly between crashes, and can be ready then, so a problem only ends
  * when its container stays ready or its pod is deleted.
  */
-export class TroubleClock {
+export class FailureClock {
   readonly #since = new Map<string, number>();
   #readySince = new Map<string, number>();
   readonly #asked = new Map<string, number>();
   readonly #excused = new Map<string, number>();
 
   /** A crash that another pod may have caused only counts if it is repeated. */
-  excuse(trouble: Trouble): void {
-    this.#excused.set(keyOfTrouble(trouble), trouble.restarts ?? 0);
+  excuse(failure: PodFailure): void {
+    this.#excused.set(keyOfFailure(failure), failure.restarts ?? 0);
   }
 
-  isExcused(trouble: Trouble): boolean {
-    return (trouble.restarts ?? Infinity) <= (this.#excused.get(keyOfTrouble(trouble)) ?? -1);
+  isExcused(failure: PodFailure): boolean {
+    return (failure.restarts ?? Infinity) <= (this.#excused.get(keyOfFailure(failure)) ?? -1);
   }
 
   /** Milliseconds that a state has lasted, since it was first observed. */
@@ -188,7 +189,7 @@ export class TroubleClock {
   }
 
   /** Records the pods' current state; returns their problems, each with its duration. */
-  observe(pods: readonly KubeObject[], now: number): { trouble: Trouble; milliseconds: number }[] {
+  observe(pods: readonly KubeObject[], now: number): { failure: PodFailure; milliseconds: number }[] {
     const names = new Set(pods.map(({ metadata }) => metadata.name));
     const ready = pods.flatMap((pod) => readyContainers(pod).map((container) => `${pod.metadata.name}/${container}`));
     this.#readySince = new Map(ready.map((key) => [key, this.#readySince.get(key) ?? now]));
@@ -197,11 +198,11 @@ export class TroubleClock {
       const readyFor = now - (this.#readySince.get(`${pod}/${container}`) ?? now);
       if (!names.has(pod) || readyFor >= minReadySeconds * 1000) this.#since.delete(key);
     }
-    return pods.flatMap(troublesOf).map((trouble) => {
-      const key = keyOfTrouble(trouble);
+    return pods.flatMap(podFailures).map((failure) => {
+      const key = keyOfFailure(failure);
       const since = this.#since.get(key) ?? now;
       this.#since.set(key, since);
-      return { trouble, milliseconds: now - since };
+      return { failure, milliseconds: now - since };
     });
   }
 }
@@ -209,17 +210,17 @@ export class TroubleClock {
 /**
  * Message for a Deployment that has exceeded its progress deadline; undefined if it has not.
  *
- * @param why a more specific reason than the Deployment's own status
+ * @param reason a more specific reason than the Deployment's own status
  */
-export function deadlineExceeded(owner: KubeObject, why?: string): string | undefined {
+export function deadlineExceeded(owner: KubeObject, reason?: string): string | undefined {
   const progress = statusOf(owner).conditions?.find(({ type }) => type === "Progressing");
   if (progress?.reason !== "ProgressDeadlineExceeded") return undefined;
   const { progressDeadlineSeconds } = specOf(owner);
-  return `${describe(identityOf(owner))} does not become ready: no progress for ${progressDeadlineSeconds ?? 600} s (${why ?? progress.message ?? "no message given"}); see kubectl describe pod and kubectl logs of its pods, fix the cause and run up again`;
+  return `${describe(identityOf(owner))} does not become ready: no progress for ${progressDeadlineSeconds ?? 600} s (${reason ?? progress.message ?? "no message given"}); see kubectl describe pod and kubectl logs of its pods, fix the cause and run up again`;
 }
 
-export function troubleMessage(owner: KubeObject, trouble: Trouble, seconds: number): string {
-  return `${describe(identityOf(owner))} does not become ready; ${seconds === 0 ? "" : `for ${seconds} s, `}${trouble.message}; then run up again, which continues from there`;
+export function failureMessage(owner: KubeObject, failure: PodFailure, seconds: number): string {
+  return `${describe(identityOf(owner))} does not become ready; ${seconds === 0 ? "" : `for ${seconds} s, `}${failure.message}; then run up again, which continues from there`;
 }
 
 function created(pod: KubeObject): string {

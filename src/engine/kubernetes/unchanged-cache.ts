@@ -9,14 +9,14 @@ const countsMilliseconds = 3_600_000;
 /** An object's live and desired state. */
 interface Pair {
   readonly live: KubeObject;
-  readonly trial: KubeObject;
+  readonly dryRun: KubeObject;
 }
 
 /**
  * A cache of objects that an apply would not change, according to an earlier dry run. It is valid as long as neither
  * the program's object nor the cluster's changes. Only hashes and times are stored.
  */
-export class KnownSame {
+export class UnchangedCache {
   readonly #file: string;
   readonly #since: ReadonlyMap<string, number>;
 
@@ -48,12 +48,12 @@ function readTimes(file: string): [hash: string, time: number][] {
 
 const hashes = new WeakMap<KubeObject, { readonly live: KubeObject; readonly hash: string }>();
 
-function hashOf({ live, trial }: Pair): string {
-  const known = hashes.get(trial);
+function hashOf({ live, dryRun }: Pair): string {
+  const known = hashes.get(dryRun);
   if (known?.live === live) return known.hash;
-  const text = JSON.stringify([trial, withoutState(live)]);
+  const text = JSON.stringify([dryRun, withoutState(live)]);
   const hash = createHash("sha256").update(text).digest("base64url");
-  hashes.set(trial, { live, hash });
+  hashes.set(dryRun, { live, hash });
   return hash;
 }
 

@@ -1,7 +1,7 @@
 import { pause } from "../../system/process.ts";
 import { maskSecrets } from "../../system/secret-values.ts";
 import { DeniedPods } from "./denied-pods.ts";
-import { SlowEnds } from "./end-pods.ts";
+import { SlowTerminations } from "./end-pods.ts";
 import type { Kubectl } from "./kubectl.ts";
 import {
   describe,
@@ -14,7 +14,7 @@ import {
 import type { OneOffJobs } from "../direct/index.ts";
 import { hasReadiness, type ReadinessContext, readinessOf } from "./readiness.ts";
 import { getItems, getPermitted } from "./read-objects.ts";
-import { deadlineExceeded, podsOf, recentExit, TroubleClock, troubleMessage } from "./stuck-pods.ts";
+import { deadlineExceeded, podsOf, recentExit, FailureClock, failureMessage } from "./stuck-pods.ts";
 import { type LiveEvent, servingKinds } from "./live-fields.ts";
 
 export interface WaitSettings {
@@ -46,9 +46,9 @@ const podLookSeconds = 4;
 
 /** State from earlier observations of the pods. */
 interface Seen {
-  readonly clock: TroubleClock;
+  readonly clock: FailureClock;
   readonly denied: DeniedPods;
-  readonly slow: SlowEnds;
+  readonly slow: SlowTerminations;
 }
 
 interface Pending {
@@ -65,37 +65,39 @@ interface Pending {
 export async function waitUntilReady(objects: readonly KubeObject[], settings: WaitSettings): Promise<void> {
   const { kubectl, log, timeoutSeconds } = settings;
   const started = performance.now();
-  const seen = { clock: new TroubleClock(), denied: new DeniedPods(), slow: new SlowEnds() };
-  let asked = objects.filter(({ kind }) => hasReadiness(kind)).map(identityOf);
-  const workloads = asked.filter(({ kind }) => servingKinds.has(kind));
+  const seen = { clock: new FailureClock(), denied: new DeniedPods(), slow: new SlowTerminations() };
+  let identities = objects.filter(({ kind }) => hasReadiness(kind)).map(identityOf);
+  const workloads = identities.filter(({ kind }) => servingKinds.has(kind));
   /** When each workload was first ready, by key. */
   const readyAt = new Map<string, number>();
   let context: ReadinessContext | undefined;
-  let said = "";
+  let output = "";
   let podsSeen = started;
   let unscheduled: ReadonlyMap<string, string> = new Map();
-  while (asked.length > 0) {
+  while (identities.length > 0) {
     settings.assertLease?.();
-    const live = await look(asked, settings);
+    const live = await pollObjects(identities, settings);
     if (live.some(({ kind }) => kind === "PersistentVolumeClaim")) context ??= await readContext(kubectl);
     const unready = pendingOf(live, context).map(({ object, reason }) => {
-      const why = unscheduled.get(keyOf(identityOf(object)));
-      return { object, reason: why === undefined ? reason : `${reason} (${why})` };
+      const cause = unscheduled.get(keyOf(identityOf(object)));
+      return { object, reason: cause === undefined ? reason : `${reason} (${cause})` };
     });
     const isUnready = new Set(unready.map(({ object }) => object));
     const ready = live.filter((object) => servingKinds.has(object.kind) && !isUnready.has(object));
     const pending = [...unready, ...(await restartedAmong(ready, readyAt, kubectl))];
-    const absent = asked.filter((identity) => !live.some((object) => keyOf(identityOf(object)) === keyOf(identity)));
+    const absent = identities.filter(
+      (identity) => !live.some((object) => keyOf(identityOf(object)) === keyOf(identity)),
+    );
     if (absent.length > 0)
       throw new Error(`${absent.map(describe).join(", ")} was deleted in the meantime; run up again`);
     if (pending.length === 0) {
       if (ready.length === workloads.length) return;
-      asked = workloads;
+      identities = workloads;
       continue;
     }
     const text = waitingFor(pending);
-    if (text !== said) log(maskSecrets(text));
-    said = text;
+    if (text !== output) log(maskSecrets(text));
+    output = text;
     const now = performance.now();
     if (now - podsSeen > podLookSeconds * 1000) {
       podsSeen = now;
@@ -108,7 +110,7 @@ export async function waitUntilReady(objects: readonly KubeObject[], settings: W
         pending.map(({ object }) => object),
       );
     }
-    asked = pending.map(({ object }) => identityOf(object));
+    identities = pending.map(({ object }) => identityOf(object));
     await pause(now - started < 10_000 ? 1000 : 2000);
   }
 }
@@ -140,10 +142,13 @@ function waitingFor(pending: readonly Pending[]): string {
 }
 
 /** Reads the current state of the awaited objects. */
-async function look(asked: readonly ObjectIdentity[], { kubectl, jobs }: WaitSettings): Promise<KubeObject[]> {
-  if (jobs === undefined) return kubectl.get(asked);
-  const keys = new Set(asked.map(keyOf));
-  const seen = await kubectl.get([...asked, ...jobs.running.filter((job) => !keys.has(keyOf(job)))]);
+async function pollObjects(
+  requested: readonly ObjectIdentity[],
+  { kubectl, jobs }: WaitSettings,
+): Promise<KubeObject[]> {
+  if (jobs === undefined) return kubectl.get(requested);
+  const keys = new Set(requested.map(keyOf));
+  const seen = await kubectl.get([...requested, ...jobs.running.filter((job) => !keys.has(keyOf(job)))]);
   await jobs.see(seen);
   return seen.filter((object) => keys.has(keyOf(identityOf(object))));
 }
@@ -194,24 +199,24 @@ async function refuseStuck(
       object,
       `${describe(identityOf(object))} cannot create its pods: ${reason}; fix the reported fields, and run up again`,
     );
-  const troubles = clock.observe(
+  const failures = clock.observe(
     owners.flatMap(({ pods }) => pods),
     now,
   );
-  const isTroubled = ({ pods }: (typeof owners)[number]) =>
-    troubles.some(({ trouble }) => pods.some(({ metadata }) => metadata.name === trouble.pod));
-  const onTheirWay = owners.filter((owner) => servingKinds.has(owner.object.kind) && !isTroubled(owner));
-  for (const { trouble, milliseconds } of troubles) {
-    const owner = owners.find(({ pods }) => pods.some(({ metadata }) => metadata.name === trouble.pod));
+  const isFailing = ({ pods }: (typeof owners)[number]) =>
+    failures.some(({ failure }) => pods.some(({ metadata }) => metadata.name === failure.pod));
+  const progressing = owners.filter((owner) => servingKinds.has(owner.object.kind) && !isFailing(owner));
+  for (const { failure, milliseconds } of failures) {
+    const owner = owners.find(({ pods }) => pods.some(({ metadata }) => metadata.name === failure.pod));
     if (owner === undefined) continue;
     // Many processes exit if a server that they depend on is not up yet.
     const { namespace } = owner.object.metadata;
-    if (trouble.restarts !== undefined && onTheirWay.some(({ object }) => object.metadata.namespace === namespace))
-      clock.excuse(trouble);
-    if ((milliseconds < stuckSeconds * 1000 && trouble.isFinal !== true) || clock.isExcused(trouble)) continue;
+    if (failure.restarts !== undefined && progressing.some(({ object }) => object.metadata.namespace === namespace))
+      clock.excuse(failure);
+    if ((milliseconds < stuckSeconds * 1000 && failure.isFinal !== true) || clock.isExcused(failure)) continue;
     // A workload's pods fail the same way, so one is enough to report.
-    if (trouble.family === "scheduling") unscheduled.set(keyOf(identityOf(owner.object)), trouble.message);
-    else stuck.set(owner.object, troubleMessage(owner.object, trouble, Math.round(milliseconds / 1000)));
+    if (failure.family === "scheduling") unscheduled.set(keyOf(identityOf(owner.object)), failure.message);
+    else stuck.set(owner.object, failureMessage(owner.object, failure, Math.round(milliseconds / 1000)));
   }
   for (const { object } of pending) {
     const exceeded = stuck.has(object)

@@ -36,7 +36,7 @@ export interface ImportedObject {
  *
  * @see https://www.pulumi.com/docs/iac/guides/migration/import/#bulk-import-operations
  */
-export function makeImportFile(resources: readonly Registration[], objects: readonly ImportedObject[]): ImportFile {
+export function createImportFile(resources: readonly Registration[], objects: readonly ImportedObject[]): ImportFile {
   const byUrn = new Map(resources.map((resource) => [resource.urn, resource]));
   const components = new Map<string, ImportSpec>();
   const providers = new Map<string, string>();
@@ -118,7 +118,7 @@ export function withProgramInputs(exported: string, resources: readonly Registra
 
 function inputsOf({ inputs, secretPaths }: Registration, noted: Readonly<Record<string, unknown>>): object {
   const hidden = [...secretPaths, ...unknownPaths(inputs)];
-  const known = hidden.reduce<unknown>((wanted, path) => keepLive(wanted, noted, path), inputs) as object;
+  const known = hidden.reduce<unknown>((desired, path) => keepLive(desired, noted, path), inputs) as object;
   // The provider treats a Secret's `stringData` as `data`.
   return "stringData" in inputs && "data" in noted ? { ...known, data: noted["data"] } : known;
 }

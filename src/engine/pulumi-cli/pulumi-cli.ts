@@ -12,13 +12,13 @@ import { withoutTag } from "../images/image.ts";
 import { inventoryIdentity, readInventory } from "../inventory/inventory.ts";
 import { type KubectlTarget, type Kubectl, LiveObjects } from "../kubernetes/kubectl.ts";
 import { annotationsOf, servingKinds } from "../kubernetes/live-fields.ts";
-import { goesBack, type GoodState, readGoodStates } from "../kubernetes/last-good.ts";
+import { rollsBack, type GoodState, readGoodStates } from "../kubernetes/last-good.ts";
 import { type DesiredObject, identityOf, type KubeObject, pulumiId } from "../runtime/objects.ts";
 import type { Registration } from "../runtime/registration.ts";
-import { restoreByReplace, waitOrGoBack } from "../inventory/rollback.ts";
+import { restoreByReplace, waitOrRollBack } from "../inventory/rollback.ts";
 import { claimOf, evaluate, openCluster, type Session } from "../runtime/session.ts";
 import { writePrivate } from "../../system/files.ts";
-import { type ImportFile, makeImportFile, withProgramInputs } from "./import-file.ts";
+import { type ImportFile, createImportFile, withProgramInputs } from "./import-file.ts";
 import { lastLines } from "../../system/process.ts";
 import { expectSuccess, type OnStack, openCliStack, type PulumiSettings } from "./pulumi-stack.ts";
 import {
@@ -56,9 +56,9 @@ export interface Pulumi {
 const adopt = { PULUMI_K8S_UPSERT_EXISTING_OBJECTS: "true" };
 
 /** Selects or creates the stack, and configures it. */
-export async function openPulumi(asked: PulumiSettings): Promise<Pulumi> {
-  const { onStack, session, close } = await openCliStack(asked);
-  const settings = { ...asked, session };
+export async function openPulumi(requested: PulumiSettings): Promise<Pulumi> {
+  const { onStack, session, close } = await openCliStack(requested);
+  const settings = { ...requested, session };
   const show = async (args: readonly string[]) => expectSuccess(args[0] ?? "", await onStack(args, { inherit: true }));
   return {
     up: async (targets = []) => upWith(onStack, settings, await targetFlags(targets, session)),
@@ -71,7 +71,7 @@ export async function openPulumi(asked: PulumiSettings): Promise<Pulumi> {
       }
     },
     down: async () => {
-      await askOfDestroy(onStack, settings);
+      await confirmDestroy(onStack, settings);
       await show(["destroy", "--yes", "--skip-preview", "--exclude-protected"]);
     },
     forget: async (steps, stale) => {
@@ -114,11 +114,11 @@ async function upWith(
   const refreshesLater = isStale && inventory === undefined;
   const flags = [...targets, ...(isStale && !refreshesLater ? ["--refresh"] : [])];
   const env = takesOver || guarded?.adopts === true ? adopt : {};
-  await askOfLosses((args) => onStack(args, { env }), flags, state, settings);
+  await confirmLosses((args) => onStack(args, { env }), flags, state, settings);
   if (takesOver) await takeFields(takenFrom, settings);
   await guarded?.stopReplaced();
   const known = state.isEmpty ? undefined : keepKubeconfig(state, settings);
-  const { generations, good } = await rememberWorkloads(known, settings);
+  const { generations, lastGood } = await rememberWorkloads(known, settings);
   const change = ["up", "--yes", "--skip-preview"];
   const up = await onStack([...change, ...flags], { inherit: true, env });
   const after = up.code === 0 ? readPulumiState(await exportState(onStack, "--show-secrets")) : undefined;
@@ -126,26 +126,26 @@ async function upWith(
   // The provider ignores minReadySeconds, and considers a Deployment ready if its replicas changed together with its template.
   const hasChanged = ({ metadata }: KubeObject) => generations.get(metadata["uid"]) !== metadata["generation"];
   const isChecked = (workload: KubeObject) =>
-    goesBack(workload) ||
+    rollsBack(workload) ||
     (up.code === 0 &&
       annotationsOf(workload)["pulumi.com/skipAwait"] !== "true" &&
       (targets.length === 0 || hasChanged(workload)));
   const cluster = access ?? known;
-  const spoilt = cluster === undefined ? "" : await checkWorkloads(cluster, isChecked, good, settings);
+  const spoilt = cluster === undefined ? "" : await checkWorkloads(cluster, isChecked, lastGood, settings);
   expectSuccess("up", up, spoilt);
   if (spoilt !== "") throw new Error(spoilt);
   if (takesOver && access !== undefined) await forgetInventory(access, settings);
   // After a takeover the provider records in the state that it adopted the objects; without that, every preview would show a change.
   if (takesOver || refreshesLater)
     expectSuccess("up", await onStack([...change, ...targets, ...(refreshesLater ? ["--refresh"] : [])]));
-  await tellOfImages(after?.images ?? [], settings);
+  await reportImages(after?.images ?? [], settings);
   const outputs = await onStack(["stack", "output", "--json"]);
   expectSuccess("stack output", outputs);
   return parseJson(outputs.stdout, "pulumi's answer") as Record<string, unknown>;
 }
 
 /** Protected resources are kept in any case: the CLI refuses to delete them. */
-async function askOfLosses(
+async function confirmLosses(
   onStack: OnStack,
   flags: readonly string[],
   state: PulumiState,
@@ -160,7 +160,7 @@ async function askOfLosses(
   await settings.confirm(await lossesOfPreview(kubectl, previewed.stdout));
 }
 
-async function askOfDestroy(onStack: OnStack, settings: PulumiSettings): Promise<void> {
+async function confirmDestroy(onStack: OnStack, settings: PulumiSettings): Promise<void> {
   if (settings.confirm === undefined) return;
   const exported = await exportState(onStack, "--show-secrets");
   const access = keepKubeconfig(readPulumiState(exported), settings);
@@ -169,7 +169,7 @@ async function askOfDestroy(onStack: OnStack, settings: PulumiSettings): Promise
   await settings.confirm(await lossesOfDestroy(kubectl, exported));
 }
 
-async function tellOfImages(images: readonly BuiltImage[], { workspace, pushed }: PulumiSettings): Promise<void> {
+async function reportImages(images: readonly BuiltImage[], { workspace, pushed }: PulumiSettings): Promise<void> {
   for (const { imageName, digest, context, credentials } of images) {
     const { registry, repository: path } = parseReference(imageName);
     const repository = new Repository(registry, path, credentials);
@@ -209,7 +209,7 @@ async function findInventory(state: PulumiState, settings: PulumiSettings): Prom
   const access = keepKubeconfig(state, settings);
   if (access === undefined) return [];
   const kubectl = await openCluster(await settings.session(), access);
-  const home = await homeWhereReached(kubectl, await settings.session(), undefined);
+  const home = await homeIfReachable(kubectl, await settings.session(), undefined);
   const found = home && (await kubectl.get([inventoryIdentity(home.name)]).catch(() => undefined));
   if (found !== undefined && found.length > 0)
     settings.log("the direct engine changed the stack last: the state is refreshed from the cluster");
@@ -217,12 +217,12 @@ async function findInventory(state: PulumiState, settings: PulumiSettings): Prom
 }
 
 /** Undefined if the cluster is unreachable. */
-async function homeWhereReached(
+async function homeIfReachable(
   kubectl: Kubectl,
   session: Session,
-  wanted: readonly DesiredObject[] | undefined,
+  desired: readonly DesiredObject[] | undefined,
 ): Promise<StackHome | undefined> {
-  return findHome(kubectl, claimOf(session), wanted).catch((error: unknown) => {
+  return findHome(kubectl, claimOf(session), desired).catch((error: unknown) => {
     if (error instanceof OwnerQuestion) throw error;
     return undefined;
   });
@@ -241,21 +241,21 @@ interface WorkloadsBefore {
   /** By UID. */
   readonly generations: ReadonlyMap<unknown, unknown>;
   /** Of those with automatic rollback. */
-  readonly good: ReadonlyMap<string, GoodState>;
+  readonly lastGood: ReadonlyMap<string, GoodState>;
 }
 
 async function rememberWorkloads(
   access: KubectlTarget | undefined,
   settings: PulumiSettings,
 ): Promise<WorkloadsBefore> {
-  if (access === undefined) return { generations: new Map(), good: new Map() };
+  if (access === undefined) return { generations: new Map(), lastGood: new Map() };
   const session = await settings.session();
   const kubectl = await openCluster(session, access);
   // A cluster that cannot be reached now may be one that `up` itself fixes.
   const workloads = await readWorkloads(kubectl, session).catch(() => []);
   return {
     generations: new Map(workloads.map(({ metadata }) => [metadata["uid"], metadata["generation"]])),
-    good: await readGoodStates(kubectl, workloads.filter(goesBack)),
+    lastGood: await readGoodStates(kubectl, workloads.filter(rollsBack)),
   };
 }
 
@@ -275,7 +275,7 @@ async function checkWorkloads(
   const { timeoutSeconds, log } = session;
   try {
     const workloads = (await readWorkloads(kubectl, session)).filter(isChecked);
-    await waitOrGoBack(workloads, { kubectl, log, timeoutSeconds, before, restore: restoreByReplace(kubectl) });
+    await waitOrRollBack(workloads, { kubectl, log, timeoutSeconds, before, restore: restoreByReplace(kubectl) });
     return "";
   } catch (error) {
     if (!(error instanceof Error) || error.name === "Interrupted") throw error;
@@ -289,7 +289,7 @@ async function takeFields(access: KubectlTarget, settings: PulumiSettings): Prom
   const kubectl = await openCluster(session, access);
   const { name } = await findHome(kubectl, claimOf(session), undefined);
   const stored = await kubectl.get([inventoryIdentity(name)]);
-  const live = await kubectl.get(stored.flatMap((one) => readInventory(one).entries));
+  const live = await kubectl.get(stored.flatMap((item) => readInventory(item).entries));
   await replaceAll(kubectl, live, { transfer: handToPulumi, isLeft: isApplied });
 }
 
@@ -311,15 +311,15 @@ async function importFromCluster(onStack: OnStack, settings: PulumiSettings): Pr
   const { resources, objects, cluster } = await evaluate(session, "preview");
   if (cluster === undefined) return undefined;
   const kubectl = await openCluster(session, cluster);
-  const home = await homeWhereReached(kubectl, session, objects);
+  const home = await homeIfReachable(kubectl, session, objects);
   if (home === undefined) return undefined;
   const inventoryAt = inventoryIdentity(home.name);
-  const wanted = objects.map(({ object }) => identityOf(object));
-  const live = new LiveObjects(await kubectl.get([inventoryAt, ...wanted]).catch(() => []));
+  const desired = objects.map(({ object }) => identityOf(object));
+  const live = new LiveObjects(await kubectl.get([inventoryAt, ...desired]).catch(() => []));
   const stored = live.find(inventoryAt);
-  const madeDirectly = stored !== undefined;
+  const createdDirectly = stored !== undefined;
   // The provider adopts everything that an import misses, so objects of others must be excluded.
-  if (madeDirectly)
+  if (createdDirectly)
     refuseForeign(
       objects.map((desired) => ({ desired, live: live.find(identityOf(desired.object)) })),
       home,
@@ -327,24 +327,24 @@ async function importFromCluster(onStack: OnStack, settings: PulumiSettings): Pr
     );
   const present = objects.filter((desired) => {
     const found = live.find(identityOf(desired.object));
-    return found !== undefined && (madeDirectly || isLeftBehind(desired, found, home));
+    return found !== undefined && (createdDirectly || wasRetained(desired, found, home));
   });
-  if (!madeDirectly && present.length === 0) return undefined;
-  const file = makeImportFile(
+  if (!createdDirectly && present.length === 0) return undefined;
+  const file = createImportFile(
     resources,
     present.map(({ urn, object }) => ({ urn, id: pulumiId(object) })),
   );
   settings.log(
-    madeDirectly
+    createdDirectly
       ? `the direct engine created this stack: importing ${count(file.resources.length, "resource")} into the Pulumi CLI's state`
       : `${count(present.length, "object")} of the stack remained in the cluster when it was deleted: importing into the Pulumi CLI's state`,
   );
   await importObjects(onStack, file, resources, settings);
-  return madeDirectly ? cluster : undefined;
+  return createdDirectly ? cluster : undefined;
 }
 
 /** Whether an object was retained when its stack was deleted, and belongs to this stack: the provider fails to create existing objects. */
-function isLeftBehind({ protect, retain }: DesiredObject, { metadata }: KubeObject, home: StackHome): boolean {
+function wasRetained({ protect, retain }: DesiredObject, { metadata }: KubeObject, home: StackHome): boolean {
   return (protect || retain) && isOurs(metadata.labels, home);
 }
 

@@ -5,14 +5,14 @@ import type { Engine, Outputs, UpOptions } from "../engine.ts";
 import { stackAccess } from "../kubernetes/cluster-access.ts";
 import type { KubectlTarget } from "../kubernetes/kubectl.ts";
 import { renderObjects } from "../runtime/render-program.ts";
-import { enforce, judgeRender } from "../stack-file/enforce-policy.ts";
+import { enforce, evaluateRender } from "../stack-file/enforce-policy.ts";
 import type { Stack } from "../stack-file/load-stack.ts";
 import type { Target } from "../targets.ts";
 import { openPulumi, type Pulumi } from "./pulumi-cli.ts";
 import { type Guarded, guardStack } from "./pulumi-guards.ts";
 import type { PulumiSettings } from "./pulumi-stack.ts";
 
-export interface PulumiEngineSettings extends Omit<PulumiSettings, "stack" | "looksOnly" | "guard" | "env"> {
+export interface PulumiEngineSettings extends Omit<PulumiSettings, "stack" | "readOnly" | "guard" | "env"> {
   readonly stack: Stack;
   /** @default the whole stack */
   readonly targets?: readonly Target[] | undefined;
@@ -41,7 +41,7 @@ export class PulumiEngine implements Engine {
     // A Docker daemon that is started only for this preview is stopped afterwards.
     const hadDocker = serviceState("docker") === "running";
     try {
-      const cli = await this.#open({ env: await this.#dockerEnv(), looksOnly: true });
+      const cli = await this.#open({ env: await this.#dockerEnv(), readOnly: true });
       await cli.preview(json, this.#settings.targets);
     } finally {
       if (!hadDocker) await stopService("docker");
@@ -58,14 +58,14 @@ export class PulumiEngine implements Engine {
     return this.#open({});
   }
 
-  #open(options: Pick<PulumiSettings, "env" | "looksOnly">): Promise<Pulumi> {
+  #open(options: Pick<PulumiSettings, "env" | "readOnly">): Promise<Pulumi> {
     const { stack, session } = this.#settings;
     return openPulumi({
       ...this.#settings,
       ...options,
       stack: stack.onThisMachine().options,
       // Only used to read the stack's objects in the cluster: the CLI itself creates the other resources.
-      session: async () => ({ ...(await session()), leaveOut: () => undefined }),
+      session: async () => ({ ...(await session()), skip: () => undefined }),
       guard: (access) => this.#guardData(access),
     });
   }
@@ -73,7 +73,7 @@ export class PulumiEngine implements Engine {
   /** @throws if a mandatory rule is violated */
   async #enforcePolicy(): Promise<void> {
     const { stack, log } = this.#settings;
-    enforce(await judgeRender(stack.onThisMachine(), () => undefined, log), log);
+    enforce(await evaluateRender(stack.onThisMachine(), () => undefined, log), log);
   }
 
   /** Pulumi's Docker provider needs a daemon for every operation on a built image, including previews. */

@@ -7,7 +7,7 @@ import { withEncrypted } from "../../config/encrypted.ts";
 import { withRunner } from "../../config/runner.ts";
 import { parseJson, parseYaml } from "../../plan/util/index.ts";
 import { type Workspace, writePrivate } from "../../system/files.ts";
-import { processLives } from "../../system/lock.ts";
+import { isProcessAlive } from "../../system/lock.ts";
 import { readProjectFile } from "../runtime/entry-point.ts";
 import { type Environment, fileBackendUrl } from "./backend.ts";
 import {
@@ -23,7 +23,7 @@ export type Backend = "user" | "own" | "scratch";
 
 /** Where and how the Pulumi CLI is run for a stack. */
 export interface PulumiProject {
-  readonly folder: string;
+  readonly directory: string;
   readonly env: Readonly<Record<string, string>>;
   /** To be set in the stack's configuration before anything else. */
   readonly secrets: readonly StackSecret[];
@@ -46,26 +46,26 @@ export function preparePulumiProject(
     (options.unavailableImages ?? []).length > 0;
   if (backend === "user" && !overridden) {
     refuseUnsetSecrets(workspace, options);
-    return { folder: workspace.root, env: {}, secrets: [] };
+    return { directory: workspace.root, env: {}, secrets: [] };
   }
-  const folder = join(workspace.stateDir, backend === "scratch" ? "preview" : "pulumi");
-  if (backend === "scratch") rmSync(folder, { recursive: true, force: true });
-  const state = backend === "scratch" ? join(folder, "state") : join(workspace.stateDir, "state");
+  const directory = join(workspace.stateDir, backend === "scratch" ? "preview" : "pulumi");
+  if (backend === "scratch") rmSync(directory, { recursive: true, force: true });
+  const state = backend === "scratch" ? join(directory, "state") : join(workspace.stateDir, "state");
   const variables = backend === "user" ? {} : ownBackendVariables(workspace, state, env);
   const project = readProjectFile(workspace);
   const main = resolve(workspace.root, typeof project.main === "string" ? project.main : ".");
-  writePrivate(join(folder, "Pulumi.yaml"), forCli({ ...project, main }));
+  writePrivate(join(directory, "Pulumi.yaml"), forCli({ ...project, main }));
   // A preview of a stack that does not exist yet shows no secrets, so it needs none.
   const read = backend === "scratch" ? ({ ...options, secrets: "available" } as const) : options;
   const { document, encrypted, secrets } = readCliStack(workspace, read, backend === "user");
-  const file = join(folder, `Pulumi.${options.stack}.yaml`);
+  const file = join(directory, `Pulumi.${options.stack}.yaml`);
   const before = existsSync(file) ? (parseYaml(readFileSync(file, "utf8"), file) as Record<string, unknown>) : {};
   // The CLI generated the salt when it created the stack; with another one it could not decrypt its own secrets.
   const salt = before["encryptionsalt"];
   const values = withEncrypted(document["config"] as Record<string, unknown>, encrypted);
   const config = withRunner("cli", withRecord(values, clusterRecord(workspace, options)));
   writePrivate(file, forCli({ ...(salt === undefined ? {} : { encryptionsalt: salt }), ...document, config }));
-  return { folder, env: variables, secrets };
+  return { directory, env: variables, secrets };
 }
 
 /** The CLI parses some unquoted strings as dates or numbers, unlike newer YAML parsers. */
@@ -86,12 +86,12 @@ function ownBackendVariables(workspace: Workspace, state: string, env: Environme
  * A killed CLI leaves its lock behind, which would block the next run. The state is local, so this machine's processes show whether a lock
  * is stale.
  */
-function removeDeadLocks(folder: string): void {
-  if (!existsSync(folder)) return;
-  for (const name of readdirSync(folder, { recursive: true, encoding: "utf8" })) {
+function removeDeadLocks(directory: string): void {
+  if (!existsSync(directory)) return;
+  for (const name of readdirSync(directory, { recursive: true, encoding: "utf8" })) {
     if (!name.endsWith(".json")) continue;
-    const file = join(folder, name);
+    const file = join(directory, name);
     const { pid } = parseJson(readFileSync(file, "utf8"), file) as { pid: number };
-    if (!processLives(pid)) for (const left of [file, `${file}.attrs`]) rmSync(left, { force: true });
+    if (!isProcessAlive(pid)) for (const left of [file, `${file}.attrs`]) rmSync(left, { force: true });
   }
 }

@@ -19,7 +19,7 @@ export interface PulumiSettings {
   /** The stack's name in the user's backend, such as `acme/shop/dev`. @default its name */
   readonly fullName?: string | undefined;
   /** Whether this is only a preview: a missing stack is then not created in the user's backend. @default false */
-  readonly looksOnly?: boolean;
+  readonly readOnly?: boolean;
   /** The direct engine on the same stack; only used when one engine takes over from the other. */
   readonly session: () => Promise<Session>;
   /** The user's own key for the hosts, which `up` puts into the state. @default the state's key stays */
@@ -55,14 +55,14 @@ interface CliStack {
 export async function openCliStack(settings: PulumiSettings): Promise<CliStack> {
   const backend = await backendFor(settings);
   const { project, name, run, onStack } = openProject(settings, backend);
-  if (backend !== "user" || settings.looksOnly !== true) await makeStack(run, name, backend);
+  if (backend !== "user" || settings.readOnly !== true) await createStack(run, name, backend);
   for (const { path, value } of project.secrets)
     expectSuccess(`config set ${path}`, await onStack(["config", "set", "--secret", "--path", path], { input: value }));
   return {
     onStack,
     session: () => sessionWithSecrets(settings, onStack),
     close: () => {
-      if (backend === "scratch") rmSync(project.folder, { recursive: true, force: true });
+      if (backend === "scratch") rmSync(project.directory, { recursive: true, force: true });
     },
   };
 }
@@ -84,38 +84,38 @@ function openProject(
   const name = backend === "user" ? (fullName ?? stack.stack) : stack.stack;
   const run: OnStack = (args, options = {}) => {
     const env = { ...project.env, ...more, ...options.env };
-    return runProcess(program, [...args, "--non-interactive"], { ...options, cwd: project.folder, env });
+    return runProcess(program, [...args, "--non-interactive"], { ...options, cwd: project.directory, env });
   };
   return { project, name, run, onStack: (args, options) => run([...args, "--stack", name], options) };
 }
 
 /** The backend with the stack's state. A preview does not create a missing stack in its backend. */
 async function backendFor(settings: PulumiSettings): Promise<Backend> {
-  const { program, workspace, stack, fullName: name = stack.stack, looksOnly, log } = settings;
+  const { program, workspace, stack, fullName: name = stack.stack, readOnly: looksOnly, log } = settings;
   const backend = findBackend(workspace);
   if (backend === "own" || looksOnly !== true) return backend;
-  const asked = ["stack", "--show-name", "--stack", name, "--non-interactive"];
-  const found = await runProcess(program, asked, { cwd: workspace.root });
+  const args = ["stack", "--show-name", "--stack", name, "--non-interactive"];
+  const found = await runProcess(program, args, { cwd: workspace.root });
   if (found.code === 0) return backend;
   if (!/no stack named/i.test(found.stderr)) expectSuccess("stack", found);
   log(`your Pulumi backend has no stack ${name} yet, so all of it is new; up creates it there`);
   return "scratch";
 }
 
-async function makeStack(run: OnStack, name: string, backend: Backend): Promise<void> {
-  const made = await run(["stack", "init", name, "--no-select"]);
-  if (made.code === 0 || /already exists/i.test(made.stderr + made.stdout)) return;
+async function createStack(run: OnStack, name: string, backend: Backend): Promise<void> {
+  const result = await run(["stack", "init", name, "--no-select"]);
+  if (result.code === 0 || /already exists/i.test(result.stderr + result.stdout)) return;
   const fix = backend === "user" ? "; pulumi whoami must work, or log out to use a local state" : "";
-  throw new Error(`the Pulumi CLI cannot create stack ${name}: ${lastLines(made.stderr, 3).join(" ")}${fix}`);
+  throw new Error(`the Pulumi CLI cannot create stack ${name}: ${lastLines(result.stderr, 3).join(" ")}${fix}`);
 }
 
 /** The direct engine's view of the stack, with configuration values from the CLI: only the CLI can decrypt its secrets. */
 async function sessionWithSecrets({ session }: PulumiSettings, onStack: OnStack): Promise<Session> {
   const opened = await session();
-  const asked = await onStack(["config", "--json", "--show-secrets"]);
-  expectSuccess("config", asked);
-  const answer = parseJson(asked.stdout, "pulumi's answer") as Record<string, { value?: string; secret: boolean }>;
-  const entries = Object.entries(answer);
+  const result = await onStack(["config", "--json", "--show-secrets"]);
+  expectSuccess("config", result);
+  const response = parseJson(result.stdout, "pulumi's answer") as Record<string, { value?: string; secret: boolean }>;
+  const entries = Object.entries(response);
   const config: PulumiConfig = {
     ...opened.config,
     values: { ...opened.config.values, ...Object.fromEntries(entries.map(([key, { value = "" }]) => [key, value])) },
@@ -127,6 +127,6 @@ async function sessionWithSecrets({ session }: PulumiSettings, onStack: OnStack)
 /** @throws with the CLI's last log lines unless it succeeded */
 export function expectSuccess(what: string, { code, stderr }: ProcessResult, more = ""): void {
   if (code === 0) return;
-  const said = stderr === "" ? "see its output above" : lastLines(stderr, 5).join("\n");
-  throw new Error(`pulumi ${what} exited with code ${code}: ${said}${more === "" ? "" : `\n${more}`}`);
+  const output = stderr === "" ? "see its output above" : lastLines(stderr, 5).join("\n");
+  throw new Error(`pulumi ${what} exited with code ${code}: ${output}${more === "" ? "" : `\n${more}`}`);
 }

@@ -109,9 +109,9 @@ function readImage({ type, inputs, outputs }: StateResource): BuiltImage[] {
  */
 export function withUndoneSteps(exported: string, steps: readonly string[], stale = false): object | undefined {
   const { resources, withResources } = parseState(exported);
-  const isMeant = ({ type, urn, parent = "" }: StateResource) =>
+  const isIntended = ({ type, urn, parent = "" }: StateResource) =>
     type === stepType && steps.some((step) => nameOf(urn) === `${nameOf(parent)}-${step}`);
-  if (!resources.some(isMeant)) return undefined;
+  if (!resources.some(isIntended)) return undefined;
   const update = stale || readPulumiState(exported).isStale ? undoneAndStale : undone;
   // Providers compare with the inputs, older ones with those among the outputs.
   const marked = (resource: StateResource) => ({
@@ -119,7 +119,7 @@ export function withUndoneSteps(exported: string, steps: readonly string[], stal
     inputs: { ...resource.inputs, update },
     outputs: { ...resource.outputs, update },
   });
-  return withResources(resources.map((resource) => (isMeant(resource) ? marked(resource) : resource)));
+  return withResources(resources.map((resource) => (isIntended(resource) ? marked(resource) : resource)));
 }
 
 interface Connection {
@@ -135,12 +135,12 @@ interface Connection {
  */
 export function withSshKey(exported: string, privateKey: string): object | undefined {
   const { resources, withResources } = parseState(exported);
-  const isMeant = ({ type, parent = "", inputs }: StateResource) => {
+  const isIntended = ({ type, parent = "", inputs }: StateResource) => {
     if (type !== stepType || !parent.includes("quorum:control-plane:ControlPlane::")) return false;
     const stored = plainText((plain(inputs?.["connection"]) as Connection | undefined)?.privateKey);
     return stored !== undefined && stored !== privateKey;
   };
-  if (!resources.some(isMeant)) return undefined;
+  if (!resources.some(isIntended)) return undefined;
   const withKey = ({ proxy, ...login }: Connection): Connection => ({
     ...login,
     privateKey,
@@ -151,7 +151,7 @@ export function withSshKey(exported: string, privateKey: string): object | undef
     return { ...values, connection: { [runtime.specialSigKey]: runtime.specialSecretSig, plaintext } };
   };
   const all = resources.map((resource) =>
-    isMeant(resource)
+    isIntended(resource)
       ? { ...resource, inputs: changed(resource.inputs), outputs: changed(resource.outputs) }
       : resource,
   );

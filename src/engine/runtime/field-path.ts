@@ -16,22 +16,22 @@ export function parsePath(path: string): PathPart[] {
 }
 
 /** A copy of `wanted` with the fields at a path taken from `live`: a field that only one of the two has is added or removed. */
-export function keepLive(wanted: unknown, live: unknown, path: readonly PathPart[]): unknown {
+export function keepLive(desired: unknown, live: unknown, path: readonly PathPart[]): unknown {
   const [part, ...rest] = path;
   if (part === undefined) return live;
-  if (wanted === undefined) {
+  if (desired === undefined) {
     const value =
       typeof part === "string" && part !== "*" ? keepLive(undefined, valueAt(live, [part]), rest) : undefined;
     return value === undefined ? undefined : { [part]: value };
   }
-  if (Array.isArray(wanted)) {
+  if (Array.isArray(desired)) {
     const list = Array.isArray(live) ? (live as unknown[]) : [];
-    return wanted.map((item: unknown, index) =>
+    return desired.map((item: unknown, index) =>
       part === "*" || String(part) === String(index) ? keepLive(item, list[index], rest) : item,
     );
   }
-  if (typeof wanted !== "object" || wanted === null) return wanted;
-  const result: Record<string, unknown> = { ...wanted };
+  if (typeof desired !== "object" || desired === null) return desired;
+  const result: Record<string, unknown> = { ...desired };
   for (const key of part === "*" ? Object.keys(result) : [String(part)]) {
     const value = keepLive(result[key], valueAt(live, [key]), rest);
     if (value === undefined) Reflect.deleteProperty(result, key);

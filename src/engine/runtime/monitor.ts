@@ -6,12 +6,12 @@ import type {
   RegisterResourceRequest,
 } from "@pulumi/pulumi/proto/resource_pb.js";
 import { mapValues } from "../../plan/util/index.ts";
-import { compute, type OnlyByCli, refuseOptions, unsupported } from "./only-by-cli.ts";
+import { computeFix, type CliOnlyRequest, refuseOptions, unsupported } from "./only-by-cli.ts";
 import {
   decode,
   encode,
   imageType,
-  makeUrn,
+  createUrn,
   readRegistration,
   type Registration,
   SecretValue,
@@ -25,7 +25,7 @@ export interface Outcome {
 }
 
 /** Functions that create resources while the program runs. Kubernetes objects are created afterwards. */
-export interface ResourceMakers {
+export interface ResourceProviders {
   image(resource: Registration): Promise<Outcome>;
   hostStep(resource: Registration): Promise<Outcome>;
 }
@@ -33,16 +33,16 @@ export interface ResourceMakers {
 export interface MonitorSettings {
   readonly project: string;
   readonly stack: string;
-  readonly makers: ResourceMakers;
+  readonly providers: ResourceProviders;
   /**
    * Receives each resource and call that only the Pulumi CLI supports. The program then continues with unknown values;
    * so it is for previews only. @default the program fails there
    */
-  readonly leaveOut?: LeaveOut | undefined;
+  readonly skip?: Skip | undefined;
 }
 
 /** Receives the name of a skipped resource or call, such as `"network" (aws:ec2/vpc:Vpc)`. */
-export type LeaveOut = (what: string) => void;
+export type Skip = (what: string) => void;
 
 type Callback<T> = (error: Error | null, response?: T) => void;
 
@@ -82,13 +82,13 @@ export class DirectMonitor {
   }
 
   registerResource(request: RegisterResourceRequest, callback: Callback<unknown>): void {
-    const work = this.#answer(() => this.#register(request), callback);
+    const work = this.#respond(() => this.#register(request), callback);
     this.#running.add(work);
     void work.finally(() => this.#running.delete(work));
   }
 
   registerResourceOutputs(request: RegisterResourceOutputsRequest, callback: Callback<object>): void {
-    void this.#answer(async () => {
+    void this.#respond(async () => {
       const resource = this.resources.get(request.getUrn());
       if (resource?.type === "pulumi:pulumi:Stack") this.outputs = readOutputs(request);
       return Promise.resolve({});
@@ -114,14 +114,14 @@ export class DirectMonitor {
     const what = `the program calls the provider function ${request.getTok()}`;
     const response = new resourceProto.ResourceInvokeResponse();
     response.setUnknown(true);
-    void this.#leaveOut({ what, fix: compute, name: request.getTok(), response }, callback);
+    void this.#skip({ what, fix: computeFix, name: request.getTok(), response }, callback);
   }
 
   call(request: { getTok(): string }, callback: Callback<unknown>): void {
     const what = `the program calls the method ${request.getTok()}`;
     const response = new providerProto.CallResponse();
     response.setReturn(encode({ value: unknown }));
-    void this.#leaveOut({ what, fix: compute, name: request.getTok(), response }, callback);
+    void this.#skip({ what, fix: computeFix, name: request.getTok(), response }, callback);
   }
 
   readResource(request: ReadResourceRequest, callback: Callback<unknown>): void {
@@ -129,8 +129,8 @@ export class DirectMonitor {
     const name = `"${request.getName()}" (${request.getType()})`;
     const fix = "pass the required values as configuration";
     const response = new resourceProto.ReadResourceResponse();
-    response.setUrn(makeUrn(stack, project, request.getParent(), request.getType(), request.getName()));
-    void this.#leaveOut({ what: `the program reads the existing resource ${name}`, fix, name, response }, callback);
+    response.setUrn(createUrn(stack, project, request.getParent(), request.getType(), request.getName()));
+    void this.#skip({ what: `the program reads the existing resource ${name}`, fix, name, response }, callback);
   }
 
   registerPackage(request: { getName(): string }, callback: Callback<unknown>): void {
@@ -138,10 +138,10 @@ export class DirectMonitor {
     const what = `the program uses the parameterized package ${name}`;
     const response = new resourceProto.RegisterPackageResponse();
     response.setRef(name);
-    void this.#leaveOut({ what, fix: "use a regular package", name: `package ${name}`, response }, callback);
+    void this.#skip({ what, fix: "use a regular package", name: `package ${name}`, response }, callback);
   }
 
-  async #answer<T>(work: () => Promise<T>, callback: Callback<T>): Promise<void> {
+  async #respond<T>(work: () => Promise<T>, callback: Callback<T>): Promise<void> {
     try {
       if (this.#failed !== undefined) throw this.#failed;
       callback(null, await work());
@@ -153,21 +153,21 @@ export class DirectMonitor {
     }
   }
 
-  #leaveOut({ what, fix, name, response }: OnlyByCli, callback: Callback<unknown>): Promise<void> {
-    const { leaveOut } = this.#settings;
-    return this.#answer(() => {
-      if (leaveOut === undefined)
+  #skip({ what, fix, name, response }: CliOnlyRequest, callback: Callback<unknown>): Promise<void> {
+    const { skip } = this.#settings;
+    return this.#respond(() => {
+      if (skip === undefined)
         throw new Error(
           `${what}, which the direct engine does not support; ${fix}, or use the Pulumi CLI (--engine cli)`,
         );
-      leaveOut(name);
+      skip(name);
       return Promise.resolve(response);
     }, callback);
   }
 
   async #register(request: RegisterResourceRequest): Promise<unknown> {
     const { stack, project } = this.#settings;
-    const urn = makeUrn(stack, project, request.getParent(), request.getType(), request.getName());
+    const urn = createUrn(stack, project, request.getParent(), request.getType(), request.getName());
     const resource = readRegistration(request, urn);
     const twin = this.resources.get(urn);
     if (twin !== undefined) {
@@ -178,12 +178,12 @@ export class DirectMonitor {
     this.resources.set(urn, resource);
     const response = new resourceProto.RegisterResourceResponse();
     response.setUrn(urn);
-    const { makers, leaveOut } = this.#settings;
-    if (leaveOut === undefined) this.#refuseWhatNeedsCli(request, resource);
+    const { providers, skip } = this.#settings;
+    if (skip === undefined) this.#refuseWhatNeedsCli(request, resource);
     if (resource.type === imageType) {
-      setOutcome(response, resource, await makers.image(resource));
+      setOutcome(response, resource, await providers.image(resource));
     } else if (resource.type === "command:remote:Command") {
-      setOutcome(response, resource, await makers.hostStep(resource));
+      setOutcome(response, resource, await providers.hostStep(resource));
     } else if (isKubernetesObject(resource)) {
       response.setId(objectId(resource));
       echo(response, resource, request);
@@ -191,8 +191,8 @@ export class DirectMonitor {
       response.setId("direct");
       echo(response, resource, request);
     } else if (resource.custom || request.getRemote()) {
-      if (leaveOut === undefined) throw new Error(unsupported(resource));
-      leaveOut(`"${resource.name}" (${resource.type})`);
+      if (skip === undefined) throw new Error(unsupported(resource));
+      skip(`"${resource.name}" (${resource.type})`);
     } else {
       echo(response, resource, request);
     }

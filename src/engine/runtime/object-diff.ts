@@ -133,8 +133,11 @@ export function showChange({ path, from, to, secret }: FieldChange): string {
 
 /** Lines that only one of the strings has: a line that is added at the start does not change all others. */
 function showLines(before: readonly string[], after: readonly string[]): string {
-  const [gone, come] = [missingFrom(after, before), missingFrom(before, after)];
-  const pairs = Array.from({ length: Math.max(gone.length, come.length) }, (_, index) => [gone[index], come[index]]);
+  const [removed, come] = [missingFrom(after, before), missingFrom(before, after)];
+  const pairs = Array.from({ length: Math.max(removed.length, come.length) }, (_, index) => [
+    removed[index],
+    come[index],
+  ]);
   const counts = `(${before.length} → ${after.length} lines)`;
   if (pairs.length === 0) return `the same lines in a different order ${counts}`;
   const shown = pairs

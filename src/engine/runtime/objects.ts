@@ -2,7 +2,7 @@ import { clusterScopedGroups, groupOf, isClusterScoped, type ObjectIdentity } fr
 import { stackLabel } from "../../../components/platform/managed-labels.ts";
 import { jobLabel } from "../../plan/jobs/index.ts";
 import { count, mapValues, stringsIn, valueAt, withoutKeys } from "../../plan/util/index.ts";
-import { isKubernetesObject, type LeaveOut } from "./monitor.ts";
+import { isKubernetesObject, type Skip } from "./monitor.ts";
 import { type Registration, unknown } from "./registration.ts";
 
 /** A Kubernetes object, with the fields that the engine uses. */
@@ -51,8 +51,8 @@ export interface DesiredObject {
 /** The strings that the program has marked as secret in an object, except for its name, which everyone can read. */
 export function secretsOf({ object, secretPaths }: DesiredObject): string[] {
   const { name, namespace } = object.metadata;
-  const texts = secretPaths.flatMap((path) => stringsIn(valueAt(object, path), path));
-  const decoded = texts.flatMap(({ path, text }) =>
+  const strings = secretPaths.flatMap((path) => stringsIn(valueAt(object, path), path));
+  const decoded = strings.flatMap(({ path, text }) =>
     object.kind === "Secret" && path[0] === "data" ? [text, Buffer.from(text, "base64").toString()] : text,
   );
   return decoded.filter((text) => text !== name && text !== namespace);
@@ -102,10 +102,10 @@ export function pulumiId({ metadata }: KubeObject): string {
 /**
  * The Kubernetes objects among a program's resources.
  *
- * @param leaveOut receives those that only the Pulumi CLI can create, such as objects with a generated name
+ * @param skip receives those that only the Pulumi CLI can create, such as objects with a generated name
  * @throws with all duplicate objects, and without `dropMetrics` with all objects that have no name or could never be deleted
  */
-export function collectObjects(resources: Iterable<Registration>, stack: string, leaveOut?: LeaveOut): DesiredObject[] {
+export function collectObjects(resources: Iterable<Registration>, stack: string, skip?: Skip): DesiredObject[] {
   const problems: string[] = [];
   const seen = new Map<string, string>();
   const objects: DesiredObject[] = [];
@@ -113,8 +113,8 @@ export function collectObjects(resources: Iterable<Registration>, stack: string,
     if (!isKubernetesObject(resource)) continue;
     const problem = problemOf(resource, stack);
     if (problem !== undefined) {
-      if (leaveOut === undefined) problems.push(`  "${resource.name}" (${resource.type}) ${problem}`);
-      else leaveOut(`"${resource.name}" (${resource.type})`);
+      if (skip === undefined) problems.push(`  "${resource.name}" (${resource.type}) ${problem}`);
+      else skip(`"${resource.name}" (${resource.type})`);
       continue;
     }
     const object = toObject(resource);

@@ -2,7 +2,7 @@ import type { RegisterResourceRequest } from "@pulumi/pulumi/proto/resource_pb.j
 import type { Registration } from "./registration.ts";
 
 /** A request of a program that the direct engine does not support. */
-export interface OnlyByCli {
+export interface CliOnlyRequest {
   readonly what: string;
   readonly fix: string;
   readonly name: string;
@@ -11,7 +11,7 @@ export interface OnlyByCli {
 }
 
 /** The suggested fix for a program that calls a provider to compute a value. */
-export const compute = "compute the value in the program";
+export const computeFix = "compute the value in the program";
 
 /** Rejects resource options that would affect the result, and that the direct engine does not support. */
 export function refuseOptions(request: RegisterResourceRequest): void {

@@ -6,12 +6,12 @@ const shown = { info: "", warning: "warning: ", error: "error: " } as const;
  * Redirects a program's output (of `pulumi.log` or `console`) to `log`, so that it appears with the command's own
  * messages, and returns a function that stops it.
  */
-export function hearProgram(log: (line: string) => void): () => void {
-  const { log: said, info, warn, error } = console;
+export function captureProgramOutput(log: (line: string) => void): () => void {
+  const { log: output, info, warn, error } = console;
   let passing = false;
   const hear = (...words: unknown[]) => {
     // Console output of `log` itself is not the program's.
-    if (passing) return said(...words);
+    if (passing) return output(...words);
     passing = true;
     try {
       log(
@@ -25,5 +25,5 @@ export function hearProgram(log: (line: string) => void): () => void {
     }
   };
   Object.assign(console, { log: hear, info: hear, warn: hear, error: hear });
-  return () => void Object.assign(console, { log: said, info, warn, error });
+  return () => void Object.assign(console, { log: output, info, warn, error });
 }

@@ -69,7 +69,7 @@ export function readRegistration(request: RegisterResourceRequest, urn: string):
 }
 
 /** A Pulumi URN: children of the stack itself do not carry its type. */
-export function makeUrn(stack: string, project: string, parent: string, type: string, name: string): string {
+export function createUrn(stack: string, project: string, parent: string, type: string, name: string): string {
   const parentType = parent === "" ? "" : (parent.split("::")[2] ?? "");
   const prefix = parentType === "" || parentType === "pulumi:pulumi:Stack" ? "" : `${parentType}$`;
   return `urn:pulumi:${stack}::${project}::${prefix}${type}::${name}`;

@@ -5,7 +5,7 @@ import { offline } from "../../config/offline.ts";
 import { sectionPrefix } from "../../config/stack-keys.ts";
 import { zeroDigest } from "../../plan/images/index.ts";
 import { toManifest } from "./manifest.ts";
-import type { ResourceMakers } from "./monitor.ts";
+import type { ResourceProviders } from "./monitor.ts";
 import { collectObjects, describe, type DesiredObject, identityOf } from "./objects.ts";
 import { hasUnknown, unknown } from "./registration.ts";
 import { evaluateWith, type Session } from "./session.ts";
@@ -28,7 +28,7 @@ export interface RenderMarker {
   readonly files?: readonly string[];
 }
 
-export const readRenderMarker = (folder: string) => readJsonFile<RenderMarker>(join(folder, renderMarker));
+export const readRenderMarker = (directory: string) => readJsonFile<RenderMarker>(join(directory, renderMarker));
 
 /**
  * Writes the stack's objects as plain manifests, one per file, numbered in apply order. Needs no cluster, Docker or credentials: values
@@ -38,21 +38,21 @@ export const readRenderMarker = (folder: string) => readJsonFile<RenderMarker>(j
  * @throws if the directory contains anything that is not from an earlier render
  */
 export async function render(session: Pick<Session, "config" | "program" | "log">, out: string): Promise<number> {
-  const folder = resolve(out);
-  const own = readRenderMarker(folder)?.files ?? [];
-  refuseForeignFiles(folder, own);
+  const directory = resolve(out);
+  const own = readRenderMarker(directory)?.files ?? [];
+  refuseForeignFiles(directory, own);
   const objects = await renderObjects(session);
   const width = Math.max(3, String(objects.length).length);
   const files = new Map(
     objects.map((desired, index) => [fileName(desired, String(index + 1).padStart(width, "0")), desired]),
   );
-  mkdirSync(folder, { recursive: true });
-  for (const stale of own) if (!files.has(stale)) rmSync(join(folder, stale), { force: true });
+  mkdirSync(directory, { recursive: true });
+  for (const stale of own) if (!files.has(stale)) rmSync(join(directory, stale), { force: true });
   writeFileSync(
-    join(folder, renderMarker),
+    join(directory, renderMarker),
     `${JSON.stringify({ stack: session.config.stack, files: [...files.keys()], ...keptOf(objects) }, null, 2)}\n`,
   );
-  for (const [name, desired] of files) writeFileSync(join(folder, name), toManifest(withPlaceholders(desired)));
+  for (const [name, desired] of files) writeFileSync(join(directory, name), toManifest(withPlaceholders(desired)));
   session.log(`${count(objects.length, "object")} rendered to ${out}`);
   return objects.filter(placeholderFinder(session.config.secretKeys)).length;
 }
@@ -60,7 +60,7 @@ export async function render(session: Pick<Session, "config" | "program" | "log"
 /** Finds objects with placeholders: a user's own string may contain `unset:` too. */
 function placeholderFinder(secretKeys: readonly string[]): (desired: DesiredObject) => boolean {
   const placeholders = [zeroDigest, ...secretKeys.map((key) => `unset:${key.replace(`${sectionPrefix}:`, "")}`)];
-  const isIn = (text: string) => placeholders.some((one) => text.includes(one));
+  const isIn = (text: string) => placeholders.some((placeholder) => text.includes(placeholder));
   return ({ object }) => {
     const data = object.kind === "Secret" ? Object.values(object["data"] ?? {}) : [];
     return (
@@ -74,36 +74,36 @@ function placeholderFinder(secretKeys: readonly string[]): (desired: DesiredObje
 /**
  * The objects of a render in apply order, with `unknown` for values that only `up` can determine. Other resources are omitted.
  *
- * @param tell receives the line that lists the omitted resources
+ * @param report receives the line that lists the omitted resources
  */
 export async function renderObjects(
   session: Pick<Session, "config" | "program" | "log">,
-  tell: (line: string) => void = session.log,
+  report: (line: string) => void = session.log,
 ): Promise<DesiredObject[]> {
   const { stack } = session.config;
   const left: string[] = [];
-  const leaveOut = (what: string) => void left.push(what);
+  const skip = (what: string) => void left.push(what);
   const { resources } = await evaluateWith(
-    { ...session, config: offline(session.config), leaveOut },
-    placeholderMakers,
+    { ...session, config: offline(session.config), skip },
+    placeholderProviders,
     true,
   );
-  const objects = planWaves(collectObjects(resources, stack, leaveOut)).flatMap((wave) => wave.objects);
-  if (left.length > 0) tell(leftOutLine(left));
+  const objects = planWaves(collectObjects(resources, stack, skip)).flatMap((wave) => wave.objects);
+  if (left.length > 0) report(skippedLine(left));
   return objects;
 }
 
 /** More names would drown out the command's own output. */
 const shownNames = 5;
 
-function leftOutLine(left: readonly string[]): string {
+function skippedLine(left: readonly string[]): string {
   const names = [...new Set(left)];
   const more = names.length > shownNames ? [`${names.length - shownNames} more`] : [];
   return `skipped, as only the Pulumi CLI can create it: ${list([...names.slice(0, shownNames), ...more])}`;
 }
 
 /** Outputs for resources that are not created. */
-export const placeholderMakers: ResourceMakers = {
+export const placeholderProviders: ResourceProviders = {
   image: ({ name, inputs }) => {
     const baseImageName = withoutTag(String(inputs["imageName"]));
     return Promise.resolve({ id: name, outputs: { baseImageName, repoDigest: `${baseImageName}@${zeroDigest}` } });
@@ -137,12 +137,12 @@ function fileName({ object }: DesiredObject, number: string): string {
   return `${parts.join("-").replace(/[^A-Za-z0-9.-]/g, "_")}.yaml`;
 }
 
-function refuseForeignFiles(folder: string, earlier: readonly string[]): void {
-  if (!existsSync(folder)) return;
+function refuseForeignFiles(directory: string, earlier: readonly string[]): void {
+  if (!existsSync(directory)) return;
   const own = new Set([...earlier, renderMarker]);
-  const foreign = readdirSync(folder).filter((name) => !own.has(name));
+  const foreign = readdirSync(directory).filter((name) => !own.has(name));
   if (foreign.length === 0) return;
   throw new Error(
-    `--out is ${folder}, which contains other files (${foreign.slice(0, 3).join(", ")}${foreign.length > 3 ? ", …" : ""}); use an empty directory, or one of an earlier render`,
+    `--out is ${directory}, which contains other files (${foreign.slice(0, 3).join(", ")}${foreign.length > 3 ? ", …" : ""}); use an empty directory, or one of an earlier render`,
   );
 }

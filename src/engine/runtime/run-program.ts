@@ -3,7 +3,7 @@ import { withRunner } from "../../config/runner.ts";
 import type { PulumiConfig } from "../stack-file/read-stack.ts";
 import { loadProgram } from "./load-program.ts";
 import type { DirectMonitor } from "./monitor.ts";
-import { hearProgram } from "./program-log.ts";
+import { captureProgramOutput } from "./program-log.ts";
 
 export interface ProgramRun {
   /** Path of the program's entry point. */
@@ -25,7 +25,7 @@ export async function runProgram(run: ProgramRun): Promise<void> {
   runtime.setMockOptions(run.monitor, project, stack, run.preview, "organization");
   runtime.setAllConfig(withRunner("direct", { ...values }), [...secretKeys]);
   const stray = strayRejections();
-  const endHearing = hearProgram(run.log ?? (() => undefined));
+  const endCapture = captureProgramOutput(run.log ?? (() => undefined));
   const program = async () => {
     await runtime.runInPulumiStack(() => loadProgram(run.program) as Promise<Record<string, unknown>>);
     await runtime.disconnect();
@@ -43,7 +43,7 @@ export async function runProgram(run: ProgramRun): Promise<void> {
     stray.stopLater();
     throw error;
   } finally {
-    endHearing();
+    endCapture();
     Object.assign(Error, { stackTraceLimit, prepareStackTrace });
   }
   stray.stop();

@@ -6,17 +6,17 @@ import type { PulumiConfig } from "../stack-file/read-stack.ts";
 import type { ToolCluster } from "../../local/tool-clusters.ts";
 import type { Target } from "../targets.ts";
 import { findCluster, kubeCache, withoutOtherClusters } from "../kubernetes/cluster-access.ts";
-import { endingAtOnce } from "../kubernetes/end-pods.ts";
-import type { StackClaim, ExistingAnswer } from "../inventory/find-home.ts";
-import { HostStepMaker, type HostStepResult } from "../hosts/host-step.ts";
-import { type DockerProgram, ImageMaker, type ImageResult, type PushedImage } from "../images/image.ts";
+import { withShortGracePeriod } from "../kubernetes/end-pods.ts";
+import type { StackClaim, ExistingChoice } from "../inventory/find-home.ts";
+import { HostStepProvider, type HostStepResult } from "../hosts/host-step.ts";
+import { type DockerProgram, ImageProvider, type ImageResult, type PushedImage } from "../images/image.ts";
 import { type KubectlTarget, Kubectl, type KubectlSettings } from "../kubernetes/kubectl.ts";
 import type { StackHome } from "../inventory/stack-home.ts";
-import { KnownSame } from "../kubernetes/unchanged-cache.ts";
+import { UnchangedCache } from "../kubernetes/unchanged-cache.ts";
 import type { DataLoss } from "../inventory/data-loss.ts";
-import { DirectMonitor, type LeaveOut, type ResourceMakers } from "./monitor.ts";
+import { DirectMonitor, type Skip, type ResourceProviders } from "./monitor.ts";
 import { collectObjects, type DesiredObject, secretsOf } from "./objects.ts";
-import type { RecentAnswers } from "../kubernetes/caching-kubectl.ts";
+import type { CachingKubectl } from "../kubernetes/caching-kubectl.ts";
 import type { Registration } from "./registration.ts";
 import { runProgram } from "./run-program.ts";
 import { Ssh } from "../hosts/ssh.ts";
@@ -36,7 +36,7 @@ export interface Session {
   readonly tools: Tools;
   readonly timeoutSeconds: number;
   /** Who owns existing objects that have the stack's name but no owner. @default the user is prompted */
-  readonly existing?: ExistingAnswer | undefined;
+  readonly existing?: ExistingChoice | undefined;
   /** Cluster that loads the stack's images from the local Docker. @default they are pushed to their registry */
   readonly loadsInto?: ToolCluster | undefined;
   /** The cluster's hosts are processes of this checkout. @default false */
@@ -44,7 +44,7 @@ export interface Session {
   /** Called at each `up` for each image that the stack builds, new or not. @default none */
   readonly pushed?: (image: PushedImage) => Promise<void>;
   /** Checks the objects before any is compared or changed; throws if they are not allowed. @default no check */
-  readonly judge?: (objects: readonly DesiredObject[]) => void;
+  readonly enforcePolicy?: (objects: readonly DesiredObject[]) => void;
   /** Resolves once the pods' images are available: an `up` waits for it before it reads objects. @default they are available */
   readonly ready?: Promise<unknown> | undefined;
   /** Receives the outputs of an `up` with changes once all objects are applied, while they become ready. @default none */
@@ -56,16 +56,16 @@ export interface Session {
   /** `--allow-empty-volumes`. @default false */
   readonly allowsEmpty?: boolean | undefined;
   /** Cluster reads cached by `lookAhead`. @default an `up` reads everything */
-  readonly recent?: RecentAnswers | undefined;
+  readonly recent?: CachingKubectl | undefined;
   /** Receives resources that only the Pulumi CLI can create, during a preview. @default such a program is rejected */
-  readonly leaveOut?: LeaveOut | undefined;
+  readonly skip?: Skip | undefined;
   /** Whether the user is about to change the images' code repeatedly. @default false */
-  readonly develops?: boolean;
+  readonly isDev?: boolean;
   readonly log: (line: string) => void;
 }
 
 export function claimOf({ config, existing, ownHosts = false }: Session): StackClaim {
-  return { stack: config.stack, owner: config.values["quorum:owner"], answer: existing, ownHosts };
+  return { stack: config.stack, owner: config.values["quorum:owner"], existing, ownHosts };
 }
 
 /** The result of running a program. */
@@ -88,22 +88,22 @@ export async function evaluate(session: Session, purpose: "up" | "preview" | "do
   const { workspace, log, config } = session;
   const preview = purpose !== "up";
   using ssh = new Ssh(workspace);
-  const images = imageMaker(session, preview);
-  const steps = new HostStepMaker({ workspace, ssh, purpose, log });
-  const makers: ResourceMakers = {
+  const images = imageProvider(session, preview);
+  const steps = new HostStepProvider({ workspace, ssh, purpose, log });
+  const providers: ResourceProviders = {
     image: (resource) => images.make(resource),
     hostStep: (resource) => steps.make(resource),
   };
   const { resources, outputs } = await evaluateWith(
     // A stack that is being deleted needs no advice.
     purpose === "down" ? { ...session, config: offline(config), log: () => undefined } : session,
-    makers,
+    providers,
     preview,
   );
-  const own = session.leaveOut === undefined ? resources : withoutOtherClusters(resources, session.leaveOut);
-  const all = collectObjects(own, config.stack, session.leaveOut);
+  const own = session.skip === undefined ? resources : withoutOtherClusters(resources, session.skip);
+  const all = collectObjects(own, config.stack, session.skip);
   rememberSecrets(all.flatMap(secretsOf));
-  const objects = session.develops === true ? endingAtOnce(all, images.results) : all;
+  const objects = session.isDev === true ? withShortGracePeriod(all, images.results) : all;
   return {
     resources,
     objects,
@@ -115,25 +115,25 @@ export async function evaluate(session: Session, purpose: "up" | "preview" | "do
   };
 }
 
-export function imageMaker({ workspace, log, tools, pushed, loadsInto }: Session, preview: boolean): ImageMaker {
-  return new ImageMaker({ workspace, preview, log, docker: () => tools.docker(), pushed, loadsInto });
+export function imageProvider({ workspace, log, tools, pushed, loadsInto }: Session, preview: boolean): ImageProvider {
+  return new ImageProvider({ workspace, preview, log, docker: () => tools.docker(), pushed, loadsInto });
 }
 
 /** Runs the stack's program with the caller's resource makers. */
 export async function evaluateWith(
-  session: Pick<Session, "config" | "program" | "log" | "leaveOut">,
-  makers: ResourceMakers,
+  session: Pick<Session, "config" | "program" | "log" | "skip">,
+  providers: ResourceProviders,
   preview: boolean,
 ): Promise<{ resources: readonly Registration[]; outputs: Readonly<Record<string, unknown>> }> {
-  const { config, program, log, leaveOut } = session;
-  const monitor = new DirectMonitor({ project: config.project, stack: config.stack, makers, leaveOut });
+  const { config, program, log, skip } = session;
+  const monitor = new DirectMonitor({ project: config.project, stack: config.stack, providers, skip });
   await runProgram({ program, config, monitor, preview, log });
   return { resources: [...monitor.resources.values()], outputs: monitor.outputs ?? {} };
 }
 
 /** Earlier commands' cache of the stack's unchanged objects. */
-export const knownSame = (session: Session, home: StackHome): KnownSame =>
-  new KnownSame(join(kubeCache(session.workspace), `same-${home.name}.json`));
+export const unchangedCache = (session: Session, home: StackHome): UnchangedCache =>
+  new UnchangedCache(join(kubeCache(session.workspace), `same-${home.name}.json`));
 
 export async function kubectlSettings({ tools, workspace }: Session, access: KubectlTarget): Promise<KubectlSettings> {
   return { path: await tools.kubectl(), access, cacheDir: kubeCache(workspace) };

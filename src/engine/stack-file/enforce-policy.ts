@@ -17,7 +17,7 @@ export const policyExitCode = 3;
 const shownAdvice = 5;
 
 /** Evaluates the policies for a program's objects. @throws if there are none, which is no reason to pass */
-export function judge(config: Config, stack: string, objects: readonly DesiredObject[]): PolicyReport {
+export function evaluatePolicies(config: Config, stack: string, objects: readonly DesiredObject[]): PolicyReport {
   if (objects.length === 0)
     throw new Error(
       `${relative(workspace.root, programFile(workspace))} creates no Kubernetes object, so the policy of stack ${stack} has checked nothing; set main in Pulumi.yaml to the stack's program, which must create its resources when it is imported, or in its default export`,
@@ -36,12 +36,12 @@ export function judge(config: Config, stack: string, objects: readonly DesiredOb
  * Evaluates the policies for a stack's render: needs no cluster, Docker or credentials.
  *
  * @param log receives the program's output
- * @param tell receives the line that lists resources without a policy check
+ * @param report receives the line that lists resources without a policy check
  */
-export async function judgeRender(stack: Stack, log: (line: string) => void, tell = log): Promise<PolicyReport> {
+export async function evaluateRender(stack: Stack, log: (line: string) => void, report = log): Promise<PolicyReport> {
   const config = stack.config();
-  const objects = await renderObjects({ config: stack.values(), program: programFile(workspace), log }, tell);
-  return judge(config, stack.name, objects);
+  const objects = await renderObjects({ config: stack.values(), program: programFile(workspace), log }, report);
+  return evaluatePolicies(config, stack.name, objects);
 }
 
 /**
@@ -52,12 +52,12 @@ export async function judgeRender(stack: Stack, log: (line: string) => void, tel
 export function enforce(report: PolicyReport, log: (line: string) => void): void {
   const refused = refusals(report);
   const advisory = report.violations.filter(({ level }) => level === "advisory");
-  for (const one of advisory.slice(0, shownAdvice)) log(`advisory: ${violationLine(one)}`);
+  for (const item of advisory.slice(0, shownAdvice)) log(`advisory: ${violationLine(item)}`);
   if (advisory.length > shownAdvice)
     log(`advisory: ${advisory.length - shownAdvice} more; npm run policy -- --stack ${report.stack} lists them`);
   log(policySummary(report));
   if (refused.length === 0) return;
-  const lines = refused.map((one) => `  ${violationLine(one)}`);
+  const lines = refused.map((item) => `  ${violationLine(item)}`);
   throw new ExitError(
     `stack ${report.stack} violates the policy, so nothing was changed; fix it, or add an exception with a reason to quorum:policy.exceptions:\n${lines.join("\n")}`,
     policyExitCode,

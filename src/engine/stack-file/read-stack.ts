@@ -163,10 +163,10 @@ export function readStackSource(workspace: Workspace, options: StackOptions): St
     if (near !== undefined)
       throw new Error(`${basename(file)} was not found, but ${near} exists; rename it to ${basename(file)}`);
     const stacks = readdirSync(workspace.root).flatMap((name) => /^Pulumi\.(.+)\.yaml$/.exec(name)?.[1] ?? []);
-    const meant = didYouMean(options.stack, stacks);
+    const intended = didYouMean(options.stack, stacks);
     const others = stacks.length === 0 ? "" : `use ${list(stacks, "or")}, or `;
     const fix =
-      meant === undefined ? `${others}create one with npm run new -- ${options.stack}` : `did you mean ${meant}?`;
+      intended === undefined ? `${others}create one with npm run new -- ${options.stack}` : `did you mean ${intended}?`;
     throw new Error(`${basename(file)} was not found, so there is no stack "${options.stack}"; ${fix}`);
   }
   const { text, config, problems } = readStackFile(file, project.name);

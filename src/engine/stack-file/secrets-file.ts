@@ -30,10 +30,10 @@ export class SecretsFile {
       throw new Error(
         `${basename(file)} is ${kindOf(contents.toJS(document))}, but it must be lines such as KEY: value`,
       );
-    const texts = new Texts(document, source);
+    const strings = new Strings(document, source);
     for (const { key, value } of contents.items) {
       const name = isScalar(key) ? (key.source ?? String(key.value)) : "";
-      this.#secrets.set(name, texts.read(value, name));
+      this.#secrets.set(name, strings.read(value, name));
     }
   }
 
@@ -50,7 +50,7 @@ function refuseOpenToOthers(file: string): void {
 }
 
 /** Returns values as written, rather than as YAML interprets them. */
-class Texts {
+class Strings {
   readonly #document: Document.Parsed;
   readonly #source: string;
   /** Anchors that an alias refers to: only for these is `&` certainly YAML syntax and not the first character of a secret. */

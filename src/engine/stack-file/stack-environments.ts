@@ -48,46 +48,46 @@ export function openEnvironments(
     );
   const plain = (options.secrets ?? "required") === "required";
   const key = JSON.stringify([pulumi, file, text, plain]);
-  const known = opened.get(key) ?? (plain ? readPlain : readWithoutSecrets)(ask(pulumi, workspace, file, options));
+  const known = opened.get(key) ?? (plain ? readPlain : readWithoutSecrets)(query(pulumi, workspace, file, options));
   opened.set(key, known);
   return known;
 }
 
-type Ask = (...args: readonly string[]) => string;
+type Query = (...args: readonly string[]) => string;
 
 /** Reads a stack's configuration with the CLI. Synchronously, as readers of a stack's file need all of it. */
-function ask(pulumi: string, { root }: Workspace, file: string, { stack, configFile }: StackOptions): Ask {
+function query(pulumi: string, { root }: Workspace, file: string, { stack, configFile }: StackOptions): Query {
   const which = ["--stack", stack, ...(configFile === undefined ? [] : ["--config-file", configFile])];
   return (...args) => {
-    const answer = spawnSync(pulumi, ["config", ...args, ...which, "--non-interactive"], {
+    const response = spawnSync(pulumi, ["config", ...args, ...which, "--non-interactive"], {
       cwd: root,
       encoding: "utf8",
     });
-    if (answer.status === 0) return answer.stdout;
-    const reason = answer.error?.message ?? lastLines(answer.stderr, 2).join(" ");
+    if (response.status === 0) return response.stdout;
+    const reason = response.error?.message ?? lastLines(response.stderr, 2).join(" ");
     throw new Error(
       `${basename(file)}: the values of its environment are unavailable (${reason}); pulumi config --stack ${stack} must work`,
     );
   };
 }
 
-function readPlain(asked: Ask): OpenedConfig {
-  const entries = Object.entries(readJson(asked("--json", "--show-secrets")));
+function readPlain(requested: Query): OpenedConfig {
+  const entries = Object.entries(readJson(requested("--json", "--show-secrets")));
   return {
-    values: Object.fromEntries(entries.map(([key, one]) => [key, valueOf(one)])),
+    values: Object.fromEntries(entries.map(([key, item]) => [key, valueOf(item)])),
     secretKeys: entries.filter(([, { secret }]) => secret).map(([key]) => key),
   };
 }
 
 /** In JSON, the CLI omits every value that contains a secret. In a table, it only hides the secrets themselves. */
-function readWithoutSecrets(asked: Ask): OpenedConfig {
-  const entries = Object.entries(readJson(asked("--json")));
-  const table = entries.some(([, { secret }]) => secret) ? asked() : "";
+function readWithoutSecrets(requested: Query): OpenedConfig {
+  const entries = Object.entries(readJson(requested("--json")));
+  const table = entries.some(([, { secret }]) => secret) ? requested() : "";
   const shown = new Map(
     table.split("\n").map((line) => [/^\S+/.exec(line)?.[0], line.replace(/^\S+\s+/, "").trimEnd()]),
   );
-  const values = entries.map(([key, one]) => {
-    if (!one.secret) return [key, hidden(valueOf(one))];
+  const values = entries.map(([key, item]) => {
+    if (!item.secret) return [key, hidden(valueOf(item))];
     // The table lists the project's own keys without the project prefix.
     const text = shown.get(key) ?? shown.get(key.replace(/^[^:]*:/, "")) ?? "";
     const isWhole = text === secretMark || !/^[[{]/.test(text);

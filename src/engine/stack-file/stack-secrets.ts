@@ -43,11 +43,11 @@ export function secretReader(workspace: Workspace, project: string, options: Sta
       return "";
     }
     if (options.secrets === "available") return `unset:${key}`;
-    const places = [
+    const locations = [
       given === "" ? `${variable}, which is set but empty` : variable,
       `the line \`${key}: …\` in ${file}${line === undefined ? "" : ", which has no value"}`,
     ];
-    missing.push(`  ${key}: ${places.join(", or ")}`);
+    missing.push(`  ${key}: ${locations.join(", or ")}`);
     return "";
   };
   /** Records each secret in a value, and replaces it with the result of `put`. */

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { lastLines } from "../../system/process.ts";
 import { tryRun } from "../../system/run.ts";
 import { findProgram } from "../packages.ts";
-import { inTemporaryFolder } from "../../system/files.ts";
+import { inTemporaryDirectory } from "../../system/files.ts";
 
 const clients = ["micromamba", "mamba", "conda"];
 
@@ -17,24 +17,24 @@ export async function fetchFromCondaForge(
   packages: readonly string[],
   version: string,
   programs: readonly string[],
-  folder: string,
+  directory: string,
 ): Promise<string | undefined> {
   const client = clients.map((name) => findProgram(name)).find((path) => path !== undefined);
   if (client === undefined) return `none of ${clients.join(", ")} is on the PATH`;
-  return inTemporaryFolder(join(folder, ".conda-"), async (work) => {
+  return inTemporaryDirectory(join(directory, ".conda-"), async (work) => {
     const environment = join(work, "environment");
     // Leave nothing in the user's package cache.
     const env = { CONDA_PKGS_DIRS: join(work, "packages"), MAMBA_ROOT_PREFIX: join(work, "root") };
-    const wanted = packages.map((name) => `${name}=${version}`);
+    const desired = packages.map((name) => `${name}=${version}`);
     const words = ["create", "--yes", "--quiet", "--prefix", environment, "--override-channels"];
-    const made = await tryRun(client, [...words, "--channel", "conda-forge", ...wanted], { env });
-    if (made.code !== 0) return `conda-forge: ${lastLines(made.stderr || made.stdout, 1).join("")}`;
+    const result = await tryRun(client, [...words, "--channel", "conda-forge", ...desired], { env });
+    if (result.code !== 0) return `conda-forge: ${lastLines(result.stderr || result.stdout, 1).join("")}`;
     const installed = (program: string) => join(environment, "bin", program);
     const missing = programs.filter((program) => !existsSync(installed(program)));
     if (missing.length > 0) return `conda-forge's ${packages.join(", ")} ${version} lack ${missing.join(", ")}`;
     for (const program of programs) {
       chmodSync(installed(program), 0o755);
-      renameSync(installed(program), join(folder, program));
+      renameSync(installed(program), join(directory, program));
     }
     return undefined;
   });

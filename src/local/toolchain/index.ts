@@ -1,4 +1,11 @@
-export { type ToolchainPart, packagedParts, partFolder, type ToolchainPartName, parts, partVersion } from "./parts.ts";
+export {
+  type ToolchainPart,
+  packagedParts,
+  partDirectory,
+  type ToolchainPartName,
+  parts,
+  partVersion,
+} from "./parts.ts";
 export {
   announceParts,
   binaryPath,

@@ -29,17 +29,17 @@ export async function patchedModFile(
   go: string,
   part: string,
   patches: readonly ModulePatch[],
-  folder: string,
+  directory: string,
 ): Promise<string> {
-  const modFile = join(folder, "go.mod");
-  for (const file of ["go.mod", "go.sum"]) copyFileSync(join(part, file), join(folder, file));
+  const modFile = join(directory, "go.mod");
+  for (const file of ["go.mod", "go.sum"]) copyFileSync(join(part, file), join(directory, file));
   for (const [index, { module, files, edits = {}, deletions = {} }] of patches.entries()) {
     const downloaded = await run(go, ["mod", "download", "-json", module], { cwd: part });
     const { Dir: source } = parseJson(downloaded, "the output of go mod download") as { Dir: string };
-    const copy = join(folder, String(index));
+    const copy = join(directory, String(index));
     if (existsSync(copy)) rmSync(copy, { recursive: true });
     cpSync(source, copy, { recursive: true });
-    makeWritable(copy);
+    createWritable(copy);
     for (const [target, replacement] of Object.entries(files)) {
       copyFileSync(join(part, replacement), join(copy, target));
     }
@@ -65,11 +65,11 @@ export async function patchedModFile(
 }
 
 /** The module cache is read-only, including directories; copies must be writable and removable. */
-function makeWritable(folder: string): void {
-  chmodSync(folder, 0o755);
-  for (const entry of readdirSync(folder, { withFileTypes: true })) {
-    const path = join(folder, entry.name);
-    if (entry.isDirectory()) makeWritable(path);
+function createWritable(directory: string): void {
+  chmodSync(directory, 0o755);
+  for (const entry of readdirSync(directory, { withFileTypes: true })) {
+    const path = join(directory, entry.name);
+    if (entry.isDirectory()) createWritable(path);
     else chmodSync(path, 0o644);
   }
 }

@@ -19,7 +19,7 @@ export interface ToolchainPart {
   /** Why it does not follow the latest release: to be checked at the next update. */
   readonly held?: string;
   /** Its directory under `src/local/toolchain/`, which components of one release share. @default the component's name */
-  readonly folder?: string;
+  readonly directory?: string;
   /** Binary name → package. */
   readonly binaries: Record<string, string>;
   readonly tags?: string;
@@ -74,7 +74,7 @@ const istioVersionFlags = (version: string) => {
 };
 
 /** An edit that excludes a file from its package. */
-const leftOut = (name: string) => [`package ${name}`, `//go:build ignore\n\npackage ${name}`] as const;
+const skipped = (name: string) => [`package ${name}`, `//go:build ignore\n\npackage ${name}`] as const;
 
 /** The API groups whose informers the components use, other than those of Kubernetes itself. */
 const watchedGroups = "admissionregistration|coordination|core|discovery|flowcontrol|networking|storage";
@@ -106,7 +106,7 @@ const prometheusExporter = "github.com/open-telemetry/opentelemetry-collector-co
 
 export const parts = {
   kubernetes,
-  "control-plane": { ...controlPlane, folder: "kubernetes" },
+  "control-plane": { ...controlPlane, directory: "kubernetes" },
   etcd,
   // A custom main package with only the plugins that clusters use.
   coredns: {
@@ -117,7 +117,7 @@ export const parts = {
   },
   // The previous minor version, with the images of its kubeadm: upgrade tests start with it.
   "kubernetes-previous": kubernetes,
-  "control-plane-previous": { ...controlPlane, folder: "kubernetes-previous" },
+  "control-plane-previous": { ...controlPlane, directory: "kubernetes-previous" },
   "etcd-previous": etcd,
   "coredns-previous": {
     module: "github.com/coredns/coredns",
@@ -153,7 +153,7 @@ export const parts = {
         module: "github.com/prometheus/prometheus",
         files: { "web/api/v1/openapi.go": "no-openapi.go.txt" },
         edits: Object.fromEntries(
-          ["examples", "helpers", "paths", "schemas"].map((name) => [`web/api/v1/openapi_${name}.go`, leftOut("v1")]),
+          ["examples", "helpers", "paths", "schemas"].map((name) => [`web/api/v1/openapi_${name}.go`, skipped("v1")]),
         ),
       },
     ],
@@ -178,7 +178,7 @@ export const parts = {
       {
         module: "k8s.io/apiserver",
         files: {},
-        edits: { "pkg/admission/plugin/policy/generic/policy_test_context.go": leftOut("generic") },
+        edits: { "pkg/admission/plugin/policy/generic/policy_test_context.go": skipped("generic") },
       },
     ],
   },
@@ -234,7 +234,7 @@ export const parts = {
       {
         module: "github.com/traefik/traefik/v3",
         files: { "pkg/provider/ecs/ecs.go": "no-ecs.go.txt" },
-        edits: { "pkg/provider/ecs/config.go": leftOut("ecs"), "pkg/provider/ecs/label.go": leftOut("ecs") },
+        edits: { "pkg/provider/ecs/config.go": skipped("ecs"), "pkg/provider/ecs/label.go": skipped("ecs") },
       },
     ],
   },
@@ -273,7 +273,7 @@ export const parts = {
   },
   istiod: {
     module: "istio.io/istio",
-    folder: "istio",
+    directory: "istio",
     binaries: { "pilot-discovery": "istio.io/istio/pilot/cmd/pilot-discovery" },
     tags: "vtprotobuf,disable_pgv",
     versionFlags: istioVersionFlags,
@@ -281,7 +281,7 @@ export const parts = {
   // With the release's build tags: without them, each sidecar's agent includes code that only istiod needs.
   "istio-agent": {
     module: "istio.io/istio",
-    folder: "istio",
+    directory: "istio",
     binaries: {
       "pilot-agent": "istio.io/istio/pilot/cmd/pilot-agent",
       "install-cni": "istio.io/istio/cni/cmd/install-cni",
@@ -292,7 +292,7 @@ export const parts = {
   },
   istioctl: {
     module: "istio.io/istio",
-    folder: "istio",
+    directory: "istio",
     binaries: { istioctl: "istio.io/istio/istioctl/cmd/istioctl" },
     tags: "vtprotobuf,disable_pgv",
     versionFlags: istioVersionFlags,
@@ -434,18 +434,18 @@ export const isPackaged = (name: ToolchainPartName, packaged = runsPackaged()): 
  *
  * @param packaged whether Kubernetes is conda-forge's. @default as on this checkout's hosts
  */
-export const partFolder = (name: ToolchainPartName, packaged = runsPackaged()) => {
-  const { folder = name }: ToolchainPart = parts[name];
-  return join(root, "src/local/toolchain", isPackaged(name, packaged) ? "packaged" : folder);
+export const partDirectory = (name: ToolchainPartName, packaged = runsPackaged()) => {
+  const { directory = name }: ToolchainPart = parts[name];
+  return join(root, "src/local/toolchain", isPackaged(name, packaged) ? "packaged" : directory);
 };
 
 /** The component's version, read from its go.mod. */
 export function partVersion(name: ToolchainPartName, packaged = runsPackaged()): string {
   const { module } = parts[name];
-  const folder = partFolder(name, packaged);
-  const text = readFileSync(join(folder, "go.mod"), "utf8");
+  const directory = partDirectory(name, packaged);
+  const text = readFileSync(join(directory, "go.mod"), "utf8");
   const version = text.match(new RegExp(`^(?:require )?\\s*${module.replaceAll(".", "\\.")} (v\\S+)`, "m"))?.[1];
   if (version === undefined)
-    throw new Error(`${folder}/go.mod has no requirement of ${module}; add it with its version`);
+    throw new Error(`${directory}/go.mod has no requirement of ${module}; add it with its version`);
   return version;
 }

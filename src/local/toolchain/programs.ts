@@ -1,18 +1,18 @@
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { oneAtATime } from "../../system/lock.ts";
+import { withLock } from "../../system/lock.ts";
 import { cacheDir, ensureDir } from "../../system/paths.ts";
-import { inTemporaryFolder } from "../../system/files.ts";
+import { inTemporaryDirectory } from "../../system/files.ts";
 import { assertMayCompile } from "./compiling.ts";
 import { fetchFromCondaForge } from "./conda-forge.ts";
 import { patchedModFile, patchFiles } from "./module-patch.ts";
 import { findProgram } from "../packages.ts";
-import { isPackaged, type ToolchainPart, partFolder, type ToolchainPartName, parts, partVersion } from "./parts.ts";
+import { isPackaged, type ToolchainPart, partDirectory, type ToolchainPartName, parts, partVersion } from "./parts.ts";
 import { runsPackaged } from "./packaged-kubernetes.ts";
 import { ReleaseSites } from "./releases.ts";
 import { run } from "../../system/run.ts";
-import { madeOnce, twoAtATime } from "../../system/concurrency.ts";
+import { createOnce, twoAtATime } from "../../system/concurrency.ts";
 import { TimeLeft } from "./time-left.ts";
 
 function linkerFlags(name: ToolchainPartName): string {
@@ -25,7 +25,7 @@ export function partKey(name: ToolchainPartName): string {
   const part: ToolchainPart = parts[name];
   const hash = createHash("sha256");
   const sources = isPackaged(name) ? [] : [...(part.sources ?? []), ...patchFiles(part.patches ?? [])];
-  for (const file of ["go.mod", "go.sum", ...sources]) hash.update(readFileSync(join(partFolder(name), file)));
+  for (const file of ["go.mod", "go.sum", ...sources]) hash.update(readFileSync(join(partDirectory(name), file)));
   const edits = (part.patches ?? []).flatMap(({ edits, deletions }) => [edits ?? [], deletions ?? []].flat());
   return hash
     .update(JSON.stringify([linkerFlags(name), part.tags, part.binaries, process.arch, ...edits]))
@@ -84,21 +84,21 @@ export const partNotNeeded = (name: ToolchainPartName): void => timeLeft.done(na
 
 /** Adds a component to the cache: its project's release, else conda-forge's package, else a build from its module if that is allowed. */
 export async function ensurePart(name: ToolchainPartName, log: Log): Promise<void> {
-  await inOnePiece(name, (work) => makePart(name, work, log));
+  await buildAtomically(name, (work) => createPart(name, work, log));
 }
 
 /** Adds a component to the cache if no compilation is needed. @returns whether the cache has it */
 export async function fetchPart(name: ToolchainPartName, log: Log): Promise<boolean> {
-  await inOnePiece(name, async (work) => (await fetchInto(name, work, log)) === undefined);
+  await buildAtomically(name, async (work) => (await fetchInto(name, work, log)) === undefined);
   return existsSync(partDir(name));
 }
 
-/** @param make fills a directory, which becomes the component's unless it returns false */
-async function inOnePiece(name: ToolchainPartName, make: (work: string) => Promise<boolean>): Promise<void> {
+/** @param create fills a directory, which becomes the component's unless it returns false */
+async function buildAtomically(name: ToolchainPartName, create: (work: string) => Promise<boolean>): Promise<void> {
   const bin = ensureDir(join(cacheDir, "bin"));
-  await madeOnce(partDir(name), async () => {
-    await inTemporaryFolder(join(bin, `.${name}-`), async (work) => {
-      if (await make(work)) renameSync(work, partDir(name));
+  await createOnce(partDir(name), async () => {
+    await inTemporaryDirectory(join(bin, `.${name}-`), async (work) => {
+      if (await create(work)) renameSync(work, partDir(name));
     });
   });
 }
@@ -120,13 +120,14 @@ async function fetchInto(name: ToolchainPartName, work: string, log: Log): Promi
 }
 
 /** If set to 1, a missing binary is an error instead of minutes of building: for tests without a cluster. */
-const nothingBuilt = "QUORUM_NOTHING_BUILT";
+const nothingBuiltVariable = "QUORUM_NOTHING_BUILT";
 
 function refuseUnasked(name: ToolchainPartName): void {
-  if (process.env[nothingBuilt] === "1") throw new Error(`${name} is missing, and ${nothingBuilt} is set`);
+  if (process.env[nothingBuiltVariable] === "1")
+    throw new Error(`${name} is missing, and ${nothingBuiltVariable} is set`);
 }
 
-async function makePart(name: ToolchainPartName, work: string, log: Log): Promise<boolean> {
+async function createPart(name: ToolchainPartName, work: string, log: Log): Promise<boolean> {
   refuseUnasked(name);
   const missing = await fetchInto(name, work, log);
   if (missing === undefined) return true;
@@ -179,7 +180,7 @@ export async function ensureProgram(
  * Runs a process with low CPU priority, as the apps may be starting at the same time. If Linux schedules by session
  * first, that needs a separate session.
  */
-const givesWay = [
+const lowPriority = [
   "-c",
   'if [ -e /proc/self/autogroup ]; then exec setsid -w /bin/sh -c \'echo 19 >/proc/self/autogroup; exec nice -n 19 "$0" "$@"\' "$0" "$@"; else exec nice -n 19 "$0" "$@"; fi',
 ];
@@ -187,7 +188,7 @@ const givesWay = [
 const lostConnection = /timeout|connection reset|unexpected EOF/i;
 
 /** Retries up to twice after a lost connection: on a busy machine the module proxy may take too long to respond. */
-export async function triedAgain<Result>(work: () => Promise<Result>): Promise<Result> {
+export async function withRetries<Result>(work: () => Promise<Result>): Promise<Result> {
   for (let left = 2; ; left--) {
     try {
       return await work();
@@ -209,7 +210,7 @@ async function buildPart(name: ToolchainPartName, work: string, log: Log): Promi
   try {
     // Less frequent garbage collection in the Go tools saves a tenth of the compiler's work.
     const environment = { CGO_ENABLED: "0", GOFLAGS: "-mod=readonly -trimpath", GOGC: "400" };
-    const cwd = partFolder(name);
+    const cwd = partDirectory(name);
     const logFile = join(ensureDir(join(cacheDir, "logs")), `${name}.log`);
     writeFileSync(logFile, "");
     const flags = [
@@ -220,15 +221,15 @@ async function buildPart(name: ToolchainPartName, work: string, log: Log): Promi
         : [`-modfile=${await patchedModFile(goProgram(), cwd, part.patches, ensureDir(source))}`]),
     ];
     const go = (command: string, ...args: string[]) =>
-      triedAgain(() =>
-        run("/bin/sh", [...givesWay, goProgram(), command, ...flags, ...args], { cwd, env: environment, logFile }),
+      withRetries(() =>
+        run("/bin/sh", [...lowPriority, goProgram(), command, ...flags, ...args], { cwd, env: environment, logFile }),
       );
     const binaries = Object.entries(part.binaries);
     const packages = binaries.map(([, path]) => path);
     // Downloads the modules.
     await go("list", ...packages);
     // Compiles without linking, on all cores. Two Go commands at the same time would both compile the packages that they share.
-    await oneAtATime(join(cacheDir, "compile.lock"), () => go("list", "-export", ...packages));
+    await withLock(join(cacheDir, "compile.lock"), () => go("list", "-export", ...packages));
     for (const [binary, path] of binaries)
       await go("build", "-ldflags", linkerFlags(name), "-o", join(work, binary), path);
   } finally {

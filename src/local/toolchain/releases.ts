@@ -11,11 +11,11 @@ import { run } from "../../system/run.ts";
 /** Download URLs of a project's binaries and their checksums. */
 interface Release {
   /** URL of the binary, or of the archive that contains it. */
-  readonly file: (release: Wanted) => string;
-  readonly checksums: (release: Wanted) => string;
+  readonly file: (release: Requested) => string;
+  readonly checksums: (release: Requested) => string;
 }
 
-interface Wanted {
+interface Requested {
   /** With the leading v. */
   readonly version: string;
   readonly os: string;
@@ -25,11 +25,11 @@ interface Wanted {
 
 const kubernetes: Release = {
   file: ({ version, os, arch, program }) => `https://dl.k8s.io/release/${version}/bin/${os}/${arch}/${program}`,
-  checksums: (wanted) => `${kubernetes.file(wanted)}.sha256`,
+  checksums: (desired) => `${kubernetes.file(desired)}.sha256`,
 };
 const helm: Release = {
   file: ({ version, os, arch }) => `https://get.helm.sh/helm-${version}-${os}-${arch}.tar.gz`,
-  checksums: (wanted) => `${helm.file(wanted)}.sha256sum`,
+  checksums: (desired) => `${helm.file(desired)}.sha256sum`,
 };
 
 /**
@@ -38,16 +38,16 @@ const helm: Release = {
  * @param checksums name of the checksum list. @default a separate checksum file for each file
  */
 function onGitHub(repository: string, file: Release["file"], checksums?: Release["checksums"]): Release {
-  const folder = ({ version }: Wanted) => `https://github.com/${repository}/releases/download/${version}`;
+  const directory = ({ version }: Requested) => `https://github.com/${repository}/releases/download/${version}`;
   return {
-    file: (wanted) => `${folder(wanted)}/${file(wanted)}`,
-    checksums: (wanted) => `${folder(wanted)}/${checksums?.(wanted) ?? `${file(wanted)}.sha256`}`,
+    file: (desired) => `${directory(desired)}/${file(desired)}`,
+    checksums: (desired) => `${directory(desired)}/${checksums?.(desired) ?? `${file(desired)}.sha256`}`,
   };
 }
 /** Adapts a release whose version number differs from that of its Go module. */
 const numbered = ({ file, checksums }: Release, numberOf: (version: string) => string): Release => ({
-  file: (wanted) => file({ ...wanted, version: numberOf(wanted.version) }),
-  checksums: (wanted) => checksums({ ...wanted, version: numberOf(wanted.version) }),
+  file: (desired) => file({ ...desired, version: numberOf(desired.version) }),
+  checksums: (desired) => checksums({ ...desired, version: numberOf(desired.version) }),
 });
 
 const etcd = onGitHub(
@@ -136,16 +136,16 @@ export function publishedFiles(
   const os = process.platform === "win32" ? "windows" : process.platform;
   const files = new Map<string, PublishedFile>();
   for (const program of programs) {
-    const wanted = { version, os, arch: machineArch, program };
-    const url = release.file(wanted);
+    const desired = { version, os, arch: machineArch, program };
+    const url = release.file(desired);
     const others = files.get(url)?.programs ?? [];
-    files.set(url, { url, checksums: release.checksums(wanted), programs: [...others, program] });
+    files.set(url, { url, checksums: release.checksums(desired), programs: [...others, program] });
   }
   return [...files.values()];
 }
 
 /** A network that drops packets would otherwise delay each download by minutes. */
-const answerMilliseconds = 5000;
+const responseMilliseconds = 5000;
 
 /** Downloads binaries from their projects' releases. */
 export class ReleaseSites {
@@ -162,10 +162,15 @@ export class ReleaseSites {
    *
    * @returns why they are not available; the directory is then unchanged
    */
-  async fetch(part: string, version: string, programs: readonly string[], folder: string): Promise<string | undefined> {
+  async fetch(
+    part: string,
+    version: string,
+    programs: readonly string[],
+    directory: string,
+  ): Promise<string | undefined> {
     const files = publishedFiles(part, version, programs);
     if (files === undefined) return "its project publishes no programs that are known here";
-    const work = mkdtempSync(join(folder, ".fetched-"));
+    const work = mkdtempSync(join(directory, ".fetched-"));
     try {
       for (const { url, checksums } of files) await this.#fetchFile(url, checksums, work);
       const fetched = readdirSync(work, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
@@ -175,7 +180,7 @@ export class ReleaseSites {
         chmodSync(join(file.parentPath, program), 0o755);
       }
       for (const { name, parentPath } of fetched)
-        if (programs.includes(name)) renameSync(join(parentPath, name), join(folder, name));
+        if (programs.includes(name)) renameSync(join(parentPath, name), join(directory, name));
       return undefined;
     } catch (error) {
       return (error as Error).message;
@@ -185,35 +190,35 @@ export class ReleaseSites {
   }
 
   /** Downloads the file to the directory, and extracts it if it is an archive. */
-  async #fetchFile(url: string, checksums: string, folder: string): Promise<void> {
+  async #fetchFile(url: string, checksums: string, directory: string): Promise<void> {
     const name = url.slice(url.lastIndexOf("/") + 1);
-    const published = publishedChecksum(await (await this.#ask(checksums)).text(), name);
+    const published = publishedChecksum(await (await this.#request(checksums)).text(), name);
     if (published === undefined) throw new Error(`${checksums} has no checksum of ${name}`);
-    const target = join(folder, name);
-    const { body } = await this.#ask(url);
+    const target = join(directory, name);
+    const { body } = await this.#request(url);
     await pipeline(Readable.fromWeb(body as ReadableStream), createWriteStream(target));
     const found = createHash("sha256");
     await pipeline(createReadStream(target), found);
     const checksum = found.digest("hex");
     if (checksum !== published) throw new Error(`${url} has the checksum ${checksum}, but ${published} is published`);
-    if (/\.(tar\.gz|tgz)$/.test(name)) await run("tar", ["-C", folder, "-xzf", target]);
+    if (/\.(tar\.gz|tgz)$/.test(name)) await run("tar", ["-C", directory, "-xzf", target]);
   }
 
-  async #ask(url: string): Promise<Response> {
+  async #request(url: string): Promise<Response> {
     const { host } = new URL(url);
     const silent = this.#silent.get(host);
     if (silent !== undefined) throw new Error(silent);
     const giveUp = new AbortController();
-    const timer = setTimeout(() => giveUp.abort(), answerMilliseconds);
-    const answer = await fetch(this.#address(url), { signal: giveUp.signal })
+    const timer = setTimeout(() => giveUp.abort(), responseMilliseconds);
+    const response = await fetch(this.#address(url), { signal: giveUp.signal })
       .catch((error: unknown) => {
         const reason = `${host}: ${giveUp.signal.aborted ? "no answer" : reasonOf(error)}`;
         this.#silent.set(host, reason);
         throw new Error(reason);
       })
       .finally(() => clearTimeout(timer));
-    if (!answer.ok) throw new Error(`${url} answers ${answer.status}`);
-    return answer;
+    if (!response.ok) throw new Error(`${url} answers ${response.status}`);
+    return response;
   }
 }
 
@@ -224,8 +229,8 @@ function publishedChecksum(text: string, name: string): string | undefined {
     lines.length === 1
       ? lines[0]
       : lines.find(
-          (one) =>
-            one
+          (item) =>
+            item
               .trim()
               .split(/[\s*]+/)
               .at(-1) === name,

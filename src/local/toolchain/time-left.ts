@@ -5,7 +5,7 @@ import type { ToolchainPartName } from "./parts.ts";
  * Seconds to build each component in parallel with another, on two CPUs with an empty cache, in the order of a first `npm start`: shared
  * packages count towards the first component that needs them. From `npm run bench -- start --cold`.
  */
-const usualSeconds: Partial<Record<ToolchainPartName, number>> = {
+const defaultSeconds: Partial<Record<ToolchainPartName, number>> = {
   kubernetes: 342,
   registry: 85,
   etcd: 65,
@@ -38,14 +38,14 @@ export class TimeLeft {
   done(part: ToolchainPartName, seconds?: number): void {
     if (!this.#parts.delete(part) || seconds === undefined) return;
     this.#took += seconds;
-    this.#usual += usualSeconds[part] ?? ofOthers;
+    this.#usual += defaultSeconds[part] ?? ofOthers;
   }
 
   /** Such as "; left: 9 programs, about 12 min"; empty if nothing is left. */
   toString(): string {
     if (this.#parts.size === 0) return "";
-    const usual = [...this.#parts].reduce((sum, part) => sum + (usualSeconds[part] ?? ofOthers), 0);
+    const defaults = [...this.#parts].reduce((sum, part) => sum + (defaultSeconds[part] ?? ofOthers), 0);
     const speed = this.#usual === 0 ? 1 : this.#took / this.#usual;
-    return `; left: ${count(this.#parts.size, "program")}, about ${Math.ceil((usual * speed) / 2 / 60)} min`;
+    return `; left: ${count(this.#parts.size, "program")}, about ${Math.ceil((defaults * speed) / 2 / 60)} min`;
   }
 }

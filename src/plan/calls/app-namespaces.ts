@@ -26,14 +26,14 @@ export function namespaceRoleOf({ podSecurity = "restricted" }: SecuredPods): Ap
   return appNamespaceRoles[podSecurity];
 }
 
-export function isAppNamespaceRole(place: NamespaceRole): place is AppNamespaceRole {
-  return (Object.values(appNamespaceRoles) as readonly NamespaceRole[]).includes(place);
+export function isAppNamespaceRole(namespaceRole: NamespaceRole): namespaceRole is AppNamespaceRole {
+  return (Object.values(appNamespaceRoles) as readonly NamespaceRole[]).includes(namespaceRole);
 }
 
 /** The services or jobs whose pods are in the given namespace. */
-export function inNamespaceRole<One extends SecuredPods>(
-  all: Readonly<Record<string, One>>,
-  place: NamespaceRole,
-): Record<string, One> {
-  return Object.fromEntries(Object.entries(all).filter(([, item]) => namespaceRoleOf(item) === place));
+export function inNamespaceRole<Item extends SecuredPods>(
+  all: Readonly<Record<string, Item>>,
+  namespaceRole: NamespaceRole,
+): Record<string, Item> {
+  return Object.fromEntries(Object.entries(all).filter(([, item]) => namespaceRoleOf(item) === namespaceRole));
 }

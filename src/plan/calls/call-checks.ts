@@ -26,8 +26,8 @@ export function callProblems(
     const at = `${key}.calls.${index}${typeof call === "string" ? "" : ".service"}`;
     if (callees.indexOf(callee) < index)
       return [problemAt(at, { value: `"${callee}"`, rule: "it is already listed", fix: "remove it" })];
-    const elsewhere = remotePeerProblems(`${key}.calls.${index}`, call, namespaces);
-    if (elsewhere !== undefined) return elsewhere;
+    const remoteProblems = remotePeerProblems(`${key}.calls.${index}`, call, namespaces);
+    if (remoteProblems !== undefined) return remoteProblems;
     if (external.includes(callee) && typeof call !== "string" && !declared.includes(callee))
       return oneProblem(at, {
         value: `"${callee}", which is in quorum:mesh.external`,
@@ -61,10 +61,10 @@ export function undeclared(
     [...declared, ...external, ...added],
     `declare it in quorum:services, write ${callee}.NAMESPACE for one in another namespace, or use outbound for what is outside the cluster`,
   );
-  const places = [
+  const locations = [
     "quorum:services",
     ...(external.length > 0 ? ["quorum:mesh.external"] : []),
     ...(added.length > 0 ? ["the Services of quorum:manifests and quorum:charts"] : []),
   ];
-  return problemAt(key, { value: `"${actual}"`, rule: `${callee} must be one of ${list(places, "or")}`, fix });
+  return problemAt(key, { value: `"${actual}"`, rule: `${callee} must be one of ${list(locations, "or")}`, fix });
 }

@@ -30,7 +30,7 @@ export interface RemotePeer extends Pick<CallSettings, "service" | "labels" | "p
 }
 
 /** `redis.data:6379`, also with the rest of the Service's DNS name. */
-const elsewhere = /^([a-z0-9-]+)\.([a-z0-9-]+)(?:\.svc(?:\.cluster\.local)?)?(?::(\d+))?$/;
+const qualifiedName = /^([a-z0-9-]+)\.([a-z0-9-]+)(?:\.svc(?:\.cluster\.local)?)?(?::(\d+))?$/;
 
 /** Destination of a call that leaves the stack's namespaces; undefined for other calls. */
 export function remotePeerOf(call: Call): RemotePeer | undefined {
@@ -38,7 +38,7 @@ export function remotePeerOf(call: Call): RemotePeer | undefined {
     const { service, namespace, labels, port } = call;
     return namespace === undefined ? undefined : { namespace, service, labels, port };
   }
-  const [, service, namespace, port] = elsewhere.exec(call) ?? [];
+  const [, service, namespace, port] = qualifiedName.exec(call) ?? [];
   if (namespace === undefined) return undefined;
   return { namespace, service, port: port === undefined ? undefined : Number(port) };
 }

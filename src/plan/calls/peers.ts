@@ -170,5 +170,5 @@ export function roleOfNamespace(
   name: string | undefined,
   namespaces: Readonly<Partial<Record<NamespaceRole, string>>>,
 ) {
-  return (Object.keys(namespaces) as NamespaceRole[]).find((place) => namespaces[place] === name);
+  return (Object.keys(namespaces) as NamespaceRole[]).find((namespaceRole) => namespaces[namespaceRole] === name);
 }

@@ -16,19 +16,19 @@ export function remotePeerProblems(
   const other = remotePeerOf(call);
   if (other === undefined) return typeof call === "string" ? undefined : strayProblems(key, call);
   const { namespace, service } = other;
-  const place = roleOfNamespace(namespace, namespaces);
+  const namespaceRole = roleOfNamespace(namespace, namespaces);
   const at = typeof call === "string" ? key : `${key}.namespace`;
   const actual = typeof call === "string" ? call : namespace;
-  if (place !== undefined && isAppNamespaceRole(place))
+  if (namespaceRole !== undefined && isAppNamespaceRole(namespaceRole))
     return oneProblem(at, {
       value: `"${actual}"`,
       rule: `${namespace} is the namespace of the services`,
       fix: `write ${service ?? "the service's name"}`,
     });
-  if (place !== undefined) {
+  if (namespaceRole !== undefined) {
     const details = {
       value: `"${actual}"`,
-      rule: `that is quorum:namespaces.${place}, which allows only clients that the stack declares`,
+      rule: `that is quorum:namespaces.${namespaceRole}, which allows only clients that the stack declares`,
       fix: "remove it",
     };
     return [problemAt(at, details)];

@@ -10,9 +10,9 @@ export const signInProxyImages = ["oauth2-proxy", "node"];
 
 /** Images of the enabled components, including the sign-in proxy of those without authentication. */
 export function monitoringImages(monitoring: MonitoringImages): string[] {
-  const exists = (name: PartName) => settingsOf<Present, PartName>(name, monitoring).enabled;
+  const isEnabled = (name: PartName) => settingsOf<Present, PartName>(name, monitoring).enabled;
   return [
-    ...partNames.filter(exists).flatMap((name) => rows[name].images),
+    ...partNames.filter(isEnabled).flatMap((name) => rows[name].images),
     ...(partsBehindSignIn(monitoring).length > 0 ? signInProxyImages : []),
   ];
 }

@@ -6,9 +6,9 @@ const ofCollector = { logAgent: "agent", eventCollector: "agent", gateway: "gate
 type CollectorPart = keyof typeof ofCollector;
 
 /** A value for each component, in the layout of the stack file, such as `quorum:monitoring`. */
-export type PartSettings<One, Name extends PartName = PartName> = {
-  readonly [Key in Exclude<Name, CollectorPart>]: One;
-} & { readonly collector: { readonly agent: One; readonly gateway: One } };
+export type PartSettings<Item, Name extends PartName = PartName> = {
+  readonly [Key in Exclude<Name, CollectorPart>]: Item;
+} & { readonly collector: { readonly agent: Item; readonly gateway: Item } };
 
 export interface Present {
   readonly enabled: boolean;
@@ -64,15 +64,15 @@ export function presentParts<Parts extends RequestedParts>(parts: Parts, stack: 
       Object.values(stack.services ?? {}).some(({ autoscale }) => autoscale !== undefined),
     builds: builds[pageImage] !== undefined || Object.values(builds).some(({ digest }) => digest === undefined),
   };
-  const exists = (name: PartName): boolean => {
-    const desired = settingsOf(name, parts).enabled;
-    if (desired !== undefined) return desired;
+  const isEnabled = (name: PartName): boolean => {
+    const enabled = settingsOf(name, parts).enabled;
+    if (enabled !== undefined) return enabled;
     const { enabledWhen, sendsTo = [] } = rows[name];
     return enabledWhen === undefined
       ? owned && watched
-      : enabledWhen({ ...defaults, taken: sendsTo.some((sink) => sink !== "prometheus" && exists(sink)) });
+      : enabledWhen({ ...defaults, taken: sendsTo.some((sink) => sink !== "prometheus" && isEnabled(sink)) });
   };
-  return withParts(parts, exists) as unknown as PresentParts<Parts>;
+  return withParts(parts, isEnabled) as unknown as PresentParts<Parts>;
 }
 
 /** The components that have a volume. */
@@ -83,9 +83,9 @@ export function partsWithVolume(monitoring: PartSettings<Present>): PartName[] {
 }
 
 /** The settings of a component. */
-export function settingsOf<One, Name extends PartName>(name: Name, monitoring: PartSettings<One, Name>): One {
+export function settingsOf<Item, Name extends PartName>(name: Name, monitoring: PartSettings<Item, Name>): Item {
   if (isOfCollector(name)) return monitoring.collector[ofCollector[name]];
-  return (monitoring as unknown as Readonly<Record<Name, One>>)[name];
+  return (monitoring as unknown as Readonly<Record<Name, Item>>)[name];
 }
 
 /** The key of a component's settings. */
@@ -100,10 +100,10 @@ function isOfCollector(name: PartName): name is CollectorPart {
 /** The monitoring with the given components enabled. */
 export function withParts<Monitoring extends PartSettings<Requested>>(
   monitoring: Monitoring,
-  exists: (name: PartName) => boolean,
+  isEnabled: (name: PartName) => boolean,
 ): Monitoring & PartSettings<Present> {
   const { collector } = monitoring;
-  const only = (name: PartName) => ({ ...settingsOf<Requested, PartName>(name, monitoring), enabled: exists(name) });
+  const only = (name: PartName) => ({ ...settingsOf<Requested, PartName>(name, monitoring), enabled: isEnabled(name) });
   return {
     ...monitoring,
     ...Object.fromEntries(partNames.filter((name) => name in monitoring).map((name) => [name, only(name)])),

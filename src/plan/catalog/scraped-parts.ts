@@ -40,10 +40,10 @@ export interface ScrapedPart {
 
 /** The monitoring components that Prometheus scrapes, including itself. */
 export function scrapedParts(monitoring: ScrapedInputs): ScrapedPart[] {
-  const exists = (name: PartWith<"pods">) =>
+  const isEnabled = (name: PartWith<"pods">) =>
     name === "prometheus" || settingsOf<Present, PartWith<"pods">>(name, monitoring).enabled;
   return partsWith("pods")
-    .filter(exists)
+    .filter(isEnabled)
     .flatMap((name) =>
       (rows[name].scraped ?? [{ port: parts[name].port }]).map(
         ({ port, path, job = serviceOf(name), plain = false }) => {

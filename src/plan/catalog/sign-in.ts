@@ -43,7 +43,7 @@ export type ProxiedInputs = Readonly<Record<ProxiedPart, Reached>> & { readonly 
 /** Secret that is generated in the cluster: the key with which the proxies sign and encrypt their cookies. */
 export const cookieSecret = { name: "sign-in", key: "cookie-secret" } as const;
 /** Resource requests of a proxy, in millicores and MiB. */
-export const proxyNeeds = { cpuMillis: 10, memoryMiB: 32 } as const;
+export const signInProxyRequests = { cpuMillis: 10, memoryMiB: 32 } as const;
 export const proxyPaths = { config: "/etc/sign-in", secret: "/etc/sign-in-secret" } as const;
 /** Path that the proxy handles itself on a hostname. */
 const callbackPath = "/oauth2/callback";

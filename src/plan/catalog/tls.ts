@@ -83,18 +83,18 @@ export interface PlannedCertificate {
 /** The certificates of a stack's monitoring; none without `tls`. */
 export function planCertificates({ monitoring, namespaces, services }: TlsInputs): PlannedCertificate[] {
   if (monitoring.tls === undefined) return [];
-  const exists = servers.filter((name) => hasTlsServer(name, monitoring) && serves(name, monitoring));
+  const enabled = servers.filter((name) => hasTlsServer(name, monitoring) && serves(name, monitoring));
   const tracing = monitoring.collector.gateway.enabled ? Object.values(services).filter(({ traces }) => traces) : [];
   const checking: readonly [NamespaceRole, boolean][] = [
-    ...Object.values(appNamespaceRoles).map((place): [NamespaceRole, boolean] => [
-      place,
-      tracing.some((item) => namespaceRoleOf(item) === place),
+    ...Object.values(appNamespaceRoles).map((namespaceRole): [NamespaceRole, boolean] => [
+      namespaceRole,
+      tracing.some((item) => namespaceRoleOf(item) === namespaceRole),
     ]),
     ["monitoring", onlyChecks(monitoring)],
     ["agents", monitoring.collector.agent.enabled],
   ];
   return [
-    ...exists.map((name) => ({
+    ...enabled.map((name) => ({
       secretName: serverSecret(name),
       place: parts[name].pods.place,
       dnsNames: dnsNames(name, namespaces),

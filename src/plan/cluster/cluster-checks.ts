@@ -126,7 +126,7 @@ function unenforced(platform: PlatformName | undefined): string {
 }
 
 const schemeAnnotation = "service.beta.kubernetes.io/aws-load-balancer-scheme";
-const placeAnnotation = /^load-balancer\.hetzner\.cloud\/(location|network-zone)$/;
+const locationAnnotation = /^load-balancer\.hetzner\.cloud\/(location|network-zone)$/;
 /** Ports of the ingress controller that ships with k3s. */
 const traefikPorts = [80, 443];
 
@@ -139,7 +139,7 @@ function balancerNote(
   if ((platform === "eks-auto" || apis.includes("elbv2.k8s.aws")) && !keys.includes(schemeAnnotation))
     return `the load balancer is internal; for a public one, set the annotation ${schemeAnnotation}: internet-facing`;
   if (apis.includes("metallb.io")) return undefined;
-  if (platform === "hetzner" && !keys.some((key) => placeAnnotation.test(key)))
+  if (platform === "hetzner" && !keys.some((key) => locationAnnotation.test(key)))
     return "without a location there is no load balancer; set the annotation load-balancer.hetzner.cloud/location";
   if (platform === "kind")
     return "it has no address until Cloud Provider KIND runs; use kubectl port-forward, or start it";

@@ -40,15 +40,15 @@ export interface ChallengeInputs {
 export function challengeNamespaceRoles({ services, monitoring, ingress }: ChallengeInputs): NamespaceRole[] {
   if (ingress.controller === "istio") return [];
   const isCertified = ({ ingress: address }: Certified) => address?.tls?.issuer !== undefined;
-  const places: NamespaceRole[] = Object.values(services).filter(isCertified).map(namespaceRoleOf);
-  if (partsWithIngress(monitoring).some((name) => isCertified(monitoring[name]))) places.push("monitoring");
-  return [...new Set(places)].sort();
+  const namespaceRoles: NamespaceRole[] = Object.values(services).filter(isCertified).map(namespaceRoleOf);
+  if (partsWithIngress(monitoring).some((name) => isCertified(monitoring[name]))) namespaceRoles.push("monitoring");
+  return [...new Set(namespaceRoles)].sort();
 }
 
 /** These pods only accept connections from the ingress controller, and open none. */
-export function challengeGraph(needs: ChallengeInputs, controller: Endpoint): Graph {
-  const solvers = challengeNamespaceRoles(needs).map((place): Peer => ({
-    ...part(place, "acme-solver"),
+export function challengeGraph(inputs: ChallengeInputs, controller: Endpoint): Graph {
+  const solvers = challengeNamespaceRoles(inputs).map((namespaceRole): Peer => ({
+    ...part(namespaceRole, "acme-solver"),
     labels: solverLabels,
   }));
   if (solvers.length === 0) return emptyGraph;

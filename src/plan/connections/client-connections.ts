@@ -37,11 +37,11 @@ export function clientProblems(
   namespaces: Readonly<Partial<Record<NamespaceRole, string>>> = {},
 ): Problem[] {
   return clients.flatMap(({ namespace }, index) => {
-    const place = roleOfNamespace(namespace, namespaces);
-    if (place === undefined) return [];
+    const namespaceRole = roleOfNamespace(namespace, namespaces);
+    if (namespaceRole === undefined) return [];
     return oneProblem(`${key}.calledFrom.${index}`, {
       value: `"${namespace}"`,
-      rule: `that is quorum:namespaces.${place}, where callers declare their calls`,
+      rule: `that is quorum:namespaces.${namespaceRole}, where callers declare their calls`,
       fix: "remove it, and add calls to the caller",
     });
   });

@@ -91,7 +91,7 @@ export function planConnections(settings: ConnectionSettings): ConnectionPlan {
     places,
     network,
     connections: [
-      ...places.flatMap((place) => dnsOf(place, network)),
+      ...places.flatMap((namespaceRole) => dnsOf(namespaceRole, network)),
       ...Object.entries(settings.services).flatMap(([name, item]) => connectionsOfService(name, item, settings)),
       ...Object.entries(settings.jobs).flatMap(([name, item]) => connectionsOfJob(name, item, settings)),
       ...added.connections,
@@ -122,17 +122,17 @@ export function dnsOf(place: NamespaceRole, network: ClusterNetwork): Connection
 function connectionsOfService(name: string, item: ServiceConnections, settings: ConnectionSettings): Connection[] {
   const own = service(name, item);
   const key = `quorum:services.${name}`;
-  const places = exposedTo(item);
+  const locations = exposedTo(item);
   const from: Connection[] = [];
   const [main] = portsOf(item);
   if (main !== undefined) {
     const { port, protocol } = main;
-    if (places.includes("outside")) {
+    if (locations.includes("outside")) {
       from.push({ ...tcp(outside, own, port, `${key}.exposedTo`), protocol });
       for (const exposed of item.expose?.ports ?? [])
         from.push({ ...tcp(outside, own, exposed.targetPort, `${key}.expose.ports`), protocol: exposed.protocol });
     }
-    if (places.includes("ingress")) from.push(tcp(controllerOf(settings), own, port, `${key}.exposedTo`));
+    if (locations.includes("ingress")) from.push(tcp(controllerOf(settings), own, port, `${key}.exposedTo`));
     if (item.scrape && settings.monitoring.prometheus.enabled)
       from.push({
         ...tcp(parts.prometheus.pods, own, item.scrapeAt?.port ?? port, `${key}.scrape`),

@@ -32,7 +32,7 @@ export function datasourceConnections({ services, monitoring }: DatasourceInputs
   if (!enabled) return [];
   const own = parts.grafana.pods;
   const key = "quorum:monitoring.grafana";
-  const requested = datasources.flatMap(({ name, url }): Connection[] => {
+  const connections = datasources.flatMap(({ name, url }): Connection[] => {
     const { host, port } = datasourceAddress(url);
     const reason = `${key}.datasources (${name})`;
     const callee = services[host];
@@ -43,5 +43,5 @@ export function datasourceConnections({ services, monitoring }: DatasourceInputs
       }));
     return port === undefined ? [] : [toAddress(own, `${host}:${port}`, reason)];
   });
-  return [...requested, ...(plugins.length === 0 ? [] : outboundOf(own, [catalog], `${key}.plugins`))];
+  return [...connections, ...(plugins.length === 0 ? [] : outboundOf(own, [catalog], `${key}.plugins`))];
 }

@@ -43,15 +43,15 @@ function connectionsOf(
 ): Connection[] {
   const own = manifestPeer(name, item);
   const calls = callsOf(own, item.calls, `${item.key}.calls`, settings);
-  const fromElsewhere = otherNamespaces(item).flatMap((namespace) =>
+  const remoteConnections = otherNamespaces(item).flatMap((namespace) =>
     calls.flatMap((call) => (isPeer(call.to) ? [{ ...call, from: { kind: "elsewhere", namespace } as const }] : [])),
   );
   // Pods in other namespaces have no NetworkPolicies of the stack.
-  if (item.ownNamespace !== undefined) return fromElsewhere;
+  if (item.ownNamespace !== undefined) return remoteConnections;
   const { prometheus, existing } = settings.monitoring;
   const scraper = prometheus.enabled ? parts.prometheus.pods : existingScraper(existing);
   return [
-    ...fromElsewhere,
+    ...remoteConnections,
     // Pods of one manifest or chart can connect to each other.
     { from: own, to: own, port: undefined, protocol: "TCP", why: item.key },
     ...entriesOf(name, item).flatMap(({ place, service }) =>

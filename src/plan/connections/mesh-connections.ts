@@ -58,24 +58,24 @@ const key = "quorum:mesh";
  * Connections to and from Istio's components. Every proxy in the mesh connects to istiod for its certificate and its
  * configuration; all other connections are those of its service.
  */
-export function meshGraph(needs: MeshConnectionInputs, network: ClusterNetwork): Graph {
-  const { mesh, monitoring } = needs;
+export function meshGraph(inputs: MeshConnectionInputs, network: ClusterNetwork): Graph {
+  const { mesh, monitoring } = inputs;
   if (!isMeshed(mesh)) return emptyGraph;
-  const control = controlOf(needs);
+  const control = controlOf(inputs);
   const scraped = monitoring.prometheus.enabled;
   const proxies: Connection[] = [
     tcp({ kind: "everyone", place: "apps" }, control, meshPorts.xds, key),
     // Prometheus has a mesh certificate, with which it authenticates to its scrape targets.
-    ...(scraped ? [tcp(parts.prometheus.pods, control, meshPorts.xds, key), ...scrapedProxies(needs)] : []),
+    ...(scraped ? [tcp(parts.prometheus.pods, control, meshPorts.xds, key), ...scrapedProxies(inputs)] : []),
   ];
   if (mesh.mode === "existing") return { parties: [], connections: proxies };
   return joinGraphs([
     { parties: [], connections: proxies },
     installedGraph(scraped, network),
     tokenGraph(mesh),
-    hasEgressGateway(mesh) ? egressGraph(needs) : emptyGraph,
-    needs.ingress.controller === "istio" ? gatewayGraph(needs) : emptyGraph,
-    mesh.kiali?.enabled === true ? kialiGraph(needs) : emptyGraph,
+    hasEgressGateway(mesh) ? egressGraph(inputs) : emptyGraph,
+    inputs.ingress.controller === "istio" ? gatewayGraph(inputs) : emptyGraph,
+    mesh.kiali?.enabled === true ? kialiGraph(inputs) : emptyGraph,
   ]);
 }
 

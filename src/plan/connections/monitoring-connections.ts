@@ -102,7 +102,7 @@ export function monitoringGraph(
   network: ClusterNetwork,
   controller: Endpoint,
 ): Graph {
-  const exists = partsWith("pods").filter((name) => settingsOf<Present, PartWith<"pods">>(name, monitoring).enabled);
+  const enabled = partsWith("pods").filter((name) => settingsOf<Present, PartWith<"pods">>(name, monitoring).enabled);
   const others: { readonly [Name in PartName]?: () => readonly Connection[] } = {
     prometheus: () => scrapes(monitoring, platform, network),
     alertmanager: () => alerts(monitoring),
@@ -111,12 +111,12 @@ export function monitoringGraph(
     loki: () => storedLines(monitoring),
     zipkin: () => spans(monitoring),
   };
-  const people = peopleGraph(monitoring, controller);
+  const people = userGraph(monitoring, controller);
   return {
-    parties: [...exists.map((name) => parts[name].pods), ...people.parties],
+    parties: [...enabled.map((name) => parts[name].pods), ...people.parties],
     connections: [
-      ...exists.flatMap((name) => [
-        ...defaultCalls(name, exists, network, monitoring.prometheus.otlpReceiver === true),
+      ...enabled.flatMap((name) => [
+        ...defaultCalls(name, enabled, network, monitoring.prometheus.otlpReceiver === true),
         ...(others[name]?.() ?? []),
       ]),
       ...people.connections,
@@ -228,7 +228,7 @@ function spans({ zipkin: { elasticsearch } }: MonitoringConnections): Connection
 }
 
 /** User access to components with a web page or an API. */
-function peopleGraph(monitoring: MonitoringConnections, controller: Endpoint): Graph {
+function userGraph(monitoring: MonitoringConnections, controller: Endpoint): Graph {
   const proxied: readonly string[] = partsBehindSignIn(monitoring);
   const proxies: Peer[] = [];
   const connections: Connection[] = [];

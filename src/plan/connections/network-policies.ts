@@ -58,16 +58,16 @@ const linkLocal = "169.254.0.0/16";
  */
 export function planNetworkPolicies(plan: ConnectionPlan, names: Names): PlannedPolicy[] {
   const peers = (endpoint: Endpoint) => peersOf(endpoint, plan.network, names);
-  const of: Ends = { taken: connectionIndex(plan, "to"), made: connectionIndex(plan, "from") };
+  const of: ConnectionLookups = { taken: connectionIndex(plan, "to"), made: connectionIndex(plan, "from") };
   return [
-    ...plan.places.flatMap((place) => wholeNamespace(place, plan, peers)),
+    ...plan.places.flatMap((namespaceRole) => wholeNamespace(namespaceRole, plan, peers)),
     ...plan.parties.map((peer) => policyOf(peer, of, peers)),
   ];
 }
 
 /** Undefined: a rule without peers, because no peer would select all intended endpoints. */
 type Peers = (endpoint: Endpoint) => PolicyPeer[] | undefined;
-type Ends = Readonly<Record<"taken" | "made", (peer: Peer) => readonly Connection[]>>;
+type ConnectionLookups = Readonly<Record<"taken" | "made", (peer: Peer) => readonly Connection[]>>;
 
 function wholeNamespace(place: NamespaceRole, plan: ConnectionPlan, peers: Peers): PlannedPolicy[] {
   const shared = plan.connections.filter(({ from }) => from.kind === "everyone" && from.place === place);
@@ -82,7 +82,7 @@ function wholeNamespace(place: NamespaceRole, plan: ConnectionPlan, peers: Peers
     {
       place,
       name: "allow-dns",
-      why: whyOf(dns),
+      why: reasonsOf(dns),
       spec: { podSelector: {}, policyTypes: ["Egress"], egress: egress(dns, peers) },
     },
     ...(others.length === 0
@@ -91,7 +91,7 @@ function wholeNamespace(place: NamespaceRole, plan: ConnectionPlan, peers: Peers
           {
             place,
             name: "allow-mesh",
-            why: whyOf(others),
+            why: reasonsOf(others),
             spec: { podSelector: {}, policyTypes: ["Egress" as const], egress: egress(others, peers) },
           },
         ]),
@@ -99,13 +99,13 @@ function wholeNamespace(place: NamespaceRole, plan: ConnectionPlan, peers: Peers
 }
 
 /** Each policy has both directions, even if one is empty, so that it is complete for its peer. */
-function policyOf(peer: Peer, of: Ends, peers: Peers): PlannedPolicy {
+function policyOf(peer: Peer, of: ConnectionLookups, peers: Peers): PlannedPolicy {
   const taken = of.taken(peer);
-  const created = of.made(peer);
+  const outgoing = of.made(peer);
   return {
     place: peer.place,
     name: `${peer.kind}-${peer.app}`,
-    why: whyOf([...taken, ...created]),
+    why: reasonsOf([...taken, ...outgoing]),
     spec: {
       podSelector: { matchLabels: podLabels(peer) },
       policyTypes: ["Ingress", "Egress"],
@@ -113,7 +113,7 @@ function policyOf(peer: Peer, of: Ends, peers: Peers): PlannedPolicy {
         const from = together.map((item) => peers(item.from));
         return { ...(from.every(isSelected) && { from: unique(from.flat()) }), ...ports };
       }),
-      egress: egress(created, peers),
+      egress: egress(outgoing, peers),
     },
   };
 }
@@ -201,7 +201,7 @@ function outOfCluster(subnet: string, inside: readonly string[]): PolicyPeer {
   return { ipBlock: { cidr: subnet, ...(except.length > 0 && { except }) } };
 }
 
-function whyOf(connections: readonly Connection[]): string[] {
+function reasonsOf(connections: readonly Connection[]): string[] {
   return [...new Set(connections.map(({ why }) => why))].sort();
 }
 

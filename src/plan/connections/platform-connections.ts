@@ -91,10 +91,10 @@ export function catalogGraph(
   settings: PlatformInputs & { readonly monitoring: { readonly prometheus: { readonly enabled: boolean } } },
   network: ClusterNetwork,
 ): Graph {
-  const exists = Object.values<PlatformRow>(platformParts).filter((row) => row.enabledWhen(settings));
+  const enabled = Object.values<PlatformRow>(platformParts).filter((row) => row.enabledWhen(settings));
   return {
-    parties: exists.map(({ pods }) => pods),
-    connections: exists.flatMap(({ pods, port, key, exposed, asksApiServer, scraped }) => {
+    parties: enabled.map(({ pods }) => pods),
+    connections: enabled.flatMap(({ pods, port, key, exposed, asksApiServer, scraped }) => {
       const open = exposed?.(settings);
       return [
         ...(asksApiServer ? callsApiServer(pods, network, key) : []),

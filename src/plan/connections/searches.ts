@@ -12,11 +12,13 @@ export function searchesOf(
   plan: ConnectionPlan,
   namespaces: Readonly<Record<NamespaceRole, string>>,
 ): string[] {
-  const places = connectionIndex(
+  const namespaceRoles = connectionIndex(
     plan,
     "from",
   )(from).flatMap(({ to }) =>
     isPeer(to) && isAppNamespaceRole(to.place) && to.place !== from.place ? [to.place] : [],
   );
-  return [...new Set(places)].sort().map((place) => `${namespaces[place]}.svc.${clusterDomain}`);
+  return [...new Set(namespaceRoles)]
+    .sort()
+    .map((namespaceRole) => `${namespaces[namespaceRole]}.svc.${clusterDomain}`);
 }

@@ -179,9 +179,9 @@ function returningHosts({ hosts, etcdHosts }: ControlPlanePlan, { leaving }: Con
 function silentVoters(plan: ControlPlanePlan, found: ControlPlaneStatus): HostDifference[] {
   const { members, hosts } = found;
   // An interrupted join may have left it, and the next `up` resumes there.
-  const underWay = (name: string) => hosts.some(({ host, joined }) => host === name && joined === "begun");
+  const inProgress = (name: string) => hosts.some(({ host, joined }) => host === name && joined === "begun");
   const silent = members.filter(
-    ({ cluster, learner, answers, host }) => cluster === "main" && !learner && !answers && !underWay(host),
+    ({ cluster, learner, answers, host }) => cluster === "main" && !learner && !answers && !inProgress(host),
   );
   const isBare = (name: string) => hosts.some(({ host, cluster }) => host === name && cluster === undefined);
   const joining = plan.etcd.filter(

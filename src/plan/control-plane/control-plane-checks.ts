@@ -91,13 +91,13 @@ function memberProblems(settings: KubeadmSettings, placements: readonly Placemen
       }),
     );
   }
-  const places = serving.map(({ host }) => host);
-  if (settings.firstHost !== undefined && !places.includes(settings.firstHost)) {
+  const locations = serving.map(({ host }) => host);
+  if (settings.firstHost !== undefined && !locations.includes(settings.firstHost)) {
     problems.push(
       problemAt("quorum:controlPlane.firstHost", {
         value: `"${settings.firstHost}"`,
         rule: "it must be a control-plane host of this stack",
-        fix: `set it to ${list(places, "or") || "one"}`,
+        fix: `set it to ${list(locations, "or") || "one"}`,
       }),
     );
   }

@@ -71,7 +71,7 @@ export function existingReport(
         : { found: `${list(failing)} fail`, warning: "see /readyz?verbose" },
     ),
     ...etcdRows(cluster.etcd),
-    ...cluster.certificates.map(({ what, ends }) => row(`certificate: ${what}`, ends, (date) => lifeOf(date, now))),
+    ...cluster.certificates.map(({ what, ends }) => row(`certificate: ${what}`, ends, (date) => validityOf(date, now))),
     row("backups of etcd", cluster.backups, (backups) => backupFound(backups, now)),
     ...(refuses === undefined
       ? []
@@ -158,7 +158,7 @@ function etcdRows(etcd: ExistingCluster["etcd"]): ExistingRow[] {
   ];
 }
 
-function lifeOf(ends: Date, now: Date): Omit<ExistingRow, "what"> {
+function validityOf(ends: Date, now: Date): Omit<ExistingRow, "what"> {
   const days = Math.floor((ends.getTime() - now.getTime()) / millisPerDay);
   const found = days < 0 ? `ended ${-days} days ago` : `${days} days left`;
   return days < daysWarning

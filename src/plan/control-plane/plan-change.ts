@@ -69,14 +69,14 @@ function clusterChange(from: ControlPlanePlan, to: ControlPlanePlan, dead: reado
   const names = (plan: ControlPlanePlan) => of(plan).map(({ name }) => name);
   if (of(from).length === 0 || of(to).length === 0) return { steps: [], problems: [] };
   const lost = of(from).filter(({ host }) => dead.includes(host));
-  return inTurn({ from: names(from), to: names(to), dead: lost.map(({ name }) => name) });
+  return sequentialSteps({ from: names(from), to: names(to), dead: lost.map(({ name }) => name) });
 }
 
 /**
  * `control-plane resize` removes dead members before `up`, as no member can join while one is down; `up` adds all new ones;
  * the others are removed afterwards.
  */
-function inTurn({ from, to, dead }: MemberChange): { steps: ChangeStep[]; problems: Problem[] } {
+function sequentialSteps({ from, to, dead }: MemberChange): { steps: ChangeStep[]; problems: Problem[] } {
   const { problems } = planMemberChange({ from, to, dead });
   if (problems.length > 0) return { steps: [], problems };
   const alive = from.filter((member) => !dead.includes(member));
@@ -94,11 +94,11 @@ function inTurn({ from, to, dead }: MemberChange): { steps: ChangeStep[]; proble
 /** A running cluster that matches the plan, except for dead hosts. */
 export function statusOfPlan(plan: ControlPlanePlan, dead: readonly string[]): ControlPlaneStatus {
   const { clusterName, kubernetesVersion, first } = plan;
-  const lives = (name: string) => !dead.includes(name);
+  const isAlive = (name: string) => !dead.includes(name);
   const serving = (name: string) => plan.apiServers.filter(({ host }) => host === name);
   return {
     hosts: machinesOf(plan).map(({ name, role }) =>
-      lives(name)
+      isAlive(name)
         ? {
             host: name,
             cluster: clusterName,
@@ -114,12 +114,12 @@ export function statusOfPlan(plan: ControlPlanePlan, dead: readonly string[]): C
       addresses: [address],
       labels: role === "control-plane" ? { "node-role.kubernetes.io/control-plane": "" } : {},
       taints: [],
-      ready: lives(name),
+      ready: isAlive(name),
       unschedulable: false,
       kubelet: kubernetesVersion,
     })),
     members: plan.etcd.map(({ cluster, name, host, peerUrl }) => ({
-      ...{ cluster, name, host, peerUrl, learner: false, answers: lives(host), leads: false },
+      ...{ cluster, name, host, peerUrl, learner: false, answers: isAlive(host), leads: false },
     })),
     alarms: [],
     addressHolders: [],

@@ -8,10 +8,10 @@ import {
 import { healthPath } from "./members/index.ts";
 import { list } from "../util/index.ts";
 
-type Drawn = Pick<ControlPlanePlan, "hosts" | "placements">;
+type PlacedHosts = Pick<ControlPlanePlan, "hosts" | "placements">;
 
 /** Warnings about settings that are allowed but not recommended, one sentence each. */
-export function warningsOf(settings: KubeadmSettings, { hosts, placements }: Drawn): string[] {
+export function warningsOf(settings: KubeadmSettings, { hosts, placements }: PlacedHosts): string[] {
   const members = placements.filter(({ etcd }) => etcd > 0);
   const serving = placements.filter(({ apiServers }) => apiServers > 0);
   const [only] = members;
@@ -30,7 +30,7 @@ export function warningsOf(settings: KubeadmSettings, { hosts, placements }: Dra
       "no endpoint: more control-plane hosts can join only after `npm run control-plane -- endpoint`; set an endpoint or a load balancer now to avoid that",
     );
   }
-  if (isBlindChoice(settings)) {
+  if (isArbitraryChoice(settings)) {
     warnings.push(`${only?.host ?? ""} gets etcd only because its name sorts first: set reliability on the two hosts`);
   }
   const single = serving.length > 1 ? serving.find(({ holdsEndpoint }) => holdsEndpoint) : undefined;
@@ -39,7 +39,10 @@ export function warningsOf(settings: KubeadmSettings, { hosts, placements }: Dra
       `endpoint is the address of ${single.host}: if that host fails, the API is unavailable although etcd has a quorum`,
     );
   }
-  warnings.push(...sharedPlaces(members, "zone", "zone"), ...sharedPlaces(members, "hypervisor", "machine"));
+  warnings.push(
+    ...sharedFailureDomains(members, "zone", "zone"),
+    ...sharedFailureDomains(members, "hypervisor", "machine"),
+  );
   if (hosts.length > 1 && settings.network.plugin === "routed") {
     warnings.push(
       "network.plugin routed needs all hosts on one layer-2 network; otherwise use none and install a CNI plugin",
@@ -52,13 +55,13 @@ export function warningsOf(settings: KubeadmSettings, { hosts, placements }: Dra
 }
 
 /** Zones or physical machines whose failure loses the quorum, although etcd has several hosts. */
-function sharedPlaces(members: readonly Placement[], by: "zone" | "hypervisor", what: string): string[] {
+function sharedFailureDomains(members: readonly Placement[], by: "zone" | "hypervisor", what: string): string[] {
   if (members.length < 2) return [];
-  return [...new Set(members.flatMap((member) => member[by] ?? []))].flatMap((place) => {
-    const inside = members.filter((member) => member[by] === place).length;
+  return [...new Set(members.flatMap((member) => member[by] ?? []))].flatMap((location) => {
+    const inside = members.filter((member) => member[by] === location).length;
     if (members.length - inside >= quorumOf(members.length)) return [];
     return [
-      `${what} ${place} has ${inside} of ${members.length} members: if it fails, the quorum is lost; spread them over 3 ${what}s`,
+      `${what} ${location} has ${inside} of ${members.length} members: if it fails, the quorum is lost; spread them over 3 ${what}s`,
     ];
   });
 }
@@ -93,7 +96,7 @@ function eventsWarnings({ balancer }: KubeadmSettings, placements: readonly Plac
 }
 
 /** Whether only their names decide which of two hosts runs etcd. */
-function isBlindChoice({ hosts }: KubeadmSettings): boolean {
+function isArbitraryChoice({ hosts }: KubeadmSettings): boolean {
   const all = Object.values(hosts);
   const holders = all.some(({ role }) => role === "etcd") ? "etcd" : "control-plane";
   const candidates = all.filter(({ role, etcdMembers }) => role === holders && etcdMembers === undefined);

@@ -40,7 +40,7 @@ export function resizeProblems(
         : [],
     ),
     ...stayingProblems(plan, found, new Set([...differences.map(({ host }) => host), ...moved])),
-    ...residentProblems(blockers),
+    ...drainBlockerProblems(blockers),
   ];
 }
 
@@ -89,11 +89,11 @@ function stayingProblems(
   reported: ReadonlySet<string>,
 ): Problem[] {
   const planned = new Set(machinesOf(plan).flatMap(({ name }) => (reported.has(name) ? [] : [name])));
-  const underWay = (name: string) => hosts.some(({ host, joined }) => host === name && joined === "begun");
+  const inProgress = (name: string) => hosts.some(({ host, joined }) => host === name && joined === "begun");
   const silent = members.filter(
-    ({ host, answers, learner }) => planned.has(host) && !answers && !learner && !underWay(host),
+    ({ host, answers, learner }) => planned.has(host) && !answers && !learner && !inProgress(host),
   );
-  const unready = nodes.filter(({ name, ready }) => planned.has(name) && !ready && !underWay(name));
+  const unready = nodes.filter(({ name, ready }) => planned.has(name) && !ready && !inProgress(name));
   const down = [...new Set([...silent.map(({ host }) => host), ...unready.map(({ name }) => name)])];
   return down.map((name) =>
     problemAt(`${key}.${name}`, {
@@ -103,7 +103,7 @@ function stayingProblems(
   );
 }
 
-function residentProblems({ volumes, blocked }: DrainBlockers): Problem[] {
+function drainBlockerProblems({ volumes, blocked }: DrainBlockers): Problem[] {
   return [
     ...volumes.map(({ node, claim, size }) =>
       problemAt(`${key}.${node}`, {

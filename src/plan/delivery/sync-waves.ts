@@ -34,7 +34,7 @@ export function syncWaves(all: readonly Ordered[]): Map<DeliveredObject, number>
   const hooks = hookWaves(all);
   const early = [...hooks].flatMap(([object, wave]) => (wave < 0 ? [object] : []));
   const first = Math.min(0, ...hooks.values()) - 1;
-  const beside = ({ metadata }: DeliveredObject) =>
+  const isInSameNamespace = ({ metadata }: DeliveredObject) =>
     early.filter((hook) => hook.metadata.namespace === metadata.namespace);
   const waveOf = ({ object, layer }: Ordered): number => {
     // A claim may stay pending until a pod uses it.
@@ -43,8 +43,8 @@ export function syncWaves(all: readonly Ordered[]): Map<DeliveredObject, number>
     if (object.kind.endsWith("WebhookConfiguration")) return hooks.get(object) ?? -1;
     if (isNeededFirst(object)) return first;
     const isSetting = /^(External|Sealed)Secret$/.test(object.kind)
-      ? beside(object).some((hook) => JSON.stringify(hook).includes(`"${object.metadata.name}"`))
-      : settingKinds.test(object.kind) && beside(object).length > 0;
+      ? isInSameNamespace(object).some((hook) => JSON.stringify(hook).includes(`"${object.metadata.name}"`))
+      : settingKinds.test(object.kind) && isInSameNamespace(object).length > 0;
     return hooks.get(object) ?? (isSetting ? first + 1 : layer === "routes" ? 1 : 0);
   };
   return new Map(all.map((item) => [item.object, waveOf(item)]));

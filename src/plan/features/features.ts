@@ -20,10 +20,10 @@ export function withoutUnavailable<Config extends ImageInputs>(
   const missing = (images: readonly string[]) => images.filter((image) => unavailable.includes(image));
   const { monitoring, storage } = config;
   const skipped: Skipped[] = [];
-  const keep = (desired: boolean, name: string, images: readonly string[]) => {
-    const lacks = desired ? missing(images) : [];
+  const keep = (isNeeded: boolean, name: string, images: readonly string[]) => {
+    const lacks = isNeeded ? missing(images) : [];
     if (lacks.length > 0) skipped.push({ name, reason: `image ${lacks.join(", ")} is unavailable here` });
-    return desired && lacks.length === 0;
+    return isNeeded && lacks.length === 0;
   };
   const has = (part: keyof typeof platformImages) => {
     const images = platformImages[part](config);
@@ -105,8 +105,8 @@ function withoutIngress<Service extends object>(
 ): Record<string, Service & { readonly ingress: undefined }> {
   return mapValues(services, (service: Service) => {
     // With the stack's controller missing, the service would otherwise be open to an unknown controller.
-    const { exposedTo: places } = service as { readonly exposedTo?: readonly string[] | undefined };
-    const exposedTo = places?.filter((place) => place !== "ingress");
+    const { exposedTo: locations } = service as { readonly exposedTo?: readonly string[] | undefined };
+    const exposedTo = locations?.filter((location) => location !== "ingress");
     return { ...service, ingress: undefined, ...(exposedTo && { exposedTo }) };
   });
 }

@@ -19,13 +19,13 @@ export interface NamingParts {
 }
 
 /** Images of workloads that are set as a reference. Invalid names are omitted: another check reports them. */
-export function namedImages(sections: ImageSections, places: ImageContext): NamedImage[] {
+export function namedImages(sections: ImageSections, locations: ImageContext): NamedImage[] {
   return workloadImages(sections).flatMap(({ key, written, isAdded }) => {
     const isOwn = isAdded
-      ? buildNamed(written, places.builds) !== undefined
-      : places.builds.includes(written) || places.catalog[written] !== undefined;
+      ? buildNamed(written, locations.builds) !== undefined
+      : locations.builds.includes(written) || locations.catalog[written] !== undefined;
     const parsed = parseImage(written);
-    const reference = thirdPartyImage(written, { ...places, builds: [], catalog: {} });
+    const reference = thirdPartyImage(written, { ...locations, builds: [], catalog: {} });
     return !isOwn && parsed && reference ? [{ key, written, upstream: fullName(parsed), reference }] : [];
   });
 }

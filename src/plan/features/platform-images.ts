@@ -8,11 +8,11 @@ export const istioImages = ["istiod", "istio-proxy", "istio-cni"] as const;
 /** Images of Harbor's chart, as its values name them. */
 export const harborImages: readonly string[] = Object.keys(harborImagePaths);
 
-type Needs = Omit<ImageInputs, "monitoring">;
+type Inputs = Omit<ImageInputs, "monitoring">;
 
 const imagesOf =
   ({ enabledWhen, images }: PlatformRow) =>
-  (config: Needs) =>
+  (config: Inputs) =>
     enabledWhen(config) ? images : [];
 
 /**
@@ -31,4 +31,4 @@ export const platformImages = {
   "enforcement of NetworkPolicies": ({ controlPlane }) =>
     installsPolicyEnforcer(controlPlane) ? [policyEnforcer] : [],
   headlamp: imagesOf(platformParts.headlamp),
-} as const satisfies Readonly<Record<string, (config: Needs) => readonly string[]>>;
+} as const satisfies Readonly<Record<string, (config: Inputs) => readonly string[]>>;

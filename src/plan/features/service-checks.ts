@@ -58,8 +58,8 @@ function exposureProblems(
       ...(expose.ports ?? []).map((port, index) => ({ ...port, at: `ports.${index}` })),
     ];
     for (const { at, port, protocol } of ports) {
-      const place = listenerOf({ ...expose, port }, oneAddress, protocol);
-      const other = claimName(taken, place, key);
+      const listener = listenerOf({ ...expose, port }, oneAddress, protocol);
+      const other = claimName(taken, listener, key);
       if (other !== undefined) {
         problems.push(
           problemAt(`${key}.${at}`, {

@@ -17,9 +17,9 @@ import {
 } from "../catalog/index.ts";
 
 /** Context for skipping components. */
-interface LeavingOut {
+interface SkipContext {
   /** Whether a requested component is kept; records the reason if it is not. */
-  readonly keep: (desired: boolean, name: string, images: readonly string[]) => boolean;
+  readonly keep: (isNeeded: boolean, name: string, images: readonly string[]) => boolean;
   readonly skipped: Skipped[];
   /** Whether volumes can be provisioned in this environment. */
   readonly volumes: boolean;
@@ -30,7 +30,7 @@ interface LeavingOut {
 /** The monitoring without components whose image or volume is unavailable here, and without those that depend on them. */
 export function withoutParts<Monitoring extends MonitoringImages>(
   monitoring: Monitoring,
-  { keep, skipped, volumes, unserved }: LeavingOut,
+  { keep, skipped, volumes, unserved }: SkipContext,
 ): Monitoring {
   const isIn = (all: MonitoringImages, name: PartName) => settingsOf<Present, PartName>(name, all).enabled;
   const stocked = withParts(monitoring, (name) => {
@@ -46,9 +46,12 @@ export function withoutParts<Monitoring extends MonitoringImages>(
     const { sendsTo } = rows[name];
     if (!isIn(stocked, name)) return false;
     if (sendsTo === undefined || sendsTo.some(takes)) return true;
-    const gone = sendsTo.filter((sink) => isIn(monitoring, sink)).map(titleOf);
-    if (gone.length > 0)
-      skipped.push({ name: titleOf(name), reason: `${list(gone)} ${gone.length === 1 ? "is" : "are"} left out` });
+    const missingSinks = sendsTo.filter((sink) => isIn(monitoring, sink)).map(titleOf);
+    if (missingSinks.length > 0)
+      skipped.push({
+        name: titleOf(name),
+        reason: `${list(missingSinks)} ${missingSinks.length === 1 ? "is" : "are"} left out`,
+      });
     return false;
   });
   if (unserved) return withoutIngress(left, reachedParts, "the ingress controller is skipped", skipped);

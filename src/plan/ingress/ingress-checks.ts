@@ -1,4 +1,4 @@
-import { longestPasswordBytes } from "../services/index.ts";
+import { maxPasswordBytes } from "../services/index.ts";
 import type { ServiceKeys, Slice, StackKeys } from "../../config/schema/slice.ts";
 import { pathProblems } from "./ingress-path-checks.ts";
 import { annotationProblems } from "./ingress-annotations.ts";
@@ -43,7 +43,7 @@ type NamedEntry = readonly [name: string, ingress: Entry[1] & { readonly hostnam
  */
 const maxListeners = 64;
 /** Maximum length of a listener's name, which is its hostname with a prefix. */
-const longestListener = 253;
+const maxListener = 253;
 /** The port that controllers with nginx's annotations redirect plain HTTP requests to; it is not configurable. */
 const redirectPort = 443;
 
@@ -235,11 +235,11 @@ function userProblems(key: string, users: Readonly<Record<string, string>> | und
         }),
       );
     }
-    if (bytes === 0 || bytes > longestPasswordBytes) {
+    if (bytes === 0 || bytes > maxPasswordBytes) {
       problems.push(
         problemAt(`${key}.${user}`, {
           value: `a password of ${bytes} bytes`,
-          rule: `it must have 1 to ${longestPasswordBytes}`,
+          rule: `it must have 1 to ${maxPasswordBytes}`,
           fix: "set another",
         }),
       );
@@ -335,10 +335,10 @@ function gatewayProblems(entries: readonly NamedEntry[], { ingress }: IngressCon
             `quorum:services.${name}.ingress.tls.issuer`,
             differs(tls?.issuer, `quorum:services.${secure[0]?.[0] ?? ""}`, issuer),
           )),
-      ...(httpsListener(hostname).length <= longestListener
+      ...(httpsListener(hostname).length <= maxListener
         ? []
         : oneProblem(`quorum:services.${name}.ingress.hostname`, {
-            rule: `has ${hostname.length} characters, but with TLS on a Gateway the maximum is ${hostname.length - httpsListener(hostname).length + longestListener}`,
+            rule: `has ${hostname.length} characters, but with TLS on a Gateway the maximum is ${hostname.length - httpsListener(hostname).length + maxListener}`,
             fix: "set a shorter one, or use api: Ingress",
           })),
     ]),

@@ -18,8 +18,8 @@ export function pathProblems(entries: readonly Entry[], controller: "traefik" | 
 function samePathProblems(entries: readonly Entry[]): Problem[] {
   const taken = new Map<string, string>();
   return entries.flatMap(([name, { hostname, path }]): Problem[] => {
-    const place = `${hostname}${directory(path)}`;
-    const other = claimName(taken, place, name);
+    const location = `${hostname}${directory(path)}`;
+    const other = claimName(taken, location, name);
     if (other === undefined) return [];
     return oneProblem(`quorum:services.${name}.ingress.path`, {
       value: `"${path}"`,

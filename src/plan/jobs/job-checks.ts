@@ -41,7 +41,7 @@ const imageKeys = [
 /** Seconds that a one-off job must be retained, so that `up` sees its result. */
 const minTtlSeconds = 60;
 /** Longest pause between two calls, in seconds. */
-export const longestPauseSeconds = 30;
+export const maxPauseSeconds = 30;
 
 /** Context that jobs are checked against; a field is undefined if its own settings are invalid. */
 export interface JobContext {
@@ -77,7 +77,7 @@ export function jobProblems(
         : [...environmentProblems(key, job, generated, {}), ...secretNameProblems(name, job, generated)]),
     ];
   });
-  return [...each, ...circleProblems(jobs, Object.keys(services))];
+  return [...each, ...cycleProblems(jobs, Object.keys(services))];
 }
 
 function orderProblems(
@@ -100,7 +100,7 @@ function orderProblems(
   });
 }
 
-function circleProblems(jobs: Readonly<Record<string, CheckedJob>>, services: readonly string[]): Problem[] {
+function cycleProblems(jobs: Readonly<Record<string, CheckedJob>>, services: readonly string[]): Problem[] {
   try {
     startOrder(services, jobs);
     return [];
@@ -176,7 +176,7 @@ export function scheduleTextProblems(
 }
 
 function deadlineProblems(key: string, job: CheckedJob): Problem[] {
-  const longest = longestCallSeconds(job.callTimeoutSeconds, job.callRetries);
+  const longest = maxCallSeconds(job.callTimeoutSeconds, job.callRetries);
   return problemsBelow(key, [
     job.schedule === undefined &&
       job.ttlSeconds !== undefined &&
@@ -214,7 +214,7 @@ function backupProblems(key: string, { volumes = {} }: CheckedJob): Problem[] {
 }
 
 /** Maximum seconds of a call including retries, with delays of 1 s, 2 s, 4 s and so on, up to the maximum. */
-export function longestCallSeconds(timeoutSeconds: number, retries: number): number {
-  const pauses = Array.from({ length: retries }, (_, index) => Math.min(2 ** index, longestPauseSeconds));
+export function maxCallSeconds(timeoutSeconds: number, retries: number): number {
+  const pauses = Array.from({ length: retries }, (_, index) => Math.min(2 ** index, maxPauseSeconds));
   return timeoutSeconds * (retries + 1) + pauses.reduce((sum, pause) => sum + pause, 0);
 }

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { calledService } from "../calls/index.ts";
 import { type ReachedService, servicePortOf } from "../services/index.ts";
-import { longestPauseSeconds } from "./job-checks.ts";
+import { maxPauseSeconds } from "./job-checks.ts";
 
 /** Label of a job's pods and Jobs: the job's name. */
 export const jobLabel = "quorum.dev/job";
@@ -37,7 +37,7 @@ export function callEnvironment({ url, timeoutSeconds, retries }: CallSettings):
     CALL_TIMEOUT_SECONDS: String(timeoutSeconds),
     CALL_RETRIES: String(retries),
     CALL_PAUSE_SECONDS: "1",
-    CALL_LONGEST_PAUSE_SECONDS: String(longestPauseSeconds),
+    CALL_LONGEST_PAUSE_SECONDS: String(maxPauseSeconds),
   };
 }
 

@@ -61,11 +61,11 @@ export function manifestProblems(
 }
 
 function ownNamespaceProblems({ key, ownNamespace }: ManifestSource, { namespaces }: ManifestContext): Problem[] {
-  const place = roleOfNamespace(ownNamespace, namespaces);
-  if (place === undefined) return [];
+  const namespaceRole = roleOfNamespace(ownNamespace, namespaces);
+  if (namespaceRole === undefined) return [];
   const details = {
     value: `"${ownNamespace ?? ""}"`,
-    rule: `that is quorum:namespaces.${place}`,
+    rule: `that is quorum:namespaces.${namespaceRole}`,
     fix: "choose another one, or remove it",
   };
   return [problemAt(`${key}.namespace`, details)];
@@ -81,9 +81,11 @@ function objectProblems(
   const mayBeOutside = platform === "owned" || clusterWide;
   return objectsOf(source).flatMap((object): Problem[] => {
     const { kind, metadata } = object;
-    const own = Object.values(appNamespaceRoles).some((place) => metadata.namespace === namespaces[place]);
+    const own = Object.values(appNamespaceRoles).some(
+      (namespaceRole) => metadata.namespace === namespaces[namespaceRole],
+    );
     const app = own ? podsOf(object)?.metadata?.labels?.["app"] : undefined;
-    const outside = mayBeOutside ? undefined : placeOutside(object, inside, source);
+    const outside = mayBeOutside ? undefined : outOfNamespaceProblem(object, inside, source);
     if (outside !== undefined) return oneProblem(key, `has ${describe(object)}, which is ${outside}`);
     const replacement = replacementOf(object);
     if (replacement !== undefined)
@@ -108,7 +110,7 @@ function objectProblems(
 }
 
 /** How an object reaches beyond the stack's namespaces, and what to do about it; undefined if it does not. */
-function placeOutside(
+function outOfNamespaceProblem(
   { kind, metadata }: ChartObject,
   inside: readonly string[],
   { namespace: services }: ManifestSource,

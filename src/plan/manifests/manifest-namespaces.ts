@@ -20,11 +20,11 @@ export function withOwnNamespaces(
   sources: ManifestSources,
   labelsOf: (level: PodSecurityLevel) => Readonly<Record<string, string>>,
 ): ManifestSources {
-  const exists = new Set([...givenNamespaces, ...createdNamespaces(sources)]);
+  const known = new Set([...givenNamespaces, ...createdNamespaces(sources)]);
   return mapValues(sources, (item) => {
     const { ownNamespace: name, podSecurity = "baseline", objects } = item;
-    if (name === undefined || exists.has(name)) return item;
-    exists.add(name);
+    if (name === undefined || known.has(name)) return item;
+    known.add(name);
     const metadata = { name, labels: labelsOf(podSecurity) };
     const namespace: ChartObject = { apiVersion: "v1", kind: "Namespace", metadata };
     return { ...item, objects: { ...objects, first: [namespace, ...objects.first] } };

@@ -121,8 +121,9 @@ export function entriesOf(name: string, source: ManifestSource): Entry[] {
     outside: published.map(({ metadata }) => metadata.name),
     ingress: objects.filter(({ kind }) => kind === "Ingress" || kind === "HTTPRoute").flatMap(backendsOf),
   };
-  const places = source.exposedTo ?? (["outside", "ingress"] as const).filter((place) => named[place].length > 0);
-  return places.flatMap((place) => {
+  const locations =
+    source.exposedTo ?? (["outside", "ingress"] as const).filter((location) => named[location].length > 0);
+  return locations.flatMap((place) => {
     const led = services.filter((service) => named[place].includes(service.name));
     return (led.length > 0 ? led : services).map((service) => ({ place, service }));
   });

@@ -63,10 +63,10 @@ function waitsFor({ spec }: PodTemplate, resource: ChartObject): boolean {
 
 /** Names of entries, those that define a kind before those that use it. */
 export function operatorsFirst(entries: Readonly<Record<string, { readonly objects: ChartPlan }>>): string[] {
-  const [begun, order] = [new Set<string>(), new Set<string>()];
+  const [started, order] = [new Set<string>(), new Set<string>()];
   const visit = (name: string, { rest }: ChartPlan) => {
-    if (begun.has(name)) return;
-    begun.add(name);
+    if (started.has(name)) return;
+    started.add(name);
     for (const [other, { objects }] of Object.entries(entries))
       if (objects.first.length > 0 && rest.some((item) => definitionOf(item, objects))) visit(other, objects);
     order.add(name);

@@ -22,7 +22,7 @@ export function settled(
   name: string,
   source: ManifestSource,
   { ingress, mesh, patches = {}, controlPlane = {}, images, security }: Setting,
-  places: ImageContext,
+  locations: ImageContext,
   known: KnownImages,
 ): ManifestSource {
   const { objects, namespace } = source;
@@ -45,7 +45,7 @@ export function settled(
     const own = isOwn ? withSelector(withIngressClass(settle(object), className), selected) : object;
     // Last, because known images are looked up by the names that users write.
     return withPods(own, (pods) =>
-      withPullSecret(withResolvedImages(pods, places), Object.keys(images?.pull ?? {}), places),
+      withPullSecret(withResolvedImages(pods, locations), Object.keys(images?.pull ?? {}), locations),
     );
   };
   return { ...source, objects: { first: objects.first, rest: objects.rest.map(change) } };

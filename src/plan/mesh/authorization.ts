@@ -26,9 +26,9 @@ const metricsPath = "/metrics";
  *
  * The kubelet's probes go to each pod's agent, which no policy covers.
  */
-export function planAuthorization(plan: ConnectionPlan, needs: AuthorizationInputs): MeshObject[] {
+export function planAuthorization(plan: ConnectionPlan, inputs: AuthorizationInputs): MeshObject[] {
   const taken = connectionIndex(plan, "to");
-  const services = plan.parties.filter((peer) => peer.kind === "service" && hasProxy(peer, needs));
+  const services = plan.parties.filter((peer) => peer.kind === "service" && hasProxy(peer, inputs));
   return [
     {
       apiVersion: security,
@@ -36,20 +36,20 @@ export function planAuthorization(plan: ConnectionPlan, needs: AuthorizationInpu
       name: "default",
       spec: { mtls: { mode: "STRICT" } },
     },
-    ...services.flatMap((peer) => policiesOf(peer, taken(peer), needs)),
+    ...services.flatMap((peer) => policiesOf(peer, taken(peer), inputs)),
     // Last: without the other policies it would deny the requests that they allow.
     { apiVersion: security, kind: "AuthorizationPolicy", name: "default-deny", spec: {} },
   ];
 }
 
 /** Whether a caller may have no certificate. */
-function isPlain({ from, isMutual = false }: Connection, needs: AuthorizationInputs): boolean {
-  return !isMutual && !hasIdentity(from, needs);
+function isPlain({ from, isMutual = false }: Connection, inputs: AuthorizationInputs): boolean {
+  return !isMutual && !hasIdentity(from, inputs);
 }
 
-function policiesOf(peer: Peer, taken: readonly Connection[], needs: AuthorizationInputs): MeshObject[] {
+function policiesOf(peer: Peer, taken: readonly Connection[], inputs: AuthorizationInputs): MeshObject[] {
   const selector = { matchLabels: { app: peer.app } };
-  const plain = taken.filter((item) => isPlain(item, needs)).flatMap(({ port }) => port ?? []);
+  const plain = taken.filter((item) => isPlain(item, inputs)).flatMap(({ port }) => port ?? []);
   const plainPorts = [...new Set(plain)].sort((a, b) => a - b);
   const common = { name: peer.app, app: peer.app };
   return [
@@ -57,7 +57,7 @@ function policiesOf(peer: Peer, taken: readonly Connection[], needs: Authorizati
       ...common,
       apiVersion: security,
       kind: "AuthorizationPolicy",
-      spec: { selector, action: "ALLOW", rules: rulesOf(taken, needs) },
+      spec: { selector, action: "ALLOW", rules: rulesOf(taken, inputs) },
     },
     ...(plainPorts.length === 0
       ? []
@@ -77,11 +77,11 @@ function policiesOf(peer: Peer, taken: readonly Connection[], needs: Authorizati
 }
 
 /** One rule for all callers that are allowed the same requests. */
-function rulesOf(taken: readonly Connection[], needs: AuthorizationInputs): Mapping[] {
+function rulesOf(taken: readonly Connection[], inputs: AuthorizationInputs): Mapping[] {
   const rules = taken.map((connection) => ({
-    isPlain: isPlain(connection, needs),
-    source: hasIdentity(connection.from, needs) ? principalOf(connection.from, needs) : undefined,
-    namespaces: namespacesOf(connection, needs),
+    isPlain: isPlain(connection, inputs),
+    source: hasIdentity(connection.from, inputs) ? principalOf(connection.from, inputs) : undefined,
+    namespaces: namespacesOf(connection, inputs),
     operation: operationOf(connection),
   }));
   const together = Map.groupBy(rules, ({ operation }) => JSON.stringify(operation));

@@ -66,16 +66,16 @@ export function egressObjects(name: string, external: ExternalHost, namespaces: 
   const hops = hopsOf(name, external, namespaces);
   const { host } = hops;
   const exportTo = [".", namespaces[egressGateway.place]];
-  const created = { apiVersion: networking, name };
+  const common = { apiVersion: networking, name };
   return [
-    { ...created, kind: "ServiceEntry", spec: { ...entryOf(name, opaque(external)), exportTo } },
+    { ...common, kind: "ServiceEntry", spec: { ...entryOf(name, opaque(external)), exportTo } },
     ...rulesOf(name, external).map((trafficPolicy) => ({
-      ...created,
+      ...common,
       kind: "DestinationRule",
       spec: { host, exportTo, trafficPolicy },
     })),
     {
-      ...created,
+      ...common,
       kind: "DestinationRule",
       // The dot avoids conflicts with the objects of the hosts themselves.
       name: `egress.${name}`,
@@ -86,7 +86,7 @@ export function egressObjects(name: string, external: ExternalHost, namespaces: 
       },
     },
     {
-      ...created,
+      ...common,
       kind: "VirtualService",
       spec: { hosts: [host], gateways: ["mesh", hops.gateway], exportTo, ...routesOf(hops) },
     },
@@ -151,8 +151,8 @@ export interface EgressInputs extends AuthorizationInputs {
  *
  * The objects belong in the gateway's own namespace.
  */
-export function egressGateObjects(plan: ConnectionPlan, needs: EgressInputs): MeshObject[] {
-  const { mesh, namespaces } = needs;
+export function egressGateObjects(plan: ConnectionPlan, inputs: EgressInputs): MeshObject[] {
+  const { mesh, namespaces } = inputs;
   const led = Object.entries(mesh.external).filter(([, { gateway }]) => gateway);
   if (led.length === 0) return [];
   const hops = led.map(([name, external]) => hopsOf(name, external, namespaces));
@@ -164,7 +164,7 @@ export function egressGateObjects(plan: ConnectionPlan, needs: EgressInputs): Me
       spec: {
         selector: { matchLabels: gatewaySelector(egressGateway) },
         action: "ALLOW",
-        rules: hops.flatMap((hop) => ruleOf(hop, plan, needs)),
+        rules: hops.flatMap((hop) => ruleOf(hop, plan, inputs)),
       },
     },
     ...hops.map(({ name, external, host, port }) => ({
@@ -185,10 +185,10 @@ export function egressGateObjects(plan: ConnectionPlan, needs: EgressInputs): Me
   ];
 }
 
-function ruleOf({ name, host, port }: Hops, plan: ConnectionPlan, needs: EgressInputs): Mapping[] {
+function ruleOf({ name, host, port }: Hops, plan: ConnectionPlan, inputs: EgressInputs): Mapping[] {
   const principals = plan.connections.flatMap(({ from, to, external }) =>
-    external === name && samePeer(to, egressGateway) && isPeer(from) && hasProxy(from, needs)
-      ? [principalOf(from, needs)]
+    external === name && samePeer(to, egressGateway) && isPeer(from) && hasProxy(from, inputs)
+      ? [principalOf(from, inputs)]
       : [],
   );
   if (principals.length === 0) return [];

@@ -72,8 +72,8 @@ export function neededKinds({ mesh, services }: ExistingMeshInputs): NeededKinds
 }
 
 /** All parts of the required mesh that are missing in the cluster, or that differ from the configuration. */
-export function existingMeshProblems(needs: ExistingMeshInputs, found: DetectedMesh): Problem[] {
-  const lacking = neededKinds(needs).flatMap(({ apiVersion, kinds, key }): Problem[] => {
+export function existingMeshProblems(inputs: ExistingMeshInputs, found: DetectedMesh): Problem[] {
+  const lacking = neededKinds(inputs).flatMap(({ apiVersion, kinds, key }): Problem[] => {
     const missing = kinds.filter((kind) => !(found.kinds[apiVersion] ?? []).includes(kind));
     if (missing.length === 0) return [];
     const value = apiVersion === gatewayApi ? '"gateway"' : '"existing"';
@@ -83,12 +83,12 @@ export function existingMeshProblems(needs: ExistingMeshInputs, found: DetectedM
         : "install Istio 1.22 or newer, or set it to install";
     return [problemAt(key, { value, rule: `the cluster serves no ${missing.join(", ")} of ${apiVersion}`, fix })];
   });
-  if (needs.mesh.mode !== "existing" || lacking.length > 0) return lacking;
+  if (inputs.mesh.mode !== "existing" || lacking.length > 0) return lacking;
   return [
-    ...injectionProblems(needs, found),
+    ...injectionProblems(inputs, found),
     ...cniProblems(found),
-    ...trustProblems(needs, found),
-    ...imageProblems(needs, found),
+    ...trustProblems(inputs, found),
+    ...imageProblems(inputs, found),
   ];
 }
 
@@ -130,8 +130,8 @@ function injectorsOf(mesh: MeshMode, webhooks: readonly InjectionWebhook[]): Inj
  */
 export function revisionEnding(mesh: MeshMode, webhooks: readonly InjectionWebhook[]): string {
   const [injector] = injectorsOf(mesh, webhooks);
-  const reported = /^istiod(|-.+)$/.exec(injector?.clientConfig?.service?.name ?? "")?.[1];
-  return reported ?? (mesh.revision === undefined ? "" : `-${mesh.revision}`);
+  const suffix = /^istiod(|-.+)$/.exec(injector?.clientConfig?.service?.name ?? "")?.[1];
+  return suffix ?? (mesh.revision === undefined ? "" : `-${mesh.revision}`);
 }
 
 /** Each way in which a namespace can ask the cluster's Istio for proxies, the default one first, with the istiod that responds. */
@@ -166,14 +166,14 @@ function injectionProblems({ mesh, namespaces }: ExistingMeshInputs, { webhooks 
       fix: "set quorum:mesh.revision to a revision that `kubectl get mutatingwebhookconfigurations -L istio.io/rev` shows",
     });
   }
-  const places = new Set(own.flatMap(({ clientConfig }) => clientConfig?.service?.namespace ?? []));
+  const locations = new Set(own.flatMap(({ clientConfig }) => clientConfig?.service?.namespace ?? []));
   // An istiod outside the cluster has no namespace to compare.
-  if (places.size === 0 || places.has(namespaces.mesh)) return [];
-  const [place] = places;
+  if (locations.size === 0 || locations.has(namespaces.mesh)) return [];
+  const [location] = locations;
   return oneProblem("quorum:namespaces.mesh", {
     value: `"${namespaces.mesh}"`,
-    rule: `the istiod of the pods' proxies is in ${place ?? ""}, to which their NetworkPolicies would not allow connections`,
-    fix: `set it to ${place ?? ""}`,
+    rule: `the istiod of the pods' proxies is in ${location ?? ""}, to which their NetworkPolicies would not allow connections`,
+    fix: `set it to ${location ?? ""}`,
   });
 }
 

@@ -41,12 +41,12 @@ export function injectedImages(
     const version = type === "" ? String(tag) : String(tag).replace(imageTypes, "");
     return `${hub}/${image}:${version}${type === "" || type === "default" ? "" : `-${type}`}`;
   };
-  const requested = meshConfig?.defaultConfig?.image?.imageType ?? variant;
+  const imageType = meshConfig?.defaultConfig?.image?.imageType ?? variant;
   const first = init?.image ?? "proxyv2";
   return [
     ...new Set([
-      named(proxy?.image ?? "proxyv2", requested),
-      named(first, templates.includes(".ProxyInitImage") ? variant : requested),
+      named(proxy?.image ?? "proxyv2", imageType),
+      named(first, templates.includes(".ProxyInitImage") ? variant : imageType),
     ]),
   ];
 }

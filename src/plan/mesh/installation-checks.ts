@@ -21,8 +21,8 @@ export interface InstallationInputs {
 type ServiceRoute = { readonly api: string; readonly basicAuth?: object | undefined };
 
 /** All contradictions in the settings of Istio's installation, or with other settings. Types are already checked. */
-export function installationProblems(needs: InstallationInputs): Problem[] {
-  const { mesh, ingress, local, monitoring } = needs;
+export function installationProblems(inputs: InstallationInputs): Problem[] {
+  const { mesh, ingress, local, monitoring } = inputs;
   const problems: Problem[] = [];
   const refuse = (key: string, details: Explanation) => problems.push(problemAt(`quorum:mesh.${key}`, details));
   if (mesh.mode !== "existing" && mesh.revision !== undefined) {
@@ -85,7 +85,7 @@ export function installationProblems(needs: InstallationInputs): Problem[] {
       rule: `the request (memoryMiB) is ${memoryMiB}`,
       fix: "set it to at least that",
     });
-  return ingress.controller === "istio" ? [...problems, ...edgeProblems(needs)] : problems;
+  return ingress.controller === "istio" ? [...problems, ...edgeProblems(inputs)] : problems;
 }
 
 function edgeProblems({ mesh, services, monitoring }: InstallationInputs): Problem[] {

@@ -19,9 +19,9 @@ export function hasProxy(peer: Peer, { mesh, services, jobs }: MembershipInputs)
  * Whether a peer authenticates with a mesh certificate: pods with a proxy, the mesh's gateways, and Prometheus, which
  * has one for scraping.
  */
-export function hasIdentity(endpoint: Endpoint, needs: MembershipInputs): endpoint is Peer {
-  if (!isPeer(endpoint) || !isMeshed(needs.mesh)) return false;
-  return samePeer(endpoint, ingressGateway) || samePeer(endpoint, parts.prometheus.pods) || hasProxy(endpoint, needs);
+export function hasIdentity(endpoint: Endpoint, inputs: MembershipInputs): endpoint is Peer {
+  if (!isPeer(endpoint) || !isMeshed(inputs.mesh)) return false;
+  return samePeer(endpoint, ingressGateway) || samePeer(endpoint, parts.prometheus.pods) || hasProxy(endpoint, inputs);
 }
 
 interface CalledServices extends Slice<StackKeys, "services.*.mesh?" | "services.*.calledFrom?"> {

@@ -33,24 +33,24 @@ const apiServer = { service: "kubernetes", namespace: "default" };
  *
  * Proxies reject connections to unknown hosts: their own Sidecar sets that, regardless of the mesh's default.
  */
-export function planSidecars(plan: ConnectionPlan, needs: SidecarInputs): MeshObject[] {
-  const peers = plan.parties.filter((peer) => hasProxy(peer, needs));
-  const created = connectionIndex(plan, "from");
+export function planSidecars(plan: ConnectionPlan, inputs: SidecarInputs): MeshObject[] {
+  const peers = plan.parties.filter((peer) => hasProxy(peer, inputs));
+  const outgoing = connectionIndex(plan, "from");
   return [
     sidecar("default", undefined, [fullName(dns)]),
     ...peers.map((peer) => {
-      const hosts = created(peer).flatMap((item) => hostsOf(item, needs));
-      return sidecar(peer.app, peer, [...new Set([fullName(dns), ...hosts])].sort(), listeners(peer, needs));
+      const hosts = outgoing(peer).flatMap((item) => hostsOf(item, inputs));
+      return sidecar(peer.app, peer, [...new Set([fullName(dns), ...hosts])].sort(), listeners(peer, inputs));
     }),
   ];
 }
 
 /** The ServiceEntries for all `outbound` destinations of peers in the mesh. */
-export function planOutbound(plan: ConnectionPlan, needs: SidecarInputs): MeshObject[] {
-  const created = connectionIndex(plan, "from");
+export function planOutbound(plan: ConnectionPlan, inputs: SidecarInputs): MeshObject[] {
+  const outgoing = connectionIndex(plan, "from");
   const entries = plan.parties
-    .filter((peer) => hasProxy(peer, needs))
-    .flatMap(created)
+    .filter((peer) => hasProxy(peer, inputs))
+    .flatMap(outgoing)
     .filter(({ external }) => external === undefined)
     .flatMap((connection) => outboundEntry(connection, plan.network.inside)?.object ?? []);
   return [...new Map(entries.map((entry) => [entry.name, entry])).values()];
@@ -104,22 +104,22 @@ function listeners({ app, kind }: Peer, { services }: SidecarInputs): object[] {
 }
 
 /** Destination of a connection in a Sidecar's format: `namespace/host`. */
-function hostsOf(connection: Connection, needs: SidecarInputs): string[] {
+function hostsOf(connection: Connection, inputs: SidecarInputs): string[] {
   const { to, external } = connection;
-  const host = external === undefined ? undefined : needs.mesh.external[external];
+  const host = external === undefined ? undefined : inputs.mesh.external[external];
   // Also with the egress gateway: the name is the host's, and its route points to the gateway.
   const named = host && external !== undefined ? [`./${externalHostName(external, host)}`] : [];
   switch (to.kind) {
     case "service":
-      return servicesOf(to.app, needs).map((service) => {
-        const parts = { service, namespace: needs.namespaces[to.place] };
+      return servicesOf(to.app, inputs).map((service) => {
+        const parts = { service, namespace: inputs.namespaces[to.place] };
         return to.place === "apps" ? `./${serviceHost(parts)}` : fullName(parts);
       });
     case "job":
     case "part":
-      return [fullName({ service: to.app, namespace: needs.namespaces[to.place] }), ...named];
+      return [fullName({ service: to.app, namespace: inputs.namespaces[to.place] }), ...named];
     case "addition":
-      return (to.services ?? []).map((service) => fullName({ service, namespace: needs.namespaces[to.place] }));
+      return (to.services ?? []).map((service) => fullName({ service, namespace: inputs.namespaces[to.place] }));
     case "subnet":
       return named.length > 0 ? named : [outboundEntry(connection)].flatMap((item) => (item ? [`./${item.host}`] : []));
     case "elsewhere":

@@ -13,15 +13,15 @@ import { servicePortOf } from "../services/index.ts";
  *
  * @returns by label app; applications without spans are omitted
  */
-export function tracePorts(plan: ConnectionPlan, needs: SidecarInputs): ReadonlyMap<string, readonly number[]> {
-  const created = connectionIndex(plan, "from");
+export function tracePorts(plan: ConnectionPlan, inputs: SidecarInputs): ReadonlyMap<string, readonly number[]> {
+  const outgoing = connectionIndex(plan, "from");
   return new Map(
     plan.parties
-      .filter((peer) => hasProxy(peer, needs))
+      .filter((peer) => hasProxy(peer, inputs))
       .flatMap((peer): [string, readonly number[]][] => {
-        const all = created(peer);
+        const all = outgoing(peer);
         const others = new Set(
-          all.filter(({ to }) => !samePeer(to, parts.gateway.pods)).map((item) => requested(item, needs)),
+          all.filter(({ to }) => !samePeer(to, parts.gateway.pods)).map((item) => requested(item, inputs)),
         );
         const ports = all.filter(({ to }) => samePeer(to, parts.gateway.pods)).flatMap(({ port }) => port ?? []);
         const own = [...new Set(ports)].filter((port) => !others.has(port)).sort((a, b) => a - b);

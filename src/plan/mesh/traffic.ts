@@ -37,8 +37,8 @@ export interface TrafficPlan {
 }
 
 /** @returns undefined if the stack has no mesh */
-export function planTraffic(plan: ConnectionPlan, needs: TrafficInputs): TrafficPlan | undefined {
-  const { mesh, namespaces, services, ingress } = needs;
+export function planTraffic(plan: ConnectionPlan, inputs: TrafficInputs): TrafficPlan | undefined {
+  const { mesh, namespaces, services, ingress } = inputs;
   if (!isMeshed(mesh)) return undefined;
   const atEdge = ingress.controller === "istio";
   const gateway: EdgeGateway = {
@@ -46,15 +46,15 @@ export function planTraffic(plan: ConnectionPlan, needs: TrafficInputs): Traffic
     namespace: namespaces.ingress,
   };
   return {
-    authorization: planAuthorization(plan, needs),
+    authorization: planAuthorization(plan, inputs),
     reach: [
-      ...planSidecars(plan, needs),
-      ...planOutbound(plan, needs),
+      ...planSidecars(plan, inputs),
+      ...planOutbound(plan, inputs),
       ...Object.entries(mesh.external).flatMap(([name, external]) =>
         external.gateway ? egressObjects(name, external, namespaces) : externalObjects(name, external),
       ),
     ],
-    egress: egressGateObjects(plan, needs),
+    egress: egressGateObjects(plan, inputs),
     tables: planRoutes(services, namespaces.apps, atEdge),
     edge: atEdge ? edgeRoutes(services, namespaces.apps, gateway) : [],
     tokens: atEdge ? edgeTokens(mesh.jwt, services) : [],

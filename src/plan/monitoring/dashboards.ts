@@ -38,7 +38,7 @@ export const ownFolder = "own";
 const builtIn = ["grafana", "-- Grafana --", "-- Mixed --", "-- Dashboard --"];
 const uidPattern = /^[A-Za-z0-9_-]{1,40}$/;
 /** Maximum content of one ConfigMap, in bytes: the API server accepts 1 MiB, including names and labels. */
-const roomBytes = 900 * 1024;
+const freeBytes = 900 * 1024;
 
 interface Dashboard {
   readonly uid?: unknown;
@@ -57,9 +57,9 @@ export function dashboardProblems(files: readonly DashboardFile[], own: readonly
   const owners = new Map<string, string>();
   return files.flatMap(({ file, text }): Problem[] => {
     const bytes = Buffer.byteLength(text);
-    if (bytes > roomBytes)
+    if (bytes > freeBytes)
       return oneProblem(file, {
-        rule: `has ${Math.ceil(bytes / 1024)} KiB, but the maximum size of a dashboard is ${roomBytes / 1024} KiB`,
+        rule: `has ${Math.ceil(bytes / 1024)} KiB, but the maximum size of a dashboard is ${freeBytes / 1024} KiB`,
         fix: "split it",
       });
     const dashboard = parsed(text);
@@ -187,7 +187,7 @@ function packed(name: string, files: readonly DashboardFile[]): DashboardFolder[
     .sort(byKey);
   for (const [uid, text] of byUid) {
     const bytes = Buffer.byteLength(text);
-    let map = maps.find((each) => each.bytes + bytes <= roomBytes);
+    let map = maps.find((each) => each.bytes + bytes <= freeBytes);
     if (map === undefined) maps.push((map = { bytes: 0, data: {} }));
     map.bytes += bytes;
     map.data[`${uid}.json`] = text;

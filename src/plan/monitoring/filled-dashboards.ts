@@ -64,9 +64,9 @@ function filledPanel(panel: Panel, sources: DashboardSources): Panel | undefined
     return panels === panel.panels ? panel : { ...panel, panels };
   }
   const missing: readonly string[] = datasourceUids.filter((uid) => !datasources.includes(uid));
-  const requested = datasourcesIn(panel);
-  if (requested.some((uid) => missing.includes(uid))) return undefined;
-  if (!requested.includes("prometheus")) return panel;
+  const used = datasourcesIn(panel);
+  if (used.some((uid) => missing.includes(uid))) return undefined;
+  if (!used.includes("prometheus")) return panel;
   const { targets = [] } = panel;
   // Grafana's variables for the displayed time range appear where a duration is expected.
   const shown = targets.filter(({ expr = "" }) => canHave(expr.replace(/\$(?:__\w+|\{__\w+\})/g, "5m")));

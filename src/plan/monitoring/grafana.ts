@@ -116,11 +116,13 @@ function grafanaIni({ url, anonymousViewers, signIn, tls, plugins = [] }: Grafan
 /** Plugins that are not in the image are downloaded, so only configured ones. */
 function fetched(plugins: readonly string[]): Section {
   if (plugins.length === 0) return { preinstall_disabled: true };
-  return { preinstall: plugins.join(","), preinstall_auto_update: false, disable_plugins: unasked.join(",") };
+  return { preinstall: plugins.join(","), preinstall_auto_update: false, disable_plugins: defaultApps.join(",") };
 }
 
 /** Apps that Grafana would also download by default. */
-const unasked = ["lokiexplore", "pyroscope", "exploretraces", "metricsdrilldown"].map((name) => `grafana-${name}-app`);
+const defaultApps = ["lokiexplore", "pyroscope", "exploretraces", "metricsdrilldown"].map(
+  (name) => `grafana-${name}-app`,
+);
 
 function lines(section: Section): string {
   return Object.entries(section)

@@ -5,8 +5,8 @@ import type { StackKeys } from "../../config/schema/slice.ts";
 /** Build settings of an image, as in the stack file. */
 type Build = StackKeys["images"]["builds"][string];
 
-interface Images<One extends Build> {
-  readonly builds: Readonly<Record<string, One>>;
+interface Images<Item extends Build> {
+  readonly builds: Readonly<Record<string, Item>>;
   readonly catalog: ImageCatalog;
   readonly mirror?: string | undefined;
 }
@@ -22,11 +22,11 @@ const packagesArg = "NPM_CONFIG_REGISTRY";
  * A stack's builds, including the dashboards page: as set in the stack file, or else like its other images, which are
  * pushed to the same registry, run on the same nodes and use the same builder.
  */
-export function withPageImage<One extends Build>({
+export function withPageImage<Item extends Build>({
   builds,
   catalog,
   mirror,
-}: Images<One>): Record<string, One | Build> {
+}: Images<Item>): Record<string, Item | Build> {
   const [other] = Object.values(builds).filter(({ digest }) => digest === undefined);
   const { network, platform = "linux/amd64", credentials, args = {} } = other ?? {};
   const packages = args[packagesArg];

@@ -65,8 +65,8 @@ export function resourceType({ apiVersion, kind }: ChartObject): string {
 
 /** A name that no other object of the chart has. */
 export function resourceName(name: string, { kind, metadata }: ChartObject, namespace: string): string {
-  const place = metadata.namespace === undefined || metadata.namespace === namespace ? "" : `${metadata.namespace}-`;
-  return `${name}-${kind.toLowerCase()}-${place}${metadata.name}`;
+  const prefix = metadata.namespace === undefined || metadata.namespace === namespace ? "" : `${metadata.namespace}-`;
+  return `${name}-${kind.toLowerCase()}-${prefix}${metadata.name}`;
 }
 
 /** What differs in another rendering: the object, or only entries of its data, which values are usually named after. */

@@ -10,7 +10,7 @@ export type Mapping = Readonly<Record<string, unknown>>;
 export type ChangeLater = (value: unknown, change: (known: unknown) => unknown) => unknown;
 
 /** A value is replaced as a whole unless a rule for merging exists. */
-const takeTheirs: ChangeLater = (_, change) => change(undefined);
+const replaceValue: ChangeLater = (_, change) => change(undefined);
 
 /** Directives of `kubectl patch`, which appear next to the fields of a mapping or in an item of a list. */
 export const directive = "$patch";
@@ -29,7 +29,7 @@ export const directive = "$patch";
  * @param type a Kubernetes type; undefined for custom types, whose lists are replaced
  * @returns undefined if nothing is left
  */
-export function merge(ours: unknown, theirs: unknown, type?: Field, later: ChangeLater = takeTheirs): unknown {
+export function merge(ours: unknown, theirs: unknown, type?: Field, later: ChangeLater = replaceValue): unknown {
   if (theirs === undefined) return ours;
   if (theirs === null || (isPlainMapping(theirs) && theirs[directive] === "delete")) return undefined;
   if (isOpaque(ours) && (isPlainMapping(theirs) || keysOf(type) !== undefined))
@@ -67,10 +67,11 @@ function mergeLists(ours: readonly unknown[], theirs: readonly unknown[], type: 
   const merged = keys === undefined || theirs.some(isWhole) ? [] : [...ours];
   for (const one of theirs.filter((each) => !isWhole(each))) {
     const identity = keys && identityOf(one, keys);
-    const place = identity === undefined ? -1 : merged.findIndex((each) => identityOf(each, keys ?? []) === identity);
-    const result = merge(merged[place], one, item, later);
-    if (place === -1 && result !== undefined) merged.push(result);
-    else if (place !== -1) merged.splice(place, 1, ...(result === undefined ? [] : [result]));
+    const existingIndex =
+      identity === undefined ? -1 : merged.findIndex((each) => identityOf(each, keys ?? []) === identity);
+    const result = merge(merged[existingIndex], one, item, later);
+    if (existingIndex === -1 && result !== undefined) merged.push(result);
+    else if (existingIndex !== -1) merged.splice(existingIndex, 1, ...(result === undefined ? [] : [result]));
   }
   return merged;
 }
@@ -110,5 +111,5 @@ export const plainMappingOf = (value: unknown): Mapping => (isPlainMapping(value
 
 /** The value at a path such as `spec.template`. */
 export function valueAtPath(value: unknown, path: string): unknown {
-  return path.split(".").reduce((place, part) => plainMappingOf(place)[part], value);
+  return path.split(".").reduce((location, part) => plainMappingOf(location)[part], value);
 }

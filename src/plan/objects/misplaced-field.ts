@@ -2,7 +2,7 @@ import { shortKeys } from "./short-keys.ts";
 import { type Field, fieldsOf } from "./types.ts";
 import { pathBelow } from "./type-problems.ts";
 
-const places = { container: "core.v1.Container", pod: "core.v1.PodSpec" } as const satisfies Record<string, Field>;
+const locations = { container: "core.v1.Container", pod: "core.v1.PodSpec" } as const satisfies Record<string, Field>;
 /** Pod fields that a service or a job must not set. */
 const refused = ["name", "restartPolicy", "ephemeralContainers"];
 
@@ -18,12 +18,12 @@ export function suggestedFieldPath(name: string, known: readonly string[]): stri
   const short = Object.entries({ ...shortKeys.container, ...shortKeys.pod }).find(([path]) => isReportedBy(path))?.[1];
   if (short !== undefined && known.includes(short.split(".")[0] ?? "")) return short;
   if (refused.includes(name)) return undefined;
-  for (const place of ["pod", "container"] as const)
-    if (fieldsOf(places[place])?.[name] !== undefined) return `${place}.${name}`;
-  for (const place of ["container", "pod"] as const) {
+  for (const part of ["pod", "container"] as const)
+    if (fieldsOf(locations[part])?.[name] !== undefined) return `${part}.${name}`;
+  for (const part of ["container", "pod"] as const) {
     // `exec` is a field of several probes, and it is unknown which one is meant.
-    const path = pathBelow(name, places[place]);
-    if (path !== undefined) return `${place}.${path}`;
+    const path = pathBelow(name, locations[part]);
+    if (path !== undefined) return `${part}.${path}`;
   }
   return undefined;
 }

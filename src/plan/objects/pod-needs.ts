@@ -32,13 +32,13 @@ export function containerRequests(
 }
 
 function withResources(needs: ContainerRequests, { resources }: Mapping): ContainerRequests {
-  const output = (part: string, name: string) => parseQuantity(valueAtPath(resources, `${part}.${name}`));
+  const quantityOf = (part: string, name: string) => parseQuantity(valueAtPath(resources, `${part}.${name}`));
   const max = (name: string, unit: number, otherwise: number) => {
-    const amounts = [output("requests", name), output("limits", name)].filter((amount) => amount !== undefined);
+    const amounts = [quantityOf("requests", name), quantityOf("limits", name)].filter((amount) => amount !== undefined);
     return amounts.length === 0 ? otherwise : Math.ceil(Math.max(...amounts) / unit);
   };
-  const cpu = output("requests", "cpu");
-  const cpuLimit = output("limits", "cpu");
+  const cpu = quantityOf("requests", "cpu");
+  const cpuLimit = quantityOf("limits", "cpu");
   return {
     cpuMillis: cpu === undefined ? needs.cpuMillis : Math.ceil(cpu * 1000),
     cpuLimitMillis: cpuLimit === undefined ? needs.cpuLimitMillis : Math.ceil(cpuLimit * 1000),

@@ -12,7 +12,7 @@ export interface PodContext {
 }
 
 /** Keys that set environment variables, as a container's `env` does. */
-const variablePlaces = ["env", "secrets.env", "secrets.generated"];
+const variableKeys = ["env", "secrets.env", "secrets.generated"];
 
 /**
  * Problems in `pod` and `container`: unknown fields, values of the wrong type, fields that quorum sets itself, and
@@ -80,8 +80,8 @@ function containerProblems(at: string, container: Mapping, given: Mapping): Prob
     ...duplicates(at, container, given, shortKeys.container),
     ...variables.flatMap((variable, index) => {
       const name = String(plainMappingOf(variable)["name"]);
-      const place = variablePlaces.find((each) => hasVariable(valueAtPath(given, each), name));
-      return place === undefined ? [] : [problemAt(`${at}.env.${index}`, twice(`${place}.${name}`))];
+      const variableKey = variableKeys.find((each) => hasVariable(valueAtPath(given, each), name));
+      return variableKey === undefined ? [] : [problemAt(`${at}.env.${index}`, twice(`${variableKey}.${name}`))];
     }),
   ];
 }

@@ -77,14 +77,14 @@ function addedContainer(
 
 /** Requests must not exceed limits: if only one of the two is set, the default of the other is adjusted. */
 function withinLimits(container: Mapping, change: unknown): Mapping {
-  const [resources, output] = [container, change].map((item) => plainMappingOf(plainMappingOf(item)["resources"]));
+  const [resources, changed] = [container, change].map((item) => plainMappingOf(plainMappingOf(item)["resources"]));
   const [requests, limits] = ["requests", "limits"].map((part) => plainMappingOf(resources?.[part]));
-  const isReported = (part: string, name: string) => plainMappingOf(output?.[part])[name] !== undefined;
+  const isSet = (part: string, name: string) => plainMappingOf(changed?.[part])[name] !== undefined;
   const moved = Object.entries(requests ?? {}).flatMap(([name, request]) => {
     const limit = limits?.[name];
     const fits = (parseQuantity(request) ?? 0) <= (parseQuantity(limit) ?? Infinity);
-    if (fits || isReported("requests", name) === isReported("limits", name)) return [];
-    return [isReported("limits", name) ? { requests: { [name]: limit } } : { limits: { [name]: request } }];
+    if (fits || isSet("requests", name) === isSet("limits", name)) return [];
+    return [isSet("limits", name) ? { requests: { [name]: limit } } : { limits: { [name]: request } }];
   });
   return moved.reduce<Mapping>((item, next) => merge(item, { resources: next }, containerType) as Mapping, container);
 }

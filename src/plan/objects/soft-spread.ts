@@ -1,8 +1,8 @@
 /** Nodes and zones. */
-const places = ["kubernetes.io/hostname", "topology.kubernetes.io/zone"];
+const locations = ["kubernetes.io/hostname", "topology.kubernetes.io/zone"];
 
 /** Topology spread constraints that distribute pods with these labels if possible, but allow several in one place. */
-export function softSpread(labels: Readonly<Record<string, string>>, over: readonly string[] = places) {
+export function softSpread(labels: Readonly<Record<string, string>>, over: readonly string[] = locations) {
   return over.map((topologyKey) => ({
     maxSkew: 1,
     topologyKey,

@@ -30,10 +30,10 @@ export function typeProblems(key: string, value: unknown, type: Field | undefine
       return report({ value: kindOf(value), rule: "it must be a mapping", fix: "write key: value pairs" });
     return mappingProblems(key, value, type);
   }
-  const desired = scalars[type];
-  return desired === undefined || desired.fits(value)
+  const expected = scalars[type];
+  return expected === undefined || expected.fits(value)
     ? []
-    : report({ value: kindOf(value), rule: `it must be ${desired.words}` });
+    : report({ value: kindOf(value), rule: `it must be ${expected.words}` });
 }
 
 const scalars: Readonly<Record<string, { readonly fits: (value: unknown) => boolean; readonly words: string }>> = {

@@ -77,12 +77,12 @@ interface UserOfSecrets extends SecuredPods {
  * service that shares a password with its caller need not know the privileges of the caller's pods.
  */
 export function secretCopies(users: readonly UserOfSecrets[]): Partial<Record<AppNamespaceRole, string[]>> {
-  const elsewhere = users.filter(
+  const otherUsers = users.filter(
     (user) => namespaceRoleOf(user) !== "apps" && Object.keys(user.secrets.generated).length > 0,
   );
   const names = (all: readonly UserOfSecrets[]) =>
     all.flatMap(({ secrets }) => Object.values(secrets.generated).map((reference) => reference.split("/")[0] ?? ""));
   return Object.fromEntries(
-    [...Map.groupBy(elsewhere, namespaceRoleOf)].map(([place, all]) => [place, [...new Set(names(all))].sort()]),
+    [...Map.groupBy(otherUsers, namespaceRoleOf)].map(([location, all]) => [location, [...new Set(names(all))].sort()]),
   );
 }

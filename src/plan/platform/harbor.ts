@@ -119,9 +119,9 @@ function withImages(values: Record<string, unknown>, { catalog, mirror }: Harbor
   for (const [name, path] of Object.entries(harborImagePaths)) {
     const reference = imageReference(catalog, name, mirror);
     const colon = reference.lastIndexOf(":");
-    let place = result;
-    for (const key of path) place = (place[key] ??= {}) as Record<string, unknown>;
-    place["image"] = { repository: reference.slice(0, colon), tag: reference.slice(colon + 1) };
+    let node = result;
+    for (const key of path) node = (node[key] ??= {}) as Record<string, unknown>;
+    node["image"] = { repository: reference.slice(0, colon), tag: reference.slice(colon + 1) };
   }
   return result;
 }

@@ -27,13 +27,13 @@ const reservedNamespaces = [
 ];
 
 /** All settings that are not available on a cluster that another stack owns. */
-export function platformProblems(needs: PlatformInputs): Problem[] {
-  if (needs.platform === "owned") return [];
-  const { controlPlane, ingress, monitoring, security, storage } = needs;
+export function platformProblems(inputs: PlatformInputs): Problem[] {
+  if (inputs.platform === "owned") return [];
+  const { controlPlane, ingress, monitoring, security, storage } = inputs;
   const owner = "on a shared platform (quorum:platform)";
   const problems: Problem[] = [];
-  const refuse = (desired: boolean, key: string, details: Explanation) => {
-    if (desired) problems.push(problemAt(`quorum:${key}`, details));
+  const refuse = (isNeeded: boolean, key: string, details: Explanation) => {
+    if (isNeeded) problems.push(problemAt(`quorum:${key}`, details));
   };
   refuse(controlPlane.mode === "kubeadm", "controlPlane.mode", {
     value: '"kubeadm"',
@@ -65,7 +65,7 @@ export function platformProblems(needs: PlatformInputs): Problem[] {
     rule: `${owner} only the owner can create an IngressClass`,
     fix: "set it to existing",
   });
-  refuse(needs.mesh?.mode === "install", "mesh.mode", {
+  refuse(inputs.mesh?.mode === "install", "mesh.mode", {
     value: '"install"',
     rule: `${owner} only the owner can install Istio`,
     fix: "set it to existing, or to off",

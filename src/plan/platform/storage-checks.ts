@@ -36,11 +36,11 @@ export function storageProblems(
     fix: "set quorum:backup.repository and password, or set this to false",
   };
   const problems: Problem[] = declared ? [] : backedUpEntries.map((key) => problemAt(`${key}.backup`, nowhere));
-  let desired = backedUpEntries.length > 0;
+  let isNeeded = backedUpEntries.length > 0;
   for (const [name, service] of Object.entries(services)) {
     for (const [volume, { backup: backedUp }] of Object.entries(service.volumes ?? {})) {
       if (!backedUp) continue;
-      desired = true;
+      isNeeded = true;
       const key = `quorum:services.${name}.volumes.${volume}.backup`;
       if (!declared) {
         problems.push(problemAt(key, nowhere));
@@ -63,12 +63,12 @@ export function storageProblems(
       }
     }
   }
-  return backup === undefined ? problems : [...problems, ...backupProblems(backup, desired, localPath)];
+  return backup === undefined ? problems : [...problems, ...backupProblems(backup, isNeeded, localPath)];
 }
 
-function backupProblems(backup: CheckedBackup, desired: boolean, localPath: boolean): Problem[] {
+function backupProblems(backup: CheckedBackup, isNeeded: boolean, localPath: boolean): Problem[] {
   const problems: Problem[] = [];
-  if (!desired) {
+  if (!isNeeded) {
     problems.push(
       problemAt("quorum:backup", {
         value: "set",

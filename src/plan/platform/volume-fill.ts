@@ -41,6 +41,6 @@ export function postgresDirectory(
 ): string | undefined {
   const release = postgresRelease(image);
   const isHome = mountPath === postgresHome && release !== undefined;
-  const place = env["PGDATA"] ?? (isHome ? `${postgresHome}/${release}/docker` : postgresData);
-  return place.startsWith(`${mountPath}/`) ? place.slice(mountPath.length + 1) : undefined;
+  const path = env["PGDATA"] ?? (isHome ? `${postgresHome}/${release}/docker` : postgresData);
+  return path.startsWith(`${mountPath}/`) ? path.slice(mountPath.length + 1) : undefined;
 }

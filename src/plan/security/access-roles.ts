@@ -149,14 +149,14 @@ const usePlatform: Readonly<Record<AccessRole, readonly Rule[]>> = {
  *
  * @param owned whether the stack owns the cluster
  */
-export function namespaceRules(role: AccessRole, place: NamespaceRole, owned: boolean): readonly Rule[] {
-  return [...coreRules(role, place), ...(owned ? custom : [])];
+export function namespaceRules(role: AccessRole, namespaceRole: NamespaceRole, owned: boolean): readonly Rule[] {
+  return [...coreRules(role, namespaceRole), ...(owned ? custom : [])];
 }
 
-function coreRules(role: AccessRole, place: NamespaceRole): readonly Rule[] {
-  if (place === "mesh" || lessRestrictedNamespaceRoles[place]?.level === "privileged")
+function coreRules(role: AccessRole, namespaceRole: NamespaceRole): readonly Rule[] {
+  if (namespaceRole === "mesh" || lessRestrictedNamespaceRoles[namespaceRole]?.level === "privileged")
     return [...viewer, ...readLogs[role]];
-  if (!isAppNamespaceRole(place)) return [...viewer, ...usePlatform[role]];
+  if (!isAppNamespaceRole(namespaceRole)) return [...viewer, ...usePlatform[role]];
   switch (role) {
     case "viewer":
       return viewer;

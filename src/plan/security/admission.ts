@@ -85,8 +85,8 @@ const newImages = [
 ];
 
 /** The policies of a stack that owns its cluster. */
-export function admissionPolicies(needs: AdmissionInputs): AdmissionPolicyPlan[] {
-  return [trustedImages(needs), imageDigests(needs), accountTokens(needs)];
+export function admissionPolicies(inputs: AdmissionInputs): AdmissionPolicyPlan[] {
+  return [trustedImages(inputs), imageDigests(inputs), accountTokens(inputs)];
 }
 
 /** Pods in all non-exempt namespaces can only run images of trusted registries. */

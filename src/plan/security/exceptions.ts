@@ -42,7 +42,7 @@ type Placed = Reason & { readonly place?: NamespaceRole; readonly name: string }
 const nodeReason = "only root can read on the node";
 const rootOfHost = { rule: "restricted-security", kind: "CronJob", place: "agents" } as const;
 const asIstio = "it is from Istio's charts";
-const lasting = "data of local hosts is temporary, as their volumes are directories on this machine";
+const ephemeralNote = "data of local hosts is temporary, as their volumes are directories on this machine";
 
 /** Exceptions of components that are not part of the monitoring, whose table has its own. */
 const others: readonly Placed[] = [
@@ -128,16 +128,23 @@ export function ownExceptions({ namespaces, local, nodesKnown, storage }: Except
   const all = [
     ...Object.entries(lessRestricted).map(([name, { reason }]) => namespace(name, reason)),
     ...(Object.keys(lessRestrictedNamespaceRoles) as NamespaceRole[])
-      .filter((place) => !isAppNamespaceRole(place))
-      .map((place) => namespace(namespaces[place], lessRestrictedNamespaceRoles[place]?.reason ?? "")),
+      .filter((namespaceRole) => !isAppNamespaceRole(namespaceRole))
+      .map((namespaceRole) =>
+        namespace(namespaces[namespaceRole], lessRestrictedNamespaceRoles[namespaceRole]?.reason ?? ""),
+      ),
     ...ofParts,
     ...others,
     ...(nodesKnown ? [] : [unknownNodes]),
     ...(local
       ? ([
-          { rule: "protected-data", kind: "StorageClass", name: storage.className ?? "local-path", reason: lasting },
-          { rule: "protected-data", kind: "StatefulSet", place: "monitoring", name: "*", reason: lasting },
-          { rule: "protected-data", kind: "StatefulSet", place: "registry", name: "*", reason: lasting },
+          {
+            rule: "protected-data",
+            kind: "StorageClass",
+            name: storage.className ?? "local-path",
+            reason: ephemeralNote,
+          },
+          { rule: "protected-data", kind: "StatefulSet", place: "monitoring", name: "*", reason: ephemeralNote },
+          { rule: "protected-data", kind: "StatefulSet", place: "registry", name: "*", reason: ephemeralNote },
         ] as const)
       : []),
   ];

@@ -62,21 +62,21 @@ export interface PlannedNamespace {
  * The namespaces that a stack creates. All are `restricted`: pods that need more have a separate namespace, in
  * `lessRestricted` or `lessRestrictedNamespaceRoles`.
  *
- * @param places those that have pods of the stack, or may get some
+ * @param namespaceRoles those that have pods of the stack, or may get some
  */
-export function planNamespaces(needs: NamespaceInputs, places: readonly NamespaceRole[]): PlannedNamespace[] {
-  const { images, monitoring, namespaces, security, storage } = needs;
-  const withVolumes = namespacesWithVolumes(needs);
-  const holdsData = (place: NamespaceRole): boolean =>
-    withVolumes.has(namespaces[place]) ||
-    place === "registry" ||
-    (place === "monitoring" && monitoring.prometheus.enabled);
-  return places.map((place) => ({
+export function planNamespaces(inputs: NamespaceInputs, namespaceRoles: readonly NamespaceRole[]): PlannedNamespace[] {
+  const { images, monitoring, namespaces, security, storage } = inputs;
+  const withVolumes = namespacesWithVolumes(inputs);
+  const holdsData = (namespaceRole: NamespaceRole): boolean =>
+    withVolumes.has(namespaces[namespaceRole]) ||
+    namespaceRole === "registry" ||
+    (namespaceRole === "monitoring" && monitoring.prometheus.enabled);
+  return namespaceRoles.map((place) => ({
     place,
     name: namespaces[place],
     labels: {
       ...podSecurityLabels(lessRestrictedNamespaceRoles[place]?.level ?? "restricted"),
-      ...(place === "apps" ? injectionLabels(needs.mesh) : {}),
+      ...(place === "apps" ? injectionLabels(inputs.mesh) : {}),
       ...(isAppNamespaceRole(place) && images.digests === "required" ? { [digestsLabel]: "required" } : {}),
       ...(security.signatures === undefined ? {} : { [signaturesLabel]: "true" }),
     },

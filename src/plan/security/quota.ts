@@ -81,27 +81,27 @@ const minMax: Quantities = { cpuMillis: 4000, memoryMiB: 4096, ephemeralMiB: 819
  *
  * @param nodes hosts that a DaemonSet has a pod on
  */
-export function needOf(purpose: NamespaceRole, needs: QuotaInputs, nodes = 1): Quota {
-  if (isAppNamespaceRole(purpose)) return appsNeed(purpose, needs, nodes);
+export function needOf(purpose: NamespaceRole, inputs: QuotaInputs, nodes = 1): Quota {
+  if (isAppNamespaceRole(purpose)) return appsNeed(purpose, inputs, nodes);
   switch (purpose) {
     case "monitoring":
       return sum(
-        ownPods(needs.monitoring).map((part) => ({
+        ownPods(inputs.monitoring).map((part) => ({
           ...podsNeed(part),
           loadBalancers: part.expose === undefined ? 0 : 1,
         })),
       );
     case "agents":
       return sum([
-        ...nodePods(needs.monitoring).map(({ cpuMillis, memoryMiB }) =>
+        ...nodePods(inputs.monitoring).map(({ cpuMillis, memoryMiB }) =>
           podsNeed({ cpuMillis, memoryMiB, replicas: nodes }),
         ),
-        ...etcdJobRequests(needs.controlPlane ?? { mode: "existing" }).map(podsNeed),
+        ...etcdJobRequests(inputs.controlPlane ?? { mode: "existing" }).map(podsNeed),
       ]);
     case "registry":
-      return { ...nothing, storageGiB: needs.registry?.storageGiB ?? 0 };
+      return { ...nothing, storageGiB: inputs.registry?.storageGiB ?? 0 };
     case "mesh":
-      return needs.mesh?.mode === "install" ? sum(controlPods(needs.mesh).map(podsNeed)) : nothing;
+      return inputs.mesh?.mode === "install" ? sum(controlPods(inputs.mesh).map(podsNeed)) : nothing;
     case "meshAgents":
       return podsNeed({ ...agentResources, replicas: nodes });
     case "ingress":
@@ -122,8 +122,8 @@ function podsNeed({ cpuMillis, memoryMiB, storageGiB = 0, replicas = 1 }: Omit<M
   return times({ ...nothing, pods: 1, cpuMillis, memoryMiB, storageGiB }, replicas);
 }
 
-function appsNeed(place: AppNamespaceRole, needs: QuotaInputs, nodes: number): Quota {
-  const { mesh } = needs;
+function appsNeed(namespaceRole: AppNamespaceRole, inputs: QuotaInputs, nodes: number): Quota {
+  const { mesh } = inputs;
   const sidecar = isMeshed(mesh) ? { cpuMillis: mesh.proxy.cpuMillis, memoryMiB: mesh.proxy.memoryLimitMiB } : nothing;
   const needOfWorkload = ({ source, kind, scale, containers, claimsGiB }: StackWorkload): Quota => {
     const all = source === "addition" ? containers : [sidecar, ...containers];
@@ -134,8 +134,8 @@ function appsNeed(place: AppNamespaceRole, needs: QuotaInputs, nodes: number): Q
     const storageGiB = claimsGiB.reduce((total, size) => total + size, 0) * (sharingKinds.includes(kind) ? 1 : pods);
     return { ...times({ ...pod, pods: containers.length > 0 ? 1 : 0 }, pods + surge), storageGiB };
   };
-  const workloads = countedWorkloads(needs).filter((workload) => workload.place === place);
-  return { ...sum(workloads.map(needOfWorkload)), loadBalancers: loadBalancersIn(place, needs) };
+  const workloads = countedWorkloads(inputs).filter((workload) => workload.place === namespaceRole);
+  return { ...sum(workloads.map(needOfWorkload)), loadBalancers: loadBalancersIn(namespaceRole, inputs) };
 }
 
 /** Kinds whose pods share their claims. Those of a StatefulSet, and of most operators, each have their own. */
@@ -146,9 +146,9 @@ function countedWorkloads({ namespaces, services, jobs, additions, security }: Q
   return stackWorkloads({ namespaces, services, jobs, additions, security });
 }
 
-function loadBalancersIn(place: AppNamespaceRole, { services, additions = {} }: QuotaInputs): number {
-  const exposed = Object.values(inNamespaceRole(services, place)).filter(({ expose }) => expose !== undefined);
-  const added = Object.values(inNamespaceRole(additions, place)).flatMap((source) =>
+function loadBalancersIn(namespaceRole: AppNamespaceRole, { services, additions = {} }: QuotaInputs): number {
+  const exposed = Object.values(inNamespaceRole(services, namespaceRole)).filter(({ expose }) => expose !== undefined);
+  const added = Object.values(inNamespaceRole(additions, namespaceRole)).flatMap((source) =>
     objectsOf(source).filter(
       (object) =>
         object.kind === "Service" &&
@@ -163,8 +163,8 @@ function loadBalancersIn(place: AppNamespaceRole, { services, additions = {} }: 
  * The quota of a namespace: twice the maximum that the stack's own pods need, so that all services can be rolled out at
  * the same time, plus headroom for short-lived pods. The user's values override it.
  */
-export function quotaOf(purpose: NamespaceRole, needs: QuotaInputs, nodes: number): Quota {
-  const exact = sum([times(needOf(purpose, needs, nodes), 2), largeParts(purpose, needs), headroom]);
+export function quotaOf(purpose: NamespaceRole, inputs: QuotaInputs, nodes: number): Quota {
+  const exact = sum([times(needOf(purpose, inputs, nodes), 2), largeParts(purpose, inputs), headroom]);
   const { pods, cpuMillis, memoryMiB, storageGiB, loadBalancers } = exact;
   const sized = {
     pods: roundUp(pods),
@@ -173,7 +173,7 @@ export function quotaOf(purpose: NamespaceRole, needs: QuotaInputs, nodes: numbe
     storageGiB: roundUp(storageGiB),
     loadBalancers,
   };
-  return { ...sized, ...present(needs.security.quota[purpose] ?? {}) };
+  return { ...sized, ...present(inputs.security.quota[purpose] ?? {}) };
 }
 
 /** Rounds up to the next of 1, 2, 5, 10, 20, 50 and so on, so that the quota does not change with every added pod. */
@@ -193,18 +193,18 @@ function largeParts(purpose: NamespaceRole, { registry }: QuotaInputs): Quota {
 }
 
 /** Maximum and default resources of one container. */
-export function containerRange(needs: QuotaInputs): ContainerRange {
+export function containerRange(inputs: QuotaInputs): ContainerRange {
   const all = [
-    ...countedWorkloads(needs).flatMap(({ containers }) => containers),
-    ...ownPods(needs.monitoring).map(({ cpuMillis, memoryMiB }) => ({ cpuMillis, memoryMiB, ephemeralMiB: 0 })),
-    ...meshContainers(needs.mesh),
-    ...etcdJobRequests(needs.controlPlane ?? { mode: "existing" }),
+    ...countedWorkloads(inputs).flatMap(({ containers }) => containers),
+    ...ownPods(inputs.monitoring).map(({ cpuMillis, memoryMiB }) => ({ cpuMillis, memoryMiB, ephemeralMiB: 0 })),
+    ...meshContainers(inputs.mesh),
+    ...etcdJobRequests(inputs.controlPlane ?? { mode: "existing" }),
   ];
   // A CPU limit is at least twice the request, so doubling again leaves headroom for a larger one.
   const largest = (of: (item: ContainerRequests) => number) => Math.max(...all.map(of));
   return {
     defaultRequest: { cpuMillis: 50, memoryMiB: 128, ephemeralMiB: 64 },
-    defaultLimit: defaultLimits(needs.security.containerLimits),
+    defaultLimit: defaultLimits(inputs.security.containerLimits),
     max: {
       cpuMillis: Math.max(minMax.cpuMillis, 2 * largest((item) => Math.max(item.cpuMillis, item.cpuLimitMillis ?? 0))),
       memoryMiB: Math.max(minMax.memoryMiB, 2 * largest((item) => item.memoryMiB)),

@@ -21,14 +21,14 @@ export interface SecurityInputs extends QuotaInputs {
 }
 
 /** All problems in quorum:security, and in the trusted images. */
-export function securityProblems(needs: SecurityInputs): Problem[] {
+export function securityProblems(inputs: SecurityInputs): Problem[] {
   return [
-    ...hostProblems(needs.images),
-    ...quotaProblems(needs),
-    ...accessProblems(needs.security.access),
-    ...exemptProblems(needs),
-    ...signatureProblems(needs.security.signatures),
-    ...generatedProblems(needs),
+    ...hostProblems(inputs.images),
+    ...quotaProblems(inputs),
+    ...accessProblems(inputs.security.access),
+    ...exemptProblems(inputs),
+    ...signatureProblems(inputs.security.signatures),
+    ...generatedProblems(inputs),
   ];
 }
 
@@ -58,16 +58,16 @@ const units: Readonly<Record<keyof Quota, string>> = {
   loadBalancers: "exposed services",
 };
 
-function quotaProblems(needs: SecurityInputs): Problem[] {
-  return (["apps", "monitoring"] as const).flatMap((place) => {
-    const need = needOf(place, needs);
-    return Object.entries(needs.security.quota[place] ?? {}).flatMap(([key, given]) => {
-      const min = need[key as keyof Quota];
-      if (given === undefined || given >= min) return [];
-      return oneProblem(`quorum:security.quota.${place}.${key}`, {
+function quotaProblems(inputs: SecurityInputs): Problem[] {
+  return (["apps", "monitoring"] as const).flatMap((namespaceRole) => {
+    const need = needOf(namespaceRole, inputs);
+    return Object.entries(inputs.security.quota[namespaceRole] ?? {}).flatMap(([key, given]) => {
+      const required = need[key as keyof Quota];
+      if (given === undefined || given >= required) return [];
+      return oneProblem(`quorum:security.quota.${namespaceRole}.${key}`, {
         value: given,
-        rule: `the stack's own pods there need up to ${min} ${units[key as keyof Quota]}, including rollouts and jobs`,
-        fix: `set it to at least ${min}, or remove it`,
+        rule: `the stack's own pods there need up to ${required} ${units[key as keyof Quota]}, including rollouts and jobs`,
+        fix: `set it to at least ${required}, or remove it`,
       });
     });
   });
@@ -92,7 +92,8 @@ function accessProblems(access: Readonly<Record<string, readonly string[]>>): Pr
 function exemptProblems({ mesh, namespaces, security }: SecurityInputs): Problem[] {
   return security.exemptNamespaces.flatMap((name, index) => {
     const key = `quorum:security.exemptNamespaces.${index}`;
-    const [own] = Object.entries(namespaces).find(([place, each]) => each === name && isOwn(place, mesh?.mode)) ?? [];
+    const [own] =
+      Object.entries(namespaces).find(([location, each]) => each === name && isOwn(location, mesh?.mode)) ?? [];
     if (own !== undefined) {
       return oneProblem(key, {
         value: `"${name}"`,
@@ -152,6 +153,6 @@ function generatedProblems({ images, security }: SecurityInputs): Problem[] {
 }
 
 /** An Istio that the stack does not install has namespaces of its own. */
-function isOwn(place: string, mesh: string | undefined): boolean {
-  return mesh === "install" || (place !== "mesh" && place !== "meshAgents");
+function isOwn(location: string, mesh: string | undefined): boolean {
+  return mesh === "install" || (location !== "mesh" && location !== "meshAgents");
 }

@@ -69,13 +69,13 @@ const unknownNodes = 50;
 /**
  * The security settings of a stack. The configuration is already checked.
  *
- * @param places namespaces that have pods of the stack, or may get some
+ * @param namespaceRoles namespaces that have pods of the stack, or may get some
  * @param repository registry and path of the first-party images
  * @param challenged whether cert-manager may start pods in them for HTTP-01 challenges
  */
 export function planSecurity(
   settings: SecuritySettings,
-  places: readonly NamespaceRole[],
+  namespaceRoles: readonly NamespaceRole[],
   repository: string,
   challenged = false,
 ): SecurityPlan {
@@ -87,13 +87,15 @@ export function planSecurity(
       : Math.max(unknownNodes, controlPlane.nodes ?? 0);
   const admission = planAdmission(settings, anyTag);
   return {
-    namespaces: planNamespaces(settings, places),
-    quotas: Object.fromEntries(places.map((place) => [place, quotaOf(place, settings, nodes)])),
+    namespaces: planNamespaces(settings, namespaceRoles),
+    quotas: Object.fromEntries(
+      namespaceRoles.map((namespaceRole) => [namespaceRole, quotaOf(namespaceRole, settings, nodes)]),
+    ),
     range: containerRange(settings),
     access: security.access,
     admission: admission && {
       ...admission,
-      exemptNamespaces: exemptNamespaces(settings, places),
+      exemptNamespaces: exemptNamespaces(settings, namespaceRoles),
       addedNamespaces: createdNamespaces(settings.additions ?? {}).sort(),
     },
     signatures: security.signatures && {
@@ -129,12 +131,12 @@ function planAdmission(settings: AdmissionSettings, anyTag: readonly string[] = 
  */
 export function remoteDenials(
   settings: SecuritySettings,
-  places: readonly NamespaceRole[],
+  namespaceRoles: readonly NamespaceRole[],
 ): ((namespace: string, image: string) => boolean) | undefined {
   const admission = planAdmission(settings);
   if (admission === undefined) return undefined;
-  const own = places.map((place) => settings.namespaces[place]);
-  const exempt = [...alwaysExempt, ...exemptNamespaces(settings, places), ...own];
+  const own = namespaceRoles.map((namespaceRole) => settings.namespaces[namespaceRole]);
+  const exempt = [...alwaysExempt, ...exemptNamespaces(settings, namespaceRoles), ...own];
   return (namespace, image) => !exempt.includes(namespace) && !isTrusted(image, admission.trusted);
 }
 
@@ -142,10 +144,10 @@ export function remoteDenials(
  * An existing ingress controller is exempt, as it runs its own images, unless it is in a namespace of the stack, where
  * everything is checked. The same applies to the tool that delivers the stack.
  */
-function exemptNamespaces(settings: SecuritySettings, places: readonly NamespaceRole[]): string[] {
+function exemptNamespaces(settings: SecuritySettings, namespaceRoles: readonly NamespaceRole[]): string[] {
   const { delivery, ingress, namespaces, security } = settings;
   const { controllerNamespace } = ingress;
-  const foreign = !places.some((place) => namespaces[place] === controllerNamespace);
+  const foreign = !namespaceRoles.some((namespaceRole) => namespaces[namespaceRole] === controllerNamespace);
   const controllers = controllerNamespace !== undefined && foreign ? [controllerNamespace] : [];
   return [...new Set([...security.exemptNamespaces, ...controllers, ...deliveryNamespaces(delivery)])];
 }

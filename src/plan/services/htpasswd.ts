@@ -6,7 +6,7 @@ import { byKey } from "../util/index.ts";
 const cost = 8;
 const saltBytes = 16;
 /** bcrypt ignores the rest. */
-export const longestPasswordBytes = 72;
+export const maxPasswordBytes = 72;
 
 /**
  * The lines of an htpasswd file, hashed with bcrypt, and deterministic.
@@ -15,12 +15,12 @@ export const longestPasswordBytes = 72;
  * unique for each user and place, which is all that a salt needs to be. It must not be derived from the password, as
  * that would allow fast guessing.
  *
- * @param place distinguishes these users from those with the same name elsewhere
+ * @param location distinguishes these users from those with the same name elsewhere
  */
-export function htpasswd(place: string, users: Readonly<Record<string, string>>): string {
+export function htpasswd(location: string, users: Readonly<Record<string, string>>): string {
   const lines = Object.entries(users)
     .sort(byKey)
-    .map(([user, password]) => `${user}:${hashSync(password, saltOf(`${place}/${user}`))}\n`);
+    .map(([user, password]) => `${user}:${hashSync(password, saltOf(`${location}/${user}`))}\n`);
   return lines.join("");
 }
 

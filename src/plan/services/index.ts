@@ -2,7 +2,7 @@ export { type ApiPermissions, permissionRules } from "./api-permissions.ts";
 export { environmentProblems, type GeneratedSecrets } from "./environment-checks.ts";
 export { serviceHints } from "./hints.ts";
 export { homeOf } from "./home.ts";
-export { htpasswd, longestPasswordBytes } from "./htpasswd.ts";
+export { htpasswd, maxPasswordBytes } from "./htpasswd.ts";
 export { type MountedDirectories, mountProblems } from "./mount-checks.ts";
 export { fileKey, placeFiles } from "./placed-files.ts";
 export { type LiveStatefulSet, podsWithDataProblems, uncountedStatefulSets } from "./pods-with-data.ts";

@@ -41,15 +41,15 @@ export function mountProblems(key: string, name: string, item: MountedDirectorie
     ...(item.tmp === "image" ? [] : [["/tmp", "every pod has that by default"] as const]),
     ...fileDirectories(name, item).map(([path, of]) => [path, `it contains the files of ${of}`] as const),
   ]);
-  const places: (readonly [at: string, path: string])[] = [
+  const locations: (readonly [at: string, path: string])[] = [
     ...Object.entries({ ...volumes, ...mounts }).map(
       ([volume, { mountPath }]) => [`volumes.${volume}.mountPath`, mountPath] as const,
     ),
     ...writable.flatMap((directory, index) =>
       ["/", "/tmp"].includes(directory) ? [] : [[`writable.${index}`, directory] as const],
     ),
-    ...Object.entries({ config, "secrets.files": files }).flatMap(([place, all]) =>
-      Object.keys(all).flatMap((file) => (file.startsWith("/") ? [[`${place}.${file}`, file] as const] : [])),
+    ...Object.entries({ config, "secrets.files": files }).flatMap(([location, all]) =>
+      Object.keys(all).flatMap((file) => (file.startsWith("/") ? [[`${location}.${file}`, file] as const] : [])),
     ),
   ];
   const hidden: Problem[] =
@@ -60,7 +60,7 @@ export function mountProblems(key: string, name: string, item: MountedDirectorie
           fix: "add / to writable, or remove tmp",
         })
       : [];
-  const twice = places.flatMap(([at, path], index): Problem[] => {
+  const twice = locations.flatMap(([at, path], index): Problem[] => {
     const other = checked && index < Object.keys(volumes).length ? undefined : taken.get(path);
     taken.set(path, other ?? `${key}.${at} already has that path`);
     return other === undefined

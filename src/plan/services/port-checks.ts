@@ -28,33 +28,31 @@ export function portProblems(name: string, service: ListeningService): Problem[]
   const ports = portsOf(service);
   if (ports.length === 0) {
     const fix = `set ${key}.port to the one that it listens on, or remove it`;
-    const requested = service.probes === false ? undefined : service.probes;
-    const isRequested =
-      requested !== undefined && requested.command === undefined && typeof requested.port !== "number";
+    const probes = service.probes === false ? undefined : service.probes;
+    const isRequested = probes !== undefined && probes.command === undefined && typeof probes.port !== "number";
     return [
       ...needPort.filter((field) => service[field] !== undefined),
       ...(service.scrape === true ? ["scrape"] : []),
-      ...(isRequested &&
-      (requested.path ?? requested.readinessPath ?? requested.livenessPath ?? requested.grpc) !== undefined
+      ...(isRequested && (probes.path ?? probes.readinessPath ?? probes.livenessPath ?? probes.grpc) !== undefined
         ? ["probes"]
         : []),
     ].map((field) => problemAt(`${key}.${field}`, { value: "set", rule: `${name} has no port for it`, fix }));
   }
   const taken = new Map<string, string>();
   const twice = ports.flatMap(({ name: port, port: number, protocol }): Problem[] => {
-    const place = `${number}/${protocol}`;
-    const other = claimName(taken, place, port);
+    const portKey = `${number}/${protocol}`;
+    const other = claimName(taken, portKey, port);
     if (other === undefined) return [];
-    return [problemAt(`${key}.ports.${port}`, { value: place, rule: `${other} is too`, fix: "remove one of them" })];
+    return [problemAt(`${key}.ports.${port}`, { value: portKey, rule: `${other} is too`, fix: "remove one of them" })];
   });
-  const requested = service.probes === false ? undefined : service.probes?.port;
-  if (typeof requested !== "string" || ports.some((port) => port.name === requested)) return twice;
+  const probes = service.probes === false ? undefined : service.probes?.port;
+  if (typeof probes !== "string" || ports.some((port) => port.name === probes)) return twice;
   const names = Object.keys(service.ports ?? {});
   const known = names.length === 0 ? "it has none; set the number" : `they are ${list(names)}; set it to one of them`;
   return [
     ...twice,
     problemAt(`${key}.probes.port`, {
-      value: `"${requested}"`,
+      value: `"${probes}"`,
       rule: `it must be a number or a name of ${key}.ports: ${known}`,
     }),
   ];

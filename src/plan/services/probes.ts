@@ -73,7 +73,7 @@ export const commandTimeoutSeconds = 10;
 export function planProbes<Text = string>(service: ProbedService<Text>): PlannedProbes<Text> {
   if (service.probes === false) return {};
   const settings = service.probes ?? {};
-  const { ready, alive } = questions(service, settings);
+  const { ready, alive } = handlers(service, settings);
   const periodSeconds = settings.periodSeconds ?? 5;
   const { timeoutSeconds = settings.command === undefined ? 1 : commandTimeoutSeconds } = settings;
   const { startupSeconds = serviceDefaults(service).startupSeconds } = settings;
@@ -100,13 +100,13 @@ export function hasReadinessProbe<Text>(
   return containers.some(({ name, readinessProbe }) => name === main && readinessProbe !== undefined);
 }
 
-type Questions<Text> = Readonly<Record<"ready" | "alive", ProbeHandler<Text> | undefined>>;
+type ProbeHandlers<Text> = Readonly<Record<"ready" | "alive", ProbeHandler<Text> | undefined>>;
 
 /**
  * Readiness checks the configured endpoint. Liveness only opens a connection, unless it is configured: restarting does
  * not help a process that is busy or waits for its database.
  */
-function questions<Text>(service: ProbedService<Text>, settings: ProbeArgs): Questions<Text> {
+function handlers<Text>(service: ProbedService<Text>, settings: ProbeArgs): ProbeHandlers<Text> {
   const main = mainPort(service, settings);
   const connect = main && { tcpSocket: { port: main.asked } };
   const byPath = (path: string | undefined): ProbeHandler<Text> | undefined =>

@@ -35,13 +35,13 @@ export function resourceWarnings(key: string, written: unknown): string[] {
     ...containersAtPaths(key, written, [own]).flatMap(limitsAlone),
     ...Object.entries(mapOf(versions)).flatMap(([version, item]) => {
       const at = `${key}.versions.${version}`;
-      const places = [keyedResources(at, item), own] as const;
+      const locations = [keyedResources(at, item), own] as const;
       const setsMemory =
-        amountOf("memory", "requests", places.slice(0, 1)) ?? amountOf("memory", "limits", places.slice(0, 1));
+        amountOf("memory", "requests", locations.slice(0, 1)) ?? amountOf("memory", "limits", locations.slice(0, 1));
       return [
-        ...duplicates(places[0]),
-        ...(setsMemory ? raisedLimit(places) : []),
-        ...containersAtPaths(at, item, places).flatMap(limitsAlone),
+        ...duplicates(locations[0]),
+        ...(setsMemory ? raisedLimit(locations) : []),
+        ...containersAtPaths(at, item, locations).flatMap(limitsAlone),
       ];
     }),
   ];
@@ -59,9 +59,9 @@ function duplicates([at, resources]: KeyedResources): string[] {
   );
 }
 
-function raisedLimit(places: readonly KeyedResources[]): string[] {
-  const limit = amountOf("memory", "limits", places);
-  const request = amountOf("memory", "requests", places) ?? defaultRequest("memory");
+function raisedLimit(locations: readonly KeyedResources[]): string[] {
+  const limit = amountOf("memory", "limits", locations);
+  const request = amountOf("memory", "requests", locations) ?? defaultRequest("memory");
   if (limit === undefined || limit.amount >= request.amount) return [];
   return [
     `${limit.key} is ${limit.text}, but ${request.key} is ${request.text}, so the limit is increased to that; set the request to ${limit.text} or less, or the limit to ${request.text} or more`,
@@ -69,14 +69,14 @@ function raisedLimit(places: readonly KeyedResources[]): string[] {
 }
 
 /**
- * Without a request, Kubernetes uses the limit; quorum has a default. @param places the first has the limit, any the
+ * Without a request, Kubernetes uses the limit; quorum has a default. @param locations the first has the limit, any the
  * request
  */
-function limitsAlone(places: readonly KeyedResources[]): string[] {
+function limitsAlone(locations: readonly KeyedResources[]): string[] {
   return (["cpu", "memory"] as const).flatMap((name) => {
-    const limit = amountOf(name, "limits", places.slice(0, 1));
+    const limit = amountOf(name, "limits", locations.slice(0, 1));
     const request = defaultRequest(name);
-    if (limit?.isField !== true || limit.amount <= request.amount || amountOf(name, "requests", places)) return [];
+    if (limit?.isField !== true || limit.amount <= request.amount || amountOf(name, "requests", locations)) return [];
     return [
       `${limit.key} is ${limit.text}, but ${request.key} is ${request.text}, not the limit as in Kubernetes; set ${limit.key.replace(/limits(\.\w+)$/, "requests$1")}`,
     ];
@@ -109,10 +109,10 @@ const defaultRequest = (name: keyof typeof kinds): Omit<Amount, "isField"> => {
 function amountOf(
   name: keyof typeof kinds,
   part: "requests" | "limits",
-  places: readonly KeyedResources[],
+  locations: readonly KeyedResources[],
 ): Amount | undefined {
   const { unit, suffix, [part]: ours } = kinds[name];
-  const found = places.flatMap(([key, resources]): Amount[] => {
+  const found = locations.flatMap(([key, resources]): Amount[] => {
     const own = mapOf(resources)[ours];
     const ownAmount = typeof own === "number" ? own * unit : parseQuantity(own);
     if (ownAmount !== undefined) {

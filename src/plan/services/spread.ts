@@ -54,10 +54,10 @@ export function hostsOf(
  */
 export function planSpread(pods: number, placement: PlacementSettings, hosts: readonly PodHost[] | undefined): Spread {
   const known = hostsOf(placement, hosts);
-  const apart = placement.spreadHosts ?? (known !== undefined && pods <= known.length ? "hard" : "soft");
+  const spreadHosts = placement.spreadHosts ?? (known !== undefined && pods <= known.length ? "hard" : "soft");
   const zones =
-    placement.spreadZones ?? (known !== undefined && zonesHold(pods, known, apart === "hard") ? "hard" : "soft");
-  return { hosts: apart, zones };
+    placement.spreadZones ?? (known !== undefined && zonesHold(pods, known, spreadHosts === "hard") ? "hard" : "soft");
+  return { hosts: spreadHosts, zones };
 }
 
 /**

@@ -9,15 +9,15 @@ export interface Termination {
 }
 
 const preStopSeconds = 5;
-const longestDrainSeconds = 5;
+const maxDrainSeconds = 5;
 /** Time for the process to exit, so that it is not killed while it writes its last log lines. */
 const exitSeconds = 1;
 /** Maximum that the sample app accepts. */
-const longestFinishSeconds = 600;
+const maxFinishSeconds = 600;
 
 /** Divides a grace period into phases that all fit into it. @param graceSeconds 10 or more */
 export function planTermination(graceSeconds: number): Termination {
   const left = graceSeconds - preStopSeconds - exitSeconds;
-  const drainSeconds = Math.min(longestDrainSeconds, Math.max(1, Math.floor(left / 4)));
-  return { preStopSeconds, drainSeconds, finishSeconds: Math.min(longestFinishSeconds, left - drainSeconds) };
+  const drainSeconds = Math.min(maxDrainSeconds, Math.max(1, Math.floor(left / 4)));
+  return { preStopSeconds, drainSeconds, finishSeconds: Math.min(maxFinishSeconds, left - drainSeconds) };
 }

@@ -161,11 +161,11 @@ function spreadProblems(key: string, service: CheckedWorkload, all: readonly Pod
   const { placement = {} } = service;
   const at = `${key}.placement`;
   const scale = scaleOf(service);
-  const reported = (["spreadHosts", "spreadZones"] as const).filter((field) => placement[field] !== undefined);
+  const spreadFields = (["spreadHosts", "spreadZones"] as const).filter((field) => placement[field] !== undefined);
   if (scale === undefined)
     return problemsBelow(
       at,
-      reported.map((field) => [
+      spreadFields.map((field) => [
         field,
         { value: `"${placement[field] ?? ""}"`, rule: "a DaemonSet has one pod on each node", fix: "remove it" },
       ]),
@@ -173,14 +173,14 @@ function spreadProblems(key: string, service: CheckedWorkload, all: readonly Pod
   const hosts = hostsOf(placement, all);
   if (hosts === undefined) return [];
   const { maxReplicas } = scale;
-  const apart = placement.spreadHosts === "hard";
+  const isHardSpread = placement.spreadHosts === "hard";
   const reason = hosts.some(({ zone }) => zone === undefined)
     ? "not every host that accepts pods has a zone"
     : new Set(hosts.map(({ zone }) => zone)).size < 2
       ? "all hosts that accept pods are in one zone"
       : `the zones do not have enough hosts to spread ${maxReplicas} pods evenly`;
   return problemsBelow(at, [
-    apart &&
+    isHardSpread &&
       maxReplicas > hosts.length && [
         "spreadHosts",
         {
@@ -190,7 +190,7 @@ function spreadProblems(key: string, service: CheckedWorkload, all: readonly Pod
         },
       ],
     placement.spreadZones === "hard" &&
-      !zonesHold(maxReplicas, hosts, apart && maxReplicas <= hosts.length) && [
+      !zonesHold(maxReplicas, hosts, isHardSpread && maxReplicas <= hosts.length) && [
         "spreadZones",
         { value: '"hard"', rule: reason, fix: "set it to soft or change quorum:controlPlane.hosts" },
       ],

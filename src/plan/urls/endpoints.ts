@@ -103,8 +103,8 @@ function openedParts({ monitoring, ui, mesh }: AccessPointSettings): Opened[] {
 }
 
 function kubectlOf(controlPlane: AccessPointSettings["controlPlane"], stack: string): string {
-  const created = controlPlane.mode === "kubeadm" ? `.quorum/${stack}.kubeconfig` : undefined;
-  const { context, kubeconfig = created } = controlPlane;
+  const kubeconfigPath = controlPlane.mode === "kubeadm" ? `.quorum/${stack}.kubeconfig` : undefined;
+  const { context, kubeconfig = kubeconfigPath } = controlPlane;
   return [
     "kubectl",
     ...(kubeconfig === undefined ? [] : ["--kubeconfig", quotedPath(kubeconfig)]),

@@ -30,7 +30,7 @@ const reasons = {
 /** Finds the first JSON syntax error. JSON.parse reports the position only for some errors. */
 function firstError(text: string): { at: number; reason: string } {
   const open: string[] = [];
-  let desired: keyof typeof reasons = "value";
+  let expected: keyof typeof reasons = "value";
   for (let at = 0, before = ""; ;) {
     space.lastIndex = at;
     at += space.exec(text)?.[0].length ?? 0;
@@ -38,31 +38,31 @@ function firstError(text: string): { at: number; reason: string } {
     if (text.startsWith("\uFEFF")) return { at, reason: "the file starts with a byte-order mark; save it without one" };
     token.lastIndex = at;
     const found = token.exec(text)?.[0] ?? "";
-    const closes = open.at(-1) === found && (desired === "next" || before === "{" || before === "[");
+    const closes = open.at(-1) === found && (expected === "next" || before === "{" || before === "[");
     if (found === "" && text.charAt(at) === '"')
       return {
         at,
         reason: "the string that starts here has no closing quote, or contains a line break or an invalid escape",
       };
-    if (!closes && !fits(found, desired)) return { at, reason: reasons[desired] };
+    if (!closes && !fits(found, expected)) return { at, reason: reasons[expected] };
     if (closes) open.pop();
     if (found === "{" || found === "[") open.push(found === "{" ? "}" : "]");
-    desired = following(found, desired, open.at(-1));
+    expected = following(found, expected, open.at(-1));
     before = found;
     at += found.length;
   }
 }
 
-function fits(found: string, desired: keyof typeof reasons): boolean {
-  if (desired === "value") return found !== "" && !"]},:".includes(found);
-  if (desired === "key") return found.startsWith('"');
-  return (desired === "colon" && found === ":") || (desired === "next" && found === ",");
+function fits(found: string, expected: keyof typeof reasons): boolean {
+  if (expected === "value") return found !== "" && !"]},:".includes(found);
+  if (expected === "key") return found.startsWith('"');
+  return (expected === "colon" && found === ":") || (expected === "next" && found === ",");
 }
 
-function following(found: string, desired: keyof typeof reasons, closing: string | undefined): keyof typeof reasons {
+function following(found: string, expected: keyof typeof reasons, closing: string | undefined): keyof typeof reasons {
   if (found === "{") return "key";
   if (found === "[" || found === ":") return "value";
   if (found === ",") return closing === "}" ? "key" : "value";
-  if (desired === "key") return "colon";
+  if (expected === "key") return "colon";
   return closing === undefined ? "end" : "next";
 }

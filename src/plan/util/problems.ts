@@ -87,8 +87,8 @@ export function suggestion(name: string, known: readonly string[], otherwise: st
 }
 
 /** "1 object", "2 objects". */
-export function count(number: number, thing: string): string {
-  return `${number} ${thing}${number === 1 ? "" : "s"}`;
+export function count(number: number, noun: string): string {
+  return `${number} ${noun}${number === 1 ? "" : "s"}`;
 }
 
 /** "a", "a and b", "a, b and c". */

@@ -24,13 +24,13 @@ const octal: ScalarTag = {
   resolve: (text) => parseInt(text, 8),
 };
 /** Additional words that Kubernetes' parser reads as booleans. */
-const truth = (value: boolean, test: RegExp): ScalarTag => ({
+const booleanTag = (value: boolean, test: RegExp): ScalarTag => ({
   tag: "tag:yaml.org,2002:bool",
   default: true,
   test,
   resolve: () => value,
 });
-const truths = [truth(true, /^(y|yes|on)$/i), truth(false, /^(n|no|off)$/i)];
+const booleanTags = [booleanTag(true, /^(y|yes|on)$/i), booleanTag(false, /^(n|no|off)$/i)];
 
 /**
  * `merge` enables `<<`, which Pulumi's and Kubernetes' own parsers support. The library's pretty errors and its
@@ -43,7 +43,7 @@ const options = {
   customTags: (tags: Tags) => [octal, ...tags],
 } as const;
 /** Options for YAML that is written for Kubernetes: manifests, and rendered charts. */
-export const kubernetesYaml = { ...options, customTags: (tags: Tags) => [octal, ...truths, ...tags] } as const;
+export const kubernetesYaml = { ...options, customTags: (tags: Tags) => [octal, ...booleanTags, ...tags] } as const;
 
 /** Normalizes line endings: the library would keep Windows line endings in `|` block scalars. */
 export const withUnixLines = (text: string): string => text.replaceAll(/\r\n?/g, "\n");
@@ -66,7 +66,7 @@ export function parseYaml(text: string, what: string, reviver?: Reviver): unknow
 export function parseYamlDocument(written: string, what: string): Document.Parsed {
   const text = withUnixLines(written);
   const document = parseDocument(text, { ...options, uniqueKeys: false });
-  refuseFaults(document, text, what);
+  refuseErrors(document, text, what);
   return document;
 }
 
@@ -80,7 +80,7 @@ export function parseYamlStream(written: string, what: string): unknown[] {
   const documents = parseAllDocuments(text, { ...kubernetesYaml, uniqueKeys: false });
   if ("empty" in documents) return [];
   return documents.map((document) => {
-    refuseFaults(document, text, what);
+    refuseErrors(document, text, what);
     return yamlValue(document, { text, what });
   });
 }
@@ -138,7 +138,7 @@ export function yamlValue(
   }
 }
 
-function refuseFaults(document: Document.Parsed, text: string, what: string): void {
+function refuseErrors(document: Document.Parsed, text: string, what: string): void {
   const refuse = (at: number, reason: string) => {
     const intended = likelyCause(text, at);
     throw new UnreadableText(what, "YAML", text, intended?.at ?? at, intended?.reason ?? reason);

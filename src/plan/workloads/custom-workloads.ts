@@ -47,7 +47,7 @@ function partOf(value: unknown, limits?: ContainerLimits): Part {
 }
 
 function fieldOf(name: string, field: unknown, limits?: ContainerLimits): Part {
-  if (name === "resources" && isMapping(field)) return { own: needsOfResources(field, limits), workloads: [] };
+  if (name === "resources" && isMapping(field)) return { own: requestsOfResources(field, limits), workloads: [] };
   const bytes = typeof field === "string" && sizeField.test(name) && !noVolume.test(name) ? parseQuantity(field) : 0;
   return bytes !== undefined && bytes >= 2 ** 20
     ? { own: [{ claimGiB: Math.ceil(bytes / 2 ** 30) }], workloads: [] }
@@ -55,7 +55,7 @@ function fieldOf(name: string, field: unknown, limits?: ContainerLimits): Part {
 }
 
 /** The resources of a container, or those of a PersistentVolumeClaim. */
-function needsOfResources(resources: Mapping, defaults?: ContainerLimits): Need[] {
+function requestsOfResources(resources: Mapping, defaults?: ContainerLimits): Need[] {
   const { requests = {}, limits = {} } = resources as Readonly<Record<string, Mapping | undefined>>;
   const storage = parseQuantity(requests["storage"]);
   if (storage !== undefined) return [{ claimGiB: Math.ceil(storage / 2 ** 30) }];

@@ -40,10 +40,10 @@ export const usedClaims = (objects: readonly ChartObject[]): string[] => [
  * Workloads that are removed while a new one gets their claim. They must stop first: ReadWriteOnce does not keep two pods of one node
  * apart, and two servers corrupt a data directory.
  */
-export function replacedWorkloads<One extends ChartObject>(
-  before: readonly One[],
+export function replacedWorkloads<Item extends ChartObject>(
+  before: readonly Item[],
   after: readonly ChartObject[],
-): One[] {
+): Item[] {
   const [old, kept] = [new Set(before.map(titleOf)), new Set(after.map(titleOf))];
   const taken = new Set(usedClaims(after.filter((item) => !old.has(titleOf(item)))));
   return before.filter((item) => !kept.has(titleOf(item)) && usedClaims([item]).some((id) => taken.has(id)));
@@ -187,13 +187,13 @@ function movedDirectory(pair: Pair): DataChange | undefined {
   const { from, to, full } = pair;
   if (from.data === undefined || to.data === undefined || (isNewMajor(pair) && isConfirmed(pair))) return undefined;
   const [old, mount] = [from.data.mount, to.data.mount];
-  const place = `would start with an empty ${to.data.directory}`;
+  const statement = `would start with an empty ${to.data.directory}`;
   const key = keyOf(pair, ".volumes");
   if (old === undefined) {
     const isCertain = from.database?.isCertain === true && from.database.major !== undefined;
     if (!isCertain || mount === undefined) return undefined;
     const details = {
-      rule: `${place}: its data are in the running container, on no claim, and are deleted with it`,
+      rule: `${statement}: its data are in the running container, on no claim, and are deleted with it`,
       fix: `dump first, add ${flag}, and load the dump`,
     };
     return { ...problemAt(key, details), startsEmpty: true };
@@ -207,7 +207,7 @@ function movedDirectory(pair: Pair): DataChange | undefined {
   if (isSameMount && [from, to].some(hasUnknownDirectory) && ![from, to].some(hasOwnDirectory)) return undefined;
   const variable = from.database?.engine === "postgres" ? " and PGDATA" : "";
   const details = {
-    rule: `${place}, but the data are in ${pathOnClaim(from) ?? ""} of the claim ${list(idsOf(from, [old]))}`,
+    rule: `${statement}, but the data are in ${pathOnClaim(from) ?? ""} of the claim ${list(idsOf(from, [old]))}`,
     fix: `keep the mount at ${old.mountPath}${variable} unchanged, or add ${flag} if you have moved the files or want an empty directory`,
   };
   return { ...problemAt(key, details), startsEmpty: true };

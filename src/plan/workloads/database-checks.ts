@@ -33,40 +33,40 @@ interface DatabaseSources {
 }
 
 /** A mistake is only refused if no setting that the check cannot follow may be its remedy. */
-interface Mistake extends Problem {
+interface DatabaseProblem extends Problem {
   readonly isCertain: boolean;
 }
 
 /** Services of known databases that would lose data. */
 export function databaseProblems(sources: DatabaseSources): Problem[] {
-  return mistakesOf(sources).flatMap(({ isCertain, ...problem }) => (isCertain ? [problem] : []));
+  return findProblems(sources).flatMap(({ isCertain, ...problem }) => (isCertain ? [problem] : []));
 }
 
 /** Services of known databases that may lose data. */
 export function databaseWarnings(sources: DatabaseSources): string[] {
-  return mistakesOf(sources).flatMap((mistake) => (mistake.isCertain ? [] : [formatProblem(mistake)]));
+  return findProblems(sources).flatMap((problem) => (problem.isCertain ? [] : [formatProblem(problem)]));
 }
 
-function mistakesOf({ services, images, patches }: DatabaseSources): Mistake[] {
+function findProblems({ services, images, patches }: DatabaseSources): DatabaseProblem[] {
   return Object.entries(services).flatMap(([name, service]) => {
     const server = Object.hasOwn(images.builds, service.image) ? undefined : databaseServer(service);
     if (server?.isCertain !== true) return [];
     const key = `quorum:services.${name}`;
     const { env, envValueFrom, envFrom, secrets, config, command, args, pod, container } = service;
     const own = Object.entries(patches).filter(([target]) => target.includes(name) || target.includes("*"));
-    const elsewhere = [Object.keys({ ...envValueFrom, ...secrets.env }), config, pod, container, own];
+    const otherSettings = [Object.keys({ ...envValueFrom, ...secrets.env }), config, pod, container, own];
     const isOpaque = Object.keys(secrets.files).some((file) => /\.(conf|cnf|ya?ml)$/.test(file));
     const mayMove =
       isOpaque ||
       (server.engine === "postgres" && envFrom.length > 0) ||
       server.dataDirectory.includes("$(") ||
-      mentions(elsewhere, /pgdata|data_?dir|dbpath|volumeMounts|\b(args|command|envFrom|image)\b/i) ||
+      mentions(otherSettings, /pgdata|data_?dir|dbpath|volumeMounts|\b(args|command|envFrom|image)\b/i) ||
       mentions([command, args], /^(-f$|--config|--defaults-)|config_file/);
-    const mayReplicate = isOpaque || mentions([env, command, args, elsewhere], replication);
+    const mayReplicate = isOpaque || mentions([env, command, args, otherSettings], replication);
     return [
-      ...directoryMistakes(key, service, server, !mayMove),
-      ...(mayReplicate || service.headless === true ? [] : replicaMistakes(key, service)),
-      ...versionMistakes(key, service, server),
+      ...directoryProblems(key, service, server, !mayMove),
+      ...(mayReplicate || service.headless === true ? [] : replicaProblems(key, service)),
+      ...versionProblems(key, service, server),
     ];
   });
 }
@@ -77,12 +77,12 @@ function mentions(settings: unknown, pattern: RegExp): boolean {
   return stringsIn(settings).some(({ path, text }) => [...path, text].some((item) => pattern.test(item)));
 }
 
-function directoryMistakes(
+function directoryProblems(
   key: string,
   { image, volumes, mounts }: CheckedDatabase,
   server: DatabaseServer,
   isCertain: boolean,
-): Mistake[] {
+): DatabaseProblem[] {
   const { dataDirectory, imageVolume = dataDirectory } = server;
   const all = Object.values({ ...volumes, ...mounts });
   // Without a version, either of PostgreSQL's two mount paths may be right.
@@ -113,7 +113,7 @@ function directoryMistakes(
   return [{ ...problemAt(`${key}.volumes.${name ?? ""}.mountPath`, details), isCertain }];
 }
 
-function replicaMistakes(key: string, service: CheckedDatabase): Mistake[] {
+function replicaProblems(key: string, service: CheckedDatabase): DatabaseProblem[] {
   const pods = scaleOf(service)?.maxReplicas ?? 1;
   if (pods === 1) return [];
   const [field, value] = service.autoscale === undefined ? ["replicas", pods] : ["autoscale", "set"];
@@ -127,7 +127,11 @@ function replicaMistakes(key: string, service: CheckedDatabase): Mistake[] {
   return [{ ...problemAt(`${key}.${field}`, details), isCertain }];
 }
 
-function versionMistakes(key: string, { image, volumes }: CheckedDatabase, { major }: DatabaseServer): Mistake[] {
+function versionProblems(
+  key: string,
+  { image, volumes }: CheckedDatabase,
+  { major }: DatabaseServer,
+): DatabaseProblem[] {
   if (major !== undefined || Object.keys(volumes).length === 0) return [];
   const has = parseImage(image)?.tag === undefined ? "it has no tag" : "its tag has no major version";
   const details = {

@@ -56,9 +56,9 @@ export function manifestWorkloads(
   });
 }
 
-type Needs = Pick<StackWorkload, "scale" | "times" | "containers" | "claimsGiB">;
+type Requests = Pick<StackWorkload, "scale" | "times" | "containers" | "claimsGiB">;
 
-function ownWorkload(object: ChartObject, limits?: ContainerLimits): Needs[] {
+function ownWorkload(object: ChartObject, limits?: ContainerLimits): Requests[] {
   const { kind } = object;
   const spec = (object["spec"] ?? {}) as ManifestSpec;
   const pods = podsOf(object);

@@ -105,7 +105,7 @@ export function stackWorkloads(sources: WorkloadSources): StackWorkload[] {
     claimsGiB: Object.values(settings.volumes ?? {}).map(({ storageGiB }) => storageGiB),
   });
   const namespaceRoleOfName = (name: string) =>
-    Object.values(appNamespaceRoles).find((place) => namespaces[place] === name);
+    Object.values(appNamespaceRoles).find((namespaceRole) => namespaces[namespaceRole] === name);
   const workloads = [
     ...Object.entries(services).flatMap(([service, item]) =>
       workloadsOf(item).map(({ version, settings }): StackWorkload => {

@@ -9,7 +9,7 @@ export interface BalancedService {
 }
 
 /** Clouds take up to a minute; a cluster without load balancers never assigns an address. */
-const defaultPatience = 60_000;
+const defaultTolerances = 60_000;
 const pauseMilliseconds = 3000;
 
 /**
@@ -21,7 +21,7 @@ const pauseMilliseconds = 3000;
  */
 export async function balancerAddress(
   read: () => Promise<BalancedService | undefined>,
-  patience = defaultPatience,
+  patience = defaultTolerances,
   waiting: () => void = () => undefined,
 ): Promise<string | undefined> {
   const startedAt = Date.now();

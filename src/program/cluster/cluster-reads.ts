@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { parseJson } from "../../plan/util/index.ts";
 import { KubectlClient, KubectlError, resourceName } from "../../system/kubectl.ts";
 import { toolPath } from "../../local/tools.ts";
-import { inTemporaryFolder } from "../../system/files.ts";
+import { inTemporaryDirectory } from "../../system/files.ts";
 
 /** Connection settings of a stack's cluster. */
 export interface StackCluster {
@@ -24,7 +24,7 @@ export async function withCluster<Result>(
   const path = await toolPath("kubectl");
   const isText = kubeconfig?.includes("\n") === true || kubeconfig?.trimStart().startsWith("{") === true;
   if (!isText) return use(new KubectlClient({ path, access: { kubeconfig, context }, timeoutSeconds }));
-  return inTemporaryFolder(join(tmpdir(), "quorum-"), async (directory) => {
+  return inTemporaryDirectory(join(tmpdir(), "quorum-"), async (directory) => {
     const file = join(directory, "kubeconfig");
     writeFileSync(file, kubeconfig, { mode: 0o600 });
     const access = { kubeconfig: file, context };

@@ -22,12 +22,12 @@ const responseMilliseconds = 15_000;
  */
 export async function queryPrometheus(
   kubectl: KubectlClient,
-  place: PrometheusEndpoint,
+  location: PrometheusEndpoint,
   expressions: readonly string[],
 ): Promise<(number | undefined)[]> {
-  const authority = place.tls && (await readAuthority(kubectl, place.namespace, place.tls.secret));
-  return withForward(kubectl, place.namespace, (port) =>
-    Promise.all(expressions.map(async (expression) => numberOf(await query(port, expression, place, authority)))),
+  const authority = location.tls && (await readAuthority(kubectl, location.namespace, location.tls.secret));
+  return withForward(kubectl, location.namespace, (port) =>
+    Promise.all(expressions.map(async (expression) => numberOf(await query(port, expression, location, authority)))),
   );
 }
 

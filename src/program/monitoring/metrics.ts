@@ -111,7 +111,10 @@ function balancerAddress({ controlPlane, monitoring }: StackContext["config"]): 
 /** The stack's existing namespaces, by purpose. */
 function placesOf({ config, connections }: StackContext, platform: Platform): NonNullable<PrometheusArgs["places"]> {
   return Object.fromEntries(
-    connections.places.map((place) => [place, { name: config.namespaces[place], namespace: platform.nameOf(place) }]),
+    connections.places.map((namespaceRole) => [
+      namespaceRole,
+      { name: config.namespaces[namespaceRole], namespace: platform.nameOf(namespaceRole) },
+    ]),
   );
 }
 
@@ -134,7 +137,9 @@ function createExporters(context: StackContext, platform: Platform): void {
         namespaces:
           config.platform === "shared"
             ? Object.fromEntries([
-                ...context.connections.places.map((place) => [place, platform.nameOf(place)] as const),
+                ...context.connections.places.map(
+                  (namespaceRole) => [namespaceRole, platform.nameOf(namespaceRole)] as const,
+                ),
                 ...Object.entries(platform.added ?? {}).map(([name, exists]) => [`added-${name}`, exists] as const),
               ])
             : undefined,

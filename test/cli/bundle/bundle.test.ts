@@ -9,7 +9,7 @@ import { checkedBlob, findImages, type ImageToBundle } from "../../../src/cli/bu
 import { bundledManifests, imagesOf } from "../../../src/cli/bundle/bundled-manifests.ts";
 import { atSite, byDigest, referencesIn } from "../../../src/cli/bundle/image-references.ts";
 import { tarOf, tarSize } from "../../../src/cli/bundle/tar.ts";
-import { wantedImages } from "../../../src/cli/bundle/image-sources.ts";
+import { requiredImages } from "../../../src/cli/bundle/image-sources.ts";
 import { writeTar } from "../../../src/cli/bundle/write-tar.ts";
 import { runProcess } from "../../../src/system/process.ts";
 import { FakeRegistry } from "../../support/fake-registry.ts";
@@ -99,7 +99,7 @@ it("control-plane images match the stack's Kubernetes version, or the version is
   const sections = runnableSections("prod");
   const imagesFor = (kubernetesVersion: string) => {
     const controlPlane = { ...sections["controlPlane"], kubernetesVersion };
-    return wantedImages(parseConfig({ ...sections, controlPlane }), []).map(({ named }) => named);
+    return requiredImages(parseConfig({ ...sections, controlPlane }), []).map(({ named }) => named);
   };
   expect(imagesFor("1.37.2")).toContain(`${site}/kube-apiserver:v1.37.2`);
   expect(() => imagesFor("1.36.4")).toThrow(

@@ -49,7 +49,7 @@ describe("the base", () => {
     const out = join(temporaryFolder(), "out");
     let place = "";
     await withRevision(folder, "HEAD", async (checkout) => {
-      place = checkout.folder;
+      place = checkout.directory;
       expect(checkout.commit).toMatch(/^[0-9a-f]{40}$/);
       await renderCheckout(checkout, { root: folder, stack: "dev", out, log: () => undefined });
     });
@@ -123,7 +123,7 @@ describe("a project in a directory of the repository", () => {
   };
   const { app } = parseConfig(stackSections("dev")).images.builds;
   const compare = (project: string, context: string, more = {}) =>
-    withRevision(project, "HEAD", ({ folder }) => {
+    withRevision(project, "HEAD", ({ directory: folder }) => {
       const builds = (changes: object) => (app === undefined ? {} : { shop: { ...app, context, ...changes } });
       return compareBuilds(builds({}), builds(more), { base: folder, head: project });
     });
@@ -151,7 +151,7 @@ describe("a project in a directory of the repository", () => {
     writeFileSync(join(top, "k8s/queue.yaml"), "changed");
     await withRevision(project, "HEAD", async (checkout) => {
       expect(await linkOutside(project, checkout, ["../k8s", outside, "../../missing", "text"])).toEqual([outside]);
-      const read = (path: string) => readFileSync(join(checkout.folder, path), "utf8");
+      const read = (path: string) => readFileSync(join(checkout.directory, path), "utf8");
       expect([read("../k8s/queue.yaml"), read(`${outside}/Dockerfile`)]).toEqual(["kind: Queue\n", "FROM beside\n"]);
     });
     expect(existsSync(join(beside, "Dockerfile"))).toBe(true);

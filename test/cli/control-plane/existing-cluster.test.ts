@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Kubectl } from "../../../src/engine/kubernetes/kubectl.ts";
-import { askExistingCluster } from "../../../src/cli/control-plane/existing-cluster.ts";
+import { queryExistingCluster } from "../../../src/cli/control-plane/existing-cluster.ts";
 
 const metrics = [
   "etcd_server_has_leader 1",
@@ -64,7 +64,7 @@ const answers: [string, string | Error][] = [
 describe("an existing cluster", () => {
   it("is queried with read-only calls", async () => {
     const { kubectl, asked } = kubectlWith(answers);
-    const found = await askExistingCluster(kubectl);
+    const found = await queryExistingCluster(kubectl);
     expect(found).toMatchObject({
       version: { value: "1.37.2" },
       nodes: { value: [{ name: "a", kubelet: "1.36.3", ready: true }] },
@@ -87,13 +87,13 @@ describe("an existing cluster", () => {
       'Error from server (Forbidden): pods is forbidden: User "viewer" cannot list resource "pods"',
     );
     const { kubectl } = kubectlWith([["get pods", forbidden], ...answers]);
-    const { etcd, nodes } = await askExistingCluster(kubectl);
+    const { etcd, nodes } = await queryExistingCluster(kubectl);
     expect(etcd).toEqual({ reason: '(Forbidden): pods is forbidden: User "viewer" cannot list resource "pods"' });
     expect(nodes).toMatchObject({ value: [{ name: "a" }] });
   });
 
   it("reports an external etcd", async () => {
-    const { etcd } = await askExistingCluster(kubectlWith([["get pods", '{"items": []}'], ...answers]).kubectl);
+    const { etcd } = await queryExistingCluster(kubectlWith([["get pods", '{"items": []}'], ...answers]).kubectl);
     expect(etcd).toEqual({
       reason: "no pod in kube-system has the label component=etcd: etcd runs outside the cluster",
     });
@@ -101,7 +101,7 @@ describe("an existing cluster", () => {
 
   it("that is unreachable gets only one request", async () => {
     const { kubectl, asked } = kubectlWith([["get --raw /version", new Error("connection refused")]]);
-    expect((await askExistingCluster(kubectl)).version).toEqual({ reason: "connection refused" });
+    expect((await queryExistingCluster(kubectl)).version).toEqual({ reason: "connection refused" });
     expect(asked).toHaveLength(1);
   });
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { standingLine } from "../../../src/cli/control-plane/run-operation.ts";
+import { healthLine } from "../../../src/cli/control-plane/run-operation.ts";
 
 describe("a step's etcd status", () => {
   it.each([
@@ -8,6 +8,6 @@ describe("a step's etcd status", () => {
     ["etcd does not list its members now, so the number of healthy ones is unknown", "standing unknown\n"],
     [undefined, "done\n"],
   ])("is printed as: %s", (line, output) => {
-    expect(standingLine(output)).toBe(line);
+    expect(healthLine(output)).toBe(line);
   });
 });

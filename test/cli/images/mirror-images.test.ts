@@ -3,8 +3,8 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { tarOf } from "../../../src/cli/bundle/tar.ts";
-import { bringImages, type RegistryContext, type ImageToPull } from "../../../src/oci/mirror.ts";
-import { ImagesHere } from "../../../src/local/image-sources.ts";
+import { copyToMirror, type RegistryContext, type ImageToPull } from "../../../src/oci/mirror.ts";
+import { LocalImageSources } from "../../../src/local/image-sources.ts";
 import { FakeRegistry, user } from "../../support/fake-registry.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
 import { temporaryFolder } from "../../support/temporary-files.ts";
@@ -33,9 +33,9 @@ const wanted = (mirror: { host: string }, from: string, path: string): ImageToPu
 
 const bring = async (mirror: FakeRegistry, images: readonly ImageToPull[], more: Partial<RegistryContext> = {}) => {
   const lines: string[] = [];
-  const problems = await bringImages(images, {
+  const problems = await copyToMirror(images, {
     ours: [mirror.host],
-    here: new ImagesHere(),
+    here: new LocalImageSources(),
     credentials: () => undefined,
     log: (line) => lines.push(line),
     ...more,
@@ -201,7 +201,7 @@ describe("a local image", () => {
   ])("in %s is copied from there", async (_, make) => {
     noDocker();
     const mirror = await registry();
-    const { problems, lines } = await bring(mirror, [image(mirror)], { here: new ImagesHere([await make()]) });
+    const { problems, lines } = await bring(mirror, [image(mirror)], { here: new LocalImageSources([await make()]) });
     expect(problems).toEqual([]);
     expect(lines[0]).toMatch(/image q\/own:1 copied from this machine/);
     expect(arrived(mirror)).toBe("layer");
@@ -218,7 +218,7 @@ describe("a local image", () => {
   it("in a missing archive fails with its key", async () => {
     noDocker();
     const mirror = await registry();
-    const { problems } = await bring(mirror, [image(mirror)], { here: new ImagesHere(["/nowhere/a.tar"]) });
+    const { problems } = await bring(mirror, [image(mirror)], { here: new LocalImageSources(["/nowhere/a.tar"]) });
     expect(problems).toEqual([
       "image q/own:1 cannot be pulled: quorum:images.archives contains /nowhere/a.tar, which does not exist; copy it there or remove it",
     ]);
@@ -229,7 +229,7 @@ describe("a local image", () => {
     const file = join(temporaryFolder(), "x.tar");
     const mirror = await registry();
     writeFileSync(file, "x".repeat(2000));
-    const { problems } = await bring(mirror, [image(mirror)], { here: new ImagesHere([file]) });
+    const { problems } = await bring(mirror, [image(mirror)], { here: new LocalImageSources([file]) });
     expect(problems).toEqual([
       `image q/own:1 cannot be pulled: ${file} is not a tar archive; use one of docker save or skopeo`,
     ]);

@@ -1,7 +1,7 @@
 import { appendFileSync, mkdirSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { watchFolders } from "../../../src/cli/images/watch-directories.ts";
+import { watchDirectories } from "../../../src/cli/images/watch-directories.ts";
 import { temporaryFolder, temporaryWorkspace } from "../../support/temporary-files.ts";
 import { hangMillis } from "../../support/hang-timeout.ts";
 
@@ -11,7 +11,7 @@ test("each change in a watched directory is reported, however often an editor re
   mkdirSync(join(folder, "src"));
   writeFileSync(file, "1");
   const changed = vi.fn();
-  onTestFinished(await watchFolders([folder], changed));
+  onTestFinished(await watchDirectories([folder], changed));
   const isTold = async (change: () => void) => {
     changed.mockClear();
     change();
@@ -32,7 +32,7 @@ test("each change in a watched directory is reported, however often an editor re
 test("the logs of a build in the state directory are no change", async () => {
   const { root } = temporaryWorkspace({ "deploy/.quorum/logs/image.log": "", "main.ts": "" });
   const paths: unknown[] = [];
-  onTestFinished(await watchFolders([root], (...event: unknown[]) => void paths.push(event[1])));
+  onTestFinished(await watchDirectories([root], (...event: unknown[]) => void paths.push(event[1])));
   appendFileSync(join(root, "deploy/.quorum/logs/image.log"), "built");
   // Events arrive in order: once the second of these is reported, the log would have been too.
   for (const name of ["a.ts", "b.ts"]) {

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseAllDocuments } from "yaml";
-import { isTypedMap, pairsOf, textsOf, type TypedMap } from "../../../src/cli/new/compose/compose-file.ts";
+import { isTypedMap, pairsOf, stringsOf, type TypedMap } from "../../../src/cli/new/compose/compose-file.ts";
 import { envFilesOf } from "../../../src/cli/new/compose/compose-environment.ts";
 import { isWithin, mountsOf } from "../../../src/cli/new/compose/mounts.ts";
 import { readEnvFile, withVariables } from "../../../src/cli/new/compose/variables.ts";
@@ -100,8 +100,8 @@ function lostMounts(
 ): { readonly path: string; readonly names: readonly string[] }[] {
   const declared = (["secrets", "configs"] as const).flatMap((kind) =>
     (Array.isArray(keys[kind]) ? (keys[kind] as (string | TypedMap)[]) : []).map((one) => {
-      const [source = ""] = textsOf(isTypedMap(one) ? one["source"] : one);
-      const [target = source] = textsOf(isTypedMap(one) ? one["target"] : undefined);
+      const [source = ""] = stringsOf(isTypedMap(one) ? one["source"] : one);
+      const [target = source] = stringsOf(isTypedMap(one) ? one["target"] : undefined);
       return {
         path: target.startsWith("/") ? target : `${kind === "secrets" ? "/run/secrets" : ""}/${target}`,
         names: [source],

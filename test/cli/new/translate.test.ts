@@ -6,12 +6,12 @@ import { parseConfig } from "../../../src/config/parse.ts";
 import { readComposeFile } from "../../../src/cli/new/compose/compose-file.ts";
 import { withCluster } from "../../../src/cli/new/new-stack.ts";
 import { stackText } from "../../../src/cli/new/stack-file-text.ts";
-import { type Answers, translateCompose } from "../../../src/cli/new/translate.ts";
+import { type UserInput, translateCompose } from "../../../src/cli/new/translate.ts";
 import { translateText } from "./translate-text.ts";
 
 const nothing = { text: () => undefined, names: () => undefined };
 
-function translateProject(project: string, file: string, answers?: Answers) {
+function translateProject(project: string, file: string, answers?: UserInput) {
   const folder = join(import.meta.dirname, "compose", project);
   const is = (path: string, kind: "isFile" | "isDirectory") =>
     existsSync(join(folder, path)) && statSync(join(folder, path))[kind]();
@@ -26,7 +26,7 @@ function translateProject(project: string, file: string, answers?: Answers) {
 }
 
 /** The service of a Compose file that has only these keys. */
-function translateService(keys: string, answers?: Answers) {
+function translateService(keys: string, answers?: UserInput) {
   const text = `services:\n  app:\n${keys.replace(/^/gm, "    ")}\n`;
   const { sections, ...others } = translateCompose(readComposeFile(text, "compose.yaml"), nothing, answers);
   const { app } = (sections["services"] ?? {}) as Record<string, Record<string, unknown>>;

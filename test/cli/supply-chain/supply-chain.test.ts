@@ -8,7 +8,7 @@ import { attachDocuments } from "../../../src/cli/open-engine.ts";
 import { signingKeyVariable, supplyChain } from "../../../src/cli/commands/supply-chain.ts";
 import { type Descriptor, manifestType, Repository } from "../../../src/oci/repository.ts";
 import { attach } from "../../../src/cli/supply-chain/attach.ts";
-import { makeSbom, readDpkgStatus, sbomType, systemParts } from "../../../src/cli/supply-chain/sbom.ts";
+import { createSbom, readDpkgStatus, sbomType, systemParts } from "../../../src/cli/supply-chain/sbom.ts";
 import { signatureProblem, signatureTag, signImage } from "../../../src/cli/supply-chain/signature.ts";
 import { attachTo, isDocumented, readSbom, refuseUnsigned } from "../../../src/cli/supply-chain/stack-images.ts";
 import { parseConfig } from "../../../src/config/parse.ts";
@@ -188,7 +188,7 @@ describe.each([true, false])("a registry with its referrers API %s", (referrers)
 
   it("gets an SBOM of the app's npm packages and the system packages", async () => {
     const context = join(root, "app");
-    const sbom = await makeSbom({ repository: at, name, subject }, context);
+    const sbom = await createSbom({ repository: at, name, subject }, context);
     const purls = sbom.components.map(({ purl }) => purl ?? "");
     expect(sbom.specVersion).toBe("1.6");
     expect(sbom.metadata.component).toMatchObject({ type: "container", version: subject.digest });

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse, stringify } from "yaml";
-import { type LocalHost, madeHosts } from "../../../src/local/hosts.ts";
+import { type LocalHost, existingHosts } from "../../../src/local/hosts.ts";
 import { root, stateDir } from "../../../src/system/paths.ts";
 
 type Map = Readonly<Record<string, unknown>>;
@@ -38,7 +38,7 @@ export function hostsOf({ hosts }: OwnHostsOptions): LocalHost[] {
 
 /** Two hosts with the same address would respond in turns, with meaningless results. */
 export function refuseTakenAddresses(hosts: readonly LocalHost[]): void {
-  for (const created of madeHosts()) {
+  for (const created of existingHosts()) {
     const sshd = join(stateDir, "hosts", created, "etc-upper", "quorum", "sshd_config");
     const address = existsSync(sshd) && /^ListenAddress (.*)$/m.exec(readFileSync(sshd, "utf8"))?.[1];
     const host = hosts.find((each) => each.address === address);

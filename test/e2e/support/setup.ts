@@ -2,9 +2,9 @@ import { globSync, readFileSync, writeFileSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
 import { loadStack } from "../../../src/engine/stack-file/load-stack.ts";
 import { chooseRelease, compileVariable } from "../../../src/local/choose-release.ts";
-import { madeHosts, hostState } from "../../../src/local/hosts.ts";
+import { existingHosts, hostState } from "../../../src/local/hosts.ts";
 import { ensureImages, ensureLayers, imagesToBuild, partsOf } from "../../../src/local/local-images.ts";
-import { localNeeds } from "../../../src/local/needs.ts";
+import { localRequirements } from "../../../src/local/needs.ts";
 import { findBrowser } from "../../../tools/docs/browser.ts";
 import { ensurePackages, install } from "../../../src/local/packages.ts";
 import { allowCompiling } from "../../../src/local/toolchain/compiling.ts";
@@ -46,7 +46,7 @@ export async function prepare(): Promise<void> {
   await chooseRelease(log);
   const compiles = process.env[compileVariable] === "1";
   if (!compiles) await provideHelm();
-  const { images } = localNeeds(loadStack("dev"), "dev");
+  const { images } = localRequirements(loadStack("dev"), "dev");
   const parts = new Set([
     ...hostParts,
     // Integration tests check generated files with these.
@@ -82,7 +82,7 @@ export async function startDevStack(): Promise<void> {
     const file = join(stateDir, name);
     writeFileSync(file, readFileSync(file, "utf8").replace(/^id: .*\n/m, ""));
   }
-  const wasRunning = madeHosts().some((name) => hostState(name) === "running");
+  const wasRunning = existingHosts().some((name) => hostState(name) === "running");
   const started = await quorum(["start"], {}, write);
   writeFileSync(startRecord, JSON.stringify({ started, wasRunning } satisfies StartRecord));
   if (started.code !== 0) throw new Error(`npm start ended with ${started.code}\n${started.stdout}\n${started.stderr}`);

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { plainHome } from "../../../src/engine/inventory/stack-home.ts";
-import { carryOut } from "../../../src/engine/direct/apply.ts";
+import { applyPlan } from "../../../src/engine/direct/apply.ts";
 import { planChanges } from "../../../src/engine/direct/changes.ts";
 import { KubectlError } from "../../../src/engine/kubernetes/kubectl.ts";
 import type { Lease } from "../../../src/engine/inventory/lease.ts";
@@ -63,7 +63,7 @@ async function up(
   const lease = { assertHeld: () => undefined } as unknown as Lease;
   const log = (line: string) => said.push(line);
   const told = { kubectl, lease, home: plainHome("dev"), timeoutSeconds: 300, log, applied };
-  const ended = carryOut(plan, waves, {}, told).then(
+  const ended = applyPlan(plan, waves, {}, told).then(
     () => "done",
     (error: unknown) => (error as Error).message,
   );

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { carryOut } from "../../../src/engine/direct/apply.ts";
+import { applyPlan } from "../../../src/engine/direct/apply.ts";
 import { planChanges } from "../../../src/engine/direct/changes.ts";
 import { plainHome } from "../../../src/engine/inventory/stack-home.ts";
 import {
@@ -79,7 +79,7 @@ async function up(before: KubeObject[], after: KubeObject[], targets: string[], 
     targets.map(readTarget),
   );
   const lease = { assertHeld: () => undefined } as unknown as Lease;
-  await carryOut(plan, plan.waves, {}, { kubectl, lease, home, timeoutSeconds: 1, log: () => undefined });
+  await applyPlan(plan, plan.waves, {}, { kubectl, lease, home, timeoutSeconds: 1, log: () => undefined });
   const stored = cluster.objects.get(keyOf(inventoryIdentity(home.name)));
   const remembered = readInventory(stored as KubeObject).entries.map(({ name }) => name);
   return { lines: objectLines(plan), removed, remembered: remembered.sort() };

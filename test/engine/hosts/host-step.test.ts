@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, wri
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import type { Workspace } from "../../../src/system/files.ts";
-import { HostStepMaker, type HostStepSettings } from "../../../src/engine/hosts/host-step.ts";
+import { HostStepProvider, type HostStepSettings } from "../../../src/engine/hosts/host-step.ts";
 import { type Registration, unknown } from "../../../src/engine/runtime/registration.ts";
 import { Ssh } from "../../../src/engine/hosts/ssh.ts";
 import { registration } from "../../support/engine-objects.ts";
@@ -11,7 +11,7 @@ import { fakeProgram } from "../../support/fake-program.ts";
 import { temporaryFolder, temporaryWorkspace } from "../../support/temporary-files.ts";
 
 /** A host that is a directory: the fake ssh runs scripts locally, with the host's directory instead of /var/lib/quorum. */
-function host(script = ""): { folder: string; calls: () => string[] } {
+function host(script = ""): { directory: string; calls: () => string[] } {
   const folder = temporaryFolder();
   const log = join(folder, "calls");
   writeFileSync(log, "");
@@ -23,7 +23,7 @@ ${script}
 sed 's#/var/lib/quorum#${folder}/state#g' | bash -s`,
   );
   return {
-    folder,
+    directory: folder,
     calls: () =>
       readFileSync(log, "utf8")
         .trim()
@@ -40,16 +40,17 @@ function step(name: string, inputs: Record<string, unknown>, options: Partial<Re
 function maker(workspace: Workspace, purpose: HostStepSettings["purpose"] = "up") {
   const said: string[] = [];
   const ssh = new Ssh(workspace);
-  const steps = new HostStepMaker({ workspace, ssh, purpose, log: (line) => said.push(line) });
+  const steps = new HostStepProvider({ workspace, ssh, purpose, log: (line) => said.push(line) });
   return { steps, said, ssh };
 }
 
-const stdout = async (steps: HostStepMaker, resource: Registration) => (await steps.make(resource)).outputs["stdout"];
+const stdout = async (steps: HostStepProvider, resource: Registration) =>
+  (await steps.make(resource)).outputs["stdout"];
 
 describe("a host step", () => {
   test("runs once; later its output comes from the host's cache, with one connection for all steps", async () => {
     const workspace = temporaryWorkspace();
-    const { folder, calls } = host();
+    const { directory: folder, calls } = host();
     const counter = join(folder, "counter");
     const first = step("first", { create: `echo run >>${counter}; echo hello; echo noise >&2` });
     const second = step("second", {
@@ -72,7 +73,7 @@ describe("a host step", () => {
   });
 
   test("makes its cache readable only by root, and leaves no temporary files", async () => {
-    const { folder } = host();
+    const { directory: folder } = host();
     await maker(temporaryWorkspace()).steps.make(step("a", { create: "true" }));
     const stamps = join(folder, "state/steps");
     expect(readdirSync(stamps).sort()).toEqual(["a.sha256", "a.stdout"]);
@@ -105,7 +106,7 @@ describe("a host step", () => {
 
   test("that fails is reported with its host and last log lines, and reruns next time", async () => {
     const workspace = temporaryWorkspace();
-    const { folder } = host();
+    const { directory: folder } = host();
     const failing = (fix: string) =>
       step("init", { create: `seq 30 >&2; echo "the last word" >&2; [ -e ${folder}/${fix} ] || exit 7` });
     const message = await failureOf(() => maker(workspace).steps.make(failing("mended")));
@@ -122,7 +123,7 @@ describe("a host step", () => {
 
   test("keeps its secrets out of arguments, logs and output, and its key file is private and removed", async () => {
     const workspace = temporaryWorkspace();
-    const { folder, calls } = host();
+    const { directory: folder, calls } = host();
     const { steps, said, ssh } = maker(workspace);
     const secret = step(
       "secret",
@@ -194,7 +195,7 @@ describe("a host step", () => {
 describe("a host step in a preview", () => {
   test("is compared, not run: its output is known if the host has cached it, and unknown otherwise", async () => {
     const workspace = temporaryWorkspace();
-    const { folder } = host();
+    const { directory: folder } = host();
     await maker(workspace).steps.make(step("a", { create: "echo made" }));
     const { steps } = maker(workspace, "preview");
     expect(await stdout(steps, step("a", { create: "echo made" }))).toBe("made");
@@ -222,7 +223,7 @@ describe("a host step in a preview", () => {
 describe("a step that up would rerun", () => {
   test("because an operation invalidated it, returns its last output, since it is unchanged", async () => {
     const workspace = temporaryWorkspace();
-    const { folder } = host();
+    const { directory: folder } = host();
     const kubeconfig = step("kubeconfig", { create: `cat ${folder}/admin.conf` });
     writeFileSync(join(folder, "admin.conf"), "old");
     await maker(workspace).steps.make(kubeconfig);

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import type { Workspace } from "../../../src/system/files.ts";
 import { contextHash } from "../../../components/image/context-hash.ts";
-import { ImageMaker } from "../../../src/engine/images/image.ts";
+import { ImageProvider } from "../../../src/engine/images/image.ts";
 import { type Registration, unknown } from "../../../src/engine/runtime/registration.ts";
 import { registration } from "../../support/engine-objects.ts";
 import { failureOf } from "../../support/failure.ts";
@@ -69,7 +69,7 @@ function image(host: string, more: Record<string, unknown> = {}, options: Partia
 function maker(workspace: Workspace, preview = false, network?: string) {
   const said: string[] = [];
   const docker = () => Promise.resolve({ path: "docker", host: "unix:///run/x.sock", network });
-  return { said, maker: new ImageMaker({ workspace, preview, log: (line) => said.push(line), docker }) };
+  return { said, maker: new ImageProvider({ workspace, preview, log: (line) => said.push(line), docker }) };
 }
 
 describe("an image", () => {
@@ -125,7 +125,7 @@ describe("an image", () => {
     fakeProgram("docker", docker(workspace));
     const told: string[] = [];
     const make = (preview: boolean, pushed: () => Promise<void>) =>
-      new ImageMaker({
+      new ImageProvider({
         workspace,
         preview,
         log: () => undefined,

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { planChanges } from "../../../src/engine/direct/changes.ts";
 import { plainHome } from "../../../src/engine/inventory/stack-home.ts";
 import { inventoryObject } from "../../../src/engine/inventory/inventory.ts";
-import { findLosses, goingSets, lossLines } from "../../../src/engine/inventory/data-loss.ts";
+import { findLosses, deletedStatefulSets, lossLines } from "../../../src/engine/inventory/data-loss.ts";
 import { identityOf, type KubeObject } from "../../../src/engine/runtime/objects.ts";
 import { planWaves } from "../../../src/engine/runtime/waves.ts";
 import { lossesOfDestroy, lossesOfPreview } from "../../../src/engine/pulumi-cli/pulumi-losses.ts";
@@ -156,7 +156,7 @@ test("down loses a StatefulSet's claims through its retention policy or with the
     const { kubectl } = new FakeCluster([...all, ...claims]);
     const entries = all.map(identityOf);
     const removals = entries.map((entry) => ({ entry, keptBecause: undefined }));
-    return lossLines(await findLosses(kubectl, { changes: await goingSets(kubectl, entries), removals }));
+    return lossLines(await findLosses(kubectl, { changes: await deletedStatefulSets(kubectl, entries), removals }));
   };
   const [first, second] = ["data-gone-0", "data-kept-0"].map((name) => `claim ${name} (5Gi since 2026-12-01)`);
   expect(await lostBy(gone, retained)).toEqual([`  apps/v1 StatefulSet apps/gone: ${first}`]);

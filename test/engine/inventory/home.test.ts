@@ -49,7 +49,7 @@ const format2 = (owner: string, objects: readonly KubeObject[]) =>
 const claim = (more: Partial<StackClaim> = {}): StackClaim => ({
   stack: "dev",
   owner: "shop-1",
-  answer: undefined,
+  existing: undefined,
   ownHosts: false,
   ...more,
 });
@@ -114,7 +114,7 @@ describe("a stack from before owners existed", () => {
 
   test("is adopted completely if it belongs to this repository", async () => {
     const cluster = old();
-    const home = await findHome(cluster.kubectl, claim({ answer: "mine" }), wanted(kept));
+    const home = await findHome(cluster.kubectl, claim({ existing: "mine" }), wanted(kept));
     expect(home.name).toBe("dev");
     expect(await plan(cluster, home, [service("kept", "shop-1")])).toEqual({
       made: ["update kept"],
@@ -124,7 +124,7 @@ describe("a stack from before owners existed", () => {
 
   test("is unchanged if it belongs to another repository", async () => {
     const cluster = old();
-    const home = await findHome(cluster.kubectl, claim({ answer: "leave" }), wanted(kept));
+    const home = await findHome(cluster.kubectl, claim({ existing: "leave" }), wanted(kept));
     expect(await plan(cluster, home, [service("new", "shop-1")])).toEqual({ made: ["create new"], removed: [] });
     expect(await failureOf(() => plan(cluster, home, [service("kept", "shop-1")]))).toContain(
       "does not belong to the stack",
@@ -134,9 +134,9 @@ describe("a stack from before owners existed", () => {
   test("also needs an owner if the Pulumi CLI created it, which keeps no inventory", async () => {
     const cluster = new FakeCluster([kept, dropped]);
     expect(await failureOf(() => findHome(cluster.kubectl, claim(), []))).toContain("v1 Service apps/dropped");
-    const home = await findHome(cluster.kubectl, claim({ answer: "leave" }), []);
+    const home = await findHome(cluster.kubectl, claim({ existing: "leave" }), []);
     expect(await plan(cluster, home, [])).toEqual({ made: [], removed: [] });
-    const mine = await findHome(cluster.kubectl, claim({ answer: "mine" }), []);
+    const mine = await findHome(cluster.kubectl, claim({ existing: "mine" }), []);
     expect((await plan(cluster, mine, [])).removed).toEqual(["kept", "dropped"]);
   });
 

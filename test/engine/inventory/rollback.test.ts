@@ -5,7 +5,7 @@ import {
   restoreByApply,
   restoreByReplace,
   type RollbackSettings,
-  waitOrGoBack,
+  waitOrRollBack,
 } from "../../../src/engine/inventory/rollback.ts";
 import { FakeCluster } from "../../support/fake-kubectl.ts";
 import { desired, object } from "../../support/engine-objects.ts";
@@ -69,7 +69,7 @@ async function run(cluster: FakeCluster, before: KubeObject[], restore?: Rollbac
   const live = [...cluster.objects.values()].filter(
     ({ kind }) => /Deployment|Set$/.test(kind) && kind !== "ReplicaSet",
   );
-  const ended = waitOrGoBack(live, {
+  const ended = waitOrRollBack(live, {
     kubectl: cluster.kubectl,
     log: (line) => said.push(line),
     timeoutSeconds: 300,

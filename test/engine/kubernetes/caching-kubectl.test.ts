@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { Kubectl } from "../../../src/engine/kubernetes/kubectl.ts";
 import { identityOf } from "../../../src/engine/runtime/objects.ts";
-import { RecentAnswers } from "../../../src/engine/kubernetes/caching-kubectl.ts";
+import { CachingKubectl } from "../../../src/engine/kubernetes/caching-kubectl.ts";
 import { object } from "../../support/engine-objects.ts";
 import { failureOf } from "../../support/failure.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
@@ -27,7 +27,7 @@ function open() {
   );
   const settings = { path, access: { context: "kind" }, cacheDir: folder };
   const asked = () => readFileSync(calls, "utf8").trim().split("\n").length;
-  return { recent: new RecentAnswers(settings), kubectl: new Kubectl(settings), has, asked };
+  return { recent: new CachingKubectl(settings), kubectl: new Kubectl(settings), has, asked };
 }
 
 test("a second plan queries only what the first did not", async () => {
@@ -46,9 +46,9 @@ test("a second plan queries only what the first did not", async () => {
 test("cached reads are valid until someone else deploys the stack", async () => {
   const { recent, kubectl, has } = open();
   await recent.get([identityOf(inventory("1"))]);
-  expect(await recent.stillCounts(kubectl, identityOf(inventory("1")))).toBe(true);
+  expect(await recent.isFresh(kubectl, identityOf(inventory("1")))).toBe(true);
   has("2");
-  expect(await recent.stillCounts(kubectl, identityOf(inventory("1")))).toBe(false);
+  expect(await recent.isFresh(kubectl, identityOf(inventory("1")))).toBe(false);
 });
 
 test("a request for an object that is being read waits for that read", async () => {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { endingAtOnce } from "../../../src/engine/kubernetes/end-pods.ts";
+import { withShortGracePeriod } from "../../../src/engine/kubernetes/end-pods.ts";
 import type { DesiredObject } from "../../../src/engine/runtime/objects.ts";
 import { LiveImages } from "../../../src/engine/images/live-images.ts";
 import type { Evaluation, Session } from "../../../src/engine/runtime/session.ts";
@@ -22,13 +22,15 @@ test.each([
     { containers: [{ name: "db", image: "postgres:18" }] },
   ],
 ])("during development, old pods of %s terminate quickly", (_, before, pod) => {
-  const [after] = endingAtOnce([{ object: before } as DesiredObject], [{ reference: image }]);
+  const [after] = withShortGracePeriod([{ object: before } as DesiredObject], [{ reference: image }]);
   expect((after?.object["spec"] as { template: object }).template).toEqual({ spec: pod });
 });
 
 test("during development, a new pod without probes counts at once", () => {
   const worker = { object: workload("Deployment", { minReadySeconds: 10 }) } as DesiredObject;
-  expect(endingAtOnce([worker], [{ reference: image }])[0]?.object["spec"]).not.toHaveProperty("minReadySeconds");
+  expect(withShortGracePeriod([worker], [{ reference: image }])[0]?.object["spec"]).not.toHaveProperty(
+    "minReadySeconds",
+  );
 });
 
 test("during development, a container that exits after its rollout is reported", async () => {

@@ -23,7 +23,7 @@ function kubectl(script: string, access: KubectlTarget = { context: "ctx" }) {
     kubectl: new Kubectl({ path, access, cacheDir: "/cache" }),
     calls: () => read("calls"),
     inputs: () => read("input"),
-    folder,
+    directory: folder,
   };
 }
 const config = { apiVersion: "v1", kind: "ConfigMap", namespace: "apps", name: "c" };
@@ -75,7 +75,7 @@ describe("kubectl", () => {
   test("retries without the kinds that the cluster does not have", async () => {
     const script = `if grep -q Thing <<<"$(tail -n 1 "$FOLDER/input")"; then echo 'unable to recognize: no matches for kind "Thing" in version "example.com/v1"' >&2; exit 1; fi
 echo '{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"c"}}'`;
-    const { kubectl: client, calls, folder } = kubectl(script);
+    const { kubectl: client, calls, directory: folder } = kubectl(script);
     process.env["FOLDER"] = folder;
     expect(await client.get([config, thing])).toHaveLength(1);
     expect(calls()).toHaveLength(2);

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { KubeObject } from "../../../src/engine/runtime/objects.ts";
 import { hasReadiness, readinessOf } from "../../../src/engine/kubernetes/readiness.ts";
-import { closedFolder, podsOf, TroubleClock, troublesOf } from "../../../src/engine/kubernetes/stuck-pods.ts";
+import { closedDirectory, podsOf, FailureClock, podFailures } from "../../../src/engine/kubernetes/stuck-pods.ts";
 import { pendingOf } from "../../../src/engine/kubernetes/wait.ts";
 import { failureOf } from "../../support/failure.ts";
 import { object } from "../../support/engine-objects.ts";
@@ -176,7 +176,7 @@ describe("pods that are stuck", () => {
       undefined,
     ],
   ])("%s", (_title, status, message) => {
-    const [trouble, ...more] = troublesOf(pod("p", status));
+    const [trouble, ...more] = podFailures(pod("p", status));
     expect(more).toEqual([]);
     if (message === undefined) expect(trouble).toBeUndefined();
     else expect(trouble?.message).toMatch(message);
@@ -184,7 +184,7 @@ describe("pods that are stuck", () => {
 
   test("an out-of-memory pod points to the manifest's field if the manifest sets the limit", () => {
     const status = waiting("CrashLoopBackOff", { lastState: { terminated: { exitCode: 137, reason: "OOMKilled" } } });
-    const [trouble] = troublesOf(pod("p", status, { "quorum.dev/addition": "db" }));
+    const [trouble] = podFailures(pod("p", status, { "quorum.dev/addition": "db" }));
     expect(trouble?.message).toMatch(/increase resources\.limits\.memory of the container, in the manifest/);
   });
 
@@ -202,7 +202,7 @@ describe("pods that are stuck", () => {
     const status = waiting("CreateContainerConfigError", {
       state: { waiting: { reason: "CreateContainerConfigError", message } },
     });
-    expect(troublesOf(pod("p", status, labels))[0]?.message).toMatch(fix);
+    expect(podFailures(pod("p", status, labels))[0]?.message).toMatch(fix);
   });
 
   const owner = object("Deployment", "web", { namespace: "apps", spec: { selector: { matchLabels: { app: "web" } } } });
@@ -231,13 +231,13 @@ describe("pods that are stuck", () => {
     ["could not reach https://example.com/a: permission denied", undefined],
     ["panic at /app/main.go:12", undefined],
   ])("that cannot write to a directory get a hint with the key to set: %j", (lastWords, folders) => {
-    const advice = closedFolder(lastWords);
+    const advice = closedDirectory(lastWords);
     if (folders === undefined) expect(advice).toBeUndefined();
     else expect(advice).toContain(`add writable: [${folders}] to the service`);
   });
 
   test("are timed from their first failure, across repeated crashes, until they stay ready", () => {
-    const clock = new TroubleClock();
+    const clock = new FailureClock();
     const look = (status: Fields, now: number) =>
       clock.observe([pod("p", status)], now).map(({ milliseconds }) => milliseconds);
     expect(look(waiting("ErrImagePull"), 0)).toEqual([0]);

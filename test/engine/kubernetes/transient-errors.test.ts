@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { Kubectl } from "../../../src/engine/kubernetes/kubectl.ts";
-import { waitOrGoBack } from "../../../src/engine/inventory/rollback.ts";
+import { waitOrRollBack } from "../../../src/engine/inventory/rollback.ts";
 import { identityOf } from "../../../src/engine/runtime/objects.ts";
 import { object } from "../../support/engine-objects.ts";
 import { failureOf } from "../../support/failure.ts";
@@ -38,7 +38,7 @@ describe("an API server that is down", () => {
     const metadata = { annotations: { "quorum.dev/rollback": "true" } };
     const web = object("Deployment", "web", { apiVersion: "apps/v1", namespace: "apps", metadata });
     const wait = { kubectl, log: vi.fn(), timeoutSeconds: 300, before: new Map(), restore: vi.fn() };
-    expect(await failureOf(() => waitOrGoBack([web], wait))).toMatch(/is unreachable .*\n.*nothing was rolled back/);
+    expect(await failureOf(() => waitOrRollBack([web], wait))).toMatch(/is unreachable .*\n.*nothing was rolled back/);
   });
 
   test("is not assumed because of a rejected value", async () => {

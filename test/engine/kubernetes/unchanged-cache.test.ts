@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { planChanges } from "../../../src/engine/direct/changes.ts";
 import { plainHome } from "../../../src/engine/inventory/stack-home.ts";
-import { KnownSame } from "../../../src/engine/kubernetes/unchanged-cache.ts";
+import { UnchangedCache } from "../../../src/engine/kubernetes/unchanged-cache.ts";
 import type { KubeObject } from "../../../src/engine/runtime/objects.ts";
 import { planWaves } from "../../../src/engine/runtime/waves.ts";
 import { FakeCluster } from "../../support/fake-kubectl.ts";
@@ -39,7 +39,7 @@ async function plan(...wanted: readonly KubeObject[]) {
     plainHome("dev"),
     waves,
     [],
-    new KnownSame(file),
+    new UnchangedCache(file),
   );
   return { asked, actions: changes.map(({ action }) => action) };
 }

@@ -334,7 +334,7 @@ describe("a held Lease", () => {
   /**
    * A fake API server with one Lease. A renewal can fail before it is written, and its response can be late or lost.
    */
-  function server(renewal: { refuse?: () => Error | undefined; answer?: () => Promise<void> } = {}) {
+  function server(renewal: { refuse?: () => Error | undefined; existing?: () => Promise<void> } = {}) {
     const calls: string[] = [];
     let held: Held = { metadata: {}, spec: {} };
     const keep = (lease: Held) => {
@@ -354,7 +354,7 @@ describe("a held Lease", () => {
         if (lease.metadata.resourceVersion !== held.metadata.resourceVersion)
           throw refused("(Conflict): the object has been modified");
         const answer = keep(lease);
-        await renewal.answer?.();
+        await renewal.existing?.();
         return answer;
       },
     } as unknown as Kubectl;
@@ -385,7 +385,7 @@ describe("a held Lease", () => {
   });
 
   test("is not lost to overlapping renewals if one takes longer than the renewal interval", async () => {
-    const { kubectl, calls } = server({ answer: () => new Promise((resolve) => setTimeout(resolve, 12_000)) });
+    const { kubectl, calls } = server({ existing: () => new Promise((resolve) => setTimeout(resolve, 12_000)) });
     const lease = await Lease.acquire(kubectl, "dev");
     await vi.advanceTimersByTimeAsync(65_000);
     lease.assertHeld();
@@ -395,7 +395,7 @@ describe("a held Lease", () => {
   test("is not lost if the response to a renewal is lost", async () => {
     let renewals = 0;
     const lost = () => (renewals++ === 0 ? Promise.reject(new Error("context deadline exceeded")) : Promise.resolve());
-    const { kubectl, calls } = server({ answer: lost });
+    const { kubectl, calls } = server({ existing: lost });
     const lease = await Lease.acquire(kubectl, "dev");
     // Without waiting for the next interval: a Lease that was not renewed for this long is about to expire.
     await vi.advanceTimersByTimeAsync(12_000);

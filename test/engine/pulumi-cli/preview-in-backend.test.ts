@@ -24,7 +24,7 @@ esac`,
   );
   const lines: string[] = [];
   const cli = await openPulumi({
-    ...{ program, workspace, stack: { stack: "dev" }, fullName, looksOnly },
+    ...{ program, workspace, stack: { stack: "dev" }, fullName, readOnly: looksOnly },
     session: () => Promise.reject(new Error("nothing is asked of the direct engine")),
     log: (line) => lines.push(line),
   });

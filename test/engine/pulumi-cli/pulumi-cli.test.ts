@@ -9,7 +9,7 @@ import type { Workspace } from "../../../src/system/files.ts";
 import { parse } from "yaml";
 import type { PushedImage } from "../../../src/engine/images/image.ts";
 import { type DataLoss, lossLines } from "../../../src/engine/inventory/data-loss.ts";
-import { makeImportFile, withProgramInputs } from "../../../src/engine/pulumi-cli/import-file.ts";
+import { createImportFile, withProgramInputs } from "../../../src/engine/pulumi-cli/import-file.ts";
 import { openPulumi } from "../../../src/engine/pulumi-cli/pulumi-cli.ts";
 import { fileBackendUrl, findBackend } from "../../../src/engine/pulumi-cli/backend.ts";
 import { preparePulumiProject } from "../../../src/engine/pulumi-cli/pulumi-project.ts";
@@ -37,7 +37,7 @@ describe("where the Pulumi CLI runs", () => {
     const workspace = temporaryWorkspace(files);
     const env = secret;
     const project = preparePulumiProject(workspace, { stack: "dev", env }, "own", env);
-    expect(project.folder).toBe(join(workspace.stateDir, "pulumi"));
+    expect(project.directory).toBe(join(workspace.stateDir, "pulumi"));
     expect(project.env["PULUMI_BACKEND_URL"]).toBe(pathToFileURL(join(workspace.stateDir, "state")).href);
     const passphrase = project.env["PULUMI_CONFIG_PASSPHRASE_FILE"] ?? "";
     expect(statSync(passphrase).mode & 0o777).toBe(0o600);
@@ -45,12 +45,12 @@ describe("where the Pulumi CLI runs", () => {
     expect(first.length).toBeGreaterThan(32);
     preparePulumiProject(workspace, { stack: "dev", env }, "own", env);
     expect(readFileSync(passphrase, "utf8")).toBe(first);
-    expect(parse(readFileSync(join(project.folder, "Pulumi.yaml"), "utf8"))).toMatchObject({
+    expect(parse(readFileSync(join(project.directory, "Pulumi.yaml"), "utf8"))).toMatchObject({
       name: "quorum",
       main: join(workspace.root, "index.ts"),
     });
     expect(project.secrets).toEqual([{ path: "quorum:token", value: "hush" }]);
-    expect(readFileSync(join(project.folder, "Pulumi.dev.yaml"), "utf8")).not.toContain("hush");
+    expect(readFileSync(join(project.directory, "Pulumi.dev.yaml"), "utf8")).not.toContain("hush");
   });
 
   test("the copy quotes strings that the CLI would parse as dates or numbers", () => {
@@ -59,7 +59,7 @@ describe("where the Pulumi CLI runs", () => {
       ...files,
       "Pulumi.dev.yaml": JSON.stringify({ config: { "quorum:x": values } }),
     });
-    const { folder } = preparePulumiProject(workspace, { stack: "dev" }, "own", {});
+    const { directory: folder } = preparePulumiProject(workspace, { stack: "dev" }, "own", {});
     const text = readFileSync(join(folder, "Pulumi.dev.yaml"), "utf8");
     expect(parse(text, { version: "1.1" })).toMatchObject({ config: { "quorum:x": values } });
   });
@@ -81,7 +81,7 @@ describe("where the Pulumi CLI runs", () => {
   test("the salt that the CLI wrote into the copy is kept, and the user's file is unchanged", () => {
     const workspace = temporaryWorkspace(files);
     const env = { PULUMI_CONFIG_PASSPHRASE: "p", ...secret };
-    const { folder, env: variables } = preparePulumiProject(workspace, { stack: "dev", env }, "own", env);
+    const { directory: folder, env: variables } = preparePulumiProject(workspace, { stack: "dev", env }, "own", env);
     expect(variables).not.toHaveProperty("PULUMI_CONFIG_PASSPHRASE_FILE");
     writeFileSync(join(folder, "Pulumi.dev.yaml"), "encryptionsalt: s\nconfig: {}\n");
     preparePulumiProject(workspace, { stack: "dev", env }, "own", env);
@@ -98,11 +98,16 @@ describe("where the Pulumi CLI runs", () => {
       "Pulumi.dev.yaml": "encryptionsalt: s\nconfig:\n  quorum:token: {secure: v1:x}\n",
     });
     expect(preparePulumiProject(workspace, { stack: "dev" }, "user", {})).toEqual({
-      folder: workspace.root,
+      directory: workspace.root,
       env: {},
       secrets: [],
     });
-    const { folder, env: variables } = preparePulumiProject(workspace, { stack: "dev", context: "kind" }, "user", {});
+    const { directory: folder, env: variables } = preparePulumiProject(
+      workspace,
+      { stack: "dev", context: "kind" },
+      "user",
+      {},
+    );
     expect(variables).toEqual({});
     expect(parse(readFileSync(join(folder, "Pulumi.dev.yaml"), "utf8"))).toEqual({
       encryptionsalt: "s",
@@ -121,7 +126,7 @@ describe("where the Pulumi CLI runs", () => {
       "Pulumi.dev.yaml": `config:\n  quorum:token: {secure: ${cloud}}\n  quorum:other: {secure: unset}\n`,
     });
     const options = { stack: "dev", context: "kind", env: { QUORUM_SECRET_OTHER: "hush" } };
-    const { folder, secrets } = preparePulumiProject(workspace, options, "user", {});
+    const { directory: folder, secrets } = preparePulumiProject(workspace, options, "user", {});
     expect(parse(readFileSync(join(folder, "Pulumi.dev.yaml"), "utf8"))).toMatchObject({
       config: { "quorum:token": { secure: cloud } },
     });
@@ -130,7 +135,12 @@ describe("where the Pulumi CLI runs", () => {
 
   test("a renamed project gets the overrides where the program reads them", () => {
     const workspace = temporaryWorkspace({ ...files, "Pulumi.yaml": "name: shop\nruntime: nodejs\n" });
-    const { folder } = preparePulumiProject(workspace, { stack: "dev", context: "kind", env: secret }, "own", {});
+    const { directory: folder } = preparePulumiProject(
+      workspace,
+      { stack: "dev", context: "kind", env: secret },
+      "own",
+      {},
+    );
     expect(parse(readFileSync(join(folder, "Pulumi.dev.yaml"), "utf8"))).toMatchObject({
       config: { "quorum:controlPlane": { mode: "existing", context: "kind" } },
     });
@@ -335,7 +345,7 @@ describe("the import file", () => {
   const resources = [stackResource, outer, inner, provider, web, space];
 
   test("has the objects with their ids, parents and provider, and every parent before its children", () => {
-    const file = makeImportFile(resources, [
+    const file = createImportFile(resources, [
       { urn: "urn:web", id: "apps/web" },
       { urn: "urn:space", id: "apps" },
     ]);
@@ -357,7 +367,7 @@ describe("the import file", () => {
   });
 
   test("keeps the provider's secrets secret", () => {
-    const { providerInputs } = makeImportFile(resources, [{ urn: "urn:web", id: "apps/web" }]);
+    const { providerInputs } = createImportFile(resources, [{ urn: "urn:web", id: "apps/web" }]);
     expect(providerInputs).toEqual({
       "provider-0": {
         kubeconfig: {
@@ -371,7 +381,7 @@ describe("the import file", () => {
   });
 
   test("omits objects that the cluster does not have, and parents of only those", () => {
-    const file = makeImportFile(resources, [{ urn: "urn:space", id: "apps" }]);
+    const file = createImportFile(resources, [{ urn: "urn:space", id: "apps" }]);
     expect(file.resources.map(({ logicalName }) => logicalName)).toEqual(["apps"]);
   });
 });

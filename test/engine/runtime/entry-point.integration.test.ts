@@ -2,7 +2,7 @@ import { symlinkSync } from "node:fs";
 import { join, relative } from "node:path";
 import { expect, test } from "vitest";
 import { programFile } from "../../../src/engine/runtime/entry-point.ts";
-import { judge } from "../../../src/engine/stack-file/enforce-policy.ts";
+import { evaluatePolicies } from "../../../src/engine/stack-file/enforce-policy.ts";
 import { loadStack } from "../../../src/engine/stack-file/load-stack.ts";
 import { root } from "../../../src/system/paths.ts";
 import { runProcess } from "../../../src/system/process.ts";
@@ -60,5 +60,7 @@ test("a program with both kinds of exports is rejected, as by Pulumi", async () 
 });
 
 test("a policy check of no objects does not pass", () => {
-  expect(() => judge(loadStack("dev"), "dev", [])).toThrow(/^index\.ts creates no Kubernetes object, so the policy/);
+  expect(() => evaluatePolicies(loadStack("dev"), "dev", [])).toThrow(
+    /^index\.ts creates no Kubernetes object, so the policy/,
+  );
 });

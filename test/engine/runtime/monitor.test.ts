@@ -4,7 +4,7 @@ import { DirectMonitor, showOutput } from "../../../src/engine/runtime/monitor.t
 import {
   decode,
   encode,
-  makeUrn,
+  createUrn,
   type Registration,
   SecretValue,
   unknown,
@@ -26,7 +26,7 @@ async function run(preview: boolean) {
   const monitor = new DirectMonitor({
     project: "quorum",
     stack: "dev",
-    makers: {
+    providers: {
       image: (resource) => {
         asked.push(resource.name);
         return Promise.resolve({
@@ -137,5 +137,5 @@ describe("serialized values", () => {
     ["urn:pulumi:s::p::pulumi:pulumi:Stack::p-s", "a:b:C", "urn:pulumi:s::p::a:b:C::n"],
     ["urn:pulumi:s::p::x:y:Z::parent", "a:b:C", "urn:pulumi:s::p::x:y:Z$a:b:C::n"],
     ["urn:pulumi:s::p::x:y:Z$k:l:M::parent", "a:b:C", "urn:pulumi:s::p::x:y:Z$k:l:M$a:b:C::n"],
-  ])("the URN of a child of %j", (parent, type, urn) => expect(makeUrn("s", "p", parent, type, "n")).toBe(urn));
+  ])("the URN of a child of %j", (parent, type, urn) => expect(createUrn("s", "p", parent, type, "n")).toBe(urn));
 });

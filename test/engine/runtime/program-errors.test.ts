@@ -12,7 +12,7 @@ const makers = {
 };
 
 function run(fault: string): Promise<void> {
-  const monitor = new DirectMonitor({ project: "quorum", stack: "dev", makers });
+  const monitor = new DirectMonitor({ project: "quorum", stack: "dev", providers: makers });
   const config = { project: "quorum", stack: "dev", values: { "quorum:fault": fault }, secretKeys: [] };
   return runProgram({ program, config, monitor, preview: false });
 }

@@ -1,12 +1,12 @@
 import { afterEach, describe, expect, test, vi } from "vitest";
-import { hearProgram } from "../../../src/engine/runtime/program-log.ts";
+import { captureProgramOutput } from "../../../src/engine/runtime/program-log.ts";
 
 afterEach(() => vi.restoreAllMocks());
 
 describe("a program's log output", () => {
   test("goes to the command's output, without the SDK's prefixes", () => {
     const heard: string[] = [];
-    const end = hearProgram((line) => void heard.push(line));
+    const end = captureProgramOutput((line) => void heard.push(line));
     try {
       console.log("info: [runtime] job wake runs next at noon");
       console.warn("warning: [runtime] one pod");
@@ -21,7 +21,7 @@ describe("a program's log output", () => {
   test("is no longer captured once the program has ended", () => {
     const said = vi.spyOn(console, "log").mockImplementation(() => undefined);
     const heard: string[] = [];
-    hearProgram((line) => void heard.push(line))();
+    captureProgramOutput((line) => void heard.push(line))();
     console.log("mine");
     expect(said).toHaveBeenCalledExactlyOnceWith("mine");
     expect(heard).toEqual([]);
@@ -29,7 +29,7 @@ describe("a program's log output", () => {
 
   test("can be forwarded to console itself", () => {
     const said = vi.spyOn(console, "log").mockImplementation(() => undefined);
-    const end = hearProgram((line) => console.log(line));
+    const end = captureProgramOutput((line) => console.log(line));
     try {
       console.warn("warning: [runtime] one pod");
     } finally {

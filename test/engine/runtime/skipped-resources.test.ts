@@ -39,7 +39,7 @@ test("before the Pulumi CLI deploys the program, the direct engine checks only i
     tools: { kubectl: () => Promise.resolve("kubectl"), docker: () => Promise.reject(new Error("no Docker here")) },
   };
   const left: string[] = [];
-  const { objects } = await evaluate({ ...session, leaveOut: (what) => left.push(what) }, "preview");
+  const { objects } = await evaluate({ ...session, skip: (what) => left.push(what) }, "preview");
   expect(objects.map(({ object }) => object.metadata.name)).toEqual(["settings"]);
   expect(left.sort()).toEqual([
     '"acme/network/prod" (pulumi:pulumi:StackReference)',

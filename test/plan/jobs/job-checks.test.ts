@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { jobProblems, longestCallSeconds } from "../../../src/plan/jobs/job-checks.ts";
+import { jobProblems, maxCallSeconds } from "../../../src/plan/jobs/job-checks.ts";
 import { formatProblem } from "../../../src/plan/util/problems.ts";
 import { parseConfig } from "../../../src/config/parse.ts";
 import { completeJob } from "../../../src/config/complete.ts";
@@ -124,9 +124,9 @@ describe("a job is rejected", () => {
 });
 
 it("counts the backoff between calls, which grows to half a minute", () => {
-  expect(longestCallSeconds(10, 0)).toBe(10);
-  expect(longestCallSeconds(10, 3)).toBe(47);
-  expect(longestCallSeconds(1, 10)).toBe(11 + 1 + 2 + 4 + 8 + 16 + 5 * 30);
+  expect(maxCallSeconds(10, 0)).toBe(10);
+  expect(maxCallSeconds(10, 3)).toBe(47);
+  expect(maxCallSeconds(1, 10)).toBe(11 + 1 + 2 + 4 + 8 + 16 + 5 * 30);
 });
 
 describe("in a configuration", () => {

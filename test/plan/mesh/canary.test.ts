@@ -32,7 +32,7 @@ function liveRoute(service: TrafficService) {
   return table.api === "gateway" ? gatewayRoute(table) : istioRoutes(table).route;
 }
 
-describe("judgedCanaries", () => {
+describe("analyzedCanaries", () => {
   it("are the canaries to analyze, each with the route that shows its current step", () => {
     const services = {
       svcb: staged(1),

@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "vitest";
 import { parse, stringify } from "yaml";
-import { placeOfImage } from "../../../src/local/local-images.ts";
+import { localImageLocation } from "../../../src/local/local-images.ts";
 import { binaryPath } from "../../../src/local/toolchain/programs.ts";
 import { eventually, kubeconfig, kubectl, succeed } from "../../e2e/support/quorum.ts";
 import { root } from "../../../src/system/paths.ts";
@@ -36,7 +36,7 @@ const dependencies = {
   express: "^5.3.0",
 };
 /** OpenTelemetry's published instrumentation is preloaded. Its other detectors would query the metadata servers of clouds. */
-const dockerfile = () => `FROM ${placeOfImage("node").reference}
+const dockerfile = () => `FROM ${localImageLocation("node").reference}
 ARG NPM_CONFIG_REGISTRY
 WORKDIR /app
 COPY package.json ./

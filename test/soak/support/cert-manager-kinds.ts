@@ -1,13 +1,13 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { partFolder } from "../../../src/local/toolchain/parts.ts";
+import { partDirectory } from "../../../src/local/toolchain/parts.ts";
 import { run } from "../../../src/system/run.ts";
 import { goProgram } from "../../../src/local/toolchain/programs.ts";
 
 /** The CRD files of cert-manager's release, one per kind. */
 export async function certManagerKinds(): Promise<string[]> {
   const args = ["mod", "download", "-json", "github.com/cert-manager/cert-manager"];
-  const { Dir } = JSON.parse(await run(goProgram(), args, { cwd: partFolder("cert-manager") })) as { Dir: string };
+  const { Dir } = JSON.parse(await run(goProgram(), args, { cwd: partDirectory("cert-manager") })) as { Dir: string };
   const folder = join(Dir, "deploy", "crds");
   return readdirSync(folder).flatMap((name) => (name.endsWith(".yaml") ? [join(folder, name)] : []));
 }

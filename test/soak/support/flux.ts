@@ -5,7 +5,7 @@ import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
-import { partFolder } from "../../../src/local/toolchain/parts.ts";
+import { partDirectory } from "../../../src/local/toolchain/parts.ts";
 import { binaryPath, ensurePart, goProgram } from "../../../src/local/toolchain/programs.ts";
 import { run } from "../../../src/system/run.ts";
 import { eventually, kubeconfig, kubectl } from "../../e2e/support/quorum.ts";
@@ -144,7 +144,7 @@ async function definitions(): Promise<string[]> {
   const folders = await Promise.all(
     ["github.com/fluxcd/kustomize-controller", sourceKinds].map(async (module) => {
       const args = ["mod", "download", "-json", module];
-      const { Dir } = JSON.parse(await run(goProgram(), args, { cwd: partFolder("kustomize-controller") })) as {
+      const { Dir } = JSON.parse(await run(goProgram(), args, { cwd: partDirectory("kustomize-controller") })) as {
         Dir: string;
       };
       return join(Dir, "config/crd/bases");

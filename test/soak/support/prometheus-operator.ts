@@ -3,8 +3,8 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parse } from "yaml";
-import { ensureImages, placeOfImage } from "../../../src/local/local-images.ts";
-import { partFolder, parts, partVersion } from "../../../src/local/toolchain/parts.ts";
+import { ensureImages, localImageLocation } from "../../../src/local/local-images.ts";
+import { partDirectory, parts, partVersion } from "../../../src/local/toolchain/parts.ts";
 import { binaryPath, ensureParts, goProgram } from "../../../src/local/toolchain/programs.ts";
 import { run } from "../../../src/system/run.ts";
 import { eventually, kubeconfig, kubectl } from "../../e2e/support/quorum.ts";
@@ -39,7 +39,9 @@ export class ClusterMonitoring {
     const catalog = { [reloader]: { image: `quay.io/${part}/${reloader}`, tag: partVersion(part), recipe: reloader } };
     await ensureImages([reloader], console.log, catalog);
 
-    const module = await run(goProgram(), ["mod", "download", "-json", parts[part].module], { cwd: partFolder(part) });
+    const module = await run(goProgram(), ["mod", "download", "-json", parts[part].module], {
+      cwd: partDirectory(part),
+    });
     const folder = join((JSON.parse(module) as { Dir: string }).Dir, "example", "prometheus-operator-crd");
     const definitions = kinds.map(
       (kind) => parse(readFileSync(join(folder, `${group}_${kind}.yaml`), "utf8")) as object,
@@ -50,7 +52,7 @@ export class ClusterMonitoring {
 
     const flags = [
       `--web.listen-address=127.0.0.1:${await freePort()}`,
-      `--prometheus-config-reloader=${placeOfImage(reloader, catalog).reference}`,
+      `--prometheus-config-reloader=${localImageLocation(reloader, catalog).reference}`,
       "--config-reloader-cpu-request=1m",
       "--log-level=error",
     ];
@@ -120,7 +122,7 @@ function stateMetrics(): object[] {
   const selector = { matchLabels: { app } };
   const container = {
     name: app,
-    image: placeOfImage(app).reference,
+    image: localImageLocation(app).reference,
     args: ["--resources=pods,deployments,statefulsets,daemonsets,jobs,cronjobs"],
     ports: [{ name: "http", containerPort: 8080 }],
     resources,
@@ -135,7 +137,10 @@ function stateMetrics(): object[] {
 }
 
 function servers(pager: string): object[] {
-  const imageOf = (program: string) => ({ image: placeOfImage(program).reference, version: placeOfImage(program).tag });
+  const imageOf = (program: string) => ({
+    image: localImageLocation(program).reference,
+    version: localImageLocation(program).tag,
+  });
   const config = {
     route: {
       receiver: "nobody",

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { summarize } from "../../../tools/bench/measure.ts";
 import { growthRows } from "../../../tools/bench/render.ts";
-import { measureUsual } from "../../../tools/bench/run-benchmarks.ts";
+import { measureDefault } from "../../../tools/bench/run-benchmarks.ts";
 import { formatReport } from "../../../tools/bench/table.ts";
 
 describe("the render and delivery benchmarks", () => {
@@ -34,7 +34,7 @@ describe("the render and delivery benchmarks", () => {
       delivery: () => Promise.resolve([row("deliveries")]),
       cluster: () => Promise.resolve([row("an up")]),
     };
-    const tableOf = async (problem?: string) => formatReport((await measureUsual(problem, parts)).rows);
+    const tableOf = async (problem?: string) => formatReport((await measureDefault(problem, parts)).rows);
     expect(await tableOf("the local cluster does not run; npm start brings it up")).toMatch(
       /renders [^]*\n\| diff, apply and up on the local cluster .* left out: the local cluster does not run; npm start brings it up/,
     );
@@ -42,7 +42,7 @@ describe("the render and delivery benchmarks", () => {
     expect(whole).toMatch(/renders [^]*deliveries [^]*an up /);
     expect(whole).not.toContain("left out");
     const delivery = () => Promise.reject(new Error("refused"));
-    const { rows, failed } = await measureUsual(undefined, { ...parts, delivery });
+    const { rows, failed } = await measureDefault(undefined, { ...parts, delivery });
     expect(failed).toBe(true);
     expect(formatReport(rows)).toMatch(/renders [^]*deliveries .* failed [^]*an up [^]*- deliveries: refused/);
   });

@@ -10,7 +10,7 @@ export const readJson = <Value>(...path: string[]) => JSON.parse(readFileSync(jo
 
 /** A directory with the examples and the packed library, whose dependencies are those of this checkout. */
 export interface Installed {
-  readonly folder: string;
+  readonly directory: string;
   /** The package's directory. */
   readonly library: string;
   readonly remove: () => void;
@@ -37,5 +37,5 @@ export async function installLibrary(): Promise<Installed> {
     mkdirSync(dirname(join(folder, "node_modules", name)), { recursive: true });
     symlinkSync(join(root, "node_modules", name), join(folder, "node_modules", name));
   }
-  return { folder, library, remove: () => rmSync(folder, { recursive: true, force: true }) };
+  return { directory: folder, library, remove: () => rmSync(folder, { recursive: true, force: true }) };
 }

@@ -23,7 +23,7 @@ interface Manifest {
   readonly peerDependencies: Versions;
   readonly devDependencies: Versions;
 }
-const compile = (...args: string[]) => runProcess(process.execPath, [tsc, ...args], { cwd: installed.folder });
+const compile = (...args: string[]) => runProcess(process.execPath, [tsc, ...args], { cwd: installed.directory });
 
 it("has compiled modules and their data, in a few megabytes", () => {
   const { library } = installed;
@@ -66,13 +66,16 @@ const writes = namespaceRules("developer").some((rule) => rule.resources.include
 const failures = await Promise.all(["compat/adapt", "src/plan/util/index"].map((path) => import("quorum/" + path).catch((error) => error.code)));
 console.log(writes, Object.keys(affinityAnnotations(60)).length, ...failures);
 `;
-    writeFileSync(join(installed.folder, "released.mjs"), program);
-    const run = await runProcess(process.execPath, ["released.mjs"], { cwd: installed.folder, env: { NO_COLOR: "1" } });
+    writeFileSync(join(installed.directory, "released.mjs"), program);
+    const run = await runProcess(process.execPath, ["released.mjs"], {
+      cwd: installed.directory,
+      env: { NO_COLOR: "1" },
+    });
     expect(run).toMatchObject({ stdout: "true 3 ERR_MODULE_NOT_FOUND ERR_MODULE_NOT_FOUND\n", stderr: "" });
   });
 
   it("are told that only the main entry is not deprecated", () => {
-    const file = join(installed.folder, "deprecated.ts");
+    const file = join(installed.directory, "deprecated.ts");
     const program = `import { Workload } from "quorum";
 import { Workload as Deep } from "quorum/workload/workload";
 export const classes = [Workload, Deep];
@@ -94,11 +97,11 @@ export const classes = [Workload, Deep];
   });
 
   it("compile, and create the same objects", async () => {
-    const shop = join(installed.folder, "first-release");
+    const shop = join(installed.directory, "first-release");
     cpSync(join(import.meta.dirname, "../../compat/first-release"), shop, { recursive: true });
     const { stdout } = await compile("-p", "first-release", "--skipLibCheck");
     expect(stdout).toBe("");
-    const out = join(installed.folder, "out");
+    const out = join(installed.directory, "out");
     const config = { project: "shop", stack: "test", values: {}, secretKeys: [] };
     await render({ config, program: join(shop, "index.js"), log: () => undefined }, out);
     const objects = readdirSync(out)
@@ -132,7 +135,7 @@ describe("examples", () => {
     ["shop", ["database-stateful-set", "shop-deployment", "connections-apps-service-database", "prometheus"]],
     ["control-plane", ["lab-cp-a-init", "lab-cp-c-join", "apps"]],
   ])("%s creates its resources", async (name, expected) => {
-    const program = join(installed.folder, name, "index.ts");
+    const program = join(installed.directory, name, "index.ts");
     const config = { password: "p", sshKey: "k" };
     const made = await record(() => import(/* @vite-ignore */ program), { config });
     expect(made.resources.map((one) => one.name)).toEqual(expect.arrayContaining(expected));
@@ -168,6 +171,6 @@ new Workload("e", { ...base, pod: { tolerations: "all" } });
 // @ts-expect-error: the field is env
 new Workload("f", { ...base, container: { enviroment: [] } });
 `;
-  writeFileSync(join(installed.folder, "service", "index.ts"), program);
+  writeFileSync(join(installed.directory, "service", "index.ts"), program);
   expect((await compile("-p", ".", "--skipLibCheck")).stdout).toBe("");
 });

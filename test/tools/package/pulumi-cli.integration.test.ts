@@ -48,7 +48,7 @@ test.skipIf(pulumi === undefined).each(["service", "shop", "control-plane"])(
   async (name) => {
     let runs = 0;
     const program = async () => {
-      const url = pathToFileURL(join(installed.folder, name, "index.ts"));
+      const url = pathToFileURL(join(installed.directory, name, "index.ts"));
       return { ...((await import(/* @vite-ignore */ `${url.href}?run=${runs++}`)) as object) };
     };
     const stack = await LocalWorkspace.createStack(

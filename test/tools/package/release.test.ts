@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { makeRelease, planRelease } from "../../../tools/package/release.ts";
+import { createRelease, planRelease } from "../../../tools/package/release.ts";
 import { buildVersion } from "../../../tools/package/version.ts";
 import { run } from "../../../src/system/run.ts";
 import { temporaryFolder } from "../../support/temporary-files.ts";
@@ -30,7 +30,7 @@ test("a release bumps the version according to its commits, and its tag has the 
   await commit("docs: describe releases");
   const first = await planRelease(root);
   expect(first.version).toBe("0.2.0");
-  await makeRelease(root, first);
+  await createRelease(root, first);
   expect(await git("tag", "--list", "--format=%(contents)", "v0.2.0")).toBe(
     "v0.2.0\n\n## Features\n\n- library: accept outputs\n\n## Fixes\n\n- mesh: log only failed requests\n\n",
   );
@@ -44,7 +44,7 @@ test("a release bumps the version according to its commits, and its tag has the 
 
 test("a package that is built between releases sorts after the last release and before the next", async () => {
   const { root, commit } = await repository();
-  await makeRelease(root, { version: "0.2.0", notes: "" });
+  await createRelease(root, { version: "0.2.0", notes: "" });
   expect(await buildVersion(root, "0.2.0")).toBe("0.2.0");
   await commit("feat: more");
   expect(await buildVersion(root, "0.2.0")).toMatch(/^0\.2\.1-dev\.\d{14}$/);
@@ -53,5 +53,5 @@ test("a package that is built between releases sorts after the last release and 
 test("a release is rejected with uncommitted changes", async () => {
   const { root } = await repository();
   writeFileSync(join(root, "package.json"), "{}");
-  await expect(makeRelease(root, { version: "0.2.0", notes: "" })).rejects.toThrow("there are uncommitted changes");
+  await expect(createRelease(root, { version: "0.2.0", notes: "" })).rejects.toThrow("there are uncommitted changes");
 });

@@ -1,4 +1,4 @@
-import type { ComposeService, ProjectFiles, Tell } from "../app.ts";
+import type { ComposeService, ProjectFiles, Report } from "../app.ts";
 import { publicImage } from "../images/builds.ts";
 import { isTypedMap, pairsOf, type Typed, type TypedMap } from "./compose-file.ts";
 import type { ServiceEnvironment } from "../secrets/plan-secrets.ts";
@@ -10,17 +10,17 @@ export function environmentOf(
   {
     written,
     variables,
-    made,
+    generated,
     files,
-    tell,
+    report,
   }: {
     /** The services as they were written, before variables got their values. */
     readonly written: TypedMap;
     readonly variables: Readonly<Record<string, string>>;
     /** Placeholders of the variables for which a secret is generated. */
-    readonly made: Readonly<Record<string, string>>;
+    readonly generated: Readonly<Record<string, string>>;
     readonly files: ProjectFiles;
-    readonly tell: Tell;
+    readonly report: Report;
   },
 ): ServiceEnvironment {
   const values: Record<string, string> = {};
@@ -30,15 +30,18 @@ export function environmentOf(
   for (const { path, required } of envFilesOf(keys["env_file"])) {
     const text = files.text(path);
     if (text === undefined && required)
-      tell(
+      report(
         ["services", name, "env_file"],
         `${path} does not exist, so its variables are missing in {}; add them to env`,
         name,
       );
     const unset = (variable: string) =>
-      tell(["services", name, "env_file"], `${variable} has no value, although ${path} lists it, so it is empty there`);
+      report(
+        ["services", name, "env_file"],
+        `${variable} has no value, although ${path} lists it, so it is empty there`,
+      );
     for (const [key, value] of Object.entries(readEnvFile(text ?? "", variables, unset))) {
-      values[key] = value === "" ? (made[key] ?? "") : value;
+      values[key] = value === "" ? (generated[key] ?? "") : value;
       if (value !== "") given.add(key);
       if (interpolated.has(key)) forCompose.add(key);
     }
@@ -48,7 +51,7 @@ export function environmentOf(
   for (const [key, value] of pairsOf(keys["environment"])) {
     const found = value ?? variables[key];
     if (found === undefined) {
-      tell(
+      report(
         ["services", name, "environment", key],
         "{} is not set, so it is skipped, as in Compose; if it is needed: env",
         key,
@@ -68,9 +71,9 @@ export function environmentOf(
 
 export function envFilesOf(value: Typed | undefined): { path: string; required: boolean }[] {
   const all = Array.isArray(value) ? (value as Typed[]) : value === undefined ? [] : [value];
-  return all.flatMap((one) => {
-    if (typeof one === "string") return [{ path: one, required: true }];
-    if (!isTypedMap(one) || typeof one["path"] !== "string") return [];
-    return [{ path: one["path"], required: one["required"] !== "false" }];
+  return all.flatMap((item) => {
+    if (typeof item === "string") return [{ path: item, required: true }];
+    if (!isTypedMap(item) || typeof item["path"] !== "string") return [];
+    return [{ path: item["path"], required: item["required"] !== "false" }];
   });
 }

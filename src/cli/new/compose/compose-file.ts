@@ -50,7 +50,7 @@ function partsOf(document: Document.Parsed): Set<string> {
   visit(document, {
     Pair(_, { key, value }) {
       const merged = isScalar(key) && key.source === "<<" ? (isSeq(value) ? value.items : [value]) : [];
-      for (const one of merged) if (isAlias(one)) taken.add(one.source);
+      for (const item of merged) if (isAlias(item)) taken.add(item.source);
     },
   });
   const services = document.get("services");
@@ -92,16 +92,16 @@ export function isTypedMap(value: Typed | undefined): value is TypedMap {
 }
 
 /** Compose accepts a single string wherever it accepts a list of strings. */
-export function textsOf(value: Typed | undefined): string[] {
+export function stringsOf(value: Typed | undefined): string[] {
   if (value === undefined || value === null) return [];
-  return (Array.isArray(value) ? (value as Typed[]) : [value]).filter((one) => typeof one === "string");
+  return (Array.isArray(value) ? (value as Typed[]) : [value]).filter((item) => typeof item === "string");
 }
 
 /** Compose accepts a mapping, or a list of `NAME=value`; a name without a value gets it from the environment of the Compose command. */
 export function pairsOf(value: Typed | undefined): [string, string | null][] {
   if (isTypedMap(value))
-    return Object.entries(value).map(([name, one]) => [name, typeof one === "string" ? one : null]);
-  return textsOf(value).map((pair) => {
+    return Object.entries(value).map(([name, item]) => [name, typeof item === "string" ? item : null]);
+  return stringsOf(value).map((pair) => {
     const at = pair.indexOf("=");
     return at === -1 ? [pair, null] : [pair.slice(0, at), pair.slice(at + 1)];
   });

@@ -1,8 +1,8 @@
-import { isTypedMap, pairsOf, textsOf, type Typed, type TypedMap } from "./compose-file.ts";
+import { isTypedMap, pairsOf, stringsOf, type Typed, type TypedMap } from "./compose-file.ts";
 import { targetOf } from "./mounts.ts";
 
 /** Lists that are replaced as a whole, not concatenated. */
-const whole = new Set(["command", "entrypoint", "test"]);
+const replacedLists = new Set(["command", "entrypoint", "test"]);
 /** Mappings that can also be written as lists of `NAME=value`. */
 const paired = new Set(["environment", "labels", "args", "annotations", "sysctls"]);
 /** Mappings that can also be written as lists of names. */
@@ -21,21 +21,21 @@ export function merged(below: Typed | undefined, above: Typed, key: string): Typ
   if (named.has(key) && (isTypedMap(below) || isTypedMap(above)))
     return mergedMaps(mapOfNames(below, key), mapOfNames(above, key));
   if (isTypedMap(below) && isTypedMap(above)) return mergedMaps(below, above);
-  if (!Array.isArray(below) || !Array.isArray(above) || whole.has(key)) return above;
+  if (!Array.isArray(below) || !Array.isArray(above) || replacedLists.has(key)) return above;
   const all = [...(below as Typed[]), ...(above as Typed[])];
   // Nothing else can be mounted at the same place.
-  const placeOf = (one: Typed) => (key === "volumes" ? targetOf(one) : undefined) ?? JSON.stringify(one);
-  return [...new Map(all.map((one) => [placeOf(one), one])).values()];
+  const locationOf = (item: Typed) => (key === "volumes" ? targetOf(item) : undefined) ?? JSON.stringify(item);
+  return [...new Map(all.map((item) => [locationOf(item), item])).values()];
 }
 
 function mergedMaps(below: TypedMap, above: TypedMap): TypedMap {
   return {
     ...below,
-    ...Object.fromEntries(Object.entries(above).map(([key, one]) => [key, merged(below[key], one, key)])),
+    ...Object.fromEntries(Object.entries(above).map(([key, item]) => [key, merged(below[key], item, key)])),
   };
 }
 
 function mapOfNames(names: Typed, key: string): TypedMap {
-  const one = key === "depends_on" ? { condition: "service_started" } : null;
-  return isTypedMap(names) ? names : Object.fromEntries(textsOf(names).map((name) => [name, one]));
+  const item = key === "depends_on" ? { condition: "service_started" } : null;
+  return isTypedMap(names) ? names : Object.fromEntries(stringsOf(names).map((name) => [name, item]));
 }

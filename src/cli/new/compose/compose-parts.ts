@@ -1,23 +1,23 @@
 import { dirname, join } from "node:path/posix";
 import type { ProjectFiles } from "../app.ts";
-import { type ComposeFile, isTypedMap, parseCompose, textsOf, type Typed, type TypedMap } from "./compose-file.ts";
+import { type ComposeFile, isTypedMap, parseCompose, stringsOf, type Typed, type TypedMap } from "./compose-file.ts";
 import { merged } from "./compose-merge.ts";
 
 /**
  * A Compose file with everything that it refers to: files of `include`, services of `extends`, and an override file next to it.
  *
  * @param above the override file, if there is one
- * @param around paths of the files that include this one
+ * @param context paths of the files that include this one
  * @throws if a file or a service does not exist, or includes itself
  */
 export function withParts(
   compose: ComposeFile,
   files: ProjectFiles,
   above?: string,
-  around: readonly string[] = [],
+  context: readonly string[] = [],
 ): ComposeFile {
   const included = partsOf(compose.content["include"]).reduce<TypedMap>(
-    (all, path) => merged(all, readPart(path, compose, files, around), "") as TypedMap,
+    (all, path) => merged(all, readPart(path, compose, files, context), "") as TypedMap,
     {},
   );
   const over = above === undefined ? {} : readPart(above, compose, files);
@@ -35,26 +35,26 @@ export function withParts(
 /** `include` accepts paths, directly or as `path`, which may be several files that override each other. */
 function partsOf(include: Typed | undefined): string[] {
   const all = Array.isArray(include) ? (include as Typed[]) : [];
-  return all.flatMap((one) => textsOf(isTypedMap(one) ? one["path"] : one));
+  return all.flatMap((item) => stringsOf(isTypedMap(item) ? item["path"] : item));
 }
 
-function readPart(path: string, compose: ComposeFile, files: ProjectFiles, around: readonly string[] = []): TypedMap {
+function readPart(path: string, compose: ComposeFile, files: ProjectFiles, context: readonly string[] = []): TypedMap {
   const text = files.text(path);
   if (text === undefined)
     throw new Error(`${compose.file} includes ${path}, which does not exist; create it, or remove the include`);
-  if (around.includes(text))
+  if (context.includes(text))
     throw new Error(`${compose.file} includes ${path}, which includes itself; remove one include`);
   const part = parseCompose(text, path);
   const whole =
     part.content["include"] === undefined
       ? part
-      : withParts(part, filesFrom(dirname(path), files), undefined, [...around, text]);
+      : withParts(part, filesFrom(dirname(path), files), undefined, [...context, text]);
   return moved(whole.content, dirname(path)) as TypedMap;
 }
 
-const filesFrom = (folder: string, files: ProjectFiles): ProjectFiles => ({
-  text: (path) => files.text(join(folder, path)),
-  names: (path) => files.names(join(folder, path)),
+const filesFrom = (directory: string, files: ProjectFiles): ProjectFiles => ({
+  text: (path) => files.text(join(directory, path)),
+  names: (path) => files.names(join(directory, path)),
 });
 
 interface Extending {
@@ -77,8 +77,8 @@ function extended(name: string, from: Extending): Typed {
     );
   if (!isTypedMap(service) || service["extends"] === undefined) return service;
   const { extends: base, ...own } = service;
-  const [other = ""] = textsOf(isTypedMap(base) ? base["service"] : base);
-  const [file] = textsOf(isTypedMap(base) ? base["file"] : undefined);
+  const [other = ""] = stringsOf(isTypedMap(base) ? base["service"] : base);
+  const [file] = stringsOf(isTypedMap(base) ? base["file"] : undefined);
   const below =
     file === undefined
       ? extended(other, { ...from, seen: [...seen, here] })
@@ -98,14 +98,14 @@ const paths = /^(build|context|env_file|file|path)$/;
 const pathsOrNames = /^(source|volumes)$/;
 
 /** A part with its paths relative to the main file's directory. */
-function moved(part: Typed, folder: string, key = ""): Typed {
-  const inside = (one: Typed, name: string) => (noPaths.has(name) ? one : moved(one, folder, name));
-  if (folder === "." || part === null) return part;
+function moved(part: Typed, directory: string, key = ""): Typed {
+  const inside = (item: Typed, name: string) => (noPaths.has(name) ? item : moved(item, directory, name));
+  if (directory === "." || part === null) return part;
   if (isTypedMap(part)) {
     const all = key === "build" ? { context: ".", ...part } : part;
-    return Object.fromEntries(Object.entries(all).map(([name, one]) => [name, inside(one, name)]));
+    return Object.fromEntries(Object.entries(all).map(([name, item]) => [name, inside(item, name)]));
   }
-  if (typeof part !== "string") return part.map((one) => inside(one, key));
+  if (typeof part !== "string") return part.map((item) => inside(item, key));
   const isPath = paths.test(key) ? !/^([/~$]|\w+:)/.test(part) : pathsOrNames.test(key) && part.startsWith(".");
-  return isPath ? `./${join(folder, part)}` : part;
+  return isPath ? `./${join(directory, part)}` : part;
 }

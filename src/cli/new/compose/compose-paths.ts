@@ -5,7 +5,7 @@ import { root } from "../../../system/paths.ts";
 /**
  * A path of a Compose file as a stack file takes it: relative to the project, even if it is absolute or in the home directory.
  *
- * @param folder directory of the Compose file, relative to the project
+ * @param directory directory of the Compose file, relative to the project
  */
-export const fromStack = (folder: string, path: string): string =>
-  /^[/~]/.test(path) ? relative(root, fromHome(path)) : join(folder, path);
+export const fromStack = (directory: string, path: string): string =>
+  /^[/~]/.test(path) ? relative(root, fromHome(path)) : join(directory, path);

@@ -1,5 +1,5 @@
-import type { ProjectFiles, Tell } from "../app.ts";
-import { type ComposeFile, isTypedMap, pairsOf, textsOf, type Typed, type TypedMap } from "./compose-file.ts";
+import type { ProjectFiles, Report } from "../app.ts";
+import { type ComposeFile, isTypedMap, pairsOf, stringsOf, type Typed, type TypedMap } from "./compose-file.ts";
 import { publicImage } from "../images/builds.ts";
 import { isForPrograms } from "../images/image-ports.ts";
 import { envFilesOf } from "./compose-environment.ts";
@@ -13,12 +13,12 @@ interface FilledContent {
   /** Names of variables without a value; secret ones are replaced with a marker. */
   readonly unset: readonly string[];
   /** Placeholders of the variables for which a secret is generated. */
-  readonly made: Readonly<Record<string, string>>;
+  readonly generated: Readonly<Record<string, string>>;
 }
 
 /** Whether these profiles enable a service; a service without profiles is always enabled. */
-export function isAskedFor(keys: Typed | undefined, profiles: readonly string[]): boolean {
-  const own = isTypedMap(keys) ? textsOf(keys["profiles"]) : [];
+export function isRequested(keys: Typed | undefined, profiles: readonly string[]): boolean {
+  const own = isTypedMap(keys) ? stringsOf(keys["profiles"]) : [];
   return own.length === 0 || own.some((profile) => profiles.includes(profile));
 }
 
@@ -29,8 +29,12 @@ export function filledContent(
   {
     given,
     profiles,
-    tell,
-  }: { readonly given: Readonly<Record<string, string>>; readonly profiles: readonly string[]; readonly tell: Tell },
+    report,
+  }: {
+    readonly given: Readonly<Record<string, string>>;
+    readonly profiles: readonly string[];
+    readonly report: Report;
+  },
 ): FilledContent {
   const unset: Unset = new Map();
   const inFile = readEnvFile(files.text(".env") ?? "", given, (name) =>
@@ -38,7 +42,7 @@ export function filledContent(
   );
   const variables = { PWD: ".", ...inFile, ...given };
   const services = Object.entries(compose.content["services"] as TypedMap).filter(([, keys]) =>
-    isAskedFor(keys, profiles),
+    isRequested(keys, profiles),
   );
   const used = { ...compose.content, services: Object.fromEntries(services) };
   withVariables(used, variables, unset);
@@ -49,14 +53,14 @@ export function filledContent(
   const marks = Object.fromEntries(open.map((name) => [name, markOf(name)]));
   const marked = withVariables(used, { ...variables, ...marks }, new Map()) as TypedMap;
   const needed = neededBy(marked["services"] as TypedMap, files, marks);
-  const isMade = (name: string) =>
+  const isCreated = (name: string) =>
     name in marks && (unset.get(name)?.isRequired === true || needed.some((text) => text.includes(markOf(name))));
-  const made = Object.fromEntries(Object.entries(marks).filter(([name]) => isMade(name)));
+  const generated = Object.fromEntries(Object.entries(marks).filter(([name]) => isCreated(name)));
   for (const [name, { path }] of unset)
-    if (name in made) tell(path, "no value is set for {}, so a secret is generated", name);
-    else tell(path, "no value is set for {}, so it is empty; set it in the stack file", name);
-  const content = withVariables(compose.content, { ...variables, ...made }, new Map()) as TypedMap;
-  return { content, variables, made, unset: [...unset.keys()] };
+    if (name in generated) report(path, "no value is set for {}, so a secret is generated", name);
+    else report(path, "no value is set for {}, so it is empty; set it in the stack file", name);
+  const content = withVariables(compose.content, { ...variables, ...generated }, new Map()) as TypedMap;
+  return { content, variables, generated, unset: [...unset.keys()] };
 }
 
 /** Strings with the passwords that databases and caches do not start without. */
@@ -76,7 +80,7 @@ function neededBy(services: TypedMap, files: ProjectFiles, marks: Readonly<Recor
       : [];
     return [
       ...ofDatabase,
-      ...textsOf(keys["command"]).filter((word, index, words) =>
+      ...stringsOf(keys["command"]).filter((word, index, words) =>
         /requirepass/.test(`${words[index - 1] ?? ""} ${word}`),
       ),
     ];

@@ -1,4 +1,4 @@
-import { isTypedMap, textsOf, type Typed, type TypedMap } from "./compose-file.ts";
+import { isTypedMap, stringsOf, type Typed, type TypedMap } from "./compose-file.ts";
 
 /** An entry of a service's `volumes`. */
 export interface Mount {
@@ -22,8 +22,8 @@ const partsOf = (volume: string) => volume.split(/:(?![\\-])/);
 
 /** Where a volume is mounted, as it is written. */
 export function targetOf(volume: Typed): string | undefined {
-  if (isTypedMap(volume)) return textsOf(volume["target"])[0];
-  const [first, target = first] = partsOf(textsOf(volume)[0] ?? "");
+  if (isTypedMap(volume)) return stringsOf(volume["target"])[0];
+  const [first, target = first] = partsOf(stringsOf(volume)[0] ?? "");
   return target;
 }
 
@@ -35,8 +35,8 @@ export function mountsOf(keys: TypedMap): Mount[] {
       if (typeof target !== "string") return [];
       return [
         {
-          source: typeof source === "string" ? folderOf(source) : undefined,
-          target: folderOf(target),
+          source: typeof source === "string" ? directoryOf(source) : undefined,
+          target: directoryOf(target),
           readOnly: volume["read_only"] === "true",
           isTmpfs: type === "tmpfs",
         },
@@ -44,15 +44,15 @@ export function mountsOf(keys: TypedMap): Mount[] {
     }
     if (typeof volume !== "string") return [];
     const [first = "", second, mode = ""] = partsOf(volume);
-    const target = folderOf(second ?? first);
+    const target = directoryOf(second ?? first);
     const readOnly = mode.split(",").includes("ro");
-    return [{ source: second === undefined ? undefined : folderOf(first), target, readOnly, isTmpfs: false }];
+    return [{ source: second === undefined ? undefined : directoryOf(first), target, readOnly, isTmpfs: false }];
   });
 }
 
 /** In-memory directories: Compose's `tmpfs`, as a key or in `volumes`. */
 export function scratchOf(keys: TypedMap): string[] {
-  const alone = textsOf(keys["tmpfs"]).map((text) => text.split(":")[0] ?? text);
+  const alone = stringsOf(keys["tmpfs"]).map((text) => text.split(":")[0] ?? text);
   return [...alone, ...mountsOf(keys).flatMap(({ target, isTmpfs }) => (isTmpfs ? [target] : []))];
 }
 
@@ -60,7 +60,7 @@ export function scratchOf(keys: TypedMap): string[] {
 export const isSocket = ({ source, target }: Mount): boolean =>
   [source, target].some((path) => path?.endsWith("docker.sock") === true);
 export const isNamed = (source: string): boolean => /^[A-Za-z0-9][\w.-]*$/.test(source);
-export const isWithin = (path: string, folder: string): boolean =>
-  path !== folder && `${path}/`.startsWith(`${folder.replace(/\/$/, "")}/`);
+export const isWithin = (path: string, directory: string): boolean =>
+  path !== directory && `${path}/`.startsWith(`${directory.replace(/\/$/, "")}/`);
 
-const folderOf = (path: string) => (path.length > 1 ? path.replace(/\/+$/, "") : path);
+const directoryOf = (path: string) => (path.length > 1 ? path.replace(/\/+$/, "") : path);

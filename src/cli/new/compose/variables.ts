@@ -56,9 +56,9 @@ function fill(text: string, variables: Readonly<Record<string, string>>, note: N
       if (dollar !== undefined) return "$";
       const name = braced ?? bare ?? "";
       const given = variables[name];
-      const there = given !== undefined && (given !== "" || sign?.startsWith(":") !== true);
-      if (sign?.endsWith("+") === true) return there ? fill(other ?? "", variables, note) : "";
-      if (there) return given;
+      const isSet = given !== undefined && (given !== "" || sign?.startsWith(":") !== true);
+      if (sign?.endsWith("+") === true) return isSet ? fill(other ?? "", variables, note) : "";
+      if (isSet) return given;
       if (sign?.endsWith("-") === true) return fill(other ?? "", variables, note);
       note(name, sign?.endsWith("?"));
       return "";

@@ -1,6 +1,6 @@
 import { join } from "node:path/posix";
-import type { ComposeService, ProjectFiles, Tell } from "../app.ts";
-import { isTypedMap, pairsOf, textsOf, type TypedMap } from "../compose/compose-file.ts";
+import type { ComposeService, ProjectFiles, Report } from "../app.ts";
+import { isTypedMap, pairsOf, stringsOf, type TypedMap } from "../compose/compose-file.ts";
 import { fromStack } from "../compose/compose-paths.ts";
 import { withoutEmptyFields } from "../../../plan/util/index.ts";
 import type { ImageToRead } from "./read-images.ts";
@@ -17,7 +17,7 @@ interface Build {
 /** The builds by image name, and each service's image; services with the same build share an image. */
 export function buildsOf(
   services: readonly ComposeService[],
-  { folder, isSecret }: { readonly folder: string; readonly isSecret: (name: string, value: string) => boolean },
+  { directory, isSecret }: { readonly directory: string; readonly isSecret: (name: string, value: string) => boolean },
 ): {
   readonly builds: Readonly<Record<string, object>>;
   readonly imageOf: ReadonlyMap<string, string>;
@@ -38,8 +38,8 @@ export function buildsOf(
       const hidden = Object.entries(args).filter(([argument, value]) => isSecret(argument, value));
       for (const [argument, value] of hidden) secrets[`images.builds.${label}.args.${argument}`] = value;
       builds[label] = withoutEmptyFields({
-        context: fromStack(folder, context),
-        dockerfile: dockerfile && fromStack(fromStack(folder, context), dockerfile),
+        context: fromStack(directory, context),
+        dockerfile: dockerfile && fromStack(fromStack(directory, context), dockerfile),
         args: { ...args, ...Object.fromEntries(hidden.map(([argument]) => [argument, { secure: "unset" }])) },
         target,
       });
@@ -63,12 +63,12 @@ export function withArguments(keys: TypedMap, variables: Readonly<Record<string,
 function readBuild({ build }: TypedMap): Build | undefined {
   if (build === undefined || build === null) return undefined;
   if (!isTypedMap(build))
-    return { context: textsOf(build)[0] ?? ".", dockerfile: undefined, args: {}, target: undefined };
+    return { context: stringsOf(build)[0] ?? ".", dockerfile: undefined, args: {}, target: undefined };
   return {
-    context: textsOf(build["context"])[0] ?? ".",
-    dockerfile: textsOf(build["dockerfile"])[0],
+    context: stringsOf(build["context"])[0] ?? ".",
+    dockerfile: stringsOf(build["dockerfile"])[0],
     args: Object.fromEntries(pairsOf(build["args"]).map(([key, value]) => [key, value ?? ""])),
-    target: textsOf(build["target"])[0],
+    target: stringsOf(build["target"])[0],
   };
 }
 
@@ -94,20 +94,20 @@ export function writtenUser(keys: TypedMap, files: ProjectFiles): string | undef
 /** The public image that a service runs, or on which its own is built. */
 export function publicImage(keys: TypedMap, files: ProjectFiles): string | undefined {
   const build = readBuild(keys);
-  if (build === undefined) return textsOf(keys["image"])[0];
+  if (build === undefined) return stringsOf(keys["image"])[0];
   return baseOfDockerfile(dockerfileOf(keys, files), build);
 }
 
 /** Images whose configuration has to be read; not needed if a Dockerfile sets a numeric user. */
-export function wantedImages(services: readonly ComposeService[], files: ProjectFiles): ImageToRead[] {
-  const wanted = services.flatMap(({ keys }) => {
+export function requiredImages(services: readonly ComposeService[], files: ProjectFiles): ImageToRead[] {
+  const desired = services.flatMap(({ keys }) => {
     const image = publicImage(keys, files);
     if (image === undefined || image === "scratch" || (isBuilt(keys) && builtUser(keys, files) !== undefined))
       return [];
-    const user = textsOf(keys["user"])[0] ?? (isBuilt(keys) ? writtenUser(keys, files) : undefined);
+    const user = stringsOf(keys["user"])[0] ?? (isBuilt(keys) ? writtenUser(keys, files) : undefined);
     return [{ image, user }];
   });
-  return [...Map.groupBy(wanted, ({ image }) => image)].map(([image, all]) => ({
+  return [...Map.groupBy(desired, ({ image }) => image)].map(([image, all]) => ({
     image,
     users: [...new Set(all.flatMap(({ user }) => (user === undefined || /^(\d|:|$|root\b)/.test(user) ? [] : user)))],
   }));
@@ -133,12 +133,12 @@ export function hasInContext(names: readonly string[], keys: TypedMap, files: Pr
 const remoteContext = /^([a-z][a-z+]*:\/\/|git@|github\.com\/)/;
 
 /** Compose also builds from the URL of a Git repository, a stack only from a directory: the published image is used if there is one. */
-export function withoutRemoteBuild({ name, label, keys }: ComposeService, tell: Tell): TypedMap {
+export function withoutRemoteBuild({ name, label, keys }: ComposeService, report: Report): TypedMap {
   const { context = "" } = readBuild(keys) ?? {};
   if (!remoteContext.test(context)) return keys;
   const { build, ...others } = keys;
   if (keys["image"] !== undefined) return others;
-  tell(["services", name, "build"], `a stack builds only from directories; clone ${context} to ./${label}`);
+  report(["services", name, "build"], `a stack builds only from directories; clone ${context} to ./${label}`);
   return { ...others, build: { ...(isTypedMap(build) && build), context: label } };
 }
 

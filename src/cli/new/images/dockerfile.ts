@@ -10,10 +10,10 @@ export function userOfDockerfile(text: string, target?: string): string | undefi
   const [name, group] = userInstruction(text, { target })?.split(":") ?? [];
   if (name === undefined) return undefined;
   // Node's own images have a user of this name.
-  const made =
+  const created =
     new RegExp(`(?:--uid|-u)[ =](\\d+)[^\\n&;]*\\s${name}\\b`).exec(text)?.[1] ??
     (name === "node" ? "1000" : undefined);
-  const id = /^\d+$/.test(name) ? name : made;
+  const id = /^\d+$/.test(name) ? name : created;
   if (id === undefined || Number(id) === 0) return undefined;
   return group !== undefined && group !== id && /^\d+$/.test(group) ? `${id}:${group}` : id;
 }
@@ -76,14 +76,14 @@ export function baseOfDockerfile(text: string, choice: Choice = {}): string | un
 /** Whether the built stage of a Dockerfile copies files to a path, as far as it can be determined. */
 export function copiesTo(path: string, text: string, choice: Choice = {}): boolean {
   const built = stagesOf(text, choice).reduce((all, { lines }) => `${lines}\n${all}`, "");
-  let folder: string | undefined;
+  let directory: string | undefined;
   for (const [, instruction = "", rest = ""] of built.matchAll(/^\s*(WORKDIR|COPY|ADD)\s+(.*?)\s*$/gim)) {
-    const [place = ""] = rest
+    const [location = ""] = rest
       .split(/[\s,"[\]]+/)
       .filter((word) => word !== "")
       .slice(-1);
-    const whole = place.startsWith("/") ? join(place) : folder && join(folder, place);
-    if (instruction.toUpperCase() === "WORKDIR") folder = whole;
+    const whole = location.startsWith("/") ? join(location) : directory && join(directory, location);
+    if (instruction.toUpperCase() === "WORKDIR") directory = whole;
     // The initial working directory is the base image's.
     else if (whole === undefined || whole.includes("$")) return true;
     else if (isWithin(path, whole) || isWithin(`${whole}/.`, path)) return true;

@@ -37,7 +37,7 @@ export function imageFacts(
       .map((path) => path.replace(/(?<=.)\/+$/, ""))
       .filter((path) => /^(\/(?!\.\.?(\/|$))[\w.-]+)+$/.test(path))
       .sort(),
-    home: env?.find((one) => one.startsWith("HOME="))?.slice("HOME=".length),
+    home: env?.find((item) => item.startsWith("HOME="))?.slice("HOME=".length),
     check: check?.Test ?? [],
     hasFilesInTmp: history.some(({ created_by: by = "" }) => copiesToTmp.test(by)),
     users: Object.fromEntries(numbers) as Record<string, string>,
@@ -61,7 +61,7 @@ export function userNumber(user: string, { passwd, group }: UserFiles): string |
   if (Number(id) === 0) return "root";
   const groups = (group ?? "").split("\n").map((line) => line.split(":"));
   const named =
-    groupName !== undefined && /^\d+$/.test(groupName) ? groupName : groups.find(([one]) => one === groupName)?.[2];
+    groupName !== undefined && /^\d+$/.test(groupName) ? groupName : groups.find(([item]) => item === groupName)?.[2];
   // Without an entry, Docker uses the group root.
   const groupId = named ?? primary ?? (passwd === undefined ? id : "0");
   return Number(groupId) === Number(id) ? id : `${id}:${groupId}`;

@@ -35,7 +35,7 @@ export function portsOf(image: string | undefined): ImagePorts | undefined {
 /**
  * The known image whose name a custom build contains: ghcr.io/example/postgres and example/shop-postgresql use the same ports as postgres.
  */
-export function likeKnown(image: string | undefined): string | undefined {
+export function similarKnownImage(image: string | undefined): string | undefined {
   const name = (image === undefined ? undefined : parseImage(image))?.repository.split("/").at(-1) ?? "";
   const known = knownImages();
   const words = name.split("-");
@@ -47,19 +47,22 @@ export function likeKnown(image: string | undefined): string | undefined {
 export function dataOf(image: string | undefined): readonly string[] {
   const known = knownImages();
   const data =
-    (image === undefined ? undefined : knownImage(image, known)?.data) ?? known[likeKnown(image) ?? ""]?.data;
+    (image === undefined ? undefined : knownImage(image, known)?.data) ?? known[similarKnownImage(image) ?? ""]?.data;
   return data === undefined ? (publicImageFacts(image).data ?? []) : [data];
 }
 
 export function portByName(image: string | undefined): number | undefined {
-  return knownImages()[likeKnown(image) ?? ""]?.port;
+  return knownImages()[similarKnownImage(image) ?? ""]?.port;
 }
 
 /** Whether a port is the usual one of a known database or cache. */
 export const isDatabasePort = (port: number): boolean =>
-  Object.values(knownImages()).some((one) => one.port === port && one.protocol === "tcp");
+  Object.values(knownImages()).some((image) => image.port === port && image.protocol === "tcp");
 
 /** Whether an image only has clients inside the app, such as a database; also for the user's own builds of one. */
 export function isForPrograms(image: string | undefined): boolean {
-  return (portsOf(image) ?? portsOf(likeKnown(image)))?.internal === true || publicImageFacts(image).internal === true;
+  return (
+    (portsOf(image) ?? portsOf(similarKnownImage(image)))?.internal === true ||
+    publicImageFacts(image).internal === true
+  );
 }

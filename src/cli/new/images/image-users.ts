@@ -1,6 +1,6 @@
 import { userOf } from "../../../plan/services/index.ts";
-import type { ComposeService, Tell } from "../app.ts";
-import { textsOf } from "../compose/compose-file.ts";
+import type { ComposeService, Report } from "../app.ts";
+import { stringsOf } from "../compose/compose-file.ts";
 import { isSocket, isWithin, mountsOf } from "../compose/mounts.ts";
 import { ownFieldsOf } from "../kernel.ts";
 import type { Storage } from "../volumes/compose-volumes.ts";
@@ -25,22 +25,22 @@ export interface ChosenUser {
 export interface UserSources extends GraphSources {
   /** Whether the cluster supports root in a user namespace. */
   readonly hasUserNamespaces: boolean;
-  readonly tell: Tell;
+  readonly report: Report;
 }
 
 /** The user of a service: the file's own, then that of the image's configuration, unless a table of public images has a better one. */
 export function userOfService(service: ComposeService, sources: UserSources): ChosenUser {
   const { name, keys, image: facts } = service;
-  const { environments, files, jobs, tell } = sources;
+  const { environments, files, jobs, report } = sources;
   const as = (user: string | undefined, isRootOfHost = false): ChosenUser => ({ user, isRootOfHost });
-  const [written = ""] = textsOf(keys["user"]);
+  const [written = ""] = stringsOf(keys["user"]);
   const pulled = !isBuilt(keys);
   const known = portsOf(publicImage(keys, files))?.user;
   if (!/^:?$/.test(written)) {
     const user = numberOf(service, written);
     // It only runs as root for Docker's socket, which root owns.
     if (user === "root") return mountsOf(keys).some(isSocket) ? as(undefined) : as(user, pulled && facts !== undefined);
-    if (user === undefined && known === undefined) tellUnknown(service, written, tell);
+    if (user === undefined && known === undefined) reportUnknown(service, written, report);
     return as(user ?? (pulled ? undefined : (builtUser(keys, files) ?? known)));
   }
   if (ownUser.some((variable) => variable in (environments.get(name)?.values ?? {}))) return as("root", true);
@@ -49,17 +49,17 @@ export function userOfService(service: ComposeService, sources: UserSources): Ch
   if (facts?.user !== undefined && facts.user !== "root")
     return as(isSame(facts.user, known) && !jobs.has(name) ? undefined : facts.user);
   if (known !== undefined) return as(undefined);
-  const image = textsOf(keys["image"])[0];
+  const image = stringsOf(keys["image"])[0];
   const { user } = publicImageFacts(image);
   const isInHomeOfRoot = mountsOf(keys).some(({ target }) => isWithin(target, "/root"));
   if (user !== undefined && user !== "root" && !isInHomeOfRoot) return as(user === "any" ? undefined : user);
   if (user === "root" || images.test(image ?? "")) return as("root", true);
   if (facts === undefined) return as(undefined);
   if (facts.user === undefined) {
-    tell(["services", name, "image"], "the user of {} has no number that can be read; set user", name);
+    report(["services", name, "image"], "the user of {} has no number that can be read; set user", name);
     return as(undefined);
   }
-  tell(
+  report(
     ["services", name, "image"],
     "{} begins as root, as in Docker; for a program that does not need it: user: 10001 instead, without podSecurity",
     name,
@@ -73,25 +73,25 @@ const isSame = (user: string, known: string | undefined) =>
 /** A user in the stack file's format; undefined for a name that the image does not list. */
 function numberOf({ image: facts }: ComposeService, user: string): string | undefined {
   if (/^(root|0)(:|$)/.test(user)) return "root";
-  return /^\d+(:\d+)?$/.test(user) ? user : (facts?.users[user] ?? usualNumbers[user]);
+  return /^\d+(:\d+)?$/.test(user) ? user : (facts?.users[user] ?? defaultNumbers[user]);
 }
 
 /** Users that have the same number in all images that have them. */
-const usualNumbers: Readonly<Record<string, string>> = { node: "1000", nobody: "65534" };
+const defaultNumbers: Readonly<Record<string, string>> = { node: "1000", nobody: "65534" };
 
-function userOfBuild(service: ComposeService, { files, hasUserNamespaces, tell }: UserSources): string | undefined {
+function userOfBuild(service: ComposeService, { files, hasUserNamespaces, report }: UserSources): string | undefined {
   const { keys, image: facts } = service;
-  const made = builtUser(keys, files);
-  if (made !== undefined || facts === undefined) return made;
+  const imageUser = builtUser(keys, files);
+  if (imageUser !== undefined || facts === undefined) return imageUser;
   const written = writtenUser(keys, files);
   const user = written === undefined ? facts.user : numberOf(service, written);
-  if (user === undefined && written !== undefined) tellUnknown(service, written, tell);
+  if (user === undefined && written !== undefined) reportUnknown(service, written, report);
   if (user !== "root") return user;
   return hasUserNamespaces && portsOf(publicImage(keys, files)) === undefined ? user : undefined;
 }
 
-function tellUnknown({ name }: ComposeService, user: string, tell: Tell): void {
-  tell(
+function reportUnknown({ name }: ComposeService, user: string, report: Report): void {
+  report(
     ["services", name, "user"],
     `user ${user} of {} is skipped, as its ID is only known in the image; set user to that ID`,
     name,
@@ -121,7 +121,8 @@ export function raisedServices(
     ),
   );
   // A service that is added because of one volume may share another.
-  for (const one of raised)
-    for (const other of services) if (claimsOf(other).some((claim) => claimsOf(one).includes(claim))) raised.add(other);
+  for (const item of raised)
+    for (const other of services)
+      if (claimsOf(other).some((claim) => claimsOf(item).includes(claim))) raised.add(other);
   return new Set([...raised].map(({ name }) => name));
 }

@@ -37,8 +37,8 @@ export function publicImageFacts(image: string | undefined): PublicImage {
   if (image === undefined || /rootless|non-root/.test(image)) return {};
   const name = nameInTable(image);
   const [, row = {}] =
-    rows().find(([one]) => one === name) ??
-    rows().find(([one]) => withoutRegistry(one) === withoutRegistry(name)) ??
+    rows().find(([item]) => item === name) ??
+    rows().find(([item]) => withoutRegistry(item) === withoutRegistry(name)) ??
     [];
   return row;
 }

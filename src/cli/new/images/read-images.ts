@@ -4,7 +4,7 @@ import { type ImageName, parseImage } from "../../../plan/images/index.ts";
 import { attempt, count } from "../../../plan/util/index.ts";
 import { cacheDir, ensureDir } from "../../../system/paths.ts";
 import { type ConfiguredImage, readImageConfig, readUsers, type UserFiles } from "../../../oci/image-config.ts";
-import { whyUnreachable } from "../../../oci/reach.ts";
+import { unreachableReason } from "../../../oci/reach.ts";
 import { failureReason, RegistryError } from "../../../oci/registry-error.ts";
 import { Repository } from "../../../oci/repository.ts";
 import { readJsonFile } from "../../../system/files.ts";
@@ -48,9 +48,9 @@ const limitMilliseconds = 15_000;
  * Reads the configurations of public images, all at the same time. The cache only saves requests: an entry belongs to a digest, so it never
  * changes.
  */
-export async function readImages(wanted: readonly ImageToRead[], sources: ImageLookup = {}): Promise<ReadImages> {
+export async function readImages(desired: readonly ImageToRead[], sources: ImageLookup = {}): Promise<ReadImages> {
   const signal = AbortSignal.timeout(limitMilliseconds);
-  const results = await Promise.all(wanted.map((one) => readOne(one, sources, signal)));
+  const results = await Promise.all(desired.map((item) => readOne(item, sources, signal)));
   const found = results.flatMap(({ image, facts }) => (facts === undefined ? [] : [[image, facts] as const]));
   const pinned = results.flatMap(({ image, digest }) => (digest === undefined ? [] : [[image, digest] as const]));
   const isKnown = (image: string) => (portsOf(image)?.user ?? publicImageFacts(image).user) !== undefined;
@@ -105,7 +105,9 @@ async function readOne({ image, users }: ImageToRead, sources: ImageLookup, sign
   if (read === undefined) return { image, ...("problem" in own && { problem: own.problem }) };
   const { files } = "problem" in ofMirror ? { files: undefined } : ofMirror;
   const isForNodes =
-    platforms.length === 0 || read.platforms.length === 0 || platforms.some((one) => read.platforms.includes(one));
+    platforms.length === 0 ||
+    read.platforms.length === 0 ||
+    platforms.some((platform) => read.platforms.includes(platform));
   return {
     image,
     facts: imageFacts(read, files, users),
@@ -131,12 +133,14 @@ async function readFrom(
   const again = "delete the stack file and run new again";
   try {
     const repository = await open(registry, path, signal);
-    const answer =
+    const response =
       pinned === undefined ? await repository.find(tag ?? "latest") : { state: "found" as const, digest: pinned };
-    if (answer.state === "refused")
-      return { problem: { registry, reason: `answered ${answer.status}`, fix: `docker login ${registry}, ${again}` } };
-    if (answer.state === "absent") return { problem: { registry, reason: "answered 404", fix: "correct the name" } };
-    const { digest } = answer;
+    if (response.state === "refused")
+      return {
+        problem: { registry, reason: `answered ${response.status}`, fix: `docker login ${registry}, ${again}` },
+      };
+    if (response.state === "absent") return { problem: { registry, reason: "answered 404", fix: "correct the name" } };
+    const { digest } = response;
     const file = join(cache, `${[digest.slice("sha256:".length), ...platforms].join("-").replaceAll("/", "-")}.json`);
     const cached = readCache(file);
     const read = cached?.read ?? (await readImageConfig(repository, digest, platforms));
@@ -158,7 +162,7 @@ async function readFrom(
 }
 
 async function openRepository(registry: string, path: string, signal: AbortSignal): Promise<Repository> {
-  const reason = await whyUnreachable(registry);
+  const reason = await unreachableReason(registry);
   if (reason !== undefined) throw new Error(`(${reason})`);
   return new Repository(registry, path, undefined, { tries: 1, signal });
 }

@@ -41,20 +41,20 @@ export async function withFittedEntries(sections: Sections): Promise<{ sections:
   refuse(problems);
   const notes: string[] = [];
   const fitted = entries.map(({ section, name, entry }) => {
-    const addition = additions[name];
-    const settings = addition === undefined ? {} : settingsOf(name, addition, config);
-    if (addition !== undefined) notes.push(...notesOn(`quorum:${section}.${name}`, addition, settings));
+    const source = additions[name];
+    const settings = source === undefined ? {} : settingsOf(name, source, config);
+    if (source !== undefined) notes.push(...notesOn(`quorum:${section}.${name}`, source, settings));
     const whole = typeof entry === "string" ? { files: [entry] } : (entry as object);
     return { section, name, entry: Object.keys(settings).length === 0 ? entry : { ...whole, ...settings } };
   });
   const result = { ...sections };
   for (const { section, name, entry } of fitted) result[section] = { ...(result[section] as object), [name]: entry };
-  const placed = await checkedAdditions(parseConfig(result));
+  const placed = await checkedSources(parseConfig(result));
   const built = withUsedBuilds(result, placed);
   return { sections: built.sections, notes: [...notes, ...built.notes] };
 }
 
-async function checkedAdditions(config: Config): Promise<ManifestSources> {
+async function checkedSources(config: Config): Promise<ManifestSources> {
   const { additions, problems } = await readManifestSources(config);
   refuse([...problems, ...manifestProblems(additions, config, { complete: problems.length === 0 })]);
   return additions;
@@ -65,26 +65,26 @@ function refuse(problems: readonly Parameters<typeof formatProblem>[0][]): void 
     throw new Error(`the objects cannot become part of a stack yet:\n  ${problems.map(formatProblem).join("\n  ")}`);
 }
 
-function settingsOf(name: string, addition: ManifestSource, { namespaces }: Config): EntrySettings {
-  const objects = objectsOf(addition);
+function settingsOf(name: string, source: ManifestSource, { namespaces }: Config): EntrySettings {
+  const objects = objectsOf(source);
   const level = neededLevel(objects, knownImages());
   const services = namespaces[namespaceRoleOf({ podSecurity: level })];
-  const inside = [addition.namespace, ...createdNamespaces({ [name]: addition })];
-  const specified = objects.flatMap(({ metadata: { namespace = addition.namespace } }) =>
+  const inside = [source.namespace, ...createdNamespaces({ [name]: source })];
+  const specified = objects.flatMap(({ metadata: { namespace = source.namespace } }) =>
     inside.includes(namespace) || namespace.startsWith("kube-") ? [] : [namespace],
   );
   const [only, ...others] = new Set(specified);
   const chosen =
-    referredNamespace(addition) ?? (others.length === 0 ? only : undefined) ?? operatorNamespace(name, objects);
+    referredNamespace(source) ?? (others.length === 0 ? only : undefined) ?? operatorNamespace(name, objects);
   const namespace = chosen === "default" ? services : chosen;
   const isOutside = ({ kind, metadata }: ChartObject) =>
     kind !== "Namespace" && ![...inside, chosen].includes(metadata.namespace ?? "");
   // A dedicated namespace has the level `baseline`.
-  const usual = namespace === undefined || namespace === services ? "restricted" : "baseline";
+  const defaults = namespace === undefined || namespace === services ? "restricted" : "baseline";
   return {
     ...(namespace !== undefined && { namespace }),
     ...(objects.some(isOutside) && { clusterWide: true }),
-    ...(level !== usual && level !== "restricted" && { podSecurity: level }),
+    ...(level !== defaults && level !== "restricted" && { podSecurity: level }),
   };
 }
 
@@ -97,10 +97,10 @@ function operatorNamespace(name: string, objects: readonly ChartObject[]): strin
 
 function notesOn(
   key: string,
-  addition: ManifestSource,
+  source: ManifestSource,
   { namespace, clusterWide, podSecurity }: EntrySettings,
 ): string[] {
-  const beyond = objectsOf(addition).filter(
+  const beyond = objectsOf(source).filter(
     ({ kind, metadata }) => kind !== "Namespace" && metadata.namespace === undefined,
   );
   const named = beyond.slice(0, 3).map(describe);

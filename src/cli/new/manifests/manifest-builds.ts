@@ -12,14 +12,11 @@ type Builds = Readonly<Record<string, unknown>>;
  *
  * @returns the sections without the build if no container runs it
  */
-export function withUsedBuilds(
-  sections: Sections,
-  additions: ManifestSources,
-): { sections: Sections; notes: string[] } {
+export function withUsedBuilds(sections: Sections, sources: ManifestSources): { sections: Sections; notes: string[] } {
   const { builds, ...images } = (sections["images"] ?? {}) as { readonly builds?: Builds };
   const [name] = Object.keys(builds ?? {});
   if (builds === undefined || name === undefined || sections["manifests"] === undefined) return { sections, notes: [] };
-  const used = Object.values(additions)
+  const used = Object.values(sources)
     .flatMap(objectsOf)
     .flatMap((object) => (podsOf(object)?.spec?.containers ?? []).map((container) => ({ object, container })))
     .filter(({ container }) => lastPart(container) === name);

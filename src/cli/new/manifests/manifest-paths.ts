@@ -29,14 +29,14 @@ export function manifestPaths(directory: string): string[] | undefined {
 }
 
 /** The manifests in a source directory, or in a subdirectory with a conventional name. */
-export function manifestsBesideCode(directory: string): string[] {
+export function manifestsNextToCode(directory: string): string[] {
   const files = readdirSync(directory)
     .sort()
     .map((name) => join(directory, name));
-  const beside = files.filter((path) => statSync(path).isFile() && isYaml(path) && hasObjects(path));
-  if (beside.length > 0) return beside;
-  const places = conventional.map((name) => join(directory, name)).filter(existsSync);
-  return places.map(manifestPaths).find((paths) => paths !== undefined) ?? [];
+  const manifests = files.filter((path) => statSync(path).isFile() && isYaml(path) && hasObjects(path));
+  if (manifests.length > 0) return manifests;
+  const locations = conventional.map((name) => join(directory, name)).filter(existsSync);
+  return locations.map(manifestPaths).find((paths) => paths !== undefined) ?? [];
 }
 
 const isYaml = (path: string) => /\.(ya?ml|json)$/i.test(path);

@@ -1,5 +1,5 @@
 import type { ComposeService, ProjectFiles } from "../app.ts";
-import { isTypedMap, textsOf, type TypedMap } from "../compose/compose-file.ts";
+import { isTypedMap, stringsOf, type TypedMap } from "../compose/compose-file.ts";
 import { mountsOf } from "../compose/mounts.ts";
 import { publicImage } from "../images/builds.ts";
 import { isDatabasePort, isForPrograms } from "../images/image-ports.ts";
@@ -18,15 +18,15 @@ export interface GraphSources {
 
 /** The connections that a Compose file shows, by addresses and by dependencies. */
 export function callGraph(services: readonly ComposeService[], { environments, files, jobs }: GraphSources): CallGraph {
-  const calls = (one: ComposeService, other: ComposeService) => callsOther(one, other, environments.get(one.name));
+  const calls = (item: ComposeService, other: ComposeService) => callsOther(item, other, environments.get(item.name));
   const isDatabase = ({ keys }: ComposeService) => isForPrograms(publicImage(keys, files));
   const direct = new Map(
     services.map((service) => {
       // One of them may configure the database addresses for all.
-      const alike = services.filter((one) => one !== service && sharesFiles(one.keys, service.keys));
+      const alike = services.filter((item) => item !== service && sharesFiles(item.keys, service.keys));
       const callees = services.filter(
         (other) =>
-          calls(service, other) || (other !== service && isDatabase(other) && alike.some((one) => calls(one, other))),
+          calls(service, other) || (other !== service && isDatabase(other) && alike.some((item) => calls(item, other))),
       );
       return [service.name, new Set(callees.map(({ name }) => name))];
     }),
@@ -42,9 +42,9 @@ export function callGraph(services: readonly ComposeService[], { environments, f
 export const calledIn = (calls: CallGraph) => new Set([...calls.values()].flatMap((callees) => [...callees]));
 
 /** Whether two services run the same program on the same files. */
-function sharesFiles(one: TypedMap, other: TypedMap): boolean {
-  const sources = mountsOf(one).flatMap(({ source }) => source ?? []);
-  const isSame = JSON.stringify([one["image"], one["build"]]) === JSON.stringify([other["image"], other["build"]]);
+function sharesFiles(item: TypedMap, other: TypedMap): boolean {
+  const sources = mountsOf(item).flatMap(({ source }) => source ?? []);
+  const isSame = JSON.stringify([item["image"], item["build"]]) === JSON.stringify([other["image"], other["build"]]);
   return isSame && mountsOf(other).some(({ source }) => source !== undefined && sources.includes(source));
 }
 
@@ -60,7 +60,9 @@ export function withoutClients(
     // Published ports of databases are only for the developer, those of message brokers also for other apps.
     const isDatabase = isForPrograms(image) || isDatabasePort(ports.get(name)?.[0]?.number ?? 0);
     const isInside = isDatabase && !/kafka|rabbitmq/.test(image ?? "");
-    return !jobs.has(name) && ports.has(name) && !called.has(name) && (isInside || textsOf(keys["ports"]).length === 0);
+    return (
+      !jobs.has(name) && ports.has(name) && !called.has(name) && (isInside || stringsOf(keys["ports"]).length === 0)
+    );
   });
 }
 
@@ -75,16 +77,16 @@ export function withOpened(
     services.map((service) => {
       const { name, keys } = service;
       const isClient = !isForPrograms(publicImage(keys, files));
-      const isReached = (one: ComposeService) =>
-        one !== service && networksOf(one.keys).some((network) => networksOf(keys).includes(network));
+      const isReached = (item: ComposeService) =>
+        item !== service && networksOf(item.keys).some((network) => networksOf(keys).includes(network));
       const reached = isClient ? opened.filter(isReached) : [];
-      return [name, new Set([...(graph.get(name) ?? []), ...reached.map((one) => one.name)])];
+      return [name, new Set([...(graph.get(name) ?? []), ...reached.map((item) => item.name)])];
     }),
   );
 }
 
 function networksOf({ networks, network_mode: mode }: TypedMap): string[] {
   if (mode !== undefined && mode !== null && mode !== "bridge") return [];
-  const named = isTypedMap(networks) ? Object.keys(networks) : textsOf(networks);
+  const named = isTypedMap(networks) ? Object.keys(networks) : stringsOf(networks);
   return named.length === 0 ? ["default"] : named;
 }

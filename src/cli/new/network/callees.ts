@@ -10,7 +10,7 @@ export function calleesOf(service: ComposeService, app: App): string[] {
     .filter((other) => callees.has(other.name) && !app.jobs.has(other.name))
     .flatMap((other) => {
       if (other.label !== other.name.toLowerCase() && !namesOther(service, other, app.environments.get(name)))
-        app.tell(
+        app.report(
           ["services", name, "depends_on"],
           `${other.name} has the name ${other.label} here; if the image of {} uses the old name, set the new one in env`,
           name,
@@ -18,7 +18,7 @@ export function calleesOf(service: ComposeService, app: App): string[] {
       if (app.ports.has(other.name)) return [other.label];
       // A service with a custom command may only be a startup dependency.
       if (commandOf(other).length === 0 || namesOther(service, other, app.environments.get(name)))
-        app.tell(
+        app.report(
           ["services", name, "depends_on"],
           `the port of ${other.name} is unknown, so {} has no call to it; set a port in ${other.label} and add it to calls`,
           name,

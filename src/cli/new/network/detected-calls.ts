@@ -1,5 +1,5 @@
 import type { ComposeService } from "../app.ts";
-import { isTypedMap, textsOf, type TypedMap } from "../compose/compose-file.ts";
+import { isTypedMap, stringsOf, type TypedMap } from "../compose/compose-file.ts";
 import type { ServiceEnvironment } from "../secrets/plan-secrets.ts";
 import { wordsOf } from "../compose/words.ts";
 
@@ -14,8 +14,8 @@ const separators = /([,;\s]+)/;
 /** Names of a service's dependencies and links, from Compose's own keys. */
 export function dependenciesOf({ keys }: Pick<ComposeService, "keys">): string[] {
   const depends = keys["depends_on"];
-  const links = textsOf(keys["links"]).map((link) => link.split(":")[0] ?? link);
-  return [...(isTypedMap(depends) ? Object.keys(depends) : textsOf(depends)), ...links];
+  const links = stringsOf(keys["links"]).map((link) => link.split(":")[0] ?? link);
+  return [...(isTypedMap(depends) ? Object.keys(depends) : stringsOf(depends)), ...links];
 }
 
 /** All hostnames of a service in Compose, except those that are another service's name. */
@@ -23,12 +23,12 @@ export function hostsOf(name: string, services: TypedMap): string[] {
   const keys = services[name];
   const networks = isTypedMap(keys) ? keys["networks"] : undefined;
   const aliases = isTypedMap(networks)
-    ? Object.values(networks).flatMap((network) => (isTypedMap(network) ? textsOf(network["aliases"]) : []))
+    ? Object.values(networks).flatMap((network) => (isTypedMap(network) ? stringsOf(network["aliases"]) : []))
     : [];
   const links = Object.values(services)
-    .flatMap((other) => (isTypedMap(other) ? textsOf(other["links"]) : []))
+    .flatMap((other) => (isTypedMap(other) ? stringsOf(other["links"]) : []))
     .flatMap((link) => (link.startsWith(`${name}:`) ? [link.slice(name.length + 1)] : []));
-  const others = [...(isTypedMap(keys) ? textsOf(keys["container_name"]) : []), ...aliases, ...links];
+  const others = [...(isTypedMap(keys) ? stringsOf(keys["container_name"]) : []), ...aliases, ...links];
   return [...new Set([name, ...others.filter((other) => !Object.hasOwn(services, other))])];
 }
 
@@ -56,7 +56,7 @@ export function namesOther(
     (host) =>
       Object.entries(environment?.values ?? {}).some(([key, value]) => names(value, host, hostVariable.test(key))) ||
       words.some((word, index) => names(word, host, hostOption.test(words[index - 1] ?? ""))) ||
-      (service.texts ?? []).some((text) => names(text, host, false)) ||
+      (service.strings ?? []).some((text) => names(text, host, false)) ||
       new RegExp(`(^|\\s)(-h ?|--host[ =])${escaped(host)}(?![\\w.-])`).test(words.join(" ")),
   );
 }
@@ -75,19 +75,19 @@ export function addressedPorts(
   services: readonly ComposeService[],
   environments: Environments,
 ): number[] {
-  const texts = textsOfAll(services, environments);
+  const strings = stringsOfAll(services, environments);
   const written = hosts.flatMap((host) => {
     const address = new RegExp(`(?<![\\w.-])${escaped(host)}:(\\d{2,5})(?!\\d)`, "g");
-    return texts.flatMap((text) => [...text.matchAll(address)].map(([, port]) => port));
+    return strings.flatMap((text) => [...text.matchAll(address)].map(([, port]) => port));
   });
-  const beside = [...environments.values()].flatMap(({ values }) =>
+  const otherValues = [...environments.values()].flatMap(({ values }) =>
     Object.entries(values).flatMap(([key, value]) => {
       const name = key.replace(/(host(name)?|server|addr(ess)?)$/i, "port").toLowerCase();
       const port = Object.entries(values).find(([other]) => other !== key && other.toLowerCase() === name)?.[1];
       return hosts.includes(value) && /^\d{2,5}$/.test(port ?? "") ? [port] : [];
     }),
   );
-  return [...new Set([...written, ...beside].map(Number))];
+  return [...new Set([...written, ...otherValues].map(Number))];
 }
 
 /** The implied port of a URL without one, such as `http://web/`. */
@@ -97,14 +97,14 @@ export function impliedPort(
   environments: Environments,
 ): number | undefined {
   const address = new RegExp(`(https?)://(?:${hosts.map(escaped).join("|")})(?=[/?,;"'\\s]|$)`);
-  const [scheme] = textsOfAll(services, environments).flatMap((text) => address.exec(text)?.[1] ?? []);
+  const [scheme] = stringsOfAll(services, environments).flatMap((text) => address.exec(text)?.[1] ?? []);
   return scheme === undefined ? undefined : scheme === "https" ? 443 : 80;
 }
 
 /** All strings in which services can refer to each other. */
-export const textsOfAll = (services: readonly ComposeService[], environments: Environments) => [
+export const stringsOfAll = (services: readonly ComposeService[], environments: Environments) => [
   ...services.flatMap(({ name }) => Object.values(environments.get(name)?.values ?? {})).map(withoutRanges),
-  ...services.flatMap((service) => [...commandOf(service).map(withoutRanges), ...(service.texts ?? [])]),
+  ...services.flatMap((service) => [...commandOf(service).map(withoutRanges), ...(service.strings ?? [])]),
 ];
 
 /** Replaces Compose hostnames in a variable's value with the stack's names. */
@@ -144,14 +144,14 @@ function names(written: string, host: string, isHost: boolean): boolean {
 }
 
 const rangeIn = /\{(\d+)\.{2,3}(\d+)\}/;
-const mostInRange = 64;
+const maxInRange = 64;
 
 /** Expands ranges like `http://minio{1...4}/data`, which MinIO and shells use for several hosts. */
 export function withoutRanges(text: string): string {
   if (!rangeIn.test(text)) return text;
   return text.replace(/[^\s,"']+/g, (word) => {
     const [range = "", from, to] = rangeIn.exec(word) ?? [];
-    const length = Math.min(Number(to) - Number(from) + 1, mostInRange);
+    const length = Math.min(Number(to) - Number(from) + 1, maxInRange);
     if (range === "" || !(length > 0)) return word;
     const all = Array.from({ length }, (_, index) => word.replace(range, String(Number(from) + index)));
     return withoutRanges(all.join(" "));

@@ -35,14 +35,15 @@ export function portsOfAll(
         all.findIndex(({ number, protocol }) => number === port.number && protocol === port.protocol) === index,
     );
     const all = [...written, ...unwritten];
-    const usual = known && all.find(({ number }) => number === known.port);
+    const defaults = known && all.find(({ number }) => number === known.port);
     // A database listens on its image's default port, regardless of published ports, unless another one is configured.
-    const own = known?.internal === true ? all.filter(({ number }) => isTold(service, number, environments)) : written;
+    const own =
+      known?.internal === true ? all.filter(({ number }) => mentionsPort(service, number, environments)) : written;
     // Docker also publishes ports on which nothing listens.
     const certain = own.find(
       ({ number, published }) => number === publicImageFacts(image).port && published !== undefined,
     );
-    const open = usual ?? own.find(isForPeople) ?? certain ?? own.find(({ protocol }) => protocol === "TCP") ?? own[0];
+    const open = defaults ?? own.find(isWebPort) ?? certain ?? own.find(({ protocol }) => protocol === "TCP") ?? own[0];
     const exposed = isServer ? exposedPort(keys, files) : undefined;
     const configured = known?.internal === true && !listening.includes(known.port ?? 0) ? listening[0] : undefined;
     const other =
@@ -82,11 +83,11 @@ function isReplaced(service: ComposeService, files: ProjectFiles): boolean {
 }
 
 /** A mail server or a Git forge also has ports for other clients, which may be listed first or last. */
-const isForPeople = ({ number, protocol }: Port) => number === 80 && protocol === "TCP";
+const isWebPort = ({ number, protocol }: Port) => number === 80 && protocol === "TCP";
 
 /** Whether a service's own command or environment mentions a port. */
-function isTold(service: ComposeService, port: number, environments: Environments): boolean {
+function mentionsPort(service: ComposeService, port: number, environments: Environments): boolean {
   const values = environments.get(service.name)?.values ?? {};
-  const told = [...commandOf(service), ...Object.values(values)];
-  return told.some((word) => new RegExp(`(^|[\\s=])${port}$`).test(word));
+  const strings = [...commandOf(service), ...Object.values(values)];
+  return strings.some((word) => new RegExp(`(^|[\\s=])${port}$`).test(word));
 }

@@ -1,4 +1,4 @@
-import { isTypedMap, textsOf, type Typed } from "../compose/compose-file.ts";
+import { isTypedMap, stringsOf, type Typed } from "../compose/compose-file.ts";
 
 /** A port of a container. */
 export interface Port {
@@ -12,8 +12,8 @@ export interface Port {
 export function readPorts(ports: Typed | undefined, expose: Typed | undefined): Port[] {
   const written = Array.isArray(ports) ? (ports as Typed[]) : [];
   const all = [
-    ...written.flatMap((port) => (isTypedMap(port) ? readLong(port) : textsOf(port).flatMap(readShort))),
-    ...textsOf(expose).flatMap((port) => readShort(port).map(({ number, protocol }) => ({ number, protocol }))),
+    ...written.flatMap((port) => (isTypedMap(port) ? readLong(port) : stringsOf(port).flatMap(readShort))),
+    ...stringsOf(expose).flatMap((port) => readShort(port).map(({ number, protocol }) => ({ number, protocol }))),
   ];
   return [...new Map(all.reverse().map((port) => [`${port.number}/${port.protocol}`, port])).values()].reverse();
 }
@@ -21,7 +21,7 @@ export function readPorts(ports: Typed | undefined, expose: Typed | undefined): 
 /** Whether all published ports are only accessible from the machine that runs Compose. */
 export function isForMachine(ports: Typed | undefined): boolean {
   const written = Array.isArray(ports) ? (ports as Typed[]) : [];
-  const hosts = written.map((port) => (isTypedMap(port) ? textsOf(port["host_ip"])[0] : textsOf(port)[0]));
+  const hosts = written.map((port) => (isTypedMap(port) ? stringsOf(port["host_ip"])[0] : stringsOf(port)[0]));
   return hosts.length > 0 && hosts.every(isLoopback);
 }
 
@@ -33,8 +33,8 @@ function readShort(text: string): Port[] {
 }
 
 function readLong({ target, published, protocol, host_ip: host }: { readonly [key: string]: Typed }): Port[] {
-  const [first] = isLoopback(textsOf(host)[0]) ? [] : range(textsOf(published)[0] ?? "");
-  return range(textsOf(target)[0] ?? "").map((number) => port(number, textsOf(protocol)[0], first));
+  const [first] = isLoopback(stringsOf(host)[0]) ? [] : range(stringsOf(published)[0] ?? "");
+  return range(stringsOf(target)[0] ?? "").map((number) => port(number, stringsOf(protocol)[0], first));
 }
 
 function port(number: number, protocol: string | undefined, published: number | undefined): Port {
@@ -45,10 +45,10 @@ function port(number: number, protocol: string | undefined, published: number | 
 const isLoopback = (host: string | undefined) => host !== undefined && /^(127\.|\[::1\]|::1$|localhost$)/.test(host);
 
 /** Longest range that is expanded: a Service lists each port. */
-const longestRange = 20;
+const maxRange = 20;
 
 function range(text: string): number[] {
   const [first = 0, last = first] = text.split("-").map(Number);
   if (!(first >= 1 && last >= first && last <= 65_535)) return [];
-  return Array.from({ length: Math.min(last - first + 1, longestRange) }, (_, index) => first + index);
+  return Array.from({ length: Math.min(last - first + 1, maxRange) }, (_, index) => first + index);
 }

@@ -1,7 +1,7 @@
 import type { ComposeService } from "../app.ts";
-import { isTypedMap, textsOf } from "../compose/compose-file.ts";
+import { isTypedMap, stringsOf } from "../compose/compose-file.ts";
 import { publicImageFacts } from "../images/public-images.ts";
-import { callsOther, escaped, isCalled, textsOfAll } from "./detected-calls.ts";
+import { callsOther, escaped, isCalled, stringsOfAll } from "./detected-calls.ts";
 import { isForPrograms } from "../images/image-ports.ts";
 import { mountsOf } from "../compose/mounts.ts";
 import { isForMachine } from "./ports.ts";
@@ -12,23 +12,23 @@ import type { App } from "../compose-service.ts";
  *
  * @param opened services without known clients
  */
-export function tellOfNetwork(app: App, opened: readonly ComposeService[]): void {
-  tellOfLimits(app);
-  tellOfOpened(opened, app);
-  tellOfDockerDns(app);
-  tellOfNames(app);
-  tellOfAddresses(app);
-  tellOfMachine(app);
-  tellOfLonely(app);
+export function reportNetwork(app: App, opened: readonly ComposeService[]): void {
+  reportLimits(app);
+  reportOpened(opened, app);
+  reportDockerDns(app);
+  reportNames(app);
+  reportAddresses(app);
+  reportMachine(app);
+  reportLonely(app);
 }
 
 /** Reports hostnames that occur in no string, so that only an image can use them: here each service has a single name. */
-function tellOfNames({ services, environments, tell }: App): void {
-  const texts = textsOfAll(services, environments);
+function reportNames({ services, environments, report }: App): void {
+  const strings = stringsOfAll(services, environments);
   for (const { name, label, keys, hosts } of services)
     for (const host of hosts)
-      if (host !== name && host !== keys["container_name"] && !texts.some((text) => text.includes(host)))
-        tell(
+      if (host !== name && host !== keys["container_name"] && !strings.some((text) => text.includes(host)))
+        report(
           ["services", name],
           `{} is not a hostname of ${name} here; if an image uses it, set the name ${label} in env, and add ${label} to its calls`,
           host,
@@ -36,14 +36,16 @@ function tellOfNames({ services, environments, tell }: App): void {
 }
 
 /** Reports fixed IP addresses in the settings of other services: a pod gets another one at each start. */
-function tellOfAddresses({ services, environments, tell }: App): void {
+function reportAddresses({ services, environments, report }: App): void {
   for (const { name, label, keys } of services) {
     const networks = isTypedMap(keys["networks"]) ? Object.values(keys["networks"]) : [];
-    for (const address of networks.flatMap((one) => textsOf(isTypedMap(one) ? one["ipv4_address"] : undefined))) {
+    for (const address of networks.flatMap((network) =>
+      stringsOf(isTypedMap(network) ? network["ipv4_address"] : undefined),
+    )) {
       const pattern = new RegExp(`(?<![\\d.])${escaped(address)}(?!\\d)`);
       for (const other of services)
-        if (other.name !== name && textsOfAll([other], environments).some((text) => pattern.test(text)))
-          tell(
+        if (other.name !== name && stringsOfAll([other], environments).some((text) => pattern.test(text)))
+          report(
             ["services", name, "networks"],
             `${name} has no fixed address here; replace ${address} by ${label} in the settings of {}, and add ${label} to its calls`,
             other.name,
@@ -53,33 +55,33 @@ function tellOfAddresses({ services, environments, tell }: App): void {
 }
 
 /** Reports services with no port and no connection to any other, whose images may still connect to each other. */
-function tellOfLonely({ services, environments, jobs, ports, tell }: App): void {
-  const calls = (one: ComposeService, other: ComposeService) => callsOther(one, other, environments.get(one.name));
+function reportLonely({ services, environments, jobs, ports, report }: App): void {
+  const calls = (item: ComposeService, other: ComposeService) => callsOther(item, other, environments.get(item.name));
   const silent = services.filter(({ name }) => !jobs.has(name) && !ports.has(name));
-  for (const one of silent)
-    if (services.length > 1 && !services.some((other) => calls(one, other) || calls(other, one)))
-      tell(
-        ["services", one.name],
+  for (const item of silent)
+    if (services.length > 1 && !services.some((other) => calls(item, other) || calls(other, item)))
+      report(
+        ["services", item.name],
         "no service declares calls to {}; if one connects to it, add a port there, and its name to calls of that service",
-        one.name,
+        item.name,
       );
 }
 
 /** Compose allows all services to access the internet; quorum requires a setting. */
-function tellOfLimits({ environments, tell }: App): void {
+function reportLimits({ environments, report }: App): void {
   const images = [...environments.values()].map(({ image }) => image);
   if (images.some((image) => !isForPrograms(image) && publicImageFacts(image).outbound === undefined))
-    tell(
+    report(
       ["services"],
       "unlike in Compose, services cannot connect to addresses outside the cluster; to allow it: outbound: [{ subnet: 0.0.0.0/0, port: 443 }]",
     );
 }
 
 /** Their clients find them without a setting, so every service that Compose allows to connect counts as a client. */
-function tellOfOpened(opened: readonly ComposeService[], { calls, tell }: App): void {
+function reportOpened(opened: readonly ComposeService[], { calls, report }: App): void {
   for (const { name } of opened)
     if ([...calls.values()].some((callees) => callees.has(name)))
-      tell(
+      report(
         ["services", name],
         "no setting names {}, so all services on the same network can connect; remove it from calls where it is not needed",
         name,
@@ -90,28 +92,28 @@ const dockerDns = "127.0.0.11";
 const clusterDns = "kube-dns.kube-system.svc.cluster.local";
 
 /** Docker's DNS server also resolves short names for programs that do not use the search domains, such as nginx. */
-function tellOfDockerDns({ services, storage, calls, raised, namespace, tell }: App): void {
+function reportDockerDns({ services, storage, calls, raised, namespace, report }: App): void {
   for (const { name, keys } of services) {
-    const callee = services.find((one) => calls.get(name)?.has(one.name) === true);
+    const callee = services.find((service) => calls.get(name)?.has(service.name) === true);
     const other = callee?.label ?? "db";
-    const place = raised.has(callee?.name ?? "") ? `${namespace}-baseline` : namespace;
-    const mounted = Object.entries(storage.get(name)?.texts ?? {}).filter(([, text]) => text.includes(dockerDns));
+    const namespaceName = raised.has(callee?.name ?? "") ? `${namespace}-baseline` : namespace;
+    const mounted = Object.entries(storage.get(name)?.strings ?? {}).filter(([, text]) => text.includes(dockerDns));
     const index = mountsOf(keys).findIndex(({ target }) => mounted.some(([path]) => path.startsWith(target)));
     for (const [path] of mounted)
-      tell(
+      report(
         ["services", name, "volumes", index],
-        `${path} has Docker's DNS server ${dockerDns}; write ${clusterDns}, and ${other}.${place}.svc.cluster.local for ${other}`,
+        `${path} has Docker's DNS server ${dockerDns}; write ${clusterDns}, and ${other}.${namespaceName}.svc.cluster.local for ${other}`,
       );
   }
 }
 
 /** Ports that are only published on loopback are for a proxy on the machine, which is not part of the file. */
-function tellOfMachine({ services, environments, tell }: App): void {
-  for (const one of services) {
-    const { name, keys } = one;
+function reportMachine({ services, environments, report }: App): void {
+  for (const service of services) {
+    const { name, keys } = service;
     const image = environments.get(name)?.image;
-    if (isForMachine(keys["ports"]) && !isForPrograms(image) && !isCalled(one, services, environments))
-      tell(
+    if (isForMachine(keys["ports"]) && !isForPrograms(image) && !isCalled(service, services, environments))
+      report(
         ["services", name, "ports"],
         "with Compose only the local machine can connect to {}, so it is not available outside the cluster; for users: expose: { port: 80 } or ingress: { hostname: ... }",
         name,

@@ -1,14 +1,14 @@
 import { labelOf } from "../label-names.ts";
-import { isDatabase, type Judge } from "./secret-judge.ts";
+import { isDatabase, type SecretClassifier } from "./secret-judge.ts";
 import type { ServiceEnvironment } from "./plan-secrets.ts";
 
-type Texts = Record<string, string>;
+type Strings = Record<string, string>;
 
 /** A service's environment while it is filled; see PartedEnvironment. */
 export interface MutableEnvironment {
-  readonly env: Texts;
-  readonly generated: Texts;
-  readonly kept: Texts;
+  readonly env: Strings;
+  readonly generated: Strings;
+  readonly kept: Strings;
 }
 
 /** Where each secret of an app comes from. */
@@ -24,7 +24,7 @@ export interface Decisions {
 }
 
 /** Decides the source of each secret variable; equal values stay equal. */
-export function decideSecrets(all: readonly ServiceEnvironment[], judge: Judge): Decisions {
+export function decideSecrets(all: readonly ServiceEnvironment[], classifier: SecretClassifier): Decisions {
   const sources = new Map<string, string>();
   /** Sources of passwords that the file expects from the environment, by variable. */
   const byName = new Map<string, string>();
@@ -34,7 +34,7 @@ export function decideSecrets(all: readonly ServiceEnvironment[], judge: Judge):
   const sorted = [...all].sort((a, b) => Number(isDatabase(b)) - Number(isDatabase(a)));
 
   const values = new Map<string, string>();
-  const make = (service: string, name: string, value = name): string => {
+  const create = (service: string, name: string, value = name): string => {
     const set = labelOf(service);
     const isFree = (key: string) => (values.get(`${set}/${key}`) ?? value) === value;
     const key = [keyOf(name, service), labelOf(name)].find(isFree) ?? `${labelOf(name)}-2`;
@@ -43,36 +43,36 @@ export function decideSecrets(all: readonly ServiceEnvironment[], judge: Judge):
     if (!present.includes(key)) keys.set(set, [...present, key]);
     return `${set}/${key}`;
   };
-  for (const one of sorted) {
+  for (const item of sorted) {
     const own: MutableEnvironment = { env: {}, generated: {}, kept: {} };
-    parted.set(one.service, own);
-    for (const [name, value] of Object.entries(one.values)) {
-      if (!judge.isSecret(name, value)) continue;
-      if (judge.isUser(name, value)) {
+    parted.set(item.service, own);
+    for (const [name, value] of Object.entries(item.values)) {
+      if (!classifier.isSecret(name, value)) continue;
+      if (classifier.isUser(name, value)) {
         own.kept[name] = value;
         continue;
       }
       if (value === "") {
-        const made = byName.get(name) ?? (judge.isNeeded(one, name) ? make(one.service, name) : undefined);
-        if (made === undefined) continue;
-        own.generated[name] = made;
-        byName.set(name, made);
+        const created = byName.get(name) ?? (classifier.isNeeded(item, name) ? create(item.service, name) : undefined);
+        if (created === undefined) continue;
+        own.generated[name] = created;
+        byName.set(name, created);
         continue;
       }
       const shared = sources.get(value);
-      if (shared === undefined && (keptNames.has(value) || judge.isKept(one, name, value))) {
+      if (shared === undefined && (keptNames.has(value) || classifier.isKept(item, name, value))) {
         own.kept[name] = value;
         keptNames.set(value, keptNames.get(value) ?? name);
         continue;
       }
-      own.generated[name] = shared ?? make(one.service, name, value);
+      own.generated[name] = shared ?? create(item.service, name, value);
       sources.set(value, own.generated[name]);
     }
   }
-  for (const value of judge.askedFor)
+  for (const value of classifier.requested)
     if (!sources.has(value) && !keptNames.has(value)) {
-      if (judge.isFixed(value)) keptNames.set(value, "CACHE_PASSWORD");
-      else sources.set(value, make("cache", "password", value));
+      if (classifier.isFixed(value)) keptNames.set(value, "CACHE_PASSWORD");
+      else sources.set(value, create("cache", "password", value));
     }
   return { sources, keptNames, keys, parted };
 }

@@ -3,7 +3,7 @@ import { literal } from "../compose/words.ts";
 import { decideSecrets } from "./decisions.ts";
 import { type Searched, wordEnd } from "./spans.ts";
 import { type Reference, withReferences, withVariables } from "./secret-references.ts";
-import { judgeOf, type Told } from "./secret-judge.ts";
+import { secretClassifier, type SecretSources } from "./secret-judge.ts";
 
 /** A service's environment, with all variables substituted. */
 export interface ServiceEnvironment {
@@ -32,7 +32,7 @@ export interface SecretPlan {
   /** Whether a string contains one of the secrets. */
   readonly isIn: (text: string) => boolean;
   /** Arguments of a command, with `$(NAME)` instead of secrets; the variables are added to the service's environment. */
-  readonly inWords: (service: string, words: readonly string[]) => string[];
+  readonly inArguments: (service: string, words: readonly string[]) => string[];
   /** Like `inWords`, for a health check, whose variables a shell has to expand. */
   readonly inCheck: (service: string, command: readonly string[]) => readonly string[];
 }
@@ -42,25 +42,25 @@ export interface SecretPlan {
  * cluster, and equal ones stay equal, including those in URLs. Existing values are kept if they are set outside of the
  * file and no database has them, or if they belong to a database whose clients only have them in their image or files.
  */
-export function planSecrets(all: readonly ServiceEnvironment[], told: Told): SecretPlan {
-  const judge = judgeOf(all, told);
-  const { sources, keptNames, keys, parted } = decideSecrets(all, judge);
+export function planSecrets(all: readonly ServiceEnvironment[], reported: SecretSources): SecretPlan {
+  const classifier = secretClassifier(all, reported);
+  const { sources, keptNames, keys, parted } = decideSecrets(all, classifier);
   /** Name of the variable with a secret; adds the variable to the service if it has none yet. */
   const refer = (service: string, value: string, written: string): string => {
     const { env = {}, generated = {}, kept = {} } = parted.get(service) ?? {};
     const source = sources.get(value);
     // A kept value is used as written, including percent-encoding such as %40 in a URL.
-    const [among, wanted] = source === undefined ? [kept, written] : [generated, source];
-    const present = Object.entries(among).find(([, from]) => from === wanted)?.[0];
-    let name = present ?? keptNames.get(value) ?? wanted.toUpperCase().replace(/[^A-Z0-9]+/g, "_");
-    const others = all.find((one) => one.service === service)?.values ?? {};
+    const [among, desired] = source === undefined ? [kept, written] : [generated, source];
+    const present = Object.entries(among).find(([, from]) => from === desired)?.[0];
+    let name = present ?? keptNames.get(value) ?? desired.toUpperCase().replace(/[^A-Z0-9]+/g, "_");
+    const others = all.find((item) => item.service === service)?.values ?? {};
     while (present === undefined && [env, generated, kept, others].some((taken) => name in taken)) name += "_2";
-    among[name] = wanted;
+    among[name] = desired;
     return name;
   };
   const references = (service: string, searched: Searched): Reference[] => {
     const found = [...sources.keys(), ...keptNames.keys()].flatMap((value) =>
-      judge.placesOf(value, searched).places.map((place) => ({ ...place, value })),
+      classifier.occurrencesOf(value, searched).places.map((location) => ({ ...location, value })),
     );
     const inOrder = found.sort((a, b) => a.from - b.from || b.to - a.to);
     return inOrder
@@ -87,7 +87,9 @@ export function planSecrets(all: readonly ServiceEnvironment[], told: Told): Sec
       }
       const text = inText(service, { name, text: value });
       // A value with the password of an external database, or with one in base64, is stored as a secret.
-      const isEncoded = [...keptNames.keys()].some((one) => judge.placesOf(one, { name, text: value }).isEncoded);
+      const isEncoded = [...keptNames.keys()].some(
+        (item) => classifier.occurrencesOf(item, { name, text: value }).isEncoded,
+      );
       if (text === literal(value) && (isEncoded || /:\/\/[^:@/\s]*:[^@/\s]+@/.test(value))) own.kept[name] = value;
       else own.env[name] = text;
     }
@@ -107,18 +109,18 @@ export function planSecrets(all: readonly ServiceEnvironment[], told: Told): Sec
     services: parted,
     isIn: (text) =>
       [...sources.keys(), ...keptNames.keys()].some((value) => {
-        const { places, isEncoded } = judge.placesOf(value, { text });
+        const { places, isEncoded } = classifier.occurrencesOf(value, { text });
         return places.length > 0 || isEncoded;
       }),
-    inWords: (service, words) =>
+    inArguments: (service, words) =>
       words.length === 0 ? [] : inText(service, { name: "command", text: words.join(wordEnd) }).split(wordEnd),
     inCheck: (service, command) => {
       const searched = { name: "command", text: command.join(wordEnd) };
       if (references(service, searched).length === 0) return command;
       const [shell = "", option, text = "", ...more] = command;
       const isShell = /(^|\/)(ba|da|a)?sh$/.test(shell) && option === "-c";
-      const asked = { name: "command", text: isShell ? text : command.map(shellQuote).join(" ") };
-      const asking = withVariables(asked.text, references(service, asked));
+      const requested = { name: "command", text: isShell ? text : command.map(shellQuote).join(" ") };
+      const asking = withVariables(requested.text, references(service, requested));
       return isShell ? [shell, option, asking, ...more] : ["sh", "-c", asking];
     },
   };

@@ -1,10 +1,10 @@
 import { isForPrograms } from "../images/image-ports.ts";
-import { type FindPlaces, placesIn, type Searched } from "./spans.ts";
+import { type FindOccurrences, occurrenceFinder, type Searched } from "./spans.ts";
 import { isDatabaseVariable, isInitialPassword, isMark, isSecret } from "./secret-names.ts";
 import type { ServiceEnvironment } from "./plan-secrets.ts";
 
 /** Sources of secrets other than environments. */
-export interface Told {
+export interface SecretSources {
   /** Commands and health checks of all services, in which a reference can replace a secret. */
   readonly commands: readonly string[];
   /** Strings in which nothing is changed, such as mounted files. */
@@ -16,19 +16,19 @@ export interface Told {
 }
 
 /** Classifies the variables of an app's services. */
-export interface Judge {
+export interface SecretClassifier {
   readonly isSecret: (name: string, value: string) => boolean;
   /** Whether an access key is the user name that belongs to a secret key. */
   readonly isUser: (name: string, value: string) => boolean;
   /** Whether a service fails to start without it. For others an empty value means that there is no password. */
-  readonly isNeeded: (one: ServiceEnvironment, name: string) => boolean;
+  readonly isNeeded: (item: ServiceEnvironment, name: string) => boolean;
   /** Whether the value must be kept as it is. */
-  readonly isKept: (one: ServiceEnvironment, name: string, value: string) => boolean;
+  readonly isKept: (item: ServiceEnvironment, name: string, value: string) => boolean;
   /** Passwords that the caches' commands require. */
-  readonly askedFor: ReadonlySet<string>;
+  readonly requested: ReadonlySet<string>;
   /** Whether a value has an occurrence that a reference cannot safely replace. */
   readonly isFixed: (value: string) => boolean;
-  readonly placesOf: FindPlaces;
+  readonly occurrencesOf: FindOccurrences;
 }
 
 /** Generated values that cannot be replaced with random ones of another format: keys in hex or base64, hashes, signed tokens, PEM. */
@@ -36,19 +36,22 @@ const hasForm = /^(base64:|-----BEGIN |eyJ[\w-]+\.|\$\w+\$|([0-9a-f]{2}){16,}$|[
 /** Variables with which a database starts without a password. */
 const mayBeEmpty = /allow_empty|random_root|host_auth_method/i;
 /** Passwords that Redis and similar servers are configured with, regardless of the variable in their clients. */
-const asked = /--requirepass[\s=\u0002]+["']?([^\s"'$\u0002]+)/g;
+const requirePass = /--requirepass[\s=\u0002]+["']?([^\s"'$\u0002]+)/g;
 
 export const isDatabase = ({ image }: ServiceEnvironment): boolean => isForPrograms(image);
 
-export function judgeOf(all: readonly ServiceEnvironment[], { commands, fixed, called, withData }: Told): Judge {
-  const askedFor = new Set(commands.flatMap((text) => [...text.matchAll(asked)].map(([, value = ""]) => value)));
+export function secretClassifier(
+  all: readonly ServiceEnvironment[],
+  { commands, fixed, called, withData }: SecretSources,
+): SecretClassifier {
+  const askedFor = new Set(commands.flatMap((text) => [...text.matchAll(requirePass)].map(([, value = ""]) => value)));
   const variablesOf = (some: readonly ServiceEnvironment[]): Searched[] =>
     some.flatMap(({ values }) => Object.entries(values).map(([name, text]) => ({ name, text })));
   const variables = variablesOf(all);
   const ofCommands = commands.map((text): Searched => ({ name: "command", text }));
-  const placesOf = placesIn([...variables, ...ofCommands, ...fixed.map((text) => ({ text }))]);
-  const isIn = (value: string, texts: readonly Searched[]) =>
-    texts.some((text) => {
+  const placesOf = occurrenceFinder([...variables, ...ofCommands, ...fixed.map((text) => ({ text }))]);
+  const isIn = (value: string, strings: readonly Searched[]) =>
+    strings.some((text) => {
       const { places, isUncertain } = placesOf(value, text);
       return places.length > 0 || isUncertain;
     });
@@ -60,7 +63,7 @@ export function judgeOf(all: readonly ServiceEnvironment[], { commands, fixed, c
     [...named].some((other) => other !== value && placesOf(other, { text: value }).places.length > 0);
   const isOne = (name: string, value: string) => askedFor.has(value) || (isSecret(name, value) && !hasOthers(value));
   const users = new Set(variables.flatMap(({ name = "", text }) => (/user/i.test(name) ? [text] : [])));
-  const isItsOwn = (one: ServiceEnvironment, name: string) => isDatabase(one) && isDatabaseVariable(name);
+  const isItsOwn = (item: ServiceEnvironment, name: string) => isDatabase(item) && isDatabaseVariable(name);
   const open = [...ofCommands, ...variables.filter(({ name = "", text }) => !isOne(name, text))];
   const isFixed = (value: string) =>
     isIn(
@@ -69,13 +72,13 @@ export function judgeOf(all: readonly ServiceEnvironment[], { commands, fixed, c
     ) || open.some((text) => placesOf(value, text).isUncertain);
   const ofData = new Set(variablesOf(all.filter(({ service }) => withData.has(service))).map(({ text }) => text));
   /** If no client is configured with a password of a database, the clients' images contain it. */
-  const isKnownInside = (one: ServiceEnvironment) => {
-    const own = Object.entries(one.values).filter(([name, value]) => value !== "" && isOne(name, value));
+  const isKnownInside = (item: ServiceEnvironment) => {
+    const own = Object.entries(item.values).filter(([name, value]) => value !== "" && isOne(name, value));
     const read = all.flatMap((other) =>
-      other === one ? [] : variablesOf([other]).filter(({ name = "" }) => other.forCompose?.has(name) !== true),
+      other === item ? [] : variablesOf([other]).filter(({ name = "" }) => other.forCompose?.has(name) !== true),
     );
     const others = [...ofCommands, ...read];
-    return called.has(one.service) && !own.some(([, value]) => isIn(value, others));
+    return called.has(item.service) && !own.some(([, value]) => isIn(value, others));
   };
   /** The same for a cache: its password may be in a file that its clients keep in a volume. */
   const hasClient = (value: string) =>
@@ -83,17 +86,17 @@ export function judgeOf(all: readonly ServiceEnvironment[], { commands, fixed, c
   return {
     isSecret: isOne,
     isUser: (name, value) => /(^|_)access_?key$/i.test(name) && value !== "" && users.has(value),
-    isNeeded: (one, name) =>
-      isItsOwn(one, name) &&
+    isNeeded: (item, name) =>
+      isItsOwn(item, name) &&
       isInitialPassword(name) &&
-      !Object.keys(one.values).some((other) => mayBeEmpty.test(other)),
-    isKept: (one, name, value) => {
+      !Object.keys(item.values).some((other) => mayBeEmpty.test(other)),
+    isKept: (item, name, value) => {
       if (isMark(value)) return false;
       if (isFixed(value) || ofData.has(value)) return true;
-      return isItsOwn(one, name) ? isKnownInside(one) : one.given.has(name) || hasForm.test(value);
+      return isItsOwn(item, name) ? isKnownInside(item) : item.given.has(name) || hasForm.test(value);
     },
-    askedFor,
+    requested: askedFor,
     isFixed: (value) => !isMark(value) && (isFixed(value) || !hasClient(value)),
-    placesOf,
+    occurrencesOf: placesOf,
   };
 }

@@ -13,9 +13,9 @@ export const withReferences = (text: string, references: readonly Reference[]): 
 
 /** Inserts references into a shell script, for the shell to expand. */
 export function withVariables(text: string, references: readonly Reference[]): string {
-  const quoted = references.map((one) => {
-    const isAlone = text[one.from - 1] === "'" && text[one.to] === "'";
-    return isAlone ? { ...one, from: one.from - 1, to: one.to + 1 } : one;
+  const quoted = references.map((reference) => {
+    const isAlone = text[reference.from - 1] === "'" && text[reference.to] === "'";
+    return isAlone ? { ...reference, from: reference.from - 1, to: reference.to + 1 } : reference;
   });
   return replaced(text, quoted, ({ from, to, name }) => {
     const quote = openQuote(text.slice(0, from));

@@ -17,7 +17,7 @@ export interface TextRange {
   readonly to: number;
 }
 
-export interface FoundOccurrences {
+export interface Occurrences {
   /** Occurrences that can be replaced with a reference to the secret. */
   readonly places: readonly TextRange[];
   /** Whether the value occurs in base64, where a reference cannot replace it. */
@@ -26,10 +26,10 @@ export interface FoundOccurrences {
   readonly isUncertain: boolean;
 }
 
-export type FindPlaces = (value: string, searched: Searched) => FoundOccurrences;
+export type FindOccurrences = (value: string, searched: Searched) => Occurrences;
 
 /** Shorter values are often words with another meaning, such as `admin`. */
-const shortestSecret = 6;
+const minSecret = 6;
 /** Number of characters before a value that are used to determine its meaning. */
 const context = 300;
 
@@ -67,13 +67,13 @@ const isWords = (value: string): boolean => /^[a-z]+([-_. ][a-z]+)*$/i.test(valu
  *
  * @param all strings in which a value may turn out to be a name
  */
-export function placesIn(all: readonly Searched[]): FindPlaces {
+export function occurrenceFinder(all: readonly Searched[]): FindOccurrences {
   const isName = remembered((value: string) =>
-    all.some((one) => occurrencesOf(value, one).some(({ meaning }) => meaning === "name")),
+    all.some((item) => occurrencesOf(value, item).some(({ meaning }) => meaning === "name")),
   );
   const decoded = remembered(decodedWords);
   return (value, searched) => {
-    const isShort = value.length < shortestSecret && !isMark(value);
+    const isShort = value.length < minSecret && !isMark(value);
     const isCommon = isShort || isName(value);
     const isEncoded = value.length > 3 && decoded(searched.text).includes(value);
     let isUncertain = isEncoded;

@@ -1,5 +1,5 @@
 import { join } from "node:path/posix";
-import type { ComposeService, ProjectFiles, Tell } from "../app.ts";
+import type { ComposeService, ProjectFiles, Report } from "../app.ts";
 import type { Typed } from "../compose/compose-file.ts";
 import { isNamed, isWithin, type Mount } from "../compose/mounts.ts";
 import { labelOf } from "../label-names.ts";
@@ -16,7 +16,7 @@ export interface StackVolume {
 export interface VolumeContext {
   readonly files: ProjectFiles;
   /** Path of the Compose file's directory relative to the stack's file. */
-  readonly folder: string;
+  readonly directory: string;
   /** The file's top-level volumes. */
   readonly declared: Typed | undefined;
   readonly docker: DockerVolumes;
@@ -24,7 +24,7 @@ export interface VolumeContext {
   readonly isJob: (service: ComposeService) => boolean;
   /** Whether the configurations of images were read, as far as registries return them. */
   readonly isRead: boolean;
-  readonly tell: Tell;
+  readonly report: Report;
 }
 
 /** A process's data directory. */
@@ -47,8 +47,8 @@ const nameLength = 30;
 /** Files that keep an otherwise empty directory in git. */
 export const placeholder = /^(\.gitkeep|\.gitignore|\.keep|\.DS_Store)$/;
 
-export const isEmpty = (folder: string, files: ProjectFiles) =>
-  files.text(folder) === undefined && (files.names(folder) ?? []).every((name) => placeholder.test(name));
+export const isEmpty = (directory: string, files: ProjectFiles) =>
+  files.text(directory) === undefined && (files.names(directory) ?? []).every((name) => placeholder.test(name));
 
 /** One claim for each source. A mount inside another volume is stored in that one. */
 export function claimsOf(all: readonly Data[]): SharedVolume[] {
@@ -61,32 +61,32 @@ export function claimsOf(all: readonly Data[]): SharedVolume[] {
   const bySource = Map.groupBy(all, keyOf);
   const taken = new Set<string>();
   return [...bySource.values()].flatMap((users) => {
-    const first = users.find((one) => !isInside(one));
+    const first = users.find((user) => !isInside(user));
     if (first === undefined) return [];
     const { source, target, isOfImage = false } = first.mount;
     const last = (path = "") => path.split("/").at(-1) || "data";
     const names = source !== undefined && isNamed(source) ? [source] : [last(target), last(source)];
-    const wanted = (isOfImage ? ["data", last(target)] : names).map((one) => labelOf(one, nameLength));
+    const desired = (isOfImage ? ["data", last(target)] : names).map((item) => labelOf(item, nameLength));
     const label = (name: string) => users.map(({ service }) => `${service.label} ${name}`);
-    const isFree = (name: string) => !label(name).some((one) => taken.has(one));
-    let name = wanted.find(isFree) ?? "";
+    const isFree = (name: string) => !label(name).some((item) => taken.has(item));
+    let name = desired.find(isFree) ?? "";
     for (let count = 2; name === ""; count++) {
-      const other = `${wanted[0]?.slice(0, nameLength - 3) ?? ""}-${count}`;
+      const other = `${desired[0]?.slice(0, nameLength - 3) ?? ""}-${count}`;
       if (isFree(other)) name = other;
     }
-    for (const one of label(name)) taken.add(one);
-    return [{ name, users: [first, ...users.filter((one) => one !== first)] }];
+    for (const item of label(name)) taken.add(item);
+    return [{ name, users: [first, ...users.filter((user) => user !== first)] }];
   });
 }
 
-export function tellOfClaim({ name, users }: SharedVolume, { tell }: VolumeContext): void {
+export function reportClaim({ name, users }: SharedVolume, { report }: VolumeContext): void {
   const [first] = users;
   if (first === undefined) return;
   const { service, mount, index } = first;
   const at = ["services", service.name, "volumes", index];
-  const others = new Set(users.map((one) => one.service.name));
+  const others = new Set(users.map((user) => user.service.name));
   if (others.size > 1 && mount.nfs === undefined)
-    tell(
+    report(
       at,
       `{} is shared by ${[...others].join(", ")}; with several nodes the cluster needs a StorageClass with ReadWriteMany; unlike in Docker, files of an image are not copied to it`,
       name,
@@ -99,11 +99,11 @@ export function volumesOf({ name, users }: SharedVolume, serviceName: string): [
   const isShared = users.some(({ service }) => service !== first?.service);
   return users
     .filter(({ service }) => service.name === serviceName)
-    .map((one, index): [string, StackVolume] => {
-      const { target: mountPath, readOnly, nfs } = one.mount;
+    .map((user, index): [string, StackVolume] => {
+      const { target: mountPath, readOnly, nfs } = user.mount;
       if (nfs !== undefined)
         return [index === 0 ? name : `${name}-${index + 1}`, { mountPath, nfs, ...(readOnly && { readOnly }) }];
-      if (one === first)
+      if (user === first)
         return [
           name,
           { mountPath, storageGiB, ...(isShared && { accessMode: "ReadWriteMany" }), ...(readOnly && { readOnly }) },

@@ -1,6 +1,6 @@
 import { postgresData, postgresHome, postgresRequirements } from "../../../plan/images/index.ts";
 import { podVolumeName } from "../../../plan/services/index.ts";
-import type { ComposeService, ProjectFiles, Tell } from "../app.ts";
+import type { ComposeService, ProjectFiles, Report } from "../app.ts";
 import { hasFilesAt, publicImage } from "../images/builds.ts";
 import { dataOf } from "../images/image-ports.ts";
 import { fromStack } from "../compose/compose-paths.ts";
@@ -12,7 +12,7 @@ import {
   isEmpty,
   placeholder,
   type VolumeContext,
-  tellOfClaim,
+  reportClaim,
   type StackVolume,
   volumesOf,
 } from "./compose-claims.ts";
@@ -29,16 +29,16 @@ export interface Storage {
   /** Files of the project, by the path at which they are mounted. */
   readonly config: Readonly<Record<string, { readonly file: string }>>;
   /** Contents of these files, by the same paths. */
-  readonly texts: Readonly<Record<string, string>>;
+  readonly strings: Readonly<Record<string, string>>;
   readonly existing: readonly ExistingData[];
   /** Whether the service has run before, judging by its files. */
   readonly hasData: boolean;
 }
 
 /** Up to this many files of a directory are mounted individually; a larger directory counts as data. */
-const mostFiles = 50;
+const maxFiles = 50;
 /** Capacity of a ConfigMap, with some headroom. */
-const mostLetters = 800_000;
+const maxLetters = 800_000;
 
 /** Paths that every pod already has, or gets from its node. */
 const needless = /^\/(tmp|dev\/shm|etc\/(localtime|timezone|resolv\.conf))$/;
@@ -48,18 +48,18 @@ const ofHost =
   /^\/($|(proc|sys|dev|boot|run|var\/run|lib\/modules|var\/lib\/docker)(\/|$)|(etc|var\/log|etc\/(machine-id|hostname|os-release|hosts|passwd|group))$)/;
 
 /** The volumes and files of all services; a shared volume becomes one claim. */
-export function storageOf(services: readonly ComposeService[], around: VolumeContext): Map<string, Storage> {
-  const { files, folder, declared, docker, tell } = around;
+export function storageOf(services: readonly ComposeService[], context: VolumeContext): Map<string, Storage> {
+  const { files, directory, declared, docker, report } = context;
   const data: Data[] = [];
   const placed = services.map((service) =>
-    [...mountsOf(service.keys), ...mountsOfImage(service, around)].flatMap((written, index) => {
+    [...mountsOf(service.keys), ...mountsOfImage(service, context)].flatMap((written, index) => {
       const mount = withDeclared(written, declared, docker);
-      if (isLeftOut(service, mount, index, around)) return [];
-      const found = mount.isOfImage === true ? undefined : configOf(service, mount, index, around);
+      if (isSkipped(service, mount, index, context)) return [];
+      const found = mount.isOfImage === true ? undefined : configOf(service, mount, index, context);
       if (found === undefined) data.push({ service, mount, index });
       for (const [file] of found ?? [])
         for (const [host, other] of lostHosts(files.text(file) ?? "", services))
-          tell(
+          report(
             ["services", service.name, "volumes", index],
             `${file} contains ${host}, whose name is ${other} here; change it in the file`,
           );
@@ -67,18 +67,20 @@ export function storageOf(services: readonly ComposeService[], around: VolumeCon
     }),
   );
   const claims = claimsOf(data);
-  for (const claim of claims) tellOfClaim(claim, around);
+  for (const claim of claims) reportClaim(claim, context);
   return new Map(
     services.map((service, index) => {
       const { name } = service;
       const own = placed[index] ?? [];
-      const config = Object.fromEntries(own.map(([file, place]) => [place, { file: fromStack(folder, file) }]));
-      const texts = Object.fromEntries(own.map(([file, place]) => [place, files.text(file) ?? ""]));
+      const config = Object.fromEntries(
+        own.map(([file, location]) => [location, { file: fromStack(directory, file) }]),
+      );
+      const strings = Object.fromEntries(own.map(([file, location]) => [location, files.text(file) ?? ""]));
       const volumes = Object.fromEntries(claims.flatMap((claim) => volumesOf(claim, name)));
       const existing = existingDataOf(name, { data, claims, files });
-      const hasData = data.some((one) => one.service === service && hasFiles(one.mount, files));
+      const hasData = data.some((item) => item.service === service && hasFiles(item.mount, files));
       const nested = nestedMounts(volumesOfImage(service, files), volumes);
-      return [name, { volumes, nested, config, texts, existing, hasData }];
+      return [name, { volumes, nested, config, strings, existing, hasData }];
     }),
   );
 }
@@ -108,29 +110,30 @@ function mountsOfImage(service: ComposeService, { files, isJob, isRead }: Volume
   const data = dataOf(publicImage(keys, files));
   const declared = volumesOfImage(service, files);
   const main = declared.filter((path) =>
-    data.some((one) => one === path || isWithin(one, path) || isWithin(path, one)),
+    data.some((item) => item === path || isWithin(item, path) || isWithin(path, item)),
   );
   const scratch = [...scratchOf(keys), "/tmp"];
   // A mount of a parent directory does not count: the container runtime puts the image's volume over it.
   const isMounted = (path: string) =>
-    mountsOf(keys).some(({ target }) => target === path) || scratch.some((one) => one === path || isWithin(path, one));
+    mountsOf(keys).some(({ target }) => target === path) ||
+    scratch.some((item) => item === path || isWithin(path, item));
   return (main.length > 0 ? main : declared)
     .filter((path) => !isMounted(path))
     .map((target) => ({ source: undefined, target, readOnly: false, isTmpfs: false, isOfImage: true }));
 }
 
 /** Whether a mount is omitted; reports the reason if the user has to know it. */
-function isLeftOut(service: ComposeService, mount: Mount, index: number, { files, tell }: VolumeContext): boolean {
+function isSkipped(service: ComposeService, mount: Mount, index: number, { files, report }: VolumeContext): boolean {
   const { name, keys } = service;
   const { source, target, isTmpfs } = mount;
   const at = ["services", name, "volumes", index];
   if (isTmpfs || needless.test(target)) return true;
   if (!target.startsWith("/")) {
-    tell(at, "a volume of {} has no path, as its variables are not set; set them in .env", name);
+    report(at, "a volume of {} has no path, as its variables are not set; set them in .env", name);
     return true;
   }
   if (isSocket(mount)) {
-    tell(at, "Kubernetes has no Docker socket, so it is missing in {}; use a version for Kubernetes", name);
+    report(at, "Kubernetes has no Docker socket, so it is missing in {}; use a version for Kubernetes", name);
     return true;
   }
   if (mount.isOfImage === true) return false;
@@ -138,7 +141,7 @@ function isLeftOut(service: ComposeService, mount: Mount, index: number, { files
   if (
     target === postgresHome &&
     volumesOfImage(service, files).includes(postgresData) &&
-    mountsOf(keys).some((one) => one.target === postgresData)
+    mountsOf(keys).some((item) => item.target === postgresData)
   )
     return true;
   // Docker copies the image's files to a new volume; an anonymous volume exists to keep those.
@@ -148,7 +151,7 @@ function isLeftOut(service: ComposeService, mount: Mount, index: number, { files
   if (mount.readOnly && isEmpty(source, files) && !source.startsWith("/") && !isFile(target)) return true;
   if (everywhere.test(source)) return true;
   if (ofHost.test(source)) {
-    tell(
+    report(
       at,
       `the host's {} is not mounted in ${name}; if it needs that: a volume with hostPath for each, and podSecurity: privileged`,
       source,
@@ -157,11 +160,11 @@ function isLeftOut(service: ComposeService, mount: Mount, index: number, { files
   }
   // Developers mount sources over those in the image to work on them.
   if (files.text(source) === undefined && !source.startsWith("/") && hasFilesAt(target, keys, files)) {
-    tell(at, `${source} is not mounted in {}, as the image already contains its files`, name);
+    report(at, `${source} is not mounted in {}, as the image already contains its files`, name);
     return true;
   }
   if (source === ".") {
-    tell(at, "the project directory is not mounted in {}; copy the required files in the Dockerfile", name);
+    report(at, "the project directory is not mounted in {}; copy the required files in the Dockerfile", name);
     return true;
   }
   return false;
@@ -172,7 +175,7 @@ function configOf(
   service: ComposeService,
   mount: Mount,
   index: number,
-  { files, tell }: VolumeContext,
+  { files, report }: VolumeContext,
 ): [string, string][] | undefined {
   const { name } = service;
   const { source, target } = mount;
@@ -182,12 +185,12 @@ function configOf(
   const names = files.names(source);
   if (names === undefined && isWritten(mount, text)) {
     const state = text === undefined ? `${source} is missing in {}` : `{} cannot write ${target}, which is read-only`;
-    tell(at, `${state}; a file that the process writes needs a volume, such as ${volumeFor(target)}`, name);
+    report(at, `${state}; a file that the process writes needs a volume, such as ${volumeFor(target)}`, name);
     return text === undefined ? [] : [[source, target]];
   }
   if (text !== undefined) return [[source, target]];
   if (names === undefined && isFile(target)) {
-    tell(
+    report(
       at,
       `${source} is not a readable text file, so it is missing in {}; create it, then: config: { ${target}: { file: ... } }`,
       name,
@@ -197,28 +200,28 @@ function configOf(
   if (isForData(service, mount, files)) return undefined;
   const inside = filesBelow(source, files);
   const size = inside?.reduce((sum, file) => sum + (files.text(file)?.length ?? Infinity), 0) ?? 0;
-  if (inside === undefined || inside.length === 0 || size > mostLetters) return undefined;
-  return inside.map((file) => [file, `${target}/${placeOf(file.slice(source.length + 1), at, tell)}`]);
+  if (inside === undefined || inside.length === 0 || size > maxLetters) return undefined;
+  return inside.map((file) => [file, `${target}/${fileNameOf(file.slice(source.length + 1), at, report)}`]);
 }
 
 /** A stack file allows no other characters in file names. */
-function placeOf(name: string, at: readonly (string | number)[], tell: Tell): string {
-  const place = name.replace(/[^\w./-]+/g, "-");
-  if (place !== name) tell(at, `${name} is called ${place} in {}`, String(at[1]));
-  return place;
+function fileNameOf(name: string, at: readonly (string | number)[], report: Report): string {
+  const path = name.replace(/[^\w./-]+/g, "-");
+  if (path !== name) report(at, `${name} is called ${path} in {}`, String(at[1]));
+  return path;
 }
 
 const isFile = (path: string) => /(\w\.\w+|file)$/.test(path) && !path.endsWith(".d");
 /** Undefined if there are too many. */
-function filesBelow(folder: string, files: ProjectFiles): string[] | undefined {
+function filesBelow(directory: string, files: ProjectFiles): string[] | undefined {
   const found: string[] = [];
-  for (const name of files.names(folder) ?? []) {
+  for (const name of files.names(directory) ?? []) {
     if (placeholder.test(name)) continue;
-    const path = `${folder}/${name}`;
+    const path = `${directory}/${name}`;
     const inside = files.names(path) === undefined ? [path] : filesBelow(path, files);
     if (inside === undefined) return undefined;
     found.push(...inside);
-    if (found.length > mostFiles) return undefined;
+    if (found.length > maxFiles) return undefined;
   }
   return found;
 }

@@ -1,5 +1,5 @@
 import { isNamed, type Mount } from "../compose/mounts.ts";
-import { isTypedMap, textsOf, type Typed } from "../compose/compose-file.ts";
+import { isTypedMap, stringsOf, type Typed } from "../compose/compose-file.ts";
 import type { DockerVolumes } from "./docker-volumes.ts";
 
 /** A mount with its source as declared in Compose's `volumes`: a host directory, a network share, or an existing volume. */
@@ -9,10 +9,10 @@ export function withDeclared(mount: Mount, volumes: Typed | undefined, docker: D
   if (source === undefined || !isNamed(source)) return mount;
   if (!isTypedMap(declared)) return ofDocker(mount, `${docker.project}_${source}`, docker);
   const { external, driver_opts: driver } = declared;
-  const [name = source] = textsOf(declared["name"] ?? (isTypedMap(external) ? external["name"] : undefined));
+  const [name = source] = stringsOf(declared["name"] ?? (isTypedMap(external) ? external["name"] : undefined));
   if (external !== undefined && external !== "false") return { ...mount, elsewhere: { docker: name } };
   const [type = "", options = "", device = ""] = ["type", "o", "device"].map(
-    (key) => textsOf(isTypedMap(driver) ? driver[key] : undefined)[0],
+    (key) => stringsOf(isTypedMap(driver) ? driver[key] : undefined)[0],
   );
   const words = options.split(",");
   const readOnly = mount.readOnly || words.includes("ro");

@@ -3,7 +3,7 @@ import { parseImage, postgresData, postgresHome, postgresRequirements } from "..
 import { root } from "../../../system/paths.ts";
 import type { ComposeService, ProjectFiles } from "../app.ts";
 import { type ExternalVolume, isNamed, isWithin, type Mount } from "../compose/mounts.ts";
-import { likeKnown } from "../images/image-ports.ts";
+import { similarKnownImage } from "../images/image-ports.ts";
 import { type SharedVolume, type Data, isEmpty } from "./compose-claims.ts";
 import type { App } from "../compose-service.ts";
 import type { Storage } from "./compose-volumes.ts";
@@ -38,10 +38,10 @@ export function existingDataOf(
     files,
   }: { readonly data: readonly Data[]; readonly claims: readonly SharedVolume[]; readonly files: ProjectFiles },
 ): ExistingData[] {
-  return data.flatMap((one) => {
-    const { service, mount, index } = one;
+  return data.flatMap((item) => {
+    const { service, mount, index } = item;
     const { source, target, elsewhere, nfs } = mount;
-    const holds = (user: Data) => user === one || (user.service === service && isWithin(target, user.mount.target));
+    const holds = (user: Data) => user === item || (user.service === service && isWithin(target, user.mount.target));
     const claim = claims.find(({ users }) => users.some(holds));
     const isFirst = claim?.users[0]?.service === service;
     const isPath = source !== undefined && !isNamed(source) && (source.startsWith("/") || !isEmpty(source, files));
@@ -54,7 +54,7 @@ export function existingDataOf(
 /** Mounts a new PostgreSQL volume where its version expects it. */
 export function forPostgres(image: string | undefined, volumes: Storage["volumes"]): PostgresVolumes {
   const { tag = "latest" } = parseImage(image ?? "") ?? {};
-  const ofOthers = likeKnown(image) === "postgres" ? `own/postgres:${tag}` : "";
+  const ofOthers = similarKnownImage(image) === "postgres" ? `own/postgres:${tag}` : "";
   const needs = postgresRequirements(image ?? "") ?? postgresRequirements(ofOthers);
   const [name, volume] = Object.entries(volumes).find(([, { mountPath }]) => mountPath === postgresData) ?? [];
   const isKept =
@@ -65,14 +65,14 @@ export function forPostgres(image: string | undefined, volumes: Storage["volumes
 }
 
 /** Destination of the files that Docker has at `target`; undefined if the PostgreSQL version cannot use an older version's files. */
-export function placeOf(target: string, { volumes, env = {} }: PostgresVolumes): string | undefined {
+export function destinationOf(target: string, { volumes, env = {} }: PostgresVolumes): string | undefined {
   if (target !== postgresData) return target;
   const isMoved = !Object.values(volumes).some(({ mountPath }) => mountPath === target);
   return isMoved ? undefined : (env["PGDATA"] ?? target);
 }
 
 /** Reports each volume that Docker has files for, with the command that copies them. */
-export function tellOfData(
+export function reportData(
   { name, label }: ComposeService,
   { isPlaced, data, app }: { readonly isPlaced: boolean; readonly data: PostgresVolumes; readonly app: App },
 ): void {
@@ -82,26 +82,26 @@ export function tellOfData(
     const { mountPath = target } = data.volumes[volume] ?? {};
     const below = isWithin(target, mountPath) && target !== postgresData ? target.slice(mountPath.length) : "";
     const fill = `npm run fill -- --stack ${app.stack} ${label}/${volume}${below}`;
-    if (!isPlaced && placeOf(target, data) === undefined)
-      app.tell(at, `${label}/${volume} starts empty; PostgreSQL needs a dump of ${what}: docs/your-app.md`);
+    if (!isPlaced && destinationOf(target, data) === undefined)
+      app.report(at, `${label}/${volume} starts empty; PostgreSQL needs a dump of ${what}: docs/your-app.md`);
     else if (typeof from === "string" && app.files.names(from) === undefined)
-      app.tell(
+      app.report(
         at,
         `no data are here for {}; if Compose runs on another machine, run there: npm run fill -- --stack ${app.stack} SERVICE/VOLUME DIRECTORY`,
         `${label}/${volume}`,
       );
     else if (typeof from === "string")
-      app.tell(at, `${label}/${volume} starts empty; to copy its data: ${fill} ${pathOf(from, app.folder)}`);
+      app.report(at, `${label}/${volume} starts empty; to copy its data: ${fill} ${pathOf(from, app.directory)}`);
     else if ("docker" in from)
-      app.tell(at, `${label}/${volume} starts empty; to copy its data: ${fill} docker:${from.docker}`);
-    else app.tell(at, `${label}/${volume} starts empty; to copy ${what}, mount it here, then: ${fill} DIRECTORY`);
+      app.report(at, `${label}/${volume} starts empty; to copy its data: ${fill} docker:${from.docker}`);
+    else app.report(at, `${label}/${volume} starts empty; to copy ${what}, mount it here, then: ${fill} DIRECTORY`);
   }
 }
 
 /** A path for commands that run in the checkout's root. */
-function pathOf(path: string, folder: string): string {
+function pathOf(path: string, directory: string): string {
   if (/^[/~]/.test(path)) return path;
-  const joined = join(folder, path);
+  const joined = join(directory, path);
   if (!joined.startsWith("..")) return `./${joined}`;
   const whole = resolve(root, joined);
   return whole.length < joined.length ? whole : joined;

@@ -9,7 +9,7 @@ const interpreters = /^-|^(.*\/)?((ba|da|a|k|z)?sh|python[\d.]*|node|ruby|perl|p
 
 export interface MountedScripts {
   /** Mounted files, by path. */
-  readonly texts: Readonly<Record<string, string>>;
+  readonly strings: Readonly<Record<string, string>>;
   readonly workingDir?: string | undefined;
   /** Preceding arguments, such as the entrypoint of a command. */
   readonly before?: readonly string[] | undefined;
@@ -18,8 +18,11 @@ export interface MountedScripts {
 /**
  * A command that starts mounted scripts with the interpreter of their first line, as files of a ConfigMap are not executable.
  */
-export function startable(words: readonly string[], { texts, workingDir, before = [] }: MountedScripts): string[] {
-  const scripts = Object.entries(texts).flatMap(([path, text]): [path: string, interpreter: string][] => {
+export function withInterpreter(
+  words: readonly string[],
+  { strings, workingDir, before = [] }: MountedScripts,
+): string[] {
+  const scripts = Object.entries(strings).flatMap(([path, text]): [path: string, interpreter: string][] => {
     const [, interpreter] = /^#!\s*(\S.*?)\s*$/m.exec(text.split("\n")[0] ?? "") ?? [];
     if (interpreter === undefined) return [];
     const relative =

@@ -1,5 +1,5 @@
 import { basename, dirname } from "node:path/posix";
-import { isTypedMap, textsOf } from "../compose/compose-file.ts";
+import { isTypedMap, stringsOf } from "../compose/compose-file.ts";
 import { isWithin, type Mount } from "../compose/mounts.ts";
 import { publicImage } from "../images/builds.ts";
 import { dataOf } from "../images/image-ports.ts";
@@ -25,7 +25,7 @@ export function isForData(service: ComposeService, mount: Mount, files: ProjectF
   if (settings.test(target) || (service.keys["build"] !== undefined && /\/conf(\/|$)/.test(target))) return false;
   // A path that the command or the health check uses as a configuration file or directory is only read.
   const { healthcheck: check } = service.keys;
-  const command = [...commandOf(service), ...textsOf(isTypedMap(check) ? check["test"] : undefined)].join(" ");
+  const command = [...commandOf(service), ...stringsOf(isTypedMap(check) ? check["test"] : undefined)].join(" ");
   const isNamed = /(conf|provider|rule|template)[\w.-]*[= ]$/i.test(command.split(target)[0] ?? "");
   return !isNamed && !(files.names(source) ?? []).some((name) => command.includes(`${target}/${name}`));
 }
@@ -40,8 +40,8 @@ export function isWritten({ source = "", readOnly }: Mount, text: string | undef
 
 /** A volume for a file, in stack file syntax; a single file cannot be a volume. */
 export function volumeFor(file: string): string {
-  const folder = dirname(file);
-  const isFree = folder !== "/" && !settings.test(folder);
-  const mountPath = isFree ? folder : `/${basename(file).replace(/\..*$/, "")}`;
+  const directory = dirname(file);
+  const isFree = directory !== "/" && !settings.test(directory);
+  const mountPath = isFree ? directory : `/${basename(file).replace(/\..*$/, "")}`;
   return `volumes: { ${labelOf(basename(mountPath), 30)}: { mountPath: ${mountPath}, storageGiB: 1 } }`;
 }

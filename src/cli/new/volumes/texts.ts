@@ -1,5 +1,5 @@
 import type { ComposeService, ProjectFiles } from "../app.ts";
-import { isTypedMap, textsOf, type Typed, type TypedMap } from "../compose/compose-file.ts";
+import { isTypedMap, stringsOf, type Typed, type TypedMap } from "../compose/compose-file.ts";
 import { fromStack } from "../compose/compose-paths.ts";
 import { isSecretFile } from "../secrets/secret-files.ts";
 import type { App } from "../compose-service.ts";
@@ -13,8 +13,10 @@ interface MountedFiles {
 
 /** All files of a service, by the paths at which they are mounted. */
 export function mountedFilesOf(service: ComposeService, app: App): MountedFiles {
-  const { config = {}, texts = {} } = app.storage.get(service.name) ?? {};
-  const mounted = Object.entries(config).map(([path, { file }]) => [path, { file, text: texts[path] ?? "" }] as const);
+  const { config = {}, strings = {} } = app.storage.get(service.name) ?? {};
+  const mounted = Object.entries(config).map(
+    ([path, { file }]) => [path, { file, text: strings[path] ?? "" }] as const,
+  );
   const areSecret = Map.groupBy(
     [...mounted, ...Object.entries(filesOf(service, "configs", app))],
     ([path, { file = path, text }]) => isSecretFile(file, text) || isSecretFile(path, text) || app.secrets.isIn(text),
@@ -32,39 +34,39 @@ export function mountedFilesOf(service: ComposeService, app: App): MountedFiles 
 function filesOf(
   { name, keys }: ComposeService,
   kind: "secrets" | "configs",
-  { content, variables, files, folder, tell }: App,
+  { content, variables, files, directory, report }: App,
 ): Record<string, { readonly text: string; readonly file?: string }> {
   const used = Array.isArray(keys[kind]) ? (keys[kind] as Typed[]) : [];
   return Object.fromEntries(
-    used.flatMap((one, index) => {
-      const source = isTypedMap(one) ? textsOf(one["source"])[0] : textsOf(one)[0];
+    used.flatMap((item, index) => {
+      const source = isTypedMap(item) ? stringsOf(item["source"])[0] : stringsOf(item)[0];
       const all = content[kind];
       const declared = isTypedMap(all) && source !== undefined ? all[source] : undefined;
       if (source === undefined) return [];
-      const target = (isTypedMap(one) ? textsOf(one["target"])[0] : undefined) ?? source;
-      const place = target.startsWith("/") ? target : kind === "secrets" ? `/run/secrets/${target}` : `/${target}`;
+      const target = (isTypedMap(item) ? stringsOf(item["target"])[0] : undefined) ?? source;
+      const path = target.startsWith("/") ? target : kind === "secrets" ? `/run/secrets/${target}` : `/${target}`;
       const { file, text } = declaredText(declared, files, variables);
       if (text === undefined) {
-        tell(
+        report(
           ["services", name, kind, index],
           `${source} cannot be read; set its content in ${kind === "secrets" ? "secrets.files" : "config"} of {}`,
           name,
         );
         return [];
       }
-      return [[place, kind === "configs" && file !== undefined ? { text, file: fromStack(folder, file) } : { text }]];
+      return [[path, kind === "configs" && file !== undefined ? { text, file: fromStack(directory, file) } : { text }]];
     }),
   );
 }
 
 /** The contents of all of Compose's `secrets` and `configs`. */
-export function declaredTexts(
+export function declaredStrings(
   content: TypedMap,
   files: ProjectFiles,
   variables: Readonly<Record<string, string>>,
 ): string[] {
   return [content["secrets"], content["configs"]].flatMap((all) =>
-    isTypedMap(all) ? Object.values(all).flatMap((one) => declaredText(one, files, variables).text ?? []) : [],
+    isTypedMap(all) ? Object.values(all).flatMap((item) => declaredText(item, files, variables).text ?? []) : [],
   );
 }
 
@@ -74,7 +76,7 @@ function declaredText(
   variables: Readonly<Record<string, string>>,
 ): { readonly file: string | undefined; readonly text: string | undefined } {
   const { file: path, content, environment } = isTypedMap(declared) ? declared : {};
-  const [file] = textsOf(path);
-  const here = textsOf(content)[0] ?? variables[textsOf(environment)[0] ?? ""];
+  const [file] = stringsOf(path);
+  const here = stringsOf(content)[0] ?? variables[stringsOf(environment)[0] ?? ""];
   return { file, text: file === undefined ? here : files.text(file) };
 }

@@ -42,7 +42,7 @@ function haproxyText({ port, servers, readyPath, metrics }: BalancerPlan, host: 
   const own = servers.filter((server) => server.host === host.name);
   // Its own API servers first: a host that has just taken over the address of a failed host does not know yet that the
   // API servers there are down, and would otherwise send them the first request.
-  const inTurn = [...own, ...servers.filter((server) => !own.includes(server))];
+  const chain = [...own, ...servers.filter((server) => !own.includes(server))];
   return `global
   log stdout format raw local0 notice
   maxconn 8000
@@ -74,7 +74,7 @@ frontend kubernetes-api
 backend ready
   balance roundrobin
   timeout connect 400ms
-${inTurn.map((server) => `  server ${server.name} ${server.address}:${server.port} track asked/${server.name} on-marked-down shutdown-sessions ${passedOn}`).join("\n")}
+${chain.map((server) => `  server ${server.name} ${server.address}:${server.port} track asked/${server.name} on-marked-down shutdown-sessions ${passedOn}`).join("\n")}
 
 # Asked over TLS and without credentials, as the API server tells everybody whether it is ready. Who is busy may take longer for it.
 backend asked
@@ -87,7 +87,7 @@ backend answering
   balance roundrobin
   timeout connect 400ms
   option tcp-check
-${inTurn.map((server) => `  server ${server.name} ${server.address}:${server.port} check inter 1s fall 2 rise 1 ${passedOn}`).join("\n")}
+${chain.map((server) => `  server ${server.name} ${server.address}:${server.port} check inter 1s fall 2 rise 1 ${passedOn}`).join("\n")}
 
 # For this host alone: its probes, and keepalived.
 frontend health

@@ -42,15 +42,15 @@ export function controlPlaneLayout(settings: KubeadmSettings): ControlPlaneLayou
     })),
   ]) satisfies (readonly [string, ControlPlaneTarget[]])[];
   const balancer = settings.balancer?.kind === "haproxy" ? [settings.balancer.port] : [];
-  const metrics = planBalancer(settings, placements);
+  const planned = planBalancer(settings, placements);
   return {
     targets: {
       ...(external ? { etcd: of("main") } : {}),
       ...(settings.etcd.events === "own" ? { [eventsJob]: of("events") } : {}),
       ...(several ? Object.fromEntries(sets) : {}),
-      ...(metrics?.metrics === true
+      ...(planned?.metrics === true
         ? {
-            [balancerJob]: metrics.hosts.map(({ name, address }) => ({
+            [balancerJob]: planned.hosts.map(({ name, address }) => ({
               address: `${address}:${balancerMetricsPort}`,
               node: name,
               pod: `haproxy-${name}`,

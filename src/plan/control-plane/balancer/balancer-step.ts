@@ -108,7 +108,7 @@ export function balancerScript({ plan, images }: StepContext, host: PlannedHost)
         : `fill ${path} ${mode}`,
     ]),
     `[ -e ${hostDirectory}/init.done ] || [ -e ${hostDirectory}/join.done ] || exit 0`,
-    ...(balancer.kind === "haproxy" ? takeUpLines(balancer, own) : []),
+    ...(balancer.kind === "haproxy" ? reloadLines(balancer, own) : []),
     `reached() { timeout 2 bash -c ': </dev/tcp/${balancer.address}/${balancer.port}' 2>/dev/null; }`,
     `wait_for ${balancerSeconds} reached || fail "quorum:controlPlane.balancer.address ${balancer.address} does not respond at port ${balancer.port} on ${host.name}; check the logs of ${pods[balancer.kind].join(" and ")} on ${host.address}"`,
   );
@@ -152,7 +152,7 @@ export function balancerJoinLines({ balancer }: ControlPlanePlan, host: PlannedH
 }
 
 /** After `kubeadm init`: switches kube-vip to admin.conf, whose permissions are enough from then on. */
-export function balancerBegunLines({ balancer }: ControlPlanePlan): string[] {
+export function balancerAfterInitLines({ balancer }: ControlPlanePlan): string[] {
   if (balancer?.kind !== "kube-vip") return [];
   const file = podFile("kube-vip");
   return [
@@ -213,7 +213,7 @@ export function balancerRestartLines({ balancer }: ControlPlanePlan, host: Plann
 }
 
 /** Makes running processes reload their files: the port stays available, and open connections get 30 s to finish. */
-function takeUpLines(balancer: BalancerPlan, host: BalancerHost): string[] {
+function reloadLines(balancer: BalancerPlan, host: BalancerHost): string[] {
   const values = {
     host: host.name,
     address: host.address,

@@ -81,7 +81,7 @@ export function planBalancer(settings: KubeadmSettings, placements: readonly Pla
   if (balancer === undefined || balancer.kind === "given") return undefined;
   const serving = placements.filter(({ apiServers }) => apiServers > 0);
   const given = balancer.kind === "haproxy" ? balancer.routerId : undefined;
-  const apart = Math.max(1, Math.floor(prioritySpan / Math.max(1, serving.length - 1)));
+  const priorityStep = Math.max(1, Math.floor(prioritySpan / Math.max(1, serving.length - 1)));
   return {
     kind: balancer.kind,
     address: balancer.address,
@@ -97,7 +97,7 @@ export function planBalancer(settings: KubeadmSettings, placements: readonly Pla
     hosts: serving.map(({ host }, index) => ({
       name: host,
       address: hosts[host]?.address ?? "",
-      priority: highestPriority - index * apart,
+      priority: highestPriority - index * priorityStep,
     })),
     servers: apiInstances(settings, placements).map(({ host, address, number, ports }) => ({
       name: number === 1 ? host : `${host}.${number}`,

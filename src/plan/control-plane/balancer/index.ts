@@ -1,6 +1,6 @@
 export {
   balancerAuthorityLines,
-  balancerBegunLines,
+  balancerAfterInitLines,
   balancerJoinLines,
   balancerRestartLines,
   balancerScript,

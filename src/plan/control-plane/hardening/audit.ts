@@ -8,7 +8,7 @@ const writes = ["create", "update", "patch", "delete", "deletecollection"];
 const core = (...resources: string[]) => ({ group: "", resources });
 
 /** Most of the traffic, with no value for an audit: the control plane's own reads, heartbeats and probes. */
-const unheard: Rule[] = [
+const unauditedRules: Rule[] = [
   {
     level: "None",
     nonResourceURLs: [
@@ -86,6 +86,6 @@ export function auditPolicy(): Record<string, unknown> {
     // Logs each request once: when the response is complete, or on a panic.
     omitStages: ["RequestReceived"],
     omitManagedFields: true,
-    rules: [...unheard, bodiless, ...ownReads, access, { level: "Metadata" }],
+    rules: [...unauditedRules, bodiless, ...ownReads, access, { level: "Metadata" }],
   };
 }

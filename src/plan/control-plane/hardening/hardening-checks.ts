@@ -56,20 +56,20 @@ const maxAuditGiB = 100;
 function auditProblems({ audit: { enabled, maxBackups, maxSizeMiB }, hosts }: KubeadmSettings): Problem[] {
   if (!enabled) return [];
   const mebibytes = (maxBackups + 1) * maxSizeMiB;
-  const max = Math.round(mebibytes / 102.4) / 10;
+  const maxGiB = Math.round(mebibytes / 102.4) / 10;
   const fix = "reduce maxBackups or maxSizeMiB";
   if (mebibytes > maxAuditGiB * 1024) {
     const details = {
-      rule: `can use ${max} GiB with maxBackups ${maxBackups} and maxSizeMiB ${maxSizeMiB}, but the maximum is ${maxAuditGiB} GiB`,
+      rule: `can use ${maxGiB} GiB with maxBackups ${maxBackups} and maxSizeMiB ${maxSizeMiB}, but the maximum is ${maxAuditGiB} GiB`,
       fix,
     };
     return [problemAt(`${root}.audit`, details)];
   }
   return Object.entries(hosts).flatMap(([name, { role, diskGiB }]): Problem[] =>
-    role !== "control-plane" || diskGiB === undefined || max <= diskGiB / 4
+    role !== "control-plane" || diskGiB === undefined || maxGiB <= diskGiB / 4
       ? []
       : oneProblem(`${root}.audit`, {
-          rule: `can use ${max} GiB, but the maximum is a quarter of the ${diskGiB} GiB of ${name}`,
+          rule: `can use ${maxGiB} GiB, but the maximum is a quarter of the ${diskGiB} GiB of ${name}`,
           fix,
         }),
   );

@@ -8,7 +8,7 @@ export function hardeningOf(settings: KubeadmSettings): Hardening[] {
   const flag = (name: string, otherwise: string) =>
     apiServerFlags(settings).find((each) => each.name === name)?.value ?? otherwise;
   const names = Object.keys(issuers).sort();
-  const max = Math.round(((audit.maxBackups + 1) * audit.maxSizeMiB) / 102.4) / 10;
+  const maxGiB = Math.round(((audit.maxBackups + 1) * audit.maxSizeMiB) / 102.4) / 10;
   return [
     {
       what: "objects in etcd",
@@ -19,7 +19,7 @@ export function hardeningOf(settings: KubeadmSettings): Hardening[] {
     },
     {
       what: "audit log",
-      how: audit.enabled ? `${auditDirectory} on each member, ${audit.maxAgeDays} days, ${max} GiB at most` : "none",
+      how: audit.enabled ? `${auditDirectory} on each member, ${audit.maxAgeDays} days, ${maxGiB} GiB at most` : "none",
     },
     { what: "anonymous access", how: openPaths.join(", ") },
     {

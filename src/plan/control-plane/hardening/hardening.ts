@@ -78,7 +78,7 @@ export function apiServerFlags(settings: KubeadmSettings, auditLog = `${auditDir
  * On a new cluster the controllers start one after the other, throttled by the client's default rate limit and after a wait
  * for an uncontested leader election: 5 of the first 20 seconds. The API server of a single machine can handle the burst.
  */
-const promptly: readonly Flag[] = [
+const fastStartFlags: readonly Flag[] = [
   { name: "kube-api-burst", value: "400" },
   { name: "kube-api-qps", value: "200" },
   { name: "leader-elect-retry-period", value: "500ms" },
@@ -90,7 +90,7 @@ export function controllerManagerFlags(settings: KubeadmSettings): Flag[] {
       // The plan assigns the pod ranges: a controller that also did would publish different ones in the Node objects.
       ...(settings.network.plugin === "routed" ? [{ name: "allocate-node-cidrs", value: "false" }] : []),
       ...metricsAddress(settings),
-      ...(settings.local ? promptly : []),
+      ...(settings.local ? fastStartFlags : []),
       { name: "cluster-signing-duration", value: hours(settings.certificates.days) },
       { name: "terminated-pod-gc-threshold", value: String(endedPods) },
       noProfiling,
@@ -146,7 +146,7 @@ export function signsKubelets({ kubelet, hosts }: KubeadmSettings): boolean {
 
 /** Concurrent requests of an API server on a host of typical size; Kubernetes' own default. */
 const defaults = { requests: 400, memoryMiB: 8192 };
-const fewestRequests = 100;
+const minRequests = 100;
 /** The value of kube-up's largest clusters. @see kubernetes/cluster/gce/gci/configure-helper.sh */
 const maxRequests = 3000;
 
@@ -160,7 +160,7 @@ function requestsInFlight({ hosts, local }: KubeadmSettings): number | undefined
   const known = sizes.filter((size) => size !== undefined);
   if (local || known.length < sizes.length) return undefined;
   const scaled = Math.round((defaults.requests * Math.min(...known)) / defaults.memoryMiB);
-  return Math.min(maxRequests, Math.max(fewestRequests, scaled));
+  return Math.min(maxRequests, Math.max(minRequests, scaled));
 }
 
 /** If this address is set, kubeadm's probes use the pod's address, which is the host's. */

@@ -56,11 +56,11 @@ export function etcdMembers(
   settings: KubeadmSettings,
   placements: readonly Placement[] = assignComponents(settings),
 ): EtcdMember[] {
-  const created = etcdModeOf(placements) === "stacked" ? "kubeadm" : "quorum";
+  const manager = etcdModeOf(placements) === "stacked" ? "kubeadm" : "quorum";
   const of = (cluster: EtcdCluster) =>
     placements.flatMap(({ host, ...counts }) =>
       Array.from({ length: cluster === "main" ? counts.etcd : counts.events }, (_, index) =>
-        member(cluster, host, settings.hosts[host]?.address ?? "", index + 1, cluster === "main" ? created : "quorum"),
+        member(cluster, host, settings.hosts[host]?.address ?? "", index + 1, cluster === "main" ? manager : "quorum"),
       ),
     );
   return [...of("main"), ...of("events")];
@@ -74,12 +74,12 @@ function member(
   madeBy: EtcdMember["madeBy"],
 ): EtcdMember {
   const ports = shifted(firstPorts[cluster], number);
-  const further = number === 1 ? "" : String(number);
+  const suffix = number === 1 ? "" : String(number);
   // A pod's full name ends with its node's: `etcd-2` on node `a` would collide with `etcd` on node `2-a`.
-  const pod = `${cluster === "main" ? "etcd" : "events-etcd"}${further}`;
+  const pod = `${cluster === "main" ? "etcd" : "events-etcd"}${suffix}`;
   return {
     cluster,
-    name: [host, ...(cluster === "main" ? [] : ["events"]), ...(further === "" ? [] : [further])].join("."),
+    name: [host, ...(cluster === "main" ? [] : ["events"]), ...(suffix === "" ? [] : [suffix])].join("."),
     host,
     address,
     number,

@@ -67,15 +67,15 @@ export function effectOf(placements: readonly Placement[], lost: ReadonlySet<str
   const reached = placements.every(
     ({ host, holdsEndpoint, leasesEndpoint }) => (!holdsEndpoint || !lost.has(host)) && (!leasesEndpoint || hasQuorum),
   );
-  const responses = reached && sum(({ apiServers }) => apiServers) > 0;
+  const isServing = reached && sum(({ apiServers }) => apiServers) > 0;
   const acts = sum(({ schedulers }) => schedulers) > 0 && sum(({ controllerManagers }) => controllerManagers) > 0;
   return {
-    reads: !responses ? "none" : hasQuorum ? "all" : "cached",
-    writes: responses && hasQuorum,
-    scheduling: responses && hasQuorum && acts && left.some(({ takesPods }) => takesPods),
+    reads: !isServing ? "none" : hasQuorum ? "all" : "cached",
+    writes: isServing && hasQuorum,
+    scheduling: isServing && hasQuorum && acts && left.some(({ takesPods }) => takesPods),
     data: hasQuorum ? "safe" : alive > 0 ? "partial" : "gone",
-    events: responses && hasQuorum && keepsEvents,
-    apiRestarts: responses && hasQuorum && keepsEvents,
+    events: isServing && hasQuorum && keepsEvents,
+    apiRestarts: isServing && hasQuorum && keepsEvents,
   };
 }
 
@@ -120,8 +120,8 @@ export function lossesOf(placements: readonly Placement[], down: readonly string
 /** Zones or physical machines that have several of the hosts. */
 function groups(placements: readonly Placement[], by: "zone" | "hypervisor"): [string, string[]][] {
   return [...Map.groupBy(placements, (placement) => placement[by])]
-    .flatMap(([place, inside]): [string, string[]][] =>
-      place === undefined || inside.length < 2 ? [] : [[place, inside.map(({ host }) => host)]],
+    .flatMap(([location, inside]): [string, string[]][] =>
+      location === undefined || inside.length < 2 ? [] : [[location, inside.map(({ host }) => host)]],
     )
     .sort(byKey);
 }

@@ -28,7 +28,7 @@ export interface HostSettings {
   readonly hypervisor?: string | undefined;
   /** Whether data survives the failure of one disk. @default single */
   readonly storage?: "single" | "redundant" | undefined;
-  /** Voting etcd members on it. @default by the plan: see placeComponents */
+  /** Voting etcd members on it. @default by the plan: see assignComponents */
   readonly etcdMembers?: number | undefined;
   readonly memoryMiB?: number | undefined;
   readonly cpus?: number | undefined;

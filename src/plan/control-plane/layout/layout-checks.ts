@@ -103,11 +103,11 @@ function firstHostProblems(settings: KubeadmSettings, placements: readonly Place
 /** Two API servers on one address are only useful behind a load balancer that has both ports. */
 function balancerProblems(settings: KubeadmSettings, placements: readonly Placement[]): Problem[] {
   const instances = apiInstances(settings, placements);
-  const further = instances.filter(({ number }) => number > 1);
-  const [item] = further;
+  const extra = instances.filter(({ number }) => number > 1);
+  const [item] = extra;
   if (item === undefined) return [];
   const { balancer } = settings;
-  const several = `${further.filter(({ host }) => host === item.host).length + 1} API servers on ${item.host}`;
+  const several = `${extra.filter(({ host }) => host === item.host).length + 1} API servers on ${item.host}`;
   if (balancer?.kind === "kube-vip") {
     return oneProblem(`${key}.balancer.kind`, {
       value: "kube-vip",

@@ -25,7 +25,7 @@ interface Amount {
  *
  * @see https://etcd.io/docs/v3.6/op-guide/hardware/
  */
-const etcdNeeds = {
+const etcdRequirements = {
   cpus: { least: 2, usual: 4 },
   memoryMiB: { least: 2048, usual: 8192 },
   diskGiB: { least: 8, usual: 20 },
@@ -35,12 +35,12 @@ const etcdNeeds = {
  *
  * @see https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/install-kubeadm/
  */
-const controlPlaneNeeds = {
+const controlPlaneRequirements = {
   cpus: { least: 2, usual: 2 },
   memoryMiB: { least: 2048, usual: 4096 },
   diskGiB: { least: 10, usual: 20 },
 };
-const workerNeeds = {
+const workerRequirements = {
   cpus: { least: 1, usual: 2 },
   memoryMiB: { least: 1024, usual: 4096 },
   diskGiB: { least: 10, usual: 40 },
@@ -81,7 +81,7 @@ export function requirementsOf(
     const reserved = cpus === undefined || memoryMiB === undefined ? undefined : reservedOf(cpus, memoryMiB);
     return {
       host: placement.host,
-      ...needsOf(placement),
+      ...requestsOf(placement),
       reserved,
       allocatable: reserved && {
         cpuMillis: (cpus ?? 0) * 1000 - reserved.cpuMillis,
@@ -97,13 +97,13 @@ export function requirementProblems(
   hosts: Readonly<Record<string, HostSettings>>,
 ): Problem[] {
   return placements.flatMap((placement) => {
-    const needs = needsOf(placement);
+    const inputs = requestsOf(placement);
     return (["cpus", "memoryMiB", "diskGiB"] as const).flatMap((resource): Problem[] => {
       const has = hosts[placement.host]?.[resource];
-      if (has === undefined || has >= needs[resource].least) return [];
+      if (has === undefined || has >= inputs[resource].least) return [];
       return oneProblem(`quorum:controlPlane.hosts.${placement.host}.${resource}`, {
         value: has,
-        rule: `${partOf(placement)} needs at least ${needs[resource].least}, typically ${needs[resource].usual}`,
+        rule: `${partOf(placement)} needs at least ${inputs[resource].least}, typically ${inputs[resource].usual}`,
         fix: "use a larger machine, or set role: worker",
       });
     });
@@ -136,11 +136,11 @@ function stepwise(amount: number, steps: readonly (readonly [number, number])[])
 }
 
 /** Every additional member or API server on a host needs the same amount again. */
-function needsOf(placement: Placement): Pick<Requirement, "cpus" | "memoryMiB" | "diskGiB"> {
+function requestsOf(placement: Placement): Pick<Requirement, "cpus" | "memoryMiB" | "diskGiB"> {
   const { etcd, events, apiServers } = placement;
-  if (etcd + events + apiServers === 0) return workerNeeds;
+  if (etcd + events + apiServers === 0) return workerRequirements;
   const times = Math.max(1, etcd + events, apiServers);
-  const base = etcd + events > 0 ? etcdNeeds : controlPlaneNeeds;
+  const base = etcd + events > 0 ? etcdRequirements : controlPlaneRequirements;
   const scaled = ({ least, usual }: Amount) => ({ least: least * times, usual: usual * times });
   return { cpus: base.cpus, memoryMiB: scaled(base.memoryMiB), diskGiB: scaled(base.diskGiB) };
 }

@@ -46,19 +46,19 @@ export function etcdDefinitions(context: StepContext, host: PlannedHost): string
  *
  * @param phase `first`: before there is an API server. A kubelet that has not connected to its API server yet stops no
  *   pod, so no member can be changed: that is left to the `last` phase, which expects the members to run
- * @param begun a shell word: yes if the cluster exists already, so that no member of this host may bootstrap one; no
+ * @param started a shell word: yes if the cluster exists already, so that no member of this host may bootstrap one; no
  *   before
  */
 export function etcdStepLines(
   { plan }: StepContext,
   host: PlannedHost,
-  begun: string,
+  started: string,
   phase: "first" | "last" | "both" = "both",
 ): string[] {
   if (!needsOwnEtcdSetup(plan, host)) return [];
   const members = generatedMembers(plan, host.name);
   return [
-    `begun=${begun}`,
+    `begun=${started}`,
     ...etcdCertificateLines(plan, host),
     ...(members.length === 0 ? [] : [`restore_pods`]),
     ...members.flatMap((member) => [
@@ -82,12 +82,12 @@ function memberArguments(plan: ControlPlanePlan, member: EtcdMember): string[] {
   const others = cluster.filter((item) => item !== member).map(({ clientUrl }) => clientUrl);
   // A second cluster of events would only lose events, and it can be added to a running cluster.
   const begins = member.cluster === "events" ? "always" : "begins";
-  const how = beginnerOf(plan, member.cluster)?.name === member.name ? begins : "joins";
+  const how = bootstrapMember(plan, member.cluster)?.name === member.name ? begins : "joins";
   return [member.pod, member.name, member.peerUrl, String(member.ports.client), how, others.join(" ")];
 }
 
 /** The member that bootstraps its cluster: on the host that bootstraps everything, if it has a member, else the first by name. */
-function beginnerOf({ etcd, first }: ControlPlanePlan, cluster: EtcdMember["cluster"]): EtcdMember | undefined {
+function bootstrapMember({ etcd, first }: ControlPlanePlan, cluster: EtcdMember["cluster"]): EtcdMember | undefined {
   const members = etcd.filter((item) => item.cluster === cluster);
   return members.find(({ host }) => host === first.name) ?? members[0];
 }

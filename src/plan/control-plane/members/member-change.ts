@@ -40,11 +40,11 @@ export function healthOf(voters: number, alive: number): EtcdHealth {
  * @returns the steps, or why no order of steps keeps a quorum
  */
 export function planMemberChange({ from, to, dead }: MemberChange): { steps: MemberStep[]; problems: Problem[] } {
-  const gone = from.filter((member) => dead.includes(member));
+  const deadMembers = from.filter((member) => dead.includes(member));
   const alive = from.filter((member) => !dead.includes(member));
   const start = healthOf(from.length, alive.length);
-  if (start.tolerance < 0) return { steps: [], problems: [quorumLost(gone, start)] };
-  const staying = gone.filter((member) => to.includes(member));
+  if (start.tolerance < 0) return { steps: [], problems: [quorumLost(deadMembers, start)] };
+  const staying = deadMembers.filter((member) => to.includes(member));
   const sources = [...staying, ...to.filter((member) => !from.includes(member))];
   const removals = alive.filter((member) => !to.includes(member));
   const steps: MemberStep[] = [];
@@ -53,7 +53,7 @@ export function planMemberChange({ from, to, dead }: MemberChange): { steps: Mem
     steps.push({ action, member, before: now, after });
     now = after;
   };
-  for (const member of gone) step("remove dead member", member, healthOf(now.voters - 1, now.alive));
+  for (const member of deadMembers) step("remove dead member", member, healthOf(now.voters - 1, now.alive));
   while (sources.length > 0 || removals.length > 0) {
     // An even number of members tolerates no more failures than one member less, so that phase is kept short.
     const grow = now.voters % 2 === 1 || removals.length === 0;
@@ -70,9 +70,9 @@ export function planMemberChange({ from, to, dead }: MemberChange): { steps: Mem
   return { steps, problems: unsafe === undefined ? [] : [unsafeStep(unsafe)] };
 }
 
-function quorumLost(gone: readonly string[], { voters, alive, quorum }: EtcdHealth): Problem {
+function quorumLost(removed: readonly string[], { voters, alive, quorum }: EtcdHealth): Problem {
   return problemAt("quorum:controlPlane.hosts", {
-    rule: `has lost ${list(gone)}: ${alive} of ${voters} members live, but ${quorum} must agree before any can be changed`,
+    rule: `has lost ${list(removed)}: ${alive} of ${voters} members live, but ${quorum} must agree before any can be changed`,
     fix: "bring one back, or run `npm run control-plane -- recover`",
   });
 }

@@ -37,8 +37,8 @@ const directory = `${hostDirectory}/second-set`;
  * @param restart whether the pods restart even if their manifests are unchanged, as after a renewal of certificates
  */
 export function secondSetLines(plan: ControlPlanePlan, host: PlannedHost, restart = false): string[] {
-  const [first, ...further] = plan.apiServers.filter((instance) => instance.host === host.name);
-  if (first === undefined || further.length === 0) return [];
+  const [first, ...extra] = plan.apiServers.filter((instance) => instance.host === host.name);
+  if (first === undefined || extra.length === 0) return [];
   return [
     staticPodFunctions(host),
     shellText("hosts/second-set.sh", {
@@ -50,7 +50,7 @@ export function secondSetLines(plan: ControlPlanePlan, host: PlannedHost, restar
       readyPath: healthPath("/readyz", hasOwnEvents(plan)),
       differs: restart ? "true" : `! cmp -s ${directory}/$1.yaml ${manifests}/$1.yaml`,
     }),
-    ...further.flatMap((instance) => [
+    ...extra.flatMap((instance) => [
       ...parts.flatMap((part) => partLines(part, first, instance)),
       `wait_for ${nodeSeconds} api_ready ${instance.ports.api} || fail "API server ${instance.number} of ${host.name} is not ready; check its log on ${host.address}"`,
     ]),
@@ -60,7 +60,7 @@ export function secondSetLines(plan: ControlPlanePlan, host: PlannedHost, restar
 function partLines({ port, pod, kubeconfig }: Part, first: ApiInstance, instance: ApiInstance): string[] {
   const name = `${pod}${instance.number}`;
   const [from, to] = [first.ports[port], instance.ports[port]];
-  const created = `${directory}/${name}.yaml`;
+  const manifestFile = `${directory}/${name}.yaml`;
   const edits = [
     `s/^  name: ${pod}$/  name: ${name}/`,
     `s/^    component: ${pod}$/    component: ${name}/`,
@@ -70,7 +70,7 @@ function partLines({ port, pod, kubeconfig }: Part, first: ApiInstance, instance
   ];
   if (kubeconfig === undefined)
     return [
-      `sed ${edits.map((edit) => `-e '${edit}'`).join(" ")} ${manifests}/${pod}.yaml > ${created}`,
+      `sed ${edits.map((edit) => `-e '${edit}'`).join(" ")} ${manifests}/${pod}.yaml > ${manifestFile}`,
       `follow ${name} ${to}`,
     ];
   const [theirs, own] = [`/etc/kubernetes/${kubeconfig}.conf`, `/etc/kubernetes/${kubeconfig}${instance.number}.conf`];
@@ -81,7 +81,7 @@ function partLines({ port, pod, kubeconfig }: Part, first: ApiInstance, instance
   );
   return [
     `sed 's|^\\( *server: .*\\):${first.ports.api}$|\\1:${instance.ports.api}|' ${theirs} | put ${own} 600`,
-    `sed ${edits.map((edit) => `-e '${edit}'`).join(" ")} ${manifests}/${pod}.yaml > ${created}`,
+    `sed ${edits.map((edit) => `-e '${edit}'`).join(" ")} ${manifests}/${pod}.yaml > ${manifestFile}`,
     `follow ${name} ${to}`,
   ];
 }

@@ -10,8 +10,8 @@ export function runningOf(members: readonly HostFindings[]): number {
 
 export function shownSource({ source, findings, context }: Recovery): string {
   if (source === undefined) {
-    const begun = findings.find(({ host }) => host === context.plan.first.name)?.recovery;
-    return `${begun?.source ?? "its data"}, which is already restored`;
+    const started = findings.find(({ host }) => host === context.plan.first.name)?.recovery;
+    return `${started?.source ?? "its data"}, which is already restored`;
   }
   if (source.kind === "snapshot") return source.shown;
   return `the data of ${source.host}${source.revision === undefined ? "" : `, revision ${source.revision}`}`;
@@ -49,12 +49,12 @@ export function notesOf(
               : `Lost: the last acknowledged writes that had not been replicated to ${source.host}.`
             : `Lost: every write after ${source.shown}.`,
         ];
-  const gone = members.filter(({ unreachable }) => unreachable !== undefined).map(({ host }) => host);
+  const unreachableHosts = members.filter(({ unreachable }) => unreachable !== undefined).map(({ host }) => host);
   const back =
-    gone.length === 0
+    unreachableHosts.length === 0
       ? []
       : [
-          `The old machines of ${list(gone)} must never start again with their disks: they would form a second cluster of this name.`,
+          `The old machines of ${list(unreachableHosts)} must never start again with their disks: they would form a second cluster of this name.`,
         ];
   const bare =
     source?.kind === "snapshot" && source.kept === undefined && members.every(({ authorities }) => !authorities)

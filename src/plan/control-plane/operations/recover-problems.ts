@@ -17,8 +17,8 @@ export function recoverProblems(
   const lead = findings.find(({ host }) => host === plan.first.name);
   const problems: Problem[] = [];
   const well = members.filter(({ etcd }) => etcd === "answers");
-  const begun = lead?.recovery !== undefined;
-  if (well.length > 0 && !begun) {
+  const hasStarted = lead?.recovery !== undefined;
+  if (well.length > 0 && !hasStarted) {
     return [
       problemAt(hostsKey, {
         rule: `has a quorum: etcd of ${list(well.map(({ host }) => host))} is healthy, so there is nothing to recover`,
@@ -44,7 +44,7 @@ export function recoverProblems(
       }),
     );
   }
-  if (requested === undefined && !begun) problems.push(...needlessProblems(members));
+  if (requested === undefined && !hasStarted) problems.push(...needlessProblems(members));
   if (requested !== "snapshot" && lead?.recovery?.restored !== true && survivorOf(members, lead) === undefined) {
     const seen = members.map(
       ({ host, unreachable, data }) => `${host}: ${unreachable === undefined ? data : "unreachable"}`,

@@ -48,8 +48,8 @@ export function survivorOf(members: readonly HostFindings[], lead: HostFindings 
  * restored data would count too, and members that are restored later would have other revisions than the earlier ones.
  */
 export function seenRevision({ id, findings }: Pick<Recovery, "id" | "findings">): number {
-  const begun = findings.find(({ recovery }) => recovery?.id === id)?.recovery?.seen;
-  return begun ?? Math.max(0, ...findings.map(({ revision = 0, raised = 0 }) => Math.max(revision, raised)));
+  const started = findings.find(({ recovery }) => recovery?.id === id)?.recovery?.seen;
+  return started ?? Math.max(0, ...findings.map(({ revision = 0, raised = 0 }) => Math.max(revision, raised)));
 }
 
 /**

@@ -94,7 +94,7 @@ export function repairOperation(plan: ControlPlanePlan, host: PlannedHost, helpe
       {
         host: host.name,
         what: "stops its member and moves its data away",
-        script: setAsideScript(host, id),
+        script: moveDataScript(host, id),
         standing: unchanged(before),
       },
       {
@@ -119,7 +119,7 @@ export function repairOperation(plan: ControlPlanePlan, host: PlannedHost, helpe
       {
         host: host.name,
         what: "records that its member is repaired",
-        script: lines(prelude, etcdFunctions, `rm -f ${mending}`, "standing"),
+        script: lines(prelude, etcdFunctions, `rm -f ${repairMarker}`, "standing"),
         standing: unchanged(healthOf(voters, voters)),
       },
     ],
@@ -127,11 +127,11 @@ export function repairOperation(plan: ControlPlanePlan, host: PlannedHost, helpe
 }
 
 /** Name of the repair that is in progress on a host. */
-const mending = `${recoveries}/mending`;
+const repairMarker = `${recoveries}/mending`;
 /** File with the member list, in the format of etcd's flag. */
 const membersFile = `${recoveryCopies}/members`;
 
-function setAsideScript(host: PlannedHost, id: string): string {
+function moveDataScript(host: PlannedHost, id: string): string {
   const { name, address } = host;
   return lines(
     prelude,

@@ -19,17 +19,17 @@ export function generatedRemovals(
   after: EtcdHealth,
 ): OperationStep[] {
   return (["main", "events"] as const).flatMap((cluster): OperationStep[] => {
-    const gone = plan.etcd.filter(
+    const removed = plan.etcd.filter(
       (item) => item.host === dead.name && item.cluster === cluster && item.madeBy === "quorum",
     );
     const speaker = nextHolder(plan, dead.name, cluster);
     // Without another member there is no cluster to remove it from. This is only possible for events, whose cluster `up` bootstraps again.
-    if (gone.length === 0 || speaker === undefined) return [];
+    if (removed.length === 0 || speaker === undefined) return [];
     return [
       {
         host: speaker.name,
-        what: `removes the lost ${gone.map(({ name }) => name).join(", ")} from ${cluster === "main" ? "etcd" : "the etcd for events"}`,
-        script: removalScript(plan, speaker, gone),
+        what: `removes the lost ${removed.map(({ name }) => name).join(", ")} from ${cluster === "main" ? "etcd" : "the etcd for events"}`,
+        script: removalScript(plan, speaker, removed),
         standing: cluster === "main" ? healthChange(before, after) : healthChange(after, after),
       },
     ];
@@ -43,15 +43,15 @@ function nextHolder(plan: ControlPlanePlan, name: string, cluster: EtcdCluster):
   return following.find((item) => plan.etcd.some((member) => member.host === item.name && member.cluster === cluster));
 }
 
-function removalScript(plan: ControlPlanePlan, speaker: PlannedHost, gone: readonly EtcdMember[]): string {
-  const [item] = gone;
+function removalScript(plan: ControlPlanePlan, speaker: PlannedHost, removed: readonly EtcdMember[]): string {
+  const [item] = removed;
   const own = plan.etcd.find((member) => member.host === speaker.name && member.cluster === item?.cluster);
   const at = `https://127.0.0.1:${own?.ports.client ?? 0}`;
   return lines(
     prelude,
     waitForKubeadmLines(speaker),
     etcdFunctions,
-    ...gone.flatMap(({ name, host, peerUrl, clientUrl, address }) => [
+    ...removed.flatMap(({ name, host, peerUrl, clientUrl, address }) => [
       `mine=$(member_at ${peerUrl} ${at}) || fail "${silentEtcd(speaker.name)}"`,
       `if [ -n "$mine" ]; then`,
       `  if answers ${clientUrl}; then echo done; echo "etcd of ${host} responds at ${address}, so it is not replaced; to change its machine, turn it off first" >&2; exit 0; fi`,

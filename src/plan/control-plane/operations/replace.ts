@@ -38,8 +38,8 @@ export function replaceProblems(plan: ControlPlanePlan, name: string): Problem[]
   }
   if (plan.first.name === name) {
     const serving = plan.hosts.filter(({ role }) => role === "control-plane").map((each) => each.name);
-    const further = serving.filter((each) => each !== name);
-    if (further.length === 0) {
+    const extra = serving.filter((each) => each !== name);
+    if (extra.length === 0) {
       return [
         problemAt(`${key}.${name}`, {
           value: "the only control-plane host",
@@ -52,7 +52,7 @@ export function replaceProblems(plan: ControlPlanePlan, name: string): Problem[]
       problemAt("quorum:controlPlane.firstHost", {
         value: `"${name}"`,
         rule: "other hosts join through the first host, so it must be running",
-        fix: `set it to ${list(further, "or")}`,
+        fix: `set it to ${list(extra, "or")}`,
       }),
     ];
   }

@@ -48,7 +48,7 @@ export function resizeBefore(input: ResizeInput): Operation {
   const lost = leaving.filter(({ name, down }) => down && dead.includes(name));
   const moved = movedHosts(plan, found);
   const promoted = promotedWorkers(plan, found);
-  const speaker = speakerOf(input, "main");
+  const speaker = respondingMember(input, "main");
   const count = new Votes(found.members);
   const leads = found.hosts.some(({ host, facts }) => host === plan.first.name && Object.keys(facts).length > 0);
   const steps: OperationStep[] = [
@@ -164,8 +164,8 @@ export function afterUp(input: ResizeInput): ControlPlaneStatus {
 }
 
 function withoutLost({ plan, found, dead }: ResizeInput): ControlPlaneStatus {
-  const gone = leavingHosts(plan, found).filter(({ name, down }) => down && dead.includes(name));
-  const lost = [...gone, ...movedHosts(plan, found)].map(({ name }) => name);
+  const deadHosts = leavingHosts(plan, found).filter(({ name, down }) => down && dead.includes(name));
+  const lost = [...deadHosts, ...movedHosts(plan, found)].map(({ name }) => name);
   return {
     ...found,
     nodes: found.nodes.filter(({ name }) => !lost.includes(name)),
@@ -194,14 +194,14 @@ class Votes {
   /** The effect of removing these members. */
   without(members: readonly LiveMember[]) {
     const before = this.now;
-    const gone = healthWith(members);
-    this.now = healthOf(before.voters - gone.voters, before.alive - gone.alive);
+    const after = healthWith(members);
+    this.now = healthOf(before.voters - after.voters, before.alive - after.alive);
     return healthChange(before, this.now);
   }
 }
 
 /** A member that stays and responds: on the first host, if possible. */
-function speakerOf({ plan, found }: ResizeInput, cluster: EtcdCluster): EtcdMember {
+function respondingMember({ plan, found }: ResizeInput, cluster: EtcdCluster): EtcdMember {
   const staying = stayingMembers(plan, found).filter((member) => member.cluster === cluster);
   const speaker = staying.find(({ host }) => host === plan.first.name) ?? staying[0];
   if (speaker === undefined) throw new Error(`no etcd member of the plan responds, so none can be removed`);
@@ -219,18 +219,18 @@ export function stayingMembers({ etcd }: ControlPlanePlan, { members }: ControlP
  */
 function removalSteps(input: ResizeInput, members: readonly LiveMember[], count: Votes, lost = false): OperationStep[] {
   return (["main", "events"] as const).flatMap((cluster): OperationStep[] => {
-    const gone = members.filter((member) => member.cluster === cluster);
-    if (gone.length === 0 || !input.plan.etcd.some((member) => member.cluster === cluster)) return [];
-    const speaker = speakerOf(input, cluster);
-    const [names, from] = [list(gone.map(({ name }) => name)), cluster === "main" ? "etcd" : "the etcd for events"];
+    const removed = members.filter((member) => member.cluster === cluster);
+    if (removed.length === 0 || !input.plan.etcd.some((member) => member.cluster === cluster)) return [];
+    const speaker = respondingMember(input, cluster);
+    const [names, from] = [list(removed.map(({ name }) => name)), cluster === "main" ? "etcd" : "the etcd for events"];
     return [
       {
         host: speaker.host,
         what: lost
           ? `removes the lost ${names} from ${from}`
           : `removes ${names} from ${from}, if all others are healthy`,
-        script: scripts.removeMembersScript(speaker, gone, lost),
-        standing: count.without(gone),
+        script: scripts.removeMembersScript(speaker, removed, lost),
+        standing: count.without(removed),
       },
     ];
   });

@@ -61,17 +61,17 @@ export function restartOperation(restart: Restart): Operation {
   const rank = (name: string) =>
     found.members.some(({ host, leads }) => host === name && leads) ? 2 : Number(plan.members.includes(name));
   const chosen = machinesOf(plan).filter(({ name }) => hosts.includes(name));
-  const inTurn = chosen.toSorted((a, b) => rank(a.name) - rank(b.name) || (a.name < b.name ? -1 : 1));
+  const chain = chosen.toSorted((a, b) => rank(a.name) - rank(b.name) || (a.name < b.name ? -1 : 1));
   const single = plan.hosts.filter(({ role }) => role === "control-plane").length === 1;
   return {
-    title: `restart of ${list(inTurn.map(({ name }) => name))}, one at a time`,
+    title: `restart of ${list(chain.map(({ name }) => name))}, one at a time`,
     standing: whole,
     notes: single
       ? [
           `${plan.first.name} is the only control-plane host: the API is down while it restarts; pods on other hosts keep running.`,
         ]
       : [],
-    steps: inTurn.flatMap((host) => stepsFor(restart, host, whole)),
+    steps: chain.flatMap((host) => stepsFor(restart, host, whole)),
   };
 }
 
@@ -91,7 +91,7 @@ function stepsFor(restart: Restart, host: PlannedHost, whole: EtcdHealth): Opera
             what: drained
               ? `drains ${name}`
               : `checks that the other nodes are Ready; no other host accepts the pods of ${name}`,
-            script: awayScript(host, drained),
+            script: shutdownScript(host, drained),
             standing: unchanged(whole),
           },
         ]
@@ -128,7 +128,7 @@ function stepsFor(restart: Restart, host: PlannedHost, whole: EtcdHealth): Opera
 /** Marks nodes that a restart has cordoned: a node that someone else has cordoned stays cordoned. */
 const cordoned = "quorum.dev/cordoned";
 
-function awayScript(host: PlannedHost, drained: boolean): string {
+function shutdownScript(host: PlannedHost, drained: boolean): string {
   const { name } = host;
   const kubectl = `kubectl --kubeconfig ${adminKubeconfig}`;
   return lines(

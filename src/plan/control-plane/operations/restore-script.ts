@@ -39,7 +39,7 @@ export function restoreScript(
     `revision=$(echo "$status" | sed -n 's|.*"revision":\\([0-9]*\\).*|\\1|p')`,
     `raise=${raise}`,
     `while [ $((revision + raise)) -le $((${seenRevision(recovery)} + ${unknown})) ]; do raise=$((raise + ${raise})); done`,
-    ...roomLines(host, members, file),
+    ...diskSpaceLines(host, members, file),
     ...members.map(({ name, peerUrl, dataDir }) => {
       const unchecked = summed ? "" : "--skip-hash-check ";
       return shellText("hosts/restore-member.sh", { id, file, name, peerUrl, dataDir, initial, unchecked });
@@ -54,11 +54,11 @@ export function restoreScript(
  * Lines that check the free disk space before anything is restored: twice the file's size for each member, on a shared
  * disk or on separate ones.
  */
-function roomLines(host: PlannedHost, members: readonly EtcdMember[], file: string): string[] {
-  const places = members.map(({ dataDir }) => `"$(dirname "$(aside_folder restored ${dataDir})")"`);
+function diskSpaceLines(host: PlannedHost, members: readonly EtcdMember[], file: string): string[] {
+  const locations = members.map(({ dataDir }) => `"$(dirname "$(aside_folder restored ${dataDir})")"`);
   const tightest = `NR > 1 { free[$6] = $4; need[$6] += each } END { for (disk in free) if (free[disk] <= need[disk]) { print disk, free[disk], need[disk]; exit } }`;
   return [
-    `set -- $(df -Pk ${places.join(" ")} | awk -v each=$(($(stat -L -c %s ${file}) / 512)) '${tightest}')`,
+    `set -- $(df -Pk ${locations.join(" ")} | awk -v each=$(($(stat -L -c %s ${file}) / 512)) '${tightest}')`,
     `[ $# = 0 ] || fail "${host.name} has $2 KiB free on $1, but restoring takes $3; free space on ${host.address}"`,
   ];
 }

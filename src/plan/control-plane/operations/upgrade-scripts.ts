@@ -68,7 +68,7 @@ function kubeadmLines(host: PlannedHost, to: string): string[] {
 }
 
 /** Waits until every member of the main etcd responds, on a host with a member. */
-function wholeLines(plan: ControlPlanePlan, host: PlannedHost): string[] {
+function completeLines(plan: ControlPlanePlan, host: PlannedHost): string[] {
   if (!plan.members.includes(host.name)) return [];
   return [
     `wait_for ${nodeSeconds} whole || fail "not all etcd members are healthy after the upgrade of ${host.name}; check etcd's logs before you continue"`,
@@ -84,7 +84,7 @@ export function membersScript(context: StepContext, host: PlannedHost, to: strin
     ...kubeadmLines(host, to),
     ...etcdDefinitions(context, host),
     ...etcdStepLines(context, host, "yes", "last"),
-    ...wholeLines(context.plan, host),
+    ...completeLines(context.plan, host),
   );
 }
 
@@ -117,7 +117,7 @@ export function upgradeScript(context: StepContext, host: PlannedHost, to: strin
           ...etcdStepLines(context, host, "yes", "last"),
           ...secondSetLines(plan, host),
           ...balancerRestartLines(plan, host),
-          ...wholeLines(plan, host),
+          ...completeLines(plan, host),
         ]
       : []),
   );

@@ -104,7 +104,7 @@ export function upgradeOutline(
         const drained = others && host.schedulable;
         const what =
           host.role === "control-plane"
-            ? `upgrades ${plan.etcdMode === "stacked" ? "etcd, " : ""}API server, controller manager and scheduler with kubeadm${furtherWords(plan, host)}`
+            ? `upgrades ${plan.etcdMode === "stacked" ? "etcd, " : ""}API server, controller manager and scheduler with kubeadm${extraStaticPods(plan, host)}`
             : "upgrades the kubelet's configuration with kubeadm";
         return [
           step(host, "upgrade", what),
@@ -129,10 +129,10 @@ function holderOf({ first, hosts, etcdHosts, members }: ControlPlanePlan): Plann
 }
 
 /** Static pods of a host that are upgraded after kubeadm's, as kubeadm does not manage them. */
-function furtherWords({ etcd, apiServers }: ControlPlanePlan, { name }: PlannedHost): string {
-  const created = etcd.some(({ host, madeBy }) => host === name && madeBy === "quorum");
+function extraStaticPods({ etcd, apiServers }: ControlPlanePlan, { name }: PlannedHost): string {
+  const hasOwnMember = etcd.some(({ host, madeBy }) => host === name && madeBy === "quorum");
   const several = apiServers.filter(({ host }) => host === name).length > 1;
-  const parts = [...(created ? ["the etcd members"] : []), ...(several ? ["the other API servers"] : [])];
+  const parts = [...(hasOwnMember ? ["the etcd members"] : []), ...(several ? ["the other API servers"] : [])];
   return parts.length === 0 ? "" : `; then ${parts.join(" and ")} that kubeadm does not manage, one at a time`;
 }
 

@@ -7,7 +7,7 @@ import {
   waitForKubeadmLines,
   type StepContext,
 } from "../layout/index.ts";
-import { balancerAuthorityLines, balancerBegunLines } from "../balancer/index.ts";
+import { balancerAuthorityLines, balancerAfterInitLines } from "../balancer/index.ts";
 import {
   apiEndpointLines,
   certificatesConfig,
@@ -60,9 +60,9 @@ export function initScript(context: StepContext): string {
     certificatesScript(needsOwnEtcdSetup(plan, first) ? certificatesConfig : config),
     startEncryption(context),
     ...balancerAuthorityLines(plan, first),
-    ...beginningOfEtcd(context, config),
+    ...etcdBootstrapLines(context, config),
     `kubeadm init --config ${config} --skip-phases=show-join-command $resumed >&2 || fail "kubeadm init failed on ${first.name} (${first.address}); its output is above, and the next run continues from here"`,
-    ...balancerBegunLines(plan),
+    ...balancerAfterInitLines(plan),
     ...(hasOwnDns ? [missingDnsLine(config)] : []),
     ...etcdStepLines(context, first, "yes", "last"),
     ...secondSetLines(plan, first),
@@ -96,7 +96,7 @@ const noProvider = "none";
 /** Assumed location of etcd in a cluster that was bootstrapped before this was recorded. */
 const onControlPlane = "control-plane hosts";
 
-function etcdPlace({ etcd, etcdHosts }: ControlPlanePlan): string {
+function etcdLocation({ etcd, etcdHosts }: ControlPlanePlan): string {
   const own = etcd.some(({ cluster, host }) => cluster === "main" && etcdHosts.some(({ name }) => name === host));
   return own ? "own hosts" : onControlPlane;
 }
@@ -104,7 +104,7 @@ function etcdPlace({ etcd, etcdHosts }: ControlPlanePlan): string {
 /** Settings that cannot change in a running cluster; they are compared line by line. */
 export function factsOf(settings: KubeadmSettings, plan: ControlPlanePlan): string {
   return lines(
-    `etcd ${etcdPlace(plan)}`,
+    `etcd ${etcdLocation(plan)}`,
     `clusterName ${plan.clusterName}`,
     `kubernetesVersion ${plan.kubernetesVersion}`,
     `endpoint ${plan.endpoint}`,
@@ -123,7 +123,7 @@ export function endpointLines(plan: ControlPlanePlan): string[] {
 }
 
 /** Lines that bootstrap quorum's own etcd before kubeadm, under a kubelet that is still waiting for its API server. */
-function beginningOfEtcd(context: StepContext, config: string): string[] {
+function etcdBootstrapLines(context: StepContext, config: string): string[] {
   const { settings, plan } = context;
   const { first } = plan;
   if (generatedMembers(plan, first.name).length === 0) return etcdStepLines(context, first, "no");

@@ -44,13 +44,13 @@ export function orderSteps(plan: Ordered, health = countingMembers(plan.placemen
       step("etcd", host, `runs etcd under a standalone kubelet${health(host.name)}`),
     ]),
     step("init", first, `bootstraps the cluster${health(first.name)}`),
-    settingUp(first),
+    setupStep(first),
     ...peers.flatMap((host) => preparing(plan, host)),
     ...others.flatMap((host) => [
       ...(peers.includes(host) ? [] : preparing(plan, host)),
       step("ticket", host, `encrypts the join credentials for ${host.name}`),
       step("join", host, host.role === "worker" ? "joins as a worker" : `joins${health(host.name)}`),
-      settingUp(host),
+      setupStep(host),
     ]),
     ...encryptionRounds(hosts),
   ];
@@ -79,17 +79,19 @@ function preparing({ balancer }: Ordered, host: PlannedHost): OrderedStep[] {
       ? []
       : [step("network", host, `pods get ${host.podSubnet}, routes to the others`)]),
     // Before the host's API server, as the endpoint must work as soon as that starts.
-    ...(balancer === undefined || share === undefined ? [] : [step("balancer", host, balancerWords(balancer, share))]),
+    ...(balancer === undefined || share === undefined
+      ? []
+      : [step("balancer", host, balancerDescription(balancer, share))]),
   ];
 }
 
-function balancerWords({ kind, address, port }: BalancerPlan, { priority }: BalancerHost): string {
+function balancerDescription({ kind, address, port }: BalancerPlan, { priority }: BalancerHost): string {
   return kind === "haproxy"
     ? `HAProxy at port ${port}; keepalived, priority ${priority} for ${address}`
     : `kube-vip for ${address}`;
 }
 
-function settingUp(host: PlannedHost): OrderedStep {
+function setupStep(host: PlannedHost): OrderedStep {
   const waits = host.podSubnet === undefined ? "" : ", waits until Ready";
   return step("node", host, `labels, taints, kubelet certificate${waits}`);
 }

@@ -123,7 +123,7 @@ export function metricQueries(
 }
 
 /** Smaller differences are within the resolution of the histograms, and not noticeable. */
-const unnoticedSeconds = 0.01;
+const negligibleSeconds = 0.01;
 
 /** Decides whether the next step is allowed, with the reasons and the numbers. */
 export function evaluateCanary(
@@ -160,7 +160,7 @@ export function evaluateCanary(
 
 function isSlower(now: number | undefined, before: number | undefined, percent: number): boolean {
   if (now === undefined || before === undefined) return false;
-  return now > before * (1 + percent / 100) && now - before > unnoticedSeconds;
+  return now > before * (1 + percent / 100) && now - before > negligibleSeconds;
 }
 
 function shown({ requests, errorPercent, p95Seconds }: CanaryMetrics): string {

@@ -232,12 +232,12 @@ function isHandled(external: ExternalHost): boolean {
 function clashProblems(hosts: Readonly<Record<string, ExternalHost>>): Problem[] {
   const taken = new Map<string, string>();
   return Object.entries(hosts).flatMap(([name, external]) => {
-    const place = `${external.address ?? externalHostName(name, external)}:${calledPort(external)}`;
+    const location = `${external.address ?? externalHostName(name, external)}:${calledPort(external)}`;
     const same =
       external.host === undefined
         ? undefined
         : Object.entries(hosts).find(([other, item]) => other < name && item.host === external.host);
-    const owner = claimName(taken, place, name);
+    const owner = claimName(taken, location, name);
     if (owner === undefined && same !== undefined && (isHandled(external) || isHandled(same[1])))
       return oneProblem(`quorum:mesh.external.${name}.host`, {
         rule: `is "${external.host ?? ""}", as that of quorum:mesh.external.${same[0]}, and the settings of one would also apply to the other port`,

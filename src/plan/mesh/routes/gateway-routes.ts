@@ -133,10 +133,10 @@ function ranksOf({ headers, methods, path }: MatchSettings): number[] {
 
 /** Whether a request may match both; true if it cannot be determined. */
 export function mayMeet(a: MatchSettings, b: MatchSettings): boolean {
-  const apart = (x: TextMatch | undefined, y: TextMatch | undefined) =>
+  const areDisjoint = (x: TextMatch | undefined, y: TextMatch | undefined) =>
     x?.exact !== undefined && y?.exact !== undefined && x.exact !== y.exact;
-  if (apart(a.path, b.path)) return false;
+  if (areDisjoint(a.path, b.path)) return false;
   if (a.methods !== undefined && b.methods !== undefined && !a.methods.some((method) => b.methods?.includes(method)))
     return false;
-  return !Object.entries(a.headers).some(([name, item]) => apart(item, b.headers[name]));
+  return !Object.entries(a.headers).some(([name, item]) => areDisjoint(item, b.headers[name]));
 }

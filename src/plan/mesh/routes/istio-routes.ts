@@ -173,7 +173,7 @@ function outlierDetection(settings: OutlierSettings): Mapping {
 }
 
 /** Labels by which a caller's pod is compared with the destination pods, the widest first. */
-const places = {
+const locations = {
   zone: ["topology.kubernetes.io/region", "topology.kubernetes.io/zone"],
   region: ["topology.kubernetes.io/region"],
 } as const;
@@ -182,5 +182,5 @@ function localitySetting(locality: Locality): Mapping {
   if (typeof locality === "object") {
     return { enabled: true, distribute: Object.entries(locality).map(([from, to]) => ({ from, to })) };
   }
-  return locality === "none" ? { enabled: false } : { enabled: true, failoverPriority: places[locality] };
+  return locality === "none" ? { enabled: false } : { enabled: true, failoverPriority: locations[locality] };
 }

@@ -39,18 +39,18 @@ function weightProblems(key: string, weights: LocalityWeights): Problem[] {
 }
 
 /** A pod in two localities would have two weights. */
-function overlaps(key: string, places: readonly string[]): Problem[] {
-  return places.flatMap((place, index): Problem[] => {
-    const other = places.slice(0, index).find((before) => covers(before, place) || covers(place, before));
+function overlaps(key: string, locations: readonly string[]): Problem[] {
+  return locations.flatMap((location, index): Problem[] => {
+    const other = locations.slice(0, index).find((before) => covers(before, location) || covers(location, before));
     if (other === undefined) return [];
-    return [problemAt(`${key}.${place}`, { rule: `overlaps with ${other}`, fix: "use localities that do not" })];
+    return [problemAt(`${key}.${location}`, { rule: `overlaps with ${other}`, fix: "use localities that do not" })];
   });
 }
 
 /** Whether a locality, written `region/zone/subzone` with `*` as a wildcard, includes all of another. */
 export function covers(wide: string, narrow: string): boolean {
-  const [outer, inner] = [wide, narrow].map((place) =>
-    place
+  const [outer, inner] = [wide, narrow].map((location) =>
+    location
       .replace(/(^|\/)\*$/, "")
       .split("/")
       .filter(Boolean),

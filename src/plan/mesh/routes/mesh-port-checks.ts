@@ -52,7 +52,7 @@ export function sharedPortProblems(
           `with tcp a proxy would send both to one address; remove the call, as outbound also allows that host`,
         );
       const plain = called.find(
-        ({ host }) => subnet !== anyAddress && calledPort(host) === port && liesIn(host, subnet),
+        ({ host }) => subnet !== anyAddress && calledPort(host) === port && mayBeInSubnet(host, subnet),
       );
       return plain === undefined
         ? []
@@ -62,7 +62,7 @@ export function sharedPortProblems(
 }
 
 /** Whether an external host with TLS may have an address in a range. Without configured addresses it is unknown. */
-function liesIn(external: ExternalHost, subnet: string): boolean {
+function mayBeInSubnet(external: ExternalHost, subnet: string): boolean {
   if (external.tls === undefined || !isReadable(external)) return false;
   const ranges = external.address === undefined ? (external.subnets ?? []) : [`${external.address}/32`];
   const own = parseSubnet(subnet);

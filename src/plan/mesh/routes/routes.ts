@@ -91,8 +91,8 @@ export function planRoutes(
   atEdge = false,
 ): RouteTable[] {
   return Object.entries(services).flatMap(([name, service]) => {
-    const says = [service.versions, service.route, service.affinitySeconds].some((item) => item !== undefined);
-    if (!isMember(service) || !says) return [];
+    const setsPath = [service.versions, service.route, service.affinitySeconds].some((item) => item !== undefined);
+    if (!isMember(service) || !setsPath) return [];
     return [tableOf(name, service, { namespace, atEdge })];
   });
 }

@@ -164,11 +164,11 @@ export function versionNameProblems(services: Readonly<Record<string, CheckedTra
   return Object.entries(services).flatMap(([name, { versions = {} }]) =>
     Object.keys(versions).flatMap((version): Problem[] => {
       const key = `quorum:services.${name}.versions.${version}`;
-      const created = versionedName(name, version);
-      const owner = claimName(owners, created, key);
+      const workloadName = versionedName(name, version);
+      const owner = claimName(owners, workloadName, key);
       if (owner === undefined) return [];
       return oneProblem(key, {
-        rule: `is a name that is not allowed: its objects would have the name ${created} (${slugOf(version)} for the version), like those of ${owner}`,
+        rule: `is a name that is not allowed: its objects would have the name ${workloadName} (${slugOf(version)} for the version), like those of ${owner}`,
         fix: "rename one of them",
       });
     }),

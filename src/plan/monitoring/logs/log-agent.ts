@@ -34,7 +34,7 @@ const nodeFiles = [
   "kubernetes/audit/*.log",
 ];
 /** Maximum length of a line: log storages truncate or reject longer ones. */
-const longestLine = "256KiB";
+const maxLine = "256KiB";
 
 /** Configuration of the collector on each node, for the logs of pods and of the node's processes. */
 export function agentConfig(settings: LogCollectorSettings): string {
@@ -150,7 +150,7 @@ function joinLines(source: string) {
       is_first_entry: `not (body matches "${continued}") or body matches "${indentedEntry}"`,
       overwrite_with: "oldest",
       force_flush_period: "1s",
-      max_log_size: longestLine,
+      max_log_size: maxLine,
     },
   ];
 }
@@ -168,7 +168,7 @@ function podFiles() {
     start_at: "beginning",
     operators: [
       // Without a format, it detects the format of each line: containerd's, CRI-O's or Docker's.
-      { type: "container", max_log_size: longestLine },
+      { type: "container", max_log_size: maxLine },
       // The previous pod has sent the late lines. An agent that did not track rotated files yet would send all of them again.
       { type: "filter", expr: `${isEmpty} or env("${agentSince}") != "" and ${late(`date(env("${agentSince}"))`)}` },
       // Docker's lines include their line feed.
@@ -207,7 +207,7 @@ function nodeFilesReceiver() {
     include_file_name: true,
     // Many lines of these files have no reliable timestamp: those from before the agent's start would appear to be new.
     start_at: "end",
-    max_log_size: longestLine,
+    max_log_size: maxLine,
     resource: { "k8s.node.name": "${env:K8S_NODE_NAME}" },
     operators: [
       { type: "filter", expr: isEmpty },

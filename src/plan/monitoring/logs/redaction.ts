@@ -22,7 +22,7 @@ const inKeys = ["pass", "secret", "token", "key", "credential", "authorization",
  * leaving half a password.
  */
 const bare = String.raw`[^\s,;&"'\\]`;
-const gone = `$\{1}${redacted}`;
+const replacement = `$\{1}${redacted}`;
 
 /** Names of attributes whose whole value is a secret. */
 export const secretKeys: readonly string[] = [`(?i)(?:^|[._-])(?:${keyEnds})$`];
@@ -48,26 +48,26 @@ export const secretStrings: readonly SecretText[] = [
   },
   { pattern: String.raw`(?i)("${key}"\s*:\s*)"(?:[^"\\]|\\.)*"`, replacement: `$\{1}"${redacted}"`, contains: inKeys },
   // JSON inside a JSON string.
-  { pattern: String.raw`(?i)(\\"${key}\\"\s*:\s*\\")[^"\\]*`, replacement: gone, contains: inKeys },
+  { pattern: String.raw`(?i)(\\"${key}\\"\s*:\s*\\")[^"\\]*`, replacement, contains: inKeys },
   {
     pattern: String.raw`(?i)(\bauthorization["']?\s*[:=]\s*["']?(?:[a-z]+\s+)?)${bare}+`,
-    replacement: gone,
+    replacement,
     contains: ["authorization"],
   },
-  { pattern: String.raw`(?i)(\bbearer\s+)[a-z0-9._~+/=-]{16,}`, replacement: gone, contains: ["bearer"] },
+  { pattern: String.raw`(?i)(\bbearer\s+)[a-z0-9._~+/=-]{16,}`, replacement, contains: ["bearer"] },
   {
     pattern: String.raw`(?i)(\b[a-z][a-z0-9+.-]*://[^\s/:@"']*:)[^\s/@"']+@`,
-    replacement: `${gone}@`,
+    replacement: `${replacement}@`,
     contains: ["://"],
   },
   {
     pattern: String.raw`(?i)(\b${key}\s?=\s?)(?:"[^"]*"|'[^']*'|\\"[^"\\]*\\"|${bare}+)`,
-    replacement: gone,
+    replacement,
     contains: inKeys,
   },
   {
     pattern: String.raw`(?i)(\b(?:password|passwd|passphrase|pwd)\s?[:=]\s?)${bare}+`,
-    replacement: gone,
+    replacement,
     contains: ["pass", "pwd"],
   },
   { pattern: String.raw`\b(?:AKIA|ASIA)[0-9A-Z]{16}\b`, replacement: redacted, contains: ["akia", "asia"] },

@@ -22,7 +22,7 @@ const heapShare = 0.55;
  * Minimum non-heap memory of the JVM: classes, compiled code, threads and buffers. Measured with Zipkin 3.5.1 under a
  * stream of spans: 160 MiB.
  */
-const besideHeapMiB = 200;
+const nonHeapMiB = 200;
 /** Share of the heap for the old generation, with -XX:NewRatio=4. */
 const oldShare = 0.8;
 /** Share of the old generation that spans can fill, so that garbage collection stays rare. */
@@ -34,7 +34,7 @@ const spanKiB = 3;
 
 /** Heap size of a JVM with this memory limit. */
 export function heapMiB(memoryMiB: number): number {
-  return Math.floor(Math.min(memoryMiB * heapShare, memoryMiB - besideHeapMiB));
+  return Math.floor(Math.min(memoryMiB * heapShare, memoryMiB - nonHeapMiB));
 }
 
 /** Number of spans that fit into this much memory. */
@@ -45,7 +45,7 @@ export function spansIn(memoryMiB: number): number {
 /** Minimum memory for this number of spans. */
 export function memoryFor(spans: number): number {
   const heap = ((spans * spanKiB) / 1024 + idleMiB) / oldShare / fillShare;
-  return Math.ceil(Math.max(heap / heapShare, heap + besideHeapMiB)) + 2;
+  return Math.ceil(Math.max(heap / heapShare, heap + nonHeapMiB)) + 2;
 }
 
 /** Zipkin's environment, except for its password. */

@@ -76,12 +76,12 @@ export function alertmanagerWarnings(
 ): string[] {
   if (!mustReach(desired, context)) return [];
   const { receivers, deadMansSwitch } = desired.alertmanager;
-  const unheard = severities.filter((severity) => !hasReceiver(severity, receivers));
+  const unauditedRules = severities.filter((severity) => !hasReceiver(severity, receivers));
   return [
-    ...(unheard.length === 0
+    ...(unauditedRules.length === 0
       ? []
       : [
-          `${key}.receivers: there is no receiver for alerts with severity ${list(unheard)}; they only show in Alertmanager's UI`,
+          `${key}.receivers: there is no receiver for alerts with severity ${list(unauditedRules)}; they only show in Alertmanager's UI`,
         ]),
     ...(deadMansSwitch === undefined
       ? [`${key}.deadMansSwitch is missing: if the monitoring is down, there is no notification`]

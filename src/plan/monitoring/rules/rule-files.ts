@@ -102,16 +102,16 @@ export function ruleFileProblems(sources: readonly RuleText[]): Problem[] {
  * Maximum size of the ConfigMap with all rule files: the API server accepts 1 MiB, including names, labels and the
  * configuration files.
  */
-const roomKiB = 800;
+const freeKiB = 800;
 
 function sizeProblems(sources: readonly RuleText[]): Problem[] {
   const sizeOf = (files: readonly RuleText[]) =>
     Math.ceil(files.reduce((sum, { text }) => sum + Buffer.byteLength(text), 0) / 1024);
   const size = sizeOf(sources);
-  if (size <= roomKiB) return [];
+  if (size <= freeKiB) return [];
   const own = sizeOf(sources.filter(({ shipped }) => !shipped));
   return oneProblem("quorum:monitoring.prometheus.rules", {
-    rule: `has files of ${own} KiB, but the maximum is ${roomKiB - (size - own)} KiB in addition to data/rules`,
+    rule: `has files of ${own} KiB, but the maximum is ${freeKiB - (size - own)} KiB in addition to data/rules`,
     fix: "remove some",
   });
 }
@@ -145,19 +145,19 @@ function readGroups(source: RuleText, problems: Problem[]): RuleGroup[] {
   });
 }
 
-function readRule(value: unknown, source: RuleText, place: string, problems: Problem[]): Rule | undefined {
+function readRule(value: unknown, source: RuleText, location: string, problems: Problem[]): Rule | undefined {
   const fields = typeof value === "object" && value !== null ? Object.keys(value) : [];
   const kinds = fields.filter((field) => field === "alert" || field === "record");
   if (kinds.length !== 1) {
     const actual = kinds.length === 0 ? "neither record nor alert" : "both record and alert";
     problems.push(
-      problemAt(place, { rule: `has ${actual}, but a rule needs exactly one of them`, fix: "remove or add one" }),
+      problemAt(location, { rule: `has ${actual}, but a rule needs exactly one of them`, fix: "remove or add one" }),
     );
     return undefined;
   }
   const alert = source.shipped ? shippedAlert : alerting;
   const parsed = (kinds[0] === "record" ? recording : alert).safeParse(value);
-  const at = `${place} (${String((value as Record<string, unknown>)[kinds[0] ?? ""])})`;
+  const at = `${location} (${String((value as Record<string, unknown>)[kinds[0] ?? ""])})`;
   if (!parsed.success) problems.push(...formProblems(parsed.error.issues, `${at},`, value));
   problems.push(...contentProblems(value as Record<string, unknown>, at));
   return parsed.data;
@@ -230,8 +230,8 @@ function repeatedRules(rules: readonly PlacedRule[]): Problem[] {
     const exact = `${ruleName} ${JSON.stringify(Object.entries(rule.labels ?? {}).sort())}`;
     const [before, same] = [claimName(first, ruleName, placed), claimName(first, exact, placed)];
     // An alert belongs to one file, which its runbook and its tests cover; a series can be recorded for many services.
-    const elsewhere = before && before.file !== file && ("alert" in rule || before.shipped !== shipped);
-    const taken = elsewhere ? before : same;
+    const isInOtherFile = before && before.file !== file && ("alert" in rule || before.shipped !== shipped);
+    const taken = isInOtherFile ? before : same;
     const key = `${file}: group ${name}, ${ruleName}`;
     return [
       ...(taken

@@ -96,17 +96,17 @@ export function seriesPresence({ jobs, rules }: SeriesSources): (expression: str
     const ofJob = matchers.filter(({ label }) => label === "job");
     if (ofJob.length > 0) return jobs.some((job) => ofJob.every(({ fits }) => fits(job)));
     const maker = Object.entries(providersByName).find(([prefix]) => name.startsWith(prefix))?.[1];
-    return maker === undefined || exists(maker);
+    return maker === undefined || hasSeries(maker);
   };
 
-  const exists = (expression: string): boolean => {
+  const hasSeries = (expression: string): boolean => {
     const before = known.get(expression);
     if (before !== undefined) return before;
     const result = canBe(expression);
     known.set(expression, result);
     return result;
   };
-  return exists;
+  return hasSeries;
 }
 
 function childrenOf(node: SyntaxNode): SyntaxNode[] {

@@ -28,6 +28,6 @@ function isNumber(node: SyntaxNode): boolean {
 /** An expression with a different threshold; undefined if it has none. */
 export function withThreshold(expression: string, threshold: number): string | undefined {
   const whole = parser.parse(expression).topNode.getChild("Expr");
-  const place = whole ? thresholdAt(whole, expression) : undefined;
-  return place && `${expression.slice(0, place.from)}${threshold}${expression.slice(place.to)}`;
+  const position = whole ? thresholdAt(whole, expression) : undefined;
+  return position && `${expression.slice(0, position.from)}${threshold}${expression.slice(position.to)}`;
 }

@@ -48,13 +48,13 @@ const nodeLabel = { source_labels: ["__meta_kubernetes_node_name"], target_label
  * Scrape jobs for a cluster that the stack owns: its nodes, API servers and DNS, and the rest of its control plane if
  * it is reachable.
  */
-export function clusterJobs(needs: ClusterInputs): ScrapeJob[] {
-  const { controlPlane } = needs;
+export function clusterJobs(inputs: ClusterInputs): ScrapeJob[] {
+  const { controlPlane } = inputs;
   const targets = controlPlane.mode === "kubeadm" ? (controlPlane.layout?.targets ?? {}) : {};
   const jobs = [
-    ...nodeJobs(needs),
+    ...nodeJobs(inputs),
     ...apiServerJobs(),
-    ...(isReachable(needs) ? [...controlPlaneJobs(), ...layoutJobs(targets)] : []),
+    ...(isReachable(inputs) ? [...controlPlaneJobs(), ...layoutJobs(targets)] : []),
     dnsJob(),
   ];
   return jobs.map((job) => atTargets(job, targets[job.job_name]));

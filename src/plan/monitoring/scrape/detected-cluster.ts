@@ -51,7 +51,7 @@ const known: Readonly<Record<string, string>> = {
   contour: "metrics",
 };
 /** Prefix of annotations with which their pods can declare it themselves, such as `prometheus.io/port`. */
-const output = "prometheus.io/";
+const annotationPrefix = "prometheus.io/";
 
 const nameLabel = "app.kubernetes.io/name";
 /** Label selector for their pods. */
@@ -81,9 +81,11 @@ export function knownTargets(pods: readonly DetectedPod[], others: readonly stri
     const ports = spec.containers.flatMap((container) => container.ports ?? []);
     const declared = ports.find((item) => item.name === known[name])?.containerPort;
     const port =
-      annotations[`${output}scrape`] === "true" ? Number(annotations[`${output}port`] ?? declared) : declared;
+      annotations[`${annotationPrefix}scrape`] === "true"
+        ? Number(annotations[`${annotationPrefix}port`] ?? declared)
+        : declared;
     if (port === undefined || Number.isNaN(port) || others.includes(namespace)) return [];
-    const path = annotations[`${output}path`] ?? "/metrics";
+    const path = annotations[`${annotationPrefix}path`] ?? "/metrics";
     // Their metrics describe objects in other namespaces.
     return [detectedTarget(name, { namespace, labels: { [nameLabel]: name }, port }, { path, honorLabels: true })];
   });
@@ -140,7 +142,7 @@ export function withDetected<Stack extends Known>(
   const scrape = found.scrape
     .filter(({ pods }) => !watched.includes(`${pods?.namespace ?? ""}:${pods?.port ?? ""}`))
     .map((item) => (jobs.includes(item.job) ? { ...item, job: `${item.job}-${item.pods?.namespace ?? ""}` } : item));
-  const kubeletMessage = given["metricsServer"]?.includes("kubeletInsecureTls") === true;
+  const isInsecureTlsSet = given["metricsServer"]?.includes("kubeletInsecureTls") === true;
   const { nodes, pods, kubeletsSignThemselves = metricsServer.kubeletInsecureTls } = found;
   return {
     controlPlane:
@@ -150,7 +152,9 @@ export function withDetected<Stack extends Known>(
     monitoring: {
       ...monitoring,
       prometheus: { ...prometheus, scrape: [...prometheus.scrape, ...scrape] },
-      metricsServer: kubeletMessage ? metricsServer : { ...metricsServer, kubeletInsecureTls: kubeletsSignThemselves },
+      metricsServer: isInsecureTlsSet
+        ? metricsServer
+        : { ...metricsServer, kubeletInsecureTls: kubeletsSignThemselves },
     },
   };
 }

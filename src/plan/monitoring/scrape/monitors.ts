@@ -82,10 +82,10 @@ function follow(
   const { fallbackScrapeProtocol } = spec;
   const endpoints = (kind === "ServiceMonitor" ? spec.endpoints : spec.podMetricsEndpoints) ?? [];
   const open = endpoints.filter((endpoint) => credentials.every((field) => endpoint[field] === undefined));
-  const places =
+  const locations =
     kind === "ServiceMonitor" ? services.filter(isChosen).map(ofService) : ofPods(monitor, pods.filter(isChosen));
   const targets = open.flatMap((endpoint) =>
-    places.flatMap(({ job, namespace, labels, portOf }): OwnTarget[] => {
+    locations.flatMap(({ job, namespace, labels, portOf }): OwnTarget[] => {
       const port = portOf(endpoint, pods);
       const fields = { ...fieldsOf(endpoint), ...(fallbackScrapeProtocol !== undefined && { fallbackScrapeProtocol }) };
       return port === undefined ? [] : [detectedTarget(job, { namespace, labels, port }, fields)];

@@ -39,11 +39,11 @@ function targetProblems(at: string, target: OwnTarget, context: TargetContext): 
   if (context.jobs.filter((name) => name === job).length > 1)
     problems.push(problemAt(`${at}.job`, { value: `"${job}"`, rule: "another job has that name", fix: "rename it" }));
   if (pods === undefined) return problems;
-  const place = roleOfNamespace(pods.namespace, context.namespaces);
-  if (place !== undefined) {
+  const namespaceRole = roleOfNamespace(pods.namespace, context.namespaces);
+  if (namespaceRole !== undefined) {
     const details = {
       value: `"${pods.namespace}"`,
-      rule: `that is quorum:namespaces.${place}, whose services are scraped with their setting scrape`,
+      rule: `that is quorum:namespaces.${namespaceRole}, whose services are scraped with their setting scrape`,
       fix: "use that",
     };
     problems.push(problemAt(`${at}.pods.namespace`, details));

@@ -59,18 +59,18 @@ const serviceLabels = {
  * All scrape jobs of a stack's Prometheus: services that are scraped, the stack's own components, and the cluster, if
  * it belongs to the stack. For an existing cluster, only the stack's own namespaces are scraped.
  */
-export function scrapeJobs(needs: ScrapeInputs): ScrapeJob[] {
-  const { scrape = [], scrapeIntervalSeconds } = needs.monitoring.prometheus;
+export function scrapeJobs(inputs: ScrapeInputs): ScrapeJob[] {
+  const { scrape = [], scrapeIntervalSeconds } = inputs.monitoring.prometheus;
   const steadily = steadyInterval(scrapeIntervalSeconds);
   const steady = (jobs: readonly ScrapeJob[]) =>
     steadily === scrapeIntervalSeconds ? jobs : jobs.map((job) => ({ ...job, scrape_interval: `${steadily}s` }));
   return [
-    ...steady(partJobs(needs)),
-    ...serviceJobs(needs),
-    ...manifestJobs(needs.additions),
-    ...steady(meshJobs(needs)),
+    ...steady(partJobs(inputs)),
+    ...serviceJobs(inputs),
+    ...manifestJobs(inputs.additions),
+    ...steady(meshJobs(inputs)),
     ...ownTargetJobs(scrape),
-    ...(needs.platform === "shared" ? [] : steady(clusterJobs(needs))),
+    ...(inputs.platform === "shared" ? [] : steady(clusterJobs(inputs))),
   ];
 }
 
@@ -94,8 +94,8 @@ export function expectedJobs(
 export function scrapedTypes(
   services: Readonly<Record<string, { readonly scrape: boolean; readonly type: string }>>,
 ): string[] {
-  const desired = Object.values(services).filter((service) => service.scrape);
-  return [...new Set(desired.map((service) => service.type))].sort();
+  const scraped = Object.values(services).filter((service) => service.scrape);
+  return [...new Set(scraped.map((service) => service.type))].sort();
 }
 
 /** Each pod's interface has a link-local address, whose series come and go with pods and carry no information. */
@@ -104,18 +104,18 @@ const noLinkAddresses: Relabelling = {
   source_labels: ["__name__", "scope"],
   regex: "node_network_address_info;link-local",
 };
-function partJobs(needs: ScrapeInputs): ScrapeJob[] {
-  const { monitoring, namespaces } = needs;
+function partJobs(inputs: ScrapeInputs): ScrapeJob[] {
+  const { monitoring, namespaces } = inputs;
   const own = scrapedParts(monitoring).map(({ name, job, party, port, path, plain }) =>
-    withoutTeller({
+    withoutExporterLabels({
       ...podJob(job, namespaces[party.place], { app: party.app }, port),
-      ...(!plain && isServer(name) && secure(name, needs)),
+      ...(!plain && isServer(name) && secure(name, inputs)),
       ...(path !== undefined && { metrics_path: path }),
       ...(name === "nodeExporter" && { metric_relabel_configs: [noLinkAddresses] }),
     }),
   );
   const others = Object.values<PlatformRow>(platformParts)
-    .filter(({ scraped, enabledWhen }) => scraped && enabledWhen(needs))
+    .filter(({ scraped, enabledWhen }) => scraped && enabledWhen(inputs))
     .map(({ pods: { app, place }, port }) => podJob(app, namespaces[place], { app }, port));
   return [...own, ...others];
 }
@@ -138,7 +138,7 @@ function secure(
  * Removes kube-state-metrics' own pod labels from the metrics about other pods, where they would be wrong, and would
  * create new series with each new pod. Its metrics about itself have the same job, and `endpoint` self.
  */
-function withoutTeller(job: ScrapeJob): ScrapeJob {
+function withoutExporterLabels(job: ScrapeJob): ScrapeJob {
   if (job.job_name === parts.kubeStateMetrics.pods.app)
     return { ...job, honor_labels: true, relabel_configs: job.relabel_configs.filter(isAddress) };
   if (job.job_name !== stateSelfJob) return job;

@@ -39,10 +39,10 @@ export function scrapePermissions(jobs: readonly ScrapeJob[]): ScrapePermissions
 }
 
 function clusterRules(jobs: readonly ScrapeJob[]): PermissionRule[] {
-  const requested = jobs.filter(({ authorization }) => authorization?.credentials_file === accountToken);
+  const withToken = jobs.filter(({ authorization }) => authorization?.credentials_file === accountToken);
   const [ofNodes, ofPrograms] = [
-    requested.filter((job) => isOfNodes(job)),
-    requested.filter((job) => !isOfNodes(job)),
+    withToken.filter((job) => isOfNodes(job)),
+    withToken.filter((job) => !isOfNodes(job)),
   ] as const;
   return [
     ...(ofNodes.length === 0

@@ -44,11 +44,11 @@ const mebibytesPerGibibyte = 1024;
 const key = "quorum:monitoring.loki";
 
 /** The amount of logs of a stack, and the storage that they need: from its configuration, or from `expectedMiBPerDay`. */
-export function logSizing(needs: LogInputs): LogSizing {
-  const { expectedMiBPerDay, retentionDays: wantedDays, storageGiB, s3 } = needs.monitoring.loki;
+export function logSizing(inputs: LogInputs): LogSizing {
+  const { expectedMiBPerDay, retentionDays: requestedDays, storageGiB, s3 } = inputs.monitoring.loki;
   // With object storage, the volume only has logs that are not uploaded yet, and a cache.
-  const retentionDays = s3 === undefined ? wantedDays : 1;
-  const mebibytesPerDay = expectedMiBPerDay ?? linesPerDay(needs);
+  const retentionDays = s3 === undefined ? requestedDays : 1;
+  const mebibytesPerDay = expectedMiBPerDay ?? linesPerDay(inputs);
   const storedPerDay = (mebibytesPerDay * storedShare) / mebibytesPerGibibyte;
   return {
     mebibytesPerDay,
@@ -73,10 +73,10 @@ export function logSizingText({ mebibytesPerDay, diskGiB, days }: LogSizing, sto
  * Checks whether Loki's volume is large enough for the retention period: Loki deletes nothing earlier, and a full
  * volume accepts no more logs.
  */
-export function logSizingProblems(needs: LogInputs): Problem[] {
-  const { loki } = needs.monitoring;
+export function logSizingProblems(inputs: LogInputs): Problem[] {
+  const { loki } = inputs.monitoring;
   if (!loki.enabled) return [];
-  const size = logSizing(needs);
+  const size = logSizing(inputs);
   if (size.storageGiB <= loki.storageGiB) return [];
   return oneProblem(`${key}.retentionDays`, {
     value: loki.retentionDays,
@@ -89,16 +89,16 @@ export function logSizingProblems(needs: LogInputs): Problem[] {
 const streamsPerPod = 4;
 
 /** Active streams of a log storage: at least one for each pod. */
-export function streamsOf(needs: CountInputs): number {
-  return Math.max(10_000, streamsPerPod * podsOfCluster(needs, nodesOf(needs)));
+export function streamsOf(inputs: CountInputs): number {
+  return Math.max(10_000, streamsPerPod * podsOfCluster(inputs, nodesOf(inputs)));
 }
 
 /** In MiB. Without the log agent, as on a shared platform, there are only logs that services send themselves. */
-export function linesPerDay(needs: CountInputs): number {
-  const nodes = nodesOf(needs);
-  const servicePods = servingPods(needs, nodes);
+export function linesPerDay(inputs: CountInputs): number {
+  const nodes = nodesOf(inputs);
+  const servicePods = servingPods(inputs, nodes);
   const services = servicePods * mebibytesOf.servicePod;
-  if (!needs.monitoring.collector.agent.enabled) return Math.max(1, services);
-  const quietPods = podsOfCluster(needs, nodes) - servicePods;
+  if (!inputs.monitoring.collector.agent.enabled) return Math.max(1, services);
+  const quietPods = podsOfCluster(inputs, nodes) - servicePods;
   return services + quietPods * mebibytesOf.quietPod + nodes * (mebibytesOf.node + mebibytesOf.events);
 }

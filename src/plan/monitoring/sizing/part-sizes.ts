@@ -24,19 +24,19 @@ const cpuMillisPerSample = 0.015;
  * large cluster as in a small one.
  */
 const needed = {
-  prometheus: (needs) => {
-    const { series, memoryMiB } = sizing(needs);
+  prometheus: (inputs) => {
+    const { series, memoryMiB } = sizing(inputs);
     return {
       memoryMiB,
-      cpuMillis: (series / needs.monitoring.prometheus.scrapeIntervalSeconds) * cpuMillisPerSample,
+      cpuMillis: (series / inputs.monitoring.prometheus.scrapeIntervalSeconds) * cpuMillisPerSample,
     };
   },
-  kubeStateMetrics: (needs) => ({ memoryMiB: 50 + 0.07 * podsOfCluster(needs, nodesOf(needs)) }),
+  kubeStateMetrics: (inputs) => ({ memoryMiB: 50 + 0.07 * podsOfCluster(inputs, nodesOf(inputs)) }),
   /** @see https://github.com/kubernetes-sigs/metrics-server, "Scaling" */
-  metricsServer: (needs) => ({ memoryMiB: 2 * nodesOf(needs) }),
-  loki: (needs) => ({ memoryMiB: 256 + (linesPerDay(needs) * lokiHours) / hoursPerDay }),
-  victoriaLogs: (needs) => ({ memoryMiB: 128 + 0.02 * podsOfCluster(needs, nodesOf(needs)) }),
-} as const satisfies Readonly<Record<string, (needs: PartSizeInputs) => Size>>;
+  metricsServer: (inputs) => ({ memoryMiB: 2 * nodesOf(inputs) }),
+  loki: (inputs) => ({ memoryMiB: 256 + (linesPerDay(inputs) * lokiHours) / hoursPerDay }),
+  victoriaLogs: (inputs) => ({ memoryMiB: 128 + 0.02 * podsOfCluster(inputs, nodesOf(inputs)) }),
+} as const satisfies Readonly<Record<string, (inputs: PartSizeInputs) => Size>>;
 
 type Growing = keyof typeof needed;
 
@@ -49,11 +49,11 @@ type Growing = keyof typeof needed;
 export function withSizes<Monitoring extends Readonly<Record<Growing, Required<Size>>>>(
   monitoring: Monitoring,
   given: Readonly<Record<string, readonly string[]>>,
-  needs: PartSizeInputs,
+  inputs: PartSizeInputs,
 ): Monitoring {
   const sized = (Object.keys(needed) as Growing[]).map((name) => {
     const defaults: Required<Size> = parts[name].defaults;
-    const sizes = (Object.entries(needed[name](needs)) as [keyof Size, number][])
+    const sizes = (Object.entries(needed[name](inputs)) as [keyof Size, number][])
       .filter(([size]) => given[name]?.includes(size) !== true)
       .map(([size, min]) => [size, doubled(defaults[size], min)]);
     return [name, { ...monitoring[name], ...(Object.fromEntries(sizes) as Partial<Size>) }];

@@ -31,9 +31,9 @@ const assumed = { nodes: 3, podsPerNode: 30 };
 const assumedParts: PartCounts = { apiServers: 1, members: 1, events: 0, staticPods: 4 };
 
 /** Pods of a cluster that the stack owns. */
-export function podsOfCluster(needs: CountInputs, nodes: number): number {
-  const system = nodes * (systemPods.node + otherPodsPerNode) + partsOf(needs).staticPods;
-  return Math.max(podsOfStack(needs, nodes) + system + systemPods.cluster, knownPods(needs));
+export function podsOfCluster(inputs: CountInputs, nodes: number): number {
+  const system = nodes * (systemPods.node + otherPodsPerNode) + partsOf(inputs).staticPods;
+  return Math.max(podsOfStack(inputs, nodes) + system + systemPods.cluster, knownPods(inputs));
 }
 
 /** The detected number of pods in an existing cluster includes the stack's own, if they already exist. */
@@ -43,19 +43,19 @@ function knownPods({ controlPlane }: CountInputs): number {
 }
 
 /** Pods of the stack itself. */
-export function podsOfStack(needs: CountInputs, nodes: number): number {
-  const { monitoring } = needs;
+export function podsOfStack(inputs: CountInputs, nodes: number): number {
+  const { monitoring } = inputs;
   return (
-    servingPods(needs, nodes) +
-    workloadsWithPods(needs).filter(runsToCompletion).length * runsPerJob +
+    servingPods(inputs, nodes) +
+    workloadsWithPods(inputs).filter(runsToCompletion).length * runsPerJob +
     sum(ownPods(monitoring).map(({ replicas = 1 }) => replicas)) +
     nodePods(monitoring).length * nodes
   );
 }
 
 /** Maximum number of pods of services, manifests and charts, without those of jobs. */
-export function servingPods(needs: CountInputs, nodes: number): number {
-  const serving = workloadsWithPods(needs).filter((workload) => !runsToCompletion(workload));
+export function servingPods(inputs: CountInputs, nodes: number): number {
+  const serving = workloadsWithPods(inputs).filter((workload) => !runsToCompletion(workload));
   return sum(serving.map(({ scale }) => scale?.maxReplicas ?? nodes));
 }
 

@@ -4,7 +4,7 @@ import {
   partsWith,
   type PartWith,
   type ProxiedInputs,
-  proxyNeeds,
+  signInProxyRequests,
   rows,
   settingsOf,
 } from "../../catalog/index.ts";
@@ -27,7 +27,7 @@ export type MonitoringPods = PartSettings<MonitoringPart, PartWith<"pods">> &
 /** The components in the monitoring's own namespace. */
 export function ownPods(monitoring: MonitoringPods): MonitoringPart[] {
   const proxies = partsBehindSignIn(monitoring).map(() => {
-    return { enabled: true, replicas: monitoring.signIn?.replicas, ...proxyNeeds };
+    return { enabled: true, replicas: monitoring.signIn?.replicas, ...signInProxyRequests };
   });
   return [...podsIn("monitoring", monitoring), ...proxies];
 }
@@ -37,9 +37,9 @@ export function nodePods(monitoring: MonitoringPods): MonitoringPart[] {
   return podsIn("agents", monitoring);
 }
 
-function podsIn(place: "monitoring" | "agents", monitoring: MonitoringPods): MonitoringPart[] {
+function podsIn(namespaceRole: "monitoring" | "agents", monitoring: MonitoringPods): MonitoringPart[] {
   return partsWith("pods")
-    .filter((name) => rows[name].pods?.place === place)
+    .filter((name) => rows[name].pods?.place === namespaceRole)
     .map((name) => settingsOf<MonitoringPart, PartWith<"pods">>(name, monitoring))
     .filter(({ enabled }) => enabled);
 }

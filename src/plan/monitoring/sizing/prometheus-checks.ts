@@ -5,10 +5,10 @@ import { sizing, type SizingInputs } from "./sizing.ts";
 const key = "quorum:monitoring.prometheus";
 
 /** Checks whether the volume and the memory of Prometheus are large enough for the stack's series. */
-export function prometheusProblems(needs: SizingInputs): Problem[] {
-  const { prometheus } = needs.monitoring;
+export function prometheusProblems(inputs: SizingInputs): Problem[] {
+  const { prometheus } = inputs.monitoring;
   if (!prometheus.enabled) return [];
-  const size = sizing(needs);
+  const size = sizing(inputs);
   const { retentionDays, storageGiB, memoryMiB, scrapeIntervalSeconds } = prometheus;
   const series = `about ${size.series} series`;
   const { defaults } = parts.prometheus;

@@ -123,10 +123,10 @@ const secondsPerDay = 86_400;
 /**
  * A stack's number of series and their resource requirements: from its configured workloads, or from `expectedSeries`.
  */
-export function sizing(needs: SizingInputs): Sizing {
-  const { prometheus } = needs.monitoring;
-  const series = prometheus.expectedSeries ?? roundUp(estimatedSeries(needs) * growth);
-  return sizeOf(series, prometheus, needs.platform === "owned" ? partsOf(needs).apiServers : 0);
+export function sizing(inputs: SizingInputs): Sizing {
+  const { prometheus } = inputs.monitoring;
+  const series = prometheus.expectedSeries ?? roundUp(estimatedSeries(inputs) * growth);
+  return sizeOf(series, prometheus, inputs.platform === "owned" ? partsOf(inputs).apiServers : 0);
 }
 
 /**
@@ -160,11 +160,11 @@ export function sizingText(size: Sizing, { retentionDays, storageGiB, memoryMiB 
 }
 
 /** Series of all targets of a stack's Prometheus, without growth. */
-export function estimatedSeries(needs: SizingInputs): number {
-  const { monitoring, ingress } = needs;
-  const scraped = Object.values(needs.services).filter(({ scrape }) => scrape);
+export function estimatedSeries(inputs: SizingInputs): number {
+  const { monitoring, ingress } = inputs;
+  const scraped = Object.values(inputs.services).filter(({ scrape }) => scrape);
   const replicasOf = ({ enabled, replicas = 1 }: Replicated) => (enabled ? replicas : 0);
-  const nodes = nodesOf(needs);
+  const nodes = nodesOf(inputs);
   const own = [
     sum(scraped.map((service) => podsOf(service, nodes))) * seriesOf.service,
     replicasOf(monitoring.prometheus) * seriesOf.prometheus,
@@ -174,8 +174,8 @@ export function estimatedSeries(needs: SizingInputs): number {
     replicasOf(monitoring.victoriaLogs) * seriesOf.victoriaLogs,
     replicasOf(monitoring.zipkin) * seriesOf.zipkin,
     replicasOf(monitoring.collector.gateway) * seriesOf.collector,
-    Object.keys(needs.services).length * seriesOf.recorded,
-    monitoring.prometheus.otlpReceiver === true ? Object.keys(needs.services).length * seriesOf.requests : 0,
+    Object.keys(inputs.services).length * seriesOf.recorded,
+    monitoring.prometheus.otlpReceiver === true ? Object.keys(inputs.services).length * seriesOf.requests : 0,
     replicasOf(monitoring.collector.agent) * nodes * seriesOf.collector,
     replicasOf(monitoring.nodeExporter) * nodes * seriesOf.nodeExporter,
     ingress.controller === "traefik" ? seriesOf.ingress : 0,
@@ -183,9 +183,9 @@ export function estimatedSeries(needs: SizingInputs): number {
   ];
   return (
     sum(own) +
-    meshSeries(needs, nodes) +
-    stateSeries(needs, nodes) +
-    (needs.platform === "owned" ? clusterSeries(needs, nodes) : 0)
+    meshSeries(inputs, nodes) +
+    stateSeries(inputs, nodes) +
+    (inputs.platform === "owned" ? clusterSeries(inputs, nodes) : 0)
   );
 }
 
@@ -209,25 +209,26 @@ function meshSeries({ ingress, mesh, services }: SizingInputs, nodes: number): n
 }
 
 /** Series of the cluster itself, which only its owner scrapes. */
-function clusterSeries(needs: SizingInputs, nodes: number): number {
-  const { apiServers, members, events } = partsOf(needs);
-  const reached = needs.controlPlane.mode === "kubeadm" && needs.controlPlane.metrics;
+function clusterSeries(inputs: SizingInputs, nodes: number): number {
+  const { apiServers, members, events } = partsOf(inputs);
+  const reached = inputs.controlPlane.mode === "kubeadm" && inputs.controlPlane.metrics;
   const { apiServer, etcd, controllerManager, scheduler, kubelet, kubeProxy, coreDns, cadvisor } = seriesOf;
   return (
     apiServers * apiServer +
     nodes * kubelet +
     2 * coreDns +
-    podsOfCluster(needs, nodes) * cadvisor +
+    podsOfCluster(inputs, nodes) * cadvisor +
     (reached ? (members + events) * etcd + apiServers * (controllerManager + scheduler) + nodes * kubeProxy : 0)
   );
 }
 
 /** Series of kube-state-metrics; on a shared platform, only for the stack's own objects. */
-function stateSeries(needs: SizingInputs, nodes: number): number {
-  if (!needs.monitoring.kubeStateMetrics.enabled) return 0;
-  const owned = needs.platform === "owned";
-  const pods = owned ? podsOfCluster(needs, nodes) : podsOfStack(needs, nodes);
-  const objects = Object.keys(needs.services).length * objectsPerService + Object.keys(needs.jobs).length * runsPerJob;
+function stateSeries(inputs: SizingInputs, nodes: number): number {
+  if (!inputs.monitoring.kubeStateMetrics.enabled) return 0;
+  const owned = inputs.platform === "owned";
+  const pods = owned ? podsOfCluster(inputs, nodes) : podsOfStack(inputs, nodes);
+  const objects =
+    Object.keys(inputs.services).length * objectsPerService + Object.keys(inputs.jobs).length * runsPerJob;
   return pods * seriesOf.statePod + objects * seriesOf.stateObject + (owned ? nodes * seriesOf.stateNode : 0);
 }
 

@@ -6,10 +6,10 @@ import { debianLayer } from "../../../../src/local/debian-layer.ts";
 import { putFile, shared } from "../../../../src/local/image-recipes.ts";
 import { archiveOf, machinePlatform } from "../../../../src/local/local-images.ts";
 import { registryPort } from "../../../../src/local/local-registry.ts";
-import { inTemporaryFolder } from "../../../../src/system/files.ts";
+import { inTemporaryDirectory } from "../../../../src/system/files.ts";
 import { ensureDir } from "../../../../src/system/paths.ts";
 import { run } from "../../../../src/system/run.ts";
-import { makeLayer, putImage } from "../../../../src/oci/build-image.ts";
+import { createLayer, putImage } from "../../../../src/oci/build-image.ts";
 import { Repository } from "../../../../src/oci/repository.ts";
 
 const postgres = (major: number) => ({
@@ -41,7 +41,7 @@ export async function ensureCondaImages(names: readonly (keyof typeof images)[],
     const repository = new Repository(`127.0.0.1:${registryPort}`, `library/${name}`);
     if ((await repository.find(mark)).state === "found") continue;
     log(`  building ${reference} of conda-forge's packages`);
-    await inTemporaryFolder(join(tmpdir(), "quorum-image-"), async (work) => {
+    await inTemporaryDirectory(join(tmpdir(), "quorum-image-"), async (work) => {
       const image = ensureDir(join(work, "image"));
       const prefix = join(image, "opt", "conda");
       const from = ["--override-channels", "--channel", "conda-forge", "--always-copy"];
@@ -58,7 +58,7 @@ export async function ensureCondaImages(names: readonly (keyof typeof images)[],
         symlinkSync("/opt/mongosh/node_modules/.bin/mongosh", join(image, "usr", "local", "bin", "mongosh"));
       }
       chmodSync(join(image, "usr", "local", "bin", "docker-entrypoint.sh"), 0o755);
-      const layers = [await debianLayer(shared, log), await makeLayer(archiveOf(image), join(work, "layer.tar.gz"))];
+      const layers = [await debianLayer(shared, log), await createLayer(archiveOf(image), join(work, "layer.tar.gz"))];
       const Env = ["PATH=/usr/local/bin:/usr/bin:/bin:/opt/conda/bin", ...env];
       const config = { Entrypoint: ["docker-entrypoint.sh"], Cmd: [command], Env };
       const stop = name === "postgres" && { StopSignal: "SIGINT" };
