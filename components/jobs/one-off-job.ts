@@ -49,8 +49,8 @@ function nameOf(name: string, args: JobArgs): pulumi.Output<string> {
   return pulumi.unsecret(
     pulumi
       .output({ image: args.image, env, ...given(args), command, resources })
-      .apply(({ command: words, resources: limits, ...known }) =>
-        oneOffJobName(name, { ...known, command: words, call, script: call && callScript, resources: limits }),
+      .apply(({ command: argv, resources: limits, ...known }) =>
+        oneOffJobName(name, { ...known, command: argv, call, script: call && callScript, resources: limits }),
       ),
   );
 }
@@ -66,9 +66,9 @@ function within(location: string, strings: Strings = {}): Strings {
 
 /** Other settings, only if they are set: defaults must not change the names of existing jobs. */
 function given(args: JobArgs): Partial<JobArgs> {
-  const { args: words, envValueFrom, envFrom, volumes, mounts, writable, tmp, user } = args;
+  const { args: argv, envValueFrom, envFrom, volumes, mounts, writable, tmp, user } = args;
   const { parallelism, completions, completionMode } = args;
-  const process = { args: words, envValueFrom, envFrom, volumes, mounts, writable, tmp, user };
+  const process = { args: argv, envValueFrom, envFrom, volumes, mounts, writable, tmp, user };
   const all = { ...process, parallelism, completions, completionMode };
   const isEmpty = (value: unknown) =>
     value === undefined || (typeof value === "object" && Object.keys(value ?? {}).length === 0);

@@ -68,13 +68,13 @@ function levelFinding({ object }: PodAtPath, own: GivenFields): Finding {
 /**
  * A pod that its namespace does not admit cannot start, so the finding counts regardless of the stack's exceptions.
  *
- * @param way how the pod can be allowed to have it anyway
+ * @param fix how the pod can be allowed to have it anyway
  */
 function withRefusal(
   { admittedBy, details, ...item }: PodFinding,
   { object }: PodAtPath,
   input: PolicyInput,
-  way: string | undefined,
+  fix: string | undefined,
 ): Finding {
   const { namespace } = object.metadata;
   const declared = objectsOf(input, "Namespace").find(({ metadata }) => metadata.name === namespace);
@@ -83,7 +83,7 @@ function withRefusal(
   const { text } = problemAt(item.field, {
     ...details,
     rule: `${details.rule}, and namespace ${String(namespace)} rejects such pods, as it enforces ${levels[enforced] ?? ""}`,
-    fix: way === undefined ? details.fix : `${details.fix ?? ""}, or ${way}`,
+    fix: fix === undefined ? details.fix : `${details.fix ?? ""}, or ${fix}`,
   });
   return { ...item, text, refused: true };
 }

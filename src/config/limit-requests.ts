@@ -33,13 +33,13 @@ function withRequests(owner: unknown, inherited: readonly unknown[]): unknown {
   const { resources } = mapOf(owner);
   if (!isMapping(resources) || !isMapping(resources["requests"] ?? {})) return owner;
   const limits = mapOf(resources["limits"]);
-  const alone = Object.entries(ownKeys).flatMap(([name, ours]): [string, unknown][] => {
-    const isRequested = (item: Mapping) => (item[ours] ?? mapOf(item["requests"])[name]) !== undefined;
-    const isAlone =
+  const unrequested = Object.entries(ownKeys).flatMap(([name, ownKey]): [string, unknown][] => {
+    const isRequested = (item: Mapping) => (item[ownKey] ?? mapOf(item["requests"])[name]) !== undefined;
+    const lacksRequest =
       parseQuantity(limits[name]) !== undefined && ![resources, ...inherited].map(mapOf).some(isRequested);
-    return isAlone ? [[name, limits[name]]] : [];
+    return lacksRequest ? [[name, limits[name]]] : [];
   });
-  if (alone.length === 0) return owner;
-  const requests = { ...mapOf(resources["requests"]), ...Object.fromEntries(alone) };
+  if (unrequested.length === 0) return owner;
+  const requests = { ...mapOf(resources["requests"]), ...Object.fromEntries(unrequested) };
   return { ...mapOf(owner), resources: { ...resources, requests } };
 }

@@ -8,9 +8,9 @@ const others =
 
 /** The secrets that a stack file has in plain text, without their values. */
 export function plainSecrets({ raw, secretSections, encrypted }: StoredConfig): Problem[] {
-  const isEncrypted = (location: ValuePath) =>
-    secretSections.includes(location[0] ?? "") &&
-    (encrypted === undefined || encrypted.some((path) => path.every((key, index) => key === location[index])));
+  const isEncrypted = (valuePath: ValuePath) =>
+    secretSections.includes(valuePath[0] ?? "") &&
+    (encrypted === undefined || encrypted.some((path) => path.every((key, index) => key === valuePath[index])));
   return stringsIn(raw)
     .filter(({ path, text }) => isSecret(path, text) && !isEncrypted(path))
     .map(({ path }) =>
@@ -21,9 +21,9 @@ export function plainSecrets({ raw, secretSections, encrypted }: StoredConfig): 
     );
 }
 
-function isSecret(location: ValuePath, text: string): boolean {
+function isSecret(path: ValuePath, text: string): boolean {
   // A reference to another variable discloses nothing.
   if (text === "" || text.includes("$(")) return false;
-  if (isSecretItself(location)) return true;
-  return others.test(location.join(".")) && (secretIn(text) !== undefined || secretName.test(location.at(-1) ?? ""));
+  if (isSecretItself(path)) return true;
+  return others.test(path.join(".")) && (secretIn(text) !== undefined || secretName.test(path.at(-1) ?? ""));
 }

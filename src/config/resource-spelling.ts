@@ -19,13 +19,13 @@ const keys = {
 export function respellResources(resources: Mapping, renamed: (ours: string, written: string) => void): Mapping {
   const { requests, limits, ...own } = resources;
   const created: Record<string, unknown> = {};
-  const left: Record<string, Record<string, unknown>> = {};
+  const remaining: Record<string, Record<string, unknown>> = {};
   for (const [part, amounts] of Object.entries({ requests, limits })) {
     if (amounts === undefined) continue;
     if (typeof amounts !== "object" || amounts === null) return resources;
     for (const [name, amount] of Object.entries(amounts)) {
       const path = `${part}.${name}`;
-      if (!Object.hasOwn(keys, path)) (left[part] ??= {})[name] = amount;
+      if (!Object.hasOwn(keys, path)) (remaining[part] ??= {})[name] = amount;
       else {
         const [key, unit] = keys[path as keyof typeof keys];
         if (own[key] !== undefined) continue;
@@ -34,7 +34,7 @@ export function respellResources(resources: Mapping, renamed: (ours: string, wri
       }
     }
   }
-  return { ...created, ...left, ...own };
+  return { ...created, ...remaining, ...own };
 }
 
 /** Invalid values stay as written, for the schema's message. */

@@ -7,7 +7,7 @@ import { isSecretKey } from "./secret-keys.ts";
 /** Shorter strings, such as `http`, are in most objects. */
 const minLength = 6;
 
-interface Found {
+interface StringAtPath {
   readonly path: ValuePath;
   readonly text: string;
 }
@@ -24,7 +24,7 @@ export function secretStrings(stored: StoredConfig): string[] {
 }
 
 /** Strings that the schema does not restrict. Images are excluded: they have to come from trusted registries. */
-function freeStrings(value: unknown, path: ValuePath, schemas: readonly z.core.$ZodType[]): Found[] {
+function freeStrings(value: unknown, path: ValuePath, schemas: readonly z.core.$ZodType[]): StringAtPath[] {
   const forms = schemas.flatMap(formsOf);
   if (typeof value === "string") {
     const isFree = path.at(-1) !== "image" && forms.some((form) => z.safeParse(form, "unset:any").success);

@@ -152,8 +152,8 @@ export async function stopService(name: string, graceSeconds = 10): Promise<void
     process.kill(pid, "SIGTERM");
     const deadline = Date.now() + graceSeconds * 1000;
     while (servicePid(name) !== undefined && Date.now() < deadline) await sleep(50);
-    const left = servicePid(name);
-    if (left !== undefined) process.kill(left, "SIGKILL");
+    const remaining = servicePid(name);
+    if (remaining !== undefined) process.kill(remaining, "SIGKILL");
     while (servicePid(name) !== undefined) await sleep(20);
   }
   rmSync(recordFile(name), { force: true });

@@ -70,8 +70,8 @@ async function buildByRecipe(
 
 /** Packs a directory as a layer: reproducible, and readable for every user of the image. */
 export async function* archiveOf(directory: string): AsyncGenerator<Uint8Array> {
-  const words = ["--sort=name", "--mtime=@0", "--numeric-owner", "--mode=go+rX", "-C", directory, "-c", "."];
-  const tar = spawn("tar", words, { stdio: ["ignore", "pipe", "inherit"] });
+  const args = ["--sort=name", "--mtime=@0", "--numeric-owner", "--mode=go+rX", "-C", directory, "-c", "."];
+  const tar = spawn("tar", args, { stdio: ["ignore", "pipe", "inherit"] });
   const exited = new Promise<number | null>((resolve, reject) => tar.once("error", reject).once("close", resolve));
   yield* tar.stdout as AsyncIterable<Uint8Array>;
   if ((await exited) !== 0) throw new Error(`tar could not pack ${directory}; its output is above`);

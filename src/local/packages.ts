@@ -91,11 +91,11 @@ export async function install(findMissing: () => string[], log: (line: string) =
     const env = { DEBIAN_FRONTEND: "noninteractive", SYSTEMD_OFFLINE: "1" };
     await run("apt-get", ["install", "-y", "--no-remove", "--no-install-recommends", ...missing], { logFile, env });
   }, log);
-  const still = findMissing();
+  const stillMissing = findMissing();
   // Some missing packages only become apparent after others are installed.
-  if (still.some((name) => !missing.includes(name))) return install(findMissing, log);
-  if (still.length > 0)
-    throw new Error(`apt-get installed its packages, but ${still.join(", ")} is still missing; see ${logFile}`);
+  if (stillMissing.some((name) => !missing.includes(name))) return install(findMissing, log);
+  if (stillMissing.length > 0)
+    throw new Error(`apt-get installed its packages, but ${stillMissing.join(", ")} is still missing; see ${logFile}`);
 }
 
 /**

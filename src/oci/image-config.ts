@@ -108,11 +108,11 @@ export async function readUsers(
   // Only few images copy these files, and copied layers may be large.
   const isCopied = ({ by }: { readonly by: string }) => /\bCOPY\b/.test(by) && !/passwd|\s\/\s/.test(by);
   const found = new Map<string, string>();
-  let left = maxLayerBytes;
+  let remaining = maxLayerBytes;
   for (const { layer } of [...latest.filter((item) => !isCopied(item)), ...latest.filter(isCopied)]) {
     const missing = Object.values(paths).filter((path) => !found.has(path));
-    if (missing.length === 0 || left <= 0) break;
-    const counted = (count: number) => (left -= count) > 0;
+    if (missing.length === 0 || remaining <= 0) break;
+    const counted = (count: number) => (remaining -= count) > 0;
     for (const [path, content] of await filesInTar(
       unpacked(await origin.stream(layer.digest), layer, counted),
       missing,

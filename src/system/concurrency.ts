@@ -8,10 +8,10 @@ import { withLock } from "./lock.ts";
  * @throws the first error, once no item is in progress
  */
 export async function twoAtATime<Item>(items: Iterable<Item>, work: (item: Item) => Promise<void>): Promise<void> {
-  const left = [...items].values();
+  const remaining = [...items].values();
   const failures: unknown[] = [];
   const worker = async () => {
-    for (const item of left) {
+    for (const item of remaining) {
       if (failures.length > 0) return;
       await work(item).catch((error: unknown) => failures.push(error));
     }

@@ -60,8 +60,8 @@ const firstAttempts = 3;
 const idempotentVerbs = new Set(["get", "apply", "delete", "patch", "replace"]);
 
 /** Errors of a proxied request are those of a node or a pod. */
-const isRetried = ([verb = "", ...words]: readonly string[]): boolean =>
-  idempotentVerbs.has(verb) && !(words[0] === "--raw" && words[1]?.includes("/proxy/") === true);
+const isRetried = ([verb = "", ...args]: readonly string[]): boolean =>
+  idempotentVerbs.has(verb) && !(args[0] === "--raw" && args[1]?.includes("/proxy/") === true);
 
 /** kubectl for one cluster. All cluster requests in this repository, and their error handling, go through it. */
 export class KubectlClient {
@@ -99,8 +99,8 @@ export class KubectlClient {
    * @param source standard input of the command. @default empty
    */
   async exec(args: readonly string[], source?: Readable): Promise<Pick<ProcessResult, "code" | "stderr">> {
-    const words = this.#withCluster(["exec", ...(source === undefined ? [] : ["-i"]), ...args]);
-    const child = spawn(this.#settings.path, words, { stdio: ["pipe", "ignore", "pipe"] });
+    const argv = this.#withCluster(["exec", ...(source === undefined ? [] : ["-i"]), ...args]);
+    const child = spawn(this.#settings.path, argv, { stdio: ["pipe", "ignore", "pipe"] });
     const exited = endOf(child);
     // A command that fails stops reading; its exit code and message report the cause.
     if (source === undefined) child.stdin.end();
@@ -114,10 +114,10 @@ export class KubectlClient {
     const { timeoutSeconds = this.#settings.timeoutSeconds, idempotent = isRetried(args) } = call;
     // What follows `--` is the command of a container.
     const end = args.includes("--") ? args.indexOf("--") : args.length;
-    const words = this.#withCluster(args.toSpliced(end, 0, `--request-timeout=${timeoutSeconds ?? 30}s`));
+    const argv = this.#withCluster(args.toSpliced(end, 0, `--request-timeout=${timeoutSeconds ?? 30}s`));
     const ends = performance.now() + (timeoutSeconds ?? outageSeconds) * 1000;
     for (let attempt = 1; ; attempt++) {
-      const result = await runProcess(this.#settings.path, words, call);
+      const result = await runProcess(this.#settings.path, argv, call);
       const message = result.code === 0 ? "" : aboutApiServer(errorLines(result.stderr));
       if (!noConnection.test(message) && !transient.test(message)) {
         this.#hasResponded = true;

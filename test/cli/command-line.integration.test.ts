@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { temporaryFolder } from "../support/temporary-files.ts";
+import { temporaryDirectory } from "../support/temporary-files.ts";
 import { root } from "../../src/system/paths.ts";
 
 describe("the command line", () => {
@@ -33,7 +33,7 @@ describe("the command line", () => {
   });
 
   test("paths are relative to the user's directory, and ~ expands to the home directory", () => {
-    const home = temporaryFolder();
+    const home = temporaryDirectory();
     const env = { HOME: home, QUORUM_CALLED_FROM: join(home, "here") };
     const missing = (file: string) =>
       `quorum: --config-file is ${file}, but that file does not exist; set it to the stack file\n`;

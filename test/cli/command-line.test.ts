@@ -10,7 +10,7 @@ import type { OptionName } from "../../src/cli/options/option-table.ts";
 import { readOptions, readWords } from "../../src/cli/options/options.ts";
 import { readVerb } from "../../src/cli/options/verbs.ts";
 import { failureOf } from "../support/failure.ts";
-import { temporaryFolder } from "../support/temporary-files.ts";
+import { temporaryDirectory } from "../support/temporary-files.ts";
 
 const all: OptionName[] = ["stack", "config-file", "context", "engine", "out", "json", "timeout"];
 
@@ -99,41 +99,41 @@ test("a stack can be specified by its file", () => {
 });
 
 describe("engine selection", () => {
-  const surroundings = (env: Record<string, string>) => ({ env, platform: "linux" as const });
+  const context = (env: Record<string, string>) => ({ env, platform: "linux" as const });
 
-  function withProgram(folder: string): string {
-    mkdirSync(folder, { recursive: true });
-    writeFileSync(join(folder, "pulumi"), "");
-    return folder;
+  function withProgram(directory: string): string {
+    mkdirSync(directory, { recursive: true });
+    writeFileSync(join(directory, "pulumi"), "");
+    return directory;
   }
 
   test("picks the Pulumi CLI if it is on the PATH", () => {
-    const folder = withProgram(temporaryFolder());
-    const choice = chooseEngine(undefined, surroundings({ PATH: `/nowhere:${folder}`, PULUMI_HOME: "/nowhere" }));
-    expect(choice).toMatchObject({ engine: "cli", pulumi: join(folder, "pulumi") });
-    expect(describeEngine(choice)).toBe(`engine: Pulumi CLI (found: ${join(folder, "pulumi")})`);
+    const directory = withProgram(temporaryDirectory());
+    const choice = chooseEngine(undefined, context({ PATH: `/nowhere:${directory}`, PULUMI_HOME: "/nowhere" }));
+    expect(choice).toMatchObject({ engine: "cli", pulumi: join(directory, "pulumi") });
+    expect(describeEngine(choice)).toBe(`engine: Pulumi CLI (found: ${join(directory, "pulumi")})`);
   });
 
   test("also searches PULUMI_HOME, latest version first", () => {
-    const home = temporaryFolder();
+    const home = temporaryDirectory();
     withProgram(join(home, "versions", "3.99.0", "bin"));
     withProgram(join(home, "versions", "3.270.0", "bin"));
-    const choice = chooseEngine("cli", surroundings({ PATH: "", PULUMI_HOME: home }));
+    const choice = chooseEngine("cli", context({ PATH: "", PULUMI_HOME: home }));
     expect(choice.pulumi).toBe(join(home, "versions", "3.270.0", "bin", "pulumi"));
   });
 
   test("ignores executables from npm packages", () => {
-    const folder = withProgram(join(temporaryFolder(), "node_modules", ".bin"));
-    expect(chooseEngine(undefined, surroundings({ PATH: folder, PULUMI_HOME: "/nowhere" })).engine).toBe("direct");
+    const directory = withProgram(join(temporaryDirectory(), "node_modules", ".bin"));
+    expect(chooseEngine(undefined, context({ PATH: directory, PULUMI_HOME: "/nowhere" })).engine).toBe("direct");
   });
 
   test("picks the direct engine otherwise or on request, and explains why", async () => {
-    const none = surroundings({ PATH: "/nowhere", PULUMI_HOME: "/none" });
+    const none = context({ PATH: "/nowhere", PULUMI_HOME: "/none" });
     expect(describeEngine(chooseEngine(undefined, none))).toBe(
       "engine: direct (the Pulumi CLI is neither on the PATH nor in /none/versions)",
     );
-    const folder = withProgram(temporaryFolder());
-    expect(chooseEngine("direct", surroundings({ PATH: folder }))).toEqual({
+    const directory = withProgram(temporaryDirectory());
+    expect(chooseEngine("direct", context({ PATH: directory }))).toEqual({
       engine: "direct",
       reason: "set by --engine",
     });

@@ -13,8 +13,11 @@ test("the SDK's function serialization is loaded on first use, and works", () =>
     const { text } = await runtime.serializeFunction(() => "from afar");
     const paths = await runtime.computeCodePaths({ extraExcludePackages: [] });
     console.log(JSON.stringify({ before, after: loaded(), text, paths: paths.size > 0 }));`;
-  const said = execFileSync(process.execPath, ["--input-type=module", "--eval", program], { cwd: root, stdio: "pipe" });
-  const { text, ...rest } = JSON.parse(said.toString()) as { text: string };
+  const output = execFileSync(process.execPath, ["--input-type=module", "--eval", program], {
+    cwd: root,
+    stdio: "pipe",
+  });
+  const { text, ...rest } = JSON.parse(output.toString()) as { text: string };
   expect(rest).toEqual({ before: [false, false], after: [true, true], paths: true });
   expect(text).toContain("from afar");
 });

@@ -5,7 +5,7 @@ import { stringify } from "yaml";
 import { root } from "../../src/system/paths.ts";
 import { runProcess } from "../../src/system/process.ts";
 import { fakeProgram } from "../support/fake-program.ts";
-import { temporaryFolder } from "../support/temporary-files.ts";
+import { temporaryDirectory } from "../support/temporary-files.ts";
 
 const [recorded, other] = ["11111111-1111-4111-8111-111111111111", "22222222-2222-4222-8222-222222222222"];
 const withId = `format: 2\nid: ${recorded}\n`;
@@ -13,8 +13,8 @@ const has = (uid: string) => `echo '{"metadata": {"uid": "${uid}"}}'`;
 
 /** A stack with this record, whose cluster runs `identity` when it is asked for its ID. */
 function stackWith(record: string, identity: string) {
-  const folder = temporaryFolder();
-  const at = (name: string) => join(folder, name);
+  const directory = temporaryDirectory();
+  const at = (name: string) => join(directory, name);
   const config = {
     "quorum:controlPlane": { mode: "existing", context: "default", kubeconfig: at("kubeconfig") },
     "quorum:platform": "shared",
@@ -37,7 +37,7 @@ esac`,
   const run = async (line: string) => {
     const words = [...line.split(" "), "--stack", "shop", "--config-file", at("stack.yaml")];
     // Without quorum's own kubectl.
-    const env = { XDG_CACHE_HOME: folder };
+    const env = { XDG_CACHE_HOME: directory };
     const { stdout, stderr } = await runProcess(process.execPath, [join(root, "src/cli/main.ts"), ...words], { env });
     return `${stdout}${stderr}`;
   };

@@ -16,7 +16,7 @@ import { readPulumiState } from "../../src/engine/pulumi-cli/pulumi-state.ts";
 import { dockerCredentials } from "../../src/oci/credentials.ts";
 import { readStack } from "../../src/engine/stack-file/read-stack.ts";
 import { fakeProgram } from "../support/fake-program.ts";
-import { temporaryFolder, temporaryWorkspace } from "../support/temporary-files.ts";
+import { temporaryDirectory, temporaryWorkspace } from "../support/temporary-files.ts";
 
 const secret = "kWqZtRvXyPbN";
 const project = "name: quorum\n";
@@ -51,9 +51,9 @@ const readers: Record<string, { readonly text: string; readonly read: (text: str
   "docker login's file": {
     text: JSON.stringify({ auths: { "r.example.com": { identitytoken: secret } } }, null, 2),
     read: (text) => {
-      const folder = temporaryFolder();
-      writeFileSync(join(folder, "config.json"), text);
-      dockerCredentials("r.example.com", folder);
+      const directory = temporaryDirectory();
+      writeFileSync(join(directory, "config.json"), text);
+      dockerCredentials("r.example.com", directory);
     },
   },
   "a rule file": {
@@ -175,9 +175,9 @@ test.each<[string, string, (program: string) => unknown]>([
     "the output of Docker's credential helper",
     `echo '{"Username": "me", "Secret": "${secret}'`,
     () => {
-      const folder = temporaryFolder();
-      writeFileSync(join(folder, "config.json"), JSON.stringify({ credsStore: "broken" }));
-      return dockerCredentials("r.example.com", folder);
+      const directory = temporaryDirectory();
+      writeFileSync(join(directory, "config.json"), JSON.stringify({ credsStore: "broken" }));
+      return dockerCredentials("r.example.com", directory);
     },
   ],
   [
@@ -193,7 +193,7 @@ test.each<[string, string, (program: string) => unknown]>([
   [
     "the same kubeconfig in the engine",
     brokenKubeconfig,
-    (path) => new Kubectl({ path, access: { context: "a" }, cacheDir: temporaryFolder() }).call(["get", "pods"]),
+    (path) => new Kubectl({ path, access: { context: "a" }, cacheDir: temporaryDirectory() }).call(["get", "pods"]),
   ],
 ])("%s is not shown either", async (_title, script, read) => {
   const path = fakeProgram("docker-credential-broken", script);

@@ -4,7 +4,7 @@ import { expect, test, vi } from "vitest";
 import type { Kubectl } from "../../src/engine/kubernetes/kubectl.ts";
 import { fetchArchive } from "../../src/cli/backup/etcd-backup.ts";
 import { loadStack } from "../../src/engine/stack-file/load-stack.ts";
-import { temporaryFolder } from "../support/temporary-files.ts";
+import { temporaryDirectory } from "../support/temporary-files.ts";
 
 test("backup fetch keeps no archive that differs from the stored one", async () => {
   const sha256 = createHash("sha256").update("whole").digest("hex");
@@ -20,9 +20,9 @@ test("backup fetch keeps no archive that differs from the stored one", async () 
     } as unknown as Kubectl;
     return fetchArchive({ config: loadStack("prod"), kubectl, options: { timeoutSeconds: 1 } }, "a.tar", to);
   };
-  const folder = temporaryFolder();
-  await expect(fetch("who", folder)).rejects.toThrow("a.tar does not have the checksum with which it was stored");
-  expect(readdirSync(folder)).toEqual(["a.tar.json"]);
+  const directory = temporaryDirectory();
+  await expect(fetch("who", directory)).rejects.toThrow("a.tar does not have the checksum with which it was stored");
+  expect(readdirSync(directory)).toEqual(["a.tar.json"]);
   const output = vi.spyOn(process.stdout, "write").mockReturnValue(true);
-  expect(await fetch("whole", folder).finally(() => output.mockRestore())).toBe(0);
+  expect(await fetch("whole", directory).finally(() => output.mockRestore())).toBe(0);
 });

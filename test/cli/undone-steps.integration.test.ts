@@ -5,11 +5,11 @@ import { expect, onTestFinished, test } from "vitest";
 import { stringify } from "yaml";
 import { stateDir, root } from "../../src/system/paths.ts";
 import { fakeProgram } from "../support/fake-program.ts";
-import { temporaryFolder } from "../support/temporary-files.ts";
+import { temporaryDirectory } from "../support/temporary-files.ts";
 
 test("the steps that an operation invalidates are marked in the Pulumi CLI's state before any SSH login", () => {
-  const folder = temporaryFolder();
-  const at = (name: string) => join(folder, name);
+  const directory = temporaryDirectory();
+  const at = (name: string) => join(directory, name);
   const config = {
     "quorum:images": { registry: "registry.example.com" },
     "quorum:services": {},

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { InputError } from "../../src/plan/util/problems.ts";
 import { parseConfig } from "../../src/config/parse.ts";
-import { temporaryFolder } from "../support/temporary-files.ts";
+import { temporaryDirectory } from "../support/temporary-files.ts";
 
 type Raw = Record<string, unknown>;
 
@@ -289,7 +289,7 @@ it("settings of Kubernetes components accept YAML 1.1 booleans", () => {
 });
 
 it("a file that is not UTF-8 is reported with the line", () => {
-  const file = join(temporaryFolder(), "site.conf");
+  const file = join(temporaryDirectory(), "site.conf");
   writeFileSync(file, Buffer.from("a\nGrüezi\n", "latin1"));
   expect(problemsOf(() => config({ config: { "site.conf": { file } } }))).toEqual([
     expect.stringMatching(/site\.conf.*that one is not valid UTF-8 from line 2 on; save it as UTF-8$/),

@@ -117,8 +117,8 @@ describe("valid mesh settings", () => {
         b: { hostname: "b.example.com", tls: { secretName: "wild", issuer: "letsencrypt" } },
       }),
     ],
-  ])("%s", (_, wanted) => {
-    expect(problems(wanted)).toEqual([]);
+  ])("%s", (_, expected) => {
+    expect(problems(expected)).toEqual([]);
   });
 });
 
@@ -551,23 +551,23 @@ describe("invalid mesh settings, reported by key", () => {
         'quorum:mesh.jwt.except.0 is "missing", but it must be one of quorum:services; remove it',
       ],
     ],
-  ])("%s", (_, wanted, expected) => {
-    expect(problems(wanted)).toEqual(expected);
+  ])("%s", (_, desired, expected) => {
+    expect(problems(desired)).toEqual(expected);
   });
 
   it("routes, versions and hosts without a mesh: all are reported in one message", () => {
-    const wanted = {
+    const expected = {
       services: {
         svcb: { ...versioned, route: { timeoutMillis: 5 }, canary: { to: "v0.2", steps: [10], at: 0, judged: false } },
         svca: { image: "app", calls: [{ service: "svcb", methods: ["GET"] }] },
       },
       mesh: { mode: "off", external: { msgd: { address: "192.0.2.7", port: 1, protocol: "tcp" } } },
     };
-    const why =
+    const reason =
       "is set, but it has no effect without a mesh, as quorum:mesh.mode is off; set that to install or existing, or remove this";
-    const found = problems(wanted);
+    const found = problems(expected);
     for (const field of ["versions", "canary", "route"])
-      expect(found).toContain(`quorum:services.svcb.${field} ${why}`);
+      expect(found).toContain(`quorum:services.svcb.${field} ${reason}`);
     expect(found).toContain(
       "quorum:services.svca.calls.0 restricts requests to svcb, but quorum:mesh.mode is off, and NetworkPolicies cannot do that; write only its name",
     );
@@ -585,8 +585,8 @@ describe("invalid mesh settings, reported by key", () => {
   });
 
   it("local hosts have their own defaults for the build and the CNI directory", () => {
-    const had = (stack: Sections, said = {}) =>
-      parseConfig({ ...stack, services: {}, jobs: {}, mesh: { mode: "install", ...said } }).mesh;
+    const had = (stack: Sections, output = {}) =>
+      parseConfig({ ...stack, services: {}, jobs: {}, mesh: { mode: "install", ...output } }).mesh;
     expect(had(base)).toMatchObject({ build: "stock", cni: { binDir: "/usr/lib/cni" } });
     expect(had(runnableSections("prod"))).toMatchObject({ build: "official", cni: { binDir: "/opt/cni/bin" } });
     expect(had(base, { build: "official", cni: { binDir: "/srv/cni" } })).toMatchObject({

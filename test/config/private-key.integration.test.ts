@@ -3,10 +3,10 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { openSshKey } from "../../src/config/private-key.ts";
-import { temporaryFolder } from "../support/temporary-files.ts";
+import { temporaryDirectory } from "../support/temporary-files.ts";
 
 function keyPair(passphrase: string, ...more: string[]): { readonly own: string; readonly shown: string } {
-  const file = join(temporaryFolder(), "id");
+  const file = join(temporaryDirectory(), "id");
   execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", passphrase, ...more, "-f", file]);
   return { own: readFileSync(file, "utf8"), shown: readFileSync(`${file}.pub`, "utf8") };
 }

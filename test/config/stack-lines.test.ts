@@ -4,7 +4,7 @@ import { expect, it } from "vitest";
 import { InputError, problemAt } from "../../src/plan/util/index.ts";
 import { readStackFile } from "../../src/config/stack-file.ts";
 import { addLineNumbers } from "../../src/config/stack-lines.ts";
-import { temporaryFolder } from "../support/temporary-files.ts";
+import { temporaryDirectory } from "../support/temporary-files.ts";
 
 const text = `config:
   quorum:images: { registry: localhost:5000 }
@@ -36,7 +36,7 @@ it.each([
   ["quorum:jobs.tidy.schedule", 16],
   ["quorum:controlPlane", 1],
 ])("a problem of %s points to line %i", (key, line) => {
-  const file = join(temporaryFolder(), "Pulumi.dev.yaml");
+  const file = join(temporaryDirectory(), "Pulumi.dev.yaml");
   writeFileSync(file, text);
   readStackFile(file, "quorum");
   const error = new InputError("the stack", [problemAt(key, { value: null, rule: "it is required" })]);

@@ -5,7 +5,7 @@ import { describe, expect, test } from "vitest";
 import { stringify } from "yaml";
 import { binaryPath } from "../../src/local/toolchain/programs.ts";
 import { asOfScrape, lastScrape } from "../../src/dashboards-ui/src/last-scrape.ts";
-import { temporaryFolder } from "../support/temporary-files.ts";
+import { temporaryDirectory } from "../support/temporary-files.ts";
 import { isMissing } from "../support/missing-program.ts";
 
 const promtool = binaryPath("prometheus", "promtool");
@@ -34,7 +34,7 @@ describe.skipIf(isMissing(promtool))("the overview's workloads", () => {
         ? [at(lastScrape, [])]
         : [at(lastScrape, [{ labels: "{}", value: scraped }]), at(asOfScrape(metric, scraped), listed)];
     const tests = [{ interval: "17s", input_series: series, promql_expr_test }];
-    const file = join(temporaryFolder(), "workloads.test.yaml");
+    const file = join(temporaryDirectory(), "workloads.test.yaml");
     writeFileSync(file, stringify({ evaluation_interval: "1s", tests }));
     expect(execFileSync(promtool, ["test", "rules", file], { encoding: "utf8" })).toContain("SUCCESS");
   });

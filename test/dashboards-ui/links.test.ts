@@ -45,9 +45,9 @@ describe("an alert's dashboard", () => {
   });
 
   it("shows the time of the alert", () => {
-    const began = (hours: number) =>
+    const startedAt = (hours: number) =>
       dashboardOf(alert("NodeDown", {}, { since: now - hours * 60 * minute }), new Set(["quorum-nodes"]));
-    expect(began(2)).toBeUndefined();
+    expect(startedAt(2)).toBeUndefined();
     const node = (more: Partial<LinkedAlert>) => dashboardOf(alert("NodeDown", { node: "a" }, more), uids);
     expect(node({ since: now - 300 * minute })).toContain("start=6h");
     expect(node({ since: now - 3000 * minute })).toContain("start=24h");

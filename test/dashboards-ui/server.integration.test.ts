@@ -6,7 +6,7 @@ import { text } from "node:stream/consumers";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { healthPath, pagesServerConfig } from "../../src/plan/catalog/pages-server.ts";
 import { binaryPath } from "../../src/local/toolchain/programs.ts";
-import { temporaryFolder } from "../support/temporary-files.ts";
+import { temporaryDirectory } from "../support/temporary-files.ts";
 import { freePort } from "../support/free-port.ts";
 import { hangMillis } from "../support/hang-timeout.ts";
 import { isMissing } from "../support/missing-program.ts";
@@ -15,7 +15,7 @@ const caddy = binaryPath("caddy", "caddy");
 
 test.skipIf(isMissing(caddy))("a query waits while Prometheus is replaced", async () => {
   const [port, metricsPort, prometheusPort] = [await freePort(), await freePort(), await freePort()];
-  const file = join(temporaryFolder(), "caddy.json");
+  const file = join(temporaryDirectory(), "caddy.json");
   const prometheus = `http://127.0.0.1:${prometheusPort}`;
   const config = JSON.stringify(pagesServerConfig({ port, metricsPort, prometheus }));
   expect(config).toContain('"try_duration":"10s"');

@@ -9,13 +9,13 @@ import { root } from "../../src/system/paths.ts";
 const shown = shownCommands(root);
 
 describe("commands that need no cluster run as documented", () => {
-  let folder: string;
-  beforeAll(() => void (folder = mkdtempSync(join(tmpdir(), "commands-"))));
-  afterAll(() => rmSync(folder, { recursive: true, force: true }));
+  let directory: string;
+  beforeAll(() => void (directory = mkdtempSync(join(tmpdir(), "commands-"))));
+  afterAll(() => rmSync(directory, { recursive: true, force: true }));
   const words = (line: string) =>
     line
       .replace(/^npm run (\S+) --/, "$1")
-      .replace(/--(out|bundle) \S+/, `--$1 ${join(folder, "out")}`)
+      .replace(/--(out|bundle) \S+/, `--$1 ${join(directory, "out")}`)
       .split(" ");
   const cheap = [
     ...new Set(
@@ -24,10 +24,10 @@ describe("commands that need no cluster run as documented", () => {
   ];
 
   it.each(cheap)("runs %s", async (line) => {
-    rmSync(join(folder, "out"), { recursive: true, force: true });
+    rmSync(join(directory, "out"), { recursive: true, force: true });
     const ended = await runProcess(process.execPath, [join(root, "src/cli/main.ts"), ...words(line)], { cwd: root });
     expect(ended.stderr + ended.stdout).not.toMatch(/^quorum: /m);
     expect(ended.code).toBe(0);
-    if (/--(out|bundle) /.test(line)) expect(readdirSync(join(folder, "out")).length).toBeGreaterThan(3);
+    if (/--(out|bundle) /.test(line)) expect(readdirSync(join(directory, "out")).length).toBeGreaterThan(3);
   });
 });

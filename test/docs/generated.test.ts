@@ -48,16 +48,16 @@ describe("the component reference", () => {
   });
 
   it("does not accept a default or the repeated name as documentation", () => {
-    const folder = mkdtempSync(join(tmpdir(), "reference-"));
+    const directory = mkdtempSync(join(tmpdir(), "reference-"));
     const docs = ["", "/** @default 1 */", "/** Size GiB. */", "/** Of each volume. */"];
     const members = docs.map(
       (doc, index) => `${doc}\n  readonly ${index === 2 ? "sizeGiB" : `member${index}`}?: number;`,
     );
-    mkdirSync(join(folder, "components"));
-    writeFileSync(join(folder, "components", "index.ts"), 'export type { DiskArgs } from "./disk.ts";');
-    writeFileSync(join(folder, "components", "disk.ts"), `export interface DiskArgs {\n${members.join("\n")}\n}`);
-    expect(undocumentedMembers(folder)).toEqual(["DiskArgs.member0", "DiskArgs.member1", "DiskArgs.sizeGiB"]);
-    rmSync(folder, { recursive: true });
+    mkdirSync(join(directory, "components"));
+    writeFileSync(join(directory, "components", "index.ts"), 'export type { DiskArgs } from "./disk.ts";');
+    writeFileSync(join(directory, "components", "disk.ts"), `export interface DiskArgs {\n${members.join("\n")}\n}`);
+    expect(undocumentedMembers(directory)).toEqual(["DiskArgs.member0", "DiskArgs.member1", "DiskArgs.sizeGiB"]);
+    rmSync(directory, { recursive: true });
   });
 });
 

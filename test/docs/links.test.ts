@@ -7,9 +7,9 @@ import { root } from "../../src/system/paths.ts";
 const find = (...patterns: string[]) => globSync(patterns, { cwd: root, exclude: ["**/node_modules"] }).sort();
 
 /** Whether a link's target file and heading exist, relative to a directory. */
-function leadsSomewhere(folder: string, link: string): boolean {
+function leadsSomewhere(directory: string, link: string): boolean {
   const [name = "", anchor] = link.split("#");
-  const file = join(root, folder, name);
+  const file = join(root, directory, name);
   if (!existsSync(file)) return false;
   return anchor === undefined || parsePage(name, readFileSync(file, "utf8")).anchors.includes(anchor);
 }

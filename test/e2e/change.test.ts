@@ -50,10 +50,10 @@ describe("a changed configuration", () => {
   });
 
   test("invalid rules and dashboards are rejected by name, all at once, and nothing is applied", async () => {
-    const folder = mkdtempSync(join(root, ".quorum", "test-files-"));
+    const directory = mkdtempSync(join(root, ".quorum", "test-files-"));
     const file = (name: string, text: string) => {
-      writeFileSync(join(folder, name), text);
-      return relative(root, join(folder, name));
+      writeFileSync(join(directory, name), text);
+      return relative(root, join(directory, name));
     };
     try {
       const rule = { alert: "Shop", expr: "rate(up)", labels: { severity: "warning" } };
@@ -72,7 +72,7 @@ describe("a changed configuration", () => {
       for (const name of ["shop.yaml", "Dm0tD0Qik", "retentionDays", "receivers.mail"]) expect(stderr).toContain(name);
       expect(await inForce()).toBe(before);
     } finally {
-      rmSync(folder, { recursive: true });
+      rmSync(directory, { recursive: true });
     }
   });
 

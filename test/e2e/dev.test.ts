@@ -17,10 +17,11 @@ test("npm run dev deploys a changed line automatically, survives a failed build,
   cpSync(join(root, "app"), copy, { recursive: true, filter: (path) => !path.includes("node_modules") });
   const edited = editedDev("dev", (config) => setPath(config, ["quorum:images", "builds", "app", "context"], copy));
   const child = spawn("node", [join(root, "src/cli/launch.js"), "dev", "--config-file", edited], { cwd: root });
-  let said = "";
-  for (const stream of [child.stdout, child.stderr]) stream.on("data", (text: Buffer) => (said += text.toString()));
+  let output = "";
+  for (const stream of [child.stdout, child.stderr]) stream.on("data", (text: Buffer) => (output += text.toString()));
   const ended = new Promise((resolve) => child.on("exit", resolve));
-  const hears = (words: RegExp) => eventually(String(words), 300, () => Promise.resolve(words.exec(said) ?? undefined));
+  const hears = (words: RegExp) =>
+    eventually(String(words), 300, () => Promise.resolve(words.exec(output) ?? undefined));
   const page = async () => (await fetch(appUrl)).text();
   try {
     await hears(/watching .*quorum-app/);
@@ -36,5 +37,5 @@ test("npm run dev deploys a changed line automatically, survives a failed build,
   } finally {
     child.kill("SIGINT");
   }
-  expect(await ended, said).toBe(0);
+  expect(await ended, output).toBe(0);
 }, 900_000);

@@ -10,14 +10,14 @@ import { root } from "../../src/system/paths.ts";
 
 /** A build context with only this Dockerfile. */
 function appWith(dockerfile: string): string {
-  const folder = mkdtempSync(join(tmpdir(), "quorum-app-"));
-  writeFileSync(join(folder, "Dockerfile"), dockerfile);
-  return folder;
+  const directory = mkdtempSync(join(tmpdir(), "quorum-app-"));
+  writeFileSync(join(directory, "Dockerfile"), dockerfile);
+  return directory;
 }
 
-const folders: string[] = [];
+const directories: string[] = [];
 afterAll(() => {
-  for (const folder of folders) rmSync(folder, { recursive: true, force: true });
+  for (const directory of directories) rmSync(directory, { recursive: true, force: true });
 });
 
 describe("invalid input fails with one clear message", () => {
@@ -34,10 +34,10 @@ describe("invalid input fails with one clear message", () => {
       setPath(config, ["quorum:services", "bare"], { role: "web", port: 80 });
       setPath(config, ["quorum:monitoring", "prometheus", "retentionDays"], "long");
     });
-    const said = refusal(await quorum(["up", "--config-file", edited]));
-    expect(said).toMatch(/quorum:services\.twin\.expose\.port.*9376/);
-    expect(said).toContain("quorum:services.bare.image");
-    expect(said).toMatch(/quorum:monitoring\.prometheus\.retentionDays.*"long"/);
+    const output = refusal(await quorum(["up", "--config-file", edited]));
+    expect(output).toMatch(/quorum:services\.twin\.expose\.port.*9376/);
+    expect(output).toContain("quorum:services.bare.image");
+    expect(output).toMatch(/quorum:monitoring\.prometheus\.retentionDays.*"long"/);
   });
 
   test("a context that does not exist", async () => {
@@ -45,9 +45,9 @@ describe("invalid input fails with one clear message", () => {
   });
 
   test("an unreachable cluster", async () => {
-    const folder = mkdtempSync(join(tmpdir(), "quorum-kube-"));
-    folders.push(folder);
-    const file = join(folder, "config");
+    const directory = mkdtempSync(join(tmpdir(), "quorum-kube-"));
+    directories.push(directory);
+    const file = join(directory, "config");
     const config = {
       apiVersion: "v1",
       kind: "Config",
@@ -56,37 +56,37 @@ describe("invalid input fails with one clear message", () => {
       contexts: [{ name: "gone", context: { cluster: "gone", user: "me" } }],
     };
     writeFileSync(file, JSON.stringify(config));
-    const said = refusal(await quorum(["up", "--context", "gone"], { KUBECONFIG: file }));
-    expect(said).toContain("gone");
-    expect(said).toMatch(/127\.0\.0\.1:1/);
+    const output = refusal(await quorum(["up", "--context", "gone"], { KUBECONFIG: file }));
+    expect(output).toContain("gone");
+    expect(output).toMatch(/127\.0\.0\.1:1/);
   });
 
   test("a context without credentials", async () => {
-    const folder = mkdtempSync(join(tmpdir(), "quorum-kube-"));
-    folders.push(folder);
-    const file = join(folder, "config");
+    const directory = mkdtempSync(join(tmpdir(), "quorum-kube-"));
+    directories.push(directory);
+    const file = join(directory, "config");
     const config = parse(readFileSync(kubeconfig, "utf8")) as Record<string, unknown>;
     const [context] = config["contexts"] as { name: string }[];
     writeFileSync(file, stringify({ ...config, users: [] }));
-    const said = refusal(await quorum(["up", "--context", String(context?.name)], { KUBECONFIG: file }));
-    expect(said).toContain(context?.name);
-    expect(said).toMatch(/credentials/);
+    const output = refusal(await quorum(["up", "--context", String(context?.name)], { KUBECONFIG: file }));
+    expect(output).toContain(context?.name);
+    expect(output).toMatch(/credentials/);
   });
 
   test("a host that SSH cannot reach", async () => {
     const edited = editedDev("nohost", (config) =>
       setPath(config, ["quorum:controlPlane", "hosts", "local-1", "address"], "10.210.0.99"),
     );
-    const said = refusal(await quorum(["up", "--config-file", edited]));
-    expect(said).toContain("10.210.0.99");
-    expect(said).toContain("22");
+    const output = refusal(await quorum(["up", "--config-file", edited]));
+    expect(output).toContain("10.210.0.99");
+    expect(output).toContain("22");
   });
 
   test("a Dockerfile that fails: its last log lines are shown", async () => {
     const context = appWith(
       'ARG BASE\nFROM ${BASE}\nRUN ["node", "-e", "console.log(\'broken-on-purpose\'); process.exit(3)"]\n',
     );
-    folders.push(context);
+    directories.push(context);
     const edited = editedDev("dockerfile", (config) =>
       setPath(config, ["quorum:images", "builds", "app", "context"], context),
     );

@@ -15,7 +15,7 @@ const answers = {
   alertmanager: "api/v2/status",
 } as const;
 const datasources = ["prometheus", "zipkin", "alertmanager"] as const;
-const byHand = { uid: "made-by-hand", title: "Made by hand" };
+const manually = { uid: "made-by-hand", title: "Made by hand" };
 const reason = skipReason("grafana");
 
 /** The commands of docs/monitoring.md: the first prints the password, the second sets it in Grafana. */
@@ -38,7 +38,7 @@ async function ask<T>(path: string, more: RequestInit = {}): Promise<T> {
 }
 
 describe.skipIf(reason !== undefined)("grafana", () => {
-  afterAll(() => ask(`/api/folders/${byHand.uid}`, { method: "DELETE" }).catch(() => undefined));
+  afterAll(() => ask(`/api/folders/${manually.uid}`, { method: "DELETE" }).catch(() => undefined));
 
   test("serves /login, and shows nothing without a sign-in", async () => {
     const login = await eventually("/login", 60, async () => {
@@ -68,13 +68,13 @@ describe.skipIf(reason !== undefined)("grafana", () => {
   });
 
   test("keeps manual changes across a restart", async () => {
-    await ask("/api/folders", { method: "POST", body: JSON.stringify(byHand) });
+    await ask("/api/folders", { method: "POST", body: JSON.stringify(manually) });
     const before = (await only("pods", "monitoring", "app=grafana")).metadata;
     await kubectl(["delete", "pod", before.name, "--namespace", "monitoring"]);
     await kubectl(["rollout", "status", "statefulset/grafana", "--namespace", "monitoring", "--timeout=180s"]);
     expect((await only("pods", "monitoring", "app=grafana")).metadata.uid).not.toBe(before.uid);
-    const folder = await eventually("the folder", 30, () => ask<{ title: string }>(`/api/folders/${byHand.uid}`));
-    expect(folder.title).toBe(byHand.title);
+    const directory = await eventually("the folder", 30, () => ask<{ title: string }>(`/api/folders/${manually.uid}`));
+    expect(directory.title).toBe(manually.title);
   }, 300_000);
 
   test("accepts the rotated password after the command of docs/monitoring.md", async () => {

@@ -106,8 +106,8 @@ describe("logs", () => {
       );
       const silent = await Promise.all(
         missing.map(async ({ metadata }) => {
-          const said = ["logs", metadata.name, "--namespace", metadata.namespace, `--since-time=${begin}`];
-          return (await kubectl([...said, "--all-containers", "--tail=1"])) === "";
+          const output = ["logs", metadata.name, "--namespace", metadata.namespace, `--since-time=${begin}`];
+          return (await kubectl([...output, "--all-containers", "--tail=1"])) === "";
         }),
       );
       const named = missing.filter((_pod, index) => silent[index] === false).map(({ metadata }) => metadata.name);

@@ -18,11 +18,11 @@ test("every pod reaches every other pod only on the ports that the stack's polic
 
 /** Milliseconds until a connection is established; a second more each time that its first packet is lost. */
 async function connecting(host: string, port: number): Promise<number> {
-  const began = performance.now();
+  const startedAt = performance.now();
   const socket = connect({ host, port });
   await once(socket, "connect");
   socket.destroy();
-  return performance.now() - began;
+  return performance.now() - startedAt;
 }
 
 test("new connections are accepted while other pods change", async () => {

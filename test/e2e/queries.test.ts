@@ -22,7 +22,7 @@ import { root } from "../../src/system/paths.ts";
 const config = localDevConfig();
 const absent = writtenParts.filter((part) => part.reason(config) !== undefined);
 const dashboards = readDashboards(shippedDashboards());
-const surroundings = {
+const context = {
   scrapeIntervalSeconds: steadyInterval(config.monitoring.prometheus.scrapeIntervalSeconds),
 };
 const live = new PrometheusApi(prometheusUrl);
@@ -60,7 +60,7 @@ beforeAll(async () => {
 /** Problems that persist for a while: in a new stack, a rule has to wait for the first samples of another. */
 async function problems(ask: (proof: Proof) => Promise<string[]>): Promise<string[]> {
   for (;;) {
-    const found = await ask(new Proof(sources, surroundings));
+    const found = await ask(new Proof(sources, context));
     if (found.length === 0 || performance.now() > deadline) return found;
     await sleep(5000);
   }
@@ -96,11 +96,11 @@ describe("no panel is empty:", () => {
 
 describe("each rule", () => {
   it("of data/rules is loaded", () => {
-    const wanted = shippedRules()
+    const expected = shippedRules()
       .files.flatMap(ruleGroups)
       .flatMap((group) => group.rules.map((rule) => ("alert" in rule ? rule.alert : rule.record)));
     const names = inForce.map(({ alert, record }) => alert ?? record);
-    expect(wanted.filter((name) => !names.includes(name))).toEqual([]);
+    expect(expected.filter((name) => !names.includes(name))).toEqual([]);
   });
 
   it("refers to existing series", async () => {
@@ -141,7 +141,7 @@ describe("no trace panel is empty:", () => {
 
   it.each(panels)("%s", async (_title, { targets }: Panel) => {
     for (const { expr, query } of targets) {
-      const id = filledIn(expr ?? query ?? "", { trace }, surroundings);
+      const id = filledIn(expr ?? query ?? "", { trace }, context);
       expect(await spansOf(id), id).toBeGreaterThan(0);
     }
   });

@@ -55,15 +55,15 @@ afterEach(() => removeCgroups(host));
 
 describe.skipIf(!hasNamespaces)("two checkouts with the same host names", () => {
   it("each reset only their own hosts, and the last reset leaves nothing behind", () => {
-    const said = isolated(withBoth(`await first.resetLocal("dev"); show(); await second.resetLocal("dev"); show();`));
-    expect(said.split("\n")).toEqual([
+    const output = isolated(withBoth(`await first.resetLocal("dev"); show(); await second.resetLocal("dev"); show();`));
+    expect(output.split("\n")).toEqual([
       `running, quorum0 UP quorum- UP, quorum-${host}, 3, 1024`,
       "stopped, , , 0, 128",
     ]);
   });
 
   it("get an error about the other checkout, not about a port in use", () => {
-    const said = isolated(`
+    const output = isolated(`
       mkdir /media/bin
       touch /media/bin/go
       PATH=$PATH:/media/bin
@@ -73,7 +73,7 @@ describe.skipIf(!hasNamespaces)("two checkouts with the same host names", () => 
         const needs = { stack: "dev", hosts: [], serviceSubnet: "10.96.0.0/16", images: [], ports: [] };
         console.log(await first.ensureLocal(needs, () => undefined).catch((error) => error.message));
         registry.close();`)}`);
-    expect(said).toBe(
+    expect(output).toBe(
       "the local hosts of this machine belong to another checkout, /media/second; run `npm run local -- reset` there first",
     );
   });
@@ -81,7 +81,7 @@ describe.skipIf(!hasNamespaces)("two checkouts with the same host names", () => 
 
 describe.skipIf(!hasNamespaces)("a checkout with hosts of several stacks", () => {
   it("removes the hosts of one stack or of all, along with each stack's state", () => {
-    const said = isolated(`
+    const output = isolated(`
       ${checkouts("first")}
       ${module(`
         import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
@@ -104,6 +104,10 @@ describe.skipIf(!hasNamespaces)("a checkout with hosts of several stacks", () =>
         show();
         await cluster.resetLocal("dev");
         show();`)}`);
-    expect(said.split("\n")).toEqual(["0", `${host}-two elsewhere.kubeconfig two.kubeconfig`, "elsewhere.kubeconfig"]);
+    expect(output.split("\n")).toEqual([
+      "0",
+      `${host}-two elsewhere.kubeconfig two.kubeconfig`,
+      "elsewhere.kubeconfig",
+    ]);
   });
 });

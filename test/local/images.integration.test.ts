@@ -48,7 +48,7 @@ describe.skipIf(!hasNamespaces)("a locally built image", () => {
 
 describe.skipIf(!hasNamespaces)("a third-party image", () => {
   it("is copied to the local registry without Docker, and a missing one does not block others", () => {
-    const said = isolated(
+    const output = isolated(
       `${checkouts("a")}
       ${module(`
         import { ensureImages } from "/media/a/src/local/local-images.ts";
@@ -66,7 +66,7 @@ describe.skipIf(!hasNamespaces)("a third-party image", () => {
     );
     const left =
       "image HOST/q/gone:1 is neither available nor can it be built; components that need it are skipped (HOST does not have it)";
-    expect(said.replace(/in \d+ s/, "in 0 s").split("\n")).toEqual([
+    expect(output.replace(/in \d+ s/, "in 0 s").split("\n")).toEqual([
       "[ 'gone' ]",
       "[ 'gone' ]",
       "q/tool 1,q/tool upstream",

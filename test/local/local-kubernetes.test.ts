@@ -13,18 +13,18 @@ import { partVersion } from "../../src/local/toolchain/parts.ts";
 import { pageImage } from "../../src/plan/catalog/index.ts";
 import { stackSections } from "../support/stack-sections.ts";
 import { fakeProgram } from "../support/fake-program.ts";
-import { temporaryFolder } from "../support/temporary-files.ts";
+import { temporaryDirectory } from "../support/temporary-files.ts";
 
 test("binaries are extracted from conda-forge packages, and nothing else is kept", async () => {
-  const words = join(temporaryFolder(), "words");
+  const words = join(temporaryDirectory(), "words");
   fakeProgram(
     "micromamba",
     `printf '%s ' "$@" >${words}; while [ "$1" != --prefix ]; do shift; done; mkdir -p "$2/bin"; echo "a kubelet" >"$2/bin/kubelet"`,
   );
-  const folder = temporaryFolder();
-  expect(await fetchFromCondaForge(["kubernetes-node"], "1.34.3", ["kubelet"], folder)).toBeUndefined();
-  expect(readFileSync(join(folder, "kubelet"), "utf8")).toBe("a kubelet\n");
-  expect(readdirSync(folder)).toEqual(["kubelet"]);
+  const directory = temporaryDirectory();
+  expect(await fetchFromCondaForge(["kubernetes-node"], "1.34.3", ["kubelet"], directory)).toBeUndefined();
+  expect(readFileSync(join(directory, "kubelet"), "utf8")).toBe("a kubelet\n");
+  expect(readdirSync(directory)).toEqual(["kubelet"]);
   expect(readFileSync(words, "utf8")).toMatch(/--override-channels --channel conda-forge kubernetes-node=1\.34\.3 $/);
 });
 
@@ -37,10 +37,10 @@ test.each([
   { says: "a package without the program", script: "exit 0", why: "kubernetes-node 1.34.3 lack kubelet" },
 ])("$says leaves the directory unchanged", async ({ script, why }) => {
   fakeProgram("micromamba", script);
-  const folder = temporaryFolder();
-  writeFileSync(join(folder, "other"), "");
-  expect(await fetchFromCondaForge(["kubernetes-node"], "1.34.3", ["kubelet"], folder)).toContain(why);
-  expect(readdirSync(folder)).toEqual(["other"]);
+  const directory = temporaryDirectory();
+  writeFileSync(join(directory, "other"), "");
+  expect(await fetchFromCondaForge(["kubernetes-node"], "1.34.3", ["kubelet"], directory)).toContain(why);
+  expect(readdirSync(directory)).toEqual(["other"]);
 });
 
 test("hosts with conda-forge's Kubernetes have its version everywhere, and the shipped etcd and CoreDNS", () => {

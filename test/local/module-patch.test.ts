@@ -4,12 +4,12 @@ import { join } from "node:path";
 import { afterEach, describe, expect, test } from "vitest";
 import { patchedModFile, patchFiles } from "../../src/local/toolchain/module-patch.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "quorum-patch-"));
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+const directory = mkdtempSync(join(tmpdir(), "quorum-patch-"));
+afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 /** A fake `go` that records the requested edits. */
 function fakeGo(module: string): string {
-  const go = join(folder, "go");
+  const go = join(directory, "go");
   writeFileSync(
     go,
     `#!/bin/sh\nif [ "$2" = download ]; then echo '{"Dir": "${module}"}'; else echo "$3" >> "$4"; fi\n`,
@@ -20,7 +20,7 @@ function fakeGo(module: string): string {
 
 describe("a module with some files replaced", () => {
   test("is a copy that the adjacent go.mod builds with; the original module is unchanged", async () => {
-    const [part, module, target] = ["part", "module", "target"].map((name) => join(folder, name));
+    const [part, module, target] = ["part", "module", "target"].map((name) => join(directory, name));
     if (part === undefined || module === undefined || target === undefined)
       throw new Error("three directories are needed");
     for (const each of [part, join(module, "dns"), target]) mkdirSync(each, { recursive: true });

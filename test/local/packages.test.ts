@@ -4,12 +4,12 @@ import { describe, expect, it } from "vitest";
 import { install, missingPackages } from "../../src/local/packages.ts";
 import { failureOf } from "../support/failure.ts";
 import { fakeProgram } from "../support/fake-program.ts";
-import { temporaryFolder } from "../support/temporary-files.ts";
+import { temporaryDirectory } from "../support/temporary-files.ts";
 
 /** Fake apt and systemd of a machine without an OpenSSH server. They record their calls. */
 function machine({ removes = "", installs = "true" } = {}) {
-  const folder = temporaryFolder();
-  const [calls, installed] = [join(folder, "calls"), join(folder, "installed")];
+  const directory = temporaryDirectory();
+  const [calls, installed] = [join(directory, "calls"), join(directory, "installed")];
   fakeProgram(
     "apt-get",
     `echo "apt-get $* offline=$SYSTEMD_OFFLINE" >>${calls}
@@ -35,11 +35,11 @@ const quietly = () => undefined;
 describe("installed packages", () => {
   it("do not start their services, now or at the next boot", async () => {
     const { missing, called } = machine();
-    const said: string[] = [];
-    await install(missing, (line) => said.push(line));
+    const output: string[] = [];
+    await install(missing, (line) => output.push(line));
     expect(called()).toMatch(/^apt-get install -y .*openssh-server offline=1$/m);
     expect(called()).toMatch(/^systemctl disable ssh\.service ssh\.socket$/m);
-    expect(said.at(-1)).toMatch(/services are not started .*: ssh\.service ssh\.socket$/);
+    expect(output.at(-1)).toMatch(/services are not started .*: ssh\.service ssh\.socket$/);
   });
 
   it("start no service even if the installation fails halfway", async () => {

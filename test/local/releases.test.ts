@@ -6,7 +6,7 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { ReleaseSites } from "../../src/local/toolchain/releases.ts";
-import { temporaryFolder } from "../support/temporary-files.ts";
+import { temporaryDirectory } from "../support/temporary-files.ts";
 
 const platform = `${process.platform}/${process.arch === "x64" ? "amd64" : process.arch}`;
 const [os, arch] = platform.split("/");
@@ -33,15 +33,15 @@ describe("official release binaries", () => {
   it("are downloaded individually, each verified by its checksum file", async () => {
     const files = { [`${dl}/kubelet`]: "a kubelet", [`${dl}/kubelet.sha256`]: sha256("a kubelet") };
     const { sites, asked } = await sitesWith(files);
-    const folder = temporaryFolder();
-    expect(await sites.fetch("kubernetes", "v1.37.2", ["kubelet"], folder)).toBeUndefined();
-    expect(readFileSync(join(folder, "kubelet"), "utf8")).toBe("a kubelet");
-    expect(statSync(join(folder, "kubelet")).mode & 0o777).toBe(0o755);
+    const directory = temporaryDirectory();
+    expect(await sites.fetch("kubernetes", "v1.37.2", ["kubelet"], directory)).toBeUndefined();
+    expect(readFileSync(join(directory, "kubelet"), "utf8")).toBe("a kubelet");
+    expect(statSync(join(directory, "kubelet")).mode & 0o777).toBe(0o755);
     expect(asked).toHaveLength(2);
   });
 
   it("are extracted from one archive, whose checksum is in a list", async () => {
-    const made = temporaryFolder();
+    const made = temporaryDirectory();
     const name = `etcd-v3.7.0-${os}-${arch}`;
     mkdirSync(join(made, name, "Documentation"), { recursive: true });
     for (const program of ["etcd", "etcdctl", "README.md"]) writeFileSync(join(made, name, program), program);
@@ -53,17 +53,17 @@ describe("official release binaries", () => {
       [`${releases}/${name}.tar.gz`]: archive,
       [`${releases}/SHA256SUMS`]: list,
     });
-    const folder = temporaryFolder();
-    expect(await sites.fetch("etcd", "v3.7.0", ["etcd", "etcdctl"], folder)).toBeUndefined();
-    expect(readdirSync(folder).sort()).toEqual(["etcd", "etcdctl"]);
+    const directory = temporaryDirectory();
+    expect(await sites.fetch("etcd", "v3.7.0", ["etcd", "etcdctl"], directory)).toBeUndefined();
+    expect(readdirSync(directory).sort()).toEqual(["etcd", "etcdctl"]);
     expect(asked).toHaveLength(2);
-    expect(await sites.fetch("etcd", "v3.7.0", ["etcdutl"], folder)).toMatch(/tar\.gz has no etcdutl$/);
+    expect(await sites.fetch("etcd", "v3.7.0", ["etcdutl"], directory)).toMatch(/tar\.gz has no etcdutl$/);
   });
 
   it("are looked up by release version if the Go module's version differs", async () => {
     const { sites, asked } = await sitesWith({});
-    await sites.fetch("prometheus", "v0.305.0", ["promtool"], temporaryFolder());
-    await sites.fetch("prometheus", "v0.316.1", ["promtool"], temporaryFolder());
+    await sites.fetch("prometheus", "v0.305.0", ["promtool"], temporaryDirectory());
+    await sites.fetch("prometheus", "v0.316.1", ["promtool"], temporaryDirectory());
     const releases = "github.com/prometheus/prometheus/releases/download";
     expect(asked).toEqual([`${releases}/v3.5.0/sha256sums.txt`, `${releases}/v3.16.1/sha256sums.txt`]);
   });
@@ -85,29 +85,29 @@ describe("official release binaries", () => {
     ],
   ])("%s is looked up at its project's release URL", async (part, version, repository, checksums) => {
     const { sites, asked } = await sitesWith({});
-    await sites.fetch(part, version, [part], temporaryFolder());
+    await sites.fetch(part, version, [part], temporaryDirectory());
     expect(asked).toEqual([`github.com/${repository}/releases/download/${checksums}`]);
   });
 
   it("are rejected and removed on a checksum mismatch", async () => {
     const files = { [`${dl}/kubelet`]: "something else", [`${dl}/kubelet.sha256`]: sha256("a kubelet") };
     const { sites } = await sitesWith(files);
-    const folder = temporaryFolder();
-    expect(await sites.fetch("kubernetes", "v1.37.2", ["kubelet"], folder)).toBe(
+    const directory = temporaryDirectory();
+    expect(await sites.fetch("kubernetes", "v1.37.2", ["kubelet"], directory)).toBe(
       `https://${dl}/kubelet has the checksum ${sha256("something else")}, but ${sha256("a kubelet")} is published`,
     );
-    expect(readdirSync(folder)).toEqual([]);
+    expect(readdirSync(directory)).toEqual([]);
   });
 
   it("are unavailable if the site is unreachable, which is tried only once", async () => {
     const { sites } = await sitesWith({});
-    expect(await sites.fetch("kubernetes", "v9.9.9", ["kubelet"], temporaryFolder())).toMatch(
+    expect(await sites.fetch("kubernetes", "v9.9.9", ["kubelet"], temporaryDirectory())).toMatch(
       /kubelet\.sha256 answers 404$/,
     );
     const asked: string[] = [];
     const nowhere = new ReleaseSites((url) => (asked.push(url), "http://127.0.0.1:1/"));
     for (const program of ["kubelet", "kubeadm"])
-      expect(await nowhere.fetch("kubernetes", "v1.37.2", [program], temporaryFolder())).toMatch(/^dl\.k8s\.io: /);
+      expect(await nowhere.fetch("kubernetes", "v1.37.2", [program], temporaryDirectory())).toMatch(/^dl\.k8s\.io: /);
     expect(asked).toHaveLength(1);
   });
 });

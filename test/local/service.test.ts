@@ -44,14 +44,14 @@ describe("a service of the local run", () => {
   });
 
   test("counts as running for another checkout until its process exits, regardless of its record", async () => {
-    const folder = mkdtempSync(join(tmpdir(), "quorum-services-"));
-    expect(anyServiceRuns(folder)).toBe(false);
+    const directory = mkdtempSync(join(tmpdir(), "quorum-services-"));
+    expect(anyServiceRuns(directory)).toBe(false);
     await startService(shell("exec sleep 1200"));
-    cpSync(join(stateDir, "services", `${name}.json`), join(folder, "services", "host-a.json"));
-    expect(anyServiceRuns(folder)).toBe(true);
+    cpSync(join(stateDir, "services", `${name}.json`), join(directory, "services", "host-a.json"));
+    expect(anyServiceRuns(directory)).toBe(true);
     await stopService(name);
-    expect(anyServiceRuns(folder)).toBe(false);
-    rmSync(folder, { recursive: true });
+    expect(anyServiceRuns(directory)).toBe(false);
+    rmSync(directory, { recursive: true });
   });
 
   test("is restarted when its command changes", async () => {

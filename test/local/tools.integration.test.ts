@@ -3,7 +3,7 @@ import { delimiter, join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { root } from "../../src/system/paths.ts";
 import { runProcess } from "../../src/system/process.ts";
-import { temporaryFolder } from "../support/temporary-files.ts";
+import { temporaryDirectory } from "../support/temporary-files.ts";
 
 /** A module that hides the network and this machine's programs, which quorum also finds outside the PATH. */
 const isolation = (directory: string) => `
@@ -19,7 +19,7 @@ globalThis.fetch = () => Promise.reject(new Error("offline"));
 describe("a machine with Go, an empty cache and no network", () => {
   /** @param programs the scripts on the PATH, other than go */
   function createMachine(programs: Readonly<Record<string, string>> = {}) {
-    const directory = temporaryFolder();
+    const directory = temporaryDirectory();
     const called = join(directory, "go-was-called");
     for (const [name, script] of Object.entries({ go: `echo >${called}; exit 1`, ...programs }))
       writeFileSync(join(directory, name), `#!/bin/bash\n${script}\n`, { mode: 0o755 });

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { checkouts, hasNamespaces, isolated, module } from "../support/linux-namespaces.ts";
 
 it.skipIf(!hasNamespaces)("a new host links the images that others have unpacked, and writes its own metadata", () => {
-  const said = isolated(
+  const output = isolated(
     `${checkouts("a")}
     cd /media
     for file in io.containerd.metadata.v1.bolt/meta.db io.containerd.snapshotter.v1.overlayfs/{metadata.db,snapshots/1/fs/bin}; do
@@ -20,5 +20,5 @@ it.skipIf(!hasNamespaces)("a new host links the images that others have unpacked
     cat cache/quorum/unpacked/*/*.db`,
     { XDG_CACHE_HOME: "/media/cache" },
   );
-  expect(said.split("\n")).toEqual(["unpacked", "2", "unpacked", "unpacked"]);
+  expect(output.split("\n")).toEqual(["unpacked", "2", "unpacked", "unpacked"]);
 });

@@ -10,7 +10,7 @@ import { attach } from "../../src/cli/supply-chain/attach.ts";
 import { FakeRegistry, identityToken, user } from "../support/fake-registry.ts";
 import { failureOf } from "../support/failure.ts";
 import { fakeProgram } from "../support/fake-program.ts";
-import { temporaryFolder } from "../support/temporary-files.ts";
+import { temporaryDirectory } from "../support/temporary-files.ts";
 
 describe("an image's name", () => {
   test.each([
@@ -156,30 +156,30 @@ it("a manifest that does not match its digest is rejected", async () => {
 
 describe("the credentials of docker login", () => {
   const keep = (config: object) => {
-    const folder = temporaryFolder();
-    writeFileSync(join(folder, "config.json"), JSON.stringify(config));
-    return folder;
+    const directory = temporaryDirectory();
+    writeFileSync(join(directory, "config.json"), JSON.stringify(config));
+    return directory;
   };
 
   it("are read from Docker's config file, even with a colon in the password", () => {
-    const folder = keep({ auths: { "r.example.com": { auth: Buffer.from("me:a:b").toString("base64") } } });
-    expect(dockerCredentials("r.example.com", folder)).toEqual({ username: "me", password: "a:b" });
-    expect(dockerCredentials("other.example.com", folder)).toBeUndefined();
+    const directory = keep({ auths: { "r.example.com": { auth: Buffer.from("me:a:b").toString("base64") } } });
+    expect(dockerCredentials("r.example.com", directory)).toEqual({ username: "me", password: "a:b" });
+    expect(dockerCredentials("other.example.com", directory)).toBeUndefined();
   });
 
   it("are absent without a Docker config file", () => {
-    expect(dockerCredentials("r.example.com", temporaryFolder())).toBeUndefined();
+    expect(dockerCredentials("r.example.com", temporaryDirectory())).toBeUndefined();
   });
 
   it("can be a token", () => {
     const auth = Buffer.from("0000:").toString("base64");
-    const folder = keep({ auths: { "x.azurecr.io": { auth, identitytoken: "t" } } });
-    expect(dockerCredentials("x.azurecr.io", folder)).toEqual({ username: identityUser, password: "t" });
+    const directory = keep({ auths: { "x.azurecr.io": { auth, identitytoken: "t" } } });
+    expect(dockerCredentials("x.azurecr.io", directory)).toEqual({ username: identityUser, password: "t" });
   });
 
   it("come from Docker's credential helper, for one registry or for all", () => {
-    const said = '{\\"ServerURL\\":\\"$server\\",\\"Username\\":\\"$server\\",\\"Secret\\":\\"s\\"}';
-    fakeProgram("docker-credential-one", `read server; echo "${said}"`);
+    const output = '{\\"ServerURL\\":\\"$server\\",\\"Username\\":\\"$server\\",\\"Secret\\":\\"s\\"}';
+    fakeProgram("docker-credential-one", `read server; echo "${output}"`);
     const one = keep({ credHelpers: { "r.example.com": "one" }, credsStore: "missing" });
     expect(dockerCredentials("r.example.com", one)).toEqual({ username: "r.example.com", password: "s" });
     expect(dockerCredentials("other.example.com", one)).toBeUndefined();

@@ -12,7 +12,7 @@ import { ruleNames } from "../../src/plan/enums/index.ts";
 import { deployment, workload } from "./objects.ts";
 import { root } from "../../src/system/paths.ts";
 
-const folder = join(root, "policy");
+const directory = join(root, "policy");
 let server: ChildProcess;
 let client: InstanceType<typeof analyzerRpc.AnalyzerClient>;
 
@@ -28,18 +28,18 @@ beforeAll(async () => {
   );
   server = spawn(
     process.execPath,
-    [join(root, "node_modules/@pulumi/pulumi/cmd/run-policy-pack"), "127.0.0.1:1", folder],
-    { cwd: folder, env: { ...process.env, PULUMI_CONFIG: JSON.stringify(config), PULUMI_NODEJS_STACK: "prod" } },
+    [join(root, "node_modules/@pulumi/pulumi/cmd/run-policy-pack"), "127.0.0.1:1", directory],
+    { cwd: directory, env: { ...process.env, PULUMI_CONFIG: JSON.stringify(config), PULUMI_NODEJS_STACK: "prod" } },
   );
   const port = await new Promise<string>((resolve, reject) => {
-    let said = "";
-    server.stderr?.on("data", (text) => (said += String(text)));
+    let output = "";
+    server.stderr?.on("data", (text) => (output += String(text)));
     server.stdout?.on("data", (text) => {
       const line = /^(\d+)\n/.exec(String(text));
       if (line?.[1] !== undefined) resolve(line[1]);
     });
     server.on("exit", (code) => {
-      reject(new Error(`the pack ended with ${String(code)}: ${said}`));
+      reject(new Error(`the pack ended with ${String(code)}: ${output}`));
     });
   });
   client = new analyzerRpc.AnalyzerClient(`127.0.0.1:${port}`, credentials.createInsecure());

@@ -10,10 +10,10 @@ import { root } from "../../src/system/paths.ts";
 const author = { GIT_AUTHOR_NAME: "t", GIT_AUTHOR_EMAIL: "t@example.org" };
 const committer = { GIT_COMMITTER_NAME: "t", GIT_COMMITTER_EMAIL: "t@example.org" };
 
-function temporaryFolder(): string {
-  const folder = mkdtempSync(join(tmpdir(), "quorum-labels-"));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
-  return folder;
+function temporaryDirectory(): string {
+  const directory = mkdtempSync(join(tmpdir(), "quorum-labels-"));
+  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  return directory;
 }
 
 function git(cwd: string, args: readonly string[], seconds = 0): string {
@@ -24,7 +24,7 @@ function git(cwd: string, args: readonly string[], seconds = 0): string {
 
 /** A repository with a commit to the app at 10:00:00 and a later, unrelated commit. */
 function repository() {
-  const folder = temporaryFolder();
+  const folder = temporaryDirectory();
   git(folder, ["init", "--quiet", "--initial-branch", "main"]);
   mkdirSync(join(folder, "app"));
   const commit = (file: string, seconds: number) => {
@@ -86,10 +86,10 @@ describe("a build's Git metadata", () => {
   });
 
   test("is empty outside a repository and in a shallow clone", () => {
-    const outside = temporaryFolder();
+    const outside = temporaryDirectory();
     mkdirSync(join(outside, "app"));
     expect(buildLabels("app", outside)).toEqual({});
-    const shallow = temporaryFolder();
+    const shallow = temporaryDirectory();
     git(shallow, ["clone", "--quiet", "--depth", "1", pathToFileURL(repository().folder).href, "."]);
     expect(buildLabels("app", shallow)).toEqual({});
   });

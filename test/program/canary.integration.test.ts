@@ -5,7 +5,7 @@ import { describe, expect, it } from "vitest";
 import { stringify } from "yaml";
 import { metricQueries, metricsOf, evaluateCanary, analyzedCanaries } from "../../src/plan/mesh/routes/canary.ts";
 import { binaryPath } from "../../src/local/toolchain/programs.ts";
-import { temporaryFolder } from "../support/temporary-files.ts";
+import { temporaryDirectory } from "../support/temporary-files.ts";
 import { aCanary, aService } from "../plan/mesh/settings.ts";
 import { isMissing } from "../support/missing-program.ts";
 
@@ -41,7 +41,7 @@ describe.skipIf(isMissing(promtool))("a canary whose gRPC calls fail with HTTP s
       ],
       promql_expr_test: [...expected("new", 100), ...expected("old", 5)],
     };
-    const file = join(temporaryFolder(), "canary.test.yaml");
+    const file = join(temporaryDirectory(), "canary.test.yaml");
     writeFileSync(file, stringify({ evaluation_interval: "1m", tests: [tests] }));
     expect(execFileSync(promtool, ["test", "rules", file], { encoding: "utf8" })).toContain("SUCCESS");
     const found = { new: metricsOf(500, 100, 0.1), old: metricsOf(500, 5, 0.1) };

@@ -64,13 +64,13 @@ describe("the pods that a stack creates", () => {
       expect(made.length).toBeGreaterThan(1);
       for (const pod of made) {
         const place = places.find(([, other]) => other === pod.namespace)?.[0];
-        const party = parties.filter((one) => one.place === place && one.app === pod.labels["app"]);
-        expect(party, `${pod.namespace}/${pod.name}`).toEqual([expect.objectContaining({ account: pod.account })]);
-        const own = `${party[0]?.kind}-${party[0]?.app}`;
+        const peer = parties.filter((one) => one.place === place && one.app === pod.labels["app"]);
+        expect(peer, `${pod.namespace}/${pod.name}`).toEqual([expect.objectContaining({ account: pod.account })]);
+        const own = `${peer[0]?.kind}-${peer[0]?.app}`;
         for (const policy of ["default-deny", "allow-dns", own])
           expect(pod.after, `${pod.name} comes after ${policy}`).toContain(urnOf.get(`${pod.namespace}/${policy}`));
         for (const { to, port } of connections)
-          if (to === party[0]) expect(pod.containerPorts, pod.name).toContain(port);
+          if (to === peer[0]) expect(pod.containerPorts, pod.name).toContain(port);
       }
     },
   );

@@ -9,7 +9,7 @@ import { planWaves } from "../../src/engine/runtime/waves.ts";
 import { evaluatePolicies } from "../../src/engine/stack-file/enforce-policy.ts";
 import { root } from "../../src/system/paths.ts";
 import { policyText } from "../../policy/format.ts";
-import { temporaryFolder } from "../support/temporary-files.ts";
+import { temporaryDirectory } from "../support/temporary-files.ts";
 import { previewShop, shopSections } from "../support/shop-stack.ts";
 
 const image = "registry.example.com/api:1.0.0";
@@ -21,7 +21,7 @@ const podOf = (objects: readonly DesiredObject[], kind: string, name: string) =>
   templateOf(one(objects, kind, name).object).spec;
 
 function manifest(...objects: readonly object[]): string {
-  const file = join(temporaryFolder(), "objects.yaml");
+  const file = join(temporaryDirectory(), "objects.yaml");
   writeFileSync(file, objects.map((object) => JSON.stringify(object)).join("\n---\n"));
   return relative(root, file);
 }

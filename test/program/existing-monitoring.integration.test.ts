@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { stringify } from "yaml";
 import { binaryPath } from "../../src/local/toolchain/programs.ts";
-import { temporaryFolder } from "../support/temporary-files.ts";
+import { temporaryDirectory } from "../support/temporary-files.ts";
 import { objects, prometheus } from "./existing-monitoring-stack.ts";
 import { isMissing } from "../support/missing-program.ts";
 
@@ -13,10 +13,10 @@ describe("a stack for the cluster's Prometheus", () => {
   it.skipIf(isMissing(promtool))(
     "alerts once on its own workloads, next to another stack and other teams",
     async () => {
-      const folder = temporaryFolder();
+      const directory = temporaryDirectory();
       for (const name of ["shop", "blog"]) {
         const all = await objects({ existing: { prometheus } }, name);
-        writeFileSync(join(folder, `${name}.yaml`), stringify(all["PrometheusRule/quorum"]?.["spec"]));
+        writeFileSync(join(directory, `${name}.yaml`), stringify(all["PrometheusRule/quorum"]?.["spec"]));
       }
       const down = (namespace: string, deployment: string) => [
         {
@@ -58,8 +58,8 @@ describe("a stack for the cluster's Prometheus", () => {
           },
         ],
       };
-      writeFileSync(join(folder, "test.yaml"), stringify({ rule_files: ["shop.yaml", "blog.yaml"], tests: [test] }));
-      const result = execFileSync(promtool, ["test", "rules", "test.yaml"], { cwd: folder, encoding: "utf8" });
+      writeFileSync(join(directory, "test.yaml"), stringify({ rule_files: ["shop.yaml", "blog.yaml"], tests: [test] }));
+      const result = execFileSync(promtool, ["test", "rules", "test.yaml"], { cwd: directory, encoding: "utf8" });
       expect(result).toContain("SUCCESS");
     },
   );

@@ -29,15 +29,15 @@ describe.skipIf(isMissing(helm))("a chart", () => {
   });
 
   it("can come from a repository, and is rejected with its key if unavailable", async () => {
-    const folder = mkdtempSync(join(tmpdir(), "charts-"));
-    execFileSync("tar", ["-czf", join(folder, "cache-1.0.0.tgz"), "-C", "test/fixtures", "cache-chart"]);
+    const directory = mkdtempSync(join(tmpdir(), "charts-"));
+    execFileSync("tar", ["-czf", join(directory, "cache-1.0.0.tgz"), "-C", "test/fixtures", "cache-chart"]);
     const entry = { name: "cache", version: "1.0.0", apiVersion: "v2", urls: ["cache-1.0.0.tgz"] };
-    writeFileSync(join(folder, "index.yaml"), JSON.stringify({ apiVersion: "v1", entries: { cache: [entry] } }));
+    writeFileSync(join(directory, "index.yaml"), JSON.stringify({ apiVersion: "v1", entries: { cache: [entry] } }));
     // In a separate process: this one blocks while it waits for helm, and could not respond.
     const serve = `require("node:http").createServer(({ url }, answer) =>
       require("node:fs").readFile(process.argv[1] + url, (error, data) => answer.writeHead(error ? 404 : 200).end(data)),
     ).listen(0, "127.0.0.1", function () { console.log(this.address().port) })`;
-    const server = spawn(process.execPath, ["-e", serve, folder], { stdio: ["ignore", "pipe", "inherit"] });
+    const server = spawn(process.execPath, ["-e", serve, directory], { stdio: ["ignore", "pipe", "inherit"] });
     try {
       const [port] = (await once(server.stdout, "data")) as [Buffer];
       const repository = `http://127.0.0.1:${port.toString().trim()}`;
@@ -48,7 +48,7 @@ describe.skipIf(isMissing(helm))("a chart", () => {
       await expect(make("2.0.0")).rejects.toThrow(/quorum:charts.redis cannot be used: .*2\.0\.0/);
     } finally {
       server.kill();
-      rmSync(folder, { recursive: true });
+      rmSync(directory, { recursive: true });
     }
   });
 

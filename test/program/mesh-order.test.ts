@@ -49,9 +49,9 @@ const step: fc.Arbitrary<Step> = fc
 const planned = new Map<string, Promise<Wave[]>>();
 
 /** The service and its routes in the order in which the direct engine applies them. */
-function waves(said: Step): Promise<Wave[]> {
-  const key = JSON.stringify(said);
-  const found = planned.get(key) ?? planWavesOf(said);
+function waves(output: Step): Promise<Wave[]> {
+  const key = JSON.stringify(output);
+  const found = planned.get(key) ?? planWavesOf(output);
   planned.set(key, found);
   return found;
 }
@@ -123,7 +123,7 @@ class Cluster {
  *
  * @returns the inventory at that point, which is written before anything is created, and the total number of steps
  */
-function carryOut(
+function applyPlan(
   cluster: Cluster,
   before: readonly InventoryEntry[],
   after: readonly Wave[],
@@ -136,10 +136,10 @@ function carryOut(
     cluster.check();
   };
   for (const { objects } of after) for (const desired of objects) take(() => cluster.apply(desired));
-  const wanted = entriesOf(after);
-  const removals = withoutThose(before, wanted).map((entry) => ({ entry, keptBecause: undefined }));
+  const expected = entriesOf(after);
+  const removals = withoutThose(before, expected).map((entry) => ({ entry, keptBecause: undefined }));
   for (const entry of deletions(removals)) take(() => void cluster.objects.delete(keyOf(entry)));
-  return { inventory: until < steps ? unionOf(before, wanted) : wanted, steps };
+  return { inventory: until < steps ? unionOf(before, expected) : expected, steps };
 }
 
 /** Names of the objects that restrict which hosts a namespace's pods can reach, in the order in which the direct engine applies them. */
@@ -189,7 +189,7 @@ describe("the order of routes and their targets", () => {
     for (const api of ["istio", "gateway"] as const) {
       const all = await waves({ weights: { "v0.1": 50, "v0.2": 50 }, api, outliers: false, edge: true });
       const cluster = new Cluster();
-      carryOut(cluster, [], all);
+      applyPlan(cluster, [], all);
       expect([...cluster.objects.keys()]).toContain("VirtualService apps/edge.shop.example.com");
     }
   });
@@ -199,10 +199,10 @@ describe("the order of routes and their targets", () => {
       fc.asyncProperty(step, step, step, fc.nat(), async (from, to, next, end) => {
         const [first, second, third] = [await waves(from), await waves(to), await waves(next)];
         const cluster = new Cluster();
-        const made = carryOut(cluster, [], first).inventory;
-        const { steps } = carryOut(copyOf(cluster), made, second);
-        const { inventory } = carryOut(cluster, made, second, end % (steps + 1));
-        carryOut(cluster, inventory, third);
+        const made = applyPlan(cluster, [], first).inventory;
+        const { steps } = applyPlan(copyOf(cluster), made, second);
+        const { inventory } = applyPlan(cluster, made, second, end % (steps + 1));
+        applyPlan(cluster, inventory, third);
         const versions = [...cluster.objects.values()]
           .filter(({ kind }) => kind === "Deployment")
           .map(({ metadata }) => metadata.name);

@@ -82,7 +82,7 @@ describe("without `tls`", () => {
 describe("with `tls`", () => {
   it("each server has its own certificate, and clients have only the CA", () => {
     const own = (name: string) => `${name}-server-tls (tls.crt tls.key ca.crt) at /etc/tls, read-only: true`;
-    const authority = (folder: string) => `monitoring-authority (ca.crt) at ${folder}, read-only: true`;
+    const authority = (directory: string) => `monitoring-authority (ca.crt) at ${directory}, read-only: true`;
     const { services } = prod as unknown as { services: Record<string, { versions?: object }> };
     const workloads = Object.entries(services).flatMap(([name, { versions }]) =>
       versions === undefined ? [name] : Object.keys(versions).map((version) => `${name}-${version.replace(".", "-")}`),

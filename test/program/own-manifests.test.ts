@@ -8,12 +8,12 @@ import { runProgram } from "../support/run-program.ts";
 import type { Recording } from "../support/recorder.ts";
 import { runnableSections, type Sections } from "../support/stack-sections.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "manifests-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const directory = mkdtempSync(join(tmpdir(), "manifests-"));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 /** A path for `quorum:manifests` with these objects. */
 function written(name: string, ...objects: readonly object[]): string {
-  const file = join(folder, `${name}.yaml`);
+  const file = join(directory, `${name}.yaml`);
   mkdirSync(dirname(file), { recursive: true });
   writeFileSync(file, objects.map((object) => JSON.stringify(object)).join("\n---\n"));
   return relative(root, file);

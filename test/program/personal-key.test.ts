@@ -1,13 +1,13 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { temporaryFolder } from "../support/temporary-files.ts";
+import { temporaryDirectory } from "../support/temporary-files.ts";
 import { runProgram } from "../support/run-program.ts";
 import { runnableSections } from "../support/stack-sections.ts";
 
 /** The inputs of each resource, without those whose changes the Pulumi CLI ignores. */
 async function comparedInputs(key: string, setting: "privateKey" | "privateKeyFile"): Promise<string[]> {
-  const file = join(temporaryFolder(), "key");
+  const file = join(temporaryDirectory(), "key");
   writeFileSync(file, key);
   const dev = runnableSections("dev");
   const ssh = { [setting]: setting === "privateKey" ? key : file };

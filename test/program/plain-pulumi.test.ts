@@ -79,9 +79,9 @@ test("stack file entries that Pulumi would ignore or alter are rejected", async 
 quorum:jobs: {}
 `;
   const values = { "quorum:services": { web: { env: { PIN: 34 } } } };
-  const said = await failureOf(() => prepare({ file, values }));
-  expect(said).toMatch(/quorum:jobs is next to config:/);
-  expect(said).toMatch(/quorum:services\.web\.env\.PIN is a number in YAML.*put it in quotes/);
+  const output = await failureOf(() => prepare({ file, values }));
+  expect(output).toMatch(/quorum:jobs is next to config:/);
+  expect(output).toMatch(/quorum:services\.web\.env\.PIN is a number in YAML.*put it in quotes/);
   // Pulumi is reading another file in this case: `pulumi up --config-file`.
   expect((await prepare({ file, values: {} })).nodes).toBeUndefined();
 });

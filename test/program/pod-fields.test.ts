@@ -19,7 +19,7 @@ const objectOf = async (kind: string, config: Sections) => {
 };
 
 describe("a Kubernetes field among a service's keys", () => {
-  const said = (api: Fields) => {
+  const output = (api: Fields) => {
     try {
       parseConfig(sections(api));
     } catch (error) {
@@ -41,7 +41,7 @@ describe("a Kubernetes field among a service's keys", () => {
     [{ replicaz: 2 }, "did you mean replicas?"],
   ])("%j: gets a hint with its correct location", (api, fix) => {
     const [key = ""] = Object.keys(api);
-    expect(said(api)).toBe(`  quorum:services.api.${key} is not a known key; ${fix}`);
+    expect(output(api)).toBe(`  quorum:services.api.${key} is not a known key; ${fix}`);
   });
 });
 

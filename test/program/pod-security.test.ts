@@ -167,14 +167,14 @@ describe("podSecurity", () => {
 
   it("is rejected with features that exist only in the default namespace", async () => {
     const route = { hostname: "www.example.com", api: "HTTPRoute" };
-    const said = await refusal(
+    const output = await refusal(
       { logs: { ...agent, mesh: true }, site: { image, port: 80, podSecurity: "baseline", ingress: route } },
       { ingress: { controller: "traefik" } },
     );
-    expect(said).toContain(
+    expect(output).toContain(
       "quorum:services.logs.mesh is true, but podSecurity: privileged has a separate namespace, which is not in the mesh; remove one of them",
     );
-    expect(said).toContain('quorum:services.site.ingress.api is "HTTPRoute", but podSecurity: baseline has');
+    expect(output).toContain('quorum:services.site.ingress.api is "HTTPRoute", but podSecurity: baseline has');
     expect(await refusal({ logs: { ...agent, podSecurity: "root" } })).toContain(
       'quorum:services.logs.podSecurity is "root", but it must be one of restricted, baseline, privileged',
     );

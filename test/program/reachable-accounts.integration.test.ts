@@ -52,8 +52,8 @@ function rightsOf(rule: Rule, namespace: string): Right[] {
   );
 }
 
-const covers = (rights: readonly Right[], wanted: Right) =>
-  rights.some((right) => right.every((part, index) => part === any || part === wanted[index]));
+const covers = (rights: readonly Right[], expected: Right) =>
+  rights.some((right) => right.every((part, index) => part === any || part === expected[index]));
 
 /** Every subject of a binding, with all of its permissions. A built-in role counts as every permission. */
 function subjectsOf(objects: readonly KubeObject[]): Map<string, Right[]> {

@@ -2,7 +2,7 @@ import { symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { stateInContext } from "../../src/program/state-in-context.ts";
-import { temporaryFolder, temporaryWorkspace } from "../support/temporary-files.ts";
+import { temporaryDirectory, temporaryWorkspace } from "../support/temporary-files.ts";
 import { runProgram } from "../support/run-program.ts";
 import { runnableSections } from "../support/stack-sections.ts";
 
@@ -28,7 +28,7 @@ test.each<[string, Record<string, string>, string | undefined]>([
   ["a list of what is included", ignoring("*\n!src\n!package.json"), undefined],
 ])("a context above the state directory, with %s", (_, files, named) => {
   const { root } = temporaryWorkspace(files);
-  const link = join(temporaryFolder(), "link");
+  const link = join(temporaryDirectory(), "link");
   symlinkSync(root, link);
   for (const context of [root, link]) {
     const problem = stateInContext({ context, dockerfile: join(context, "Dockerfile") }, join(root, "deploy/.quorum"));

@@ -62,20 +62,20 @@ it("a version can override any pod setting that can differ between versions", as
 
 it("a setting that cannot differ is rejected with the reason", async () => {
   const volumes = { data: { mountPath: "/data", storageGiB: 1 } };
-  const said = await runProgram(
+  const output = await runProgram(
     sectionsOf({ versions: { v2: { port: 9090, volumes, podSecurity: "baseline" } } }),
   ).then(
     () => "",
     (error: unknown) => (error as Error).message,
   );
   const key = "quorum:services.shop";
-  expect(said).toContain(
+  expect(output).toContain(
     `${key}.versions.v2.port is the same for all versions, as all versions have the same Service with one port; set ${key}.port`,
   );
-  expect(said).toContain(
+  expect(output).toContain(
     `${key}.versions.v2.volumes is the same for all versions, as a claim with storageGiB can only be used by one pod`,
   );
-  expect(said).toContain(
+  expect(output).toContain(
     `${key}.versions.v2.podSecurity is the same for all versions, as NetworkPolicies and the mesh treat`,
   );
 });

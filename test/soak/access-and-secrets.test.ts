@@ -103,11 +103,11 @@ async function answers(questions: readonly Question[]): Promise<boolean[][]> {
       };
     }),
   );
-  const said = await kubectl(
+  const output = await kubectl(
     ["create", "-o", 'jsonpath={.status.allowed}{"\\n"}', "-f", "-"],
     JSON.stringify({ apiVersion: "v1", kind: "List", items }),
   );
-  const allowed = said
+  const allowed = output
     .trim()
     .split("\n")
     .map((line) => line.trim() === "true");
@@ -140,8 +140,8 @@ describe("access", () => {
   ];
 
   test("matches the roles", async () => {
-    const said = await answers(table.map(([verb, resource]) => [verb, resource]));
-    expect(table.map(([verb, resource], index) => [verb, resource, ...(said[index] ?? [])])).toEqual(table);
+    const output = await answers(table.map(([verb, resource]) => [verb, resource]));
+    expect(table.map(([verb, resource], index) => [verb, resource, ...(output[index] ?? [])])).toEqual(table);
   });
 
   test("is limited to the stack's namespaces", async () => {
@@ -204,14 +204,14 @@ describe("a generated secret", () => {
 
   test("is rotated by the command, which replaces the pods and shows no value", async () => {
     const before = await only("pods", stack.apps, "app=shop");
-    const said = await succeed(["secret", "rotate", secretName, ...commandFlags()]);
+    const output = await succeed(["secret", "rotate", secretName, ...commandFlags()]);
     const second = await stored();
     expect(second["password"]).not.toBe(first["password"]);
     expect(second["user"]).not.toBe(first["user"]);
     expect(await inPod()).toBe(plain(second["password"]));
-    expect(said.stdout).toContain(`${stack.apps}/${secretName}: new values for password and user`);
-    expect(said.stdout).toContain("deployment/shop: its pods are being replaced");
-    expect(said.stdout + said.stderr).not.toContain(plain(second["password"]));
+    expect(output.stdout).toContain(`${stack.apps}/${secretName}: new values for password and user`);
+    expect(output.stdout).toContain("deployment/shop: its pods are being replaced");
+    expect(output.stdout + output.stderr).not.toContain(plain(second["password"]));
     const left = await list("pods", stack.apps, "app=shop");
     expect(left.map(({ metadata }) => metadata.uid)).not.toContain(before.metadata.uid);
   });

@@ -16,7 +16,7 @@ const host = "air-gap-1";
 const hostAddress = "10.210.0.81";
 const port = 5081;
 let own: OwnHosts;
-let folder: string;
+let directory: string;
 /** Host and port of the air-gapped registry. */
 let registry: string;
 /** The path in it where the images are stored. */
@@ -42,8 +42,8 @@ const iptables = (action: "--insert" | "--delete") => runProcess("iptables", ["-
 
 /** The air-gapped environment's own registry, empty, which only the host and the installer can reach. */
 async function serveRegistry(address: string): Promise<() => void> {
-  const config = join(folder, "registry.json");
-  const storage = { filesystem: { rootdirectory: join(folder, "registry") } };
+  const config = join(directory, "registry.json");
+  const storage = { filesystem: { rootdirectory: join(directory, "registry") } };
   writeFileSync(
     config,
     JSON.stringify({ version: 0.1, log: { level: "error" }, storage, http: { addr: `${address}:${port}` } }),
@@ -80,7 +80,7 @@ async function bundle(): Promise<string> {
     "quorum:monitoring": { prometheus: off, metricsServer: off },
     "quorum:controlPlane": { mode: "existing", context: "island" },
   };
-  const [file, out] = [join(folder, "island.yaml"), join(folder, "dev.tar")];
+  const [file, out] = [join(directory, "island.yaml"), join(directory, "dev.tar")];
   writeFileSync(file, stringify({ config }));
   await succeed(["bundle", "--stack", "dev", "--config-file", file, "--out", out]);
   return out;
@@ -89,7 +89,7 @@ async function bundle(): Promise<string> {
 /** Runs the script in the host's network, from which nothing outside the air gap is reachable. */
 async function install(timeout: string) {
   const context = (await own.kubectl(["config", "current-context"])).trim();
-  const script = [join(folder, "island", "install.sh"), site, "--http", "--context", context];
+  const script = [join(directory, "island", "install.sh"), site, "--http", "--context", context];
   return runProcess("timeout", [timeout, "nsenter", `--net=${namespaceFile(host)}`, ...script], {
     env: {
       KUBECONFIG: own.kubeconfig,
@@ -99,7 +99,7 @@ async function install(timeout: string) {
 }
 
 beforeAll(async () => {
-  folder = mkdtempSync(join(tmpdir(), "island-"));
+  directory = mkdtempSync(join(tmpdir(), "island-"));
   // Left over from an interrupted run.
   await iptables("--delete");
   own = await OwnHosts.make({ name: "air-gap", hosts: { [host]: hostAddress }, images: ["busybox"] });
@@ -112,15 +112,15 @@ beforeAll(async () => {
   stopRegistry = await serveRegistry(gateway);
   const trust = `server = "http://${registry}"\n[host."http://${registry}"]\n  capabilities = ["pull", "resolve"]\n`;
   await own.ssh(host, `cd /etc/containerd/certs.d; mkdir ${registry}; printf '%s' '${trust}' > ${registry}/hosts.toml`);
-  mkdirSync(join(folder, "island"));
-  await runProcess("tar", ["-C", join(folder, "island"), "-xf", await bundle()]);
+  mkdirSync(join(directory, "island"));
+  await runProcess("tar", ["-C", join(directory, "island"), "-xf", await bundle()]);
   expect(await iptables("--insert")).toMatchObject({ code: 0 });
 });
 afterAll(async () => {
   await iptables("--delete");
   stopRegistry();
   await own.remove();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 it("the host has no default route, and reaches only its own registry", async () => {

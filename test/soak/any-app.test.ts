@@ -57,12 +57,12 @@ it.concurrent(
     await observed.expectPages();
 
     expect(await observed.query(prometheusPod, 'up{job="business-metrics"} * orders_total')).toEqual({ counter: 3 });
-    const said = await eventually("the request of another pod next to Prometheus", 120, async () => {
+    const output = await eventually("the request of another pod next to Prometheus", 120, async () => {
       const log = await kubectl(["logs", "--namespace", namespace, "neighbour"]);
       return log.includes("ended") ? log : undefined;
     });
     // Its name resolves, and the connection hangs until the timeout.
-    expect(said).toMatch(/^Connecting to .*\([\d.]+:8080\)$[^]*^ended 143$/m);
+    expect(output).toMatch(/^Connecting to .*\([\d.]+:8080\)$[^]*^ended 143$/m);
   },
   3_600_000,
 );

@@ -56,20 +56,20 @@ function localCharts(example: Example): object {
 describe.skipIf(charts === undefined)(
   "the examples of docs/bare-metal.md, with the charts in QUORUM_TEST_CHARTS",
   () => {
-    const folder = mkdtempSync(join(tmpdir(), "bare-metal-"));
+    const directory = mkdtempSync(join(tmpdir(), "bare-metal-"));
     let api: LoneApiServer;
     let objects: readonly KubeObject[];
-    const flags = ["--stack", "metal", "--config-file", join(folder, "stack.yaml")];
+    const flags = ["--stack", "metal", "--config-file", join(directory, "stack.yaml")];
     beforeAll(async () => {
       const config = examples.reduce<unknown>((all, one) => merge(merge(all, one), localCharts(one)), stack);
-      writeFileSync(join(folder, "stack.yaml"), stringify({ config }));
-      await succeed(["render", ...flags, "--out", join(folder, "out")]);
-      objects = readRender(join(folder, "out"));
-      api = await startApiServer(folder);
+      writeFileSync(join(directory, "stack.yaml"), stringify({ config }));
+      await succeed(["render", ...flags, "--out", join(directory, "out")]);
+      objects = readRender(join(directory, "out"));
+      api = await startApiServer(directory);
     });
     afterAll(async () => {
       await api.stop();
-      rmSync(folder, { recursive: true });
+      rmSync(directory, { recursive: true });
     });
     const input = (items: readonly KubeObject[]) => JSON.stringify({ apiVersion: "v1", kind: "List", items });
     const apply = ["apply", "--server-side", "--force-conflicts", "--filename=-"];

@@ -15,9 +15,9 @@ test("a registry that rejects the push is reported", async () => {
   const address = `localhost:${(registry.address() as AddressInfo).port}`;
   try {
     const edited = editedDev("registry", (config) => setPath(config, ["quorum:images", "registry"], address));
-    const said = refusal(await quorum(["up", "--config-file", edited]));
-    expect(said).toContain(address);
-    expect(said).toMatch(/push|denied|refus/i);
+    const output = refusal(await quorum(["up", "--config-file", edited]));
+    expect(output).toContain(address);
+    expect(output).toMatch(/push|denied|refus/i);
   } finally {
     registry.close();
   }
@@ -28,11 +28,11 @@ test("an image that cannot be pulled, then a pod that never becomes ready, are r
     [["quorum:images", "builds", "app", "digest"], `sha256:${"1".repeat(64)}`, /ImagePull|ErrImage/],
     [["quorum:services", "metricsdemo", "role"], "no-such-role", /CrashLoopBackOff|Error/],
   ] as const;
-  for (const [path, value, why] of faults) {
+  for (const [path, value, reason] of faults) {
     const edited = editedDev("spoilt", (config) => setPath(config, path, value));
-    const said = refusal(await quorum(["up", "--config-file", edited]));
-    expect(said).toMatch(/Deployment apps\/metricsdemo/);
-    expect(said).toMatch(why);
+    const output = refusal(await quorum(["up", "--config-file", edited]));
+    expect(output).toMatch(/Deployment apps\/metricsdemo/);
+    expect(output).toMatch(reason);
     expect((await fetch(`${appUrl}/health`)).status).toBe(200);
   }
   await succeed(["up"]);

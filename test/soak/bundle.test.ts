@@ -33,13 +33,13 @@ const bundle = () =>
 
 /** Copies the directory to a host, runs it there as its README describes, and copies it back. @returns the last line */
 async function visit(host: string): Promise<string> {
-  const { stdout: folder } = await runProcess("bash", ["-c", `tar -C ${stick} -cf - bundle | base64 -w0`], {});
+  const { stdout: directory } = await runProcess("bash", ["-c", `tar -C ${stick} -cf - bundle | base64 -w0`], {});
   const there = "~/stick";
-  await own.ssh(host, `rm -rf ${there}; mkdir ${there}; base64 -d <<'END' | tar -C ${there} -xf -\n${folder}\nEND`);
-  const said = await own.ssh(host, `bash ${there}/bundle/run.sh < /dev/null`);
+  await own.ssh(host, `rm -rf ${there}; mkdir ${there}; base64 -d <<'END' | tar -C ${there} -xf -\n${directory}\nEND`);
+  const output = await own.ssh(host, `bash ${there}/bundle/run.sh < /dev/null`);
   const back = await own.ssh(host, `tar -C ${there} -cf - bundle | base64 -w0; rm -rf ${there}`);
   await runProcess("bash", ["-c", `base64 -d | tar -C ${stick} -xf -`], { input: back });
-  return said.trim().split("\n").at(-1) ?? "";
+  return output.trim().split("\n").at(-1) ?? "";
 }
 
 it("copied from host to host, it creates a cluster of new machines without SSH access", async () => {

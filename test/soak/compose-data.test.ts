@@ -39,14 +39,14 @@ services:
   cache: { image: "redis:7", restart: unless-stopped, volumes: [./redis:/data] }
   files: { image: "chrislusf/seaweedfs:4", restart: unless-stopped, command: ${store}, volumes: [./files:/data] }
 `;
-const folder = mkdtempSync(join(tmpdir(), "quorum-compose-"));
+const directory = mkdtempSync(join(tmpdir(), "quorum-compose-"));
 const written = [`Pulumi.${stack}.yaml`, `cluster.${stack}.yaml`].map((name) => join(root, name));
 const kube = { PATH: `${join(binaryPath("kubernetes", "kubectl"), "..")}:${process.env["PATH"] ?? ""}` };
 
 /** SeaweedFS of conda-forge, which starts as root like its public image. */
 async function pushStore(): Promise<void> {
-  expect(await fetchFromCondaForge(["seaweedfs"], "4", ["weed"], folder)).toBeUndefined();
-  const weed = join(folder, "weed");
+  expect(await fetchFromCondaForge(["seaweedfs"], "4", ["weed"], directory)).toBeUndefined();
+  const weed = join(directory, "weed");
   const entry = { name: "usr/bin/weed", size: statSync(weed).size, executable: true };
   const layer = await createLayer(tarOf([{ ...entry, content: () => createReadStream(weed) }]), `${weed}.tar.gz`);
   await putImage(new Repository(registry, "chrislusf/seaweedfs"), {
@@ -64,8 +64,8 @@ async function oldData(name: string, image: string, data: string, script: string
   try {
     await kubectl(["wait", "pod", ...pod, "--for=condition=Ready", "--timeout=900s"]);
     await kubectl(["exec", ...pod, "--", "bash", "-ec", script]);
-    mkdirSync(join(folder, name));
-    const copied = await shell(`kubectl exec ${pod.join(" ")} -- tar -C ${data} -c . | tar -C ${folder}/${name} -x`);
+    mkdirSync(join(directory, name));
+    const copied = await shell(`kubectl exec ${pod.join(" ")} -- tar -C ${data} -c . | tar -C ${directory}/${name} -x`);
     expect(copied.code, copied.stderr).toBe(0);
   } finally {
     await kubectl(["delete", "pod", ...pod, "--grace-period=1", "--wait=false"]);
@@ -76,10 +76,10 @@ beforeAll(async () => {
   await Promise.all([ensureOfficialImages(["postgres", "redis"], console.log), pushStore()]);
   const { tags } = (await (await fetch(`http://${registry}/v2/library/node/tags/list`)).json()) as { tags: string[] };
   const node = `${registry}/library/node:${tags.find((tag) => /^\d/.test(tag)) ?? ""}`;
-  mkdirSync(join(folder, "app"));
-  writeFileSync(join(folder, "compose.yaml"), compose);
-  writeFileSync(join(folder, "app/app.js"), readFileSync(join(import.meta.dirname, "support/compose-app.cjs")));
-  writeFileSync(join(folder, "app/Dockerfile"), `FROM ${node}\nCOPY app.js /srv/\nUSER 1000\n`);
+  mkdirSync(join(directory, "app"));
+  writeFileSync(join(directory, "compose.yaml"), compose);
+  writeFileSync(join(directory, "app/app.js"), readFileSync(join(import.meta.dirname, "support/compose-app.cjs")));
+  writeFileSync(join(directory, "app/Dockerfile"), `FROM ${node}\nCOPY app.js /srv/\nUSER 1000\n`);
   const until = (command: string) => `until ${command}; do sleep 1; done`;
   await Promise.all([
     oldData(
@@ -115,21 +115,21 @@ afterAll(async () => {
     "--namespace=quorum-system",
     "--ignore-not-found",
   ]);
-  for (const file of [...written, join(stateDir, `secrets.${stack}.yaml`), folder])
+  for (const file of [...written, join(stateDir, `secrets.${stack}.yaml`), directory])
     rmSync(file, { recursive: true, force: true });
 }, 900_000);
 
 it("an app with web, worker, database, cache and object store runs without an edit, with its old data", async () => {
   // The local registry answers for the public ones.
   const open = (_registry: string, path: string) => Promise.resolve(new Repository(registry, path));
-  let said = "";
-  const output = vi.spyOn(process.stdout, "write").mockImplementation((text) => Boolean((said += String(text))));
-  await newStack([stack, "--from", folder], undefined, (wanted, sources) =>
-    readImages(wanted, { ...sources, open }),
+  let message = "";
+  const output = vi.spyOn(process.stdout, "write").mockImplementation((text) => Boolean((message += String(text))));
+  await newStack([stack, "--from", directory], undefined, (expected, sources) =>
+    readImages(expected, { ...sources, open }),
   ).finally(() => output.mockRestore());
   await succeed(["up", "--stack", stack, "--timeout", "1200"], kube);
-  const fills = [...said.matchAll(/npm run fill -- (.*)/g)].map(([, words = ""]) => words.split(" "));
-  expect(fills, said).toHaveLength(3);
+  const fills = [...message.matchAll(/npm run fill -- (.*)/g)].map(([, words = ""]) => words.split(" "));
+  expect(fills, message).toHaveLength(3);
   for (const words of fills) await succeed(["fill", ...words, "--overwrite", "--yes", "--timeout", "900"], kube);
 
   const page = async (path = "") => (await fetch(`http://localhost:8086/${path}`)).text();

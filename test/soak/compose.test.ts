@@ -43,7 +43,7 @@ require("node:http").createServer(async (_, response) => {
 `;
 const stack = "shop";
 const file = join(root, `Pulumi.${stack}.yaml`);
-const folder = mkdtempSync(join(tmpdir(), "quorum-compose-"));
+const directory = mkdtempSync(join(tmpdir(), "quorum-compose-"));
 const kube = {
   KUBECONFIG: kubeconfig,
   PATH: `${join(binaryPath("kubernetes", "kubectl"), "..")}:${process.env["PATH"] ?? ""}`,
@@ -53,8 +53,8 @@ beforeAll(async () => {
   await ensureOfficialImages(["postgres", "redis"], console.log);
   const tags = (await (await fetch("http://localhost:5000/v2/library/node/tags/list")).json()) as { tags: string[] };
   const node = tags.tags.find((tag) => /^\d/.test(tag)) ?? "";
-  writeFileSync(join(folder, "docker-compose.yml"), compose);
-  const web = join(folder, "web");
+  writeFileSync(join(directory, "docker-compose.yml"), compose);
+  const web = join(directory, "web");
   mkdirSync(web);
   writeFileSync(join(web, "server.js"), server);
   writeFileSync(
@@ -65,7 +65,7 @@ beforeAll(async () => {
 afterAll(async () => {
   await succeed(["down", "--stack", stack], kube);
   rmSync(file, { force: true });
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 }, 600_000);
 
 it("a web app with a database and a cache becomes a running stack from only its Compose file", async () => {
@@ -74,7 +74,7 @@ it("a web app with a database and a cache becomes a running stack from only its 
   vi.stubEnv("KUBECONFIG", kubeconfig);
   // It would query the images' public registries, which no test does.
   const unread = () => Promise.resolve({ facts: new Map(), digests: new Map(), problems: [] });
-  expect(await newStack([stack, "--from", join(folder, "docker-compose.yml"), ...where], undefined, unread)).toBe(0);
+  expect(await newStack([stack, "--from", join(directory, "docker-compose.yml"), ...where], undefined, unread)).toBe(0);
   // Local nodes reach only this machine's registry, and the test must leave nothing on the machine.
   const written = parse(readFileSync(file, "utf8")) as { config: Record<string, Record<string, unknown>> };
   const images = { ...written.config["quorum:images"], mirror: "localhost:5000" };

@@ -44,7 +44,7 @@ describe.each(["dev", "prod"] as const)("the render of %s", (stack) => {
     [objects, placed] = [readRender(plain), readRender(own)];
   });
   afterAll(async () => {
-    for (const folder of [plain, own]) rmSync(folder, { recursive: true });
+    for (const directory of [plain, own]) rmSync(directory, { recursive: true });
     await kubectl(["delete", "namespace", "--ignore-not-found", "--wait=false", ...Object.values(namespaces)]);
   });
 

@@ -4,7 +4,7 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import { OwnStack } from "../e2e/support/own-stack.ts";
 import { kubectl, pods, quorum } from "../e2e/support/quorum.ts";
 import { fakeProgram } from "../support/fake-program.ts";
-import { temporaryFolder } from "../support/temporary-files.ts";
+import { temporaryDirectory } from "../support/temporary-files.ts";
 import { ensureOfficialImages } from "../e2e/support/official-images/build.ts";
 import { inPod } from "../e2e/support/official-images/in-pod.ts";
 
@@ -49,7 +49,7 @@ it("refuses each edit that would lose the data, and the pod keeps running", { ti
 });
 
 it("refuses them before the Pulumi CLI changes anything", { timeout: 5 * minutes }, async () => {
-  const calls = join(temporaryFolder(), "calls");
+  const calls = join(temporaryDirectory(), "calls");
   fakeProgram(
     "pulumi",
     `echo "$1" >>${calls}

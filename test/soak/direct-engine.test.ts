@@ -22,7 +22,7 @@ let stack = "";
 /** Each test has its own stack and namespace, with the same name. */
 const stacks: string[] = [];
 const stateDir = mkdtempSync(join(tmpdir(), "quorum-engine-"));
-const said: string[] = [];
+const output: string[] = [];
 let kubectlPath: string;
 let client: Kubectl;
 
@@ -96,15 +96,15 @@ function session(objects: readonly Wanted[]): Session {
     // The garbage collector discovers new kinds every 30 s, and until then completes no foreground deletion of their
     // objects.
     timeoutSeconds: 60,
-    log: (line) => said.push(line),
+    log: (line) => output.push(line),
   };
 }
 
 /** A command's output lines. */
 async function saying(work: Promise<unknown>): Promise<string[]> {
-  said.length = 0;
+  output.length = 0;
   await work;
-  return [...said];
+  return [...output];
 }
 
 const get = async (kind: string, name: string, apiVersion = "v1") =>
@@ -144,9 +144,9 @@ describe("the direct engine on a real API server", () => {
   test("creates them in waves, then has nothing to change, shows a change by its field, and prunes", async () => {
     const before = [space(), definition(), thing(1), settings("a", { x: "1" }), settings("b", {})];
     expect((await saying(up(session(before)))).at(-1)).toBe("5 created, 0 changed, 0 deleted, 0 unchanged");
-    const began = performance.now();
+    const startedAt = performance.now();
     expect(await saying(up(session(before)))).toEqual(["nothing to change: 5 objects, 0 host steps"]);
-    expect(performance.now() - began).toBeLessThan(5000);
+    expect(performance.now() - startedAt).toBeLessThan(5000);
 
     const after = [space(), definition(), thing(2), settings("a", { x: "1" })];
     const lines = [`~ ${stack}.example.com/v1 Thing ${stack}/t  spec.size: 1 → 2`, `- v1 ConfigMap ${stack}/b`];
@@ -180,32 +180,32 @@ describe("the direct engine on a real API server", () => {
   test("refuses to change objects that it did not create, and so never deletes them", async () => {
     await client.call(["create", "namespace", stack]);
     await change("create", "configmap", "theirs", "--from-literal=x=theirs");
-    const wanted = [space(), settings("theirs", { x: "ours" })];
-    for (const work of [() => preview(session(wanted), false), () => up(session(wanted))]) {
+    const expected = [space(), settings("theirs", { x: "ours" })];
+    for (const work of [() => preview(session(expected), false), () => up(session(expected))]) {
       expect(await failureOf(work)).toMatch(
         /^2 objects of the program already exist in the cluster, but do not belong to the stack; .*\n {2}v1 Namespace engine-test-\d\n {2}v1 ConfigMap engine-test-\d\/theirs$/,
       );
     }
-    await down(session(wanted));
+    await down(session(expected));
     expect(await data("theirs")).toEqual({ x: "theirs" });
     await client.call(["label", "namespace", stack, `quorum.dev/stack=${stack}`]);
     await change("label", "configmap", "theirs", `quorum.dev/stack=${stack}`);
-    await up(session(wanted));
+    await up(session(expected));
     expect(await data("theirs")).toEqual({ x: "ours" });
   });
 
   test("corrects manual changes, except in fields that are left to others", async () => {
-    const wanted = [
+    const expected = [
       space(),
       settings("drift", { x: "1" }),
       settings("left", { x: "1", y: "1" }, { ignoreChanges: ["data.x"] }),
     ];
-    await up(session(wanted));
+    await up(session(expected));
     for (const name of ["drift", "left"]) await change("patch", "configmap", name, "-p", '{"data":{"x":"by hand"}}');
-    expect(await saying(preview(session(wanted), false))).toContain(
+    expect(await saying(preview(session(expected), false))).toContain(
       `~ v1 ConfigMap ${stack}/drift  data.x: by hand → 1`,
     );
-    await up(session(wanted));
+    await up(session(expected));
     expect([await data("drift"), await data("left")]).toEqual([{ x: "1" }, { x: "by hand", y: "1" }]);
   });
 
@@ -249,13 +249,13 @@ describe("the direct engine on a real API server", () => {
     await client.call(["create", "--field-manager=pulumi-kubernetes", "-f", "-"], { input });
     await client.remove([inventoryIdentity(stack)], 10);
 
-    const wanted = [space(), settings("kept", { x: "1" })];
+    const expected = [space(), settings("kept", { x: "1" })];
     const lines = [`~ v1 ConfigMap ${stack}/kept  data.old: 1 → (none)`, `- v1 ConfigMap ${stack}/dropped`];
-    expect(await saying(preview(session(wanted), false))).toEqual(expect.arrayContaining(lines));
-    await up(session(wanted));
+    expect(await saying(preview(session(expected), false))).toEqual(expect.arrayContaining(lines));
+    await up(session(expected));
     expect(await data("kept")).toEqual({ x: "1" });
     expect(await get("ConfigMap", "dropped")).toBeUndefined();
-    expect(await saying(up(session(wanted)))).toEqual(["nothing to change: 2 objects, 0 host steps"]);
+    expect(await saying(up(session(expected)))).toEqual(["nothing to change: 2 objects, 0 host steps"]);
   });
 
   test("is rejected with the holder's name while another run holds the Lease, and continues once it expires", async () => {

@@ -23,9 +23,9 @@ const objects = 50;
 /** Its objects have no owner yet, nor do those restored from its archives. */
 const mine = ["--existing", "mine"];
 
-const folder = mkdtempSync(join(tmpdir(), "quorum-earlier-"));
-const checkout = join(folder, "checkout");
-const key = join(folder, "key");
+const directory = mkdtempSync(join(tmpdir(), "quorum-earlier-"));
+const checkout = join(directory, "checkout");
+const key = join(directory, "key");
 let own: OwnHosts;
 let archive = "";
 
@@ -58,13 +58,13 @@ beforeAll(async () => {
   await firstReleaseDoes("backup", "run", "etcd");
   // The host's directory as this machine sees it; the host will lose it.
   const stored = join(stateDir, "hosts", host, "var-lib/quorum/etcd-archives");
-  archive = join(folder, readdirSync(stored).find((name) => name.endsWith(".age")) ?? "");
-  cpSync(stored, folder, { recursive: true });
+  archive = join(directory, readdirSync(stored).find((name) => name.endsWith(".age")) ?? "");
+  cpSync(stored, directory, { recursive: true });
 });
 
 afterAll(async () => {
   await own.remove();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 const secretIsThere = async () => {
@@ -83,7 +83,7 @@ describe(`a cluster that ${firstRelease} created`, () => {
   });
 
   test("has archives that can be opened and verified", async () => {
-    const opened = join(folder, "opened");
+    const opened = join(directory, "opened");
     await succeed(["backup", "open", archive, "--key", key, "--to", opened]);
     expect(readdirSync(opened).sort()).toEqual(["kubernetes", "metadata.json", "snapshot.db"]);
     const { stdout } = await succeed(["backup", "drill", "etcd", "--from", archive, "--key", key]);
@@ -99,7 +99,7 @@ describe(`a cluster that ${firstRelease} created`, () => {
 
   test("is restored from its snapshot if only etcd's data is lost", async () => {
     await own.ssh(host, emptyData);
-    await own.operate("recover", "--from", join(folder, "opened", "snapshot.db"), ...mine);
+    await own.operate("recover", "--from", join(directory, "opened", "snapshot.db"), ...mine);
     await secretIsThere();
   });
 

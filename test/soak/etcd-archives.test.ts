@@ -19,9 +19,9 @@ const bucket = "archives";
 const accessKeyId = "quorum-backup";
 const secretAccessKey = "not-a-secret-of-anybody";
 
-const folder = mkdtempSync(join(tmpdir(), "quorum-archives-"));
-const inFolder = (name: string) => join(folder, name);
-const stored = () => readdirSync(inFolder(`store/${bucket}/etcd`)).sort();
+const directory = mkdtempSync(join(tmpdir(), "quorum-archives-"));
+const inDirectory = (name: string) => join(directory, name);
+const stored = () => readdirSync(inDirectory(`store/${bucket}/etcd`)).sort();
 
 const stack = () => ["--stack", own.name, "--config-file", own.stackFile()];
 
@@ -29,23 +29,23 @@ let own: OwnHosts;
 let server: ChildProcess;
 
 /** Creates a CA, and a server certificate signed by it. */
-function makeCertificate(): string {
-  const openssl = (...args: string[]) => execFileSync("openssl", args, { cwd: folder, stdio: "pipe" });
+function createCertificate(): string {
+  const openssl = (...args: string[]) => execFileSync("openssl", args, { cwd: directory, stdio: "pipe" });
   const key = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes"];
   openssl("req", "-x509", ...key, "-days", "2", "-subj", "/CN=archives", "-keyout", "ca.key", "-out", "ca.crt");
   openssl("req", ...key, "-subj", "/CN=store", "-keyout", "store.key", "-out", "store.csr");
-  writeFileSync(inFolder("names"), `subjectAltName=IP:${outside}\n`);
+  writeFileSync(inDirectory("names"), `subjectAltName=IP:${outside}\n`);
   const signed = ["-CA", "ca.crt", "-CAkey", "ca.key", "-days", "1", "-extfile", "names", "-out", "store.crt"];
   openssl("x509", "-req", "-in", "store.csr", ...signed);
-  return readFileSync(inFolder("ca.crt"), "utf8");
+  return readFileSync(inDirectory("ca.crt"), "utf8");
 }
 
 async function startStore(): Promise<void> {
-  const tls = ["--cert", inFolder("store.crt"), "--key", inFolder("store.key")];
+  const tls = ["--cert", inDirectory("store.crt"), "--key", inDirectory("store.key")];
   const keys = ["--access", accessKeyId, "--secret", secretAccessKey];
   server = spawn(
     binaryPath("versitygw", "versitygw"),
-    ["--port", `${outside}:${port}`, ...keys, ...tls, "--quiet", "posix", inFolder("store")],
+    ["--port", `${outside}:${port}`, ...keys, ...tls, "--quiet", "posix", inDirectory("store")],
     { stdio: "ignore" },
   );
   await eventually("the object store answers", 20, async () => {
@@ -66,10 +66,10 @@ async function stopStore(): Promise<void> {
 
 beforeAll(async () => {
   await ensurePart("versitygw", console.log);
-  mkdirSync(inFolder(`store/${bucket}`), { recursive: true });
-  const caCertificate = makeCertificate();
+  mkdirSync(inDirectory(`store/${bucket}`), { recursive: true });
+  const caCertificate = createCertificate();
   const { recipient, identity } = makeIdentity();
-  writeFileSync(inFolder("key"), `${identity}\n`, { mode: 0o600 });
+  writeFileSync(inDirectory("key"), `${identity}\n`, { mode: 0o600 });
   const secure = { secure: "kept in the environment" };
   const at = "controlPlane.etcd.backup.store.s3";
   vi.stubEnv(secretVariable(`${at}.accessKeyId`), accessKeyId);
@@ -94,7 +94,7 @@ afterAll(async () => {
   await own.remove();
   await stopStore();
   vi.unstubAllEnvs();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 /** These tests run in order: each starts with the archives that the previous one left. */
@@ -107,7 +107,7 @@ describe("etcd archives in an object store", () => {
       expect.stringMatching(/^archives-\d{8}T\d{6}Z-\d+\.tar\.age$/),
       expect.stringMatching(/\.tar\.age\.json$/),
     ]);
-    const file = inFolder(`store/${bucket}/etcd/${names[0] ?? ""}`);
+    const file = inDirectory(`store/${bucket}/etcd/${names[0] ?? ""}`);
     expect(readFileSync(file).subarray(0, 21).toString()).toBe("age-encryption.org/v1");
     const listed = await succeed(["backup", "list", "etcd", ...stack()]);
     expect(listed.stdout).toContain(`${names[0] ?? ""}  of `);
@@ -116,13 +116,13 @@ describe("etcd archives in an object store", () => {
 
   test("are verified by the restore drill in the cluster, and with the user's key outside it", async () => {
     expect((await succeed(["backup", "drill", "etcd", ...stack()])).stdout).toContain("the drill succeeded");
-    const { stdout } = await succeed(["backup", "fetch", "etcd", "--to", folder, ...stack()]);
+    const { stdout } = await succeed(["backup", "fetch", "etcd", "--to", directory, ...stack()]);
     const archive = stdout.trim().split("\n").at(-1) ?? "";
-    const drilled = await succeed(["backup", "drill", "etcd", "--from", archive, "--key", inFolder("key")]);
+    const drilled = await succeed(["backup", "drill", "etcd", "--from", archive, "--key", inDirectory("key")]);
     expect(drilled.stdout).toContain("the drill succeeded");
     const { identity } = makeIdentity();
-    writeFileSync(inFolder("other-key"), `${identity}\n`, { mode: 0o600 });
-    const refused = await quorum(["backup", "drill", "etcd", "--from", archive, "--key", inFolder("other-key")]);
+    writeFileSync(inDirectory("other-key"), `${identity}\n`, { mode: 0o600 });
+    const refused = await quorum(["backup", "drill", "etcd", "--from", archive, "--key", inDirectory("other-key")]);
     expect(refused.code).not.toBe(0);
     expect(refused.stdout + refused.stderr).not.toContain("the drill succeeded");
   });
@@ -153,18 +153,18 @@ describe("etcd archives in an object store", () => {
     const secret = ["secret", "opened", "--namespace", "keep"];
     await own.kubectl(["create", "secret", "generic", ...secret.slice(1), "--from-literal=word=kept"]);
     await succeed(["backup", "run", "etcd", ...stack()]);
-    const { stdout } = await succeed(["backup", "fetch", "etcd", "--to", folder, ...stack()]);
+    const { stdout } = await succeed(["backup", "fetch", "etcd", "--to", directory, ...stack()]);
     const archive = stdout.trim().split("\n").at(-1) ?? "";
     await own.kubectl(["create", "configmap", "after", "--namespace", "keep"]);
 
     await own.remake("archives-1");
     const from = ["--dead", "archives-1", "--from", archive];
-    const closed = await own.tryOperate("recover", ...from, "--key", inFolder("other-key"));
+    const closed = await own.tryOperate("recover", ...from, "--key", inDirectory("other-key"));
     expect([closed.code, closed.stderr]).toEqual([
       1,
       expect.stringContaining("none of the given keys decrypts this file"),
     ]);
-    const { seconds } = await own.operate("recover", ...from, "--key", inFolder("key"));
+    const { seconds } = await own.operate("recover", ...from, "--key", inDirectory("key"));
     console.log(`recovered from the archive in ${Math.round(seconds)} s`);
     expect(await authority()).toBe(before);
     expect(await missingObjects(own, "keep", objects)).toEqual([]);

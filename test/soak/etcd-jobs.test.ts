@@ -8,9 +8,9 @@ import { stateDir } from "../../src/system/paths.ts";
 
 /** The archive directory of stack dev's host, as this machine sees it. */
 const store = join(stateDir, "hosts/local-1/var-lib/quorum/etcd-archives");
-const folder = mkdtempSync(join(tmpdir(), "quorum-archives-"));
+const directory = mkdtempSync(join(tmpdir(), "quorum-archives-"));
 
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 const newest = () =>
   readdirSync(store)
@@ -37,13 +37,13 @@ describe("etcd", () => {
     expect(stdout).toMatch(
       /restored: revision, keys and hash match[^]*restored as recover does it[^]*the drill succeeded/,
     );
-    const { stdout: fetched } = await succeed(["backup", "fetch", "etcd", "--to", folder]);
+    const { stdout: fetched } = await succeed(["backup", "fetch", "etcd", "--to", directory]);
     const archive = fetched.trim().split("\n").at(-1) ?? "";
     expect(readFileSync(archive).equals(readFileSync(join(store, newest())))).toBe(true);
     expect((await succeed(["backup", "drill", "etcd", "--from", archive])).stdout).toContain("the drill succeeded");
-    await succeed(["backup", "open", archive, "--to", join(folder, "opened")]);
-    expect(readdirSync(join(folder, "opened")).sort()).toEqual(["kubernetes", "metadata.json", "snapshot.db"]);
-    expect(readFileSync(join(folder, "opened/kubernetes/pki/ca.key"), "utf8")).toMatch(/PRIVATE KEY/);
+    await succeed(["backup", "open", archive, "--to", join(directory, "opened")]);
+    expect(readdirSync(join(directory, "opened")).sort()).toEqual(["kubernetes", "metadata.json", "snapshot.db"]);
+    expect(readFileSync(join(directory, "opened/kubernetes/pki/ca.key"), "utf8")).toMatch(/PRIVATE KEY/);
   });
 
   it("is not restored from an archive that was damaged in the store, which raises an alert; a new archive works", async () => {

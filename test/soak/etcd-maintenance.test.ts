@@ -19,9 +19,9 @@ class Writer {
 
   async #write(endpoints: readonly string[]): Promise<void> {
     while (this.#goesOn) {
-      const began = performance.now();
+      const startedAt = performance.now();
       const failure = await put(endpoints, `/writer/${this.written}`);
-      this.slowestMilliseconds = Math.max(this.slowestMilliseconds, performance.now() - began);
+      this.slowestMilliseconds = Math.max(this.slowestMilliseconds, performance.now() - startedAt);
       if (failure === undefined) this.written += 1;
       else this.failures.push(failure);
     }
@@ -44,9 +44,9 @@ function put(endpoints: readonly string[], key: string): Promise<string | undefi
     "--command-timeout",
     "10s",
   ]);
-  const said: string[] = [];
-  createInterface(child.stderr).on("line", (line) => said.push(line));
-  return new Promise((resolve) => child.on("close", (code) => resolve(code === 0 ? undefined : said.join(" | "))));
+  const output: string[] = [];
+  createInterface(child.stderr).on("line", (line) => output.push(line));
+  return new Promise((resolve) => child.on("close", (code) => resolve(code === 0 ? undefined : output.join(" | "))));
 }
 
 describe.skipIf(lacksEtcd())(

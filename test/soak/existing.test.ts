@@ -8,7 +8,7 @@ import { eventually, kubectl, list } from "../e2e/support/quorum.ts";
 import { root, stateDir } from "../../src/system/paths.ts";
 
 const stack = new OwnStack("existing");
-const folder = mkdtempSync(join(stateDir, "test-existing-"));
+const directory = mkdtempSync(join(stateDir, "test-existing-"));
 const bank = "existing-bank";
 const node = (script: string) => ["node", "-e", script];
 const answers = (text: string) =>
@@ -48,23 +48,26 @@ beforeAll(async () => {
   await ensureImages(["node"], console.log);
   const [pod] = await list("pods", "apps", "app=metricsdemo");
   const image = String((pod?.spec["containers"] as { image: string }[])[0]?.image);
-  writeFileSync(join(folder, "reports.yaml"), program("reports", image, "reports"));
-  mkdirSync(join(folder, "stock", "templates"), { recursive: true });
-  writeFileSync(join(folder, "stock", "Chart.yaml"), stringify({ apiVersion: "v2", name: "stock", version: "1.0.0" }));
-  writeFileSync(join(folder, "stock", "templates", "all.yaml"), program("stock", image, "{{ .Values.says }}"));
+  writeFileSync(join(directory, "reports.yaml"), program("reports", image, "reports"));
+  mkdirSync(join(directory, "stock", "templates"), { recursive: true });
+  writeFileSync(
+    join(directory, "stock", "Chart.yaml"),
+    stringify({ apiVersion: "v2", name: "stock", version: "1.0.0" }),
+  );
+  writeFileSync(join(directory, "stock", "templates", "all.yaml"), program("stock", image, "{{ .Values.says }}"));
   // Existed before the stack, and does not belong to it.
   await kubectl(["create", "namespace", bank]);
   await kubectl(["apply", "-n", bank, "-f", "-"], program("ledger", image, "ledger"));
   await stack.up({
     services: { shop: { image: "node", port: 3000, command: asker, calls: ["reports", "stock", `ledger.${bank}:80`] } },
-    manifests: { reports: relative(root, join(folder, "reports.yaml")) },
-    charts: { stock: { chart: relative(root, join(folder, "stock")), values: { says: "stock" } } },
+    manifests: { reports: relative(root, join(directory, "reports.yaml")) },
+    charts: { stock: { chart: relative(root, join(directory, "stock")), values: { says: "stock" } } },
   });
 }, 900_000);
 afterAll(async () => {
   await stack.down();
   await kubectl(["delete", "namespace", bank]);
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 }, 600_000);
 
 test("a manifest, a chart and a Service of another namespace run unchanged, and a service calls all three", async () => {

@@ -11,7 +11,7 @@ import { root } from "../../src/system/paths.ts";
 
 const stack = new OwnStack("first-format");
 const port = 9481;
-const folder = mkdtempSync(join(tmpdir(), "quorum-first-format-"));
+const directory = mkdtempSync(join(tmpdir(), "quorum-first-format-"));
 
 const sections: Sections = {
   monitoring: {
@@ -30,19 +30,19 @@ const sections: Sections = {
 
 afterAll(async () => {
   await stack.down();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 /** Deploys the stack with the first release, with the images in the local registry. */
 async function upByFirstRelease(): Promise<void> {
-  checkOutRelease(folder);
+  checkOutRelease(directory);
   const read = (file: string) => parse(readFileSync(file, "utf8")) as Record<string, { tag: string }>;
-  const file = join(folder, "data/images.yaml");
+  const file = join(directory, "data/images.yaml");
   const [old, current] = [read(file), read(join(root, "data/images.yaml"))];
   for (const [name, image] of Object.entries(old)) image.tag = current[name]?.tag ?? image.tag;
   writeFileSync(file, stringify(old));
   const args = ["src/cli/main.ts", "up", ...stack.flags(sections)];
-  const { code, stdout, stderr } = await runProcess(process.execPath, args, { cwd: folder });
+  const { code, stdout, stderr } = await runProcess(process.execPath, args, { cwd: directory });
   if (code !== 0) throw new Error(`up of ${firstRelease} ended with ${code}\n${stdout}\n${stderr}`);
 }
 

@@ -8,8 +8,8 @@ import { Flux } from "./support/flux.ts";
 
 /** A stack that moves from `up` to Flux and back, with Flux's own kustomize-controller. */
 const stack = new OwnStack("gitops");
-const folder = mkdtempSync(join(tmpdir(), "quorum-gitops-"));
-const out = join(folder, stack.name);
+const directory = mkdtempSync(join(tmpdir(), "quorum-gitops-"));
+const out = join(directory, stack.name);
 let flux: Flux | undefined;
 
 const small = { image: "app", role: "web", port: 8080, scrape: false, resources: { cpuMillis: 20, memoryMiB: 64 } };
@@ -71,7 +71,7 @@ afterAll(async () => {
   await flux?.stop();
   await quorum(["handover", "quorum", ...about({}), "--yes"]);
   await stack.down();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 describe("a stack that is handed over to Flux", () => {
@@ -99,7 +99,7 @@ describe("a stack that is handed over to Flux", () => {
   test("gets new secrets and files without conflicts with Flux", async () => {
     const [web, ledger] = [await pods("web", stack.apps), await pods("ledger", stack.apps)];
     await succeed(["secret", "rotate", "login", ...about(sections(both))]);
-    const files = join(folder, "files");
+    const files = join(directory, "files");
     mkdirSync(files, { recursive: true });
     writeFileSync(join(files, "a.txt"), "a");
     await succeed(["fill", "ledger/data", files, ...about(sections(both)), "--yes"]);

@@ -177,14 +177,14 @@ describe("changed by another up", () => {
     ["apiServer", "kube-apiserver", "unknown flag: --no-such-flag"],
     ["scheduler", "kube-scheduler", "unknown flag: --no-such-flag"],
     ["etcd", "etcd", "flag provided but not defined: -no-such-flag"],
-  ])("rejects an invalid flag of %s, reports it, and keeps running", async (part, program, said) => {
+  ])("rejects an invalid flag of %s, reports it, and keeps running", async (part, program, output) => {
     own.change({ controlPlane: { flags: { [part]: { "no-such-flag": "1" } } } });
     const ended = await own.tryUp();
     expect(ended.code, `${ended.stdout}${ended.stderr}`).not.toBe(0);
     expect(`${ended.stdout}${ended.stderr}`).toContain(
       `${program} of ${host} is not ready with its changed settings; its last log lines are above`,
     );
-    expect(`${ended.stdout}${ended.stderr}`).toContain(said);
+    expect(`${ended.stdout}${ended.stderr}`).toContain(output);
     expect(await read()).toBe(password);
     expect(await own.ssh(host, `cat /etc/kubernetes/manifests/${program}.yaml`)).not.toContain("no-such-flag");
   });

@@ -12,7 +12,7 @@ import { root } from "../../src/system/paths.ts";
 
 const httpPort = 8081;
 const httpsPort = 443;
-const folder = mkdtempSync(join(tmpdir(), "quorum-ingress-"));
+const directory = mkdtempSync(join(tmpdir(), "quorum-ingress-"));
 const names = { metricsdemo: "shop.example.com", gate: "gate.example.com" };
 /** The Gateway API kinds that the controller reads. A cluster with HTTPRoutes has them; a new cluster does not. */
 const kinds = [
@@ -54,7 +54,7 @@ function withIngress(): string {
 }
 
 async function certificate(service: keyof typeof names): Promise<void> {
-  const [key, file] = [join(folder, `${service}.key`), join(folder, `${service}.crt`)];
+  const [key, file] = [join(directory, `${service}.key`), join(directory, `${service}.crt`)];
   const name = names[service];
   const curve = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-days", "2"];
   const subject = ["-subj", `/CN=${name}`, "-addext", `subjectAltName=DNS:${name}`];
@@ -83,7 +83,7 @@ afterAll(async () => {
   } finally {
     await tryKubectl(["delete", "secret", "metricsdemo-tls", "gate-tls", "-n", "apps", "--ignore-not-found"]);
     await tryKubectl(["delete", "--ignore-not-found", ...definitions]);
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   }
 });
 
@@ -115,7 +115,7 @@ function ask(service: keyof typeof names, path: string, { user, plain, agent }: 
           ...place,
           port: httpsPort,
           servername: host,
-          ca: readFileSync(join(folder, `${service}.crt`)),
+          ca: readFileSync(join(directory, `${service}.crt`)),
           agent: agent ?? false,
         });
     sent.on("error", reject).on("timeout", () => sent.destroy(new Error("no response in 5 s")));

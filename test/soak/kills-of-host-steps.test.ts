@@ -92,9 +92,9 @@ describe("three hosts", () => {
       [new RegExp(`step control-plane-${victim}-join on`), 3000],
       [new RegExp(`step control-plane-${victim}-node on`), 100],
     ] as const) {
-      const began = performance.now();
+      const startedAt = performance.now();
       await killAtOutput(["control-plane", "replace", victim, ...own.flags()], when, moment);
-      say(`killed at ${String(when)} after ${Math.round((performance.now() - began) / 1000)} s`);
+      say(`killed at ${String(when)} after ${Math.round((performance.now() - startedAt) / 1000)} s`);
     }
     await own.operate("replace", victim);
     await eventually("three voting members", 120, async () => {

@@ -60,8 +60,8 @@ END`,
       );
     await ask("next", `DNS:${worker},IP:10.210.0.182`);
     await ask("foreign", `DNS:${worker},IP:10.210.0.181`);
-    const said = await own.ssh(first, "/etc/kubernetes/quorum/sign-kubelets.sh");
-    expect(said).toBe(`${worker} IPAddress:10.210.0.181\n`);
+    const output = await own.ssh(first, "/etc/kubernetes/quorum/sign-kubelets.sh");
+    expect(output).toBe(`${worker} IPAddress:10.210.0.181\n`);
     const conditions = async (name: string) =>
       own.kubectl(["get", "csr", name, "--output", "jsonpath={.status.conditions[*].type}"]);
     expect(await conditions("next")).toBe("Approved");

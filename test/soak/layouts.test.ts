@@ -67,7 +67,7 @@ const watched = {
  */
 async function scraped(own: OwnHosts): Promise<void> {
   const { etcd, apiServers } = planOf(own);
-  const wanted = [
+  const expected = [
     ...etcd.map(({ cluster, address, ports }) => [cluster === "main" ? "etcd" : "etcd-events", address, ports.metrics]),
     ...apiServers.flatMap(({ address, ports }) => [
       ["apiserver", address, ports.api],
@@ -76,17 +76,17 @@ async function scraped(own: OwnHosts): Promise<void> {
     ]),
   ].map(([job, address, port]) => `${job} ${address}:${port}`);
   let seen = "";
-  await eventually(`up of ${wanted.join(", ")}`, 120, async () => {
+  await eventually(`up of ${expected.join(", ")}`, 120, async () => {
     const query = ["promtool", "query", "instant", "http://127.0.0.1:9090", "up == 1"];
     seen = await own.kubectl(["exec", "--namespace", "monitoring", "statefulset/prometheus", "--", ...query]);
     const up = seen
       .split("\n")
       .map((line) => `${/job="([^"]+)"/.exec(line)?.[1]} ${/instance="([^"]+)"/.exec(line)?.[1]}`);
-    const missing = wanted.filter((target) => !up.includes(target));
+    const missing = expected.filter((target) => !up.includes(target));
     if (missing.length > 0) throw new Error(`not up: ${missing.join(", ")}\n${seen}`);
     return true;
   });
-  console.log(`scraped, up == 1: ${wanted.join(", ")}`);
+  console.log(`scraped, up == 1: ${expected.join(", ")}`);
 }
 
 /** Whether an API server serves reads from its cache. */

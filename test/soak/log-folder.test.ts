@@ -10,12 +10,12 @@ import { binaryPath } from "../../src/local/toolchain/programs.ts";
 import { root } from "../../src/system/paths.ts";
 
 /** A directory at the path of etcd's next log file, on a standalone etcd: it shows only once 64 MB of log are full. */
-const folder = mkdtempSync(join(tmpdir(), "quorum-log-folder-test-"));
-const data = join(folder, "data");
+const directory = mkdtempSync(join(tmpdir(), "quorum-log-folder-test-"));
+const data = join(directory, "data");
 const client = "http://127.0.0.1:23790";
 const peer = "http://127.0.0.1:23800";
 let etcd: ChildProcess | undefined;
-let said = "";
+let output = "";
 
 function start(): ChildProcess {
   const addresses = [
@@ -23,7 +23,7 @@ function start(): ChildProcess {
     ...["--initial-advertise-peer-urls", peer, "--initial-cluster", `default=${peer}`],
   ];
   etcd = spawn(binaryPath("etcd", "etcd"), ["--data-dir", data, ...addresses], { stdio: ["ignore", "ignore", "pipe"] });
-  etcd.stderr?.setEncoding("utf8").on("data", (text: string) => (said += text));
+  etcd.stderr?.setEncoding("utf8").on("data", (text: string) => (output += text));
   return etcd;
 }
 
@@ -32,7 +32,7 @@ const etcdctl = (args: readonly string[], input = "") =>
 
 async function answers(): Promise<void> {
   for (let tries = 0; (await etcdctl(["endpoint", "health"])).code !== 0; tries++) {
-    if (tries > 30) throw new Error(`etcd does not answer\n${said.slice(-2000)}`);
+    if (tries > 30) throw new Error(`etcd does not answer\n${output.slice(-2000)}`);
     await sleep(500);
   }
 }
@@ -45,7 +45,7 @@ async function end(): Promise<void> {
 
 afterAll(async () => {
   await end();
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 test("a directory 0.tmp crashes etcd at each start; once it is moved as the runbook describes, nothing is lost", async () => {
@@ -63,16 +63,16 @@ test("a directory 0.tmp crashes etcd at each start; once it is moved as the runb
   expect(acknowledged).toBeGreaterThan(20);
   expect(acknowledged).toBeLessThan(100);
   if (process.exitCode === null) await once(process, "exit");
-  expect(said).toMatch(/member\/wal\/0\.tmp: is a directory/);
+  expect(output).toMatch(/member\/wal\/0\.tmp: is a directory/);
 
-  said = "";
+  output = "";
   const [code] = (await once(start(), "exit")) as [number];
   expect(code).not.toBe(0);
-  expect(said).toMatch(/member\/wal\/0\.tmp: is a directory/);
+  expect(output).toMatch(/member\/wal\/0\.tmp: is a directory/);
 
   const page = readFileSync(join(root, "docs/runbooks/etcd-member-corrupt.md"), "utf8");
   const command = /^ssh root@\$ADDRESS '(mv .*0\.tmp.*)'$/m.exec(page)?.[1] ?? "false";
-  const here = command.replace("/var/lib/etcd/", `${data}/`).replace("~/", `${folder}/`);
+  const here = command.replace("/var/lib/etcd/", `${data}/`).replace("~/", `${directory}/`);
   expect((await runProcess("bash", ["-c", here], {})).code).toBe(0);
   start();
   await answers();

@@ -38,9 +38,9 @@ const clusters = new Map<Name, OwnHosts>();
 const places = new Map<Name, Edge>();
 
 beforeAll(async () => {
-  const folder = mkdtempSync(join(tmpdir(), "quorum-long-"));
+  const directory = mkdtempSync(join(tmpdir(), "quorum-long-"));
   try {
-    const [key, certificate] = [join(folder, "key.pem"), join(folder, "certificate.pem")];
+    const [key, certificate] = [join(directory, "key.pem"), join(directory, "certificate.pem")];
     const curve = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-days", "2"];
     const subject = ["-subj", "/CN=long", "-addext", `subjectAltName=DNS:${names.web},DNS:${names.grpc}`];
     await run("openssl", ["req", "-x509", ...curve, ...subject, "-keyout", key, "-out", certificate]);
@@ -59,7 +59,7 @@ beforeAll(async () => {
       );
     }
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   }
 });
 

@@ -11,7 +11,7 @@ import { type ResticServer, startResticServer } from "../e2e/support/restic-serv
 import { lonePrometheus } from "./support/small-sections.ts";
 import { ensureOfficialImages } from "../e2e/support/official-images/build.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "quorum-members-"));
+const directory = mkdtempSync(join(tmpdir(), "quorum-members-"));
 const stack = new OwnStack("members");
 /** The namespace of one entry. */
 const other = "members-team";
@@ -66,7 +66,7 @@ function sections(retain = true) {
 
 /** The operator's certificate, and the webhook that trusts it. @returns their file */
 function writeWebhook(): string {
-  const encoded = (file: string) => readFileSync(join(folder, file)).toString("base64");
+  const encoded = (file: string) => readFileSync(join(directory, file)).toString("base64");
   const data = { "tls.crt": encoded("crt"), "tls.key": encoded("key") };
   const webhook = {
     name: "greetings.members.example.com",
@@ -84,7 +84,7 @@ function writeWebhook(): string {
       webhooks: [webhook],
     },
   ];
-  const file = join(folder, "webhook.json");
+  const file = join(directory, "webhook.json");
   writeFileSync(file, JSON.stringify({ apiVersion: "v1", kind: "List", items }));
   return file;
 }
@@ -99,7 +99,7 @@ const query = async (namespace: string, workload: string, text: string) =>
 beforeAll(async () => {
   const key = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-keyout", "key"];
   const names = ["-subj", "/CN=greeter", "-addext", `subjectAltName=DNS:greeter.${stack.apps}.svc`];
-  execFileSync("openssl", ["req", "-x509", ...key, ...names, "-out", "crt"], { cwd: folder, stdio: "ignore" });
+  execFileSync("openssl", ["req", "-x509", ...key, ...names, "-out", "crt"], { cwd: directory, stdio: "ignore" });
   await ensureOfficialImages(["postgres"], console.log);
   await ensureImages(["restic"], console.log);
   server = await startResticServer(18_240);
@@ -108,7 +108,7 @@ beforeAll(async () => {
 afterAll(async () => {
   await succeed(["down", "--yes", ...stack.flags(sections(false)), "--timeout", "900"]);
   server.stop();
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 it("manifests and a chart run under quota, admission and NetworkPolicies", async () => {

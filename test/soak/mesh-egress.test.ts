@@ -61,7 +61,7 @@ describe("calls that leave the mesh through its egress gateway", () => {
   const names: string[] = [];
   const alerts: string[] = [];
   const authorities: string[] = [];
-  const folder = mkdtempSync(join(tmpdir(), "egress-"));
+  const directory = mkdtempSync(join(tmpdir(), "egress-"));
   const exec = (pod: string, container: string, command: readonly string[]) =>
     own.kubectl(["exec", "-n", "apps", `deploy/${pod}`, "-c", container, "--", ...command]);
   const ask = async (from: string, port: number, path = "/send") =>
@@ -81,7 +81,7 @@ describe("calls that leave the mesh through its egress gateway", () => {
 
   beforeAll(async () => {
     own = await OwnHosts.make({ name: "egress-story", hosts: { [host]: "10.210.0.74" }, sections });
-    const [key, cert] = [join(folder, "key.pem"), join(folder, "cert.pem")];
+    const [key, cert] = [join(directory, "key.pem"), join(directory, "cert.pem")];
     const subject = ["-subj", "/CN=secure.example.com", "-addext", "subjectAltName=DNS:secure.example.com"];
     execFileSync(
       "openssl",
@@ -120,7 +120,7 @@ describe("calls that leave the mesh through its egress gateway", () => {
   afterAll(async () => {
     await own.remove();
     for (const server of servers) server.close();
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   });
 
   test("a declared caller's requests go through the gateway, and keep the requested host name", async () => {

@@ -59,11 +59,11 @@ async function addGatewayKinds(): Promise<void> {
   const part = join(root, "src/local/toolchain/traefik");
   const module = await run(goProgram(), ["mod", "download", "-json", "sigs.k8s.io/gateway-api"], { cwd: part });
   const { Dir } = JSON.parse(module) as { Dir: string };
-  const folder = join(Dir, "config/crd/standard");
-  const files = readdirSync(folder).filter((name) =>
+  const directory = join(Dir, "config/crd/standard");
+  const files = readdirSync(directory).filter((name) =>
     /_(gatewayclasses|gateways|httproutes|referencegrants)\.yaml$/.test(name),
   );
-  const named = files.flatMap((name) => ["-f", join(folder, name)]);
+  const named = files.flatMap((name) => ["-f", join(directory, name)]);
   await own.kubectl(["apply", "--server-side", ...named]);
   await own.kubectl(["wait", "--for=condition=Established", ...named]);
 }

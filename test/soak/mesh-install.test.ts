@@ -116,9 +116,9 @@ describe("a stack that installs Istio", () => {
   });
 
   test("admits external requests by hostname, with TLS and a redirect to it if there is a certificate", async () => {
-    const folder = mkdtempSync(join(tmpdir(), "edge-"));
+    const directory = mkdtempSync(join(tmpdir(), "edge-"));
     try {
-      const [key, certificate] = [join(folder, "key.pem"), join(folder, "certificate.pem")];
+      const [key, certificate] = [join(directory, "key.pem"), join(directory, "certificate.pem")];
       const subject = ["-subj", "/CN=web.example.com", "-addext", "subjectAltName=DNS:web.example.com"];
       execFileSync(
         "openssl",
@@ -150,7 +150,7 @@ describe("a stack that installs Istio", () => {
       expect(await plain("web.example.com")).toBe("301 https://web.example.com/health");
       expect(await plain("nobody.example.com")).toBe("404");
     } finally {
-      rmSync(folder, { recursive: true });
+      rmSync(directory, { recursive: true });
     }
   });
 

@@ -13,7 +13,7 @@ const monitoring = {
   zipkin: { enabled: true, maxSpans: 10_000, cpuMillis: 20, memoryMiB: 384 },
   collector: { agent: { enabled: false }, gateway: { cpuMillis: 10 } },
 };
-const sections = (wanted: Parameters<typeof paySections>[0] = {}) => paySections({ monitoring, ...wanted });
+const sections = (expected: Parameters<typeof paySections>[0] = {}) => paySections({ monitoring, ...expected });
 
 let own: OwnHosts;
 let chain: PayChain;
@@ -44,10 +44,10 @@ async function forwardCollector(): Promise<{ endpoint: string; end: () => void }
   const child = spawn(binaryPath("kubernetes", "kubectl"), ["--kubeconfig", own.kubeconfig, ...target], {
     stdio: ["ignore", "pipe", "ignore"],
   });
-  let said = "";
-  child.stdout.setEncoding("utf8").on("data", (text: string) => (said += text));
+  let output = "";
+  child.stdout.setEncoding("utf8").on("data", (text: string) => (output += text));
   const port = await eventually("a way to the collector", 30, () =>
-    Promise.resolve(/127\.0\.0\.1:(\d+)/.exec(said)?.[1]),
+    Promise.resolve(/127\.0\.0\.1:(\d+)/.exec(output)?.[1]),
   );
   return { endpoint: `http://127.0.0.1:${port}`, end: () => child.kill("SIGKILL") };
 }
@@ -121,14 +121,14 @@ describe("the payment sample on a real mesh", () => {
 
   test("all requests move to v0.2 without a failure, and none goes to v0.1 afterwards", async () => {
     const watched = chain.ask("front", pay, { count: 1_000_000, seconds: 90, width: 4 });
-    const began = Date.now();
+    const startedAt = Date.now();
     own.change({
       sections: sections({ external: declared, versions: { "v0.1": { weight: 0 }, "v0.2": { weight: 100 } } }),
     });
     await own.up();
     const done = Date.now();
     const { seen, last } = await watched;
-    console.log(`up took ${Math.round((done - began) / 1000)} s`, seen);
+    console.log(`up took ${Math.round((done - startedAt) / 1000)} s`, seen);
     expect(Object.keys(seen).sort()).toEqual(["200 v0.1 v0.1 v0.1", "200 v0.1 v0.2 v0.1"]);
     expect(last["200 v0.1 v0.1 v0.1"]).toBeLessThan(done);
     expect((await chain.ask("front", pay, { count: 200, width: 4 })).seen).toEqual({ "200 v0.1 v0.2 v0.1": 200 });

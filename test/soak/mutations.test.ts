@@ -43,7 +43,7 @@ describe.each(["dev", "prod"] as const)("mutated configurations of %s", (stack) 
     async () => {
       const counts = { refused: 0, taken: 0, objects: 0 };
       const distinct = new Map<string, KubeObject>();
-      const began = performance.now();
+      const startedAt = performance.now();
       const draws = fc.sample(fc.array(mutation, { minLength: 1, maxLength: 4 }), { numRuns: runs });
       for (const mutations of draws) {
         const sections = structuredClone(wholeConfig(runnableSections(stack)));
@@ -57,7 +57,7 @@ describe.each(["dev", "prod"] as const)("mutated configurations of %s", (stack) 
         counts.objects += objects.length;
         for (const object of objects) distinct.set(JSON.stringify(object), object);
       }
-      const seconds = Math.round((performance.now() - began) / 1000);
+      const seconds = Math.round((performance.now() - startedAt) / 1000);
       console.log(
         `${stack}: ${counts.refused} refused, ${counts.taken} taken, ${counts.objects} objects (${distinct.size} distinct), ${seconds} s`,
       );

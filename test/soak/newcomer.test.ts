@@ -12,7 +12,7 @@ import { root } from "../../src/system/paths.ts";
  * The first steps of a new user, in a separate clone. They need the only local cluster of this machine, so this
  * checkout's is stopped for the test, and restarted afterwards.
  */
-let folder: string;
+let directory: string;
 let clone: string;
 
 /** Runs a command as the README shows it. @throws with its output if it fails */
@@ -61,21 +61,21 @@ const readyPods = async (app: string) =>
     .filter((status) => status === "True").length;
 
 beforeAll(async () => {
-  folder = mkdtempSync(join(tmpdir(), "newcomer-"));
-  clone = join(folder, "quorum");
+  directory = mkdtempSync(join(tmpdir(), "newcomer-"));
+  clone = join(directory, "quorum");
   await quorum(["local", "reset"]);
   const cloned = await runProcess("git", ["clone", "--quiet", "--no-hardlinks", root, clone]);
   if (cloned.code !== 0) throw new Error(cloned.stderr);
 });
 afterAll(async () => {
   await runProcess("npm", ["run", "local", "--", "reset"], { cwd: clone });
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
   await quorum(["start"]);
 });
 
 it("npm start deploys everything, and each URL responds", async () => {
-  const said = await npm("start");
-  const urls = [...said.matchAll(/^urls\.(\w+)\s+(\S+)$/gm)].map(([, name = "", url = ""]) => [name, url] as const);
+  const output = await npm("start");
+  const urls = [...output.matchAll(/^urls\.(\w+)\s+(\S+)$/gm)].map(([, name = "", url = ""]) => [name, url] as const);
   expect(urls.map(([name]) => name)).toEqual(expect.arrayContaining(["app", "prometheus", "alertmanager", "zipkin"]));
   const paths: Readonly<Record<string, string>> = {
     prometheus: "/-/ready",
@@ -132,8 +132,8 @@ async function answers(): Promise<Set<string>> {
   const script =
     "for(let i=0;i<10;i++){console.log((await (await fetch('http://localhost/pay')).json()).next.version)}";
   const node = ["node", "--input-type=module", "-e", script];
-  const said = await kubectl("exec", "-n", "apps", "deploy/svca", "-c", "svca", "--", ...node);
-  return new Set(said.trim().split("\n"));
+  const output = await kubectl("exec", "-n", "apps", "deploy/svca", "-c", "svca", "--", ...node);
+  return new Set(output.trim().split("\n"));
 }
 
 it("npm run down deletes all of it", async () => {

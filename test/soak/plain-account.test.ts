@@ -49,10 +49,10 @@ function type(line: string) {
   ];
   // In its own process group, which Ctrl-C on a terminal would end.
   const child = spawn("setpriv", [...who, "env", "--chdir", clone, ...env, "bash", "-c", line], { detached: true });
-  let said = "";
-  for (const stream of [child.stdout, child.stderr]) stream.on("data", (text: Buffer) => (said += text.toString()));
+  let output = "";
+  for (const stream of [child.stdout, child.stderr]) stream.on("data", (text: Buffer) => (output += text.toString()));
   const ended = new Promise<number | null>((resolve) => child.on("close", resolve));
-  return { child, ended, said: () => said };
+  return { child, ended, said: () => output };
 }
 
 /** @throws with its output if it fails */

@@ -17,7 +17,7 @@ const registry = "localhost:5082";
 const credentials = { username: "builder", password: "open sesame" };
 /** The same for the registry, with bcrypt. */
 const users = "builder:$2b$04$NhGE8fqV2cPqh63vAMxXme54O5/7ByiO10JjWKbe5qPeuPuzbJZRW\n";
-let folder: string;
+let directory: string;
 let podman: string;
 let stopRegistry: () => void = () => undefined;
 
@@ -43,31 +43,31 @@ async function pushed(): Promise<string> {
 // Debian 12 has only Podman 4.3.
 describe.skipIf(findProgram("micromamba") === undefined)("Podman 5 in place of Docker", () => {
   beforeAll(async () => {
-    folder = mkdtempSync(join(tmpdir(), "quorum-podman-"));
-    const environment = join(folder, "environment");
+    directory = mkdtempSync(join(tmpdir(), "quorum-podman-"));
+    const environment = join(directory, "environment");
     const from = ["--override-channels", "--channel", "conda-forge"];
     await run("micromamba", ["create", "--yes", "--quiet", "--prefix", environment, ...from, "podman=5"]);
     // Its settings, storage, locks and mounts stay apart from those of this machine.
-    podman = join(folder, "podman");
+    podman = join(directory, "podman");
     const own = ["/run", "/dev/shm", "/var/cache", "/var/lib"]
       .map((path) => `mount -t tmpfs tmpfs ${path}`)
       .join(" && ");
-    const program = `podman --root ${folder}/storage --storage-driver vfs`;
-    const script = `#!/bin/sh\nexport HOME=${folder} PATH=${environment}/bin:$PATH\nexec unshare --mount sh -c '${own} && exec ${program} "$@"' sh "$@"\n`;
+    const program = `podman --root ${directory}/storage --storage-driver vfs`;
+    const script = `#!/bin/sh\nexport HOME=${directory} PATH=${environment}/bin:$PATH\nexec unshare --mount sh -c '${own} && exec ${program} "$@"' sh "$@"\n`;
     writeFileSync(podman, script, { mode: 0o755 });
-    cpSync(join(environment, "etc", "containers"), join(folder, ".config", "containers"), { recursive: true });
+    cpSync(join(environment, "etc", "containers"), join(directory, ".config", "containers"), { recursive: true });
 
-    mkdirSync(join(folder, "registry"));
-    writeFileSync(join(folder, "users"), users);
+    mkdirSync(join(directory, "registry"));
+    writeFileSync(join(directory, "users"), users);
     const config = {
       version: 0.1,
-      storage: { filesystem: { rootdirectory: join(folder, "registry") } },
-      auth: { htpasswd: { realm: "test", path: join(folder, "users") } },
+      storage: { filesystem: { rootdirectory: join(directory, "registry") } },
+      auth: { htpasswd: { realm: "test", path: join(directory, "users") } },
       http: { addr: registry },
     };
-    writeFileSync(join(folder, "registry.json"), JSON.stringify(config));
+    writeFileSync(join(directory, "registry.json"), JSON.stringify(config));
     const env = { ...process.env, OTEL_TRACES_EXPORTER: "none" };
-    const words = ["serve", join(folder, "registry.json")];
+    const words = ["serve", join(directory, "registry.json")];
     const child = spawn(binaryPath("registry", "registry"), words, { stdio: "ignore", env });
     stopRegistry = () => child.kill();
     await eventually("the registry", 30, () => fetch(`http://${registry}/v2/`).catch(() => undefined));
@@ -75,7 +75,7 @@ describe.skipIf(findProgram("micromamba") === undefined)("Podman 5 in place of D
 
   afterAll(() => {
     stopRegistry();
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   });
 
   it("counts as a running Docker", async () => {
@@ -88,7 +88,7 @@ describe.skipIf(findProgram("micromamba") === undefined)("Podman 5 in place of D
   });
 
   it("pushes with the credentials of podman login", async () => {
-    vi.stubEnv("REGISTRY_AUTH_FILE", join(folder, "auth.json"));
+    vi.stubEnv("REGISTRY_AUTH_FILE", join(directory, "auth.json"));
     onTestFinished(() => void vi.unstubAllEnvs());
     const { username, password } = credentials;
     await run(podman, ["login", "--tls-verify=false", "--username", username, "--password", password, registry]);

@@ -127,7 +127,7 @@ it("passes a scheduled drill, which leaves no volume, and fails one whose backup
   await eventually("the end of its volume", 300, async () => (await list("pvc", apps)).length === 2 || undefined);
 
   const data = join(server.folder, "pgshop.db-data18", "data");
-  for (const folder of readdirSync(data)) rmSync(join(data, folder), { recursive: true });
+  for (const directory of readdirSync(data)) rmSync(join(data, directory), { recursive: true });
   const failed = await shop.try("backup", "drill", "db/data18");
   expect(failed.stdout).toContain("the dump was not loaded");
   expect(failed.code).toBe(1);

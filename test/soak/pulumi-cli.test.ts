@@ -60,7 +60,7 @@ async function byHandOn(name: string, ...args: string[]) {
   });
 }
 
-const byHand = (...args: string[]) => byHandOn(stack.name, ...args);
+const manually = (...args: string[]) => byHandOn(stack.name, ...args);
 
 /** The changes of a preview. @throws if it fails */
 async function changesOf(name: string, ...args: string[]): Promise<string[]> {
@@ -105,13 +105,13 @@ describe.skipIf(pulumi === undefined)("a stack under the Pulumi CLI", () => {
   });
 
   test("keeps secrets encrypted, in its configuration and in its state", async () => {
-    const { stdout } = await byHand("stack", "export");
+    const { stdout } = await manually("stack", "export");
     expect(stdout).toContain(`${stack.apps}/web`);
     const inSecret = Buffer.from(password).toString("base64");
     for (const form of [password, inSecret]) expect(stdout).not.toContain(form);
     const file = join(stateDir, "pulumi", `Pulumi.${stack.name}.yaml`);
     expect(readFileSync(file, "utf8")).not.toContain(password);
-    expect((await byHand("stack", "export", "--show-secrets")).stdout).toContain(inSecret);
+    expect((await manually("stack", "export", "--show-secrets")).stdout).toContain(inSecret);
   });
 
   test("moves to the direct engine and back, and no object is re-created", async () => {
@@ -143,7 +143,7 @@ describe.skipIf(pulumi === undefined)("a stack under the Pulumi CLI", () => {
   });
 
   test("finds its namespaces under their former URNs, so that none is replaced", async () => {
-    const { stdout } = await byHand("stack", "export");
+    const { stdout } = await manually("stack", "export");
     const former = stdout.replaceAll(
       "quorum:platform:SecurityBaseline$quorum:platform:Namespaces",
       () => "quorum:platform:Namespaces",
@@ -151,13 +151,13 @@ describe.skipIf(pulumi === undefined)("a stack under the Pulumi CLI", () => {
     expect(former).not.toBe(stdout);
     const file = join(stateDir, "pulumi-cli-former.json");
     writeFileSync(file, former);
-    expect((await byHand("stack", "import", "--file", file)).code).toBe(0);
+    expect((await manually("stack", "import", "--file", file)).code).toBe(0);
     rmSync(file);
     expect(await changes()).toEqual([]);
   });
 
   test("is not destroyed while its data is protected; down keeps the data, and the next up adopts it", async () => {
-    const refused = await byHand("destroy", "--yes");
+    const refused = await manually("destroy", "--yes");
     expect(refused.code).not.toBe(0);
     expect(refused.stdout + refused.stderr).toMatch(/protect/);
     const namespace = () => kubectl(["get", "namespace", stack.apps, "-o", "jsonpath={.metadata.uid}"]);

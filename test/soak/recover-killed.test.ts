@@ -11,20 +11,20 @@ import { OwnHosts } from "../e2e/support/own-hosts.ts";
 const host = "f-65";
 const objects = 100;
 let own: OwnHosts;
-let folder: string;
+let directory: string;
 let snapshot: string;
 
 beforeAll(async () => {
-  folder = mkdtempSync(join(tmpdir(), "quorum-recover-test-"));
+  directory = mkdtempSync(join(tmpdir(), "quorum-recover-test-"));
   own = await OwnHosts.make({ name: "f-killed", hosts: { [host]: "10.210.0.65" } }, console.log);
   await own.up();
   await createConfigMaps(own, "keep", objects);
-  snapshot = await saveSnapshot(own, host, folder, "keep.db");
+  snapshot = await saveSnapshot(own, host, directory, "keep.db");
 });
 
 afterAll(async () => {
   await own.remove();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 const steps = [

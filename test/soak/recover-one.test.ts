@@ -10,7 +10,7 @@ import { OwnHosts } from "../e2e/support/own-hosts.ts";
 const host = "f-64";
 const objects = 100;
 let own: OwnHosts;
-let folder: string;
+let directory: string;
 let snapshot: string;
 
 const revision = async () =>
@@ -22,16 +22,16 @@ const revision = async () =>
   );
 
 beforeAll(async () => {
-  folder = mkdtempSync(join(tmpdir(), "quorum-recover-test-"));
+  directory = mkdtempSync(join(tmpdir(), "quorum-recover-test-"));
   own = await OwnHosts.make({ name: "f-one", hosts: { [host]: "10.210.0.64" } }, console.log);
   await own.up();
   await createConfigMaps(own, "keep", objects);
-  snapshot = await saveSnapshot(own, host, folder, "keep.db");
+  snapshot = await saveSnapshot(own, host, directory, "keep.db");
 });
 
 afterAll(async () => {
   await own.remove();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 afterEach(({ task }) => {
@@ -70,7 +70,7 @@ describe("a single host", () => {
   });
 
   test("rejects a truncated, invalid or foreign snapshot with one message", async () => {
-    const cut = join(folder, "cut.db");
+    const cut = join(directory, "cut.db");
     await own.ssh(host, breakLog);
     const whole = readFileSync(snapshot);
     writeFileSync(cut, whole.subarray(0, whole.length - 4096));

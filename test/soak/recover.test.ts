@@ -10,12 +10,12 @@ import { eventually } from "../e2e/support/quorum.ts";
 /** Three hosts that repeatedly lose their quorum. Each test starts with the state that the previous one left. */
 const [a, b, c] = ["f-61", "f-62", "f-63"] as const;
 let own: OwnHosts;
-let folder: string;
+let directory: string;
 
 const memberCount = async (host: string) => (await own.etcdctl(host, "member list")).trim().split("\n").length;
 
 beforeAll(async () => {
-  folder = mkdtempSync(join(tmpdir(), "quorum-recover-test-"));
+  directory = mkdtempSync(join(tmpdir(), "quorum-recover-test-"));
   own = await OwnHosts.make(
     {
       name: "f-three",
@@ -29,7 +29,7 @@ beforeAll(async () => {
 
 afterAll(async () => {
   await own.remove();
-  if (existsSync(folder)) rmSync(folder, { recursive: true });
+  if (existsSync(directory)) rmSync(directory, { recursive: true });
 });
 
 describe("a member with corrupt files", () => {
@@ -59,7 +59,7 @@ describe.each([
     // The writer's own object is in the snapshot, so that its watch and its writes continue with the restored data.
     const writer = await own.write({ namespace: `writer-${count}` });
     await writer.progress(50, 60);
-    const snapshot = await saveSnapshot(own, a, folder, `${count}.db`);
+    const snapshot = await saveSnapshot(own, a, directory, `${count}.db`);
     await writer.progress(50, 60);
     await own.kill(b);
     await own.kill(c);

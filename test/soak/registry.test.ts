@@ -12,7 +12,7 @@ import { eventually, kubectl, tryKubectl } from "../e2e/support/quorum.ts";
 const stack = new OwnStack("registry");
 const namespace = `${stack.name}-registry`;
 const hostname = "registry.example.com";
-const folder = mkdtempSync(join(tmpdir(), "quorum-registry-"));
+const directory = mkdtempSync(join(tmpdir(), "quorum-registry-"));
 const auth = "robot:a password";
 const manifestType = "application/vnd.oci.image.manifest.v1+json";
 let host = "";
@@ -26,7 +26,7 @@ interface Answer {
 /** One request over TLS, verified with the certificate that the test created. */
 function call(method: string, path: string, options: { auth?: string; body?: string; type?: string } = {}) {
   return new Promise<Answer>((resolve, reject) => {
-    const ca = readFileSync(join(folder, "tls.crt"));
+    const ca = readFileSync(join(directory, "tls.crt"));
     const headers = { "content-type": options.type ?? "application/octet-stream", accept: manifestType };
     const sent = request(
       { host, port, path, method, ca, servername: hostname, headers, auth: options.auth },
@@ -55,7 +55,7 @@ async function pushBlob(content: string): Promise<string> {
 
 /** The stack creates the namespace, and the Secret must be in it: so an administrator would create the Secret while `up` runs. */
 async function putCertificate(): Promise<void> {
-  const [key, crt] = [join(folder, "tls.key"), join(folder, "tls.crt")];
+  const [key, crt] = [join(directory, "tls.key"), join(directory, "tls.crt")];
   const subject = ["-subj", `/CN=${hostname}`, "-addext", `subjectAltName=DNS:${hostname}`];
   const self = ["req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes", "-days", "2"];
   await run("openssl", [...self, "-keyout", key, "-out", crt, ...subject]);
@@ -85,7 +85,7 @@ beforeAll(async () => {
 
 afterAll(async () => {
   await stack.down();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 describe("a registry in the cluster", () => {

@@ -111,9 +111,9 @@ async function samplesOf({ api }: PrometheusProcess, from: number, to: number): 
 const count = (samples: Samples) => [...samples.values()].reduce((total, { length }) => total + length, 0);
 
 it(`stores that are down for ${awayMinutes} minutes miss nothing, even if one is rate-limited when it is back`, async () => {
-  const began = Date.now() / 1000;
+  const startedAt = Date.now() / 1000;
   await eventually("both have series", 60, async () =>
-    (await Promise.all([store, limitedStore].map((one) => samplesOf(one, began - 60, Date.now() / 1000)))).every(
+    (await Promise.all([store, limitedStore].map((one) => samplesOf(one, startedAt - 60, Date.now() / 1000)))).every(
       ({ size }) => size > 100,
     )
       ? true
@@ -129,13 +129,13 @@ it(`stores that are down for ${awayMinutes} minutes miss nothing, even if one is
   // The scrape that is in progress is not stored yet.
   const ended = Date.now() / 1000 - 5;
 
-  const kept = await samplesOf(sender, began, ended);
+  const kept = await samplesOf(sender, startedAt, ended);
   expect(count(kept)).toBeGreaterThan(50_000);
   for (const [name, one] of Object.entries({ store, limitedStore })) {
     await eventually(`${name} has as much`, 300, async () =>
-      count(await samplesOf(one, began, ended)) >= count(kept) ? true : undefined,
+      count(await samplesOf(one, startedAt, ended)) >= count(kept) ? true : undefined,
     ).catch(console.error);
-    const got = await samplesOf(one, began, ended);
+    const got = await samplesOf(one, startedAt, ended);
     console.log(`${name}: ${count(got)} of ${count(kept)} samples, ${got.size} of ${kept.size} series`);
     const differing = [...kept].filter(([series, samples]) => !isDeepStrictEqual(samples, got.get(series)));
     expect(differing.map(([series]) => series)).toEqual([]);

@@ -6,7 +6,7 @@ import { stringify } from "yaml";
 import { alertRules } from "../../components/monitoring/alert-rules.ts";
 import { scrapeRules } from "../../src/plan/monitoring/scrape/prometheus.ts";
 import { binaryPath } from "../../src/local/toolchain/programs.ts";
-import { temporaryFolder } from "../support/temporary-files.ts";
+import { temporaryDirectory } from "../support/temporary-files.ts";
 import { type Platform, platforms } from "./support/rules/platforms.ts";
 import type { Series } from "./support/rules/platform-series.ts";
 
@@ -39,12 +39,12 @@ function testOf(series: Series, expected: readonly { readonly at: number; readon
 }
 
 function run(tests: readonly object[]): void {
-  const folder = temporaryFolder();
+  const directory = temporaryDirectory();
   const rules = { ...alertRules(), "configured-scrapes": configured };
-  for (const [name, text] of Object.entries(rules)) writeFileSync(join(folder, `${name}.yaml`), text);
+  for (const [name, text] of Object.entries(rules)) writeFileSync(join(directory, `${name}.yaml`), text);
   const file = { rule_files: Object.keys(rules).map((name) => `${name}.yaml`), evaluation_interval: "1m", tests };
-  writeFileSync(join(folder, "platform.test.yaml"), stringify(file));
-  execFileSync(promtool, ["test", "rules", "platform.test.yaml"], { cwd: folder, stdio: "pipe", encoding: "utf8" });
+  writeFileSync(join(directory, "platform.test.yaml"), stringify(file));
+  execFileSync(promtool, ["test", "rules", "platform.test.yaml"], { cwd: directory, stdio: "pipe", encoding: "utf8" });
 }
 
 describe("all rules, on series of", () => {

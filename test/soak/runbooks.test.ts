@@ -12,8 +12,8 @@ const firstPod = "$(kubectl get pods -n $NAMESPACE -l app=$APP -o jsonpath='{.it
 
 /** The page's variables for a fault. Their values are shell expressions, evaluated on use. */
 function variablesOf(fault: Fault, fixed: boolean): Record<string, string> {
-  const usual = { NAMESPACE: namespaces.apps, APP: fault.app, POD: firstPod };
-  return { ...usual, ...fault.variables, ...(fixed && fault.after) };
+  const defaults = { NAMESPACE: namespaces.apps, APP: fault.app, POD: firstPod };
+  return { ...defaults, ...fault.variables, ...(fixed && fault.after) };
 }
 
 /** Runs a block of a page as a reader would, in a shell where its variables are set. */
@@ -22,10 +22,10 @@ async function run(block: string, fault: Fault, fixed = false): Promise<CommandR
     // NAMESPACE and APP come first: others are looked up with them.
     .filter(([name]) => ["NAMESPACE", "APP"].includes(name) || block.includes(`$${name}`))
     .map(([name, value]) => `${name}="${value}"`);
-  const began = performance.now();
+  const startedAt = performance.now();
   const env = { PATH: path, KUBECONFIG: kubeconfig };
   const ended = await runProcess("sh", ["-c", [...used, block].join("\n")], { env });
-  return { ...ended, seconds: (performance.now() - began) / 1000, said: ended.stdout + ended.stderr };
+  return { ...ended, seconds: (performance.now() - startedAt) / 1000, said: ended.stdout + ended.stderr };
 }
 
 async function succeeds(block: string, fault: Fault, fixed = false): Promise<void> {

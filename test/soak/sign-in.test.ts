@@ -21,15 +21,15 @@ function forwardTo(service: string): Promise<{ forward: ChildProcess; port: numb
   const args = ["--kubeconfig", kubeconfig, "port-forward", "-n", stack.monitoring, `service/${service}`, ":4180"];
   const process = spawn(binaryPath("kubernetes", "kubectl"), args, { stdio: ["ignore", "pipe", "pipe"] });
   return new Promise((resolve, reject) => {
-    let said = "";
+    let output = "";
     const read = (chunk: Buffer) => {
-      said += chunk.toString();
-      const found = /127\.0\.0\.1:(\d+)/.exec(said)?.[1];
+      output += chunk.toString();
+      const found = /127\.0\.0\.1:(\d+)/.exec(output)?.[1];
       if (found !== undefined) resolve({ forward: process, port: Number(found) });
     };
     process.stdout.on("data", read);
     process.stderr.on("data", read);
-    process.on("exit", (code) => reject(new Error(`kubectl port-forward exited with ${code}: ${said}`)));
+    process.on("exit", (code) => reject(new Error(`kubectl port-forward exited with ${code}: ${output}`)));
   });
 }
 

@@ -7,8 +7,8 @@ import { changes, editedDev, kubeconfig, setPath, succeed } from "../e2e/support
 
 describe("an existing cluster", () => {
   test("npm start -- --context NAME uses it through the user's kubeconfig, which stays unchanged", async () => {
-    const folder = mkdtempSync(join(tmpdir(), "quorum-kube-"));
-    const file = join(folder, "config");
+    const directory = mkdtempSync(join(tmpdir(), "quorum-kube-"));
+    const file = join(directory, "config");
     const config = parse(readFileSync(kubeconfig, "utf8")) as {
       contexts: { name: string }[];
       "current-context": string;
@@ -34,7 +34,7 @@ describe("an existing cluster", () => {
       // and Prometheus has fewer targets. The stack does not maintain the cluster's etcd, so those pods are deleted,
       // and with them the largest containers and a dashboard. The cluster's own network enforces policies.
       // Prometheus is exposed beyond this machine, so it accepts no OTLP, and the app and the gateway send it none.
-      const care = (kind: string, prefix = "") =>
+      const etcdJobs = (kind: string, prefix = "") =>
         ["etcd-backup", "etcd-maintenance", "restore-drill"].map(
           (name) => `- ${kind} monitoring-agents/${prefix}${name}`,
         );
@@ -64,16 +64,16 @@ describe("an existing cluster", () => {
         "- v1 ServiceAccount kube-system/kube-network-policies",
         "- rbac.authorization.k8s.io/v1 ClusterRole kube-network-policies",
         "- rbac.authorization.k8s.io/v1 ClusterRoleBinding kube-network-policies",
-        ...care("networking.k8s.io/v1 NetworkPolicy", "part-"),
+        ...etcdJobs("networking.k8s.io/v1 NetworkPolicy", "part-"),
         "- apps/v1 DaemonSet kube-system/kube-network-policies",
-        ...care("v1 ServiceAccount"),
-        ...care("v1 ConfigMap"),
-        ...care("batch/v1 CronJob"),
+        ...etcdJobs("v1 ServiceAccount"),
+        ...etcdJobs("v1 ConfigMap"),
+        ...etcdJobs("batch/v1 CronJob"),
       ]);
       expect(readFileSync(file, "utf8")).toBe(before);
     } finally {
       await succeed(["up"]);
-      rmSync(folder, { recursive: true });
+      rmSync(directory, { recursive: true });
     }
   });
 });

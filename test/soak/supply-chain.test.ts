@@ -9,8 +9,8 @@ import { editedDev, quorum, setPath, succeed } from "../e2e/support/quorum.ts";
 /** The app's image under a separate name, so that no other test uses what is attached and signed here. */
 const registry = "localhost:5000/supply-chain-story";
 const copy = new Repository("localhost:5000", "supply-chain-story/quorum/app");
-const folder = mkdtempSync(join(tmpdir(), "quorum-supply-chain-"));
-const key = join(folder, "signing.pem");
+const directory = mkdtempSync(join(tmpdir(), "quorum-supply-chain-"));
+const key = join(directory, "signing.pem");
 let digest = "";
 
 const stack = (publicKey?: string) =>
@@ -31,7 +31,7 @@ beforeAll(async () => {
 });
 
 afterAll(() => {
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 test("an image has an SBOM and a signature", async () => {

@@ -131,12 +131,12 @@ describe("an application whose gateway is down", () => {
     await eventually("the gateway to be gone", 60, async () =>
       (await pods("otel-gateway", stack.monitoring)).length === 0 ? true : undefined,
     );
-    const said = async () => (await logLines()).filter(({ msg }) => String(msg).startsWith("traces are not taken"));
+    const output = async () => (await logLines()).filter(({ msg }) => String(msg).startsWith("traces are not taken"));
     await eventually("the application to notice", 60, async () => {
-      const began = performance.now();
+      const startedAt = performance.now();
       expect((await fetch(`${url}/api/job/run/wakeUp`)).status).toBe(200);
-      expect(performance.now() - began).toBeLessThan(2000);
-      return (await said()).length > 0 ? true : undefined;
+      expect(performance.now() - startedAt).toBeLessThan(2000);
+      return (await output()).length > 0 ? true : undefined;
     });
     await scale(1);
     const traceId = await eventually("a request to be traced again", 90, async () => {
@@ -144,7 +144,7 @@ describe("an application whose gateway is down", () => {
       return (await logLines()).some(({ msg }) => msg === "traces are taken again") ? id : undefined;
     });
     expect(await traceOf(traceId)).toHaveLength(1);
-    expect(await said()).toHaveLength(1);
+    expect(await output()).toHaveLength(1);
     expect((await pods("shop", stack.apps)).map(({ restarts }) => restarts)).toEqual([0]);
   }, 240_000);
 });

@@ -86,12 +86,12 @@ const ready = `sleep 3; for i in $(seq 240); do [ "$(curl -ks https://127.0.0.1:
 
 /** These tests run in order: each starts with the state that the previous one left. */
 describe("a year of a three-host control plane behind a firewall", () => {
-  const folder = mkdtempSync(join(tmpdir(), "quorum-year-"));
+  const directory = mkdtempSync(join(tmpdir(), "quorum-year-"));
   const signing = new AbortController();
   let own: OwnHosts;
   let writer: ConstantWriter;
   let watcher: Watcher;
-  let began = 0;
+  let startedAt = 0;
   let lifeMinutes = leastMinutes;
   let lastEnd = 0;
 
@@ -138,23 +138,23 @@ describe("a year of a three-host control plane behind a firewall", () => {
   afterAll(async () => {
     signing.abort();
     await own.remove();
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   });
 
   let broken = false;
   beforeEach(({ skip }) => {
     skip(broken, "the chapter before failed");
-    began = writer.now();
+    startedAt = writer.now();
   });
   afterEach(({ task }) => {
     broken ||= task.result?.state === "fail";
-    const [minutes, gap] = [(writer.now() - began) / 60_000, writer.longestGap(began)];
+    const [minutes, gap] = [(writer.now() - startedAt) / 60_000, writer.longestGap(startedAt)];
     say(`${task.name}: ${minutes.toFixed(1)} min, at most ${(gap.millis / 1000).toFixed(1)} s without a write`);
   });
   /** Checks that writes continued, except for a pause that every client tolerates. */
   const wroteOn = async () => {
     await writer.progress(10, 60);
-    expect(writer.longestGap(began).millis).toBeLessThan(failoverMillis);
+    expect(writer.longestGap(startedAt).millis).toBeLessThan(failoverMillis);
   };
 
   test("every host loses power once, and comes back with short-lived certificates", async () => {
@@ -229,8 +229,8 @@ describe("a year of a three-host control plane behind a firewall", () => {
     const later = await own.write({ namespace: "later", pauseMillis: 200 });
     expect(await writeProblems(writer)).toEqual([]);
     await succeed(["backup", "run", "etcd", ...flags]);
-    const { stdout } = await succeed(["backup", "fetch", "etcd", "--to", folder, ...flags]);
-    const key = join(folder, "key");
+    const { stdout } = await succeed(["backup", "fetch", "etcd", "--to", directory, ...flags]);
+    const key = join(directory, "key");
     writeFileSync(key, `${identity}\n`, { mode: 0o600 });
     const archive = stdout.trim().split("\n").at(-1) ?? "";
     await Promise.all([own.kill(second), own.kill(third)]);

@@ -113,10 +113,10 @@ type Drawn = typeof everyService extends fc.Arbitrary<infer Value> ? Value : nev
 function service(name: string, index: number, drawn: Drawn, names: readonly string[], meshed: boolean): Fields {
   const { kind, scale, reached, secretFiles, calls, callsWhat, callsOut, affinitySeconds, progressSeconds, retain } =
     drawn;
-  const { role, port, scrape, type, env, config, resources: wanted, priority, rollback, placement: where } = drawn;
+  const { role, port, scrape, type, env, config, resources: expected, priority, rollback, placement: where } = drawn;
   const { outbound: ranges, gracePeriodSeconds } = drawn;
   const rest = {
-    ...{ role, port, scrape, type, env, config, resources: wanted, priority, rollback, placement: where },
+    ...{ role, port, scrape, type, env, config, resources: expected, priority, rollback, placement: where },
     ...{ outbound: ranges, gracePeriodSeconds },
   };
   const stateless = kind === "DaemonSet";

@@ -23,13 +23,13 @@ export interface Verdict {
 
 /** Evaluates all packets in one cyclonus run. It reads the policies from files, and needs no cluster. */
 export function analyse(policies: readonly object[], questions: readonly Packet[]): Verdict[] {
-  const folder = mkdtempSync(join(tmpdir(), "quorum-cyclonus-"));
+  const directory = mkdtempSync(join(tmpdir(), "quorum-cyclonus-"));
   try {
-    const policyPath = join(folder, "policies");
+    const policyPath = join(directory, "policies");
     mkdirSync(policyPath);
     // JSON is YAML, and each file can contain only one policy.
     policies.forEach((policy, index) => writeFileSync(join(policyPath, `${index}.yaml`), JSON.stringify(policy)));
-    const trafficPath = join(folder, "traffic.json");
+    const trafficPath = join(directory, "traffic.json");
     writeFileSync(trafficPath, JSON.stringify(questions.map(trafficOf)));
     const args = ["analyze", "--mode", "query-traffic", "--policy-path", policyPath, "--traffic-path", trafficPath];
     const text = execFileSync(cyclonus, args, {
@@ -42,7 +42,7 @@ export function analyse(policies: readonly object[], questions: readonly Packet[
       throw new Error(`cyclonus answered ${verdicts.length} of ${questions.length} questions`);
     return verdicts;
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   }
 }
 

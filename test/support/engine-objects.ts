@@ -18,11 +18,11 @@ export function object(
 }
 
 /** A desired object of a program, named after the object. */
-export function desired(wanted: KubeObject, more: Partial<DesiredObject> = {}): DesiredObject {
+export function desired(expected: KubeObject, more: Partial<DesiredObject> = {}): DesiredObject {
   return {
-    urn: `urn:${wanted.kind}:${wanted.metadata.name}`,
-    object: wanted,
-    key: keyOf(identityOf(wanted)),
+    urn: `urn:${expected.kind}:${expected.metadata.name}`,
+    object: expected,
+    key: keyOf(identityOf(expected)),
     dependencies: [],
     protect: false,
     retain: false,
@@ -55,12 +55,12 @@ export function registration(more: Partial<Registration>): Registration {
 }
 
 /** A registered Kubernetes object, labelled as the stack transformation does. */
-export function kubernetes(wanted: KubeObject, more: Partial<Registration> = {}): Registration {
-  const { labels, ...metadata } = wanted.metadata;
+export function kubernetes(expected: KubeObject, more: Partial<Registration> = {}): Registration {
+  const { labels, ...metadata } = expected.metadata;
   return registration({
-    type: `kubernetes:${wanted.apiVersion}:${wanted.kind}`,
-    name: wanted.metadata.name,
-    inputs: { ...wanted, metadata: { ...metadata, labels: { ...labels, "quorum.dev/stack": "dev" } } },
+    type: `kubernetes:${expected.apiVersion}:${expected.kind}`,
+    name: expected.metadata.name,
+    inputs: { ...expected, metadata: { ...metadata, labels: { ...labels, "quorum.dev/stack": "dev" } } },
     ...more,
   });
 }

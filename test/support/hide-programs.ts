@@ -25,8 +25,8 @@ const allowed = `
  * every other program of this machine is shadowed by one that fails the run, even if the caller ignores its exit code.
  */
 export default function hidePrograms({ config }: TestProject): () => void {
-  const folder = mkdtempSync(join(tmpdir(), "quorum-unit-"));
-  const [bin, stub, calls] = [join(folder, "bin"), join(folder, "stub"), join(folder, "calls")];
+  const directory = mkdtempSync(join(tmpdir(), "quorum-unit-"));
+  const [bin, stub, calls] = [join(directory, "bin"), join(directory, "stub"), join(directory, "calls")];
   const script = ['call="a unit test ran ${0##*/} $*"', `echo "$call" >>'${calls}'`, 'echo "$call" >&2', "exit 127"];
   writeFileSync(stub, `#!/bin/sh\n${script.join("\n")}\n`, { mode: 0o755 });
   mkdirSync(bin);
@@ -36,13 +36,13 @@ export default function hidePrograms({ config }: TestProject): () => void {
   for (const name of new Set(installed)) if (!allowed.includes(name)) symlinkSync(stub, join(bin, name));
   Object.assign(config.env, {
     PATH: `${bin}${delimiter}${process.env["PATH"] ?? ""}`,
-    XDG_CACHE_HOME: join(folder, "cache"),
-    npm_config_cache: join(folder, "npm"),
+    XDG_CACHE_HOME: join(directory, "cache"),
+    npm_config_cache: join(directory, "npm"),
     npm_config_offline: "true",
   });
   return () => {
     const called = existsSync(calls) ? readFileSync(calls, "utf8") : "";
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
     if (called !== "") throw new Error(`${called}use fakeProgram, or move the test to a file *.integration.test.ts`);
   };
 }

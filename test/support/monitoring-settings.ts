@@ -13,9 +13,9 @@ export function everyPart<One>(one: One): PartSettings<One> {
 /** Each component's defaults in a stack with its own cluster, as far as the table has them. */
 export function defaultPartSettings(): Record<string, object> {
   const present = { owned: true, ownControlPlane: true, watched: true, taken: true, grafana: true, builds: true };
-  const around = { ...present, lacksMetrics: false, notifies: false };
+  const context = { ...present, lacksMetrics: false, notifies: false };
   return Object.fromEntries(
-    direct.map((name) => [name, { enabled: rows[name].enabledWhen?.(around) ?? true, ...rows[name].defaults }]),
+    direct.map((name) => [name, { enabled: rows[name].enabledWhen?.(context) ?? true, ...rows[name].defaults }]),
   );
 }
 

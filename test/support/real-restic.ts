@@ -7,10 +7,10 @@ import { cacheDir, ensureDir } from "../../src/system/paths.ts";
 const version = imageCatalog()["restic"]?.tag ?? "";
 
 /** Directory with restic in the version that stacks run; it may not exist yet. */
-export const resticFolder = join(cacheDir, "tools", `restic-v${version}`);
+export const resticDirectory = join(cacheDir, "tools", `restic-v${version}`);
 
 export async function ensureRestic(log: (line: string) => void): Promise<void> {
-  if (existsSync(join(resticFolder, "restic"))) return;
-  const missing = await fetchFromCondaForge(["restic"], version, ["restic"], ensureDir(resticFolder));
+  if (existsSync(join(resticDirectory, "restic"))) return;
+  const missing = await fetchFromCondaForge(["restic"], version, ["restic"], ensureDir(resticDirectory));
   if (missing !== undefined) log(`no restic, so the tests of the backup script are skipped: ${missing}`);
 }

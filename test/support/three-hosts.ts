@@ -1,11 +1,11 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseConfig } from "../../src/config/parse.ts";
-import { temporaryFolder } from "./temporary-files.ts";
+import { temporaryDirectory } from "./temporary-files.ts";
 
 /** The control plane of a stack with the hosts a, b and c behind a virtual IP address. */
 export function threeHosts(ssh: { readonly port?: number } = {}) {
-  const privateKeyFile = join(temporaryFolder(), "key");
+  const privateKeyFile = join(temporaryDirectory(), "key");
   writeFileSync(privateKeyFile, "the private key\n");
   const { controlPlane } = parseConfig({
     images: { registry: "registry.example.com" },

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import { runProcess } from "../../src/system/process.ts";
 import { createOnce, twoAtATime } from "../../src/system/concurrency.ts";
-import { temporaryFolder } from "../support/temporary-files.ts";
+import { temporaryDirectory } from "../support/temporary-files.ts";
 import { root } from "../../src/system/paths.ts";
 
 const turn = () => new Promise<void>((resolve) => setImmediate(resolve));
@@ -36,7 +36,7 @@ it("shares one build between concurrent callers, and retries after a failure", a
     await turn();
     if (++made === 1) throw new Error("no network");
   };
-  const path = join(temporaryFolder(), "made");
+  const path = join(temporaryDirectory(), "made");
   const both = await Promise.allSettled([createOnce(path, make), createOnce(path, make)]);
   expect(both.map(({ status }) => status)).toEqual(["rejected", "rejected"]);
   expect(made).toBe(1);
@@ -45,31 +45,31 @@ it("shares one build between concurrent callers, and retries after a failure", a
 });
 
 it("a process waits for a build that another process has started", async () => {
-  const folder = temporaryFolder();
+  const directory = temporaryDirectory();
   const code = `
     import { appendFileSync } from "node:fs";
     import { withLock } from "${join(root, "src/system/lock.ts")}";
-    await withLock("${folder}/lock", async () => {
-      appendFileSync("${folder}/log", "begins ");
+    await withLock("${directory}/lock", async () => {
+      appendFileSync("${directory}/log", "begins ");
       await new Promise((resolve) => setTimeout(resolve, 300));
-      appendFileSync("${folder}/log", "ends ");
+      appendFileSync("${directory}/log", "ends ");
     });`;
   const processes = ["a", "b", "c"].map(() => runProcess(process.execPath, ["--input-type=module", "-e", code]));
   for (const { code: ended } of await Promise.all(processes)) expect(ended).toBe(0);
-  expect(readFileSync(join(folder, "log"), "utf8")).toBe("begins ends ".repeat(3));
+  expect(readFileSync(join(directory, "log"), "utf8")).toBe("begins ends ".repeat(3));
 });
 
 it("a lock has one holder, however often processes compete for it, also after its holder has died", async () => {
-  const folder = temporaryFolder();
-  writeFileSync(join(folder, "dev.lock"), JSON.stringify({ pid: process.pid, began: "an earlier process" }));
+  const directory = temporaryDirectory();
+  writeFileSync(join(directory, "dev.lock"), JSON.stringify({ pid: process.pid, began: "an earlier process" }));
   const code = `
     import { rmSync, writeFileSync } from "node:fs";
     import { takeLock } from "${join(root, "src/system/lock.ts")}";
     for (let held = 0; held < 2000; ) {
       try {
-        using lock = takeLock({ stateDir: "${folder}" }, "dev");
-        writeFileSync("${folder}/inside", "", { flag: "wx" });
-        rmSync("${folder}/inside");
+        using lock = takeLock({ stateDir: "${directory}" }, "dev");
+        writeFileSync("${directory}/inside", "", { flag: "wx" });
+        rmSync("${directory}/inside");
         held++;
       } catch (error) {
         if (!/^another run/.test(error.message)) throw error;
@@ -77,5 +77,5 @@ it("a lock has one holder, however often processes compete for it, also after it
     }`;
   const processes = ["a", "b", "c"].map(() => runProcess(process.execPath, ["--input-type=module", "-e", code]));
   for (const ended of await Promise.all(processes)) expect(ended).toMatchObject({ code: 0, stderr: "" });
-  expect(readdirSync(folder)).toEqual([]);
+  expect(readdirSync(directory)).toEqual([]);
 });

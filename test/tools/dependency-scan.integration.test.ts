@@ -10,7 +10,7 @@ import { runProcess } from "../../src/system/process.ts";
 import { tryRun } from "../../src/system/run.ts";
 import { root } from "../../src/system/paths.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "quorum-audit-"));
+const directory = mkdtempSync(join(tmpdir(), "quorum-audit-"));
 /** The advisory's severity; undefined if the registry serves no advisories, like some mirrors. */
 let severity: string | undefined;
 let registry: Server;
@@ -30,11 +30,11 @@ const answers = (given: string): Readonly<Record<string, object>> => ({
 beforeAll(async () => {
   const dependencies = { "left-behind": "1.0.0" };
   const project = { name: "audited", version: "1.0.0", dependencies };
-  writeFileSync(join(folder, "package.json"), JSON.stringify(project));
+  writeFileSync(join(directory, "package.json"), JSON.stringify(project));
   const resolved = "https://registry.npmjs.org/left-behind/-/left-behind-1.0.0.tgz";
   const packages = { "": project, "node_modules/left-behind": { version: "1.0.0", resolved } };
   writeFileSync(
-    join(folder, "package-lock.json"),
+    join(directory, "package-lock.json"),
     JSON.stringify({ name: "audited", version: "1.0.0", lockfileVersion: 3, requires: true, packages }),
   );
   registry = createServer((request, response) => {
@@ -54,14 +54,14 @@ beforeAll(async () => {
 });
 afterAll(async () => {
   await new Promise((resolve) => registry.close(resolve));
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 async function audit() {
-  const { program, args, cwd } = auditIn(folder);
+  const { program, args, cwd } = auditIn(directory);
   const env = {
     npm_config_registry: `http://127.0.0.1:${(registry.address() as AddressInfo).port}/`,
-    npm_config_cache: mkdtempSync(join(folder, "cache-")),
+    npm_config_cache: mkdtempSync(join(directory, "cache-")),
   };
   return runProcess(program, args, { cwd: cwd ?? root, env });
 }

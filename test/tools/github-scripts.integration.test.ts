@@ -6,7 +6,7 @@ import { parseEnv } from "node:util";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { runProcess } from "../../src/system/process.ts";
 import { fakeProgram } from "../support/fake-program.ts";
-import { temporaryFolder } from "../support/temporary-files.ts";
+import { temporaryDirectory } from "../support/temporary-files.ts";
 import { root } from "../../src/system/paths.ts";
 
 /**
@@ -27,7 +27,7 @@ interface Ran {
 async function run(
   script: string,
   args: readonly string[] = [],
-  { env = {}, cwd = temporaryFolder() }: { env?: Record<string, string>; cwd?: string } = {},
+  { env = {}, cwd = temporaryDirectory() }: { env?: Record<string, string>; cwd?: string } = {},
 ): Promise<Ran> {
   const log = join(cwd, "called");
   writeFileSync(log, "");
@@ -130,7 +130,7 @@ describe("an image's SBOM", () => {
 describe("the comment on a pull request", () => {
   const markdown = (commits: string, plan: string) => `<!-- marker -->\n## Stack\n\n${commits}\n\n${plan}\n`;
   const post = (pulls: string, comments: string, earlierPlan = "one change") => {
-    const cwd = temporaryFolder();
+    const cwd = temporaryDirectory();
     mkdirSync(join(cwd, "comment"));
     for (const stack of ["dev", "prod"])
       writeFileSync(join(cwd, "comment", `${stack}.md`), markdown("a → c", "two changes"));
@@ -171,7 +171,7 @@ describe("the comment on a pull request", () => {
 
 /** A repository of two commits, the first of which is `base`. */
 const repository = async () => {
-  const cwd = temporaryFolder();
+  const cwd = temporaryDirectory();
   const git = (...args: string[]) =>
     runProcess("git", ["-c", "user.name=a", "-c", "user.email=a@example.com", ...args], { cwd });
   await git("init", "--quiet");
@@ -244,7 +244,7 @@ describe("the artifact of a fork's run", () => {
 
 it("the restore drill's report shows both outputs, and fails if either command fails", async () => {
   fakeProgram("npm", `${note("npm")}\necho "said of $5"; [ "$5" != list ]`);
-  const cwd = temporaryFolder();
+  const cwd = temporaryDirectory();
   const page = join(cwd, "page.md");
   const { code, called } = await run("report-drill.sh", ["prod"], { cwd, env: { GITHUB_STEP_SUMMARY: page } });
   expect(called).toEqual(["list", "drill"].map((task) => `npm run --silent backup -- ${task} etcd --stack prod`));
@@ -283,7 +283,7 @@ describe("the stacks that a branch is previewed for", () => {
 });
 
 it("the hosts' SSH key is loaded into an agent for this run if the stack specifies no file", async () => {
-  const cwd = temporaryFolder();
+  const cwd = temporaryDirectory();
   const file = join(cwd, "id");
   await runProcess("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-C", "the key", "-f", file]);
   const later = join(cwd, "env");
@@ -299,7 +299,7 @@ it("a run without an SSH key continues", async () => {
 });
 
 it.each(["keys/id", "~/keys/id"])("the hosts' SSH key is written where the stack expects it: %s", async (file) => {
-  const cwd = temporaryFolder();
+  const cwd = temporaryDirectory();
   await run("take-ssh-key.sh", [], { cwd, env: { HOME: cwd, SSH_KEY: "a key", SSH_KEY_FILE: file } });
   expect(readFileSync(join(cwd, "keys/id"), "utf8")).toBe("a key\n");
   expect(statSync(join(cwd, "keys/id")).mode & 0o777).toBe(0o600);
@@ -314,7 +314,7 @@ it("a run authenticates to the cluster with its own token, requested for that cl
   await new Promise<void>((resolve) => issuer.listen(0, "127.0.0.1", resolve));
   onTestFinished(() => void issuer.close());
   fakeProgram("kubectl", `${note("kubectl $KUBECONFIG")}`);
-  const cwd = temporaryFolder();
+  const cwd = temporaryDirectory();
   const { code, called, stdout } = await run("sign-in.sh", ["prod"], {
     cwd,
     env: {
@@ -333,7 +333,7 @@ it("a run authenticates to the cluster with its own token, requested for that cl
 
 describe("the manifests for a GitOps tool", () => {
   it("are committed to their branch, which keeps its other files; without a change there is no commit", async () => {
-    const [origin, cwd] = [temporaryFolder(), temporaryFolder()];
+    const [origin, cwd] = [temporaryDirectory(), temporaryDirectory()];
     const git = async (...args: string[]) => {
       const own = ["-c", "user.name=t", "-c", "user.email=t@example.com", "-c", "init.defaultBranch=main"];
       const { code, stdout, stderr } = await runProcess("git", [...own, ...args], { cwd });

@@ -17,10 +17,10 @@ interface Finding {
   readonly Commit: string;
 }
 
-async function gitleaks(folder: string, config: string, ...args: string[]): Promise<Finding[]> {
+async function gitleaks(directory: string, config: string, ...args: string[]): Promise<Finding[]> {
   const report = join(work, "report.json");
   const common = ["--config", config, "--report-format", "json", "--report-path", report, "--exit-code", "0"];
-  await run(binaryPath("gitleaks", "gitleaks"), [...args, ".", ...common, "--no-banner"], { cwd: folder });
+  await run(binaryPath("gitleaks", "gitleaks"), [...args, ".", ...common, "--no-banner"], { cwd: directory });
   return JSON.parse(readFileSync(report, "utf8")) as Finding[];
 }
 
@@ -32,20 +32,20 @@ const scanHistory = (repository: string, config = configFile) =>
 async function scanTree(
   repository: string,
   config = configFile,
-  wanted: (file: string) => boolean = () => true,
+  expected: (file: string) => boolean = () => true,
 ): Promise<Finding[]> {
   const copy = mkdtempSync(join(work, "tree-"));
   const list = ["ls-files", "-z", "--cached", "--others", "--exclude-standard", "--deduplicate"];
   const gone = new Set((await git(repository, "ls-files", "-z", "--deleted")).split("\0"));
   for (const file of (await git(repository, ...list)).split("\0")) {
-    if (file === "" || gone.has(file) || !wanted(file)) continue;
+    if (file === "" || gone.has(file) || !expected(file)) continue;
     mkdirSync(dirname(join(copy, file)), { recursive: true });
     cpSync(join(repository, file), join(copy, file), { recursive: true });
   }
   return gitleaks(copy, config, "dir");
 }
 
-const git = (folder: string, ...args: string[]) => run("git", args, { cwd: folder });
+const git = (directory: string, ...args: string[]) => run("git", args, { cwd: directory });
 /** Without the value: it must not get into a log. */
 const places = (findings: readonly Finding[]) =>
   findings.map(({ RuleID, File, StartLine, Commit }) => `${RuleID} in ${File}:${StartLine} ${Commit}`.trim());

@@ -5,8 +5,8 @@ import { root } from "../../src/system/paths.ts";
 import { isMissing } from "../support/missing-program.ts";
 
 test.skipIf(isMissing("shellcheck"))("shellcheck has no warning about any shell script", async () => {
-  const folders = ["components/programs/**/*.sh", "src/cli/**/*.sh", "src/local/host/*", ".github/scripts/*"];
-  const files = folders.flatMap((folder) => globSync(folder, { cwd: root }));
+  const directories = ["components/programs/**/*.sh", "src/cli/**/*.sh", "src/local/host/*", ".github/scripts/*"];
+  const files = directories.flatMap((directory) => globSync(directory, { cwd: root }));
   const args = ["--severity=warning", "--format=gcc", ...files];
   const { code, stdout, stderr } = await runProcess("shellcheck", args, { cwd: root });
   expect(`${stdout}${stderr}`).toBe("");

@@ -7,8 +7,8 @@ import { runProcess } from "../../src/system/process.ts";
 import { FakeRegistry } from "../support/fake-registry.ts";
 import { root } from "../../src/system/paths.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "template-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const directory = mkdtempSync(join(tmpdir(), "template-"));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 /** Files that are never committed, or that the program does not need. */
 const left = ["node_modules", ".git", ".quorum", "coverage", "dist", "test", "docs", "tools"];
@@ -16,14 +16,14 @@ const left = ["node_modules", ".git", ".quorum", "coverage", "dist", "test", "do
 /** Copies like `pulumi new`: files unchanged, Pulumi.yaml with the requested name and without its template section. */
 function copyAs(name: string): void {
   for (const entry of readdirSync(root).filter((one) => !left.includes(one)))
-    cpSync(join(root, entry), join(folder, entry), { recursive: true });
+    cpSync(join(root, entry), join(directory, entry), { recursive: true });
   const { template, ...project } = parse(readFileSync(join(root, "Pulumi.yaml"), "utf8")) as Record<string, unknown>;
   expect(template).toMatchObject({
     description: expect.any(String),
     quickstart: expect.stringContaining("npm run new"),
   });
-  writeFileSync(join(folder, "Pulumi.yaml"), stringify({ ...project, name, description: "Our shop" }));
-  symlinkSync(join(root, "node_modules"), join(folder, "node_modules"));
+  writeFileSync(join(directory, "Pulumi.yaml"), stringify({ ...project, name, description: "Our shop" }));
+  symlinkSync(join(root, "node_modules"), join(directory, "node_modules"));
 }
 
 it("a project of another name, made from this one as a template, renders, checks and bundles its stacks", async () => {
@@ -37,15 +37,17 @@ it("a project of another name, made from this one as a template, renders, checks
     "quorum:monitoring": { prometheus: { enabled: false } },
     "quorum:controlPlane": { mode: "existing", context: "my-cluster" },
   };
-  writeFileSync(join(folder, "Pulumi.test.yaml"), stringify({ config }));
-  const out = join(folder, "rendered");
+  writeFileSync(join(directory, "Pulumi.test.yaml"), stringify({ config }));
+  const out = join(directory, "rendered");
   const run = async (...args: string[]) => {
-    const ended = await runProcess(process.execPath, ["src/cli/main.ts", ...args, "--stack", "test"], { cwd: folder });
+    const ended = await runProcess(process.execPath, ["src/cli/main.ts", ...args, "--stack", "test"], {
+      cwd: directory,
+    });
     return ended.stderr + ended.stdout;
   };
   expect(await run("render", "--out", out)).toContain("objects rendered to");
   expect(await run("policy")).toContain("0 violations");
-  expect(await run("bundle", "--out", join(folder, "test.tar"))).toMatch(/1 image\b/);
+  expect(await run("bundle", "--out", join(directory, "test.tar"))).toMatch(/1 image\b/);
   const [deployment] = readdirSync(out).filter((name) => name.endsWith("deployment-apps-web.yaml"));
   expect(readFileSync(join(out, deployment ?? ""), "utf8")).toContain(`${registry.host}/team/quorum/app`);
 });

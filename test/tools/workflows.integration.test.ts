@@ -6,10 +6,10 @@ import { findProgram } from "../../src/local/packages.ts";
 import { binaryPath, ensurePart } from "../../src/local/toolchain/programs.ts";
 import { root } from "../../src/system/paths.ts";
 
-const folder = join(root, ".github/workflows");
+const directory = join(root, ".github/workflows");
 
-const files = readdirSync(folder).sort();
-const sources = new Map(files.map((name) => [name, readFileSync(join(folder, name), "utf8")]));
+const files = readdirSync(directory).sort();
+const sources = new Map(files.map((name) => [name, readFileSync(join(directory, name), "utf8")]));
 
 test("actionlint accepts every workflow", async () => {
   await ensurePart("actionlint", console.log);
@@ -19,7 +19,7 @@ test("actionlint accepts every workflow", async () => {
   const flags = ["-no-color", "-pyflakes=", `-shellcheck=${shellcheck ?? ""}`];
   const { code, stdout, stderr } = await runProcess(
     binaryPath("actionlint", "actionlint"),
-    [...flags, ...files.map((name) => join(folder, name))],
+    [...flags, ...files.map((name) => join(directory, name))],
     { cwd: root },
   );
   expect(`${stdout}${stderr}`).toBe("");

@@ -5,7 +5,7 @@ import { parse } from "yaml";
 import { checkSteps } from "../../tools/check-steps.ts";
 import { root } from "../../src/system/paths.ts";
 
-const folder = join(root, ".github/workflows");
+const directory = join(root, ".github/workflows");
 
 interface Step {
   readonly name?: string;
@@ -35,8 +35,8 @@ interface Workflow {
   readonly jobs: Readonly<Record<string, Job>>;
 }
 
-const files = readdirSync(folder).sort();
-const sources = new Map(files.map((name) => [name, readFileSync(join(folder, name), "utf8")]));
+const files = readdirSync(directory).sort();
+const sources = new Map(files.map((name) => [name, readFileSync(join(directory, name), "utf8")]));
 const workflows = new Map([...sources].map(([name, text]) => [name, parse(text) as Workflow]));
 const workflow = (name: string) => {
   const found = workflows.get(name);
@@ -228,7 +228,7 @@ describe("permissions", () => {
 
   test("an image is delivered with its SBOM, which prod verifies before its up", () => {
     const { dev, prod } = workflow("deliver.yml").jobs;
-    const place = (job: Job | undefined, wanted: (step: Step) => boolean) => job?.steps.findIndex(wanted) ?? -1;
+    const place = (job: Job | undefined, expected: (step: Step) => boolean) => job?.steps.findIndex(expected) ?? -1;
     const attaches = place(dev, ({ run }) => run === '.github/scripts/attach-documents.sh "$STACK" "$DIGESTS"');
     expect(attaches).toBeGreaterThan(place(dev, isPulumi("up")));
     const verifies = place(prod, ({ run }) => run === "npm run supply-chain -- verify --stack prod");

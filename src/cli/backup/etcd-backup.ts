@@ -137,7 +137,7 @@ async function newest(run: EtcdBackupRun): Promise<string> {
 async function startJob(
   { config, kubectl }: EtcdBackupRun,
   task: EtcdJobName,
-  words: readonly string[],
+  args: readonly string[],
 ): Promise<KubeObject> {
   const cronJob = etcdJobNames[task];
   const namespace = config.namespaces.agents;
@@ -148,7 +148,7 @@ async function startJob(
     throw new Error(`CronJob ${namespace}/${cronJob} does not exist in the cluster; create it with npm run up`);
   const job = jobFromCronJob(found, { name: `${cronJob}-${Date.now().toString(36)}` }, (spec) => ({
     ...spec,
-    containers: spec.containers.map((each) => ({ ...each, command: [...(each.command ?? []), ...words] })),
+    containers: spec.containers.map((each) => ({ ...each, command: [...(each.command ?? []), ...args] })),
   }));
   await kubectl.call(["create", "-f", "-"], { input: JSON.stringify(job) });
   return job;

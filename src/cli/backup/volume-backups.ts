@@ -138,9 +138,9 @@ export async function runTask(
   if (task.mode === "drill") {
     // Only now, as the CronJob deletes a finished Job at once, with its log and its scratch volume.
     const patch = JSON.stringify({ metadata: ownedBy(cronJob) });
-    const words = ["job", job.metadata.name, "-n", namespaceOf(config, each)];
+    const args = ["job", job.metadata.name, "-n", namespaceOf(config, each)];
     await kubectl.call(
-      end.succeeded ? ["patch", ...words, "--type=merge", "-p", patch] : ["delete", ...words, "--ignore-not-found"],
+      end.succeeded ? ["patch", ...args, "--type=merge", "-p", patch] : ["delete", ...args, "--ignore-not-found"],
     );
   }
   return end;

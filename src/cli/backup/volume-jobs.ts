@@ -171,8 +171,8 @@ export async function waitForVolumeJob(kubectl: Kubectl, job: KubeObject, option
     const pod = await lastPodOf(kubectl, namespace, name);
     const { initContainerStatuses = [], containerStatuses = [] } = statusOf(pod);
     const log = async (container: string, ...flags: string[]) => {
-      const words = ["logs", pod?.metadata.name ?? "", "-n", namespace, "-c", container, ...flags];
-      return (await kubectl.call(words).catch(() => "")).split("\n").filter((line) => line !== "");
+      const args = ["logs", pod?.metadata.name ?? "", "-n", namespace, "-c", container, ...flags];
+      return (await kubectl.call(args).catch(() => "")).split("\n").filter((line) => line !== "");
     };
     const server = initContainerStatuses.find((status) => status.name === serverContainer);
     const prepare = initContainerStatuses.find((status) => status.name === prepareContainer);

@@ -27,7 +27,7 @@ interface Kubeconfig {
 /** Reads the state of a cluster, as far as the kubeconfig's permissions allow. Changes nothing. */
 export async function queryExistingCluster(kubectl: Kubectl): Promise<ExistingCluster> {
   const query = (args: readonly string[]) => kubectl.call(args, { timeoutSeconds: querySeconds });
-  const list: List = (words) => getItems(kubectl, words, { timeoutSeconds: querySeconds });
+  const list: List = (args) => getItems(kubectl, args, { timeoutSeconds: querySeconds });
   const version = await attemptQuery(async () => {
     const { gitVersion } = parseJson(await query(["get", "--raw", "/version"]), "the cluster's version") as {
       gitVersion: string;
@@ -66,7 +66,7 @@ export async function queryExistingCluster(kubectl: Kubectl): Promise<ExistingCl
   const kubelets = await Promise.all(
     names.map(async (name) => ({
       what: `kubelet of ${name}`,
-      ends: await attemptQuery(() => kubeletEnds(query, name)),
+      ends: await attemptQuery(() => kubeletExpiry(query, name)),
     })),
   );
   return { version, nodes, etcd, failing, certificates: [...own, ...kubelets], backups, images };
@@ -83,7 +83,7 @@ async function attemptQuery<T>(query: () => Promise<T>): Promise<QueryResult<T>>
 }
 
 type Query = (args: readonly string[]) => Promise<string>;
-type List = (words: readonly string[]) => Promise<KubeObject[]>;
+type List = (args: readonly string[]) => Promise<KubeObject[]>;
 
 const isReady = (object: KubeObject) => trueCondition(object, "Ready") !== undefined;
 
@@ -144,7 +144,7 @@ async function ownCertificates(query: Query): Promise<{ what: string; ends: Quer
   const file = user?.["client-certificate"];
   const pem = given !== undefined ? Buffer.from(given, "base64") : file === undefined ? undefined : readFileSync(file);
   return [
-    { what: "API server", ends: await attemptQuery(() => servedUntil(server ?? "")) },
+    { what: "API server", ends: await attemptQuery(() => servedCertificateExpiry(server ?? "")) },
     ...(pem === undefined
       ? []
       : [{ what: "this kubeconfig's", ends: { value: new Date(new X509Certificate(pem).validTo) } }]),
@@ -152,7 +152,7 @@ async function ownCertificates(query: Query): Promise<{ what: string; ends: Quer
 }
 
 /** Expiry date of the certificate that a server presents, regardless of its issuer. */
-function servedUntil(url: string): Promise<Date> {
+function servedCertificateExpiry(url: string): Promise<Date> {
   const { hostname, port } = new URL(url);
   return new Promise((resolve, reject) => {
     const socket = connect({
@@ -171,9 +171,9 @@ function servedUntil(url: string): Promise<Date> {
   });
 }
 
-async function kubeletEnds(query: Query, node: string): Promise<Date> {
+async function kubeletExpiry(query: Query, node: string): Promise<Date> {
   const metrics = await query(["get", "--raw", `/api/v1/nodes/${node}/proxy/metrics`]);
-  const left = metric(metrics, "kubelet_certificate_manager_client_ttl_seconds");
-  if (!Number.isFinite(left)) throw new Error("it does not renew its certificate automatically");
-  return new Date(Date.now() + left * 1000);
+  const remaining = metric(metrics, "kubelet_certificate_manager_client_ttl_seconds");
+  if (!Number.isFinite(remaining)) throw new Error("it does not renew its certificate automatically");
+  return new Date(Date.now() + remaining * 1000);
 }

@@ -124,12 +124,12 @@ async function probeUnlistedHosts(
 /** Anything that keeps pods on the nodes being removed; read on a control plane host that remains. */
 async function drainBlockersOf(
   { plan, settings }: OperationContext,
-  found: ControlPlaneStatus,
+  status: ControlPlaneStatus,
 ): Promise<DrainBlockers> {
-  const nodes = leavingHosts(plan, found).flatMap(({ name, to, isNode, down }) =>
+  const nodes = leavingHosts(plan, status).flatMap(({ name, to, isNode, down }) =>
     to === "out" && isNode && !down ? [name] : [],
   );
-  const host = found.hosts.find(({ pods }) => pods.includes("kube-apiserver"))?.host;
+  const host = status.hosts.find(({ pods }) => pods.includes("kube-apiserver"))?.host;
   if (nodes.length === 0 || host === undefined) return { volumes: [], blocked: [] };
   using ssh = new Ssh(settings.workspace);
   const { code, stdout, stderr } = await runOn(ssh, addressOf(settings.controlPlane, host), drainBlockersScript(nodes));

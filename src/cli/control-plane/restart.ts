@@ -17,11 +17,11 @@ import { addressOf, runOn } from "./run-operation.ts";
 import { Ssh } from "../../engine/hosts/ssh.ts";
 
 /** `control-plane restart`: restarts hosts one at a time, drained, for maintenance. */
-export async function restart(context: OperationContext, words: readonly string[]): Promise<void> {
+export async function restart(context: OperationContext, args: readonly string[]): Promise<void> {
   const { plan, settings, options } = context;
   const file = options.run;
   const script = file === undefined ? undefined : { name: basename(file), text: readScript(file) };
-  const named = words.length > 0 ? words : machinesOf(plan).map(({ name }) => name);
+  const named = args.length > 0 ? args : machinesOf(plan).map(({ name }) => name);
   const all: Restart = { plan, found: await presentCluster(settings, plan), hosts: named, script };
   refuse("the restart", restartProblems(all));
   const hosts = options.needed === true ? await hostsToRestart(context, named) : named;

@@ -184,12 +184,12 @@ function fieldLines({ fields }: RenderedChange): string[] {
 }
 
 function sectionText({ risk, entries, size }: Section, kept: number): string {
-  const left = entries.length - kept;
+  const remaining = entries.length - kept;
   const lines = [
     ...entries.slice(0, kept),
-    ...(left > 0
+    ...(remaining > 0
       ? [
-          `- *${left} of ${entries.length} entries are omitted because of the size limit of comments: see \`npm run diff\`*`,
+          `- *${remaining} of ${entries.length} entries are omitted because of the size limit of comments: see \`npm run diff\`*`,
         ]
       : []),
   ];

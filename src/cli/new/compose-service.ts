@@ -92,10 +92,10 @@ export function translateService(service: ComposeService, app: App): TranslatedS
   const args = words(keys["command"], keys["entrypoint"]);
   const served = isJob ? {} : servedOf(service, app);
   // Commands and checks add the secrets that they refer to.
-  const parted = app.secrets.services.get(name);
+  const environments = app.secrets.services.get(name);
   const here = (strings: Readonly<Record<string, string>> = {}) =>
     Object.fromEntries(Object.entries(strings).map(([key, text]) => [key, withLabels(text, key, app.services)]));
-  const [env, kept, generated = {}] = [here(parted?.env), here(parted?.kept), parted?.generated];
+  const [env, kept, generated = {}] = [here(environments?.env), here(environments?.kept), environments?.generated];
   reportDropped(service, app.report);
   for (const [variable, source] of Object.entries(generated)) {
     const [secret = "", key = ""] = source.split("/");

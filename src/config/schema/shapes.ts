@@ -213,8 +213,8 @@ export const variable = forms(
       valueFrom: fields.describe("Value from a field of the pod, a Secret or a ConfigMap, as in Kubernetes."),
     }),
   ],
-  (value, [text, number, truth, from]) =>
-    typeof value === "number" ? number : typeof value === "boolean" ? truth : isMapping(value) ? from : text,
+  (value, [text, number, boolean, from]) =>
+    typeof value === "number" ? number : typeof value === "boolean" ? boolean : isMapping(value) ? from : text,
 );
 /** A valid name in Kubernetes, which accepts more than a shell. */
 const variableName = text("the name of an environment variable", "LOG_LEVEL", /^[A-Za-z_.-][A-Za-z0-9_.-]*$/, 253);

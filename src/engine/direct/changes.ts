@@ -109,8 +109,8 @@ export async function planChanges(
     .map((desired) => candidateOf(desired, live.find(identityOf(desired.object))));
   const isGone = (candidate: Candidate) => candidate.live === undefined && finished.has(candidate.desired.key);
   const candidates = all.filter((candidate) => !isGone(candidate));
-  const left = withoutThose(known.filter(isServing), entriesOf(program));
-  const existing = [...found, ...(left.length === 0 ? [] : await kubectl.get(left))];
+  const remaining = withoutThose(known.filter(isServing), entriesOf(program));
+  const existing = [...found, ...(remaining.length === 0 ? [] : await kubectl.get(remaining))];
   const before = existing.filter((item) => !leaving.includes(item) && isOurs(item.metadata.labels, home));
   // Before the dry run, whose errors for the same changes name no fix.
   const guarded = { before, desired: inProgram, allowsEmpty, hasTargets: chosen !== undefined };

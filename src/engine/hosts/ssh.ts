@@ -105,8 +105,8 @@ export class Ssh {
     const options = this.#options({ host, port, user, privateKey, hostKey }).map((option) =>
       option.replaceAll("%", "%%"),
     );
-    const words = ["ssh", ...options, "-W", "%h:%p", "-p", String(port), "-l", user, "--", host];
-    return words.map(shellQuote).join(" ");
+    const args = ["ssh", ...options, "-W", "%h:%p", "-p", String(port), "-l", user, "--", host];
+    return args.map(shellQuote).join(" ");
   }
 
   #options(address: HostAddress): string[] {

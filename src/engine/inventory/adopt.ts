@@ -171,14 +171,14 @@ export async function replaceAll(
   objects: readonly KubeObject[],
   { transfer, isLeft }: { transfer: (live: KubeObject) => KubeObject; isLeft: (live: KubeObject) => boolean },
 ): Promise<void> {
-  let left = objects.filter(isLeft);
-  for (let attempt = 1; left.length > 0; attempt++) {
+  let remaining = objects.filter(isLeft);
+  for (let attempt = 1; remaining.length > 0; attempt++) {
     try {
-      await kubectl.replace(left.map(transfer), { dryRun: false });
+      await kubectl.replace(remaining.map(transfer), { dryRun: false });
       return;
     } catch (error) {
       if (!(error instanceof KubectlError) || !/has been modified/.test(error.message) || attempt === 5) throw error;
-      left = (await kubectl.get(left.map(identityOf))).filter(isLeft);
+      remaining = (await kubectl.get(remaining.map(identityOf))).filter(isLeft);
     }
   }
 }

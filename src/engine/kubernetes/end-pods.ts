@@ -60,7 +60,7 @@ export function withShortGracePeriod(
       terminationGracePeriodSeconds: 1,
       containers: containers.map((container) => withoutKeys<unknown>(container, "lifecycle") as typeof container),
     };
-    const atOnce = { ...object, spec: withoutKeys(specOf(object), "minReadySeconds") };
-    return { ...desired, object: withTemplate(atOnce, { ...template, spec: pod }) };
+    const withoutDelay = { ...object, spec: withoutKeys(specOf(object), "minReadySeconds") };
+    return { ...desired, object: withTemplate(withoutDelay, { ...template, spec: pod }) };
   });
 }

@@ -204,8 +204,8 @@ export class Kubectl extends KubectlClient {
   }
 }
 
-function stillExists(left: readonly KubeObject[], seconds: number): string {
-  const named = left.map((object) => {
+function stillExists(remaining: readonly KubeObject[], seconds: number): string {
+  const named = remaining.map((object) => {
     const { finalizers = [] } = object.metadata;
     return `${describe(identityOf(object))}${finalizers.length === 0 ? "" : ` (held by ${finalizers.join(", ")})`}`;
   });

@@ -10,7 +10,7 @@ export const servingKinds: ReadonlySet<string> = new Set(["Deployment", "Statefu
 // The types of the API, from the arguments of Pulumi's SDK: unlike in its outputs, optional fields are optional there.
 export type LivePodSpec = Unwrap<types.input.core.v1.PodSpec>;
 export type ContainerStatus = Unwrap<types.input.core.v1.ContainerStatus>;
-export type ContainerEnd = Unwrap<types.input.core.v1.ContainerStateTerminated>;
+export type ContainerTermination = Unwrap<types.input.core.v1.ContainerStateTerminated>;
 
 export interface LivePodTemplate {
   readonly metadata?: { readonly labels?: Labels };
@@ -97,5 +97,5 @@ export const withTemplate = (workload: KubeObject, template: LivePodTemplate): K
 });
 
 /** An object's condition of a type, if it is true. */
-export const trueCondition = (object: KubeObject | undefined, desired: string): LiveCondition | undefined =>
-  statusOf(object).conditions?.find(({ type, status }) => type === desired && status === "True");
+export const trueCondition = (object: KubeObject | undefined, conditionType: string): LiveCondition | undefined =>
+  statusOf(object).conditions?.find(({ type, status }) => type === conditionType && status === "True");

@@ -19,25 +19,25 @@ export async function getOne<Item = KubeObject>(
 /**
  * All objects that `kubectl get` finds.
  *
- * @param words arguments after `get`, such as `["pods", "-A"]`
+ * @param args arguments after `get`, such as `["pods", "-A"]`
  * @throws KubectlError
  */
 export async function getItems<Item = KubeObject>(
   kubectl: KubectlCaller,
-  words: readonly string[],
+  args: readonly string[],
   call?: KubectlCall,
 ): Promise<Item[]> {
-  const text = await kubectl.call(["get", ...words, "-o", "json"], call);
+  const text = await kubectl.call(["get", ...args, "-o", "json"], call);
   return (parseJson(text, "kubectl's output") as { items: Item[] }).items;
 }
 
 /** Like `getItems`, but undefined if access is denied: an account that can change a stack may not be able to read everything else. */
 export async function getPermitted<Item = KubeObject>(
   kubectl: KubectlCaller,
-  words: readonly string[],
+  args: readonly string[],
 ): Promise<Item[] | undefined> {
   try {
-    return await getItems<Item>(kubectl, words);
+    return await getItems<Item>(kubectl, args);
   } catch (error) {
     if (error instanceof KubectlError) return undefined;
     throw error;

@@ -1,7 +1,7 @@
 import { manifestLabel } from "../../plan/calls/index.ts";
 import { minReadySeconds } from "../../plan/services/index.ts";
 import { describe, identityOf, type KubeObject } from "../runtime/objects.ts";
-import { type ContainerEnd, type ContainerStatus, specOf, statusOf } from "./live-fields.ts";
+import { type ContainerTermination, type ContainerStatus, specOf, statusOf } from "./live-fields.ts";
 
 /** A problem that blocks a pod. */
 export interface PodFailure {
@@ -68,7 +68,7 @@ export function podFailures(pod: KubeObject): PodFailure[] {
 }
 
 /** The fix for a crash with a recognized cause. */
-function fixOfEnd(pod: KubeObject, result: ContainerEnd | undefined): string | undefined {
+function fixOfEnd(pod: KubeObject, result: ContainerTermination | undefined): string | undefined {
   const isAdded = pod.metadata.labels?.[manifestLabel] !== undefined;
   if (result?.reason === "OOMKilled" && isAdded)
     return "it needs more memory than its limit: increase resources.limits.memory of the container, in the manifest or with quorum:patches";

@@ -92,6 +92,6 @@ function removeDeadLocks(directory: string): void {
     if (!name.endsWith(".json")) continue;
     const file = join(directory, name);
     const { pid } = parseJson(readFileSync(file, "utf8"), file) as { pid: number };
-    if (!isProcessAlive(pid)) for (const left of [file, `${file}.attrs`]) rmSync(left, { force: true });
+    if (!isProcessAlive(pid)) for (const remaining of [file, `${file}.attrs`]) rmSync(remaining, { force: true });
   }
 }

@@ -164,15 +164,15 @@ export function withoutObjects(exported: string): object | undefined {
   const isObject = ({ type }: StateResource) => type.startsWith("kubernetes:");
   const removed = new Set(resources.filter(isObject).map(({ urn }) => urn));
   if (removed.size === 0) return undefined;
-  const left = (urns: readonly string[] | undefined) => urns?.filter((urn) => !removed.has(urn));
+  const remaining = (urns: readonly string[] | undefined) => urns?.filter((urn) => !removed.has(urn));
   const kept = resources
     .filter(({ urn }) => !removed.has(urn))
     .map((resource) => ({
       ...resource,
-      ...(resource.dependencies && { dependencies: left(resource.dependencies) }),
+      ...(resource.dependencies && { dependencies: remaining(resource.dependencies) }),
       ...(resource.propertyDependencies && {
         propertyDependencies: mapValues(resource.propertyDependencies, (urns: readonly string[] | null) =>
-          left(urns ?? []),
+          remaining(urns ?? []),
         ),
       }),
     }));

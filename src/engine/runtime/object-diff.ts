@@ -153,11 +153,11 @@ interface Line {
 }
 
 function missingFrom(others: readonly string[], lines: readonly string[]): Line[] {
-  const left = new Map<string, number>();
-  for (const line of others) left.set(line, (left.get(line) ?? 0) + 1);
+  const remaining = new Map<string, number>();
+  for (const line of others) remaining.set(line, (remaining.get(line) ?? 0) + 1);
   return lines.flatMap((line, index) => {
-    const count = left.get(line) ?? 0;
-    left.set(line, count - 1);
+    const count = remaining.get(line) ?? 0;
+    remaining.set(line, count - 1);
     return count > 0 ? [] : [{ number: index + 1, text: line.trim() }];
   });
 }

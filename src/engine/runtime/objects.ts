@@ -59,7 +59,7 @@ export function secretsOf({ object, secretPaths }: DesiredObject): string[] {
 }
 
 /** Built-in API groups: their kinds are namespaced unless they are known to be cluster-scoped. */
-const ownGroups = new Set([
+const builtInGroups = new Set([
   ...clusterScopedGroups,
   "apps",
   "batch",
@@ -72,7 +72,7 @@ const ownGroups = new Set([
 /** Whether an object may own others, which are deleted with it: workloads own their pods, and custom resources may own anything. */
 export function mayOwn({ apiVersion }: ObjectIdentity): boolean {
   const group = groupOf(apiVersion);
-  return group === "apps" || group === "batch" || !ownGroups.has(group);
+  return group === "apps" || group === "batch" || !builtInGroups.has(group);
 }
 
 /**
@@ -103,7 +103,7 @@ export function pulumiId({ metadata }: KubeObject): string {
  * The Kubernetes objects among a program's resources.
  *
  * @param skip receives those that only the Pulumi CLI can create, such as objects with a generated name
- * @throws with all duplicate objects, and without `dropMetrics` with all objects that have no name or could never be deleted
+ * @throws with all duplicate objects, and without `skip` with all objects that have no name or could never be deleted
  */
 export function collectObjects(resources: Iterable<Registration>, stack: string, skip?: Skip): DesiredObject[] {
   const problems: string[] = [];
@@ -119,9 +119,11 @@ export function collectObjects(resources: Iterable<Registration>, stack: string,
     }
     const object = toObject(resource);
     const key = keyOf(identityOf(object));
-    const twin = seen.get(key);
-    if (twin !== undefined)
-      problems.push(`  "${resource.name}" and "${twin}" are both ${describe(identityOf(object))}; rename one of them`);
+    const duplicate = seen.get(key);
+    if (duplicate !== undefined)
+      problems.push(
+        `  "${resource.name}" and "${duplicate}" are both ${describe(identityOf(object))}; rename one of them`,
+      );
     seen.set(key, resource.name);
     objects.push({
       urn: resource.urn,
@@ -174,9 +176,9 @@ function toObject(resource: Registration): KubeObject {
   const object = name === undefined ? given : { ...given, metadata: { ...given.metadata, name } };
   const namespace = object.metadata.namespace;
   const needsNamespace =
-    namespace === undefined && ownGroups.has(groupOf(object.apiVersion)) && !isClusterScoped(identityOf(object));
-  const placed = needsNamespace ? { ...object, metadata: { ...object.metadata, namespace: "default" } } : object;
-  return placed.kind === "Secret" && placed.apiVersion === "v1" ? storedSecret(placed) : placed;
+    namespace === undefined && builtInGroups.has(groupOf(object.apiVersion)) && !isClusterScoped(identityOf(object));
+  const namespaced = needsNamespace ? { ...object, metadata: { ...object.metadata, namespace: "default" } } : object;
+  return namespaced.kind === "Secret" && namespaced.apiVersion === "v1" ? storedSecret(namespaced) : namespaced;
 }
 
 /** `stringData` is write-only: with server-side apply, a key that is removed from it would stay in the Secret. */

@@ -9,13 +9,13 @@ const shown = { info: "", warning: "warning: ", error: "error: " } as const;
 export function captureProgramOutput(log: (line: string) => void): () => void {
   const { log: output, info, warn, error } = console;
   let passing = false;
-  const hear = (...words: unknown[]) => {
+  const hear = (...args: unknown[]) => {
     // Console output of `log` itself is not the program's.
-    if (passing) return output(...words);
+    if (passing) return output(...args);
     passing = true;
     try {
       log(
-        words
+        args
           .map(String)
           .join(" ")
           .replace(mark, (_, severity: keyof typeof shown) => shown[severity]),

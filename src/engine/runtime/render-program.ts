@@ -81,23 +81,23 @@ export async function renderObjects(
   report: (line: string) => void = session.log,
 ): Promise<DesiredObject[]> {
   const { stack } = session.config;
-  const left: string[] = [];
-  const skip = (what: string) => void left.push(what);
+  const remaining: string[] = [];
+  const skip = (what: string) => void remaining.push(what);
   const { resources } = await evaluateWith(
     { ...session, config: offline(session.config), skip },
     placeholderProviders,
     true,
   );
   const objects = planWaves(collectObjects(resources, stack, skip)).flatMap((wave) => wave.objects);
-  if (left.length > 0) report(skippedLine(left));
+  if (remaining.length > 0) report(skippedLine(remaining));
   return objects;
 }
 
 /** More names would drown out the command's own output. */
 const shownNames = 5;
 
-function skippedLine(left: readonly string[]): string {
-  const names = [...new Set(left)];
+function skippedLine(remaining: readonly string[]): string {
+  const names = [...new Set(remaining)];
   const more = names.length > shownNames ? [`${names.length - shownNames} more`] : [];
   return `skipped, as only the Pulumi CLI can create it: ${list([...names.slice(0, shownNames), ...more])}`;
 }

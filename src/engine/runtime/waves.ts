@@ -112,9 +112,9 @@ function placeNodes(nodes: readonly Node[]): Node[] {
     placed.push(node);
     for (const next of after.get(node) ?? []) {
       next.wave = Math.max(next.wave, node.wave + (isGate(node) ? 1 : 0));
-      const left = (waiting.get(next) ?? 0) - 1;
-      waiting.set(next, left);
-      if (left === 0) ready.push(next);
+      const remaining = (waiting.get(next) ?? 0) - 1;
+      waiting.set(next, remaining);
+      if (remaining === 0) ready.push(next);
     }
   }
   // A level is relative to its wave, so waves must be assigned first.

@@ -26,8 +26,8 @@ export async function fetchFromCondaForge(
     // Leave nothing in the user's package cache.
     const env = { CONDA_PKGS_DIRS: join(work, "packages"), MAMBA_ROOT_PREFIX: join(work, "root") };
     const desired = packages.map((name) => `${name}=${version}`);
-    const words = ["create", "--yes", "--quiet", "--prefix", environment, "--override-channels"];
-    const result = await tryRun(client, [...words, "--channel", "conda-forge", ...desired], { env });
+    const args = ["create", "--yes", "--quiet", "--prefix", environment, "--override-channels"];
+    const result = await tryRun(client, [...args, "--channel", "conda-forge", ...desired], { env });
     if (result.code !== 0) return `conda-forge: ${lastLines(result.stderr || result.stdout, 1).join("")}`;
     const installed = (program: string) => join(environment, "bin", program);
     const missing = programs.filter((program) => !existsSync(installed(program)));

@@ -54,10 +54,10 @@ export async function patchedModFile(
     for (const [target, pattern] of Object.entries(deletions)) {
       const file = join(copy, target);
       const text = readFileSync(file, "utf8");
-      const left = text.replaceAll(new RegExp(pattern, "gm"), "");
-      if (left === text)
+      const remaining = text.replaceAll(new RegExp(pattern, "gm"), "");
+      if (remaining === text)
         throw new Error(`${module}: nothing in ${target} matches ${pattern}; adapt the patch to this release`);
-      writeFileSync(file, left);
+      writeFileSync(file, remaining);
     }
     await run(go, ["mod", "edit", `-replace=${module}=${copy}`, modFile], { cwd: part });
   }

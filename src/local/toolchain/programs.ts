@@ -189,11 +189,11 @@ const lostConnection = /timeout|connection reset|unexpected EOF/i;
 
 /** Retries up to twice after a lost connection: on a busy machine the module proxy may take too long to respond. */
 export async function withRetries<Result>(work: () => Promise<Result>): Promise<Result> {
-  for (let left = 2; ; left--) {
+  for (let remaining = 2; ; remaining--) {
     try {
       return await work();
     } catch (error) {
-      if (left === 0 || !lostConnection.test((error as Error).message)) throw error;
+      if (remaining === 0 || !lostConnection.test((error as Error).message)) throw error;
     }
   }
 }

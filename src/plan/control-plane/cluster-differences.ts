@@ -43,20 +43,20 @@ const resize = "`npm run control-plane -- resize`";
  * not remove hosts or change roles. Sorted in the order to resolve them: those that block `up` first, then failed hosts
  * and workers, and the host of etcd's leader last.
  */
-export function compareCluster(plan: ControlPlanePlan, found: ControlPlaneStatus): HostDifference[] {
+export function compareCluster(plan: ControlPlanePlan, status: ControlPlaneStatus): HostDifference[] {
   const blocking = [
-    ...otherClusters(plan, found),
-    ...changedSettings(plan, found),
-    ...changedAddresses(plan, found),
-    ...otherFirstHost(plan, found),
-    ...promotions(plan, found),
-    ...returningHosts(plan, found),
-    ...silentVoters(plan, found),
+    ...otherClusters(plan, status),
+    ...changedSettings(plan, status),
+    ...changedAddresses(plan, status),
+    ...otherFirstHost(plan, status),
+    ...promotions(plan, status),
+    ...returningHosts(plan, status),
+    ...unreachableVoters(plan, status),
   ];
   const blocked = new Set(blocking.map(({ host }) => host));
   return [
     ...blocking,
-    ...leavingHosts(plan, found).flatMap((host) => (blocked.has(host.name) ? [] : [leavingDifference(host)])),
+    ...leavingHosts(plan, status).flatMap((host) => (blocked.has(host.name) ? [] : [leavingDifference(host)])),
   ];
 }
 
@@ -83,14 +83,14 @@ function otherClusters({ clusterName }: ControlPlanePlan, { hosts }: ControlPlan
 function changedSettings(plan: ControlPlanePlan, { hosts }: ControlPlaneStatus): HostDifference[] {
   return hosts.flatMap(({ host, facts }) =>
     Object.entries(fixedSettings(plan)).flatMap(([key, value]): HostDifference[] => {
-      const was = facts[key];
-      if (was === undefined || was === value) return [];
+      const previous = facts[key];
+      if (previous === undefined || previous === value) return [];
       const operation = { kubernetesVersion: `upgrade ${value}`, endpoint: "endpoint" }[key];
       return [
         {
           host,
-          what: `quorum:controlPlane.${key} is ${value}, but the cluster runs with ${was}`,
-          way: `set it to ${was}${operation === undefined ? "" : `, or run \`npm run control-plane -- ${operation}\``}`,
+          what: `quorum:controlPlane.${key} is ${value}, but the cluster runs with ${previous}`,
+          way: `set it to ${previous}${operation === undefined ? "" : `, or run \`npm run control-plane -- ${operation}\``}`,
           blocks: true,
           resizes: false,
         },
@@ -105,18 +105,18 @@ export function fixedSettings({ kubernetesVersion, endpoint, network }: ControlP
   return { kubernetesVersion, endpoint, "network.podSubnet": podSubnet, "network.serviceSubnet": serviceSubnet };
 }
 
-function changedAddresses(plan: ControlPlanePlan, found: ControlPlaneStatus): HostDifference[] {
-  const { nodes } = found;
+function changedAddresses(plan: ControlPlanePlan, status: ControlPlaneStatus): HostDifference[] {
+  const { nodes } = status;
   return plan.hosts.flatMap(({ name, address }) => {
-    const [was] = nodes.find((node) => node.name === name && !node.addresses.includes(address))?.addresses ?? [];
-    if (was === undefined) return [];
-    const resizes = isMoved(plan, found, name);
+    const [previous] = nodes.find((node) => node.name === name && !node.addresses.includes(address))?.addresses ?? [];
+    if (previous === undefined) return [];
+    const resizes = isMoved(plan, status, name);
     const rejoin = resizes ? `; or run ${resize}, which resets it and joins it at ${address}` : "";
     return [
       {
         host: name,
-        what: `quorum:controlPlane.hosts.${name}.address is ${address}, but its node has ${was}`,
-        way: `set it to ${was}; if the machine has lost that address, add it again as a second one (${guide}#a-changed-address)${rejoin}`,
+        what: `quorum:controlPlane.hosts.${name}.address is ${address}, but its node has ${previous}`,
+        way: `set it to ${previous}; if the machine has lost that address, add it again as a second one (${guide}#a-changed-address)${rejoin}`,
         blocks: true,
         resizes,
       },
@@ -125,15 +125,15 @@ function changedAddresses(plan: ControlPlanePlan, found: ControlPlaneStatus): Ho
 }
 
 /** Hosts join through the host that created the cluster, and `up` cannot change which host that is. */
-function otherFirstHost(plan: ControlPlanePlan, found: ControlPlaneStatus): HostDifference[] {
-  const { hosts } = found;
+function otherFirstHost(plan: ControlPlanePlan, status: ControlPlaneStatus): HostDifference[] {
+  const { hosts } = status;
   const { name } = plan.first;
   const creators = hosts.flatMap(({ host, facts }) => (Object.keys(facts).length > 0 ? [host] : []));
   const [creator] = creators;
   const joined = hosts.some((host) => host.host === name && host.joined === "whole");
   // After a replacement, a host may have these files in addition to the original first host.
   if (creators.includes(name) || (creator === undefined && !joined)) return [];
-  const stays = creator !== undefined && isPlanned(plan, creator) && !isMoved(plan, found, creator);
+  const stays = creator !== undefined && isPlanned(plan, creator) && !isMoved(plan, status, creator);
   return [
     {
       host: name,
@@ -147,8 +147,8 @@ function otherFirstHost(plan: ControlPlanePlan, found: ControlPlaneStatus): Host
   ];
 }
 
-function promotions(plan: ControlPlanePlan, found: ControlPlaneStatus): HostDifference[] {
-  return promotedWorkers(plan, found).map((host) => ({
+function promotions(plan: ControlPlanePlan, status: ControlPlaneStatus): HostDifference[] {
+  return promotedWorkers(plan, status).map((host) => ({
     host,
     what: "worker, but a control-plane host in the plan",
     way: `run ${resize}, which keeps its pods running`,
@@ -176,8 +176,8 @@ function returningHosts({ hosts, etcdHosts }: ControlPlanePlan, { leaving }: Con
 }
 
 /** While a voter is unreachable, each additional member brings etcd closer to losing its quorum. */
-function silentVoters(plan: ControlPlanePlan, found: ControlPlaneStatus): HostDifference[] {
-  const { members, hosts } = found;
+function unreachableVoters(plan: ControlPlanePlan, status: ControlPlaneStatus): HostDifference[] {
+  const { members, hosts } = status;
   // An interrupted join may have left it, and the next `up` resumes there.
   const inProgress = (name: string) => hosts.some(({ host, joined }) => host === name && joined === "begun");
   const silent = members.filter(
@@ -189,7 +189,7 @@ function silentVoters(plan: ControlPlanePlan, found: ControlPlaneStatus): HostDi
       cluster === "main" && (isBare(host) || !members.some((member) => member.name === name)),
   );
   if (joining.length === 0) return [];
-  const down = [...new Set(silent.map(({ host }) => host))].filter((host) => !isMoved(plan, found, host));
+  const down = [...new Set(silent.map(({ host }) => host))].filter((host) => !isMoved(plan, status, host));
   return down.map((host) => ({
     host,
     what: `its etcd member is down, and ${list(joining.map(({ name }) => name))} would join`,
@@ -204,8 +204,8 @@ function silentVoters(plan: ControlPlanePlan, found: ControlPlaneStatus): HostDi
 const isPlanned = (plan: ControlPlanePlan, name: string): boolean =>
   machinesOf(plan).some((host) => host.name === name);
 
-const isMoved = (plan: ControlPlanePlan, found: ControlPlaneStatus, name: string): boolean =>
-  movedHosts(plan, found).some((host) => host.name === name);
+const isMoved = (plan: ControlPlanePlan, status: ControlPlaneStatus, name: string): boolean =>
+  movedHosts(plan, status).some((host) => host.name === name);
 
 /** A host, a role or members that the plan no longer has. */
 function leavingDifference({ name, to, serves, isNode, members, pods, recorded, down }: LeavingHost): HostDifference {

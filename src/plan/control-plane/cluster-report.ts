@@ -18,10 +18,10 @@ export interface ControlPlaneDrift extends Omit<ControlPlaneStatus, "hosts"> {
   readonly differences: readonly HostDifference[];
 }
 
-export function controlPlaneDrift(plan: ControlPlanePlan, found: ControlPlaneStatus): ControlPlaneDrift {
-  const { nodes, members, alarms, addressHolders, leaving } = found;
+export function controlPlaneDrift(plan: ControlPlanePlan, status: ControlPlaneStatus): ControlPlaneDrift {
+  const { nodes, members, alarms, addressHolders, leaving } = status;
   const standing = healthWith(members);
-  return { nodes, members, alarms, addressHolders, leaving, standing, differences: compareCluster(plan, found) };
+  return { nodes, members, alarms, addressHolders, leaving, standing, differences: compareCluster(plan, status) };
 }
 
 /** The state of the cluster compared with the plan, and each difference with its fix. */

@@ -8,12 +8,12 @@ const key = "quorum:controlPlane";
 /** Why a cluster cannot change from its previous endpoint to that of its plan now. */
 export function endpointProblems(
   { settings, plan }: StepContext,
-  found: ControlPlaneStatus,
+  status: ControlPlaneStatus,
   previous: string,
 ): Problem[] {
-  const differences = compareCluster({ ...plan, endpoint: previous }, found);
+  const differences = compareCluster({ ...plan, endpoint: previous }, status);
   const unready = plan.hosts.flatMap(({ name }): Problem[] => {
-    const node = found.nodes.find((item) => item.name === name);
+    const node = status.nodes.find((item) => item.name === name);
     if (node?.ready === true || differences.some(({ host }) => host === name)) return [];
     const details =
       node === undefined

@@ -135,7 +135,7 @@ export function formatChange(change: PlanChange, format: PlanFormat): string {
   const title = format === "markdown" ? "## Change of the control plane" : "CHANGE OF THE CONTROL PLANE";
   const { members, events, differences, upgrade } = change;
   const gap = format === "markdown" ? "\n\n" : "\n";
-  const [blocking, left] = [true, false].map((blocks) =>
+  const [blocking, remaining] = [true, false].map((blocks) =>
     differences.filter((difference) => difference.blocks === blocks),
   );
   const parts = [
@@ -144,7 +144,7 @@ export function formatChange(change: PlanChange, format: PlanFormat): string {
     ...(members.length === 0 ? ["No change of etcd members."] : stepsText(members, "step", format)),
     // Its members form their own quorum.
     ...stepsText(events, "step, events", format),
-    ...differenceLines(left ?? []),
+    ...differenceLines(remaining ?? []),
   ];
   const shown = upgrade === undefined ? [] : [formatOperation(upgrade, format)];
   return `${[[title, ...parts].join(gap), ...shown].join("\n\n")}\n`;
@@ -152,7 +152,7 @@ export function formatChange(change: PlanChange, format: PlanFormat): string {
 
 /** The changes to the layout; in three columns if `up` leaves some of them to `control-plane resize`. */
 function factsText({ from, to, added, removed, members, differences }: PlanChange, format: PlanFormat): string {
-  const left = differences.some(({ blocks }) => !blocks);
+  const remaining = differences.some(({ blocks }) => !blocks);
   const grown = members.find(({ action }) => action === "remove member")?.before ?? to;
   const facts: [string, string, string, string][] = [
     ["Kubernetes", from.kubernetesVersion, to.kubernetesVersion, to.kubernetesVersion],
@@ -163,11 +163,11 @@ function factsText({ from, to, added, removed, members, differences }: PlanChang
       ...([from, grown, to].map(({ tolerance }) => String(tolerance)) as [string, string, string]),
     ],
     ["added hosts", "", added.join(", "), added.join(", ")],
-    ["removed hosts", removed.join(", "), left ? removed.join(", ") : "", ""],
+    ["removed hosts", removed.join(", "), remaining ? removed.join(", ") : "", ""],
   ];
   const moved = facts.filter(([, before, ...after]) => after.some((value) => value !== before));
   if (moved.length === 0) return "No change of the layout.";
-  return left
+  return remaining
     ? planTable(["", "before", "after up", "after resize"], moved, format)
     : planTable(
         ["", "before", "after"],

@@ -14,23 +14,23 @@ const key = "quorum:controlPlane.hosts";
 /** Reasons why a cluster cannot be resized to the hosts of its plan now. */
 export function resizeProblems(
   plan: ControlPlanePlan,
-  found: ControlPlaneStatus,
+  status: ControlPlaneStatus,
   dead: readonly string[],
   blockers: DrainBlockers,
 ): Problem[] {
-  const leaving = leavingHosts(plan, found);
-  const moved = movedHosts(plan, found).map(({ name }) => name);
-  const differences = compareCluster(plan, found).filter(({ blocks, resizes }) => blocks && !resizes);
+  const leaving = leavingHosts(plan, status);
+  const moved = movedHosts(plan, status).map(({ name }) => name);
+  const differences = compareCluster(plan, status).filter(({ blocks, resizes }) => blocks && !resizes);
   return [
     ...differences.map(({ host, what, way }) => problemAt(`${key}.${host}:`, { rule: what, fix: way })),
-    ...firstHostProblems(plan, found, moved),
-    ...found.alarms.map((alarm) =>
+    ...firstHostProblems(plan, status, moved),
+    ...status.alarms.map((alarm) =>
       problemAt("etcd", {
         rule: `has the alarm ${alarm}, so it accepts no writes`,
         fix: "see docs/runbooks/etcd-quota.md",
       }),
     ),
-    ...deadProblems(plan, found, dead),
+    ...deadProblems(plan, status, dead),
     ...leaving.flatMap(({ name, down }) =>
       down && !dead.includes(name)
         ? oneProblem(`${key}.${name}`, {
@@ -39,7 +39,7 @@ export function resizeProblems(
           })
         : [],
     ),
-    ...stayingProblems(plan, found, new Set([...differences.map(({ host }) => host), ...moved])),
+    ...stayingProblems(plan, status, new Set([...differences.map(({ host }) => host), ...moved])),
     ...drainBlockerProblems(blockers),
   ];
 }
@@ -47,12 +47,12 @@ export function resizeProblems(
 /** Other hosts join through the first one, so it must belong to the cluster before any other leaves. */
 function firstHostProblems(
   { first, hosts }: ControlPlanePlan,
-  found: ControlPlaneStatus,
+  status: ControlPlaneStatus,
   moved: readonly string[],
 ): Problem[] {
   const inCluster = (name: string) =>
     !moved.includes(name) &&
-    found.hosts.some(
+    status.hosts.some(
       ({ host, joined, facts }) => host === name && (joined === "whole" || Object.keys(facts).length > 0),
     );
   if (inCluster(first.name)) return [];
@@ -65,8 +65,8 @@ function firstHostProblems(
   return [problemAt("quorum:controlPlane.firstHost", { rule: `is ${first.name}, ${reason}`, fix: way })];
 }
 
-function deadProblems(plan: ControlPlanePlan, found: ControlPlaneStatus, dead: readonly string[]): Problem[] {
-  const leaving = leavingHosts(plan, found);
+function deadProblems(plan: ControlPlanePlan, status: ControlPlaneStatus, dead: readonly string[]): Problem[] {
+  const leaving = leavingHosts(plan, status);
   const planned = new Set(machinesOf(plan).map(({ name }) => name));
   return dead.flatMap((name) => {
     const host = leaving.find((item) => item.name === name);

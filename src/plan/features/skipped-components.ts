@@ -42,7 +42,7 @@ export function withoutParts<Monitoring extends MonitoringImages>(
   });
   const takes = (sink: PartName) => isIn(stocked, sink) || (sink === "prometheus" && scrapesGateway(stocked));
   // Collectors of logs or traces may now have no destination.
-  const left = withParts(stocked, (name) => {
+  const remaining = withParts(stocked, (name) => {
     const { sendsTo } = rows[name];
     if (!isIn(stocked, name)) return false;
     if (sendsTo === undefined || sendsTo.some(takes)) return true;
@@ -54,11 +54,11 @@ export function withoutParts<Monitoring extends MonitoringImages>(
       });
     return false;
   });
-  if (unserved) return withoutIngress(left, reachedParts, "the ingress controller is skipped", skipped);
-  const proxied = partsBehindSignIn(left);
-  if (proxied.length === 0 || keep(true, "sign-in proxy", signInProxyImages)) return left;
+  if (unserved) return withoutIngress(remaining, reachedParts, "the ingress controller is skipped", skipped);
+  const proxied = partsBehindSignIn(remaining);
+  if (proxied.length === 0 || keep(true, "sign-in proxy", signInProxyImages)) return remaining;
   // Without the sign-in proxy, these components would be open to everyone.
-  return withoutIngress(left, proxied, "the sign-in proxy is skipped", skipped);
+  return withoutIngress(remaining, proxied, "the sign-in proxy is skipped", skipped);
 }
 
 function withoutIngress<Monitoring extends MonitoringImages>(

@@ -17,7 +17,7 @@ const maxFinishSeconds = 600;
 
 /** Divides a grace period into phases that all fit into it. @param graceSeconds 10 or more */
 export function planTermination(graceSeconds: number): Termination {
-  const left = graceSeconds - preStopSeconds - exitSeconds;
-  const drainSeconds = Math.min(maxDrainSeconds, Math.max(1, Math.floor(left / 4)));
-  return { preStopSeconds, drainSeconds, finishSeconds: Math.min(maxFinishSeconds, left - drainSeconds) };
+  const remaining = graceSeconds - preStopSeconds - exitSeconds;
+  const drainSeconds = Math.min(maxDrainSeconds, Math.max(1, Math.floor(remaining / 4)));
+  return { preStopSeconds, drainSeconds, finishSeconds: Math.min(maxFinishSeconds, remaining - drainSeconds) };
 }

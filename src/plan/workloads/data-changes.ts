@@ -108,9 +108,9 @@ function strandedClaims(pair: Pair): DataChange[] {
   return unused.flatMap((old, index) => {
     const mount = empty.find(({ mountPath }) => mountPath === old.mountPath) ?? empty[index];
     if (mount === undefined) return [];
-    const [left, created] = [list(idsOf(from, [old])), list(idsOf(to, [mount]))];
+    const [remaining, created] = [list(idsOf(from, [old])), list(idsOf(to, [mount]))];
     const details = {
-      rule: `would start with the new, empty claim ${created}, but the data are in ${left}`,
+      rule: `would start with the new, empty claim ${created}, but the data are in ${remaining}`,
       fix: keepingFix(pair, old, mount),
     };
     return [{ ...problemAt(keyOf(pair, `.volumes.${volumeNameOf(mount)}`), details), startsEmpty: true }];

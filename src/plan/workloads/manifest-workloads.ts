@@ -28,11 +28,11 @@ export interface ManifestSpec {
 /**
  * Workloads and PersistentVolumeClaims among the objects of a manifest or a chart, and those that operators create for its custom resources.
  *
- * @param locationOf purpose of a namespace; undefined if it is not one of the services' namespaces
+ * @param namespaceRoleOf purpose of a namespace; undefined if it is not one of the services' namespaces
  */
 export function manifestWorkloads(
   source: ManifestSource,
-  locationOf: (namespace: string) => AppNamespaceRole | undefined,
+  namespaceRoleOf: (namespace: string) => AppNamespaceRole | undefined,
   limits?: ContainerLimits,
 ): StackWorkload[] {
   const { page = true } = source;
@@ -46,7 +46,7 @@ export function manifestWorkloads(
       service: name,
       page,
       namespace,
-      place: locationOf(namespace),
+      place: namespaceRoleOf(namespace),
     } as const;
     const operated = isBuiltIn(object) || podsOf(object) !== undefined ? [] : customWorkloads(object["spec"], limits);
     return [...ownWorkload(object, limits), ...operated].map((item) => ({

@@ -6,11 +6,11 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { readSnapshotFile } from "../../../src/cli/backup/snapshot-file.ts";
 
 const page = 4096;
-let folder: string;
+let directory: string;
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), "quorum-snapshot-"));
+  directory = mkdtempSync(join(tmpdir(), "quorum-snapshot-"));
 });
-afterAll(() => rmSync(folder, { recursive: true }));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 /** A database whose two meta pages declare this many pages, with a string somewhere in it. */
 function database(pages: number, text = ""): Buffer {
@@ -30,7 +30,7 @@ function database(pages: number, text = ""): Buffer {
 const summed = (bytes: Buffer) => Buffer.concat([bytes, createHash("sha256").update(bytes).digest()]);
 
 function file(bytes: Buffer): string {
-  const path = join(folder, "s.db");
+  const path = join(directory, "s.db");
   writeFileSync(path, bytes);
   return path;
 }
@@ -64,7 +64,7 @@ describe("a snapshot file", () => {
   });
 
   it("that does not exist is rejected", async () => {
-    await expect(readSnapshotFile(join(folder, "none"))).rejects.toThrow(/that file does not exist/);
-    await expect(readSnapshotFile(folder)).rejects.toThrow(/that file does not exist/);
+    await expect(readSnapshotFile(join(directory, "none"))).rejects.toThrow(/that file does not exist/);
+    await expect(readSnapshotFile(directory)).rejects.toThrow(/that file does not exist/);
   });
 });

@@ -7,25 +7,25 @@ import { runProcess } from "../../../src/system/process.ts";
 import { openFillSource } from "../../../src/cli/backup/fill-source.ts";
 import { failureOf } from "../../support/failure.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
-import { temporaryFolder } from "../../support/temporary-files.ts";
+import { temporaryDirectory } from "../../support/temporary-files.ts";
 
 describe("the script that fills a volume", () => {
   let data: string;
   let source: string;
   beforeEach(() => {
-    [data, source] = [temporaryFolder(), temporaryFolder()];
+    [data, source] = [temporaryDirectory(), temporaryDirectory()];
   });
 
-  const write = (folder: string, files: Readonly<Record<string, string>>) => {
+  const write = (directory: string, files: Readonly<Record<string, string>>) => {
     for (const [path, text] of Object.entries(files)) {
-      mkdirSync(join(folder, path, ".."), { recursive: true });
-      writeFileSync(join(folder, path), text);
+      mkdirSync(join(directory, path, ".."), { recursive: true });
+      writeFileSync(join(directory, path), text);
     }
   };
   const fill = async (settings: Readonly<Record<string, string>> = {}) => {
     const script = shellText("volume-fill.sh", { data, id: volumeIdFile, untouched: 10 });
     const env = { DIRECTORY: "", PGDATA_DIRECTORY: "", RELEASE: "", OVERWRITE: "no", OWNERS: "own", ...settings };
-    const archive = join(temporaryFolder(), "a.tar");
+    const archive = join(temporaryDirectory(), "a.tar");
     await runProcess("tar", ["-C", source, "-cf", archive, "."]);
     for (const step of ["check", "copy", "place"]) {
       const input = step === "copy" ? readFileSync(archive) : "";
@@ -34,8 +34,8 @@ describe("the script that fills a volume", () => {
     }
     return "done";
   };
-  const files = (folder = data) =>
-    readdirSync(folder, { recursive: true, encoding: "utf8" })
+  const files = (directory = data) =>
+    readdirSync(directory, { recursive: true, encoding: "utf8" })
       .filter((path) => !path.startsWith("lost+found"))
       .sort();
 
@@ -82,14 +82,14 @@ describe("the script that fills a volume", () => {
   it.each(["old-2", "new-2"])("reverts a run that ended while it renamed %s", async (name) => {
     write(source, { "new-1": "", "new-2": "" });
     write(data, { "old-1": "", "old-2": "" });
-    const marker = join(temporaryFolder(), "failed");
+    const marker = join(temporaryDirectory(), "failed");
     fakeProgram(
       "mv",
       `if [[ "$1" == */${name} && ! -e ${marker} ]]; then touch ${marker}; exit 1; fi; command -p mv "$@"`,
     );
     expect(await fill({ OVERWRITE: "yes" })).toMatch(/^1/);
     expect(await fill()).toMatch(/^10 an earlier run ended while it replaced the files/);
-    source = temporaryFolder();
+    source = temporaryDirectory();
     expect(await fill({ OVERWRITE: "yes" })).toBe("10 there are no files to copy");
     expect(files()).toEqual([".quorum-fill", "old-1", "old-2"]);
   });
@@ -110,11 +110,11 @@ describe("the source of the files", () => {
     ["docker:none", /Docker has no volume none here/],
   ])("is checked before anything is stopped: %s", async (name, message) => {
     fakeProgram("docker", "exit 1");
-    const folder = temporaryFolder();
-    writeFileSync(join(folder, "file"), "");
-    mkdirSync(join(folder, "running"));
-    writeFileSync(join(folder, "running/postmaster.pid"), "1");
-    expect(await failureOf(() => openFillSource(name.includes(":") ? name : join(folder, name)))).toMatch(message);
+    const directory = temporaryDirectory();
+    writeFileSync(join(directory, "file"), "");
+    mkdirSync(join(directory, "running"));
+    writeFileSync(join(directory, "running/postmaster.pid"), "1");
+    expect(await failureOf(() => openFillSource(name.includes(":") ? name : join(directory, name)))).toMatch(message);
   });
 
   it("is rejected while a container uses the volume", async () => {
@@ -129,8 +129,8 @@ describe("a database", () => {
     ["postgres:18", {}, "/var/lib/postgresql", "18/docker"],
     ["pgvector/pgvector:pg17", {}, "/var/lib/postgresql/data", undefined],
     ["redis:8", {}, "/data", undefined],
-  ])("%s has its data in the right directory", (image, env, mountPath, folder) =>
-    expect(postgresDirectory({ image, env }, mountPath)).toBe(folder),
+  ])("%s has its data in the right directory", (image, env, mountPath, directory) =>
+    expect(postgresDirectory({ image, env }, mountPath)).toBe(directory),
   );
 
   it("keeps the password of its data", () => {

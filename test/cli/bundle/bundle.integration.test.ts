@@ -8,18 +8,18 @@ import { FakeRegistry, user } from "../../support/fake-registry.ts";
 import { root } from "../../../src/system/paths.ts";
 
 const site = "quorum-registry.invalid";
-let folder: string;
-beforeEach(() => (folder = mkdtempSync(join(tmpdir(), "air-gap-"))));
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+let directory: string;
+beforeEach(() => (directory = mkdtempSync(join(tmpdir(), "air-gap-"))));
+afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 describe("install.sh", () => {
   let registry: FakeRegistry;
   let bundle: string;
-  const applied = () => readFileSync(join(folder, "applied"), "utf8");
+  const applied = () => readFileSync(join(directory, "applied"), "utf8");
 
   beforeEach(async () => {
     registry = await FakeRegistry.start();
-    bundle = join(folder, "bundle");
+    bundle = join(directory, "bundle");
     for (const path of ["manifests", "secrets", "images/blobs/sha256", "bin"])
       mkdirSync(join(bundle, path), { recursive: true });
     const sha = (text: string) => createHash("sha256").update(text).digest("hex");
@@ -45,7 +45,7 @@ describe("install.sh", () => {
       ["-c", "find manifests images images.txt workloads.txt -type f | sort | xargs sha256sum > checksums.txt"],
       { cwd: bundle },
     );
-    const kubectl = `#!/bin/sh\nfor word; do case $word in *.yaml) cat "$word" >> ${folder}/applied; esac; done\necho "$@" >> ${folder}/asked\n`;
+    const kubectl = `#!/bin/sh\nfor word; do case $word in *.yaml) cat "$word" >> ${directory}/applied; esac; done\necho "$@" >> ${directory}/asked\n`;
     writeFileSync(join(bundle, "bin", "kubectl"), kubectl);
     chmodSync(join(bundle, "bin", "kubectl"), 0o755);
   });
@@ -64,7 +64,7 @@ describe("install.sh", () => {
     expect(ended.stdout + ended.stderr).toMatch(/^image quorum\/app:v1\n[^]*installed\n$/);
     expect(registry.manifests.get("team/quorum/app v1")).toBeDefined();
     expect(applied()).toBe(`kind: Namespace\nkind: Secret\nimage: ${target}/quorum/app:v1\n`);
-    const asked = readFileSync(join(folder, "asked"), "utf8");
+    const asked = readFileSync(join(directory, "asked"), "utf8");
     expect(asked).toMatch(/--context there apply --server-side/);
     expect(asked).toMatch(/--namespace apps rollout status deployment\/app/);
     const { uploads } = registry;
@@ -76,7 +76,7 @@ describe("install.sh", () => {
     beforeEach(async () => {
       registry.stop();
       registry = await FakeRegistry.start({ signIn });
-      const curl = `#!/bin/sh\necho "$@" >> ${folder}/curled\nPATH='${process.env["PATH"] ?? ""}' exec curl "$@"\n`;
+      const curl = `#!/bin/sh\necho "$@" >> ${directory}/curled\nPATH='${process.env["PATH"] ?? ""}' exec curl "$@"\n`;
       writeFileSync(join(bundle, "bin", "curl"), curl, { mode: 0o755 });
     });
 
@@ -87,7 +87,7 @@ describe("install.sh", () => {
       const ended = await installWith(input, registry.host, "--http", "--user", name);
       expect(ended.stdout + ended.stderr).toMatch(/installed\n$/);
       expect(registry.manifests.get("quorum/app v1")).toBeDefined();
-      const curled = readFileSync(join(folder, "curled"), "utf8");
+      const curled = readFileSync(join(directory, "curled"), "utf8");
       expect(curled).toContain("/manifests/v1");
       expect(curled).not.toContain(user.password);
     });

@@ -16,9 +16,9 @@ import { FakeRegistry } from "../../support/fake-registry.ts";
 import { runnableSections } from "../../support/stack-sections.ts";
 
 const site = "quorum-registry.invalid";
-let folder: string;
-beforeEach(() => (folder = mkdtempSync(join(tmpdir(), "air-gap-"))));
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+let directory: string;
+beforeEach(() => (directory = mkdtempSync(join(tmpdir(), "air-gap-"))));
+afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 describe("image references", () => {
   it("are found once each with path, tag and digest, and prefixes are ignored", () => {
@@ -111,7 +111,7 @@ describe("images", () => {
   let registry: FakeRegistry;
   beforeAll(async () => (registry = await FakeRegistry.start()));
   afterAll(() => registry.stop());
-  const wanted = (from: string, tag: string, digest?: string): ImageToBundle => ({
+  const expected = (from: string, tag: string, digest?: string): ImageToBundle => ({
     named: `${site}/${from}:${tag}`,
     repository: from,
     tag,
@@ -123,7 +123,7 @@ describe("images", () => {
 
   it("that are missing are all listed, with the registry that was searched", async () => {
     registry.image("a", "1", ["layer"]);
-    await expect(find([wanted("a", "1"), wanted("b", "2"), wanted("c", "3")])).rejects.toThrow(
+    await expect(find([expected("a", "1"), expected("b", "2"), expected("c", "3")])).rejects.toThrow(
       `2 of the stack's images are missing; deploy the stack once, which builds or mirrors them, or push them:\n  ${registry.host}/b:2\n  ${registry.host}/c:3`,
     );
   });
@@ -133,14 +133,14 @@ describe("images", () => {
     registry.manifest("many", "1", "application/vnd.oci.image.index.v1+json", {
       manifests: [{ digest, size: 1, mediaType: "m", platform: { os: "linux", architecture: "amd64" } }],
     });
-    const [image] = await find([wanted("many", "1")]);
+    const [image] = await find([expected("many", "1")]);
     expect(image?.manifest.digest).toBe(digest);
-    await expect(find([wanted("many", "1")], "linux/arm64")).rejects.toThrow(/many:1 does not support linux\/arm64/);
+    await expect(find([expected("many", "1")], "linux/arm64")).rejects.toThrow(/many:1 does not support linux\/arm64/);
   });
 
   it("with a digest mismatch are rejected by name", async () => {
     registry.image("bad", "1", ["what was pushed"]);
-    const [image] = await find([wanted("bad", "1")]);
+    const [image] = await find([expected("bad", "1")]);
     const [, layer] = image?.blobs ?? [];
     registry.blobs.set(`bad ${layer?.digest ?? ""}`, Buffer.from("something else!"));
     const read = async () => {
@@ -152,7 +152,7 @@ describe("images", () => {
   });
 
   it("of an unreachable registry fail with the registry's name", async () => {
-    await expect(findImages([{ ...wanted("a", "1"), host: "127.0.0.1:1" }], "linux/amd64")).rejects.toThrow(
+    await expect(findImages([{ ...expected("a", "1"), host: "127.0.0.1:1" }], "linux/amd64")).rejects.toThrow(
       /registry 127\.0\.0\.1:1 is unreachable/,
     );
   });
@@ -174,8 +174,8 @@ describe("an archive", () => {
     const [one, two] = [await bytes(entries), await bytes(entries)];
     expect(one.equals(two)).toBe(true);
     expect(one.length).toBe(tarSize(entries));
-    writeFileSync(join(folder, "x.tar"), one);
-    const { stdout } = await runProcess("tar", ["-tvf", join(folder, "x.tar")], { env: { TZ: "UTC" } });
+    writeFileSync(join(directory, "x.tar"), one);
+    const { stdout } = await runProcess("tar", ["-tvf", join(directory, "x.tar")], { env: { TZ: "UTC" } });
     expect(stdout.replaceAll(/ +/g, " ")).toBe(
       "-rw-r--r-- 0/0 4 1970-01-01 00:00 a/b.txt\n-rwxr-xr-x 0/0 10 1970-01-01 00:00 run.sh\n-rw-r--r-- 0/0 1024 1970-01-01 00:00 c\n",
     );
@@ -189,17 +189,17 @@ describe("an archive", () => {
   });
 
   it("leaves no partial file on failure, and keeps the previous archive", async () => {
-    const file = join(folder, "x.tar");
+    const file = join(directory, "x.tar");
     writeFileSync(file, "earlier");
     await expect(writeTar([{ ...textEntry("a", "text"), size: 9 }], file)).rejects.toThrow(
       /a has 4 bytes, but 9 were expected/,
     );
     expect(readFileSync(file, "utf8")).toBe("earlier");
-    expect((await runProcess("ls", [folder])).stdout).toBe("x.tar\n");
+    expect((await runProcess("ls", [directory])).stdout).toBe("x.tar\n");
   });
 
   it("is not started without enough disk space", async () => {
-    await expect(writeTar([{ ...textEntry("a", ""), size: 8e15 }], join(folder, "x.tar"))).rejects.toThrow(
+    await expect(writeTar([{ ...textEntry("a", ""), size: 8e15 }], join(directory, "x.tar"))).rejects.toThrow(
       /the disk is full: .* needs \d+ MiB, but \d+ MiB are free; free some space/,
     );
   });

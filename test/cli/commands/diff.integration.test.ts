@@ -12,7 +12,7 @@ import { stackSections } from "../../support/stack-sections.ts";
 import { linkOutside, renderCheckout, withRevision } from "../../../src/cli/diff/base.ts";
 import { readRendered } from "../../../src/cli/diff/rendered.ts";
 import { failureOf } from "../../support/failure.ts";
-import { temporaryFolder } from "../../support/temporary-files.ts";
+import { temporaryDirectory } from "../../support/temporary-files.ts";
 import { root } from "../../../src/system/paths.ts";
 
 const quorum = (...args: string[]) =>
@@ -21,17 +21,17 @@ const leftOver = () => readdirSync(tmpdir()).filter((name) => name.startsWith("q
 
 /** A repository with one commit of the given files. */
 function repository(files: Readonly<Record<string, string>>): string {
-  const folder = temporaryFolder();
+  const directory = temporaryDirectory();
   for (const [name, text] of Object.entries(files)) {
-    mkdirSync(join(folder, name, ".."), { recursive: true });
-    writeFileSync(join(folder, name), text);
+    mkdirSync(join(directory, name, ".."), { recursive: true });
+    writeFileSync(join(directory, name), text);
   }
   const git = (...args: string[]) =>
-    execFileSync("git", ["-c", "user.name=t", "-c", "user.email=t@example.com", ...args], { cwd: folder });
+    execFileSync("git", ["-c", "user.name=t", "-c", "user.email=t@example.com", ...args], { cwd: directory });
   git("init", "--quiet");
   git("add", ".");
   git("commit", "--quiet", "--message", "first");
-  return folder;
+  return directory;
 }
 
 /** Fake launcher of another commit: records its arguments, and renders one object of that commit. */
@@ -44,37 +44,37 @@ writeFileSync(out + "/1.yaml", "apiVersion: v1\\nkind: ConfigMap\\nmetadata:\\n 
 
 describe("the base", () => {
   test("is rendered by its own code in a temporary directory", async () => {
-    const folder = repository({ "package.json": '{"type":"module"}', "src/cli/launch.js": launcher });
-    writeFileSync(join(folder, "src/cli/launch.js"), "process.exit(9)");
-    const out = join(temporaryFolder(), "out");
+    const directory = repository({ "package.json": '{"type":"module"}', "src/cli/launch.js": launcher });
+    writeFileSync(join(directory, "src/cli/launch.js"), "process.exit(9)");
+    const out = join(temporaryDirectory(), "out");
     let place = "";
-    await withRevision(folder, "HEAD", async (checkout) => {
+    await withRevision(directory, "HEAD", async (checkout) => {
       place = checkout.directory;
       expect(checkout.commit).toMatch(/^[0-9a-f]{40}$/);
-      await renderCheckout(checkout, { root: folder, stack: "dev", out, log: () => undefined });
+      await renderCheckout(checkout, { root: directory, stack: "dev", out, log: () => undefined });
     });
     expect(existsSync(place)).toBe(false);
     expect([...readRendered(out, "--base").objects.keys()]).toEqual(["/ConfigMap||own"]);
     expect(
-      execFileSync("git", ["worktree", "list"], { cwd: folder, encoding: "utf8" }).trim().split("\n"),
+      execFileSync("git", ["worktree", "list"], { cwd: directory, encoding: "utf8" }).trim().split("\n"),
     ).toHaveLength(1);
   });
 
   test("shares this checkout's packages only if both lock files and the installation match", async () => {
     const lock = '{"lockfileVersion":3}';
-    const folder = repository({
+    const directory = repository({
       "package.json": '{"type":"module"}',
       "package-lock.json": lock,
       "src/cli/launch.js": launcher,
       ".gitignore": "node_modules",
     });
-    mkdirSync(join(folder, "node_modules"));
-    writeFileSync(join(folder, "node_modules/mark"), "");
+    mkdirSync(join(directory, "node_modules"));
+    writeFileSync(join(directory, "node_modules/mark"), "");
     const nameWith = async (stamp: string) => {
-      writeFileSync(join(folder, "node_modules/.quorum-lock"), stamp);
-      const out = join(temporaryFolder(), "out");
-      await withRevision(folder, "HEAD", (checkout) =>
-        renderCheckout(checkout, { root: folder, stack: "dev", out, log: () => undefined }),
+      writeFileSync(join(directory, "node_modules/.quorum-lock"), stamp);
+      const out = join(temporaryDirectory(), "out");
+      await withRevision(directory, "HEAD", (checkout) =>
+        renderCheckout(checkout, { root: directory, stack: "dev", out, log: () => undefined }),
       );
       return [...readRendered(out, "--base").objects.keys()][0];
     };
@@ -82,7 +82,7 @@ describe("the base", () => {
     expect(await nameWith(createHash("sha256").update(lock).digest("hex"))).toBe("/ConfigMap||shared");
     expect(await nameWith("another")).toBe("/ConfigMap||own");
     // Removing the copy keeps the packages that it only linked to.
-    expect(existsSync(join(folder, "node_modules/mark"))).toBe(true);
+    expect(existsSync(join(directory, "node_modules/mark"))).toBe(true);
   });
 
   test.each([
@@ -93,19 +93,19 @@ describe("the base", () => {
     ],
     ["has no render", { "a.txt": "" }, /^--base is [0-9a-f]{10}, but that commit has no `npm run render`/],
   ])("that %s fails with one clear error, and leaves nothing behind", async (_, files, message) => {
-    const folder = repository(files);
+    const directory = repository(files);
     const before = leftOver();
     const render = () =>
-      withRevision(folder, "HEAD", (checkout) =>
-        renderCheckout(checkout, { root: folder, stack: "dev", out: join(folder, "out"), log: () => undefined }),
+      withRevision(directory, "HEAD", (checkout) =>
+        renderCheckout(checkout, { root: directory, stack: "dev", out: join(directory, "out"), log: () => undefined }),
       );
     expect(await failureOf(render)).toMatch(message);
     expect(leftOver()).toEqual(before);
   });
 
   test.each(["nowhere", "--output=x", "HEAD^9"])("%j, which is not a commit, is rejected by name", async (revision) => {
-    const folder = repository({ "a.txt": "" });
-    expect(await failureOf(() => withRevision(folder, revision, async () => undefined))).toContain(
+    const directory = repository({ "a.txt": "" });
+    expect(await failureOf(() => withRevision(directory, revision, async () => undefined))).toContain(
       `--base is "${revision}", but it must be a commit of this repository`,
     );
   });
@@ -123,9 +123,9 @@ describe("a project in a directory of the repository", () => {
   };
   const { app } = parseConfig(stackSections("dev")).images.builds;
   const compare = (project: string, context: string, more = {}) =>
-    withRevision(project, "HEAD", ({ directory: folder }) => {
+    withRevision(project, "HEAD", ({ directory }) => {
       const builds = (changes: object) => (app === undefined ? {} : { shop: { ...app, context, ...changes } });
-      return compareBuilds(builds({}), builds(more), { base: folder, head: project });
+      return compareBuilds(builds({}), builds(more), { base: directory, head: project });
     });
 
   test.each(["..", "../shop"])("reports the changes of the build context %s, and only those", async (context) => {
@@ -164,8 +164,8 @@ describe("a project in a directory of the repository", () => {
 
 describe("npm run diff", () => {
   test("shows an edit of prod's file against an earlier render; --exit-code reports whether they differ", async () => {
-    const folder = temporaryFolder();
-    const [base, edited] = [join(folder, "base"), join(folder, "Pulumi.prod.yaml")];
+    const directory = temporaryDirectory();
+    const [base, edited] = [join(directory, "base"), join(directory, "Pulumi.prod.yaml")];
     expect((await quorum("render", "--stack", "prod", "--out", base)).code).toBe(0);
     const document = parseDocument(readFileSync(join(root, "Pulumi.prod.yaml"), "utf8"));
     const replicas = ["config", "quorum:services", "metricsdemo", "replicas"];
@@ -184,7 +184,7 @@ describe("npm run diff", () => {
     );
     expect(shown.stdout).toContain("The control plane and build contexts are not compared");
     expect(shown.stdout).toContain("The values of secrets are not compared");
-    const out = join(folder, "same.md");
+    const out = join(directory, "same.md");
     const same = await quorum("diff", "--stack", "prod", "--base-dir", base, "--exit-code", "--out", out);
     expect([same.code, same.stdout]).toEqual([0, ""]);
     expect(readFileSync(out, "utf8")).toContain("## Stack `prod`: no object changes");
@@ -204,8 +204,8 @@ describe("npm run diff", () => {
   });
 
   test("reports a stack that the base does not have as entirely new", async () => {
-    const folder = temporaryFolder();
-    const edited = join(folder, "Pulumi.fresh.yaml");
+    const directory = temporaryDirectory();
+    const edited = join(directory, "Pulumi.fresh.yaml");
     cpSync(join(root, "Pulumi.prod.yaml"), edited);
     const shown = await quorum("diff", "--stack", "fresh", "--base", "HEAD", "--config-file", edited);
     expect(shown.stdout).toMatch(/## Stack `fresh`: \d+ added/);
@@ -230,15 +230,15 @@ describe("npm run diff", () => {
   });
 
   test("a symlink in an untrusted directory is not followed", () => {
-    const folder = temporaryFolder();
-    writeFileSync(join(folder, ".quorum-render"), "{}");
-    symlinkSync("/etc/hostname", join(folder, "1.yaml"));
-    expect(readRendered(folder, "--head-dir").objects.size).toBe(0);
+    const directory = temporaryDirectory();
+    writeFileSync(join(directory, ".quorum-render"), "{}");
+    symlinkSync("/etc/hostname", join(directory, "1.yaml"));
+    expect(readRendered(directory, "--head-dir").objects.size).toBe(0);
   });
 });
 
 test("a change that strands a volume is reported, and fails unless it is allowed", async () => {
-  const folder = temporaryFolder();
+  const directory = temporaryDirectory();
   const db = { image: "postgres:18", volumes: { data: { mountPath: "/var/lib/postgresql", storageGiB: 1 } } };
   const stackWith = (name: string) => {
     const config = {
@@ -247,11 +247,11 @@ test("a change that strands a volume is reported, and fails unless it is allowed
       "quorum:images": { registry: "registry.example.com", digests: "allowed" },
       "quorum:services": { [name]: db },
     };
-    writeFileSync(join(folder, `${name}.yaml`), JSON.stringify({ config }));
-    return ["--stack", "shop", "--config-file", join(folder, `${name}.yaml`)];
+    writeFileSync(join(directory, `${name}.yaml`), JSON.stringify({ config }));
+    return ["--stack", "shop", "--config-file", join(directory, `${name}.yaml`)];
   };
-  await quorum("render", ...stackWith("db"), "--out", join(folder, "base"));
-  const compare = ["diff", ...stackWith("postgres"), "--base-dir", join(folder, "base")];
+  await quorum("render", ...stackWith("db"), "--out", join(directory, "base"));
+  const compare = ["diff", ...stackWith("postgres"), "--base-dir", join(directory, "base")];
   const refused = await quorum(...compare);
   expect(refused.code).toBe(3);
   expect(refused.stderr).toContain("quorum:services.postgres.volumes.data would start with the new, empty claim");

@@ -6,17 +6,17 @@ import { stringify } from "yaml";
 import { root } from "../../../src/system/paths.ts";
 import { runProcess } from "../../../src/system/process.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
-import { temporaryFolder } from "../../support/temporary-files.ts";
+import { temporaryDirectory } from "../../support/temporary-files.ts";
 
 /** An archive of the files that a script creates. */
 const archiveOf = (script: string, flags = "") =>
-  execFileSync("sh", ["-c", `${script}; tar ${flags} -cf - *`], { cwd: temporaryFolder(), maxBuffer: 2 ** 26 });
+  execFileSync("sh", ["-c", `${script}; tar ${flags} -cf - *`], { cwd: temporaryDirectory(), maxBuffer: 2 ** 26 });
 
 describe("fill", () => {
   /** Runs the command on a fake cluster whose pod runs the script here. The volume has the file `old`. */
   async function fill(input: Buffer, { wasKilled = false } = {}) {
-    const folder = temporaryFolder();
-    const at = (name: string) => join(folder, name);
+    const directory = temporaryDirectory();
+    const at = (name: string) => join(directory, name);
     mkdirSync(at("data"));
     writeFileSync(at("data/old"), "");
     if (wasKilled) {
@@ -40,7 +40,7 @@ describe("fill", () => {
     const pod = { metadata: { name: "fill-db-data" }, spec, status: { phase: "Running" } };
     fakeProgram(
       "kubectl",
-      `cd ${folder}; shift 4
+      `cd ${directory}; shift 4
 case "$1 $2" in
   "exec "*) script=\${*: -3:1}
     DIRECTORY= PGDATA_DIRECTORY= RELEASE=17 OVERWRITE=yes OWNERS=own exec sh -c "\${script/data=\\/data/data=$PWD/data}" fill "\${*: -1}";;
@@ -55,7 +55,7 @@ esac`,
     );
     const words = ["fill", "db/data", "-", "--yes", "--overwrite", "--timeout", "5", "--config-file", at("stack.yaml")];
     // Without quorum's own kubectl.
-    const env = { XDG_CACHE_HOME: folder };
+    const env = { XDG_CACHE_HOME: directory };
     const { code, stderr } = await runProcess(process.execPath, [join(root, "src/cli/main.ts"), ...words], {
       env,
       input,

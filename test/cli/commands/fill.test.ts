@@ -3,11 +3,11 @@ import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
 import { describe, expect, test } from "vitest";
 import { completeArchive } from "../../../src/cli/backup/complete-archive.ts";
-import { temporaryFolder } from "../../support/temporary-files.ts";
+import { temporaryDirectory } from "../../support/temporary-files.ts";
 
 /** An archive of the files that a script creates. */
 const archiveOf = (script: string, flags = "") =>
-  execFileSync("sh", ["-c", `${script}; tar ${flags} -cf - *`], { cwd: temporaryFolder(), maxBuffer: 2 ** 26 });
+  execFileSync("sh", ["-c", `${script}; tar ${flags} -cf - *`], { cwd: temporaryDirectory(), maxBuffer: 2 ** 26 });
 
 describe("an archive on standard input", () => {
   const pass = async (bytes: Buffer) => {

@@ -4,7 +4,7 @@ import { expect, it, vi } from "vitest";
 import { stringify } from "yaml";
 import { inspect } from "../../../src/cli/commands/inspect.ts";
 import { failureOf } from "../../support/failure.ts";
-import { temporaryFolder } from "../../support/temporary-files.ts";
+import { temporaryDirectory } from "../../support/temporary-files.ts";
 
 const cluster = vi.hoisted(() => ({ answers: {} }));
 vi.mock("../../../src/program/cluster/cluster-reads.ts", () => ({
@@ -23,8 +23,8 @@ const classes = (...names: string[]) => ({
 const groups = { groups: [{ name: "gateway.networking.k8s.io" }] };
 
 /** Writes a stack file for `npm run inspect`. @returns a function that runs it and returns its output */
-function stackIn(folder: string) {
-  const configFile = join(folder, "Pulumi.test.yaml");
+function stackIn(directory: string) {
+  const configFile = join(directory, "Pulumi.test.yaml");
   const config = {
     "quorum:controlPlane": { mode: "existing", context: "none" },
     "quorum:images": { registry: "localhost:5001", digests: "allowed" },
@@ -45,16 +45,16 @@ function stackIn(folder: string) {
 }
 
 it("records the cluster's responses, and keeps earlier values that it can no longer read", async () => {
-  const folder = temporaryFolder();
-  const run = stackIn(folder);
-  const recorded = () => readFileSync(join(folder, "cluster.test.yaml"), "utf8");
+  const directory = temporaryDirectory();
+  const run = stackIn(directory);
+  const recorded = () => readFileSync(join(directory, "cluster.test.yaml"), "utf8");
   cluster.answers = { ...version, ...classes("fast", "slow") };
-  const said = await run();
-  expect(said).toContain("you may not read");
-  expect(said).toMatch(
+  const output = await run();
+  expect(output).toContain("you may not read");
+  expect(output).toMatch(
     /the plan uses defaults for them; to set them yourself, use .*quorum:controlPlane\.policyEnforcer/,
   );
-  expect(said).toContain("cluster.test.yaml is written");
+  expect(output).toContain("cluster.test.yaml is written");
   expect(recorded()).toContain('kubernetes: "1.36"\nstorageClasses:\n  names:\n    - fast\n    - slow\n');
 
   cluster.answers = version;
@@ -68,15 +68,17 @@ it("records the cluster's responses, and keeps earlier values that it can no lon
 });
 
 it("detects the Gateway API without permission to read CRDs", async () => {
-  const folder = temporaryFolder();
+  const directory = temporaryDirectory();
   cluster.answers = { ...version, "/apis/apiextensions.k8s.io": undefined, "/apis": groups };
-  await stackIn(folder)();
-  expect(readFileSync(join(folder, "cluster.test.yaml"), "utf8")).toContain("apis:\n  - gateway.networking.k8s.io\n");
+  await stackIn(directory)();
+  expect(readFileSync(join(directory, "cluster.test.yaml"), "utf8")).toContain(
+    "apis:\n  - gateway.networking.k8s.io\n",
+  );
 });
 
 it("writes nothing if the cluster does not respond", async () => {
-  const folder = temporaryFolder();
+  const directory = temporaryDirectory();
   cluster.answers = {};
-  expect(await failureOf(stackIn(folder))).toContain("you may not read /version");
-  expect(() => readFileSync(join(folder, "cluster.test.yaml"))).toThrow("ENOENT");
+  expect(await failureOf(stackIn(directory))).toContain("you may not read /version");
+  expect(() => readFileSync(join(directory, "cluster.test.yaml"))).toThrow("ENOENT");
 });

@@ -2,15 +2,15 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test, vi } from "vitest";
 import { render } from "../../../src/cli/commands/render.ts";
-import { temporaryFolder } from "../../support/temporary-files.ts";
+import { temporaryDirectory } from "../../support/temporary-files.ts";
 
 test.each([
   ["a secret", "{ image: nginx:1.29, secrets: { env: { API_KEY: { secure: unset } } } }", 1],
   ["an image that the stack builds", "{ image: shop, port: 8080 }", 1],
   ["neither, but a string of the user", '{ image: nginx:1.29, config: { a.txt: "unset:services" } }', 0],
 ])("render warns against applying its output only if it has placeholders: %s", async (_title, web, objects) => {
-  const folder = temporaryFolder();
-  const file = join(folder, "stack.yaml");
+  const directory = temporaryDirectory();
+  const file = join(directory, "stack.yaml");
   writeFileSync(
     file,
     `config:
@@ -23,7 +23,7 @@ test.each([
   const written = { stdout: "", stderr: "" };
   for (const stream of ["stdout", "stderr"] as const)
     vi.spyOn(process[stream], "write").mockImplementation((text) => Boolean((written[stream] += String(text))));
-  await render(["--stack", "x", "--config-file", file, "--out", join(folder, "out")]).finally(() =>
+  await render(["--stack", "x", "--config-file", file, "--out", join(directory, "out")]).finally(() =>
     vi.restoreAllMocks(),
   );
   expect(written.stdout).toMatch(/rendered to/);
@@ -33,8 +33,8 @@ test.each([
 });
 
 test("a render for review has numbered files in one directory, and an index", async () => {
-  const folder = temporaryFolder();
-  const file = join(folder, "stack.yaml");
+  const directory = temporaryDirectory();
+  const file = join(directory, "stack.yaml");
   const config = {
     "quorum:controlPlane": { mode: "existing", context: "my-eks" },
     "quorum:platform": "shared",
@@ -42,13 +42,13 @@ test("a render for review has numbered files in one directory, and an index", as
   };
   writeFileSync(file, JSON.stringify({ config }));
   vi.spyOn(process.stdout, "write").mockReturnValue(true);
-  await render(["--stack", "x", "--config-file", file, "--out", join(folder, "out")]).finally(() =>
+  await render(["--stack", "x", "--config-file", file, "--out", join(directory, "out")]).finally(() =>
     vi.restoreAllMocks(),
   );
-  const [marker = "", ...files] = readdirSync(join(folder, "out")).sort();
+  const [marker = "", ...files] = readdirSync(join(directory, "out")).sort();
   expect(marker).toBe(".quorum-render");
   expect(files.slice(0, 2)).toEqual(["001-namespace-apps.yaml", "002-namespace-monitoring.yaml"]);
   const kept = ["/Namespace||monitoring"];
-  const text = readFileSync(join(folder, "out", marker), "utf8");
+  const text = readFileSync(join(directory, "out", marker), "utf8");
   expect(text).toBe(`${JSON.stringify({ stack: "x", files, protected: kept, retained: kept }, null, 2)}\n`);
 });

@@ -6,7 +6,7 @@ import { stringify } from "yaml";
 import { root } from "../../../src/system/paths.ts";
 import { runProcess } from "../../../src/system/process.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
-import { temporaryFolder } from "../../support/temporary-files.ts";
+import { temporaryDirectory } from "../../support/temporary-files.ts";
 
 /** A module that logs each read of a file by the process. */
 const readLogger = (file: string, log: string) => `
@@ -21,7 +21,7 @@ syncBuiltinESMExports();
 `;
 
 test.each(["direct", "cli"])("up with --engine %s reads the stack file once", async (engine) => {
-  const directory = temporaryFolder();
+  const directory = temporaryDirectory();
   const at = (name: string) => join(directory, name);
   const config = {
     "quorum:owner": "shop-1a2b3c",

@@ -4,7 +4,7 @@ import { describe, expect, test } from "vitest";
 import { compareHosts } from "../../../src/cli/control-plane/host-check.ts";
 import { failureOf } from "../../support/failure.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
-import { temporaryFolder, temporaryWorkspace } from "../../support/temporary-files.ts";
+import { temporaryDirectory, temporaryWorkspace } from "../../support/temporary-files.ts";
 import { threeHosts } from "../../support/three-hosts.ts";
 
 const member = (name: string, last: number) => [
@@ -19,19 +19,19 @@ const five = ["a", "b", "c", "d", "e"].map((name, index) => [name, index + 1] as
  * A fake ssh for a five-host cluster that records its commands; `answers` is keyed by the last octet of the address.
  */
 function sshTo(answers: Readonly<Record<number, readonly string[]>>, onLeft = "echo quorum-operation"): () => string[] {
-  const folder = temporaryFolder();
-  for (const [last, lines] of Object.entries(answers)) writeFileSync(join(folder, last), `${lines.join("\n")}\n`);
+  const directory = temporaryDirectory();
+  for (const [last, lines] of Object.entries(answers)) writeFileSync(join(directory, last), `${lines.join("\n")}\n`);
   fakeProgram(
     "ssh",
     `script=$(cat)
 words=$*; last=\${words##*192.0.2.}; last=\${last%% *}
 case $script in
 *quorum-reached*) echo quorum-reached; exit ;;
-*quorum-keepalived.yaml*) echo "$last" >>${folder}/released; ${onLeft} ;;
-*) echo quorum-operation; cat ${folder}/$last ;;
+*quorum-keepalived.yaml*) echo "$last" >>${directory}/released; ${onLeft} ;;
+*) echo quorum-operation; cat ${directory}/$last ;;
 esac`,
   );
-  return () => readFileSync(join(folder, "released"), "utf8").trim().split("\n");
+  return () => readFileSync(join(directory, "released"), "utf8").trim().split("\n");
 }
 const first = ["cluster test", "authorities yes", "fact endpoint 192.0.2.200:8443"];
 const cluster = five.flatMap(([name, last]) => [...member(name, last), node(name, last)]);

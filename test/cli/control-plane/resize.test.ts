@@ -39,11 +39,11 @@ esac`,
   );
 }
 
-let said = "";
+let output = "";
 async function show(): Promise<string> {
-  said = "";
+  output = "";
   vi.spyOn(process.stdout, "write").mockImplementation((text) => {
-    said += String(text);
+    output += String(text);
     return true;
   });
   const controlPlane = threeHosts();
@@ -52,7 +52,7 @@ async function show(): Promise<string> {
   const settings = { workspace: temporaryWorkspace(), controlPlane, log: () => undefined };
   const context: OperationContext = { ...createRun(options), plan, settings, steps: { settings: controlPlane, plan } };
   await resize(context);
-  return said;
+  return output;
 }
 afterEach(() => void vi.restoreAllMocks());
 

@@ -7,7 +7,7 @@ import { readRendered } from "../../../src/cli/diff/rendered.ts";
 import { runGit } from "../../../src/system/run.ts";
 import { FakeRegistry } from "../../support/fake-registry.ts";
 import { failureOf } from "../../support/failure.ts";
-import { temporaryFolder } from "../../support/temporary-files.ts";
+import { temporaryDirectory } from "../../support/temporary-files.ts";
 
 const digest = `sha256:${"a".repeat(64)}`;
 const serverSideDiff = { "argocd.argoproj.io/compare-options": "ServerSideDiff=true" };
@@ -23,11 +23,11 @@ const shop = {
 
 /** A stack file with the record of its cluster, and a directory for its render. */
 function stackOf(config: Readonly<Record<string, unknown>>, hasRecord = true) {
-  const folder = temporaryFolder();
-  const file = join(folder, "Pulumi.shop.yaml");
+  const directory = temporaryDirectory();
+  const file = join(directory, "Pulumi.shop.yaml");
   writeFileSync(file, JSON.stringify({ config }));
-  if (hasRecord) writeFileSync(join(folder, "cluster.shop.yaml"), "format: 1\n");
-  return { file, out: join(folder, "out") };
+  if (hasRecord) writeFileSync(join(directory, "cluster.shop.yaml"), "format: 1\n");
+  return { file, out: join(directory, "out") };
 }
 
 async function run(...args: string[]) {
@@ -41,8 +41,8 @@ async function run(...args: string[]) {
 const renderFor = (tool: string, { file, out }: ReturnType<typeof stackOf>, ...more: string[]) =>
   run("--config-file", file, "--out", out, "--for", tool, ...more);
 
-const pathsIn = (folder: string) =>
-  (readdirSync(folder, { recursive: true }) as string[]).filter((path) => /\.yaml$/.test(path)).sort();
+const pathsIn = (directory: string) =>
+  (readdirSync(directory, { recursive: true }) as string[]).filter((path) => /\.yaml$/.test(path)).sort();
 
 test("each object has its own file, whose path is stable when a service is added", async () => {
   const before = stackOf(shop);
@@ -83,8 +83,8 @@ test("each object has its own file, whose path is stable when a service is added
   `);
   const after = stackOf({ ...shop, "quorum:services": { web, api: web } });
   await renderFor("argocd", after);
-  const text = (folder: string, path: string) =>
-    existsSync(join(folder, path)) ? readFileSync(join(folder, path), "utf8") : undefined;
+  const text = (directory: string, path: string) =>
+    existsSync(join(directory, path)) ? readFileSync(join(directory, path), "utf8") : undefined;
   const changed = pathsIn(after.out).filter((path) => text(before.out, path) !== text(after.out, path));
   expect(changed).toMatchInlineSnapshot(`
     [
@@ -283,10 +283,10 @@ test("no object is a hook for Argo CD, which would delete it at every sync; wave
     ],
     two: [job(hook("other", "post-install", 7))],
   };
-  const folder = temporaryFolder();
+  const directory = temporaryDirectory();
   for (const [name, items] of Object.entries(entries))
-    writeFileSync(join(folder, `${name}.yaml`), JSON.stringify({ apiVersion: "v1", kind: "List", items }));
-  const manifests = { one: { files: [join(folder, "one.yaml")] }, two: { files: [join(folder, "two.yaml")] } };
+    writeFileSync(join(directory, `${name}.yaml`), JSON.stringify({ apiVersion: "v1", kind: "List", items }));
+  const manifests = { one: { files: [join(directory, "one.yaml")] }, two: { files: [join(directory, "two.yaml")] } };
   const stack = stackOf({ ...small, "quorum:manifests": manifests });
   await renderFor("argocd", stack);
   expect(JSON.stringify(objectsIn(stack.out))).not.toContain("helm.sh/hook");
@@ -310,7 +310,7 @@ test("no object is a hook for Argo CD, which would delete it at every sync; wave
 });
 
 test("a class that a controller must accept is not in a wave before that controller", async () => {
-  const file = join(temporaryFolder(), "class.yaml");
+  const file = join(temporaryDirectory(), "class.yaml");
   writeFileSync(file, "{ apiVersion: karpenter.k8s.aws/v1, kind: EC2NodeClass, metadata: { name: nodes } }");
   const stack = stackOf({
     ...small,

@@ -7,7 +7,7 @@ import { copyToMirror, type RegistryContext, type ImageToPull } from "../../../s
 import { LocalImageSources } from "../../../src/local/image-sources.ts";
 import { FakeRegistry, user } from "../../support/fake-registry.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
-import { temporaryFolder } from "../../support/temporary-files.ts";
+import { temporaryDirectory } from "../../support/temporary-files.ts";
 
 const registry = async (settings?: Parameters<typeof FakeRegistry.start>[0]) => {
   const started = await FakeRegistry.start(settings);
@@ -25,7 +25,7 @@ const gone = async () => {
 /** No Docker daemon responds, unless a test fakes one. */
 const noDocker = () => fakeProgram("docker", "exit 1");
 
-const wanted = (mirror: { host: string }, from: string, path: string): ImageToPull => ({
+const expected = (mirror: { host: string }, from: string, path: string): ImageToPull => ({
   written: path,
   upstream: `${from}/${path}`,
   reference: `${mirror.host}/${path}`,
@@ -51,7 +51,7 @@ describe("images that the cluster will pull", () => {
     noDocker();
     const [hub, mirror] = [await registry(), await registry()];
     const digest = hub.image("library/postgres", "18", ["a", "b"]);
-    const images = [wanted(mirror, hub.host, "library/postgres:18")];
+    const images = [expected(mirror, hub.host, "library/postgres:18")];
     const { problems, lines } = await bring(mirror, images);
     expect(problems).toEqual([]);
     expect(lines).toEqual([
@@ -75,12 +75,12 @@ describe("images that the cluster will pull", () => {
         platform: { os: "linux", architecture },
       }));
       const digest = hub.manifest("q/tool", "1", list, { schemaVersion: 2, mediaType: list, manifests });
-      const image = wanted(mirror, hub.host, `q/tool:1@${digest}`);
+      const image = expected(mirror, hub.host, `q/tool:1@${digest}`);
       expect((await bring(mirror, [image], { platforms: ["linux/amd64"] })).problems).toEqual([]);
       const has = ({ digest: one }: { digest: string }) => mirror.manifests.has(`q/tool ${one}`);
       expect([...manifests.map(has), has({ digest })]).toEqual([true, !partialLists, true]);
 
-      const other = wanted(mirror, hub.host, "q/tool:1");
+      const other = expected(mirror, hub.host, "q/tool:1");
       mirror.manifests.clear();
       expect((await bring(mirror, [other], { platforms: ["linux/s390x"] })).problems).toEqual([
         `image q/tool:1 cannot be pulled: 1 is for linux/amd64, linux/arm64, not for linux/s390x; ${otherwise}`,
@@ -95,11 +95,11 @@ describe("images that the cluster will pull", () => {
     hub.image("q/good", "1", ["a"]);
     closed.image("q/own", "1", ["a"]);
     const { problems } = await bring(mirror, [
-      wanted(mirror, absent, "q/a:1"),
-      wanted(mirror, absent, "q/b:1"),
-      wanted(mirror, hub.host, "q/typo:1"),
-      wanted(mirror, closed.host, "q/own:1"),
-      wanted(mirror, hub.host, "q/good:1"),
+      expected(mirror, absent, "q/a:1"),
+      expected(mirror, absent, "q/b:1"),
+      expected(mirror, hub.host, "q/typo:1"),
+      expected(mirror, closed.host, "q/own:1"),
+      expected(mirror, hub.host, "q/good:1"),
     ]);
     expect(problems.sort()).toEqual([
       `image q/own:1 cannot be pulled: registry ${closed.host} answered 401 for q/own:1; sign in with docker login ${closed.host} or quorum:images.pull, or ${otherwise}`,
@@ -108,14 +108,14 @@ describe("images that the cluster will pull", () => {
     ]);
     expect(mirror.manifests.has("q/good 1")).toBe(true);
     const signedIn = { credentials: (host: string) => (host === closed.host ? user : undefined) };
-    expect((await bring(mirror, [wanted(mirror, closed.host, "q/own:1")], signedIn)).problems).toEqual([]);
+    expect((await bring(mirror, [expected(mirror, closed.host, "q/own:1")], signedIn)).problems).toEqual([]);
   });
 
   it("are not confused with other images that have the same path in the mirror", async () => {
     noDocker();
     const [hub, other, mirror] = [await registry(), await registry(), await registry()];
     const images = [hub, other].map((from) => ({
-      ...wanted(mirror, from.host, "q/app:1"),
+      ...expected(mirror, from.host, "q/app:1"),
       written: `${from.host}/q/app:1`,
     }));
     expect((await bring(mirror, images)).problems).toEqual([
@@ -127,7 +127,7 @@ describe("images that the cluster will pull", () => {
     noDocker();
     const [hub, mirror] = [await registry(), await registry({ newRepository, signIn: "token" })];
     const digest = hub.image("q/web", "1", ["a"]);
-    const images = [wanted(mirror, hub.host, "q/web:1")];
+    const images = [expected(mirror, hub.host, "q/web:1")];
     expect((await bring(mirror, images)).problems).toEqual([
       `image q/web:1 cannot be pulled: registry ${mirror.host} answered 401 for q/web; sign in with docker login ${mirror.host} or quorum:images.pull, as a user who can push there`,
     ]);
@@ -138,7 +138,7 @@ describe("images that the cluster will pull", () => {
   it("are named if the stack's own registry cannot be asked for them", async () => {
     noDocker();
     const [closed, away] = [await registry({ signIn: "basic" }), { host: await gone() }];
-    const images = [wanted(closed, closed.host, "q/own:1"), wanted(away, closed.host, "q/web:1")];
+    const images = [expected(closed, closed.host, "q/own:1"), expected(away, closed.host, "q/web:1")];
     const { problems, lines } = await bring(closed, images, { ours: [closed.host, away.host] });
     expect([problems, ...lines.sort()]).toEqual([
       [],
@@ -152,7 +152,7 @@ describe("images that the cluster will pull", () => {
     const [hub, closed] = [await registry(), await registry({ signIn: "basic" })];
     hub.image("q/good", "1", ["a"]);
     const images = [hub, { host: await gone() }, closed].flatMap((at) =>
-      ["q/good:1", "q/typo:1"].map((path) => wanted(at, at.host, path)),
+      ["q/good:1", "q/typo:1"].map((path) => expected(at, at.host, path)),
     );
     expect((await bring(hub, images, { ours: [] })).problems).toEqual([
       `image q/typo:1 cannot be pulled: registry ${hub.host} does not have it; correct its name`,
@@ -170,7 +170,7 @@ describe("a local image", () => {
     }));
     const chunks: Uint8Array[] = [];
     for await (const chunk of tarOf(entries)) chunks.push(chunk);
-    const file = join(temporaryFolder(), "image.tar");
+    const file = join(temporaryDirectory(), "image.tar");
     writeFileSync(file, Buffer.concat(chunks));
     return file;
   };
@@ -193,7 +193,7 @@ describe("a local image", () => {
     });
   };
   const arrived = (mirror: FakeRegistry) => mirror.blobs.get(`q/own ${sha("layer")}`)?.toString();
-  const image = (mirror: FakeRegistry) => wanted(mirror, "docker.io", "q/own:1");
+  const image = (mirror: FakeRegistry) => expected(mirror, "docker.io", "q/own:1");
 
   it.each([
     ["an archive that Docker saved", saved],
@@ -226,7 +226,7 @@ describe("a local image", () => {
 
   it("in a damaged archive fails with the file name", async () => {
     noDocker();
-    const file = join(temporaryFolder(), "x.tar");
+    const file = join(temporaryDirectory(), "x.tar");
     const mirror = await registry();
     writeFileSync(file, "x".repeat(2000));
     const { problems } = await bring(mirror, [image(mirror)], { here: new LocalImageSources([file]) });

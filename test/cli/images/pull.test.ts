@@ -8,13 +8,13 @@ import { readOptions } from "../../../src/cli/options/options.ts";
 import { loadStack } from "../../../src/engine/stack-file/load-stack.ts";
 import { FakeRegistry, user } from "../../support/fake-registry.ts";
 import { freePort } from "../../support/free-port.ts";
-import { temporaryFolder } from "../../support/temporary-files.ts";
+import { temporaryDirectory } from "../../support/temporary-files.ts";
 
 let hub: FakeRegistry;
 let file: string;
 beforeEach(async () => {
   hub = await FakeRegistry.start({ signIn: "basic" });
-  file = join(temporaryFolder(), "stack.yaml");
+  file = join(temporaryDirectory(), "stack.yaml");
 });
 afterEach(() => {
   hub.stop();
@@ -36,10 +36,10 @@ function stackText(services: string, { edition = 2, images = "" } = {}): string 
 
 describe("pull", () => {
   async function run(): Promise<string> {
-    let said = "";
-    vi.spyOn(process.stdout, "write").mockImplementation((line) => Boolean((said += String(line))));
+    let output = "";
+    vi.spyOn(process.stdout, "write").mockImplementation((line) => Boolean((output += String(line))));
     expect(await pull(["--config-file", file])).toBe(0);
-    return said;
+    return output;
   }
 
   it("pins each third-party image to the latest digest, and changes nothing else", async () => {
@@ -136,9 +136,9 @@ describe("pull", () => {
 
 describe("a tag without a digest", () => {
   async function run(step: Step = pinTags, ...more: string[]): Promise<string[]> {
-    const said: string[] = [];
-    await step(createRun(readOptions("up", ["--config-file", file, ...more]), (line) => said.push(line)));
-    return said;
+    const output: string[] = [];
+    await step(createRun(readOptions("up", ["--config-file", file, ...more]), (line) => output.push(line)));
+    return output;
   }
   const services = (digest = "") => `
     web: { image: ${hub.host}/web:1${digest} }

@@ -5,7 +5,7 @@ import { imagesIn } from "../../../src/cli/images/stack-digests.ts";
 import { stackText } from "../../../src/cli/new/stack-file-text.ts";
 import { root } from "../../../src/system/paths.ts";
 import { publicImages } from "../new/public-images.ts";
-import { temporaryFolder } from "../../support/temporary-files.ts";
+import { temporaryDirectory } from "../../support/temporary-files.ts";
 
 interface Manager {
   readonly managerFilePatterns: readonly [string];
@@ -55,7 +55,7 @@ it.each(["", `@sha256:${"a".repeat(64)}`])(
       `s${index}`,
       index % 2 === 0 ? { image } : { port: 80, image, env: {} },
     ]);
-    const file = join(temporaryFolder(), "Pulumi.shop.yaml");
+    const file = join(temporaryDirectory(), "Pulumi.shop.yaml");
     writeFileSync(file, stackText([], { services: Object.fromEntries(services) }));
     expect(expectAllImages(file)).toBe(images.length);
   },

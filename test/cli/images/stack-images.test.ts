@@ -12,7 +12,7 @@ import { readOptions } from "../../../src/cli/options/options.ts";
 import { FakeRegistry, user } from "../../support/fake-registry.ts";
 import { failureOf } from "../../support/failure.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
-import { temporaryFolder } from "../../support/temporary-files.ts";
+import { temporaryDirectory } from "../../support/temporary-files.ts";
 
 it("up fills a stack's mirror with the stack's credentials, and fails immediately for unavailable images", async () => {
   for (const name of ["docker", "kubectl"]) fakeProgram(name, "exit 1");
@@ -20,8 +20,8 @@ it("up fills a stack's mirror with the stack's credentials, and fails immediatel
   onTestFinished(() => [hub, mirror].forEach((one) => one.stop()));
   hub.image("library/postgres", "18", ["a"]);
 
-  const folder = temporaryFolder();
-  const kubeconfig = join(folder, "kubeconfig");
+  const directory = temporaryDirectory();
+  const kubeconfig = join(directory, "kubeconfig");
   writeFileSync(kubeconfig, stringify({ apiVersion: "v1", kind: "Config" }));
   const image = (name: string) => ({ image: `${hub.host}/library/${name}`, role: "db" });
   const config = {
@@ -30,7 +30,7 @@ it("up fills a stack's mirror with the stack's credentials, and fails immediatel
     "quorum:monitoring": { alertmanager: { unattended: true } },
     "quorum:controlPlane": { mode: "existing", context: "none", kubeconfig },
   };
-  const configFile = join(folder, "stack.yaml");
+  const configFile = join(directory, "stack.yaml");
   writeFileSync(configFile, stringify({ config }));
   const options = readOptions("up", ["--stack", "images", "--config-file", configFile], ["stack", "config-file"]);
 
@@ -40,17 +40,17 @@ it("up fills a stack's mirror with the stack's credentials, and fails immediatel
     const { repository = "", tag = "" } = parseImage(imageReference(read.images.catalog, name, mirror.host)) ?? {};
     mirror.image(repository, tag, [name]);
   }
-  const said: string[] = [];
-  expect(await failureOf(() => mirrorImages(createRun(options, (line) => said.push(line))))).toBe(
+  const output: string[] = [];
+  expect(await failureOf(() => mirrorImages(createRun(options, (line) => output.push(line))))).toBe(
     `image ${hub.host}/library/redis:8 cannot be pulled: registry ${hub.host} does not have it; correct its name, or load it into Docker on this machine, or add an archive of it to quorum:images.archives`,
   );
-  expect(said).toEqual([expect.stringContaining("library/postgres:18 copied from its registry")]);
+  expect(output).toEqual([expect.stringContaining("library/postgres:18 copied from its registry")]);
   expect(mirror.manifests.has("library/postgres 18")).toBe(true);
 });
 
 it("a stack with local hosts that targets another cluster has no mirror, so nothing is copied", async () => {
   const options = readOptions("up", ["--context", "kind"], ["stack", "context"]);
-  const said: string[] = [];
-  await mirrorImages(createRun(options, (line) => said.push(line)));
-  expect(said).toEqual([]);
+  const output: string[] = [];
+  await mirrorImages(createRun(options, (line) => output.push(line)));
+  expect(output).toEqual([]);
 });

@@ -2,16 +2,16 @@ import { appendFileSync, mkdirSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { watchDirectories } from "../../../src/cli/images/watch-directories.ts";
-import { temporaryFolder, temporaryWorkspace } from "../../support/temporary-files.ts";
+import { temporaryDirectory, temporaryWorkspace } from "../../support/temporary-files.ts";
 import { hangMillis } from "../../support/hang-timeout.ts";
 
 test("each change in a watched directory is reported, however often an editor replaces the file", async () => {
-  const folder = temporaryFolder();
-  const file = join(folder, "src", "main.ts");
-  mkdirSync(join(folder, "src"));
+  const directory = temporaryDirectory();
+  const file = join(directory, "src", "main.ts");
+  mkdirSync(join(directory, "src"));
   writeFileSync(file, "1");
   const changed = vi.fn();
-  onTestFinished(await watchDirectories([folder], changed));
+  onTestFinished(await watchDirectories([directory], changed));
   const isTold = async (change: () => void) => {
     changed.mockClear();
     change();
@@ -25,8 +25,8 @@ test("each change in a watched directory is reported, however often an editor re
       renameSync(`${file}~`, file);
     });
   await isTold(() => appendFileSync(file, "5"));
-  await isTold(() => mkdirSync(join(folder, "new")));
-  await isTold(() => writeFileSync(join(folder, "new", "more.ts"), ""));
+  await isTold(() => mkdirSync(join(directory, "new")));
+  await isTold(() => writeFileSync(join(directory, "new", "more.ts"), ""));
 });
 
 test("the logs of a build in the state directory are no change", async () => {

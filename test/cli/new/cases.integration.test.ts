@@ -9,7 +9,7 @@ import { workspace } from "../../../src/engine/stack-file/load-stack.ts";
 import { Repository } from "../../../src/oci/repository.ts";
 import { FakeRegistry } from "../../support/fake-registry.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
-import { temporaryFolder } from "../../support/temporary-files.ts";
+import { temporaryDirectory } from "../../support/temporary-files.ts";
 import { lostOf, objectsIn, type Rendered } from "./lost.ts";
 import { likePublic, publicImages, putImage, type TestImage } from "./public-images.ts";
 
@@ -43,12 +43,12 @@ afterEach(() => {
 });
 
 it.each(Object.entries(cases))("%s", async (_name, { compose, files = {}, images = {}, ...expected }) => {
-  const folder = temporaryFolder();
+  const directory = temporaryDirectory();
   for (const [path, text] of Object.entries({ ...files, "compose.yaml": stringify(compose) })) {
-    mkdirSync(dirname(join(folder, path)), { recursive: true });
-    writeFileSync(join(folder, path), text);
+    mkdirSync(dirname(join(directory, path)), { recursive: true });
+    writeFileSync(join(directory, path), text);
   }
-  const { said, objects } = await imported(folder, images);
+  const { said, objects } = await imported(directory, images);
   const { config } = parse(readFileSync(stackFile, "utf8")) as { config: Record<string, unknown> };
   const sections = Object.fromEntries(Object.entries(config).map(([key, one]) => [key.replace("quorum:", ""), one]));
   expect(differences(sections, expected.stack ?? {}), stringify(sections)).toEqual([]);
@@ -57,7 +57,7 @@ it.each(Object.entries(cases))("%s", async (_name, { compose, files = {}, images
   expect(secrets).toMatchObject(expected.secrets ?? {});
   const byName = Object.fromEntries(objects.map((one) => [`${one.kind}/${one.metadata.name}`, one]));
   expect(differences(byName, expected.render ?? {})).toEqual([]);
-  expect(lostOf(folder, objects, said)).toEqual([]);
+  expect(lostOf(directory, objects, said)).toEqual([]);
 });
 
 it.each(["blog", "shop"])("every setting of the project %s is in its render or in a remark", async (name) => {
@@ -66,41 +66,44 @@ it.each(["blog", "shop"])("every setting of the project %s is in its render or i
 });
 
 it("a render that lacks a variable, a port, a volume, a call or a secret is detected", async () => {
-  const folder = temporaryFolder();
+  const directory = temporaryDirectory();
   const web = { image: "nginx:1.31", depends_on: ["db"] };
   const db = { image: "redis:8" };
-  const write = (services: object) => writeFileSync(join(folder, "compose.yaml"), stringify({ services }));
+  const write = (services: object) => writeFileSync(join(directory, "compose.yaml"), stringify({ services }));
   write({ web: { image: web.image, ports: ["80:80"] }, db: { ...db, networks: ["other"] } });
-  const { said, objects } = await imported(folder);
+  const { said, objects } = await imported(directory);
   const more = { environment: ["MODE=1"], expose: [81], volumes: ["files:/files"], secrets: ["token"] };
   write({ web: { ...web, ...more }, db, mail: db });
-  expect(lostOf(folder, objects, said)).toEqual([
+  expect(lostOf(directory, objects, said)).toEqual([
     ...["MODE", "81", "/run/secrets/token", "/files", "call of db"].map((what) => `${what} of web`),
     "service mail",
   ]);
 });
 
 /** Runs `new` with a registry that has these images and the public ones, and renders the stack. */
-async function imported(folder: string, images: Case["images"] = {}): Promise<{ said: string; objects: Rendered[] }> {
+async function imported(
+  directory: string,
+  images: Case["images"] = {},
+): Promise<{ said: string; objects: Rendered[] }> {
   fakeProgram("kubectl", `[[ "$*" == *"get nodes"* ]] && echo '${JSON.stringify({ items: [node] })}'`);
   fakeProgram("docker", "exit 1");
-  const cache = temporaryFolder();
+  const cache = temporaryDirectory();
   registry.manifests.clear();
-  const read: typeof readImages = async (wanted, sources) => {
-    for (const { image } of wanted) {
+  const read: typeof readImages = async (expected, sources) => {
+    for (const { image } of expected) {
       const found = images[image] ?? likePublic(image, publicImages());
       if (found !== undefined) await putImage(registry, image, found);
     }
     const open = (_registry: string, path: string) => Promise.resolve(new Repository(registry.host, path));
-    return readImages(wanted, { ...sources, open, cache });
+    return readImages(expected, { ...sources, open, cache });
   };
-  let said = "";
-  const output = vi.spyOn(process.stdout, "write").mockImplementation((text) => Boolean((said += String(text))));
+  let message = "";
+  const output = vi.spyOn(process.stdout, "write").mockImplementation((text) => Boolean((message += String(text))));
   const warnings = vi.spyOn(process.stderr, "write").mockImplementation(() => true);
   try {
-    await newStack([stack, "--from", folder, "--context", "test", "--registry", "localhost:5001"], undefined, read);
-    const ofNew = said;
-    const out = join(temporaryFolder(), "out");
+    await newStack([stack, "--from", directory, "--context", "test", "--registry", "localhost:5001"], undefined, read);
+    const ofNew = message;
+    const out = join(temporaryDirectory(), "out");
     await render(["--stack", stack, "--out", out]);
     return { said: ofNew, objects: objectsIn(out) };
   } finally {

@@ -6,8 +6,8 @@ import { withFittedEntries } from "../../../src/cli/new/manifests/cluster-object
 import { withCluster } from "../../../src/cli/new/new-stack.ts";
 import { root } from "../../../src/system/paths.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "new-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const directory = mkdtempSync(join(tmpdir(), "new-"));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 const object = (apiVersion: string, kind: string, fields: object = {}, metadata: object = {}) => ({
   apiVersion,
@@ -25,7 +25,7 @@ const deployment = (image: string, pod: object = {}, metadata: object = {}) =>
 
 /** The manifests entry that a new stack gets for these objects. */
 async function fitted(objects: readonly object[], images: object = {}) {
-  const file = join(folder, "all.yaml");
+  const file = join(directory, "all.yaml");
   writeFileSync(file, objects.map((one) => JSON.stringify(one)).join("\n---\n"));
   const path = relative(root, file);
   const given = { images, manifests: { shop: path } };

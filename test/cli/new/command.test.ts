@@ -8,13 +8,13 @@ import { workspace } from "../../../src/engine/stack-file/load-stack.ts";
 import { FakeRegistry } from "../../support/fake-registry.ts";
 import { failureOf } from "../../support/failure.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
-import { temporaryFolder } from "../../support/temporary-files.ts";
+import { temporaryDirectory } from "../../support/temporary-files.ts";
 
 /** Images of other registries are unknown here: no test connects to one. */
-const read: typeof readImages = (wanted, sources) => {
-  const isLocal = wanted.every(({ image }) => image.startsWith("127.0.0.1:"));
+const read: typeof readImages = (expected, sources) => {
+  const isLocal = expected.every(({ image }) => image.startsWith("127.0.0.1:"));
   return isLocal
-    ? readImages(wanted, { ...sources, cache: temporaryFolder() })
+    ? readImages(expected, { ...sources, cache: temporaryDirectory() })
     : Promise.resolve({ facts: new Map(), digests: new Map(), problems: [] });
 };
 const newStack = (argv: string[], findLocal?: Parameters<typeof newFor>[1]) => newFor(argv, findLocal, read);
@@ -74,9 +74,9 @@ it("uses the checkout's local cluster and registry, and reports it", async () =>
   const [registry, kubeconfig] = ["localhost:5000", ".quorum/dev.kubeconfig"];
   const local = { stack: "dev", context: "admin@dev", kubeconfig, registry, mirror: registry, isLocal: true };
   await newStack([stack, "--from", "app"], () => Promise.resolve(local));
-  const said = output.mock.calls.join("");
+  const message = output.mock.calls.join("");
   output.mockRestore();
-  expect(said).toContain("using the local cluster of stack dev; select another with --context NAME");
+  expect(message).toContain("using the local cluster of stack dev; select another with --context NAME");
   expect(written()).toMatchObject({
     "quorum:controlPlane": { mode: "existing", context: "admin@dev", kubeconfig },
     "quorum:images": { registry, mirror: registry },
@@ -100,17 +100,17 @@ it("requires a registry if an image is built, unless the cluster loads images di
 
 it("for a Compose file, reports what is lost, resolves digests, and writes secrets readable only by their owner", async () => {
   const registry = await FakeRegistry.start();
-  const folder = temporaryFolder();
-  const compose = join(folder, "compose.yaml");
+  const directory = temporaryDirectory();
+  const compose = join(directory, "compose.yaml");
   const image = `${registry.host}/team/web:1`;
   registry.image("team/web", "1", ["a"]);
   writeFileSync(
     compose,
     `services:\n  web:\n    image: ${image}\n    privileged: true\n    environment: [API_TOKEN]\n`,
   );
-  writeFileSync(join(folder, ".env"), "API_TOKEN=0042 letters\n");
-  const said: string[] = [];
-  const output = vi.spyOn(process.stdout, "write").mockImplementation((text) => said.push(String(text)) > 0);
+  writeFileSync(join(directory, ".env"), "API_TOKEN=0042 letters\n");
+  const message: string[] = [];
+  const output = vi.spyOn(process.stdout, "write").mockImplementation((text) => message.push(String(text)) > 0);
   try {
     await newStack([stack, "--from", compose, ...cluster]);
   } finally {
@@ -125,8 +125,8 @@ it("for a Compose file, reports what is lost, resolves digests, and writes secre
       secrets: { env: { API_TOKEN: { secure: "unset" } } },
     },
   });
-  expect(said.join("")).toContain(`${compose}:4: privileged of web is skipped`);
-  expect(said.join("")).not.toContain("0042");
+  expect(message.join("")).toContain(`${compose}:4: privileged of web is skipped`);
+  expect(message.join("")).not.toContain("0042");
   expect(parse(readFileSync(secrets, "utf8"))).toEqual({ "services.web.secrets.env.API_TOKEN": "0042 letters" });
   expect(statSync(secrets).mode & 0o077).toBe(0);
 });

@@ -35,10 +35,10 @@ export interface Rendered {
   };
 }
 
-export function objectsIn(folder: string): Rendered[] {
-  const files = readdirSync(folder).filter((file) => /\.ya?ml$/.test(file) && !file.includes("-monitoring-"));
+export function objectsIn(directory: string): Rendered[] {
+  const files = readdirSync(directory).filter((file) => /\.ya?ml$/.test(file) && !file.includes("-monitoring-"));
   return files.flatMap((file) =>
-    parseAllDocuments(readFileSync(join(folder, file), "utf8")).map((document) => document.toJS() as Rendered),
+    parseAllDocuments(readFileSync(join(directory, file), "utf8")).map((document) => document.toJS() as Rendered),
   );
 }
 
@@ -46,14 +46,14 @@ export function objectsIn(folder: string): Rendered[] {
  * The variables, ports, volumes, calls and secrets of a Compose file that are neither in the render nor in the output of `new`. It shares
  * the readers of Compose's syntax with the translation, and none of its decisions.
  */
-export function lostOf(from: string, objects: readonly Rendered[], said: string): string[] {
+export function lostOf(from: string, objects: readonly Rendered[], output: string): string[] {
   const source = openSource(from, "/");
   if (source.kind !== "compose") throw new Error(`${from} is not a Compose file`);
   const { compose, files } = source;
   const services = withVariables(compose.content["services"] ?? {}, readEnvFile(files.text(".env") ?? ""), new Map());
   const all = Object.entries(services as Record<string, TypedMap>);
   // Only remarks count: other lines list all services.
-  const remarks = said.split(/\n(?! )/).filter((line) => /^\S+:\d+: /.test(line));
+  const remarks = output.split(/\n(?! )/).filter((line) => /^\S+:\d+: /.test(line));
   const isTold = (...words: string[]) => remarks.some((remark) => words.every((word) => remark.includes(word)));
   return all.flatMap(([name, keys]) => {
     const container = containerOf(name, objects);

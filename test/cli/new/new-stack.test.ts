@@ -5,12 +5,12 @@ import { withDigests } from "../../../src/cli/new/digests.ts";
 import { appOf, withCluster } from "../../../src/cli/new/new-stack.ts";
 import { openSource } from "../../../src/cli/new/sources.ts";
 import { stackText } from "../../../src/cli/new/stack-file-text.ts";
-import { temporaryFolder } from "../../support/temporary-files.ts";
+import { temporaryDirectory } from "../../support/temporary-files.ts";
 
 const digest = `sha256:${"a".repeat(64)}`;
 
 function projectWith(files: Readonly<Record<string, string>>): string {
-  const root = temporaryFolder();
+  const root = temporaryDirectory();
   for (const [name, text] of Object.entries(files)) {
     mkdirSync(dirname(join(root, name)), { recursive: true });
     writeFileSync(join(root, name), text);

@@ -3,7 +3,7 @@ import { imageFacts, userNumber } from "../../../src/cli/new/images/image-facts.
 import { readImages } from "../../../src/cli/new/images/read-images.ts";
 import { Repository } from "../../../src/oci/repository.ts";
 import { FakeRegistry } from "../../support/fake-registry.ts";
-import { temporaryFolder } from "../../support/temporary-files.ts";
+import { temporaryDirectory } from "../../support/temporary-files.ts";
 import { publicImages, putImage } from "./public-images.ts";
 
 let registry: FakeRegistry;
@@ -12,14 +12,14 @@ afterAll(() => registry.stop());
 
 const open = (_registry: string, path: string) => Promise.resolve(new Repository(registry.host, path));
 const read = (image: string, more: Parameters<typeof readImages>[1] = {}) =>
-  readImages([{ image, users: [] }], { open, cache: temporaryFolder(), ...more });
+  readImages([{ image, users: [] }], { open, cache: temporaryDirectory(), ...more });
 
 it("finds the user and the ports of every public image", async () => {
   const all = publicImages();
   for (const [image, configured] of all) await putImage(registry, image, configured);
   const { facts, problems } = await readImages(
     [...all.keys()].map((image) => ({ image, users: [] })),
-    { open, cache: temporaryFolder() },
+    { open, cache: temporaryDirectory() },
   );
   expect(problems).toEqual([]);
   expect([...facts.values()].filter(({ user }) => user === undefined)).toEqual([]);
@@ -30,7 +30,7 @@ it("finds the user and the ports of every public image", async () => {
 
 it("requests only the digest on a second read", async () => {
   await putImage(registry, "example/again:1", { User: "5" });
-  const cache = temporaryFolder();
+  const cache = temporaryDirectory();
   await read("example/again:1", { cache });
   const before = registry.asked.length;
   const { facts, digests } = await read("example/again:1", { cache });
@@ -59,12 +59,12 @@ it("selects the platform of the nodes, and reports one that is missing", async (
 });
 
 describe("an image that cannot be read", () => {
-  const wanted = ["ghcr.io/x/a:1", "ghcr.io/x/b:1"].map((image) => ({ image, users: [] }));
+  const expected = ["ghcr.io/x/a:1", "ghcr.io/x/b:1"].map((image) => ({ image, users: [] }));
 
   it("is reported once per registry, with how to sign in", async () => {
     const closed = await FakeRegistry.start({ signIn: "basic" });
     const opened = (_registry: string, path: string) => Promise.resolve(new Repository(closed.host, path));
-    const { facts, problems } = await readImages(wanted, { open: opened, cache: temporaryFolder() });
+    const { facts, problems } = await readImages(expected, { open: opened, cache: temporaryDirectory() });
     closed.stop();
     expect(facts.size).toBe(0);
     expect(problems).toEqual([
@@ -76,7 +76,7 @@ describe("an image that cannot be read", () => {
     const busy = await FakeRegistry.start({ busy: 100 });
     const opened = (_registry: string, path: string) =>
       Promise.resolve(new Repository(busy.host, path, undefined, { tries: 1 }));
-    const { problems } = await readImages(wanted, { open: opened, cache: temporaryFolder() });
+    const { problems } = await readImages(expected, { open: opened, cache: temporaryDirectory() });
     busy.stop();
     expect(problems).toEqual([expect.stringMatching(/^ghcr.io answered 429 for 2 images/)]);
     expect(busy.asked).toHaveLength(2);
@@ -90,11 +90,11 @@ describe("an image that cannot be read", () => {
       Promise.resolve(
         image === "ghcr.io/x/b:1" ? { config: { User: "8" }, history: [], layers: [], platforms: [] } : undefined,
       );
-    const { facts, digests, problems } = await readImages(wanted, {
+    const { facts, digests, problems } = await readImages(expected, {
       open: onMirror,
       mirror: "localhost:5000",
       here,
-      cache: temporaryFolder(),
+      cache: temporaryDirectory(),
     });
     expect([...facts].map(([, { user }]) => user)).toEqual(["7", "8"]);
     expect([digests.size, problems]).toEqual([0, []]);

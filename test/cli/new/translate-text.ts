@@ -11,11 +11,11 @@ export function translateText(text: string, texts: Readonly<Record<string, strin
   const files = {
     text: (path: string) => all.get(join(path)),
     names: (path: string) => {
-      const folder = join(path, "/");
-      const inside = [...all.keys()].filter((file) => file.startsWith(folder));
+      const directory = join(path, "/");
+      const inside = [...all.keys()].filter((file) => file.startsWith(directory));
       return inside.length === 0
         ? undefined
-        : [...new Set(inside.map((file) => file.slice(folder.length).split("/")[0] ?? ""))];
+        : [...new Set(inside.map((file) => file.slice(directory.length).split("/")[0] ?? ""))];
     },
   };
   const { sections, remarks, ...others } = translateCompose(readComposeFile(text, "compose.yaml"), files);

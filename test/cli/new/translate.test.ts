@@ -12,14 +12,14 @@ import { translateText } from "./translate-text.ts";
 const nothing = { text: () => undefined, names: () => undefined };
 
 function translateProject(project: string, file: string, answers?: UserInput) {
-  const folder = join(import.meta.dirname, "compose", project);
+  const directory = join(import.meta.dirname, "compose", project);
   const is = (path: string, kind: "isFile" | "isDirectory") =>
-    existsSync(join(folder, path)) && statSync(join(folder, path))[kind]();
+    existsSync(join(directory, path)) && statSync(join(directory, path))[kind]();
   return translateCompose(
-    readComposeFile(readFileSync(join(folder, file), "utf8"), file),
+    readComposeFile(readFileSync(join(directory, file), "utf8"), file),
     {
-      text: (path) => (is(path, "isFile") ? readFileSync(join(folder, path), "utf8") : undefined),
-      names: (path) => (is(path, "isDirectory") ? readdirSync(join(folder, path)) : undefined),
+      text: (path) => (is(path, "isFile") ? readFileSync(join(directory, path), "utf8") : undefined),
+      names: (path) => (is(path, "isDirectory") ? readdirSync(join(directory, path)) : undefined),
     },
     answers,
   );

@@ -14,7 +14,7 @@ import { attachTo, isDocumented, readSbom, refuseUnsigned } from "../../../src/c
 import { parseConfig } from "../../../src/config/parse.ts";
 import { runnableSections } from "../../support/stack-sections.ts";
 import { FakeRegistry } from "../../support/fake-registry.ts";
-import { temporaryFolder } from "../../support/temporary-files.ts";
+import { temporaryDirectory } from "../../support/temporary-files.ts";
 import { tarEntries } from "../../../src/oci/tar-entries.ts";
 import { root } from "../../../src/system/paths.ts";
 
@@ -180,7 +180,7 @@ describe.each([true, false])("a registry with its referrers API %s", (referrers)
 
   it("is signed without an SBOM if it is not built from npm packages", async () => {
     const { privateKey } = keyPair();
-    const image = { key: "app", name, reference: "dev", context: temporaryFolder(), repository: at };
+    const image = { key: "app", name, reference: "dev", context: temporaryDirectory(), repository: at };
     expect(await attachTo(image, privateKey)).toMatchObject({ components: undefined, signature: "signed" });
     expect(await at.referrers(subject.digest)).toEqual([]);
     expect(await isDocumented({ ...image, reference: subject.digest }, privateKey)).toBe(true);
@@ -208,7 +208,7 @@ describe.each([true, false])("a registry with its referrers API %s", (referrers)
 
 it("up attaches an image's SBOM only once, and signs the image when a key is added later", async () => {
   const registry = await FakeRegistry.start();
-  const folder = mkdtempSync(join(tmpdir(), "quorum-key-"));
+  const directory = mkdtempSync(join(tmpdir(), "quorum-key-"));
   try {
     const digest = registry.image("quorum/app", "dev", ["a layer"]);
     const repository = new Repository(registry.host, "quorum/app");
@@ -219,14 +219,14 @@ it("up attaches an image's SBOM only once, and signs the image when a key is add
     await up();
     await up();
     expect(lines).toEqual([expect.stringMatching(/: SBOM of \d+ components attached, no key$/)]);
-    writeFileSync(join(folder, "key.pem"), keyPair().privateKey);
-    vi.stubEnv(signingKeyVariable, join(folder, "key.pem"));
+    writeFileSync(join(directory, "key.pem"), keyPair().privateKey);
+    vi.stubEnv(signingKeyVariable, join(directory, "key.pem"));
     await up();
     await up();
     expect(lines.slice(1)).toEqual([expect.stringMatching(/attached, signed$/)]);
   } finally {
     vi.unstubAllEnvs();
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
     registry.stop();
   }
 });
@@ -261,8 +261,8 @@ it("verify says what it has not checked, instead of ending silently", async () =
   const bare = await FakeRegistry.start();
   onTestFinished(() => bare.stop());
   const image = `${bare.host}/quorum/shop@${bare.image("quorum/shop", "dev", ["a"])}`;
-  const said = async (builds: object) => {
-    const file = join(temporaryFolder(), "stack.yaml");
+  const output = async (builds: object) => {
+    const file = join(temporaryDirectory(), "stack.yaml");
     const config = {
       "quorum:platform": "shared",
       "quorum:controlPlane": { mode: "existing", context: "none" },
@@ -275,10 +275,10 @@ it("verify says what it has not checked, instead of ending silently", async () =
     write.mockRestore();
     return [code, ...lines];
   };
-  expect(await said({ shop: { context: "tools/bench/apps/go" } })).toEqual([
+  expect(await output({ shop: { context: "tools/bench/apps/go" } })).toEqual([
     0,
     `${image}: SBOM not checked, as its build context has no package-lock.json`,
     `${image}: signature not checked, as quorum:security.signatures is not set`,
   ]);
-  expect(await said({})).toEqual([0, expect.stringContaining("stack dev has no quorum:images.builds")]);
+  expect(await output({})).toEqual([0, expect.stringContaining("stack dev has no quorum:images.builds")]);
 });

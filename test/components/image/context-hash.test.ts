@@ -4,7 +4,7 @@ import { describe, expect, test } from "vitest";
 import { contextHash } from "../../../components/image/context-hash.ts";
 import { parseDockerIgnore } from "../../../src/plan/util/docker-ignore.ts";
 import { failureOf } from "../../support/failure.ts";
-import { temporaryFolder } from "../../support/temporary-files.ts";
+import { temporaryDirectory } from "../../support/temporary-files.ts";
 
 describe(".dockerignore", () => {
   test.each<[string, string, boolean]>([
@@ -39,15 +39,15 @@ describe(".dockerignore", () => {
 
 describe("the hash of a build", () => {
   function context(files: Readonly<Record<string, string>>): string {
-    const folder = temporaryFolder();
+    const directory = temporaryDirectory();
     for (const [name, content] of Object.entries({ Dockerfile: "FROM scratch\n", ...files })) {
-      mkdirSync(join(folder, name, ".."), { recursive: true });
-      writeFileSync(join(folder, name), content);
+      mkdirSync(join(directory, name, ".."), { recursive: true });
+      writeFileSync(join(directory, name), content);
     }
-    return folder;
+    return directory;
   }
-  const hash = (folder: string, more: { args?: Record<string, string>; platform?: string; target?: string } = {}) =>
-    contextHash({ context: folder, dockerfile: join(folder, "Dockerfile"), args: {}, ...more });
+  const hash = (directory: string, more: { args?: Record<string, string>; platform?: string; target?: string } = {}) =>
+    contextHash({ context: directory, dockerfile: join(directory, "Dockerfile"), args: {}, ...more });
 
   test("is the same for the same files, regardless of location and modification time", () => {
     const one = context({ "src/a.ts": "1", b: "2" });
@@ -64,62 +64,62 @@ describe("the hash of a build", () => {
   });
 
   test("includes a file of over 2 GiB", () => {
-    const folder = context({ model: "" });
-    truncateSync(join(folder, "model"), 2 ** 31 + 1);
-    expect(hash(folder)).toMatch(/^[0-9a-f]{40}$/);
+    const directory = context({ model: "" });
+    truncateSync(join(directory, "model"), 2 ** 31 + 1);
+    expect(hash(directory)).toMatch(/^[0-9a-f]{40}$/);
   });
 
-  test.each<[string, (folder: string) => void]>([
-    ["content", (folder) => writeFileSync(join(folder, "b"), "3")],
-    ["a new file", (folder) => writeFileSync(join(folder, "c"), "")],
-    ["an empty directory", (folder) => mkdirSync(join(folder, "empty"))],
-    ["the executable bit", (folder) => chmodSync(join(folder, "b"), 0o755)],
-    ["a link", (folder) => symlinkSync("b", join(folder, "link"))],
-    ["the Dockerfile", (folder) => writeFileSync(join(folder, "Dockerfile"), "FROM other\n")],
+  test.each<[string, (directory: string) => void]>([
+    ["content", (directory) => writeFileSync(join(directory, "b"), "3")],
+    ["a new file", (directory) => writeFileSync(join(directory, "c"), "")],
+    ["an empty directory", (directory) => mkdirSync(join(directory, "empty"))],
+    ["the executable bit", (directory) => chmodSync(join(directory, "b"), 0o755)],
+    ["a link", (directory) => symlinkSync("b", join(directory, "link"))],
+    ["the Dockerfile", (directory) => writeFileSync(join(directory, "Dockerfile"), "FROM other\n")],
   ])("changes with %s", (_what, edit) => {
-    const folder = context({ b: "2" });
-    const before = hash(folder);
-    edit(folder);
-    expect(hash(folder)).not.toBe(before);
+    const directory = context({ b: "2" });
+    const before = hash(directory);
+    edit(directory);
+    expect(hash(directory)).not.toBe(before);
   });
 
   test("uses the Dockerfile's ignore file instead of the context's, as BuildKit does", () => {
-    const folder = context({ ".dockerignore": "src", "Dockerfile.dockerignore": "node_modules", "src/a": "1" });
-    const before = hash(folder);
-    writeFileSync(join(folder, "src/a"), "2");
-    expect(hash(folder)).not.toBe(before);
-    const changed = hash(folder);
-    mkdirSync(join(folder, "node_modules"));
-    writeFileSync(join(folder, "node_modules/b"), "");
-    expect(hash(folder)).toBe(changed);
+    const directory = context({ ".dockerignore": "src", "Dockerfile.dockerignore": "node_modules", "src/a": "1" });
+    const before = hash(directory);
+    writeFileSync(join(directory, "src/a"), "2");
+    expect(hash(directory)).not.toBe(before);
+    const changed = hash(directory);
+    mkdirSync(join(directory, "node_modules"));
+    writeFileSync(join(directory, "node_modules/b"), "");
+    expect(hash(directory)).toBe(changed);
   });
 
   test("changes with arguments, platform and target, and not with the order of arguments", () => {
-    const folder = context({});
+    const directory = context({});
     const hashes = [
-      hash(folder),
-      hash(folder, { args: { A: "1" } }),
-      hash(folder, { args: { A: "2" } }),
-      hash(folder, { platform: "linux/arm64" }),
-      hash(folder, { target: "test" }),
+      hash(directory),
+      hash(directory, { args: { A: "1" } }),
+      hash(directory, { args: { A: "2" } }),
+      hash(directory, { platform: "linux/arm64" }),
+      hash(directory, { target: "test" }),
     ];
     expect(new Set(hashes).size).toBe(hashes.length);
-    expect(hash(folder, { args: { A: "1", B: "2" } })).toBe(hash(folder, { args: { B: "2", A: "1" } }));
+    expect(hash(directory, { args: { A: "1", B: "2" } })).toBe(hash(directory, { args: { B: "2", A: "1" } }));
   });
 
   test("does not change with files that .dockerignore excludes", () => {
-    const folder = context({ ".dockerignore": "node_modules\n*.log\n", "node_modules/x": "1" });
-    const before = hash(folder);
-    writeFileSync(join(folder, "node_modules/x"), "2");
-    writeFileSync(join(folder, "a.log"), "2");
-    expect(hash(folder)).toBe(before);
+    const directory = context({ ".dockerignore": "node_modules\n*.log\n", "node_modules/x": "1" });
+    const before = hash(directory);
+    writeFileSync(join(directory, "node_modules/x"), "2");
+    writeFileSync(join(directory, "a.log"), "2");
+    expect(hash(directory)).toBe(before);
   });
 
   test("a missing context or Dockerfile is reported", async () => {
-    const folder = temporaryFolder();
-    expect(await failureOf(() => hash(join(folder, "gone")))).toMatch(
+    const directory = temporaryDirectory();
+    expect(await failureOf(() => hash(join(directory, "gone")))).toMatch(
       /build context .*gone does not exist; set images\.builds/,
     );
-    expect(await failureOf(() => hash(folder))).toMatch(/Dockerfile does not exist; create it/);
+    expect(await failureOf(() => hash(directory))).toMatch(/Dockerfile does not exist; create it/);
   });
 });

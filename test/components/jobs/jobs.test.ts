@@ -44,9 +44,9 @@ const onceOf = async (more: More = {}) => (await make(more)).get("pi-job").input
 
 describe("jobs", () => {
   it.each([true, false])("create the same objects (preview %s)", async (preview) => {
-    const said = vi.spyOn(console, "log").mockImplementation(() => undefined);
+    const output = vi.spyOn(console, "log").mockImplementation(() => undefined);
     const recording = await make({ preview });
-    said.mockRestore();
+    output.mockRestore();
     expect(recording.names().slice(2).sort()).toEqual([
       "kubernetes:batch/v1:CronJob::wake-cronjob",
       "kubernetes:batch/v1:Job::pi-job",
@@ -198,14 +198,14 @@ describe("a job with a schedule", () => {
     [{ suspend: true }, /job wake \(\*\/5 \* \* \* \*\) is suspended$/],
     [{ schedule: "@every 90m" }, /job wake runs @every 90m after the previous run$/],
   ])("logs its next runs only in a preview: %j", async (more, line) => {
-    const said = vi.spyOn(console, "log").mockImplementation(() => undefined);
+    const output = vi.spyOn(console, "log").mockImplementation(() => undefined);
     try {
       await make({ jobs: { wake: { ...wake, ...more } } });
-      expect(said).not.toHaveBeenCalled();
+      expect(output).not.toHaveBeenCalled();
       await make({ jobs: { wake: { ...wake, ...more } }, preview: true });
-      expect(said).toHaveBeenCalledExactlyOnceWith(expect.stringMatching(line));
+      expect(output).toHaveBeenCalledExactlyOnceWith(expect.stringMatching(line));
     } finally {
-      said.mockRestore();
+      output.mockRestore();
     }
   });
 });

@@ -6,12 +6,12 @@ import { caller, ensureSecrets, randomText } from "../../../components/programs/
 import { record } from "../../support/recorder.ts";
 
 const secrets = [{ name: "shop-database", keys: ["password", "user"], length: 32 }];
-const make = (preview: boolean, image = "node:24", wanted = secrets) =>
-  record(() => void new GeneratedSecrets("generated", { namespace: "apps", secrets: wanted, image, stack: "dev" }), {
+const make = (preview: boolean, image = "node:24", expected = secrets) =>
+  record(() => void new GeneratedSecrets("generated", { namespace: "apps", secrets: expected, image, stack: "dev" }), {
     preview,
   });
-const jobName = async (image?: string, wanted = secrets) =>
-  ((await make(false, image, wanted)).get("generated-job").inputs["metadata"] as { name: string }).name;
+const jobName = async (image?: string, expected = secrets) =>
+  ((await make(false, image, expected)).get("generated-job").inputs["metadata"] as { name: string }).name;
 
 describe("GeneratedSecrets", () => {
   it.each([true, false])("creates the same objects, and no Secret (preview %s)", async (preview) => {
@@ -90,7 +90,7 @@ describe("the generator program", () => {
       response.writeHead(status, { "content-type": "application/json" }).end(JSON.stringify(body));
     });
   });
-  let run: (wanted?: typeof secrets) => Promise<string[]>;
+  let run: (expected?: typeof secrets) => Promise<string[]>;
 
   async function answer(request: IncomingMessage): Promise<[number, unknown]> {
     const chunks: Buffer[] = [];
@@ -125,12 +125,12 @@ describe("the generator program", () => {
     await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
     const address = server.address();
     const port = typeof address === "object" ? address?.port : 0;
-    run = (wanted = secrets) =>
+    run = (expected = secrets) =>
       ensureSecrets({
         api: `http://127.0.0.1:${port}`,
         namespace: "apps",
         labels: { a: "b" },
-        secrets: wanted,
+        secrets: expected,
         call: caller("token"),
       });
   });

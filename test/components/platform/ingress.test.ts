@@ -237,9 +237,9 @@ describe("Ingresses", () => {
     const recording = await make({
       services: { api: { ...web, protocol: "grpc", ingress }, shop: { ...web, protocol: "http", ingress } },
     });
-    const said = (name: string) => (recording.get(name).inputs["metadata"] as { annotations: object }).annotations;
-    expect(said("api-ingress")).toMatchObject({ "nginx.ingress.kubernetes.io/backend-protocol": "GRPC" });
-    expect(said("shop-ingress")).not.toHaveProperty(["nginx.ingress.kubernetes.io/backend-protocol"]);
+    const output = (name: string) => (recording.get(name).inputs["metadata"] as { annotations: object }).annotations;
+    expect(output("api-ingress")).toMatchObject({ "nginx.ingress.kubernetes.io/backend-protocol": "GRPC" });
+    expect(output("shop-ingress")).not.toHaveProperty(["nginx.ingress.kubernetes.io/backend-protocol"]);
   });
 
   it("attaches routes to its own Gateway, and redirects HTTP to HTTPS", async () => {

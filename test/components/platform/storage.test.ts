@@ -62,19 +62,19 @@ describe("VolumeBackup", () => {
     const tolerations = [{ key: "dedicated", value: "shop", effect: "NoSchedule" as const }, { key: "spot" }];
     const placed = { ...shop, placement: { nodeSelector: { disk: "ssd" }, tolerations } };
     const backups = volumeBackups({ shop: placed });
-    const said = [
+    const output = [
       { key: "dedicated", operator: "Equal", value: "shop", effect: "NoSchedule" },
       { key: "spot", operator: "Exists" },
     ];
     const spec = await pod({ backups });
-    expect(spec.tolerations).toEqual(said);
+    expect(spec.tolerations).toEqual(output);
     // A backup already runs on its pod's node, regardless of the node's current labels.
     expect(spec).not.toHaveProperty("nodeSelector");
     expect(await pod()).not.toHaveProperty("tolerations");
     const cronJob = (await make({ backups })).get("backup-backup-shop-data-0").inputs as unknown as KubeObject;
     const request = { mode: "restore" as const, name: "one", nodeSelector: backups[0]?.nodeSelector };
     const restore = volumeJob(cronJob, request) as any;
-    expect(restore.spec.template.spec).toMatchObject({ tolerations: said, nodeSelector: { disk: "ssd" } });
+    expect(restore.spec.template.spec).toMatchObject({ tolerations: output, nodeSelector: { disk: "ssd" } });
   });
 
   it("reads a volume clone on any node, if configured", async () => {

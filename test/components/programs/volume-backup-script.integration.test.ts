@@ -12,8 +12,8 @@ import {
   untouchedExitCode,
   volumeBackupScript,
 } from "../../../src/plan/platform/index.ts";
-import { temporaryFolder } from "../../support/temporary-files.ts";
-import { resticFolder } from "../../support/real-restic.ts";
+import { temporaryDirectory } from "../../support/temporary-files.ts";
+import { resticDirectory } from "../../support/real-restic.ts";
 import { root } from "../../../src/system/paths.ts";
 import { isMissing } from "../../support/missing-program.ts";
 
@@ -27,14 +27,14 @@ const released = (release: string) => join(root, "test/fixtures/volume-backups",
  * @param parts what the repository starts with. @default a key, which is quicker to derive than that of a new repository
  */
 function openRepository(release = "8f6fe22a", parts = ["config", "keys"]) {
-  const folder = temporaryFolder();
-  const at = (...path: string[]) => join(folder, ...path);
+  const directory = temporaryDirectory();
+  const at = (...path: string[]) => join(directory, ...path);
   writeFileSync(at("script.sh"), volumeBackupScript);
   writeFileSync(at("password"), "correct horse battery staple");
   for (const name of ["tmp", "volume"]) mkdirSync(at(name));
   for (const part of parts) cpSync(join(released(release), part), at("prod.db-data", part), { recursive: true });
   const env = {
-    PATH: `${resticFolder}:${process.env["PATH"] ?? ""}`,
+    PATH: `${resticDirectory}:${process.env["PATH"] ?? ""}`,
     RESTIC_REPOSITORY: at("prod.db-data"),
     RESTIC_PASSWORD_FILE: at("password"),
     REPORT_PATH: at("report"),
@@ -56,7 +56,7 @@ function openRepository(release = "8f6fe22a", parts = ["config", "keys"]) {
     expect(code, said).toBe(0);
     return said;
   };
-  const restic = (...words: string[]) => runProcess(join(resticFolder, "restic"), words, { env, cwd: at("volume") });
+  const restic = (...words: string[]) => runProcess(join(resticDirectory, "restic"), words, { env, cwd: at("volume") });
   return {
     at,
     run,
@@ -76,7 +76,7 @@ function openRepository(release = "8f6fe22a", parts = ["config", "keys"]) {
   };
 }
 
-describe.skipIf(isMissing(join(resticFolder, "restic")))("the backup script", () => {
+describe.skipIf(isMissing(join(resticDirectory, "restic")))("the backup script", () => {
   it("does not let a new volume replace the backups of the old one, until it is restored", async () => {
     const { run, succeed, write, read, replaceVolume, snapshots } = openRepository();
     write("the only copy");
@@ -159,11 +159,11 @@ describe.skipIf(isMissing(join(resticFolder, "restic")))("the backup script", ()
     mkdirSync(at("secrets", "app"), { recursive: true });
     writeFileSync(at("secrets", "app", "key"), "hush");
     const variables = { SECRETS_PATH: at("secrets") };
-    const said = [await succeed("backup", variables), await succeed("backup", variables)];
+    const output = [await succeed("backup", variables), await succeed("backup", variables)];
     expect(snapshots()).toHaveLength(3);
     writeFileSync(at("secrets", "app", "key"), "regenerated");
-    said.push(await succeed("restore", { ...variables, OVERWRITE: "yes" }));
-    expect(said.join()).not.toMatch(/hush|aHVzaA/);
+    output.push(await succeed("restore", { ...variables, OVERWRITE: "yes" }));
+    expect(output.join()).not.toMatch(/hush|aHVzaA/);
     const { repository, secrets } = JSON.parse(readFileSync(at("report"), "utf8")) as Variables;
     expect(await succeed("hold", {}, "secrets", repository ?? "", secrets ?? "")).toBe("app/key aHVzaA==\n");
   });

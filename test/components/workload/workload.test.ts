@@ -162,12 +162,12 @@ describe("Workload", () => {
     ["grpc", { grpc: { port: 5432 } }, "kubernetes.io/h2c", false],
     ["http2", { httpGet: { path: "/health", port: "portapi" } }, "kubernetes.io/h2c", true],
     ["http", { httpGet: { path: "/health", port: "portapi" } }, "http", true],
-  ])("is probed with its protocol %s, and scraped only over HTTP", async (protocol, question, said, scraped) => {
+  ])("is probed with its protocol %s, and scraped only over HTTP", async (protocol, question, output, scraped) => {
     const { container, service } = await specs({ protocol, port: 5432, probes: { timeoutSeconds: 2 } });
     expect(container.startupProbe).toEqual({ ...question, timeoutSeconds: 2, periodSeconds: 1, failureThreshold: 60 });
     expect(container.readinessProbe).toEqual({ ...question, timeoutSeconds: 2, periodSeconds: 5, failureThreshold: 2 });
     expect(Object.keys(container.livenessProbe)).toEqual(expect.arrayContaining(Object.keys(question)));
-    expect(service.spec.ports[0].appProtocol).toBe(said);
+    expect(service.spec.ports[0].appProtocol).toBe(output);
     expect("apptype" in service.metadata.labels).toBe(scraped);
   });
 

@@ -5,7 +5,7 @@ import { describe, expect, it } from "vitest";
 import { stringify } from "yaml";
 import { shippedDashboards } from "../../../components/monitoring/dashboards.ts";
 import { binaryPath } from "../../../src/local/toolchain/programs.ts";
-import { temporaryFolder } from "../../support/temporary-files.ts";
+import { temporaryDirectory } from "../../support/temporary-files.ts";
 import { readDashboards } from "./panels.ts";
 import { isMissing } from "../../support/missing-program.ts";
 
@@ -30,10 +30,10 @@ function faultOf(expr: string, series: Readonly<Record<string, number>>, value: 
       },
     ],
   };
-  const folder = temporaryFolder();
-  writeFileSync(join(folder, "test.yaml"), stringify(test));
+  const directory = temporaryDirectory();
+  writeFileSync(join(directory, "test.yaml"), stringify(test));
   try {
-    execFileSync(promtool, ["test", "rules", "test.yaml"], { cwd: folder, stdio: "pipe", encoding: "utf8" });
+    execFileSync(promtool, ["test", "rules", "test.yaml"], { cwd: directory, stdio: "pipe", encoding: "utf8" });
     return "";
   } catch (error) {
     return String((error as { readonly stdout?: string }).stdout);

@@ -87,7 +87,7 @@ function overlap(a: Panel["gridPos"], b: Panel["gridPos"]): boolean {
 }
 
 /** Values of Grafana's built-in variables, for a graph of the last 15 minutes. */
-export interface Surroundings {
+export interface Context {
   readonly scrapeIntervalSeconds: number;
 }
 
@@ -98,7 +98,7 @@ export const stepSeconds = 60;
 export function filledIn(
   expression: string,
   values: Readonly<Record<string, string>>,
-  { scrapeIntervalSeconds }: Surroundings,
+  { scrapeIntervalSeconds }: Context,
 ): string {
   const all: Record<string, string> = {
     ...values,

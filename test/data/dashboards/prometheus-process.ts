@@ -18,12 +18,12 @@ export class PrometheusProcess {
   readonly #flags: readonly string[];
   #process: ChildProcess | undefined;
 
-  private constructor(port: number, folder: string, flags: readonly string[]) {
+  private constructor(port: number, directory: string, flags: readonly string[]) {
     this.api = new PrometheusApi(`http://127.0.0.1:${port}`);
-    this.#folder = folder;
+    this.#folder = directory;
     this.#flags = [
-      `--config.file=${folder}/prometheus.yml`,
-      `--storage.tsdb.path=${folder}/data`,
+      `--config.file=${directory}/prometheus.yml`,
+      `--storage.tsdb.path=${directory}/data`,
       `--web.listen-address=127.0.0.1:${port}`,
       ...flags,
     ];
@@ -38,9 +38,9 @@ export class PrometheusProcess {
     files: Readonly<Record<string, string>>,
     flags: readonly string[] = [],
   ): Promise<PrometheusProcess> {
-    const folder = mkdtempSync(join(tmpdir(), "quorum-prometheus-"));
-    for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
-    const server = new PrometheusProcess(await freePort(), folder, flags);
+    const directory = mkdtempSync(join(tmpdir(), "quorum-prometheus-"));
+    for (const [name, text] of Object.entries(files)) writeFileSync(join(directory, name), text);
+    const server = new PrometheusProcess(await freePort(), directory, flags);
     server.begin();
     return server;
   }

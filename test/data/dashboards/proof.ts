@@ -1,6 +1,6 @@
 import { expressionProblems } from "../../../src/plan/monitoring/promql/promql.ts";
 import { metricNames } from "./metric-names.ts";
-import { type Dashboard, filledIn, stepSeconds, type Surroundings, type Variable } from "./panels.ts";
+import { type Dashboard, filledIn, stepSeconds, type Context, type Variable } from "./panels.ts";
 import type { PrometheusApi } from "./prometheus-api.ts";
 import type { RecordingRule } from "./scratch-prometheus.ts";
 import { selectors } from "./selectors.ts";
@@ -23,12 +23,12 @@ type Origin = "live" | "written" | "events" | undefined;
 /** Verifies expressions against real series, and records where each selector's series were found. */
 export class Proof {
   readonly #sources: Sources;
-  readonly #surroundings: Surroundings;
+  readonly #surroundings: Context;
   readonly #found = new Map<string, Promise<Origin>>();
 
-  constructor(sources: Sources, surroundings: Surroundings) {
+  constructor(sources: Sources, context: Context) {
     this.#sources = sources;
-    this.#surroundings = surroundings;
+    this.#surroundings = context;
   }
 
   /** The problems of a dashboard's Prometheus panels and variables, by name. */

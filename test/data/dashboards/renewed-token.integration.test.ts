@@ -5,7 +5,7 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { stringify } from "yaml";
-import { temporaryFolder } from "../../support/temporary-files.ts";
+import { temporaryDirectory } from "../../support/temporary-files.ts";
 import { prometheusBinary, PrometheusProcess } from "./prometheus-process.ts";
 import { hangMillis } from "../../support/hang-timeout.ts";
 import { isMissing } from "../../support/missing-program.ts";
@@ -18,7 +18,7 @@ it.skipIf(isMissing(prometheusBinary))("a running Prometheus sends each rotated 
     answer.writeHead(200, { "content-type": "text/plain; version=0.0.4" }).end("up_here 1\n");
   }).listen(0, "127.0.0.1");
   await once(server, "listening");
-  const token = join(temporaryFolder(), "token");
+  const token = join(temporaryDirectory(), "token");
   writeFileSync(token, "first");
   const job = {
     job_name: "api",

@@ -40,13 +40,13 @@ export class ScratchPrometheus {
 
   /** Starts a server, and waits until it has scraped every page often enough for a rate and for dependent rules. */
   static async start({ pages, rules = [], reads = [], externalLabels = {} }: ScratchPages): Promise<ScratchPrometheus> {
-    const began = Date.now();
+    const startedAt = Date.now();
     const pageServer = createServer(({ url = "" }, answer) => {
       const page = pages[url.slice(1)] ?? "";
       answer.writeHead(200, { "content-type": "text/plain; version=0.0.4" });
       // With their own timestamps, series do not become stale when a scrape times out on a busy machine.
       const now = Date.now();
-      answer.end(pageAfter(page, (now - began) / 1000).replaceAll(/^[^#\s].*/gm, `$& ${now}`));
+      answer.end(pageAfter(page, (now - startedAt) / 1000).replaceAll(/^[^#\s].*/gm, `$& ${now}`));
     }).listen(0, "127.0.0.1");
     await once(pageServer, "listening");
     const target = `127.0.0.1:${(pageServer.address() as AddressInfo).port}`;

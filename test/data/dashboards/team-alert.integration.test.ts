@@ -15,7 +15,7 @@ import {
 import { prometheusConfig } from "../../../src/plan/monitoring/scrape/prometheus.ts";
 import { binaryPath } from "../../../src/local/toolchain/programs.ts";
 import type { Message } from "../../support/webhook-receiver.ts";
-import { temporaryFolder } from "../../support/temporary-files.ts";
+import { temporaryDirectory } from "../../support/temporary-files.ts";
 import { freePort } from "../../support/free-port.ts";
 import { prometheusBinary, PrometheusProcess } from "./prometheus-process.ts";
 import { hangMillis } from "../../support/hang-timeout.ts";
@@ -44,23 +44,23 @@ it.skipIf(lacksBinary)("a user-defined alert reaches only its team", async () =>
   await once(hook, "listening");
   const webhook = (team: string) => ({ url: `http://127.0.0.1:${(hook.address() as AddressInfo).port}/${team}` });
 
-  const folder = temporaryFolder();
+  const directory = temporaryDirectory();
   const receivers = {
     payments: { match: { team: "payments" }, webhook: webhook("payments") },
     shop: { match: { team: ["shop", "cart"] }, webhook: webhook("shop") },
     everybody: { webhook: webhook("everybody") },
   };
   const often = { groupWaitSeconds: 0, groupIntervalSeconds: 1, repeatHours: 1 };
-  const config = alertmanagerConfig({ receivers, ...often }).replaceAll(credentialsDirectory, folder);
-  writeFileSync(join(folder, "alertmanager.yml"), config);
+  const config = alertmanagerConfig({ receivers, ...often }).replaceAll(credentialsDirectory, directory);
+  writeFileSync(join(directory, "alertmanager.yml"), config);
   for (const [name, text] of Object.entries(alertmanagerCredentials({ receivers })))
-    writeFileSync(join(folder, name), text);
+    writeFileSync(join(directory, name), text);
   const address = `127.0.0.1:${await freePort()}`;
   const alertmanager = spawn(
     alertmanagerBinary,
     [
-      `--config.file=${folder}/alertmanager.yml`,
-      `--storage.path=${folder}/data`,
+      `--config.file=${directory}/alertmanager.yml`,
+      `--storage.path=${directory}/data`,
       `--web.listen-address=${address}`,
       "--cluster.listen-address=",
     ],
@@ -76,9 +76,9 @@ it.skipIf(lacksBinary)("a user-defined alert reaches only its team", async () =>
   });
   // A failed notification is retried after a minute.
   await vi.waitFor(ready, hangMillis);
-  const usual = { jobs: [], scrapeIntervalSeconds: 1, samplesPerTarget: 1000, externalLabels: { stack: "dev" } };
+  const defaults = { jobs: [], scrapeIntervalSeconds: 1, samplesPerTarget: 1000, externalLabels: { stack: "dev" } };
   const prometheus = await PrometheusProcess.start({
-    "prometheus.yml": prometheusConfig({ ...usual, alertmanagers: [address] }),
+    "prometheus.yml": prometheusConfig({ ...defaults, alertmanagers: [address] }),
     "own.rules.yml": stringify(rules),
   });
   onTestFinished(() => prometheus.remove());

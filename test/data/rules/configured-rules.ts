@@ -5,7 +5,7 @@ import { etcdJobRules } from "../../../src/plan/control-plane/etcd-jobs/etcd-job
 import { jobRules } from "../../../src/plan/jobs/job-rules.ts";
 import { scrapeRules } from "../../../src/plan/monitoring/scrape/prometheus.ts";
 import { volumeBackupTimes } from "../../../src/plan/platform/volume-backup.ts";
-import { temporaryFolder } from "../../support/temporary-files.ts";
+import { temporaryDirectory } from "../../support/temporary-files.ts";
 
 export const times = { timeZone: "Etc/UTC", startingDeadlineSeconds: 200, activeDeadlineSeconds: 600 };
 /** The jobs and backups that the YAML tests in this directory use. */
@@ -76,13 +76,14 @@ const cared = etcdJobRules({
 export const testFiles = readdirSync(import.meta.dirname).filter((file) => file.endsWith(".yaml"));
 
 /** The rules as Prometheus gets them, and the tests, in one directory. */
-export function folderOfRules(): string {
-  const folder = temporaryFolder();
-  mkdirSync(join(folder, "tests"));
-  for (const [file, text] of Object.entries(alertRules())) writeFileSync(join(folder, "tests", `${file}.yaml`), text);
-  writeFileSync(join(folder, "tests", "configured-jobs.yaml"), configured);
-  writeFileSync(join(folder, "tests", "configured-scrapes.yaml"), scraped);
-  writeFileSync(join(folder, "tests", "configured-care.yaml"), cared);
-  for (const file of testFiles) cpSync(join(import.meta.dirname, file), join(folder, "tests", `${file}.test.yaml`));
-  return join(folder, "tests");
+export function directoryOfRules(): string {
+  const directory = temporaryDirectory();
+  mkdirSync(join(directory, "tests"));
+  for (const [file, text] of Object.entries(alertRules()))
+    writeFileSync(join(directory, "tests", `${file}.yaml`), text);
+  writeFileSync(join(directory, "tests", "configured-jobs.yaml"), configured);
+  writeFileSync(join(directory, "tests", "configured-scrapes.yaml"), scraped);
+  writeFileSync(join(directory, "tests", "configured-care.yaml"), cared);
+  for (const file of testFiles) cpSync(join(import.meta.dirname, file), join(directory, "tests", `${file}.test.yaml`));
+  return join(directory, "tests");
 }

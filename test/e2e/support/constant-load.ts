@@ -18,8 +18,8 @@ export async function load(url: string, going: (sent: number) => boolean): Promi
   const call = (agent: Agent) =>
     new Promise<void>((done) => {
       result.sent++;
-      const fail = (why: string) => {
-        result.failed[why] = (result.failed[why] ?? 0) + 1;
+      const fail = (reason: string) => {
+        result.failed[reason] = (result.failed[reason] ?? 0) + 1;
         done();
       };
       const failBy = (error: NodeJS.ErrnoException) => fail(error.code ?? error.message);

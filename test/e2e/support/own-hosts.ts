@@ -134,7 +134,7 @@ export class OwnHosts {
 
   /** Runs a bash script on a host. */
   async trySsh(name: string, script: string): Promise<CommandResult> {
-    const began = performance.now();
+    const startedAt = performance.now();
     const options = ["BatchMode=yes", "ConnectTimeout=5", "StrictHostKeyChecking=no", "UserKnownHostsFile=/dev/null"];
     const ended = await runProcess(
       "ssh",
@@ -144,7 +144,7 @@ export class OwnHosts {
       ],
       { input: script },
     );
-    return { ...ended, seconds: (performance.now() - began) / 1000 };
+    return { ...ended, seconds: (performance.now() - startedAt) / 1000 };
   }
 
   /** Runs a bash script on a host and returns its output. @throws with its output if it fails */
@@ -155,11 +155,11 @@ export class OwnHosts {
   }
 
   async tryKubectl(args: readonly string[], input = ""): Promise<CommandResult> {
-    const began = performance.now();
+    const startedAt = performance.now();
     const kubectl = binaryPath("kubernetes", "kubectl");
     const cache = ["--cache-dir", join(stateDir, "kube-cache")];
     const ended = await runProcess(kubectl, ["--kubeconfig", this.kubeconfig, ...cache, ...args], { input });
-    return { ...ended, seconds: (performance.now() - began) / 1000 };
+    return { ...ended, seconds: (performance.now() - startedAt) / 1000 };
   }
 
   async kubectl(args: readonly string[], input = ""): Promise<string> {

@@ -35,10 +35,10 @@ export async function quorum(
   env: Record<string, string | undefined> = {},
   show: (text: string) => void = () => undefined,
 ): Promise<CommandResult> {
-  const began = performance.now();
+  const startedAt = performance.now();
   const launcher = join(root, "src/cli/launch.js");
   const ended = await runProcess("node", [launcher, ...args], { cwd: root, env, onStdout: show, onStderr: show });
-  return { ...ended, seconds: (performance.now() - began) / 1000 };
+  return { ...ended, seconds: (performance.now() - startedAt) / 1000 };
 }
 
 /** Like `quorum`, but a failure fails the test, with the command's output. */
@@ -59,9 +59,9 @@ export function refusal({ code, stderr, stdout }: CommandResult): string {
 }
 
 export async function tryKubectl(args: readonly string[], input = ""): Promise<CommandResult> {
-  const began = performance.now();
+  const startedAt = performance.now();
   const ended = await runProcess(binaryPath("kubernetes", "kubectl"), ["--kubeconfig", kubeconfig, ...args], { input });
-  return { ...ended, seconds: (performance.now() - began) / 1000 };
+  return { ...ended, seconds: (performance.now() - startedAt) / 1000 };
 }
 
 export async function kubectl(args: readonly string[], input = ""): Promise<string> {

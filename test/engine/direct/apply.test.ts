@@ -52,12 +52,12 @@ function clusterWithJobs(objects: readonly KubeObject[] = []): FakeCluster {
 /** The outcome of an `up` after some seconds. */
 async function up(
   cluster: FakeCluster,
-  wanted: readonly DesiredObject[],
+  expected: readonly DesiredObject[],
   seconds: number,
   applied?: () => Promise<void>,
 ) {
   const { kubectl } = cluster;
-  const waves = planWaves(wanted);
+  const waves = planWaves(expected);
   const plan = await planChanges(kubectl, plainHome("dev"), waves);
   const said: string[] = [];
   const lease = { assertHeld: () => undefined } as unknown as Lease;
@@ -74,10 +74,10 @@ async function up(
 describe("a Job that deletes itself", () => {
   test("is not rerun by the next up once it has succeeded, even if this up fails later", async () => {
     const cluster = clusterWithJobs([badPod]);
-    const wanted = [desired(migration), desired(web)];
-    expect((await up(cluster, wanted, 50)).message).toMatch(/^apps\/v1 Deployment apps\/web does not become ready/);
+    const expected = [desired(migration), desired(web)];
+    expect((await up(cluster, expected, 50)).message).toMatch(/^apps\/v1 Deployment apps\/web does not become ready/);
     await vi.advanceTimersByTimeAsync(60_000);
-    const { changes } = await planChanges(cluster.kubectl, plainHome("dev"), planWaves(wanted));
+    const { changes } = await planChanges(cluster.kubectl, plainHome("dev"), planWaves(expected));
     expect(changes.find(({ object: each }) => isJob(each))).toMatchObject({ action: "same", ended: true });
   });
 
@@ -92,8 +92,8 @@ describe("a Job that deletes itself", () => {
       100_000,
     );
     const database = desired(web);
-    const wanted = [desired(migration), database, desired(settings, { dependencies: [database.urn] })];
-    expect((await up(cluster, wanted, 120)).message).toBe("done");
+    const expected = [desired(migration), database, desired(settings, { dependencies: [database.urn] })];
+    expect((await up(cluster, expected, 120)).message).toBe("done");
   });
 });
 
@@ -129,12 +129,12 @@ test("a terminating object is re-created after its deletion, with everything in 
   const leaving = { ...namespace, metadata: { ...namespace.metadata, deletionTimestamp: "2026-01-01T00:00:00Z" } };
   const cluster = clusterWithJobs([leaving, settings]);
   setTimeout(() => cluster.objects.clear(), 10_000);
-  const wanted = [desired(namespace), desired(settings)];
-  const { said, message } = await up(cluster, wanted, 5);
+  const expected = [desired(namespace), desired(settings)];
+  const { said, message } = await up(cluster, expected, 5);
   expect(message).toBe("still at it");
   expect(said).toEqual(["waiting for deletion: v1 Namespace apps, v1 ConfigMap apps/settings"]);
   await vi.advanceTimersByTimeAsync(10_000);
-  for (const { object } of wanted) expect(cluster.objects.has(keyOf(identityOf(object)))).toBe(true);
+  for (const { object } of expected) expect(cluster.objects.has(keyOf(identityOf(object)))).toBe(true);
 });
 
 describe("a StatefulSet that was removed from the program", () => {

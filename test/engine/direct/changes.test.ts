@@ -37,12 +37,12 @@ test.each<[string, KubeObject, KubeObject, string[][], string[]]>([
     ["spec.template.spec.containers[0].env[0].value: a → (known after up)"],
   ],
 ])("a preview shows the current value of a field that is unknown until up, except one %s", async (...given) => {
-  const [, live, wanted, secretPaths, lines] = given;
+  const [, live, expected, secretPaths, lines] = given;
   const cluster = new FakeCluster([live]);
   const { changes } = await planChanges(
     cluster.kubectl,
     plainHome("dev"),
-    planWaves([desired(wanted, { secretPaths })]),
+    planWaves([desired(expected, { secretPaths })]),
   );
   const fields = changes.flatMap((change) => change.fields);
   expect(fields.filter(({ to }) => to === unknown).map(showChange)).toEqual(lines);

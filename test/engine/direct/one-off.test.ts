@@ -34,9 +34,9 @@ const entry = (name: string, more: Partial<InventoryEntry> = {}): InventoryEntry
 const complete = { conditions: [{ type: "Complete", status: "True" }] };
 const failed = { conditions: [{ type: "Failed", status: "True" }] };
 
-async function plan(wanted: KubeObject, entries: InventoryEntry[], live: KubeObject[] = []) {
+async function plan(expected: KubeObject, entries: InventoryEntry[], live: KubeObject[] = []) {
   const cluster = new FakeCluster([...live, inventoryObject(plainHome("dev"), { entries, outputs: {} })]);
-  const waves = planWaves([desired(wanted)]);
+  const waves = planWaves([desired(expected)]);
   const { changes, removals } = await planChanges(cluster.kubectl, plainHome("dev"), waves);
   return { change: changes[0], changes, removals, waves };
 }
@@ -67,8 +67,8 @@ describe("a Job that deletes itself", () => {
 });
 
 describe("the record of finished Jobs", () => {
-  const remembered = async (wanted: KubeObject, live: KubeObject[], allReady: boolean) => {
-    const { changes, waves } = await plan(wanted, [entry("pi-1")], live);
+  const remembered = async (expected: KubeObject, live: KubeObject[], allReady: boolean) => {
+    const { changes, waves } = await plan(expected, [entry("pi-1")], live);
     return rememberEnded(waves, changes, allReady).map(({ ended }) => ended);
   };
 
@@ -84,9 +84,9 @@ describe("the record of finished Jobs", () => {
     ["that failed", job("pi-1"), failed],
     ["without a TTL", job("pi-1", {}), complete],
     ["that is suspended", job("pi-1", { ttlSecondsAfterFinished: 600, suspend: true }), complete],
-  ])("excludes a Job %s", async (_title, wanted, status) => {
-    const live = job("pi-1", wanted["spec"] as Record<string, unknown>, status);
-    expect(await remembered(wanted, [live], false)).toEqual([undefined]);
+  ])("excludes a Job %s", async (_title, expected, status) => {
+    const live = job("pi-1", expected["spec"] as Record<string, unknown>, status);
+    expect(await remembered(expected, [live], false)).toEqual([undefined]);
   });
 });
 
@@ -99,8 +99,8 @@ describe("a Job named after an image that is not built yet", () => {
   });
 
   test("is previewed as new", () => {
-    const [wanted] = collectObjects([withoutName(named({ "quorum.dev/job": "pi" }))], "dev");
-    expect(wanted?.object.metadata.name).toBe("pi-after-up");
+    const [expected] = collectObjects([withoutName(named({ "quorum.dev/job": "pi" }))], "dev");
+    expect(expected?.object.metadata.name).toBe("pi-after-up");
   });
 
   test("is rejected like any other object if nothing identifies its job", () => {

@@ -5,13 +5,13 @@ import { down } from "../../../src/engine/direct/direct-down.ts";
 import { preview } from "../../../src/engine/direct/direct-preview.ts";
 import { evaluate, type Session } from "../../../src/engine/runtime/session.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
-import { temporaryFolder, temporaryWorkspace } from "../../support/temporary-files.ts";
+import { temporaryDirectory, temporaryWorkspace } from "../../support/temporary-files.ts";
 
 test("preview and down query the cluster even if its kubeconfig step is pending, as after control-plane renew", async () => {
-  const host = temporaryFolder();
+  const host = temporaryDirectory();
   fakeProgram("ssh", `sed 's#/var/lib/quorum#${host}#g' | bash -s`);
   const emptyCluster = fakeProgram("kubectl", "cat >/dev/null");
-  const said: string[] = [];
+  const output: string[] = [];
   const session: Session = {
     workspace: temporaryWorkspace(),
     config: { project: "quorum", stack: "dev", values: {}, secretKeys: [] },
@@ -21,15 +21,15 @@ test("preview and down query the cluster even if its kubeconfig step is pending,
       docker: () => Promise.reject(new Error("no image is built here")),
     },
     timeoutSeconds: 1,
-    log: (line) => said.push(line),
+    log: (line) => output.push(line),
   };
   await evaluate(session, "up");
   rmSync(join(host, "steps/kubeconfig.sha256"));
 
-  said.length = 0;
+  output.length = 0;
   await preview(session, false);
   await down(session);
-  expect(said).toEqual([
+  expect(output).toEqual([
     "~ host step kubeconfig on 192.0.2.1  (up runs it)",
     "+ v1 ConfigMap default/settings",
     "1 to be created, 0 to be changed, 0 to be deleted, 0 unchanged",

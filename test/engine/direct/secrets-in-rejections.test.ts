@@ -16,10 +16,10 @@ const stackFile = `config:
 `;
 
 /** What a command prints if the API server answers the apply of the ConfigMap with this text. */
-async function printed(secret: string, said: string, command: (session: Session) => Promise<unknown>) {
+async function printed(secret: string, output: string, command: (session: Session) => Promise<unknown>) {
   const workspace = temporaryWorkspace({ "Pulumi.yaml": "name: quorum\n", "Pulumi.dev.yaml": stackFile });
   const file = join(workspace.stateDir, "said");
-  writeFileSync(file, said);
+  writeFileSync(file, output);
   const kubectl = fakeProgram(
     "kubectl",
     `input=$(cat)
@@ -60,8 +60,8 @@ test.each([
   ["of several lines", "zq5-first\n  zq5-second", "Error from server: no: zq5-first\n  zq5-second"],
   ["that a webhook repeats", "zq6!", 'Error from server (Forbidden): admission webhook "w" denied the request: zq6!'],
   ["in a warning", "zq7!", "Warning: zq7! is deprecated\nError from server: no"],
-])("up prints no secret %s", async (_title, secret, said) => {
-  const output = await printed(secret, said, up);
+])("up prints no secret %s", async (_title, secret, message) => {
+  const output = await printed(secret, message, up);
   expect(output).toContain("[secret]");
   expect(output).not.toContain("zq");
 });

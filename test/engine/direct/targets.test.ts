@@ -19,7 +19,7 @@ import { FakeCluster } from "../../support/fake-kubectl.ts";
 import { desired, object } from "../../support/engine-objects.ts";
 import { failureOf } from "../../support/failure.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
-import { temporaryFolder, temporaryWorkspace } from "../../support/temporary-files.ts";
+import { temporaryDirectory, temporaryWorkspace } from "../../support/temporary-files.ts";
 
 const home = plainHome("dev");
 const metadata = { labels: { "quorum.dev/stack": "dev" } };
@@ -155,7 +155,7 @@ const settings = object("ConfigMap", "settings", { namespace: "apps", metadata }
 
 /** A program with one ConfigMap, on a cluster that has another object of the stack's, or that one. */
 function session(live: KubeObject = uploads) {
-  const calls = join(temporaryFolder(), "calls");
+  const calls = join(temporaryDirectory(), "calls");
   const inventory = inventoryObject(home, { entries: [{ ...identityOf(live), wave: 0 }], outputs: { count: 1 } });
   const list = JSON.stringify({ kind: "List", items: [live, inventory] });
   const kubectl = fakeProgram("kubectl", `cat >/dev/null; echo "$*" >>${calls}; echo '${list}'`);
@@ -194,11 +194,11 @@ test("a target that matches nothing fails an up before it creates anything", asy
 });
 
 test("an up with nothing to do ends early, and reports it", async () => {
-  const said: string[] = [];
+  const output: string[] = [];
   const managedFields = [{ manager: "quorum", operation: "Apply", fieldsV1: {} }];
   const live = { ...settings, metadata: { ...settings.metadata, managedFields } };
-  const there = { ...session(live), log: (line: string) => said.push(line) };
+  const there = { ...session(live), log: (line: string) => output.push(line) };
   expect((await lookAhead(there)).settled).toMatchObject({ outputs: { count: 1 } });
-  expect(said.at(-1)).toBe("nothing to change: 1 object, 0 host steps");
+  expect(output.at(-1)).toBe("nothing to change: 1 object, 0 host steps");
   expect((await lookAhead(session())).settled).toBeUndefined();
 });

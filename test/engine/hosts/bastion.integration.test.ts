@@ -32,10 +32,10 @@ const script = "echo marker\\necho from $SUDO_USER\\n";
 const { code, stdout } = await client.run({ host: "10.9.9.1", port: 22, user: "ubuntu", privateKey, bastion }, script, "marker");
 client[Symbol.dispose]();
 console.log(code, stdout.trim());`;
-    const [said, ...accepted] = isolated(
+    const [output, ...accepted] = isolated(
       `${servers}\n${module(code)}\ngrep -ho 'Accepted publickey for [a-z]*' log1 log2`,
     ).split("\n");
-    expect(said).toBe("0 from ubuntu");
+    expect(output).toBe("0 from ubuntu");
     expect(accepted).toEqual(["Accepted publickey for ubuntu", "Accepted publickey for root"]);
   },
 );

@@ -8,22 +8,22 @@ import { Ssh } from "../../../src/engine/hosts/ssh.ts";
 import { registration } from "../../support/engine-objects.ts";
 import { failureOf } from "../../support/failure.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
-import { temporaryFolder, temporaryWorkspace } from "../../support/temporary-files.ts";
+import { temporaryDirectory, temporaryWorkspace } from "../../support/temporary-files.ts";
 
 /** A host that is a directory: the fake ssh runs scripts locally, with the host's directory instead of /var/lib/quorum. */
 function host(script = ""): { directory: string; calls: () => string[] } {
-  const folder = temporaryFolder();
-  const log = join(folder, "calls");
+  const directory = temporaryDirectory();
+  const log = join(directory, "calls");
   writeFileSync(log, "");
   fakeProgram(
     "ssh",
     `echo "$@" >>"${log}"
-while [ $# -gt 0 ]; do [ "$1" = -i ] && { cp "$2" "${folder}/key"; stat -c %a "$2" >"${folder}/key-mode"; }; shift; done
+while [ $# -gt 0 ]; do [ "$1" = -i ] && { cp "$2" "${directory}/key"; stat -c %a "$2" >"${directory}/key-mode"; }; shift; done
 ${script}
-sed 's#/var/lib/quorum#${folder}/state#g' | bash -s`,
+sed 's#/var/lib/quorum#${directory}/state#g' | bash -s`,
   );
   return {
-    directory: folder,
+    directory,
     calls: () =>
       readFileSync(log, "utf8")
         .trim()
@@ -50,8 +50,8 @@ const stdout = async (steps: HostStepProvider, resource: Registration) =>
 describe("a host step", () => {
   test("runs once; later its output comes from the host's cache, with one connection for all steps", async () => {
     const workspace = temporaryWorkspace();
-    const { directory: folder, calls } = host();
-    const counter = join(folder, "counter");
+    const { directory, calls } = host();
+    const counter = join(directory, "counter");
     const first = step("first", { create: `echo run >>${counter}; echo hello; echo noise >&2` });
     const second = step("second", {
       create: "cat; echo $NAME",
@@ -73,12 +73,12 @@ describe("a host step", () => {
   });
 
   test("makes its cache readable only by root, and leaves no temporary files", async () => {
-    const { directory: folder } = host();
+    const { directory } = host();
     await maker(temporaryWorkspace()).steps.make(step("a", { create: "true" }));
-    const stamps = join(folder, "state/steps");
+    const stamps = join(directory, "state/steps");
     expect(readdirSync(stamps).sort()).toEqual(["a.sha256", "a.stdout"]);
     expect(readdirSync(stamps).map((name) => statSync(join(stamps, name)).mode & 0o777)).toEqual([0o600, 0o600]);
-    expect(readdirSync(join(folder, "state")).filter((name) => name.startsWith("run."))).toEqual([]);
+    expect(readdirSync(join(directory, "state")).filter((name) => name.startsWith("run."))).toEqual([]);
   });
 
   test.each<[string, Record<string, unknown>]>([
@@ -106,16 +106,16 @@ describe("a host step", () => {
 
   test("that fails is reported with its host and last log lines, and reruns next time", async () => {
     const workspace = temporaryWorkspace();
-    const { directory: folder } = host();
+    const { directory } = host();
     const failing = (fix: string) =>
-      step("init", { create: `seq 30 >&2; echo "the last word" >&2; [ -e ${folder}/${fix} ] || exit 7` });
+      step("init", { create: `seq 30 >&2; echo "the last word" >&2; [ -e ${directory}/${fix} ] || exit 7` });
     const message = await failureOf(() => maker(workspace).steps.make(failing("mended")));
     expect(message).toMatch(
       /^step init failed on host 192\.0\.2\.1 with exit code 7; fix the cause and run up again.*\(log: \.quorum\/logs\/init\.log\):\n12\n/,
     );
     expect(message).toMatch(/30\nthe last word$/);
     expect(readFileSync(join(workspace.stateDir, "logs/init.log"), "utf8")).toContain("the last word");
-    writeFileSync(join(folder, "mended"), "");
+    writeFileSync(join(directory, "mended"), "");
     const { steps } = maker(workspace);
     await steps.make(failing("mended"));
     expect(steps.results.map(({ action }) => action)).toEqual(["new"]);
@@ -123,7 +123,7 @@ describe("a host step", () => {
 
   test("keeps its secrets out of arguments, logs and output, and its key file is private and removed", async () => {
     const workspace = temporaryWorkspace();
-    const { directory: folder, calls } = host();
+    const { directory, calls } = host();
     const { steps, said, ssh } = maker(workspace);
     const secret = step(
       "secret",
@@ -135,8 +135,8 @@ describe("a host step", () => {
     expect(said.join()).not.toContain("hush");
     expect(readFileSync(join(workspace.stateDir, "logs/secret.log"), "utf8")).toBe("progress\n");
     expect(statSync(join(workspace.stateDir, "logs/secret.log")).mode & 0o777).toBe(0o600);
-    expect(readFileSync(join(folder, "key"), "utf8")).toBe("the private key\n");
-    expect(readFileSync(join(folder, "key-mode"), "utf8")).toBe("600\n");
+    expect(readFileSync(join(directory, "key"), "utf8")).toBe("the private key\n");
+    expect(readFileSync(join(directory, "key-mode"), "utf8")).toBe("600\n");
     ssh[Symbol.dispose]();
     expect(readdirSync(join(workspace.stateDir, "ssh")).filter((name) => name.startsWith("key-"))).toEqual([]);
   });
@@ -195,14 +195,14 @@ describe("a host step", () => {
 describe("a host step in a preview", () => {
   test("is compared, not run: its output is known if the host has cached it, and unknown otherwise", async () => {
     const workspace = temporaryWorkspace();
-    const { directory: folder } = host();
+    const { directory } = host();
     await maker(workspace).steps.make(step("a", { create: "echo made" }));
     const { steps } = maker(workspace, "preview");
     expect(await stdout(steps, step("a", { create: "echo made" }))).toBe("made");
-    expect(await stdout(steps, step("b", { create: `touch ${folder}/ran` }))).toBe(unknown);
+    expect(await stdout(steps, step("b", { create: `touch ${directory}/ran` }))).toBe(unknown);
     expect(await stdout(steps, step("c", { create: "true", stdin: unknown }))).toBe(unknown);
     expect(steps.results.map(({ name, action }) => `${name} ${action}`)).toEqual(["a same", "b new", "c new"]);
-    expect(existsSync(join(folder, "ran"))).toBe(false);
+    expect(existsSync(join(directory, "ran"))).toBe(false);
   });
 
   test("a host that is not reachable yet has only new steps; down fails there", async () => {
@@ -223,12 +223,12 @@ describe("a host step in a preview", () => {
 describe("a step that up would rerun", () => {
   test("because an operation invalidated it, returns its last output, since it is unchanged", async () => {
     const workspace = temporaryWorkspace();
-    const { directory: folder } = host();
-    const kubeconfig = step("kubeconfig", { create: `cat ${folder}/admin.conf` });
-    writeFileSync(join(folder, "admin.conf"), "old");
+    const { directory } = host();
+    const kubeconfig = step("kubeconfig", { create: `cat ${directory}/admin.conf` });
+    writeFileSync(join(directory, "admin.conf"), "old");
     await maker(workspace).steps.make(kubeconfig);
-    writeFileSync(join(folder, "admin.conf"), "new");
-    rmSync(join(folder, "state/steps/kubeconfig.sha256"));
+    writeFileSync(join(directory, "admin.conf"), "new");
+    rmSync(join(directory, "state/steps/kubeconfig.sha256"));
     for (const purpose of ["preview", "down"] as const) {
       const { steps } = maker(workspace, purpose);
       expect(await stdout(steps, kubeconfig)).toBe("old");
@@ -261,8 +261,8 @@ describe("a host that rejects the SSH connection", () => {
       "Host key verification failed.",
       /its host key has changed; .*ssh-keygen -R "\[192\.0\.2\.1\]:2222" -f .*known_hosts/,
     ],
-  ])("%s", async (said, message) => {
-    host(`echo '${said}' >&2; exit 255`);
+  ])("%s", async (output, message) => {
+    host(`echo '${output}' >&2; exit 255`);
     const failure = await failureOf(() => maker(temporaryWorkspace()).steps.make(step("a", { create: "true" })));
     expect(failure).toMatch(/^host 192\.0\.2\.1, port 2222, is not accessible as root: /);
     expect(failure).toMatch(message);
@@ -280,10 +280,10 @@ describe("a host that rejects the SSH connection", () => {
   test("keys left by a killed run are removed", async () => {
     const workspace = temporaryWorkspace();
     host();
-    const folder = join(workspace.stateDir, "ssh");
-    mkdirSync(folder);
-    writeFileSync(join(folder, "key-999999999-0"), "old");
+    const directory = join(workspace.stateDir, "ssh");
+    mkdirSync(directory);
+    writeFileSync(join(directory, "key-999999999-0"), "old");
     await maker(workspace).steps.make(step("a", { create: "true" }));
-    expect(existsSync(join(folder, "key-999999999-0"))).toBe(false);
+    expect(existsSync(join(directory, "key-999999999-0"))).toBe(false);
   });
 });

@@ -10,7 +10,7 @@ import { type Registration, unknown } from "../../../src/engine/runtime/registra
 import { registration } from "../../support/engine-objects.ts";
 import { failureOf } from "../../support/failure.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
-import { temporaryFolder, temporaryWorkspace } from "../../support/temporary-files.ts";
+import { temporaryDirectory, temporaryWorkspace } from "../../support/temporary-files.ts";
 
 const digest = `sha256:${"a".repeat(64)}`;
 
@@ -218,7 +218,7 @@ describe("an image", () => {
   test("push credentials preserve the user's Docker settings, both for the build and on disk", async () => {
     const workspace = checkout();
     const host = await registry(pushedTags(workspace));
-    const own = temporaryFolder();
+    const own = temporaryDirectory();
     const settings = {
       auths: { "base.example": { auth: "b3RoZXI=" }, [host]: { auth: "b2xk", identitytoken: "old" } },
       credsStore: "desktop",

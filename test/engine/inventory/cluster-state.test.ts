@@ -188,11 +188,11 @@ describe("adopting objects that the Pulumi CLI created", () => {
   });
 
   test("removes fields that only the provider owned and the program does not set", () => {
-    const wanted = object("Deployment", "web", {
+    const expected = object("Deployment", "web", {
       apiVersion: "apps/v1",
       spec: { replicas: 3, containers: [{ name: "a", image: "i" }] },
     });
-    const after = withoutPulumiFields(live, live, wanted);
+    const after = withoutPulumiFields(live, live, expected);
     expect(after["spec"]).toEqual({ replicas: 2, minReady: 5, containers: [{ name: "a", image: "i" }] });
   });
 });

@@ -21,11 +21,11 @@ import { readStack } from "../../../src/engine/stack-file/read-stack.ts";
 import { FakeCluster } from "../../support/fake-kubectl.ts";
 import { desired, object } from "../../support/engine-objects.ts";
 import { failureOf } from "../../support/failure.ts";
-import { temporaryFolder } from "../../support/temporary-files.ts";
+import { temporaryDirectory } from "../../support/temporary-files.ts";
 
 const service = (name: string, owner?: string, namespace = "apps") =>
   object("Service", name, { namespace, metadata: { labels: managedLabels("dev", owner) } });
-const wanted = (...objects: KubeObject[]) => objects.map((each) => desired(each));
+const expected = (...objects: KubeObject[]) => objects.map((each) => desired(each));
 
 /** As c3725c9 wrote it: format 1, which has neither a number nor an owner. */
 const format1 = (objects: readonly KubeObject[], mode: "existing" | "kubeadm" = "existing"): KubeObject => ({
@@ -37,14 +37,14 @@ const format1 = (objects: readonly KubeObject[], mode: "existing" | "kubeadm" = 
     labels: { "app.kubernetes.io/managed-by": "quorum", "quorum.dev/inventory": "dev" },
   },
   data: {
-    "objects.json": `[\n${entriesOf(planWaves(wanted(...objects)))
+    "objects.json": `[\n${entriesOf(planWaves(expected(...objects)))
       .map((entry) => JSON.stringify(entry))
       .join(",\n")}\n]\n`,
     "outputs.json": JSON.stringify({ controlPlane: { mode } }),
   },
 });
 const format2 = (owner: string, objects: readonly KubeObject[]) =>
-  inventoryObject(plainHome("dev", owner), { entries: entriesOf(planWaves(wanted(...objects))), outputs: {} });
+  inventoryObject(plainHome("dev", owner), { entries: entriesOf(planWaves(expected(...objects))), outputs: {} });
 
 const claim = (more: Partial<StackClaim> = {}): StackClaim => ({
   stack: "dev",
@@ -56,7 +56,7 @@ const claim = (more: Partial<StackClaim> = {}): StackClaim => ({
 
 /** What an `up` of these objects would do. */
 async function plan(cluster: FakeCluster, home: StackHome, objects: readonly KubeObject[]) {
-  const { changes, removals } = await planChanges(cluster.kubectl, home, planWaves(wanted(...objects)));
+  const { changes, removals } = await planChanges(cluster.kubectl, home, planWaves(expected(...objects)));
   return {
     made: changes.map(({ desired: { object: each }, action }) => `${action} ${each.metadata.name}`),
     removed: removals.filter(({ keptBecause }) => keptBecause === undefined).map(({ entry }) => entry.name),
@@ -69,10 +69,10 @@ describe("two repositories, each with a stack dev in one cluster", () => {
 
   test("do not touch each other's objects, and have separate inventories", async () => {
     const cluster = new FakeCluster([theirs, format2("other-2", [theirs])]);
-    const home = await findHome(cluster.kubectl, claim(), wanted(ours));
+    const home = await findHome(cluster.kubectl, claim(), expected(ours));
     expect(inventoryIdentity(home.name).name).toBe("quorum-inventory-dev--shop-1");
     expect(await plan(cluster, home, [ours])).toEqual({ made: ["create ours"], removed: [] });
-    cluster.put(ours, inventoryObject(home, { entries: entriesOf(planWaves(wanted(ours))), outputs: {} }));
+    cluster.put(ours, inventoryObject(home, { entries: entriesOf(planWaves(expected(ours))), outputs: {} }));
     expect(await findHome(cluster.kubectl, claim(), [])).toEqual(home);
     const first = await findHome(cluster.kubectl, claim({ owner: "other-2" }), []);
     expect(first.name).toBe("dev");
@@ -102,7 +102,7 @@ describe("a stack from before owners existed", () => {
   const old = () => new FakeCluster([kept, dropped, format1([kept, dropped])]);
 
   test("is not touched until the user specifies its owner", async () => {
-    const message = await failureOf(() => findHome(old().kubectl, claim(), wanted(kept)));
+    const message = await failureOf(() => findHome(old().kubectl, claim(), expected(kept)));
     expect(message).toMatch(/^the cluster has 2 objects of a stack dev without an owner/);
     for (const part of [
       "--existing mine",
@@ -114,7 +114,7 @@ describe("a stack from before owners existed", () => {
 
   test("is adopted completely if it belongs to this repository", async () => {
     const cluster = old();
-    const home = await findHome(cluster.kubectl, claim({ existing: "mine" }), wanted(kept));
+    const home = await findHome(cluster.kubectl, claim({ existing: "mine" }), expected(kept));
     expect(home.name).toBe("dev");
     expect(await plan(cluster, home, [service("kept", "shop-1")])).toEqual({
       made: ["update kept"],
@@ -124,7 +124,7 @@ describe("a stack from before owners existed", () => {
 
   test("is unchanged if it belongs to another repository", async () => {
     const cluster = old();
-    const home = await findHome(cluster.kubectl, claim({ existing: "leave" }), wanted(kept));
+    const home = await findHome(cluster.kubectl, claim({ existing: "leave" }), expected(kept));
     expect(await plan(cluster, home, [service("new", "shop-1")])).toEqual({ made: ["create new"], removed: [] });
     expect(await failureOf(() => plan(cluster, home, [service("kept", "shop-1")]))).toContain(
       "does not belong to the stack",
@@ -155,11 +155,11 @@ describe("a stack from before owners existed", () => {
 });
 
 test("adding an owner to a stack does not show in a diff", () => {
-  const folder = join(temporaryFolder(), "out");
-  mkdirSync(folder);
-  writeFileSync(join(folder, renderMarker), "{}");
-  writeFileSync(join(folder, "1.yaml"), JSON.stringify(service("web", "shop-1")));
-  const [rendered] = readRendered(folder, "--head-dir").objects.values();
+  const directory = join(temporaryDirectory(), "out");
+  mkdirSync(directory);
+  writeFileSync(join(directory, renderMarker), "{}");
+  writeFileSync(join(directory, "1.yaml"), JSON.stringify(service("web", "shop-1")));
+  const [rendered] = readRendered(directory, "--head-dir").objects.values();
   expect(rendered).toEqual(service("web"));
 });
 

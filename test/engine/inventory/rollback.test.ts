@@ -30,7 +30,7 @@ interface Workload {
 
 function workload({
   kind = "Deployment",
-  template: wanted = good,
+  template: expected = good,
   ready = true,
   rollback = true,
 }: Workload): KubeObject {
@@ -39,7 +39,7 @@ function workload({
     apiVersion: "apps/v1",
     namespace: "apps",
     metadata: { uid: "web-uid", generation: 1, annotations: rollback ? { "quorum.dev/rollback": "true" } : {} },
-    spec: { replicas: 2, selector: { matchLabels: { app: "web" } }, template: wanted },
+    spec: { replicas: 2, selector: { matchLabels: { app: "web" } }, template: expected },
     status: {
       ...{ observedGeneration: 1, replicas: 2, updatedReplicas: 2, availableReplicas: many, readyReplicas: many },
       ...{ updateRevision: "web-2", desiredNumberScheduled: 2, updatedNumberScheduled: 2, numberAvailable: many },
@@ -61,8 +61,8 @@ const config = (data: Record<string, string>, more: object = {}) =>
 /** Waits in a cluster where the rollout is stuck, and every restored template becomes ready immediately. */
 async function run(cluster: FakeCluster, before: KubeObject[], restore?: RollbackSettings["restore"]) {
   const said: string[] = [];
-  const wanted = workload({ template: bad });
-  const changes = [wanted, config({ a: "2" })].map((each) => ({
+  const expected = workload({ template: bad });
+  const changes = [expected, config({ a: "2" })].map((each) => ({
     ...{ desired: desired(each), action: "update" as const, fields: [], live: undefined, object: each },
   }));
   const states = await readGoodStates(cluster.kubectl, before);

@@ -58,7 +58,7 @@ describe("the replica count is managed externally", () => {
 });
 
 describe("handing it over", () => {
-  const wanted = desired(web({ paused: true }));
+  const expected = desired(web({ paused: true }));
   const plan = (live: KubeObject) => {
     const cluster = new FakeCluster([
       live,
@@ -69,7 +69,7 @@ describe("handing it over", () => {
     ]);
     expect(cluster.objects.size).toBe(2);
     expect(inventoryIdentity("dev").kind).toBe("ConfigMap");
-    return { cluster, planned: planChanges(cluster.kubectl, plainHome("dev"), planWaves([wanted])) };
+    return { cluster, planned: planChanges(cluster.kubectl, plainHome("dev"), planWaves([expected])) };
   };
 
   test("previews no change of it, and applies the object without it", async () => {
@@ -91,7 +91,7 @@ describe("handing it over", () => {
   });
 
   const live = web({ replicas: 3 }, [{ ...ours, ...replicasField }]);
-  const change = { desired: wanted, action: "update" as const, fields: [], live, object: wanted.object };
+  const change = { desired: expected, action: "update" as const, fields: [], live, object: expected.object };
 
   test("makes another field manager claim the current count, without force", async () => {
     const cluster = new FakeCluster([live]);

@@ -7,7 +7,7 @@ import { CachingKubectl } from "../../../src/engine/kubernetes/caching-kubectl.t
 import { object } from "../../support/engine-objects.ts";
 import { failureOf } from "../../support/failure.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
-import { temporaryFolder } from "../../support/temporary-files.ts";
+import { temporaryDirectory } from "../../support/temporary-files.ts";
 
 const inventory = (resourceVersion: string) =>
   object("ConfigMap", "inventory", { namespace: "quorum-system", metadata: { resourceVersion } });
@@ -16,8 +16,8 @@ const other = object("ConfigMap", "other", { namespace: "apps" });
 
 /** A fake kubectl that has the inventory and `web`, and echoes dry runs. */
 function open() {
-  const folder = temporaryFolder();
-  const [calls, live] = [join(folder, "calls"), join(folder, "live")];
+  const directory = temporaryDirectory();
+  const [calls, live] = [join(directory, "calls"), join(directory, "live")];
   const has = (version: string) =>
     writeFileSync(live, JSON.stringify({ kind: "List", items: [inventory(version), web] }));
   has("1");
@@ -25,7 +25,7 @@ function open() {
     "kubectl",
     `echo "$*" >>${calls}; case "$*" in *apply*) cat;; *) cat >/dev/null; cat ${live};; esac`,
   );
-  const settings = { path, access: { context: "kind" }, cacheDir: folder };
+  const settings = { path, access: { context: "kind" }, cacheDir: directory };
   const asked = () => readFileSync(calls, "utf8").trim().split("\n").length;
   return { recent: new CachingKubectl(settings), kubectl: new Kubectl(settings), has, asked };
 }

@@ -9,21 +9,21 @@ import { unknown } from "../../../src/engine/runtime/registration.ts";
 import { kubernetes, object, registration } from "../../support/engine-objects.ts";
 import { failureOf } from "../../support/failure.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
-import { temporaryFolder, temporaryWorkspace } from "../../support/temporary-files.ts";
+import { temporaryDirectory, temporaryWorkspace } from "../../support/temporary-files.ts";
 
 /** A fake kubectl that records its calls and input, and then runs a script. */
 function kubectl(script: string, access: KubectlTarget = { context: "ctx" }) {
-  const folder = temporaryFolder();
+  const directory = temporaryDirectory();
   const path = fakeProgram(
     "kubectl",
-    `echo "$@" >>"${folder}/calls"; cat >>"${folder}/input"; echo >>"${folder}/input"\n${script}`,
+    `echo "$@" >>"${directory}/calls"; cat >>"${directory}/input"; echo >>"${directory}/input"\n${script}`,
   );
-  const read = (name: string) => readFileSync(join(folder, name), "utf8").trim().split("\n");
+  const read = (name: string) => readFileSync(join(directory, name), "utf8").trim().split("\n");
   return {
     kubectl: new Kubectl({ path, access, cacheDir: "/cache" }),
     calls: () => read("calls"),
     inputs: () => read("input"),
-    directory: folder,
+    directory,
   };
 }
 const config = { apiVersion: "v1", kind: "ConfigMap", namespace: "apps", name: "c" };
@@ -61,7 +61,7 @@ describe("kubectl", () => {
   ])("many objects of a kind %s", async (_, listing, expected) => {
     const found = (name: string) => ({ apiVersion: "v1", kind: "ConfigMap", metadata: { name, namespace: "apps" } });
     const items = JSON.stringify({ kind: "List", items: [found("c1"), found("c2"), found("somebody-else's")] });
-    const file = join(temporaryFolder(), "list.json");
+    const file = join(temporaryDirectory(), "list.json");
     writeFileSync(file, items);
     const script = `case "$*" in *"-f -"*) echo '${JSON.stringify(found("c1"))}';; *) ${listing} ${file};; esac`;
     const { kubectl: client, calls, inputs } = kubectl(script);
@@ -75,8 +75,8 @@ describe("kubectl", () => {
   test("retries without the kinds that the cluster does not have", async () => {
     const script = `if grep -q Thing <<<"$(tail -n 1 "$FOLDER/input")"; then echo 'unable to recognize: no matches for kind "Thing" in version "example.com/v1"' >&2; exit 1; fi
 echo '{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"c"}}'`;
-    const { kubectl: client, calls, directory: folder } = kubectl(script);
-    process.env["FOLDER"] = folder;
+    const { kubectl: client, calls, directory } = kubectl(script);
+    process.env["FOLDER"] = directory;
     expect(await client.get([config, thing])).toHaveLength(1);
     expect(calls()).toHaveLength(2);
     expect(await client.get([thing])).toEqual([]);
@@ -119,10 +119,10 @@ echo '{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"c"}}'`;
       /^context "ctx" is not in the kubeconfig; list its contexts with kubectl config get-contexts/,
     ],
     ['error: context "ctx" does not exist', /^context "ctx" is not in the kubeconfig/],
-  ])("%j is one message", async (said, message) => {
-    const folder = temporaryFolder();
-    writeFileSync(join(folder, "said"), said);
-    const { kubectl: client } = kubectl(`cat ${folder}/said >&2; exit 1`);
+  ])("%j is one message", async (output, message) => {
+    const directory = temporaryDirectory();
+    writeFileSync(join(directory, "said"), output);
+    const { kubectl: client } = kubectl(`cat ${directory}/said >&2; exit 1`);
     const failure = await failureOf(() => client.get([config]));
     expect(failure).toMatch(message);
     expect(failure).not.toContain("\n");
@@ -136,24 +136,24 @@ echo '{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"c"}}'`;
   });
 
   test("an unreachable webhook is not reported as an unreachable cluster", async () => {
-    const said = `Error from server (InternalError): Internal error occurred: failed calling webhook "v.example.com": failed to call webhook: Post "https://v.svc:443/?timeout=10s": %s`;
+    const output = `Error from server (InternalError): Internal error occurred: failed calling webhook "v.example.com": failed to call webhook: Post "https://v.svc:443/?timeout=10s": %s`;
     for (const reason of ["dial tcp 10.96.12.7:443: connect: connection refused", "context deadline exceeded"]) {
-      const { kubectl: client } = kubectl(`printf '${said}\n' '${reason}' >&2; exit 1`);
+      const { kubectl: client } = kubectl(`printf '${output}\n' '${reason}' >&2; exit 1`);
       const error = await client
         .apply([object("ConfigMap", "c")], { dryRun: false })
         .catch((thrown: unknown) => thrown);
       expect(error).toBeInstanceOf(KubectlError);
-      expect((error as KubectlError).lines).toEqual([said.replace("%s", reason)]);
+      expect((error as KubectlError).lines).toEqual([output.replace("%s", reason)]);
     }
     const both = kubectl(
-      `printf '${said}\nerror: dial tcp 10.0.0.1:6443: connect: connection refused\n' x >&2; exit 1`,
+      `printf '${output}\nerror: dial tcp 10.0.0.1:6443: connect: connection refused\n' x >&2; exit 1`,
     );
     expect(await failureOf(() => both.kubectl.get([config]))).toMatch(/is unreachable at 10\.0\.0\.1:6443/);
   });
 
   test("a missing permission for the inventory has the fix", async () => {
-    const said = `Error from server (Forbidden): configmaps "i" is forbidden: User "ci" cannot get resource "configmaps" in API group "" in the namespace "quorum-system"`;
-    expect(await failureOf(() => kubectl(`echo '${said}' >&2; exit 1`).kubectl.get([config]))).toMatch(
+    const output = `Error from server (Forbidden): configmaps "i" is forbidden: User "ci" cannot get resource "configmaps" in API group "" in the namespace "quorum-system"`;
+    expect(await failureOf(() => kubectl(`echo '${output}' >&2; exit 1`).kubectl.get([config]))).toMatch(
       /User "ci" cannot get .*\nquorum keeps the inventory .*; ask the cluster's administrator/,
     );
   });

@@ -230,10 +230,10 @@ describe("pods that are stuck", () => {
     ["open /config.db: read-only file system", "/"],
     ["could not reach https://example.com/a: permission denied", undefined],
     ["panic at /app/main.go:12", undefined],
-  ])("that cannot write to a directory get a hint with the key to set: %j", (lastWords, folders) => {
+  ])("that cannot write to a directory get a hint with the key to set: %j", (lastWords, directories) => {
     const advice = closedDirectory(lastWords);
-    if (folders === undefined) expect(advice).toBeUndefined();
-    else expect(advice).toContain(`add writable: [${folders}] to the service`);
+    if (directories === undefined) expect(advice).toBeUndefined();
+    else expect(advice).toContain(`add writable: [${directories}] to the service`);
   });
 
   test("are timed from their first failure, across repeated crashes, until they stay ready", () => {

@@ -10,7 +10,7 @@ import { identityOf, type KubeObject } from "../../../src/engine/runtime/objects
 import { toolPath } from "../../../src/local/tools.ts";
 import { object } from "../../support/engine-objects.ts";
 import { failureOf } from "../../support/failure.ts";
-import { temporaryFolder } from "../../support/temporary-files.ts";
+import { temporaryDirectory } from "../../support/temporary-files.ts";
 
 type Fault = (response: ServerResponse) => void;
 
@@ -64,18 +64,18 @@ async function cluster(faultOf: (request: IncomingMessage) => Fault | undefined)
   };
   const server = createServer((request, response) => {
     void text(request).then((body) => {
-      const usual = answer(request, body);
-      (faultOf(request) ?? usual)(response);
+      const defaults = answer(request, body);
+      (faultOf(request) ?? defaults)(response);
     });
   });
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   onTestFinished(() => void server.close());
-  const folder = temporaryFolder();
-  const kubeconfig = join(folder, "kubeconfig");
+  const directory = temporaryDirectory();
+  const kubeconfig = join(directory, "kubeconfig");
   const clusters = [{ name: "c", cluster: { server: `http://127.0.0.1:${(server.address() as AddressInfo).port}` } }];
   writeFileSync(kubeconfig, JSON.stringify({ clusters, contexts: [{ name: "c", context: { cluster: "c" } }] }));
   const access = { kubeconfig, context: "c" };
-  return { stored, kubectl: new Kubectl({ path: await toolPath("kubectl"), access, cacheDir: folder }) };
+  return { stored, kubectl: new Kubectl({ path: await toolPath("kubectl"), access, cacheDir: directory }) };
 }
 
 /** Fails the first request of each method for an object. */

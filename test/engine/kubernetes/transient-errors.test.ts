@@ -6,15 +6,15 @@ import { identityOf } from "../../../src/engine/runtime/objects.ts";
 import { object } from "../../support/engine-objects.ts";
 import { failureOf } from "../../support/failure.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
-import { temporaryFolder } from "../../support/temporary-files.ts";
+import { temporaryDirectory } from "../../support/temporary-files.ts";
 
 const settings = object("ConfigMap", "settings", { namespace: "apps" });
 
 describe("an API server that is down", () => {
   /** The calls with these numbers fail, and each call takes 20 s. */
-  function failing(calls: string, said = "dial tcp 10.0.0.1:6443: connect: connection refused") {
-    const counter = join(temporaryFolder(), "calls");
-    const script = `echo >>${counter}; case $(($(wc -l <${counter}))) in ${calls}) echo '${said}' >&2; exit 1;; esac`;
+  function failing(calls: string, output = "dial tcp 10.0.0.1:6443: connect: connection refused") {
+    const counter = join(temporaryDirectory(), "calls");
+    const script = `echo >>${counter}; case $(($(wc -l <${counter}))) in ${calls}) echo '${output}' >&2; exit 1;; esac`;
     let now = 0;
     const clock = vi.spyOn(performance, "now").mockImplementation(() => (now += 20_000));
     onTestFinished(() => clock.mockRestore());
@@ -42,7 +42,7 @@ describe("an API server that is down", () => {
   });
 
   test("is not assumed because of a rejected value", async () => {
-    const said = 'The ConfigMap "c" is invalid: metadata.labels: Invalid value: "unexpected EOF"';
-    expect(await failureOf(() => read(failing("1", said)))).toBe(said);
+    const output = 'The ConfigMap "c" is invalid: metadata.labels: Invalid value: "unexpected EOF"';
+    expect(await failureOf(() => read(failing("1", output)))).toBe(output);
   });
 });

@@ -8,7 +8,7 @@ import type { KubeObject } from "../../../src/engine/runtime/objects.ts";
 import { planWaves } from "../../../src/engine/runtime/waves.ts";
 import { FakeCluster } from "../../support/fake-kubectl.ts";
 import { desired, object } from "../../support/engine-objects.ts";
-import { temporaryFolder } from "../../support/temporary-files.ts";
+import { temporaryDirectory } from "../../support/temporary-files.ts";
 
 const labels = { "quorum.dev/stack": "dev" };
 const managedFields = [{ manager: "quorum", operation: "Apply", time: "2026-01-01T00:00:00Z", fieldsV1: {} }];
@@ -18,7 +18,7 @@ const map = (name: string, data: object, more: object = {}) =>
 let file: string;
 let cluster: FakeCluster;
 beforeEach(() => {
-  file = join(temporaryFolder(), "same.json");
+  file = join(temporaryDirectory(), "same.json");
   cluster = new FakeCluster([map("a", { word: "hush" }), map("b", {})]);
 });
 afterEach(() => {
@@ -26,14 +26,14 @@ afterEach(() => {
 });
 
 /** Plans as a command would, and returns which objects were sent to the cluster and the action for each. */
-async function plan(...wanted: readonly KubeObject[]) {
+async function plan(...expected: readonly KubeObject[]) {
   const asked: string[] = [];
   const { kubectl } = cluster;
   const apply: typeof kubectl.apply = (objects, options) => {
     asked.push(...objects.map(({ metadata }) => metadata.name));
     return kubectl.apply(objects, options);
   };
-  const waves = planWaves(wanted.map((each) => desired(each)));
+  const waves = planWaves(expected.map((each) => desired(each)));
   const { changes } = await planChanges(
     { ...kubectl, apply } as never,
     plainHome("dev"),

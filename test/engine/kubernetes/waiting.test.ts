@@ -24,11 +24,11 @@ describe("waiting for objects", () => {
   /** A cluster whose state is a function of the seconds that have passed. */
   function wait(
     state: (seconds: number) => { objects: KubeObject[]; pods?: KubeObject[]; events?: object[] | Error },
-    wanted: KubeObject[],
+    expected: KubeObject[],
     timeoutSeconds = 300,
   ) {
-    const began = performance.now();
-    const now = () => state((performance.now() - began) / 1000);
+    const startedAt = performance.now();
+    const now = () => state((performance.now() - startedAt) / 1000);
     const said: string[] = [];
     const kubectl = {
       get: async (asked: readonly ObjectIdentity[]) => {
@@ -56,7 +56,7 @@ describe("waiting for objects", () => {
         );
       },
     } as unknown as Kubectl;
-    const ended = waitUntilReady(wanted, { kubectl, log: (line) => said.push(line), timeoutSeconds }).then(
+    const ended = waitUntilReady(expected, { kubectl, log: (line) => said.push(line), timeoutSeconds }).then(
       () => "ready",
       (error: unknown) => (error as Error).message,
     );
@@ -281,14 +281,14 @@ describe("waiting for objects", () => {
     const message = "0/3 nodes are available: 3 Insufficient cpu";
     const scheduled = { type: "PodScheduled", status: "False", reason: "Unschedulable", message };
     const pods = [pod({ conditions: [scheduled] })];
-    const why = `(pod apps/web-1 cannot be scheduled: ${message}; reduce its requests, or add a node)`;
+    const reason = `(pod apps/web-1 cannot be scheduled: ${message}; reduce its requests, or add a node)`;
 
     test("is awaited, since a node might be added; the reason is printed after 30 s", async () => {
       const run = wait((seconds) => ({ objects: [web(seconds < 170 ? 0 : 2)], pods }), [web(0)]);
       expect(await after(165_000, run)).toBe("still waiting");
       expect(run.said).toEqual([
         "waiting for apps/v1 Deployment apps/web: 0 of 2 replicas available",
-        `waiting for apps/v1 Deployment apps/web: 0 of 2 replicas available ${why}`,
+        `waiting for apps/v1 Deployment apps/web: 0 of 2 replicas available ${reason}`,
       ]);
       expect(await after(10_000, run)).toBe("ready");
     });
@@ -299,7 +299,7 @@ describe("waiting for objects", () => {
           65_000,
           wait(() => ({ objects: [web(0)], pods }), [web(0)], 60),
         ),
-      ).toContain(`apps/v1 Deployment apps/web: 0 of 2 replicas available ${why}`);
+      ).toContain(`apps/v1 Deployment apps/web: 0 of 2 replicas available ${reason}`);
       const conditions = [{ type: "Progressing", status: "False", reason: "ProgressDeadlineExceeded" }];
       const late = { ...web(0), status: { ...(web(0)["status"] as object), conditions } };
       expect(
@@ -307,7 +307,7 @@ describe("waiting for objects", () => {
           65_000,
           wait(() => ({ objects: [late], pods }), [late]),
         ),
-      ).toContain(`apps/v1 Deployment apps/web does not become ready: no progress for 600 s ${why}`);
+      ).toContain(`apps/v1 Deployment apps/web does not become ready: no progress for 600 s ${reason}`);
     });
   });
 

@@ -33,9 +33,9 @@ esac`,
 
 test("a preview creates no stack in the user's backend: it uses a temporary local one", async () => {
   const { cli, lines, workspace, calls } = await openOn("other", true, { token: "{ secure: unset }" });
-  const folder = join(workspace.stateDir, "preview");
-  const here = pathToFileURL(join(folder, "state")).href;
-  expect(existsSync(folder)).toBe(true);
+  const directory = join(workspace.stateDir, "preview");
+  const here = pathToFileURL(join(directory, "state")).href;
+  expect(existsSync(directory)).toBe(true);
   await cli.preview(false);
   expect(calls()).toEqual([
     "|stack --show-name --stack dev --non-interactive",
@@ -45,7 +45,7 @@ test("a preview creates no stack in the user's backend: it uses a temporary loca
     `${here}|preview --stack dev --non-interactive`,
   ]);
   expect(lines).toEqual(["your Pulumi backend has no stack dev yet, so all of it is new; up creates it there"]);
-  expect(existsSync(folder)).toBe(false);
+  expect(existsSync(directory)).toBe(false);
 });
 
 test("a stack that exists in the backend is previewed there, by its full name", async () => {

@@ -59,8 +59,8 @@ describe("where the Pulumi CLI runs", () => {
       ...files,
       "Pulumi.dev.yaml": JSON.stringify({ config: { "quorum:x": values } }),
     });
-    const { directory: folder } = preparePulumiProject(workspace, { stack: "dev" }, "own", {});
-    const text = readFileSync(join(folder, "Pulumi.dev.yaml"), "utf8");
+    const { directory } = preparePulumiProject(workspace, { stack: "dev" }, "own", {});
+    const text = readFileSync(join(directory, "Pulumi.dev.yaml"), "utf8");
     expect(parse(text, { version: "1.1" })).toMatchObject({ config: { "quorum:x": values } });
   });
 
@@ -81,11 +81,11 @@ describe("where the Pulumi CLI runs", () => {
   test("the salt that the CLI wrote into the copy is kept, and the user's file is unchanged", () => {
     const workspace = temporaryWorkspace(files);
     const env = { PULUMI_CONFIG_PASSPHRASE: "p", ...secret };
-    const { directory: folder, env: variables } = preparePulumiProject(workspace, { stack: "dev", env }, "own", env);
+    const { directory, env: variables } = preparePulumiProject(workspace, { stack: "dev", env }, "own", env);
     expect(variables).not.toHaveProperty("PULUMI_CONFIG_PASSPHRASE_FILE");
-    writeFileSync(join(folder, "Pulumi.dev.yaml"), "encryptionsalt: s\nconfig: {}\n");
+    writeFileSync(join(directory, "Pulumi.dev.yaml"), "encryptionsalt: s\nconfig: {}\n");
     preparePulumiProject(workspace, { stack: "dev", env }, "own", env);
-    expect(parse(readFileSync(join(folder, "Pulumi.dev.yaml"), "utf8"))).toEqual({
+    expect(parse(readFileSync(join(directory, "Pulumi.dev.yaml"), "utf8"))).toEqual({
       encryptionsalt: "s",
       config: asRun(workspace, { "quorum:images": { registry: "r" } }),
     });
@@ -102,14 +102,14 @@ describe("where the Pulumi CLI runs", () => {
       env: {},
       secrets: [],
     });
-    const { directory: folder, env: variables } = preparePulumiProject(
+    const { directory, env: variables } = preparePulumiProject(
       workspace,
       { stack: "dev", context: "kind" },
       "user",
       {},
     );
     expect(variables).toEqual({});
-    expect(parse(readFileSync(join(folder, "Pulumi.dev.yaml"), "utf8"))).toEqual({
+    expect(parse(readFileSync(join(directory, "Pulumi.dev.yaml"), "utf8"))).toEqual({
       encryptionsalt: "s",
       config: asRun(workspace, {
         "quorum:token": { secure: "v1:x" },
@@ -126,8 +126,8 @@ describe("where the Pulumi CLI runs", () => {
       "Pulumi.dev.yaml": `config:\n  quorum:token: {secure: ${cloud}}\n  quorum:other: {secure: unset}\n`,
     });
     const options = { stack: "dev", context: "kind", env: { QUORUM_SECRET_OTHER: "hush" } };
-    const { directory: folder, secrets } = preparePulumiProject(workspace, options, "user", {});
-    expect(parse(readFileSync(join(folder, "Pulumi.dev.yaml"), "utf8"))).toMatchObject({
+    const { directory, secrets } = preparePulumiProject(workspace, options, "user", {});
+    expect(parse(readFileSync(join(directory, "Pulumi.dev.yaml"), "utf8"))).toMatchObject({
       config: { "quorum:token": { secure: cloud } },
     });
     expect(secrets).toEqual([{ path: "quorum:other", value: "hush" }]);
@@ -135,13 +135,8 @@ describe("where the Pulumi CLI runs", () => {
 
   test("a renamed project gets the overrides where the program reads them", () => {
     const workspace = temporaryWorkspace({ ...files, "Pulumi.yaml": "name: shop\nruntime: nodejs\n" });
-    const { directory: folder } = preparePulumiProject(
-      workspace,
-      { stack: "dev", context: "kind", env: secret },
-      "own",
-      {},
-    );
-    expect(parse(readFileSync(join(folder, "Pulumi.dev.yaml"), "utf8"))).toMatchObject({
+    const { directory } = preparePulumiProject(workspace, { stack: "dev", context: "kind", env: secret }, "own", {});
+    expect(parse(readFileSync(join(directory, "Pulumi.dev.yaml"), "utf8"))).toMatchObject({
       config: { "quorum:controlPlane": { mode: "existing", context: "kind" } },
     });
   });
@@ -455,7 +450,7 @@ if [ -e failed ]; then echo '${listOf(options.liveAfterFailure ?? [])}'; else ec
       config: {
         project: "quorum",
         stack: "dev",
-        values: { "quorum:context": "kind", "quorum:objects": JSON.stringify(options.objects ?? wanted) },
+        values: { "quorum:context": "kind", "quorum:objects": JSON.stringify(options.objects ?? expected) },
         secretKeys: [],
       },
       program: join(import.meta.dirname, "../fixtures/generic.ts"),
@@ -482,7 +477,7 @@ if [ -e failed ]; then echo '${listOf(options.liveAfterFailure ?? [])}'; else ec
   }
 
   const listOf = (items: object[]) => JSON.stringify({ kind: "List", items });
-  const wanted = [
+  const expected = [
     { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "here", namespace: "apps" } },
     { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "new", namespace: "apps" } },
   ];
@@ -618,7 +613,7 @@ if [ -e failed ]; then echo '${listOf(options.liveAfterFailure ?? [])}'; else ec
     test("imports only the objects that it left behind", async () => {
       const { cli, calls, read, lines } = await openOn({
         exports: ["{}", full, full],
-        objects: [...wanted, kept("left"), kept("taken")],
+        objects: [...expected, kept("left"), kept("taken")],
         live: [of("dev", "left"), of("other", "taken"), of("dev", "here")],
       });
       await cli.up();
@@ -760,8 +755,8 @@ describe("the state after an import", () => {
         resources: Object.entries(noted).map(([urn, inputs]) => ({ urn, inputs, outputs: { __inputs: inputs, a: 1 } })),
       },
     });
-  const inputsAfter = (noted: object, wanted: Partial<Registration>) => {
-    const state = withProgramInputs(exportedWith({ "urn:a": noted }), [registration({ urn: "urn:a", ...wanted })]);
+  const inputsAfter = (noted: object, expected: Partial<Registration>) => {
+    const state = withProgramInputs(exportedWith({ "urn:a": noted }), [registration({ urn: "urn:a", ...expected })]);
     const { deployment } = state as { deployment: { resources: { inputs: unknown; outputs: unknown }[] } };
     const [resource] = deployment.resources;
     expect(resource?.outputs).toEqual({ __inputs: resource?.inputs, a: 1 });
@@ -777,9 +772,9 @@ describe("the state after an import", () => {
 
   test("keeps the imported values for secrets and unknowns", () => {
     const container = { image: "app@sha256:1", env: [{ name: "A", value: "hush" }], imagePullPolicy: "Always" };
-    const wanted = { containers: [{ image: unknown, env: [{ name: "A", value: "other" }] }] };
+    const expected = { containers: [{ image: unknown, env: [{ name: "A", value: "other" }] }] };
     const secretPaths = [["containers", "0", "env", "0", "value"]];
-    expect(inputsAfter({ containers: [container], dnsPolicy: "Default" }, { inputs: wanted, secretPaths })).toEqual({
+    expect(inputsAfter({ containers: [container], dnsPolicy: "Default" }, { inputs: expected, secretPaths })).toEqual({
       containers: [{ image: "app@sha256:1", env: [{ name: "A", value: "hush" }] }],
     });
     // Omitting the type would replace the Secret.

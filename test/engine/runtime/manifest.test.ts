@@ -6,7 +6,7 @@ import { parse } from "yaml";
 import { toManifest } from "../../../src/engine/runtime/manifest.ts";
 import { render } from "../../../src/engine/runtime/render-program.ts";
 import { failureOf } from "../../support/failure.ts";
-import { temporaryFolder } from "../../support/temporary-files.ts";
+import { temporaryDirectory } from "../../support/temporary-files.ts";
 
 describe("a manifest", () => {
   test("is conventionally formatted YAML", () => {
@@ -127,7 +127,7 @@ describe("a render", () => {
   const run = (out: string) => render({ config, program, log: () => undefined }, out);
 
   test("is one file per object in apply order, with placeholders for values that are unknown until up", async () => {
-    const out = join(temporaryFolder(), "new");
+    const out = join(temporaryDirectory(), "new");
     await run(out);
     expect(readdirSync(out).sort()).toEqual([
       ".quorum-render",
@@ -145,7 +145,7 @@ describe("a render", () => {
   });
 
   test("replaces the files of an earlier render", async () => {
-    const out = temporaryFolder();
+    const out = temporaryDirectory();
     await run(out);
     const first = Object.fromEntries(readdirSync(out).map((name) => [name, readFileSync(join(out, name), "utf8")]));
     const marker = JSON.parse(first[".quorum-render"] ?? "") as { files: string[] };
@@ -162,7 +162,7 @@ describe("a render", () => {
   });
 
   test("does not touch a directory that contains other files", async () => {
-    const out = temporaryFolder();
+    const out = temporaryDirectory();
     writeFileSync(join(out, "mine.txt"), "");
     expect(await failureOf(() => run(out))).toMatch(/contains other files \(mine\.txt\); use an empty directory/);
     expect(readdirSync(out)).toEqual(["mine.txt"]);

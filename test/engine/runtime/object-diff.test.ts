@@ -183,9 +183,9 @@ describe("fields whose changes are ignored", () => {
     ],
     ["a whole map", { data: { a: "1" } }, { data: { a: "2", b: "3" } }, "data", { data: { a: "2", b: "3" } }],
     ["every key", { data: { a: "1" } }, { data: { a: "2", b: "3" } }, "data.*", { data: { a: "2" } }],
-  ])("%s", (_title, wanted, live, path, expected) => {
-    const before = structuredClone(wanted);
-    expect(keepLive(wanted, live, parsePath(path))).toEqual(expected);
-    expect(wanted).toEqual(before);
+  ])("%s", (_title, desired, live, path, expected) => {
+    const before = structuredClone(desired);
+    expect(keepLive(desired, live, parsePath(path))).toEqual(expected);
+    expect(desired).toEqual(before);
   });
 });

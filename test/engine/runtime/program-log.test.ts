@@ -19,22 +19,22 @@ describe("a program's log output", () => {
   });
 
   test("is no longer captured once the program has ended", () => {
-    const said = vi.spyOn(console, "log").mockImplementation(() => undefined);
+    const output = vi.spyOn(console, "log").mockImplementation(() => undefined);
     const heard: string[] = [];
     captureProgramOutput((line) => void heard.push(line))();
     console.log("mine");
-    expect(said).toHaveBeenCalledExactlyOnceWith("mine");
+    expect(output).toHaveBeenCalledExactlyOnceWith("mine");
     expect(heard).toEqual([]);
   });
 
   test("can be forwarded to console itself", () => {
-    const said = vi.spyOn(console, "log").mockImplementation(() => undefined);
+    const output = vi.spyOn(console, "log").mockImplementation(() => undefined);
     const end = captureProgramOutput((line) => console.log(line));
     try {
       console.warn("warning: [runtime] one pod");
     } finally {
       end();
     }
-    expect(said).toHaveBeenCalledExactlyOnceWith("warning: one pod");
+    expect(output).toHaveBeenCalledExactlyOnceWith("warning: one pod");
   });
 });

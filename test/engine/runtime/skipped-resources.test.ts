@@ -5,13 +5,13 @@ import { parse } from "yaml";
 import { render } from "../../../src/engine/runtime/render-program.ts";
 import { evaluate } from "../../../src/engine/runtime/session.ts";
 import { failureOf } from "../../support/failure.ts";
-import { temporaryFolder, temporaryWorkspace } from "../../support/temporary-files.ts";
+import { temporaryDirectory, temporaryWorkspace } from "../../support/temporary-files.ts";
 
 const program = join(import.meta.dirname, "../fixtures/mixed.ts");
 const config = { project: "quorum", stack: "dev", values: {}, secretKeys: [] };
 
 test("a render has the program's objects, and lists resources that only the Pulumi CLI can create", async () => {
-  const out = temporaryFolder();
+  const out = temporaryDirectory();
   const lines: string[] = [];
   await render({ config, program, log: (line) => lines.push(line) }, out);
   const [file, ...others] = readdirSync(out).filter((name) => name.endsWith(".yaml"));

@@ -81,8 +81,8 @@ describe("NetworkPolicies", () => {
       { ipBlock: { cidr: "169.254.25.10/32" } },
       { ...inNamespace("kube-system"), podSelector: { matchLabels: { "k8s-app": "kube-dns" } } },
     ];
-    const [dns, others] = [true, false].map((wanted) =>
-      policies.filter(({ name }) => (name === "allow-dns") === wanted),
+    const [dns, others] = [true, false].map((expected) =>
+      policies.filter(({ name }) => (name === "allow-dns") === expected),
     );
     expect(dns?.map(({ spec }) => spec.egress)).toEqual(
       ["shop", "watch"].map(() => ["TCP", "UDP"].map((protocol) => ({ to, ports: at(53, protocol) }))),

@@ -44,8 +44,8 @@ describe("connections of the components in the platform table", () => {
       ["kiali → api-server: 6443", "outside → kiali: 20001"],
     ],
     ["registry/registry", { registry: { kind: "distribution" } }, ["outside → registry: 5000"]],
-  ] satisfies [string, Partial<PlatformInputs>, string[]][])("of %s match its row", (party, stack, connections) => {
-    expect(connectionsOf(stack)).toEqual({ parties: [party], connections });
+  ] satisfies [string, Partial<PlatformInputs>, string[]][])("of %s match its row", (peer, stack, connections) => {
+    expect(connectionsOf(stack)).toEqual({ parties: [peer], connections });
   });
 
   test("admit no ingress if nothing is exposed or scraped", () => {

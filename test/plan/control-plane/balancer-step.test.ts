@@ -103,7 +103,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(host.root, { recursive: true }));
 
-const folder = "etc/kubernetes/quorum/balancer";
+const directory = "etc/kubernetes/quorum/balancer";
 const pods = () => readdirSync(join(host.root, "etc/kubernetes/manifests")).sort();
 
 describe("the load balancer's step on a host without a cluster", () => {
@@ -113,11 +113,11 @@ describe("the load balancer's step on a host without a cluster", () => {
   it("writes every file, and waits for nothing", () => {
     expect(host.run(script)).toEqual({ code: 0, stderr: "" });
     expect(pods()).toEqual(["quorum-haproxy.yaml", "quorum-keepalived.yaml"]);
-    expect(host.read(`${folder}/keepalived/keepalived.conf`)).toContain("interface eth0");
-    expect(host.read(`${folder}/keepalived/keepalived.conf`)).not.toContain("@");
-    expect(statSync(join(host.root, folder, "keepalived/check.sh")).mode & 0o777).toBe(0o755);
+    expect(host.read(`${directory}/keepalived/keepalived.conf`)).toContain("interface eth0");
+    expect(host.read(`${directory}/keepalived/keepalived.conf`)).not.toContain("@");
+    expect(statSync(join(host.root, directory, "keepalived/check.sh")).mode & 0o777).toBe(0o755);
     // HAProxy is not root.
-    expect(statSync(join(host.root, folder, "haproxy/haproxy.cfg")).mode & 0o777).toBe(0o644);
+    expect(statSync(join(host.root, directory, "haproxy/haproxy.cfg")).mode & 0o777).toBe(0o644);
     expect(statSync(join(host.root, "etc/kubernetes/manifests")).mode & 0o777).toBe(0o700);
     expect(host.signals).toEqual([]);
   });
@@ -127,9 +127,9 @@ describe("the load balancer's step on a host without a cluster", () => {
     host.put("etc/kubernetes/pki/ca.crt", "CERTIFICATE");
     host.put("etc/kubernetes/pki/ca.key", "KEY");
     host.run(script);
-    expect(host.read(`${folder}/haproxy/ca.crt`)).toBe("CERTIFICATE");
-    expect(statSync(join(host.root, folder, "haproxy/ca.crt")).mode & 0o777).toBe(0o644);
-    expect(readdirSync(join(host.root, folder, "haproxy")).sort()).toEqual(["ca.crt", "haproxy.cfg"]);
+    expect(host.read(`${directory}/haproxy/ca.crt`)).toBe("CERTIFICATE");
+    expect(statSync(join(host.root, directory, "haproxy/ca.crt")).mode & 0o777).toBe(0o644);
+    expect(readdirSync(join(host.root, directory, "haproxy")).sort()).toEqual(["ca.crt", "haproxy.cfg"]);
   });
 
   it("keeps keepalived from the running kubelet of a worker until that joins as a control-plane host", () => {
@@ -158,7 +158,7 @@ describe("the load balancer's step on a host without a cluster", () => {
       expect(stderr).toBe(
         "quorum:controlPlane.balancer.address is 192.0.2.200, but it is outside the network of eth0 on h0 (192.0.2.1/24), so no host there can use it; set a free address of that network\n",
       );
-      expect(existsSync(join(host.root, folder))).toBe(false);
+      expect(existsSync(join(host.root, directory))).toBe(false);
     },
   );
 
@@ -231,7 +231,7 @@ describe("the load balancer's step on a member", () => {
     const gone = () => host.run(lines(prelude, ...noBalancerLines(without.plan, without.plan.first)));
     expect(gone()).toEqual({ code: 0, stderr: "" });
     expect(pods()).toEqual(["haproxy.yaml"]);
-    expect(existsSync(join(host.root, folder))).toBe(false);
+    expect(existsSync(join(host.root, directory))).toBe(false);
     expect(gone().code).toBe(0);
     expect(noBalancerLines(three.plan, three.plan.first)).toEqual([]);
   });

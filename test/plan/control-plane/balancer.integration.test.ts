@@ -30,7 +30,7 @@ function balancerOf(input: KubeadmSettings): BalancerPlan {
 
 /** The real binaries, in the versions of the images. */
 describe("the real binaries accept the generated configuration", () => {
-  const folder = mkdtempSync(join(tmpdir(), "balancer-"));
+  const directory = mkdtempSync(join(tmpdir(), "balancer-"));
   const cases: [string, KubeadmSettings][] = [
     ["one host", behind(haproxy, 1)],
     ["one host with two API servers", settings({ goal: "control-plane-redundancy", balancer: haproxy })],
@@ -47,29 +47,29 @@ describe("the real binaries accept the generated configuration", () => {
   // Installing may take a minute.
   beforeAll(async () => {
     await installTestTools(console.log);
-    mkdirSync(join(folder, "etc"));
+    mkdirSync(join(directory, "etc"));
     execFileSync("openssl", [
       ...["req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj", "/CN=kubernetes"],
-      ...["-keyout", join(folder, "ca.key"), "-out", join(folder, "ca.crt")],
+      ...["-keyout", join(directory, "ca.key"), "-out", join(directory, "ca.crt")],
     ]);
-    writeFileSync(join(folder, "check.sh"), "#!/bin/bash\ntrue\n", { mode: 0o755 });
+    writeFileSync(join(directory, "check.sh"), "#!/bin/bash\ntrue\n", { mode: 0o755 });
   });
-  afterAll(() => rmSync(folder, { recursive: true }));
+  afterAll(() => rmSync(directory, { recursive: true }));
 
   // keepalived requires an existing interface that is not loopback.
   const device =
     Object.entries(networkInterfaces()).find(([, of]) => of?.some(({ internal }) => !internal))?.[0] ?? "eth0";
   const check = (program: string, flags: readonly string[], text: string) => {
-    const file = join(folder, "checked");
+    const file = join(directory, "checked");
     writeFileSync(file, text);
     const path = `${process.env["PATH"]}:/usr/sbin`;
     return execFileSync(program, [...flags, file], { stdio: "pipe", env: { ...process.env, PATH: path } }).toString();
   };
   // The files that a configuration refers to must exist; on this machine they are elsewhere.
   const haproxyAccepts = (text: string) =>
-    check("haproxy", ["-c", "-f"], text.replaceAll("/etc/haproxy/ca.crt", join(folder, "ca.crt")));
+    check("haproxy", ["-c", "-f"], text.replaceAll("/etc/haproxy/ca.crt", join(directory, "ca.crt")));
   const keepalivedAccepts = (text: string) =>
-    check("keepalived", ["-t", "-f"], text.replaceAll("/etc/keepalived/check.sh", join(folder, "check.sh")));
+    check("keepalived", ["-t", "-f"], text.replaceAll("/etc/keepalived/check.sh", join(directory, "check.sh")));
 
   it.each(cases)("for %s", (_, input) => {
     const balancer = balancerOf(input);
@@ -92,7 +92,7 @@ describe("the real binaries accept the generated configuration", () => {
 
 /** Both ways in which it can send the request, against a fake HAProxy. */
 describe("keepalived's check", () => {
-  const folder = mkdtempSync(join(tmpdir(), "balancer-check-"));
+  const directory = mkdtempSync(join(tmpdir(), "balancer-check-"));
   const server = createServer((request, response) => {
     response.statusCode = request.url === "/healthz" ? 200 : 503;
     response.end("said");
@@ -100,11 +100,11 @@ describe("keepalived's check", () => {
   beforeAll(() => new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve)));
   afterAll(() => {
     server.close();
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   });
   /** @param programs all programs in the container */
   const check = (path: string, port: number, programs: readonly string[]) => {
-    const bin = mkdtempSync(join(folder, "bin-"));
+    const bin = mkdtempSync(join(directory, "bin-"));
     for (const program of ["timeout", ...programs])
       symlinkSync(findProgram(program) ?? `/bin/${program}`, join(bin, program));
     const script = checkScript.replaceAll(String(balancerHealthPort), String(port));
@@ -119,7 +119,7 @@ describe("keepalived's check", () => {
     const { port } = server.address() as AddressInfo;
     expect(await check("/healthz", port, [program])).toBe(0);
     expect(await check("/api-server", port, [program])).not.toBe(0);
-    const nobody = 1;
-    expect(await check("/healthz", nobody, [program])).not.toBe(0);
+    const unprivilegedUser = 1;
+    expect(await check("/healthz", unprivilegedUser, [program])).not.toBe(0);
   });
 });

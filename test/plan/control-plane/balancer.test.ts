@@ -140,7 +140,7 @@ describe("the plan of a control plane behind its own load balancer", () => {
 });
 
 describe("invalid load balancer settings", () => {
-  const textsOf = (input: KubeadmSettings) =>
+  const messagesOf = (input: KubeadmSettings) =>
     balancerProblems(input, assignComponents(input)).map(({ key, text }) => `${key} ${text}`);
   const key = "quorum:controlPlane.balancer";
   const free = "set a free address of the hosts' network";
@@ -197,7 +197,7 @@ describe("invalid load balancer settings", () => {
       "quorum:controlPlane.endpoint is k8s.example.com:8443, but it must be the address of the load balancer, and its port is 6443; remove it, or set it to 192.0.2.200:6443 or a DNS name for that address with port 6443",
     ],
   ])("%s is rejected by key", (_, input, message) => {
-    expect(textsOf(input)).toEqual([message]);
+    expect(messagesOf(input)).toEqual([message]);
     expect(() => planControlPlane(input)).toThrow(message);
   });
 
@@ -207,9 +207,9 @@ describe("invalid load balancer settings", () => {
   });
 
   it("are not reported for valid settings", () => {
-    expect(textsOf(behind(haproxy))).toEqual([]);
-    expect(textsOf(behind(kubeVip, 3, { endpoint: "k8s.example.com:6443" }))).toEqual([]);
-    expect(textsOf(members(3, { balancer: { kind: "given" } }))).toEqual([]);
+    expect(messagesOf(behind(haproxy))).toEqual([]);
+    expect(messagesOf(behind(kubeVip, 3, { endpoint: "k8s.example.com:6443" }))).toEqual([]);
+    expect(messagesOf(members(3, { balancer: { kind: "given" } }))).toEqual([]);
   });
 
   it("include an unavailable image", () => {

@@ -19,9 +19,9 @@ const tools = [
 ];
 
 function pathOf(tool: string): string {
-  const folder = (process.env["PATH"] ?? "").split(delimiter).find((one) => existsSync(join(one, tool)));
-  if (folder === undefined) throw new Error(`this test needs ${tool} on the PATH`);
-  return join(folder, tool);
+  const directory = (process.env["PATH"] ?? "").split(delimiter).find((one) => existsSync(join(one, tool)));
+  if (directory === undefined) throw new Error(`this test needs ${tool} on the PATH`);
+  return join(directory, tool);
 }
 
 /** The state that a fake etcd reports. */

@@ -97,8 +97,8 @@ describe("kubeadm", () => {
       etcd: { local?: object; external?: { endpoints: string[] } };
       apiServer: { extraArgs: { name: string; value: string }[] };
     };
-  const flag = (name: string, wanted: string) =>
-    cluster(name).apiServer.extraArgs.find((one) => one.name === wanted)?.value;
+  const flag = (name: string, expected: string) =>
+    cluster(name).apiServer.extraArgs.find((one) => one.name === expected)?.value;
 
   it("gets every member as an external endpoint, so that an API server survives the loss of any one", () => {
     expect(cluster("one host with a redundant control plane").etcd.external?.endpoints).toEqual([

@@ -25,11 +25,11 @@ const contextOf = (input: KubeadmSettings) => ({ settings: input, plan: planCont
 const three = contextOf(members(3));
 const text = (files: readonly BundleFile[], path: string) => files.find((file) => file.path === path)?.text;
 
-let folder: string;
+let directory: string;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "bundle-"));
+  directory = mkdtempSync(join(tmpdir(), "bundle-"));
 });
-afterEach(() => rmSync(folder, { recursive: true }));
+afterEach(() => rmSync(directory, { recursive: true }));
 
 describe("a bundle", () => {
   const files = bundleFiles(three);
@@ -70,23 +70,23 @@ describe("a bundle", () => {
 
 describe("its directory", () => {
   const one = contextOf(settings());
-  const names = () => readdirSync(folder).sort();
+  const names = () => readdirSync(directory).sort();
 
   it("can be new, empty, or an earlier bundle's, whose files are removed and whose state is kept", () => {
-    writeBundle(three, join(folder, "new"));
-    writeBundle(contextOf({ ...members(3), clusterName: "test" }), folder + "/new");
-    mkdirSync(join(folder, "new/progress"));
-    writeFileSync(join(folder, "new/progress/h0-prepare"), "x");
-    writeBundle(one, join(folder, "new"));
-    expect(readdirSync(join(folder, "new/scripts"))).toEqual([
+    writeBundle(three, join(directory, "new"));
+    writeBundle(contextOf({ ...members(3), clusterName: "test" }), directory + "/new");
+    mkdirSync(join(directory, "new/progress"));
+    writeFileSync(join(directory, "new/progress/h0-prepare"), "x");
+    writeBundle(one, join(directory, "new"));
+    expect(readdirSync(join(directory, "new/scripts"))).toEqual([
       "1-a-prepare.sh",
       "2-a-network.sh",
       "3-a-init.sh",
       "4-a-node.sh",
       "5-a-encrypt.sh",
     ]);
-    expect(existsSync(join(folder, "new/progress/h0-prepare"))).toBe(true);
-    expect(existsSync(join(folder, "new/hosts/h1/etc/kubernetes/quorum/join.yaml"))).toBe(false);
+    expect(existsSync(join(directory, "new/progress/h0-prepare"))).toBe(true);
+    expect(existsSync(join(directory, "new/hosts/h1/etc/kubernetes/quorum/join.yaml"))).toBe(false);
   });
 
   it("gets no placeholder for an encrypted setting", () => {
@@ -94,24 +94,24 @@ describe("its directory", () => {
       ...settings().flags,
       apiServer: { "event-ttl": "unset:controlPlane.flags.apiServer.event-ttl" },
     };
-    expect(() => writeBundle(contextOf(settings({ flags })), folder)).toThrow(
+    expect(() => writeBundle(contextOf(settings({ flags })), directory)).toThrow(
       "quorum:controlPlane.flags.apiServer.event-ttl is { secure: … }, but a bundle has all settings in plain text",
     );
     expect(names()).toEqual([]);
   });
 
   it("cannot contain anything else", () => {
-    writeFileSync(join(folder, "thesis.md"), "");
-    expect(() => writeBundle(one, folder)).toThrow(
-      `--bundle is "${folder}", but that directory contains other files (thesis.md); use a new or an empty one`,
+    writeFileSync(join(directory, "thesis.md"), "");
+    expect(() => writeBundle(one, directory)).toThrow(
+      `--bundle is "${directory}", but that directory contains other files (thesis.md); use a new or an empty one`,
     );
     expect(names()).toEqual(["thesis.md"]);
-    expect(() => writeBundle(one, join(folder, "thesis.md"))).toThrow("that is a file; use a directory");
+    expect(() => writeBundle(one, join(directory, "thesis.md"))).toThrow("that is a file; use a directory");
   });
 
   it("cannot be another cluster's", () => {
-    writeBundle(contextOf(settings({ clusterName: "other" })), folder);
-    expect(() => writeBundle(one, folder)).toThrow("that is a bundle of cluster other, not of test");
+    writeBundle(contextOf(settings({ clusterName: "other" })), directory);
+    expect(() => writeBundle(one, directory)).toThrow("that is a bundle of cluster other, not of test");
   });
 
   it.each([
@@ -122,8 +122,8 @@ describe("its directory", () => {
       'its bundle.json refers to "../../precious" outside it',
     ],
   ])("cannot have the marker %s", (marker, message) => {
-    writeFileSync(join(folder, "bundle.json"), marker);
-    expect(() => writeBundle(one, folder)).toThrow(message);
+    writeFileSync(join(directory, "bundle.json"), marker);
+    expect(() => writeBundle(one, directory)).toThrow(message);
   });
 });
 
@@ -144,24 +144,29 @@ describe("its runner", () => {
   ];
 
   beforeEach(() => {
-    mkdirSync(join(folder, "bin"));
-    mkdirSync(join(folder, "stick/scripts"), { recursive: true });
-    writeFileSync(join(folder, "stick/run.sh"), runnerScript(steps));
-    for (const { id, script } of steps) writeFileSync(join(folder, `stick/scripts/${id}.sh`), script);
+    mkdirSync(join(directory, "bin"));
+    mkdirSync(join(directory, "stick/scripts"), { recursive: true });
+    writeFileSync(join(directory, "stick/run.sh"), runnerScript(steps));
+    for (const { id, script } of steps) writeFileSync(join(directory, `stick/scripts/${id}.sh`), script);
     const program = (name: string, body: string) => {
-      writeFileSync(join(folder, "bin", name), `#!/bin/sh\n${body}\n`);
-      chmodSync(join(folder, "bin", name), 0o755);
+      writeFileSync(join(directory, "bin", name), `#!/bin/sh\n${body}\n`);
+      chmodSync(join(directory, "bin", name), 0o755);
     };
     program("id", "echo ${FAKE_UID:-0}");
     program("ip", 'echo "1: lo inet 127.0.0.1/8 scope host"; echo "2: eth0 inet $ADDRESS/24 brd x"');
   });
 
   const log = () =>
-    existsSync(join(folder, "log")) ? readFileSync(join(folder, "log"), "utf8").trim().split("\n") : [];
+    existsSync(join(directory, "log")) ? readFileSync(join(directory, "log"), "utf8").trim().split("\n") : [];
   const run = (address: string, args: readonly string[] = [], env: Record<string, string> = {}) => {
-    const { status, stdout, stderr } = spawnSync("bash", [join(folder, "stick/run.sh"), ...args], {
+    const { status, stdout, stderr } = spawnSync("bash", [join(directory, "stick/run.sh"), ...args], {
       encoding: "utf8",
-      env: { PATH: `${folder}/bin:${process.env["PATH"] ?? ""}`, LOG: join(folder, "log"), ADDRESS: address, ...env },
+      env: {
+        PATH: `${directory}/bin:${process.env["PATH"] ?? ""}`,
+        LOG: join(directory, "log"),
+        ADDRESS: address,
+        ...env,
+      },
     });
     return { status, last: stdout.trim().split("\n").at(-1), stdout, stderr: stderr.trim() };
   };
@@ -178,25 +183,25 @@ describe("its runner", () => {
     expect(run(second.address).last).toBe("all steps are done");
     expect(run(second.address).last).toBe("all steps are done");
     expect(log()).toEqual(["init", "prepare", "ticket", "join for certificate"]);
-    expect(readdirSync(join(folder, "stick/exchange")).sort()).toEqual(["h1-prepare", "h1-ticket"]);
+    expect(readdirSync(join(directory, "stick/exchange")).sort()).toEqual(["h1-prepare", "h1-ticket"]);
   });
 
   it("reruns a changed step, and the steps that read its output", () => {
     for (const at of [first, second, first, second]) run(at.address);
-    writeFileSync(join(folder, "stick/scripts/2-h1-prepare.sh"), "echo another");
+    writeFileSync(join(directory, "stick/scripts/2-h1-prepare.sh"), "echo another");
     expect(run(first.address).last).toBe("h0 is done for now; continue on h1 (192.0.2.2)");
     for (const at of [second, first, second]) run(at.address);
     expect(log().slice(4)).toEqual(["ticket", "join for another"]);
   });
 
   it("resumes from a failed step", () => {
-    writeFileSync(join(folder, "stick/scripts/1-h0-init.sh"), "echo broken >&2; exit 3");
+    writeFileSync(join(directory, "stick/scripts/1-h0-init.sh"), "echo broken >&2; exit 3");
     expect(run(first.address)).toMatchObject({
       status: 1,
       stderr: expect.stringMatching(/^broken\nrun\.sh: 1-h0-init failed/) as string,
     });
     expect(run(first.address, ["--status"]).stdout).not.toContain("done");
-    writeFileSync(join(folder, "stick/scripts/1-h0-init.sh"), "echo fixed >> $LOG");
+    writeFileSync(join(directory, "stick/scripts/1-h0-init.sh"), "echo fixed >> $LOG");
     expect(run(first.address).status).toBe(0);
     expect(run(first.address, ["--status"]).stdout).toMatch(/^done {2}h0 {2}1-h0-init\n {6}h1 {2}2-h1-prepare$/m);
     expect(log()).toEqual(["fixed"]);

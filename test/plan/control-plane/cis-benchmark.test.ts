@@ -35,8 +35,10 @@ const parts: [string, number][] = [
 ];
 
 it("the table has every item of the benchmark, once and in order", () => {
-  const wanted = parts.flatMap(([part, count]) => Array.from({ length: count }, (_, index) => `${part}.${index + 1}`));
-  expect(cisRows().map(({ item }) => item)).toEqual(wanted);
+  const expected = parts.flatMap(([part, count]) =>
+    Array.from({ length: count }, (_, index) => `${part}.${index + 1}`),
+  );
+  expect(cisRows().map(({ item }) => item)).toEqual(expected);
 });
 
 it("every row explains how the recommendation is met, or why it is not", () => {

@@ -6,7 +6,7 @@ import { BareHost } from "./bare-host.ts";
 import { members } from "./settings.ts";
 
 const plan = planControlPlane(members(2));
-const folder = "etc/kubernetes/quorum";
+const directory = "etc/kubernetes/quorum";
 
 /** Output of etcdctl 3.7.0: of four members, h2 is stopped, and one has joined but never started. */
 const memberList = `2943212f5e2cf73, started, h1, https://192.0.2.2:2380, https://192.0.2.2:2379, false
@@ -39,8 +39,8 @@ const ask = (name = "h0") => {
 
 describe("a host's report on its cluster", () => {
   beforeEach(() => {
-    host.write(`${folder}/cluster`, "test\n");
-    host.write(`${folder}/facts.applied`, "endpoint k8s.example.com:6443\nnetwork.podSubnet 10.244.0.0/16\n");
+    host.write(`${directory}/cluster`, "test\n");
+    host.write(`${directory}/facts.applied`, "endpoint k8s.example.com:6443\nnetwork.podSubnet 10.244.0.0/16\n");
     host.write("etc/kubernetes/manifests/etcd.yaml", "");
     host.write("etc/kubernetes/admin.conf", "");
     host.program("kubectl", kubectl);
@@ -108,7 +108,7 @@ describe("a host's report on its cluster", () => {
   });
 
   it("counts only for the host's own cluster", () => {
-    host.write(`${folder}/cluster`, "other\n");
+    host.write(`${directory}/cluster`, "other\n");
     expect(parseControlPlaneStatus(plan, ask())).toEqual({ reason: "h0 belongs to other" });
   });
 });

@@ -77,10 +77,10 @@ afterEach(() => rmSync(host.root, { recursive: true }));
 
 /** @returns the error or the warnings of the step on such a machine */
 function prepared({ containerd, cri, systemdCgroup, plugins, cgroups, selinux, firewalld, nat }: Machine): string {
-  const folder = plugins === fit.plugins ? `${host.root}/bin` : `${host.root}${plugins}`;
+  const directory = plugins === fit.plugins ? `${host.root}/bin` : `${host.root}${plugins}`;
   const dump = [
     `disabled_plugins = [${cri ? "" : '"cri"'}]`,
-    `  bin_dir = "${folder}"`,
+    `  bin_dir = "${directory}"`,
     `  SystemdCgroup = ${systemdCgroup}`,
   ];
   host.program(

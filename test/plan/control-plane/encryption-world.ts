@@ -16,7 +16,7 @@ import { lines, prelude } from "../../../src/plan/util/shell.ts";
 import { FakeHost } from "./fake-host.ts";
 import { members } from "./settings.ts";
 
-export const folder = "etc/kubernetes/quorum/encryption";
+export const directory = "etc/kubernetes/quorum/encryption";
 
 interface Configuration {
   readonly resources: readonly {
@@ -32,13 +32,13 @@ export class Member {
   readonly stamps = new Map<string, string>();
 
   constructor() {
-    this.host.write(`${folder}/.keep`, "");
+    this.host.write(`${directory}/.keep`, "");
     this.host.write("etc/kubernetes/manifests/kube-apiserver.yaml", "--encryption-provider-config=x");
     this.host.program(
       "kubectl",
       [
         `case "$*" in`,
-        `  *metrics*) echo "apiserver_encryption_config_controller_last_config_info{hash=\\"sha256:$(sha256sum < ${this.host.root}/${folder}/config.yaml | cut -d' ' -f1)\\"} 1" ;;`,
+        `  *metrics*) echo "apiserver_encryption_config_controller_last_config_info{hash=\\"sha256:$(sha256sum < ${this.host.root}/${directory}/config.yaml | cut -d' ' -f1)\\"} 1" ;;`,
         `  get*) echo '{}' ;;`,
         `  replace*) cat >/dev/null; [ ! -e ${this.host.root}/broken ] ;;`,
         `esac`,
@@ -58,7 +58,7 @@ export class Member {
 
   /** The names of the keys that it tries for a kind; the first is the encryption key. */
   keysOf(kind: string): string[] {
-    const { resources } = parse(this.host.read(`${folder}/config.yaml`)) as Configuration;
+    const { resources } = parse(this.host.read(`${directory}/config.yaml`)) as Configuration;
     const found = resources.find((each) => each.resources[0] === kind);
     if (found === undefined) return ["identity"];
     return found.providers.map((provider) => Object.values(provider)[0]?.keys?.[0]?.name ?? "identity");

@@ -4,7 +4,7 @@ import { planControlPlane } from "../../../src/plan/control-plane/control-plane.
 import { firstReads } from "../../../src/plan/control-plane/hardening/encryption.ts";
 import type { EncryptionSettings } from "../../../src/plan/control-plane/layout/hardening-settings.ts";
 import { lines, prelude } from "../../../src/plan/util/shell.ts";
-import { folder, Member, World } from "./encryption-world.ts";
+import { directory, Member, World } from "./encryption-world.ts";
 import { settings } from "./settings.ts";
 
 const by = (keyGeneration: number, more: Partial<EncryptionSettings> = {}): EncryptionSettings => ({
@@ -37,7 +37,7 @@ describe("on three members", () => {
     const [made] = world.members[0]?.keysOf("secrets") ?? [];
     expect(made).toMatch(/^secretbox-2-/);
     expect(world.keys[1]).toEqual([made]);
-    for (const member of world.members) expect(member.host.read(`${folder}/keys`)).not.toContain(`${old} `);
+    for (const member of world.members) expect(member.host.read(`${directory}/keys`)).not.toContain(`${old} `);
   });
 
   it("can be turned off, and on again with a new key of the same name", () => {
@@ -45,7 +45,7 @@ describe("on three members", () => {
     const [old] = world.members[0]?.keysOf("secrets") ?? [];
     world.up(by(1, { provider: "identity" }));
     expect(world.keys).toEqual([["identity"], ["identity"]]);
-    for (const member of world.members) expect(member.host.read(`${folder}/keys`)).toBe("");
+    for (const member of world.members) expect(member.host.read(`${directory}/keys`)).toBe("");
     world.up(by(1));
     expect(world.keys[1]?.[0]).toMatch(/^secretbox-1-/);
     expect(world.keys[1]).not.toEqual([old]);
@@ -94,7 +94,7 @@ describe("on three members", () => {
   it("only root can read the keys, and no step prints them", () => {
     world.begin(by(1));
     for (const { host } of world.members) {
-      const secret = host.read(`${folder}/keys`).trim().split(" ")[1] ?? "none";
+      const secret = host.read(`${directory}/keys`).trim().split(" ")[1] ?? "none";
       expect(Buffer.from(secret, "base64")).toHaveLength(32);
       expect([...world.members].flatMap(({ stamps }) => [...stamps.values()]).join()).not.toContain(secret);
     }
@@ -122,7 +122,7 @@ describe("on a host with two API servers", () => {
   afterEach(() => rmSync(member.host.root, { recursive: true }));
   /** The API servers that have loaded the file, by port. */
   const taken = (...ports: number[]) => {
-    const sum = `$(sha256sum < ${member.host.root}/${folder}/config.yaml | cut -d' ' -f1)`;
+    const sum = `$(sha256sum < ${member.host.root}/${directory}/config.yaml | cut -d' ' -f1)`;
     const answers = ports.map((port) => `*:${port}*metrics*) echo "${config}{hash=\\"sha256:${sum}\\"} 1" ;;`);
     member.host.program("kubectl", ["case $* in", ...answers, "esac"].join("\n"));
   };

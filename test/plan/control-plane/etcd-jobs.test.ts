@@ -27,14 +27,14 @@ const s3 = {
   accessKeyId: "id",
   secretAccessKey: "hush",
 };
-const care = {
+const etcdJobs = {
   backup: { ...timed, recipients: [recipient], store: { s3 }, keep: { last: 24, days: 30 } },
   maintenance: { ...timed, enabled: true, quotaPercent: 80, freeMiB: 200, dryRun: false },
   drill: { ...timed, enabled: true, memoryMiB: 1024 },
 } satisfies EtcdJobSettings;
 
 /** A control plane with these etcd backup and maintenance settings. */
-function cared(more: EtcdJobSettings = care, of: KubeadmSettings = settings()) {
+function cared(more: EtcdJobSettings = etcdJobs, of: KubeadmSettings = settings()) {
   return { mode: "kubeadm" as const, ...of, etcd: { ...of.etcd, ...more } };
 }
 
@@ -50,23 +50,23 @@ const to = ({ connections }: ReturnType<typeof etcdJobGraph>, app: string) =>
 describe("etcd backup and maintenance", () => {
   it("includes every requested task, and a restore drill only with a backup", () => {
     expect(Object.values(etcdJobsOf(cared())).every((one) => one !== undefined)).toBe(true);
-    expect(etcdJobsOf(cared({ drill: care.drill }))).toEqual({
+    expect(etcdJobsOf(cared({ drill: etcdJobs.drill }))).toEqual({
       backup: undefined,
       maintenance: undefined,
       drill: undefined,
     });
-    expect(etcdJobsOf(cared({ maintenance: { ...care.maintenance, enabled: false } })).maintenance).toBeUndefined();
+    expect(etcdJobsOf(cared({ maintenance: { ...etcdJobs.maintenance, enabled: false } })).maintenance).toBeUndefined();
     expect(etcdJobsOf({ mode: "existing" })).toEqual({});
   });
 
   it("queries every member of the plan, and checks every certificate", () => {
-    const three = cared(care, members(3, { endpoint: "k8s.example.com:6443" }));
+    const three = cared(etcdJobs, members(3, { endpoint: "k8s.example.com:6443" }));
     expect(etcdJobEndpoints(three)).toEqual({
       main: ["https://192.0.2.1:2379", "https://192.0.2.2:2379", "https://192.0.2.3:2379"],
       events: [],
     });
     expect(certificateServers(three)).toHaveLength(9);
-    const own = cared(care, settings({ etcd: { events: "own", quotaMiB: 2048, roundTripMillis: 10 } }));
+    const own = cared(etcdJobs, settings({ etcd: { events: "own", quotaMiB: 2048, roundTripMillis: 10 } }));
     expect(etcdJobEndpoints(own).events).toEqual(["https://192.0.2.11:2479"]);
   });
 
@@ -80,11 +80,11 @@ describe("etcd backup and maintenance", () => {
     expect(to(part, "etcd-backup")).toEqual(["0.0.0.0/0:443", "192.0.2.11:2379"]);
     expect(to(part, "etcd-maintenance")).toEqual(["192.0.2.11:2379", "192.0.2.11:2380", "192.0.2.11:6443"]);
     expect(to(part, "restore-drill")).toEqual(["0.0.0.0/0:443"]);
-    const folder = etcdJobGraph(cared({ ...care, backup: { ...care.backup, store: { folder: "/mnt" } } }));
-    expect(to(folder, "restore-drill")).toEqual([]);
+    const directory = etcdJobGraph(cared({ ...etcdJobs, backup: { ...etcdJobs.backup, store: { folder: "/mnt" } } }));
+    expect(to(directory, "restore-drill")).toEqual([]);
     const near = { ...s3, outbound: { subnet: "192.0.2.0/24", port: 9000, protocol: "TCP" as const } };
     expect(
-      to(etcdJobGraph(cared({ ...care, backup: { ...care.backup, store: { s3: near } } })), "restore-drill"),
+      to(etcdJobGraph(cared({ ...etcdJobs, backup: { ...etcdJobs.backup, store: { s3: near } } })), "restore-drill"),
     ).toEqual(["192.0.2.0/24:9000"]);
     expect(etcdJobGraph({ mode: "existing" }).parties).toEqual([]);
   });
@@ -97,13 +97,13 @@ describe("etcd backup and maintenance", () => {
 
   it("needs rclone only for an object store", () => {
     expect(etcdJobImages(cared())).toEqual(["node", "etcd", "rclone"]);
-    expect(etcdJobImages(cared({ maintenance: care.maintenance }))).toEqual(["node", "etcd"]);
+    expect(etcdJobImages(cared({ maintenance: etcdJobs.maintenance }))).toEqual(["node", "etcd"]);
     expect(etcdJobImages(cared({}))).toEqual([]);
     expect(etcdJobImages(withoutEtcdJobs(cared(), { backup: true }))).toEqual(["node", "etcd"]);
   });
 
   it("records each task's maximum age for its alerts", () => {
-    const rules = etcdJobRules(cared({ ...care, drill: { ...care.drill, schedule: "47 3 * * *" } }));
+    const rules = etcdJobRules(cared({ ...etcdJobs, drill: { ...etcdJobs.drill, schedule: "47 3 * * *" } }));
     expect(rules).toMatch(/max_age_seconds\n\s+expr: vector\(7800\)\n\s+labels:\n\s+task: backup/);
     // One day, plus an hour to start and an hour to run.
     expect(rules).toMatch(/max_age_seconds\n\s+expr: vector\(93600\)\n\s+labels:\n\s+task: drill/);
@@ -114,11 +114,11 @@ describe("warnings", () => {
   it.each([
     [
       "no backup",
-      cared({ maintenance: care.maintenance }),
+      cared({ maintenance: etcdJobs.maintenance }),
       true,
       /backup is not set: if etcd is lost, the whole cluster is lost/,
     ],
-    ["no restore drill", cared({ ...care, drill: { ...care.drill, enabled: false } }), true, /drill is off/],
+    ["no restore drill", cared({ ...etcdJobs, drill: { ...etcdJobs.drill, enabled: false } }), true, /drill is off/],
     ["no monitoring of its metrics", cared(), false, /is not monitored/],
   ])("report %s", (_, controlPlane, watched, text) => {
     expect(etcdJobWarnings(controlPlane, watched)).toEqual([expect.stringMatching(text)]);
@@ -133,7 +133,7 @@ describe("warnings", () => {
 
 describe("validation", () => {
   const problems = (more: Partial<EtcdBackupSettings>, local = false, localPath = true) =>
-    etcdJobProblems({ local, etcd: { ...care, backup: { ...care.backup, ...more } } }, { localPath }).map(
+    etcdJobProblems({ local, etcd: { ...etcdJobs, backup: { ...etcdJobs.backup, ...more } } }, { localPath }).map(
       ({ key, text }) => `${key} ${text}`,
     );
 
@@ -184,10 +184,10 @@ describe("validation", () => {
 
   it("reports all problems at once", () => {
     const etcd = {
-      ...care,
-      backup: { ...care.backup, recipients: [identity], store: {}, schedule: "x" },
-      maintenance: { ...care.maintenance, schedule: "y" },
-      drill: { ...care.drill, schedule: "z" },
+      ...etcdJobs,
+      backup: { ...etcdJobs.backup, recipients: [identity], store: {}, schedule: "x" },
+      maintenance: { ...etcdJobs.maintenance, schedule: "y" },
+      drill: { ...etcdJobs.drill, schedule: "z" },
     };
     expect(etcdJobProblems({ local: false, etcd }, { localPath: true })).toHaveLength(5);
   });

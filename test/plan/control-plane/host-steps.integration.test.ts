@@ -362,8 +362,8 @@ describe("on a host", () => {
       const login = "export HTTPS_PROXY=http://new:3128 no_proxy=new";
       const manifest = "etc/kubernetes/manifests/kube-apiserver.yaml";
       const environment = () => host.read("environment").trim().split("\n").sort();
-      const tell = `{ echo "$1 $2"; env | grep -i _proxy; } > ${host.root}/environment`;
-      host.kubeadm('"init --config"*', `${tell}; echo admin > ${host.root}/etc/kubernetes/admin.conf`);
+      const report = `{ echo "$1 $2"; env | grep -i _proxy; } > ${host.root}/environment`;
+      host.kubeadm('"init --config"*', `${report}; echo admin > ${host.root}/etc/kubernetes/admin.conf`);
       host.run(`${login}\n${initScript(one)}`);
       expect(environment()).toEqual(["init --config"]);
       host.write("var/lib/kubelet/config.yaml", "same");
@@ -371,7 +371,7 @@ describe("on a host", () => {
         manifest,
         "    env:\n    - name: HTTPS_PROXY\n      value: http://old:3128\n    - name: no_proxy\n      value: '*.old'\n    image: x\n",
       );
-      host.kubeadm('"init phase control-plane all"*', tell);
+      host.kubeadm('"init phase control-plane all"*', report);
       host.run(`${login}\n${changeScript(contextOf(settings({ local: true, certSans: ["k8s.example.com"] })))}`);
       expect(environment()).toEqual(["HTTPS_PROXY=http://old:3128", "init phase", "no_proxy=*.old"]);
     });

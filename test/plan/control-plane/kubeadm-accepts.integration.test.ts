@@ -88,18 +88,18 @@ const anySettings: fc.Arbitrary<KubeadmSettings> = fc
   .filter((input) => controlPlaneProblems(input).length === 0);
 
 describe.skipIf(isMissing(kubeadm))("the real kubeadm", () => {
-  let folder: string;
+  let directory: string;
   beforeAll(() => {
-    folder = mkdtempSync(join(tmpdir(), "kubeadm-"));
+    directory = mkdtempSync(join(tmpdir(), "kubeadm-"));
     // File discovery is accepted only if the file exists.
-    writeFileSync(join(folder, "discovery.conf"), "");
+    writeFileSync(join(directory, "discovery.conf"), "");
   });
-  afterAll(() => rmSync(folder, { recursive: true }));
+  afterAll(() => rmSync(directory, { recursive: true }));
 
   /** @throws with kubeadm's error message */
   const validate = (text: string) => {
-    writeFileSync(join(folder, "config.yaml"), text.replace(discoveryFile, join(folder, "discovery.conf")));
-    execFileSync(kubeadm, ["config", "validate", "--config", join(folder, "config.yaml")], { stdio: "pipe" });
+    writeFileSync(join(directory, "config.yaml"), text.replace(discoveryFile, join(directory, "discovery.conf")));
+    execFileSync(kubeadm, ["config", "validate", "--config", join(directory, "config.yaml")], { stdio: "pipe" });
   };
 
   it("accepts the configuration for any layout and any settings", () => {

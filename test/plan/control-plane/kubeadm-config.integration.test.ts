@@ -17,14 +17,14 @@ const kubeadm = binaryPath("kubernetes", "kubeadm");
 
 describe.skipIf(isMissing(kubeadm))("the real kubeadm", () => {
   const validate = (text: string) => {
-    const folder = mkdtempSync(join(tmpdir(), "kubeadm-"));
+    const directory = mkdtempSync(join(tmpdir(), "kubeadm-"));
     try {
       // File discovery is accepted only if the file exists.
-      writeFileSync(join(folder, "discovery.conf"), "");
-      writeFileSync(join(folder, "config.yaml"), text.replace(discoveryFile, join(folder, "discovery.conf")));
-      execFileSync(kubeadm, ["config", "validate", "--config", join(folder, "config.yaml")], { stdio: "pipe" });
+      writeFileSync(join(directory, "discovery.conf"), "");
+      writeFileSync(join(directory, "config.yaml"), text.replace(discoveryFile, join(directory, "discovery.conf")));
+      execFileSync(kubeadm, ["config", "validate", "--config", join(directory, "config.yaml")], { stdio: "pipe" });
     } finally {
-      rmSync(folder, { recursive: true });
+      rmSync(directory, { recursive: true });
     }
   };
 

@@ -31,8 +31,8 @@ class FakeHost {
   readonly root = mkdtempSync(join(tmpdir(), "members-"));
 
   constructor() {
-    for (const folder of ["bin", "etc/kubernetes/quorum/members", "etc/kubernetes/manifests", "var/lib"])
-      mkdirSync(join(this.root, folder), { recursive: true });
+    for (const directory of ["bin", "etc/kubernetes/quorum/members", "etc/kubernetes/manifests", "var/lib"])
+      mkdirSync(join(this.root, directory), { recursive: true });
     writeFileSync(join(this.root, "list"), "");
     for (const member of plan.etcd)
       writeFileSync(join(this.root, `etc/kubernetes/quorum/members/${member.pod}.yaml`), etcdManifest(input, member));
@@ -80,8 +80,8 @@ class FakeHost {
   }
 
   get state(): unknown {
-    const folder = join(this.root, "etc/kubernetes/manifests");
-    const manifests = readdirSync(folder).map((name) => readFileSync(join(folder, name), "utf8"));
+    const directory = join(this.root, "etc/kubernetes/manifests");
+    const manifests = readdirSync(directory).map((name) => readFileSync(join(directory, name), "utf8"));
     return {
       members: this.members.map((line) => line.split(", ").slice(1).join(", ")),
       manifests: manifests.map((text) => [

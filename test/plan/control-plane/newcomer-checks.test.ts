@@ -21,7 +21,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(host.root, { recursive: true }));
 
-const folder = (path: string) => mkdirSync(join(host.root, path), { recursive: true });
+const directory = (path: string) => mkdirSync(join(host.root, path), { recursive: true });
 const interfaces = (...addresses: string[]) =>
   host.program("ip", `printf '1: x    inet %s brd 192.0.2.255 scope global x\\n' 127.0.0.1/8 ${addresses.join(" ")}`);
 const containerd = (line: string) => host.program("containerd", `[ "$*" != "config dump" ] || echo '${line}'`);
@@ -80,7 +80,7 @@ describe("etcd's data", () => {
     ["/var/lib/events-etcd", ownEvents],
   ])("of another cluster in %s is rejected on every up", (place, { settings: input, plan }) => {
     const own = { settings: input, plan };
-    folder(`${place}/member`);
+    directory(`${place}/member`);
     expect(host.refusal(prepareScript(own, plan.first))).toBe(foreign(place));
     expect(host.refusal(prepareScript(own, plan.first))).toBe(foreign(place));
     // A disk that was mounted after the machine was prepared, and after a run that failed.
@@ -90,7 +90,7 @@ describe("etcd's data", () => {
   });
 
   it("can start on a dedicated disk, which is never empty", () => {
-    folder("var/lib/etcd/lost+found");
+    directory("var/lib/etcd/lost+found");
     expect(host.refusal(prepare)).toBe("");
     expect(host.refusal(initScript(context))).toBe("");
     expect(host.calls("kubeadm init --config")).toEqual([
@@ -102,7 +102,7 @@ describe("etcd's data", () => {
     ["etc/kubernetes/manifests/etcd.yaml", "a run that was cut short"],
     ["etc/kubernetes/quorum/recoveries/under-way", "a recovery"],
   ])("is accepted if %s is that of %s", (file) => {
-    folder("var/lib/etcd/member");
+    directory("var/lib/etcd/member");
     host.write("etc/kubernetes/quorum/init.started", "");
     host.write(file, "");
     expect(host.refusal(prepare)).toBe("");
@@ -110,7 +110,7 @@ describe("etcd's data", () => {
   });
 
   it("does not list a preflight check next to all, which kubeadm rejects", () => {
-    folder("var/lib/etcd/lost+found");
+    directory("var/lib/etcd/lost+found");
     const bold = contextOf(settings({ ignorePreflightErrors: ["all"] }));
     host.run(prepareScript(bold, bold.plan.first));
     host.run(initScript(bold));

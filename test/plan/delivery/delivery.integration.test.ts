@@ -5,7 +5,7 @@ import { parse } from "yaml";
 import { externalSecret } from "../../../src/plan/delivery/index.ts";
 import { helm } from "../../support/helm.ts";
 import { runProcess } from "../../../src/system/process.ts";
-import { temporaryFolder } from "../../support/temporary-files.ts";
+import { temporaryDirectory } from "../../support/temporary-files.ts";
 import { placeholders, secret } from "./sample-secret.ts";
 import { isMissing } from "../../support/missing-program.ts";
 
@@ -27,7 +27,7 @@ it.skipIf(isMissing(helm))("an ExternalSecret results in the same Secret", async
     };
   };
   const values: Record<string, string> = { "monitoring.x.url": 'it\'s: "a" # b', "monitoring.x.url2": "second: #x" };
-  const chart = temporaryFolder();
+  const chart = temporaryDirectory();
   mkdirSync(join(chart, "templates"));
   writeFileSync(join(chart, "Chart.yaml"), "apiVersion: v2\nname: x\nversion: 1.0.0\n");
   writeFileSync(

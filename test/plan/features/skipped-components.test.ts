@@ -22,12 +22,12 @@ interface Site {
   readonly unserved?: boolean;
 }
 
-function leaveOut({ lacks = [], volumes = true, unserved = false }: Site) {
+function skip({ lacks = [], volumes = true, unserved = false }: Site) {
   const skipped: Skipped[] = [];
-  const keep = (wanted: boolean, name: string, images: readonly string[]) => {
+  const keep = (expected: boolean, name: string, images: readonly string[]) => {
     const missing = images.filter((image) => lacks.includes(image));
-    if (wanted && missing.length > 0) skipped.push({ name, reason: `no ${missing.join(", ")}` });
-    return wanted && missing.length === 0;
+    if (expected && missing.length > 0) skipped.push({ name, reason: `no ${missing.join(", ")}` });
+    return expected && missing.length === 0;
   };
   return { monitoring: withoutParts(whole, { keep, skipped, volumes, unserved }), skipped };
 }
@@ -36,19 +36,19 @@ const gone = (name: string, reason: string): Skipped => ({ name, reason });
 
 describe("monitoring components", () => {
   it("are all kept if their requirements are available", () => {
-    expect(leaveOut({})).toEqual({ monitoring: whole, skipped: [] });
+    expect(skip({})).toEqual({ monitoring: whole, skipped: [] });
   });
 
   const images = partNames.map((name): [string, readonly string[]] => [titleOf(name), rows[name].images]);
   it.each([...images, ["sign-in proxy", signInProxyImages] as const])("are listed as skipped: %s", (name, needed) => {
     for (const image of needed) {
-      const { skipped } = leaveOut({ lacks: [image] });
+      const { skipped } = skip({ lacks: [image] });
       expect(skipped).toContainEqual(gone(name, `no ${image}`));
     }
   });
 
   it("are skipped along with their destination", () => {
-    const { monitoring, skipped } = leaveOut({ lacks: ["loki", "victoria-logs", "zipkin"] });
+    const { monitoring, skipped } = skip({ lacks: ["loki", "victoria-logs", "zipkin"] });
     // Prometheus still receives metrics from the gateway.
     expect(monitoring.collector).toEqual({ agent: { enabled: false }, gateway: { enabled: true } });
     expect(skipped).toEqual([
@@ -57,16 +57,16 @@ describe("monitoring components", () => {
       gone("zipkin", "no zipkin"),
       gone("log collector", "loki and victoria-logs are left out"),
     ]);
-    const without = leaveOut({ lacks: ["loki", "victoria-logs", "zipkin", "prometheus"] });
+    const without = skip({ lacks: ["loki", "victoria-logs", "zipkin", "prometheus"] });
     expect(without.monitoring.collector.gateway.enabled).toBe(false);
     expect(without.skipped).toContainEqual(
       gone("trace collector", "loki, victoria-logs, zipkin and prometheus are left out"),
     );
-    expect(leaveOut({ lacks: ["zipkin"] }).monitoring.collector).toEqual(whole.collector);
+    expect(skip({ lacks: ["zipkin"] }).monitoring.collector).toEqual(whole.collector);
   });
 
   it("are skipped if their volumes are unavailable", () => {
-    const { skipped } = leaveOut({ volumes: false });
+    const { skipped } = skip({ volumes: false });
     expect(
       skipped
         .filter(({ reason }) => reason.includes("its volume needs"))
@@ -76,7 +76,7 @@ describe("monitoring components", () => {
   });
 
   it("have no ingress without the controller", () => {
-    const { monitoring, skipped } = leaveOut({ unserved: true, lacks: ["grafana"] });
+    const { monitoring, skipped } = skip({ unserved: true, lacks: ["grafana"] });
     for (const part of ["prometheus", "alertmanager", "zipkin"] as const) {
       expect(monitoring[part]).toEqual({ enabled: true, ingress: undefined });
       expect(skipped).toContainEqual(gone(`ingress of ${part}`, "the ingress controller is skipped"));
@@ -85,7 +85,7 @@ describe("monitoring components", () => {
   });
 
   it("are not exposed without their sign-in proxy", () => {
-    const { monitoring, skipped } = leaveOut({ lacks: ["oauth2-proxy", "zipkin"] });
+    const { monitoring, skipped } = skip({ lacks: ["oauth2-proxy", "zipkin"] });
     expect(monitoring.prometheus.ingress).toBeUndefined();
     expect(monitoring.alertmanager.ingress).toBeUndefined();
     expect(monitoring.grafana).toEqual(whole.grafana);

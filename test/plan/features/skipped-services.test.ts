@@ -11,8 +11,8 @@ const services = {
 
 describe("skipped services", () => {
   it("are those whose image or volumes are unavailable", () => {
-    const leftOut = skippedServices(services, images, { unavailable: ["redis"], volumes: false });
-    expect([...leftOut.values()]).toEqual([
+    const skipped = skippedServices(services, images, { unavailable: ["redis"], volumes: false });
+    expect([...skipped.values()]).toEqual([
       { name: "service cache", reason: "image redis is unavailable here" },
       { name: "service store", reason: "its volumes need local-path-provisioner, which is skipped" },
     ]);
@@ -20,14 +20,14 @@ describe("skipped services", () => {
   });
 
   it("are removed from the calls of others, and jobs that only call them are skipped too", () => {
-    const leftOut = new Map([["cache", true]]);
-    expect(withoutServices(services, leftOut)).toEqual({
+    const skipped = new Map([["cache", true]]);
+    expect(withoutServices(services, skipped)).toEqual({
       shop: { image: "app", calls: ["store"] },
       store: services.store,
       fast: services.fast,
     });
     const jobs = { warm: { call: "cache/warm", calls: [] }, sweep: { call: "shop/sweep", calls: ["cache"] } };
-    expect([...skippedJobs(jobs, leftOut).values()]).toEqual([
+    expect([...skippedJobs(jobs, skipped).values()]).toEqual([
       { name: "job warm", reason: "service cache is skipped" },
     ]);
   });

@@ -3,7 +3,7 @@ import { annotationProblems } from "../../../src/plan/ingress/ingress-annotation
 import type { IngressSettings } from "../../../src/plan/ingress/ingress.ts";
 
 const nginx = "nginx.ingress.kubernetes.io";
-const said = (ingress: Partial<IngressSettings>, protocol?: string) =>
+const output = (ingress: Partial<IngressSettings>, protocol?: string) =>
   annotationProblems(
     "quorum:services.shop",
     { protocol, ingress: { hostname: "shop.example.com", path: "/", api: "Ingress", ...ingress } },
@@ -19,15 +19,15 @@ it("an annotation that the stack sets itself is rejected with the equivalent key
     "cert-manager.io/cluster-issuer": "letsencrypt",
   };
   // The user can set any annotation that the stack does not.
-  expect(said({ annotations })).toEqual([]);
+  expect(output({ annotations })).toEqual([]);
   const all = { annotations, rewritePath: "/", basicAuth: { anna: "x" }, tls: { issuer: "letsencrypt" } };
-  expect(said(all, "grpc")).toEqual([
+  expect(output(all, "grpc")).toEqual([
     `${nginx}/rewrite-target is set, but quorum:services.shop.ingress.rewritePath sets it; remove it`,
     `${nginx}/auth-type is set, but quorum:services.shop.ingress.basicAuth sets it; remove it`,
     `${nginx}/backend-protocol is set, but quorum:services.shop.protocol sets it; remove it`,
     "cert-manager.io/cluster-issuer is set, but quorum:services.shop.ingress.tls.issuer sets it; remove it",
   ]);
-  expect(said({ annotations: { "kubernetes.io/ingress.class": "nginx" } })).toEqual([
+  expect(output({ annotations: { "kubernetes.io/ingress.class": "nginx" } })).toEqual([
     "kubernetes.io/ingress.class is set, but quorum:ingress.className sets it; remove it",
   ]);
 });

@@ -12,7 +12,7 @@ function shop(more: Partial<Ingress> = {}, headless = false) {
   return { headless, ingress };
 }
 
-const said = (config: Partial<IngressConfig>) =>
+const output = (config: Partial<IngressConfig>) =>
   ingressProblems({ services: {}, ingress: ours, ...config }).map(formatProblem);
 
 describe("valid ingress settings", () => {
@@ -64,7 +64,7 @@ describe("valid ingress settings", () => {
       { services: { a: shop() }, ingress: { ...ours, expose: { httpPort: 8080, httpsPort: 8443 } } },
     ],
   ])("%s", (_, config) => {
-    expect(said(config)).toEqual([]);
+    expect(output(config)).toEqual([]);
   });
 });
 
@@ -255,7 +255,7 @@ describe("invalid ingress settings", () => {
       ],
     ],
   ])("%s", (_, config, expected) => {
-    expect(said(config)).toEqual(expected);
+    expect(output(config)).toEqual(expected);
   });
 
   it("more TLS hostnames than a Gateway supports", () => {
@@ -265,13 +265,13 @@ describe("invalid ingress settings", () => {
         shop({ api: "HTTPRoute", hostname: `s${index}.example.com`, tls: {} }),
       ]),
     );
-    expect(said({ services })).toEqual([
+    expect(output({ services })).toEqual([
       "quorum:ingress.gateway has 64 hostnames with TLS, but a Gateway supports 63; use api: Ingress for some",
     ]);
   });
 
   it("errors show no password", () => {
     const services = { a: shop({ basicAuth: { "bad name": "hunter2", other: "hunter2".repeat(20) } }) };
-    expect(said({ services }).join()).not.toContain("hunter2");
+    expect(output({ services }).join()).not.toContain("hunter2");
   });
 });

@@ -56,12 +56,12 @@ describe("the path of an Ingress", () => {
   });
 
   const segment = fc.stringMatching(/^[A-Za-z0-9_-][A-Za-z0-9._-]{0,8}$/);
-  const folders = fc.array(segment, { maxLength: 3 }).map((all) => `/${all.join("/")}`);
+  const directories = fc.array(segment, { maxLength: 3 }).map((all) => `/${all.join("/")}`);
   const rest = fc.array(segment, { maxLength: 3 }).map((all) => all.join("/"));
 
   it("as a regular expression, matches only paths below it, and rewrites the prefix", () => {
     fc.assert(
-      fc.property(folders, folders, rest, (path, rewritePath, below) => {
+      fc.property(directories, directories, rest, (path, rewritePath, below) => {
         const planned = ingressPath({ path, rewritePath }, true);
         const expression = new RegExp(`^${planned.path}`, "i");
         const base = path === "/" ? "" : path;

@@ -12,17 +12,17 @@ const ingress = (ingressClassName?: string) => ({
   },
   spec: { ...(ingressClassName !== undefined && { ingressClassName }) },
 });
-const said = (controller: string, className?: string) => {
+const output = (controller: string, className?: string) => {
   const objects = { first: [], rest: [ingress(className)] };
-  const addition = { key: "quorum:manifests.reports", namespace: "apps", objects } as unknown as ManifestSource;
-  return annotationProblems(addition, { controller }).map(({ key, text }) => `${key} ${text}`);
+  const source = { key: "quorum:manifests.reports", namespace: "apps", objects } as unknown as ManifestSource;
+  return annotationProblems(source, { controller }).map(({ key, text }) => `${key} ${text}`);
 };
 
 it("an Ingress of a manifest that the stack's Traefik would leave unprotected is rejected", () => {
   const problem =
     "quorum:manifests.reports has Ingress apps/reports, whose annotation nginx.ingress.kubernetes.io/satisfy is set, but the stack's Traefik ignores it, so it protects nothing; remove it: each request must pass every check";
-  expect(said("traefik")).toEqual([problem]);
-  expect(said("traefik", "traefik")).toEqual([problem]);
-  expect(said("traefik", "nginx")).toEqual([]);
-  expect(said("existing")).toEqual([]);
+  expect(output("traefik")).toEqual([problem]);
+  expect(output("traefik", "traefik")).toEqual([problem]);
+  expect(output("traefik", "nginx")).toEqual([]);
+  expect(output("existing")).toEqual([]);
 });

@@ -9,7 +9,7 @@ const object = (kind: string, name: string, spec: object, namespace = "apps"): C
   metadata: { name, namespace },
   spec,
 });
-const addition = (...rest: ChartObject[]): ManifestSource => ({
+const source = (...rest: ChartObject[]): ManifestSource => ({
   key: "quorum:charts.cache",
   namespace: "apps",
   objects: { first: [], rest },
@@ -27,8 +27,8 @@ const service = (name: string, ports: object[], more: object = {}) =>
   object("Service", name, { selector: labels, ports, ...more });
 
 describe("a call to a Service in a manifest or a chart", () => {
-  const additions = {
-    cache: addition(
+  const sources = {
+    cache: source(
       pods,
       service("cache-master", [{ port: 80, targetPort: "db" }]),
       service("cache-dns", [
@@ -37,7 +37,7 @@ describe("a call to a Service in a manifest or a chart", () => {
       ]),
     ),
   };
-  const known = (callee: string) => calledServices(callee, additions).map(({ name, ports }) => [name, ports]);
+  const known = (callee: string) => calledServices(callee, sources).map(({ name, ports }) => [name, ports]);
 
   it("resolves to the pods' target ports", () => {
     expect(known("cache-master")).toEqual([["cache-master", [{ port: 6379, protocol: "TCP" }]]]);
@@ -65,16 +65,16 @@ describe("a manifest or a chart is accessible", () => {
   const [web, db] = [service("web", [{ port: 80 }]), service("db", [{ port: 5432 }])];
   const open = service("open", [{ port: 80 }], { type: "NodePort" });
   it.each<[string, ManifestSource, string[]]>([
-    ["by no one", addition(pods, web, db), []],
-    ["through an Ingress", addition(ingress, web, db), ["ingress web"]],
-    ["through an HTTPRoute", addition(route, web, db), ["ingress web"]],
-    ["directly from outside", addition(open, db), ["outside open"]],
+    ["by no one", source(pods, web, db), []],
+    ["through an Ingress", source(ingress, web, db), ["ingress web"]],
+    ["through an HTTPRoute", source(route, web, db), ["ingress web"]],
+    ["directly from outside", source(open, db), ["outside open"]],
     [
       "on all Services, from the sources in exposedTo",
-      { ...addition(web, db), exposedTo: ["ingress"] },
+      { ...source(web, db), exposedTo: ["ingress"] },
       ["ingress web", "ingress db"],
     ],
-    ["by no one if exposedTo is empty, regardless of its objects", { ...addition(ingress, web), exposedTo: [] }, []],
+    ["by no one if exposedTo is empty, regardless of its objects", { ...source(ingress, web), exposedTo: [] }, []],
   ])("%s", (_, one, expected) => {
     expect(entriesOf("a", one).map(({ place, service: { name } }) => `${place} ${name}`)).toEqual(expected);
   });
@@ -82,7 +82,7 @@ describe("a manifest or a chart is accessible", () => {
 
 describe("a Service that the API servers call", () => {
   const clientConfig = { service: { name: "gate", namespace: "apps", path: "/check" } };
-  const gate = addition(pods, service("gate", [{ port: 443, targetPort: 9443 }]), service("web", [{ port: 80 }]));
+  const gate = source(pods, service("gate", [{ port: 443, targetPort: 9443 }]), service("web", [{ port: 80 }]));
 
   it.each([
     ["ValidatingWebhookConfiguration", { webhooks: [{ clientConfig }] }],
@@ -93,7 +93,7 @@ describe("a Service that the API servers call", () => {
     ["CustomResourceDefinition", { spec: { conversion: { strategy: "Webhook", webhook: { clientConfig } } } }],
     ["APIService", { spec: clientConfig }],
   ])("is referenced by a %s of any entry", (kind, fields) => {
-    const other = addition({ apiVersion: "v1", kind, metadata: { name: "gate" }, ...fields });
+    const other = source({ apiVersion: "v1", kind, metadata: { name: "gate" }, ...fields });
     const found = servicesOfApiServers("gate", gate, { gate, other });
     expect(found.map(({ name, ports }) => [name, ports])).toEqual([["gate", [{ port: 9443, protocol: "TCP" }]]]);
     expect(servicesOfApiServers("gate", gate, { gate })).toEqual([]);

@@ -8,8 +8,8 @@ import type { Patches } from "../../../src/plan/objects/patches.ts";
 function podsBeside(made: object, others: readonly object[] = [], patches: Patches = {}) {
   const text = [made, ...others].map((object) => JSON.stringify(object)).join("\n---\n");
   const { plan } = readManifests("key", [{ path: "all.yaml", text }], "apps");
-  const addition = { key: "key", namespace: "apps", objects: plan, calls: [], outbound: [] };
-  const [pods] = Object.values(withAdmittedTokens({ own: addition }, ["apps"], patches))
+  const source = { key: "key", namespace: "apps", objects: plan, calls: [], outbound: [] };
+  const [pods] = Object.values(withAdmittedTokens({ own: source }, ["apps"], patches))
     .flatMap(objectsOf)
     .flatMap((object) => podsOf(object) ?? []);
   return pods?.spec;

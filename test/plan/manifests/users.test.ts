@@ -16,10 +16,10 @@ interface Pod {
 function podOf(spec: object, { podSecurity, patches = {} }: { podSecurity?: "baseline"; patches?: Patches } = {}): Pod {
   const made = { apiVersion: "apps/v1", kind: "Deployment", metadata: { name: "db" }, spec: { template: { spec } } };
   const { plan } = readManifests("key", [{ path: "db.yaml", text: JSON.stringify(made) }], "apps");
-  const addition = { key: "key", namespace: "apps", objects: plan, calls: [], outbound: [], podSecurity };
+  const source = { key: "key", namespace: "apps", objects: plan, calls: [], outbound: [], podSecurity };
   const setting = { ingress: { controller: "existing" }, mesh: { mode: "off" } as const, patches };
   const places = { builds: [], catalog: {}, registry: "registry.example.com", mirror: "mirror.example.com" };
-  const [object] = settled("own", addition, setting, places, knownImages()).objects.rest;
+  const [object] = settled("own", source, setting, places, knownImages()).objects.rest;
   return (object as unknown as { spec: { template: { spec: Pod } } }).spec.template.spec;
 }
 const container = (image: string, more: object = {}) => ({ name: image.replace(/\W.*/, ""), image, ...more });

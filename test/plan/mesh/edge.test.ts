@@ -145,7 +145,7 @@ function rulesOf(path: string, rewritePath: string | undefined, matches: readonl
 }
 
 describe("a request at the edge", () => {
-  const folders = fc.constantFrom("/", "/pay", "/pay/", "/app", "/app/v1");
+  const directories = fc.constantFrom("/", "/pay", "/pay/", "/app", "/app/v1");
   const inside = fc.constantFrom("/", "/admin", "/admin/", "/adm", "/app", "/app/", "/app/v1/admin", "/pay/admin");
   const match = fc
     .tuple(fc.constantFrom("exact" as const, "prefix" as const), inside)
@@ -155,8 +155,8 @@ describe("a request at the edge", () => {
   test("reaches the service at the rewritten path, and is routed like an internal request for that path", () => {
     fc.assert(
       fc.property(
-        folders,
-        fc.option(folders, { nil: undefined }),
+        directories,
+        fc.option(directories, { nil: undefined }),
         fc.array(match, { maxLength: 3 }),
         rest,
         (path, rewritePath, matches, below) => {

@@ -206,7 +206,7 @@ function takenBy(http: readonly any[], { path, method, headers }: Request): any 
         (one: any) =>
           (one.uri === undefined || fits(one.uri, path)) &&
           (one.method === undefined || fits(one.method, method)) &&
-          Object.entries(one.headers ?? {}).every(([name, wanted]) => fits(wanted as TextMatch, headers[name])),
+          Object.entries(one.headers ?? {}).every(([name, expected]) => fits(expected as TextMatch, headers[name])),
       ),
   );
 }

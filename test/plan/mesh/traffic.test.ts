@@ -41,8 +41,8 @@ function plan({ services, jobs = {}, external = {}, mode = "install", controller
   return { traffic, connections, policies: planNetworkPolicies(connections, namespaces) };
 }
 
-function planned(wanted: Wanted) {
-  const { traffic, policies } = plan(wanted);
+function planned(expected: Wanted) {
+  const { traffic, policies } = plan(expected);
   if (traffic === undefined) throw new Error("there is no mesh");
   const find = (kind: string, name: string): any =>
     [...traffic.authorization, ...traffic.reach, ...traffic.egress, ...traffic.edge, ...traffic.tokens].find(

@@ -11,7 +11,7 @@ const parts: AccessOptions = {
   victoriaLogs: there,
   zipkin: there,
 };
-const surroundings: AccessContext = {
+const context: AccessContext = {
   local: false,
   ingress: { controller: "traefik", gateway: {}, expose: { httpPort: 80, httpsPort: 443 } },
   hostnames: { shop: "shop.example.com" },
@@ -58,7 +58,7 @@ describe("access to monitoring components", () => {
     [
       "with a certificate, on a port that redirects do not use",
       { grafana: at("grafana.example.com") },
-      { ingress: { ...surroundings.ingress, expose: { httpPort: 80, httpsPort: 8443 } } },
+      { ingress: { ...context.ingress, expose: { httpPort: 80, httpsPort: 8443 } } },
       [
         "quorum:monitoring.grafana.ingress.tls is set, but requests without TLS are redirected to port 443, and quorum:ingress.expose.httpsPort is 8443; set that to 443",
       ],
@@ -91,8 +91,8 @@ describe("access to monitoring components", () => {
       {},
       [],
     ],
-  ])("%s", (_, wanted, around, expected) => {
-    const found = accessProblems({ ...parts, ...wanted }, { ...surroundings, ...around });
+  ])("%s", (_, desired, around, expected) => {
+    const found = accessProblems({ ...parts, ...desired }, { ...context, ...around });
     expect(found.map(formatProblem)).toEqual(expected);
   });
 });

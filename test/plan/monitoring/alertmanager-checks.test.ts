@@ -9,7 +9,7 @@ type Settings = AlertmanagerOptions["alertmanager"];
 type Receiver = Settings["receivers"][string];
 
 const pager: Receiver = { pagerduty: { routingKey: "k" } };
-const usual: Settings = {
+const defaults: Settings = {
   enabled: true,
   unattended: false,
   receivers: { pager },
@@ -18,16 +18,16 @@ const usual: Settings = {
   repeatHours: 12,
 };
 const real = { platform: "owned", local: false, complete: false, services: ["pager", "shop"] } as const;
-const wanted = (alertmanager: Partial<Settings>, prometheus = true): AlertmanagerOptions => ({
+const expected = (alertmanager: Partial<Settings>, prometheus = true): AlertmanagerOptions => ({
   prometheus: { enabled: prometheus },
-  alertmanager: { ...usual, ...alertmanager },
+  alertmanager: { ...defaults, ...alertmanager },
 });
-const problems = (alertmanager: Partial<Settings>, around: object = {}, prometheus = true) =>
-  alertmanagerProblems(wanted(alertmanager, prometheus), { ...real, ...around }).map(
+const problems = (alertmanager: Partial<Settings>, context: object = {}, prometheus = true) =>
+  alertmanagerProblems(expected(alertmanager, prometheus), { ...real, ...context }).map(
     ({ key, text }) => `${key.replace("quorum:monitoring.alertmanager.", "")} ${text}`,
   );
 /** Next to a receiver for all severities. */
-const of = (receiver: Receiver, around: object = {}) => problems({ receivers: { pager, one: receiver } }, around);
+const of = (receiver: Receiver, context: object = {}) => problems({ receivers: { pager, one: receiver } }, context);
 
 describe("a receiver", () => {
   it.each<[string, Receiver]>([
@@ -177,8 +177,8 @@ describe("a stack whose alerts reach no one", () => {
 });
 
 describe("warnings", () => {
-  const warnings = (alertmanager: Partial<Settings>, around: object = {}) =>
-    alertmanagerWarnings(wanted(alertmanager), { ...real, ...around });
+  const warnings = (alertmanager: Partial<Settings>, context: object = {}) =>
+    alertmanagerWarnings(expected(alertmanager), { ...real, ...context });
   const missing =
     "quorum:monitoring.alertmanager.deadMansSwitch is missing: if the monitoring is down, there is no notification";
   const unheard =

@@ -9,9 +9,9 @@ import {
   linkTemplates,
 } from "../../../src/plan/monitoring/rules/alertmanager-config.ts";
 import { binaryPath } from "../../../src/local/toolchain/programs.ts";
-import { temporaryFolder } from "../../support/temporary-files.ts";
+import { temporaryDirectory } from "../../support/temporary-files.ts";
 import { root } from "../../../src/system/paths.ts";
-import { deadMansSwitch, told, type Labels, usual, whole } from "./alertmanager-samples.ts";
+import { deadMansSwitch, told, type Labels, defaults, whole } from "./alertmanager-samples.ts";
 import { isMissing } from "../../support/missing-program.ts";
 
 const amtool = binaryPath("alertmanager", "amtool");
@@ -21,29 +21,29 @@ describe.skipIf(isMissing(amtool))("amtool", () => {
   const run = (args: readonly string[]) => execFileSync(amtool, args, { stdio: "pipe", encoding: "utf8" });
 
   /** The pod's configuration, in a local directory. */
-  function folderOf(settings: AlertmanagerSettings, links = {}): { config: string; templates: string } {
-    const folder = temporaryFolder();
-    const config = join(folder, alertmanagerFiles.config);
-    writeFileSync(config, alertmanagerConfig(settings).replace(alertmanagerFiles.folder, folder));
-    copyFileSync(messages, join(folder, alertmanagerFiles.messages));
-    writeFileSync(join(folder, alertmanagerFiles.links), linkTemplates(links));
-    return { config, templates: join(folder, "*.tmpl") };
+  function directoryOf(settings: AlertmanagerSettings, links = {}): { config: string; templates: string } {
+    const directory = temporaryDirectory();
+    const config = join(directory, alertmanagerFiles.config);
+    writeFileSync(config, alertmanagerConfig(settings).replace(alertmanagerFiles.folder, directory));
+    copyFileSync(messages, join(directory, alertmanagerFiles.messages));
+    writeFileSync(join(directory, alertmanagerFiles.links), linkTemplates(links));
+    return { config, templates: join(directory, "*.tmpl") };
   }
 
   it.each<[string, AlertmanagerSettings]>([
-    ["no receiver", usual],
+    ["no receiver", defaults],
     ["every kind of receiver", whole],
     [
       "only a dead man's switch, at the shortest interval",
-      { ...usual, deadMansSwitch: { ...deadMansSwitch, intervalSeconds: 10 } },
+      { ...defaults, deadMansSwitch: { ...deadMansSwitch, intervalSeconds: 10 } },
     ],
   ])("accepts a configuration that notifies %s", (_who, settings) => {
-    const { config } = folderOf(settings);
+    const { config } = directoryOf(settings);
     expect(run(["check-config", config])).toMatch(/- \d+ inhibit rules[\s\S]*SUCCESS/);
   });
 
   it.each(["critical", "warning", "info", "page"])("routes %s as these tests do", (severity) => {
-    const { config } = folderOf(whole);
+    const { config } = directoryOf(whole);
     const answer = run(["config", "routes", "test", `--config.file=${config}`, "alertname=A", `severity=${severity}`]);
     expect(answer.trim().split(",")).toEqual(told(whole, { alertname: "A", severity }));
   });
@@ -59,10 +59,10 @@ describe.skipIf(isMissing(amtool))("amtool", () => {
   const over = { status: "resolved", endsAt: "2026-01-01T11:00:00Z" };
 
   /** Renders a template for alerts. */
-  function said(template: string, status: string, labels: Labels, alerts: readonly object[]): string {
+  function output(template: string, status: string, labels: Labels, alerts: readonly object[]): string {
     const links = { externalUrl: "https://alerts.example.com", runbooksUrl: "https://git.example.com/x" };
-    const { templates } = folderOf(usual, links);
-    const data = join(temporaryFolder(), "data.json");
+    const { templates } = directoryOf(defaults, links);
+    const data = join(temporaryDirectory(), "data.json");
     const common = { groupLabels: labels, commonLabels: labels, commonAnnotations: {}, externalURL: "http://x" };
     writeFileSync(data, JSON.stringify({ receiver: "team", status, ...common, alerts }));
     const text = `--template.text={{ template "quorum.${template}" . }}`;
@@ -71,7 +71,7 @@ describe.skipIf(isMissing(amtool))("amtool", () => {
 
   const labels = { alertname: "ServiceDown", severity: "critical", namespace: "apps", service: "shop" };
   it("shows what fires, why, since when, and the runbook", () => {
-    expect(said("text", "firing", labels, [pod("a"), pod("b"), pod("c", over)])).toBe(
+    expect(output("text", "firing", labels, [pod("a"), pod("b"), pod("c", over)])).toBe(
       [
         "a is down",
         "Why.",
@@ -90,7 +90,7 @@ describe.skipIf(isMissing(amtool))("amtool", () => {
   });
 
   it("shows what is resolved, and in an email where to look", () => {
-    expect(said("mail", "resolved", labels, [pod("a", over)])).toBe(
+    expect(output("mail", "resolved", labels, [pod("a", over)])).toBe(
       "No longer:\n- a is down, 2026-01-01 10:00:00 to 11:00:00 UTC\n\nhttps://alerts.example.com/#/alerts\n",
     );
   });
@@ -102,7 +102,7 @@ describe.skipIf(isMissing(amtool))("amtool", () => {
     ["ALERT Own in apps", "firing", { alertname: "Own", namespace: "apps" }, 1],
   ])("has the title %s", (title, status, of, firing) => {
     const alerts = status === "resolved" ? [pod("a", over)] : Array.from({ length: firing }, () => pod("a"));
-    expect(said("title", status, of, alerts)).toBe(title);
+    expect(output("title", status, of, alerts)).toBe(title);
   });
 
   it.each([
@@ -112,8 +112,8 @@ describe.skipIf(isMissing(amtool))("amtool", () => {
     ["page", "critical", "danger"],
   ])("shows severity %s as %s, in the color %s", (severity, shown, color) => {
     const of = { alertname: "A", severity };
-    expect(said("severity", "firing", of, [pod("a")])).toBe(shown);
-    expect(said("color", "firing", of, [pod("a")])).toBe(color);
-    expect(said("color", "resolved", of, [pod("a", over)])).toBe("good");
+    expect(output("severity", "firing", of, [pod("a")])).toBe(shown);
+    expect(output("color", "firing", of, [pod("a")])).toBe(color);
+    expect(output("color", "resolved", of, [pod("a", over)])).toBe("good");
   });
 });

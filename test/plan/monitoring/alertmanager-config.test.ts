@@ -17,13 +17,13 @@ import {
   matches,
   told,
   type Labels,
-  usual,
+  defaults,
   whole,
   written,
 } from "./alertmanager-samples.ts";
 
 function mutes(source: Labels, target: Labels): boolean {
-  return written(usual).inhibit_rules.some(
+  return written(defaults).inhibit_rules.some(
     (rule) =>
       rule.source_matchers.every((matcher) => matches(source, matcher)) &&
       rule.target_matchers.every((matcher) => matches(target, matcher)) &&
@@ -67,7 +67,7 @@ describe("the receivers", () => {
     fc.assert(
       fc.property(receivers, fc.constantFrom(...severities), (some, severity) => {
         const wanting = Object.keys(some).filter((name) => some[name]?.severities?.includes(severity) ?? true);
-        const got = told({ ...usual, receivers: some }, { alertname: "A", severity });
+        const got = told({ ...defaults, receivers: some }, { alertname: "A", severity });
         expect(got).toEqual(wanting.length === 0 ? ["Nobody"] : wanting);
       }),
     );

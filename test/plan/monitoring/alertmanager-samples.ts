@@ -5,7 +5,7 @@ import {
   type Receiver,
 } from "../../../src/plan/monitoring/rules/alertmanager-config.ts";
 
-export const usual: AlertmanagerSettings = {
+export const defaults: AlertmanagerSettings = {
   receivers: {},
   groupWaitSeconds: 30,
   groupIntervalSeconds: 300,
@@ -30,7 +30,7 @@ export const everyKind: Record<string, Receiver> = {
   pager: { severities: ["critical"], pagerduty: { routingKey: "0123456789abcdef" } },
 };
 export const deadMansSwitch = { url: "https://dms.example.com/x", intervalSeconds: 60 };
-export const whole = { ...usual, receivers: everyKind, deadMansSwitch };
+export const whole = { ...defaults, receivers: everyKind, deadMansSwitch };
 
 interface Route {
   readonly receiver: string;

@@ -7,8 +7,8 @@ const single: AvailabilityOptions = {
   prometheus: { enabled: true, replicas: 1 },
   alertmanager: { enabled: true, replicas: 1, unattended: false },
 };
-const keysOf = (wanted: AvailabilityOptions, local = false) =>
-  availabilityWarnings(wanted, { local }).map((warning) => warning.split(" ")[0]);
+const keysOf = (expected: AvailabilityOptions, local = false) =>
+  availabilityWarnings(expected, { local }).map((warning) => warning.split(" ")[0]);
 
 describe("a monitoring component with one replica", () => {
   it("gets a warning with its key", () => {
@@ -35,9 +35,9 @@ describe("a monitoring component with one replica", () => {
 });
 
 describe("a preview", () => {
-  async function said(stack: "dev" | "prod", replicas: number): Promise<string> {
-    const said: unknown[] = [];
-    const hear = (...words: unknown[]) => void said.push(...words);
+  async function output(stack: "dev" | "prod", replicas: number): Promise<string> {
+    const output: unknown[] = [];
+    const hear = (...words: unknown[]) => void output.push(...words);
     const spies = (["info", "log", "warn"] as const).map((level) => vi.spyOn(console, level).mockImplementation(hear));
     const { monitoring, ...sections } = runnableSections(stack);
     const { prometheus, alertmanager } = monitoring as { prometheus: object; alertmanager: object };
@@ -51,11 +51,11 @@ describe("a preview", () => {
     };
     await runProgram(config, { stack, preview: true });
     for (const spy of spies) spy.mockRestore();
-    return said.join("\n");
+    return output.join("\n");
   }
 
   it("prints the warning, and the storage needs of metrics and logs", async () => {
-    const words = await said("prod", 1);
+    const words = await output("prod", 1);
     expect(words).toMatch(/quorum:monitoring\.prometheus\.replicas is 1: /);
     expect(words).toMatch(/quorum:monitoring\.alertmanager\.replicas is 1: /);
     expect(words).toMatch(/prometheus: about \d+ series, [\d.]+ GiB for 30 days; /);
@@ -68,6 +68,6 @@ describe("a preview", () => {
     ["prod", 2],
     ["dev", 1],
   ] as const)("of %s with %d replicas each prints no warning", async (stack, replicas) => {
-    expect(await said(stack, replicas)).not.toMatch(/replicas is 1/);
+    expect(await output(stack, replicas)).not.toMatch(/replicas is 1/);
   });
 });

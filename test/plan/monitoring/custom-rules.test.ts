@@ -79,8 +79,8 @@ describe("customized alerts", () => {
       { customRules: { ServiceDown: { threshold: 3 } } },
       "customRules.ServiceDown.threshold is 3, but this alert has no threshold; remove it, or replace the alert with your own rule",
     ],
-  ])("are rejected: %s", (_, wanted, text) => {
-    const found = ruleChangeProblems(shippedRules().files, { disabledRules: [], customRules: {}, ...wanted });
+  ])("are rejected: %s", (_, expected, text) => {
+    const found = ruleChangeProblems(shippedRules().files, { disabledRules: [], customRules: {}, ...expected });
     expect(found.map((one) => `${one.key} ${one.text}`)).toEqual([`quorum:monitoring.prometheus.${text}`]);
   });
 });

@@ -109,8 +109,8 @@ describe("folders", () => {
 
   it("spill into another ConfigMap when one is full, and lose nothing", () => {
     const large = (uid: string, kib: number) => file(uid, dashboard({ uid, description: "x".repeat(kib * 1024) }));
-    const [folder] = planDashboards([large("a", 500), large("b", 500), large("c", 300), large("d", 890)]);
-    expect(folder?.configMaps.map(({ name, data }) => [name, Object.keys(data)])).toEqual([
+    const [directory] = planDashboards([large("a", 500), large("b", 500), large("c", 300), large("d", 890)]);
+    expect(directory?.configMaps.map(({ name, data }) => [name, Object.keys(data)])).toEqual([
       ["grafana-dashboards-own", ["a.json", "c.json"]],
       ["grafana-dashboards-own-2", ["b.json"]],
       ["grafana-dashboards-own-3", ["d.json"]],

@@ -102,12 +102,12 @@ describe("values found in the cluster", () => {
 
   it("are ignored if it does", () => {
     const own = { ...traefik, job: "door", found: undefined };
-    const said = {
+    const output = {
       controlPlane: { ...stack.controlPlane, nodes: 20 },
       monitoring: { ...stack.monitoring, prometheus: { scrape: [own] } },
     };
     const given = { metricsServer: ["kubeletInsecureTls"] };
-    const { controlPlane, monitoring } = withDetected(said, found, { given, jobs: [] });
+    const { controlPlane, monitoring } = withDetected(output, found, { given, jobs: [] });
     expect(controlPlane).toMatchObject({ nodes: 20 });
     expect(monitoring.metricsServer.kubeletInsecureTls).toBe(false);
     expect(monitoring.prometheus.scrape).toEqual([own]);

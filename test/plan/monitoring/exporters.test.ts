@@ -44,8 +44,8 @@ describe("node-exporter", () => {
     ["diskstats.device-exclude", "vda", false],
     ["diskstats.device-exclude", "nvme0n1", false],
     ["diskstats.device-exclude", "dm-0", false],
-  ])("%s: %s is excluded: %s", (flag, value, leftOut) => {
-    expect(pattern(flag).test(value)).toBe(leftOut);
+  ])("%s: %s is excluded: %s", (flag, value, skipped) => {
+    expect(pattern(flag).test(value)).toBe(skipped);
   });
 
   it("enables only the listed collectors", () => {

@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { gatewayConfig, type GatewaySettings } from "../../../src/plan/monitoring/logs/gateway-config.ts";
-import { temporaryFolder } from "../../support/temporary-files.ts";
+import { temporaryDirectory } from "../../support/temporary-files.ts";
 import { collector, RunningGateway } from "./running-gateway.ts";
 import { hangMillis } from "../../support/hang-timeout.ts";
 import { root } from "../../../src/system/paths.ts";
@@ -13,7 +13,7 @@ const all: GatewaySettings = { zipkin: true, loki: true, samplePercent: 100, red
 
 describe.skipIf(isMissing(collector))("the Collector", () => {
   const check = (settings: Partial<GatewaySettings>) => {
-    const file = join(temporaryFolder(), "config.yaml");
+    const file = join(temporaryDirectory(), "config.yaml");
     writeFileSync(file, gatewayConfig({ ...all, ...settings }));
     return execFileSync(collector, ["validate", "--config", file], { stdio: "pipe", encoding: "utf8" });
   };

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { eventsConfig } from "../../../src/plan/monitoring/logs/log-agent.ts";
 import { redactionProblems } from "../../../src/plan/monitoring/logs/redaction-checks.ts";
-import { temporaryFolder } from "../../support/temporary-files.ts";
+import { temporaryDirectory } from "../../support/temporary-files.ts";
 import { redactedLines } from "./redacted-lines.ts";
 import { collector, criLine, RunningAgent } from "./running-agent.ts";
 import { hangMillis } from "../../support/hang-timeout.ts";
@@ -211,17 +211,17 @@ describe.skipIf(isMissing(collector))("the real collector", () => {
   });
 
   test("accepts the configuration for events", () => {
-    const file = join(temporaryFolder(), "events.yaml");
+    const file = join(temporaryDirectory(), "events.yaml");
     writeFileSync(file, eventsConfig(settings));
     expect(execFileSync(collector, ["validate", "--config", file], { stdio: "pipe", encoding: "utf8" })).toBe("");
   });
 
   test("rejects the patterns that quorum's own check rejects", () => {
-    const folder = temporaryFolder();
+    const directory = temporaryDirectory();
     const tried = ["(?<=a)b", "(a)\\1", "a{2000}", "(a"];
     for (const pattern of tried) {
       expect(redactionProblems([pattern])).toHaveLength(1);
-      const file = join(folder, "config.yaml");
+      const file = join(directory, "config.yaml");
       writeFileSync(file, eventsConfig({ ...settings, redact: [pattern] }));
       expect(() => execFileSync(collector, ["validate", "--config", file], { stdio: "pipe" })).toThrow(/regex/);
     }

@@ -19,7 +19,7 @@ function logs(more: Partial<LogInputs["monitoring"]["loki"]> = {}, stack: Parame
   const { monitoring, ...rest } = needs(stack, { collector });
   return { ...rest, monitoring: { ...monitoring, loki: { ...loki, ...more } } };
 }
-const linesOf = (wanted: LogInputs) => logSizing(wanted).mebibytesPerDay;
+const linesOf = (expected: LogInputs) => logSizing(expected).mebibytesPerDay;
 
 describe("the daily log volume", () => {
   it("is the user's estimate, if set", () => {

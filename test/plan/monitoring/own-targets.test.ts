@@ -15,7 +15,7 @@ import {
 import { scrapePermissions } from "../../../src/plan/monitoring/scrape/scrape-permissions.ts";
 import { namespaces } from "./scrape-needs.ts";
 
-const usual = {
+const defaults = {
   path: "/metrics",
   scheme: "http",
   params: {},
@@ -23,8 +23,12 @@ const usual = {
   insecureSkipVerify: false,
   honorLabels: false,
 } as const;
-const windows: OwnTarget = { ...usual, job: "windows", targets: ["192.0.2.40:9182", "db.example.com:9187"] };
-const redis: OwnTarget = { ...usual, job: "redis", pods: { namespace: "data", labels: { app: "redis" }, port: 9121 } };
+const windows: OwnTarget = { ...defaults, job: "windows", targets: ["192.0.2.40:9182", "db.example.com:9187"] };
+const redis: OwnTarget = {
+  ...defaults,
+  job: "redis",
+  pods: { namespace: "data", labels: { app: "redis" }, port: 9121 },
+};
 const own = parts.prometheus.pods;
 
 describe("a target outside the stack", () => {

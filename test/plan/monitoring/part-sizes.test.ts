@@ -7,7 +7,7 @@ import { scrapeJobs } from "../../../src/plan/monitoring/scrape/scrape-jobs.ts";
 import { sizing } from "../../../src/plan/monitoring/sizing/sizing.ts";
 import { allParts, needs } from "./scrape-needs.ts";
 
-const usual = Object.fromEntries(
+const defaults = Object.fromEntries(
   (["prometheus", "kubeStateMetrics", "metricsServer", "loki", "victoriaLogs"] as const).map((name) => [
     name,
     { ...parts[name].defaults, enabled: true, kubeletInsecureTls: false },
@@ -16,7 +16,7 @@ const usual = Object.fromEntries(
 
 /** A stack on an existing cluster of this size, and the memory of its components. */
 function sized(size: { nodes?: number; pods?: number }, given = {}) {
-  const stack = needs({ controlPlane: { mode: "existing", ...size } }, { ...allParts, ...(usual as object) });
+  const stack = needs({ controlPlane: { mode: "existing", ...size } }, { ...allParts, ...(defaults as object) });
   const monitoring = withSizes(stack.monitoring as never, given, stack) as unknown as Record<
     keyof typeof parts,
     { memoryMiB: number; cpuMillis: number }

@@ -274,13 +274,13 @@ describe("the series that are kept", () => {
 });
 
 it("scrapes the app types of the services that opt in", () => {
-  const wanted = {
+  const expected = {
     a: { scrape: true, type: "business" },
     b: { scrape: true, type: "batch" },
     c: { scrape: true, type: "business" },
     d: { scrape: false, type: "internal" },
   };
-  expect(scrapedTypes(wanted)).toEqual(["batch", "business"]);
+  expect(scrapedTypes(expected)).toEqual(["batch", "business"]);
 });
 
 describe("the load balancer in front of the API servers", () => {

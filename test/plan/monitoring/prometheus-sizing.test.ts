@@ -123,15 +123,15 @@ describe("the storage for series", () => {
     fc.assert(
       fc.property(some, ({ series, ...days }) => {
         const of = (more: Partial<typeof days>, count = series) => sizeOf(count, { ...storage, ...days, ...more });
-        const usual = of({});
+        const defaults = of({});
         for (const larger of [
           of({}, series + 1000),
           of({ retentionDays: days.retentionDays + 1 }),
           of({ scrapeIntervalSeconds: days.scrapeIntervalSeconds - 1 }),
         ]) {
-          expect(larger.diskGiB).toBeGreaterThan(usual.diskGiB);
-          expect(larger.storageGiB).toBeGreaterThanOrEqual(usual.storageGiB);
-          expect(larger.memoryMiB).toBeGreaterThanOrEqual(usual.memoryMiB);
+          expect(larger.diskGiB).toBeGreaterThan(defaults.diskGiB);
+          expect(larger.storageGiB).toBeGreaterThanOrEqual(defaults.storageGiB);
+          expect(larger.memoryMiB).toBeGreaterThanOrEqual(defaults.memoryMiB);
         }
       }),
     );

@@ -6,7 +6,7 @@ import { alertmanagerTargets, prometheusConfig } from "../../../src/plan/monitor
 import { meshCertificates } from "../../../src/plan/monitoring/scrape/mesh-jobs.ts";
 import { scrapeJobs } from "../../../src/plan/monitoring/scrape/scrape-jobs.ts";
 import { binaryPath } from "../../../src/local/toolchain/programs.ts";
-import { temporaryFolder } from "../../support/temporary-files.ts";
+import { temporaryDirectory } from "../../support/temporary-files.ts";
 import { objectsOf, runProgram } from "../../support/run-program.ts";
 import { runnableSections } from "../../support/stack-sections.ts";
 import { allParts, needs } from "./scrape-needs.ts";
@@ -20,16 +20,16 @@ const promtool = binaryPath("prometheus", "promtool");
  * it.
  */
 function check(config: string, rules: Readonly<Record<string, string>> = {}): void {
-  const folder = temporaryFolder();
-  const account = join(folder, "account");
+  const directory = temporaryDirectory();
+  const account = join(directory, "account");
   mkdirSync(account);
   for (const file of ["token", "ca.crt"]) writeFileSync(join(account, file), "");
-  for (const file of ["cert-chain.pem", "key.pem", "root-cert.pem"]) writeFileSync(join(folder, file), "");
-  for (const [name, text] of Object.entries(rules)) writeFileSync(join(folder, name), text);
-  const file = join(folder, "prometheus.yml");
+  for (const file of ["cert-chain.pem", "key.pem", "root-cert.pem"]) writeFileSync(join(directory, file), "");
+  for (const [name, text] of Object.entries(rules)) writeFileSync(join(directory, name), text);
+  const file = join(directory, "prometheus.yml");
   const here = config
     .replaceAll("/var/run/secrets/kubernetes.io/serviceaccount", account)
-    .replaceAll(meshCertificates, folder);
+    .replaceAll(meshCertificates, directory);
   writeFileSync(file, here);
   execFileSync(promtool, ["check", "config", "--lint=all", "--lint-fatal", file], { stdio: "pipe" });
 }

@@ -5,7 +5,7 @@ import { describe, expect, it } from "vitest";
 import { shippedRules } from "../../../components/monitoring/alert-rules.ts";
 import { ruleGroups } from "../../../src/plan/monitoring/rules/rule-files.ts";
 import { binaryPath } from "../../../src/local/toolchain/programs.ts";
-import { temporaryFolder } from "../../support/temporary-files.ts";
+import { temporaryDirectory } from "../../support/temporary-files.ts";
 import { bad, good, told } from "./promql-cases.ts";
 import { isMissing } from "../../support/missing-program.ts";
 
@@ -14,7 +14,7 @@ const promtool = binaryPath("prometheus", "promtool");
 describe.skipIf(isMissing(promtool))("promtool", () => {
   /** Whether promtool rejects each of the expressions. */
   function verdicts(expressions: readonly string[]): boolean[] {
-    const file = join(temporaryFolder(), "rules.yaml");
+    const file = join(temporaryDirectory(), "rules.yaml");
     const rules = expressions.map((expr, index) => ({ record: `r${index}`, expr }));
     writeFileSync(file, JSON.stringify({ groups: [{ name: "g", rules }] }));
     const { stdout, stderr } = spawnSync(promtool, ["check", "rules", "--lint=none", file], { encoding: "utf8" });

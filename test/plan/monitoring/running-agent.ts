@@ -72,10 +72,10 @@ export class RunningAgent {
       env: { ...process.env, K8S_NODE_NAME: "node-1", ...variables },
       stdio: ["ignore", "ignore", "pipe"],
     });
-    let said = "";
-    this.#process.stderr?.on("data", (chunk: Buffer) => (said += chunk.toString()));
-    while (!said.includes("Everything is ready")) {
-      if (this.#process.exitCode !== null) throw new Error(`the collector ended:\n${said}`);
+    let output = "";
+    this.#process.stderr?.on("data", (chunk: Buffer) => (output += chunk.toString()));
+    while (!output.includes("Everything is ready")) {
+      if (this.#process.exitCode !== null) throw new Error(`the collector ended:\n${output}`);
       await sleep(20);
     }
   }
@@ -123,10 +123,10 @@ interface CollectorConfig {
   };
 }
 
-function localConfig(folder: string, port: number, redact: readonly string[]): string {
+function localConfig(directory: string, port: number, redact: readonly string[]): string {
   const text = agentConfig({ namespace: "monitoring", memoryMiB: 160, redact })
-    .replaceAll(agentState, join(folder, "state"))
-    .replaceAll(hostLogs, join(folder, "log"));
+    .replaceAll(agentState, join(directory, "state"))
+    .replaceAll(hostLogs, join(directory, "log"));
   const config = parse(text) as CollectorConfig;
   for (const receiver of Object.values(config.receivers)) {
     receiver.poll_interval = "50ms";

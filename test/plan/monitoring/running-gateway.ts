@@ -74,10 +74,10 @@ export class RunningGateway {
       stdio: ["ignore", "ignore", "pipe"],
       env: { POD_NAME: "gateway-0" },
     });
-    let said = "";
-    this.#process.stderr?.on("data", (chunk: Buffer) => (said += chunk.toString()));
-    while (!said.includes("Everything is ready")) {
-      if (this.#process.exitCode !== null) throw new Error(`the collector ended:\n${said}`);
+    let output = "";
+    this.#process.stderr?.on("data", (chunk: Buffer) => (output += chunk.toString()));
+    while (!output.includes("Everything is ready")) {
+      if (this.#process.exitCode !== null) throw new Error(`the collector ended:\n${output}`);
       await sleep(20);
     }
   }

@@ -22,7 +22,7 @@ const program = binaryPath("victoria-logs", "victoria-logs");
 
 describe.skipIf([program, collector].some(isMissing))("the real VictoriaLogs", () => {
   const key = "of-this-pod";
-  const folder = mkdtempSync(join(tmpdir(), "quorum-logs-"));
+  const directory = mkdtempSync(join(tmpdir(), "quorum-logs-"));
   let url = "";
   let running: ChildProcess;
 
@@ -32,7 +32,7 @@ describe.skipIf([program, collector].some(isMissing))("the real VictoriaLogs", (
     const flags = victoriaLogsFlags(port, settings).map((flag) =>
       flag
         .replace("-httpListenAddr=", "-httpListenAddr=127.0.0.1")
-        .replace(victoriaLogsData, folder)
+        .replace(victoriaLogsData, directory)
         .replace(`$(${victoriaLogsKey})`, key),
     );
     running = spawn(program, flags, { stdio: "ignore" });
@@ -50,7 +50,7 @@ describe.skipIf([program, collector].some(isMissing))("the real VictoriaLogs", (
     const ended = once(running, "exit");
     running.kill("SIGTERM");
     await ended;
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   });
 
   const search = async (query: string) => {

@@ -84,8 +84,8 @@ describe("mergePod", () => {
       { requests: { memory: "2" }, limits: { memory: "1" } },
       { requests: { memory: "2" }, limits: { memory: "1" } },
     ],
-  ])("%s: the other value is adjusted if necessary", (_, said, { requests, limits }) => {
-    const [container] = mergeWeb({ container: { resources: said } })["containers"] as [typeof web];
+  ])("%s: the other value is adjusted if necessary", (_, output, { requests, limits }) => {
+    const [container] = mergeWeb({ container: { resources: output } })["containers"] as [typeof web];
     expect(container.resources).toEqual({ requests: { cpu: "1", ...requests }, limits });
   });
 });

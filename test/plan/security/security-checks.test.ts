@@ -146,8 +146,10 @@ describe("a shared platform", () => {
       "quorum:security.exemptNamespaces is istio-system",
     ],
   ])("rejects %s", (_, more, expected) => {
-    const said = problems({ ...shared, ...existing, ...more });
-    expect(said.some((line) => line.startsWith(`${expected}, but on a shared platform (quorum:platform)`))).toBe(true);
+    const output = problems({ ...shared, ...existing, ...more });
+    expect(output.some((line) => line.startsWith(`${expected}, but on a shared platform (quorum:platform)`))).toBe(
+      true,
+    );
   });
 });
 

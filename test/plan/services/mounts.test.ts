@@ -3,14 +3,14 @@ import { sourceProblems } from "../../../src/plan/objects/source-problems.ts";
 import { type MountedDirectories, mountProblems } from "../../../src/plan/services/mount-checks.ts";
 
 const key = "quorum:jobs.web";
-const said = (one: MountedDirectories, checked = false) =>
+const output = (one: MountedDirectories, checked = false) =>
   mountProblems(key, "web", one, checked).map((problem) => `${problem.key} ${problem.text}`);
 
 describe("a container's mounts", () => {
   it("include the image's /tmp only if the image is writable", () => {
     const mounts = { scratch: { mountPath: "/tmp" } };
-    expect(said({ tmp: "image", writable: ["/"], mounts })).toEqual([]);
-    expect(said({ tmp: "image" })).toEqual([
+    expect(output({ tmp: "image", writable: ["/"], mounts })).toEqual([]);
+    expect(output({ tmp: "image" })).toEqual([
       `${key}.tmp is image, but writable does not include the image; add / to writable, or remove tmp`,
     ]);
   });
@@ -19,7 +19,7 @@ describe("a container's mounts", () => {
     const volumes = { data: { mountPath: "/data" }, more: { mountPath: "/data/more" } };
     const config = { "/data/app.conf": "", "app.yaml": "" };
     expect(
-      said({ volumes, mounts: { shm: { mountPath: "/dev/shm" } }, writable: ["/", "/tmp", "/run"], config }),
+      output({ volumes, mounts: { shm: { mountPath: "/dev/shm" } }, writable: ["/", "/tmp", "/run"], config }),
     ).toEqual([]);
     const clashes = {
       volumes: { data: { mountPath: "/data" } },
@@ -29,7 +29,7 @@ describe("a container's mounts", () => {
       secrets: { files: { "/run/key": "" } },
     };
     const fix = "set another, or remove one of them";
-    expect(said(clashes)).toEqual([
+    expect(output(clashes)).toEqual([
       `${key}.volumes.logs.mountPath is "/data", but ${key}.volumes.data.mountPath already has that path; ${fix}`,
       `${key}.volumes.scratch.mountPath is "/tmp", but every pod has that by default; ${fix}`,
       `${key}.volumes.own.mountPath is "/etc/web", but it contains the files of config; ${fix}`,
@@ -40,8 +40,8 @@ describe("a container's mounts", () => {
 
   it("are not reported again if the service's claims were already checked", () => {
     const volumes = { data: { mountPath: "/data" }, again: { mountPath: "/data" } };
-    expect(said({ volumes })).toHaveLength(1);
-    expect(said({ volumes }, true)).toEqual([]);
+    expect(output({ volumes })).toHaveLength(1);
+    expect(output({ volumes }, true)).toEqual([]);
   });
 });
 

@@ -57,18 +57,18 @@ describe("workloadWarnings", () => {
       shards: { role, kind: "StatefulSet", volumes: data, autoscale: { minReplicas: 1, maxReplicas: 3 } },
     };
     const apart = "additional pods would have separate volumes, so the application must replicate its data itself";
-    const why =
+    const reason =
       "has one pod: it has no PodDisruptionBudget, which would block every drain of its host, so a drain or a host failure interrupts it";
     expect(workloadWarnings({ services, controlPlane: { mode: "kubeadm", local: true } })).toEqual([]);
     expect(workloadWarnings({ services, controlPlane: { mode: "existing" } })).toEqual([
-      `quorum:services.one ${why}; set quorum:services.one.replicas to 2`,
-      `quorum:services.few ${why}; set quorum:services.few.autoscale.minReplicas to 2`,
-      ...["disk", "database", "shards"].map((name) => `quorum:services.${name} ${why}; ${apart}`),
+      `quorum:services.one ${reason}; set quorum:services.one.replicas to 2`,
+      `quorum:services.few ${reason}; set quorum:services.few.autoscale.minReplicas to 2`,
+      ...["disk", "database", "shards"].map((name) => `quorum:services.${name} ${reason}; ${apart}`),
     ]);
   });
 });
 
-const surroundings: WorkloadContext = {
+const context: WorkloadContext = {
   hosts: undefined,
   local: false,
   metrics: undefined,
@@ -77,7 +77,7 @@ const surroundings: WorkloadContext = {
 };
 
 function problems(service: Partial<CheckedWorkload>, more: Partial<WorkloadContext> = {}): string[] {
-  const found = workloadProblems({ shop: { port: 8080, ...service } }, { ...surroundings, ...more });
+  const found = workloadProblems({ shop: { port: 8080, ...service } }, { ...context, ...more });
   return found.map(({ key, text }) => `${key} ${text}`);
 }
 
@@ -312,14 +312,12 @@ describe("a service is rejected", () => {
       "a-b": { ...plain, volumes: { c: volume("/x") } },
     };
     const generated = { "db-env": { namespace: "apps", keys: ["password"] } };
-    expect(workloadProblems(services, { ...surroundings, generated }).map(({ key, text }) => `${key} ${text}`)).toEqual(
-      [
-        "quorum:services.db is a name that is not allowed: its Service db-peers is that of quorum:services.db-peers too; give one of them another name",
-        "quorum:services.db is a name that is not allowed: its Secret db-env is that of quorum:security.generatedSecrets.db-env too; give one of them another name",
-        "quorum:services.shop is a name that is not allowed: its Service shop-outside is that of quorum:services.shop-outside too; give one of them another name",
-        "quorum:services.a-b is a name that is not allowed: its PersistentVolumeClaim a-b-c is that of quorum:services.a too; give one of them another name",
-      ],
-    );
+    expect(workloadProblems(services, { ...context, generated }).map(({ key, text }) => `${key} ${text}`)).toEqual([
+      "quorum:services.db is a name that is not allowed: its Service db-peers is that of quorum:services.db-peers too; give one of them another name",
+      "quorum:services.db is a name that is not allowed: its Secret db-env is that of quorum:security.generatedSecrets.db-env too; give one of them another name",
+      "quorum:services.shop is a name that is not allowed: its Service shop-outside is that of quorum:services.shop-outside too; give one of them another name",
+      "quorum:services.a-b is a name that is not allowed: its PersistentVolumeClaim a-b-c is that of quorum:services.a too; give one of them another name",
+    ]);
   });
 });
 

@@ -6,8 +6,8 @@ import fc from "fast-check";
 import { afterAll, describe, expect, it } from "vitest";
 import { asRoot, indent, lines, prelude, putFile, shellQuote, shellText } from "../../../src/plan/util/shell.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "shell-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const directory = mkdtempSync(join(tmpdir(), "shell-"));
+afterAll(() => rmSync(directory, { recursive: true }));
 const sh = (script: string) => execFileSync("sh", ["-c", script], { encoding: "utf8", stdio: "pipe" });
 
 /** What a command line can carry: any string without a zero byte. */
@@ -41,7 +41,7 @@ describe("a script for root", () => {
     const { status, stdout } = spawnSync("sh", ["-c", `${programs}\n${script}`], {
       input: "a ticket\n",
       encoding: "utf8",
-      env: { ...process.env, TMPDIR: folder },
+      env: { ...process.env, TMPDIR: directory },
     });
     return { status, stdout };
   };
@@ -49,7 +49,7 @@ describe("a script for root", () => {
   it("gets the caller's input, passes on its exit code, and leaves no file", () => {
     expect(run(1000)).toEqual({ status: 3, stdout: "sudo -n\ngot a ticket\nit's 2\n" });
     expect(run(0)).toEqual({ status: 3, stdout: "got a ticket\nit's 2\n" });
-    expect(readdirSync(folder).filter((name) => name.startsWith("tmp."))).toEqual([]);
+    expect(readdirSync(directory).filter((name) => name.startsWith("tmp."))).toEqual([]);
   });
 });
 
@@ -58,11 +58,11 @@ describe("a file", () => {
     const content = fc.oneof(text, fc.constant("QUORUM_FILE\n$HOME `id`\nQUORUM_FILE_\n"));
     fc.assert(
       fc.property(content, (body) => {
-        const path = join(folder, "deep/er", "it's a file");
+        const path = join(directory, "deep/er", "it's a file");
         sh(lines(prelude, putFile(path, "640", body)));
         expect(readFileSync(path, "utf8")).toBe(body.endsWith("\n") ? body : `${body}\n`);
         expect(statSync(path).mode & 0o777).toBe(0o640);
-        expect(readdirSync(join(folder, "deep/er"))).toEqual(["it's a file"]);
+        expect(readdirSync(join(directory, "deep/er"))).toEqual(["it's a file"]);
       }),
       { numRuns: 30 },
     );
@@ -79,7 +79,7 @@ describe("the environment of a step", () => {
 
 describe("waiting", () => {
   it("succeeds as soon as the command succeeds, and fails after its attempts", () => {
-    const counter = join(folder, "count");
+    const counter = join(directory, "count");
     const wait = (tries: number, needed: number) =>
       sh(
         lines(

@@ -69,8 +69,8 @@ describe("subnets", () => {
         const left = without(whole, others);
         const asked = [whole.base + (offset % size(whole)), ...others.map(({ base }) => base)];
         for (const address of asked) {
-          const wanted = contains(whole, address) && !others.some((other) => contains(other, address));
-          expect(left.some((one) => contains(one, address))).toBe(wanted);
+          const expected = contains(whole, address) && !others.some((other) => contains(other, address));
+          expect(left.some((one) => contains(one, address))).toBe(expected);
         }
       }),
     );

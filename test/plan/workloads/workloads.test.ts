@@ -7,7 +7,7 @@ import { namespaces } from "../monitoring/scrape-needs.ts";
 const resources = { cpuMillis: 100, memoryMiB: 128, ephemeralMiB: 256 };
 const job = { resources, timeZone: "Etc/UTC", startingDeadlineSeconds: 100, activeDeadlineSeconds: 600 };
 
-const addition = (...objects: ManifestSource["objects"]["rest"]): ManifestSource => ({
+const source = (...objects: ManifestSource["objects"]["rest"]): ManifestSource => ({
   key: "quorum:manifests.orders",
   namespace: "shop",
   calls: [],
@@ -46,7 +46,7 @@ it("has the objects of manifests that run pods or claim volumes, and no others",
     { name: "side" },
   ];
   const claim = { resources: { requests: { storage: "1500Mi" } } };
-  const orders = addition(
+  const orders = source(
     {
       apiVersion: "apps/v1",
       kind: "StatefulSet",
@@ -101,7 +101,7 @@ it.each([
     2,
   ],
 ])("counts the pods that %s can create, in manifests and in services", (_, autoscaler, pods) => {
-  const additions = { orders: addition(scaled("Deployment", "web", { replicas: 2, ...oneContainer }), autoscaler) };
+  const additions = { orders: source(scaled("Deployment", "web", { replicas: 2, ...oneContainer }), autoscaler) };
   const services = { web: { resources, replicas: 2 } };
   const found = stackWorkloads({ namespaces, services, jobs: {}, additions }).filter(({ name }) => name === "web");
   expect(found.map(({ scale }) => scale?.maxReplicas)).toEqual([pods, pods]);
@@ -157,7 +157,7 @@ it.each([
   ],
   ["no operator's pods", scaled("Certificate", "x", { privateKey: { size: 2048 } }, "cert-manager.io/v1"), []],
 ])("counts pods and claims that an operator creates for a custom resource: %s", (_, resource, expected) => {
-  const found = stackWorkloads({ namespaces, services: {}, jobs: {}, additions: { own: addition(resource) } });
+  const found = stackWorkloads({ namespaces, services: {}, jobs: {}, additions: { own: source(resource) } });
   expect(
     found.map(({ scale, claimsGiB, containers }) => [scale?.maxReplicas, claimsGiB, containers[0]?.memoryMiB]),
   ).toEqual(expected);
@@ -167,7 +167,7 @@ it("has the schedule of a manifest's CronJob, whose deadlines are optional", () 
   const cronJob = (spec: object) =>
     scaled("CronJob", "tidy", { jobTemplate: { spec: oneContainer }, ...spec }, "batch/v1");
   const timesOf = (spec: object) =>
-    stackWorkloads({ namespaces, services: {}, jobs: {}, additions: { own: addition(cronJob(spec)) } })[0]?.times;
+    stackWorkloads({ namespaces, services: {}, jobs: {}, additions: { own: source(cronJob(spec)) } })[0]?.times;
   expect(timesOf({ schedule: "@daily" })).toMatchObject({ schedule: "@daily", timeZone: "Etc/UTC" });
   expect(timesOf({ schedule: "no schedule" })).toBeUndefined();
 });
@@ -180,7 +180,7 @@ it("retains objects whose deletion deletes volumes: claims, their namespaces, an
     { names: { kind: "Cluster" } },
     "apiextensions.k8s.io/v1",
   );
-  const holds = volumeHolders({ namespaces, services: {}, jobs: {}, additions: { own: addition(cluster) } });
+  const holds = volumeHolders({ namespaces, services: {}, jobs: {}, additions: { own: source(cluster) } });
   const namespace = (name: string) => ({ apiVersion: "v1", kind: "Namespace", metadata: { name } });
   const claim = scaled("PersistentVolumeClaim", "files", {}, "v1");
   expect([cluster, definition, claim, namespace("shop")].map(holds)).toEqual([true, true, true, true]);
@@ -195,7 +195,7 @@ it("retains objects whose deletion deletes volumes: claims, their namespaces, an
 
 it("counts the default limit of a container that only requests less memory", () => {
   const containers = [{ name: "c", resources: { requests: { memory: "64Mi" } } }];
-  const additions = { orders: addition(scaled("Deployment", "web", { template: { spec: { containers } } })) };
+  const additions = { orders: source(scaled("Deployment", "web", { template: { spec: { containers } } })) };
   const security = { containerLimits: { memoryMiB: 1024 } };
   const [web] = stackWorkloads({ namespaces, services: {}, jobs: {}, additions, security });
   expect(web?.containers).toMatchObject([{ memoryMiB: 1024 }]);

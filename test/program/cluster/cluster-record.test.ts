@@ -19,8 +19,8 @@ vi.mock("../../../src/program/cluster/cluster-reads.ts", () => ({
 }));
 vi.resetModules();
 
-const folder = mkdtempSync(join(tmpdir(), "quorum-record-"));
-const file = join(folder, "cluster.dev.yaml");
+const directory = mkdtempSync(join(tmpdir(), "quorum-record-"));
+const file = join(directory, "cluster.dev.yaml");
 const answers = {
   "/version": { gitVersion: "v1.36.2" },
   "/api/v1/nodes?limit": { metadata: {}, items: [{ metadata: { name: "n1" } }, { metadata: { name: "n2" } }] },
@@ -43,7 +43,7 @@ afterEach(() => {
   rmSync(file, { force: true });
 });
 
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 let runs = 0;
 const run = (preview: boolean, recorded?: ClusterRecordFile) =>
@@ -99,8 +99,8 @@ it("is not written in CI or for an already deployed stack, and the command is su
   cluster.answers = { ...answers, [policy]: { metadata: {} } };
   await run(false);
   expect(existsSync(file)).toBe(false);
-  const said = lines.mock.calls.flat().filter((line) => String(line).includes("npm run inspect -- --stack dev"));
-  expect(said).toHaveLength(2);
+  const output = lines.mock.calls.flat().filter((line) => String(line).includes("npm run inspect -- --stack dev"));
+  expect(output).toHaveLength(2);
 });
 
 it("is required once the stack was planned with it", async () => {

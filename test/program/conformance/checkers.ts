@@ -77,13 +77,13 @@ export async function kubeconform(objects: readonly KubeObject[], version: strin
   const defined = definedKinds(definitions.length === 0 && isMeshed ? await istioDefinitions() : definitions);
   const known = new Set(defined.map(kindOf));
   const checked = objects.filter((object) => known.has(kindOf(object)) || withoutSchema[kindOf(object)] === undefined);
-  const folder = mkdtempSync(join(tmpdir(), "schemas-"));
-  for (const { file, schema } of defined) writeFileSync(join(folder, file), JSON.stringify(schema));
-  const locations = [await schemaLocation(version), join(folder, fileOfKind)];
+  const directory = mkdtempSync(join(tmpdir(), "schemas-"));
+  for (const { file, schema } of defined) writeFileSync(join(directory, file), JSON.stringify(schema));
+  const locations = [await schemaLocation(version), join(directory, fileOfKind)];
   const flags = ["-strict", "-summary", "-output", "json", ...locations.flatMap((one) => ["-schema-location", one])];
   const { stdout, stderr } = await runProcess(binaryPath("kubeconform", "kubeconform"), flags, {
     input: documents(checked),
-  }).finally(() => rmSync(folder, { recursive: true }));
+  }).finally(() => rmSync(directory, { recursive: true }));
   if (!stdout.startsWith("{")) throw new Error(`kubeconform has not checked: ${stdout}${stderr}`);
   const { resources = [], summary } = JSON.parse(stdout) as {
     resources?: { kind: string; name: string; status: string; msg: string }[];

@@ -6,7 +6,7 @@ import { runProcess } from "../../../src/system/process.ts";
 import { run } from "../../../src/system/run.ts";
 import { goProgram } from "../../../src/local/toolchain/programs.ts";
 import type { KubeObject } from "../../../src/engine/runtime/objects.ts";
-import { temporaryFolder } from "../../support/temporary-files.ts";
+import { temporaryDirectory } from "../../support/temporary-files.ts";
 import { kubeconform } from "./checkers.ts";
 import { kubernetesVersions } from "./schemas.ts";
 import { root } from "../../../src/system/paths.ts";
@@ -16,7 +16,7 @@ type Config = Record<string, Record<string, unknown>>;
 
 /** The shipped stack file with what a user sets before a deployment: the digest of the image, and how secrets are delivered. */
 function deployableStack(stack: string, services: object = {}): string {
-  const folder = temporaryFolder();
+  const directory = temporaryDirectory();
   const { config } = parse(readFileSync(join(root, `Pulumi.${stack}.yaml`), "utf8")) as { config: Config };
   const { builds } = config["quorum:images"] as { builds: Record<string, object> };
   const digest = `sha256:${"a".repeat(64)}`;
@@ -29,14 +29,14 @@ function deployableStack(stack: string, services: object = {}): string {
       secrets: { kind: "external" },
     },
   };
-  writeFileSync(join(folder, `Pulumi.${stack}.yaml`), JSON.stringify({ config: { ...config, ...own } }));
-  writeFileSync(join(folder, `cluster.${stack}.yaml`), "format: 1\nnodes: 3\npods: 60\n");
-  return folder;
+  writeFileSync(join(directory, `Pulumi.${stack}.yaml`), JSON.stringify({ config: { ...config, ...own } }));
+  writeFileSync(join(directory, `cluster.${stack}.yaml`), "format: 1\nnodes: 3\npods: 60\n");
+  return directory;
 }
 
-async function renderFor(tool: string, stack: string, folder: string): Promise<Map<string, string>> {
-  const out = join(folder, "out");
-  const file = join(folder, `Pulumi.${stack}.yaml`);
+async function renderFor(tool: string, stack: string, directory: string): Promise<Map<string, string>> {
+  const out = join(directory, "out");
+  const file = join(directory, `Pulumi.${stack}.yaml`);
   const args = ["render", "--stack", stack, "--config-file", file, "--for", tool, "--out", out];
   const { code, stderr } = await runProcess(process.execPath, [join(root, "src/cli/main.ts"), ...args], { cwd: root });
   expect(code, stderr).toBe(0);

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { runProcess } from "../../../src/system/process.ts";
-import { temporaryFolder } from "../../support/temporary-files.ts";
+import { temporaryDirectory } from "../../support/temporary-files.ts";
 import { kubeconform } from "./checkers.ts";
 import { readRender } from "./rendered.ts";
 import { kubernetesVersions } from "./schemas.ts";
@@ -13,11 +13,11 @@ describe.skipIf(isMissing("go"))("the manifests of", () => {
   test.each(["dev", "prod"])(
     "%s match the strict schemas of each Kubernetes release",
     async (stack) => {
-      const folder = temporaryFolder();
-      const args = [join(root, "src/cli/main.ts"), "render", "--stack", stack, "--out", folder];
+      const directory = temporaryDirectory();
+      const args = [join(root, "src/cli/main.ts"), "render", "--stack", stack, "--out", directory];
       const { code, stderr } = await runProcess(process.execPath, args, { cwd: root });
       expect(code, stderr).toBe(0);
-      const objects = readRender(folder);
+      const objects = readRender(directory);
       expect(objects.length).toBeGreaterThan(100);
       for (const version of kubernetesVersions) expect(await kubeconform(objects, version), version).toEqual([]);
       // Negative control: a field that no release has is rejected.

@@ -10,11 +10,11 @@ import { meshedObjects } from "../../support/meshed-stack.ts";
 import { isMissing } from "../../support/missing-program.ts";
 
 const istioctl = binaryPath("istioctl", "istioctl");
-const folder = mkdtempSync(join(tmpdir(), "mesh-analysis-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const directory = mkdtempSync(join(tmpdir(), "mesh-analysis-"));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 function analyze(objects: readonly KubeObject[]): string {
-  const file = join(folder, "objects.yaml");
+  const file = join(directory, "objects.yaml");
   writeFileSync(file, objects.map((object) => stringify(object)).join("---\n"));
   try {
     const found = execFileSync(

@@ -4,9 +4,9 @@ import { parse } from "yaml";
 import type { KubeObject } from "../../../src/engine/runtime/objects.ts";
 
 /** The objects in a directory that `render` wrote, in order. */
-export function readRender(folder: string): KubeObject[] {
-  const files = readdirSync(folder).filter((name) => name.endsWith(".yaml"));
-  return files.sort().map((name) => parse(readFileSync(join(folder, name), "utf8")) as KubeObject);
+export function readRender(directory: string): KubeObject[] {
+  const files = readdirSync(directory).filter((name) => name.endsWith(".yaml"));
+  return files.sort().map((name) => parse(readFileSync(join(directory, name), "utf8")) as KubeObject);
 }
 
 /** `Kind/namespace/name`. */

@@ -23,21 +23,21 @@ const format = 2;
  * location for kubeconform.
  */
 export async function schemaLocation(version: string): Promise<string> {
-  const folder = join(cacheDir, "schemas", `${version}-${format}`);
-  if (!existsSync(folder)) await makeSchemas(version, folder);
-  return join(folder, fileOfKind);
+  const directory = join(cacheDir, "schemas", `${version}-${format}`);
+  if (!existsSync(directory)) await createSchemas(version, directory);
+  return join(directory, fileOfKind);
 }
 
 /** The file name template that kubeconform expands. */
 export const fileOfKind = "{{.ResourceKind}}{{.KindSuffix}}.json";
 
-async function makeSchemas(version: string, folder: string): Promise<void> {
+async function createSchemas(version: string, directory: string): Promise<void> {
   const definitions = await releaseDefinitions(version);
-  const parent = join(folder, "..");
+  const parent = join(directory, "..");
   mkdirSync(parent, { recursive: true });
   const work = mkdtempSync(join(parent, ".schemas-"));
   for (const { file, schema } of convert(definitions)) writeFileSync(join(work, file), JSON.stringify(schema));
-  renameSync(work, folder);
+  renameSync(work, directory);
 }
 
 /** One self-contained schema per kind, under the file name that kubeconform looks for. */

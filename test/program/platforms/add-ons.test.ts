@@ -10,13 +10,13 @@ import { recordOf, sheetOf, stack } from "./sheets.ts";
 
 /** The record as a later command reads it from its file. */
 async function recorded(platform: string, more: Readonly<Record<string, object>>): Promise<ClusterRecordFile> {
-  const folder = mkdtempSync(join(tmpdir(), "quorum-record-"));
+  const directory = mkdtempSync(join(tmpdir(), "quorum-record-"));
   try {
-    const file = join(folder, "cluster.test.yaml");
+    const file = join(directory, "cluster.test.yaml");
     writeFileSync(file, recordText(await recordOf(sheetOf(platform), more), "test"));
     return readRecord(file) as ClusterRecordFile;
   } finally {
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   }
 }
 
@@ -62,7 +62,7 @@ describe("an existing Istio", () => {
     clientConfig: { service: { namespace: "mesh-system", name: istiod } },
     namespaceSelector: { matchExpressions: [{ key, operator: "In", values: [value] }] },
   });
-  const usual = injecting("istio-injection", "enabled", "istiod-1-30");
+  const defaults = injecting("istio-injection", "enabled", "istiod-1-30");
   const [stable, next] = [
     injecting("istio.io/rev", "stable", "istiod-1-30"),
     injecting("istio.io/rev", "next", "istiod-1-31"),
@@ -89,7 +89,7 @@ describe("an existing Istio", () => {
 
   it("gives the stack its namespace, trust domain and proxy image, and its only revision", async () => {
     const proxyImages = ["registry.example.com/istio/proxyv2:1.30.0"];
-    expect(plan(await withIstio([usual, stable, next]), { mode: "existing" })).toMatchObject({
+    expect(plan(await withIstio([defaults, stable, next]), { mode: "existing" })).toMatchObject({
       mesh: { revision: undefined, trustDomain: "example.com", proxyImages },
       namespaces: { mesh: "mesh-system" },
     });
@@ -102,7 +102,7 @@ describe("an existing Istio", () => {
   it("does not override the stack file", async () => {
     const mesh = { mode: "existing", trustDomain: "cluster.local", proxyImages: ["example.com/proxy:1"] };
     const namespaces = { mesh: "istio-system" };
-    expect(plan(await withIstio([usual]), mesh, { namespaces })).toMatchObject({ mesh, namespaces });
+    expect(plan(await withIstio([defaults]), mesh, { namespaces })).toMatchObject({ mesh, namespaces });
   });
 
   it.each([
@@ -119,11 +119,11 @@ describe("an existing Istio", () => {
   });
 
   it("is not recorded if the stack has installed it", async () => {
-    expect((await withIstio([usual], { "quorum.dev/stack": "test" })).istio).toBeUndefined();
+    expect((await withIstio([defaults], { "quorum.dev/stack": "test" })).istio).toBeUndefined();
   });
 
   it("is recorded if another repository's stack with the same name has installed it", async () => {
-    const ofOwner = (owner: string) => withIstio([usual], { "quorum.dev/stack": "test", "quorum.dev/owner": owner });
+    const ofOwner = (owner: string) => withIstio([defaults], { "quorum.dev/stack": "test", "quorum.dev/owner": owner });
     expect((await ofOwner("shop-1")).istio).toBeUndefined();
     expect((await ofOwner("blog-2")).istio).toBeDefined();
   });

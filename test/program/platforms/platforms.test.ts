@@ -126,7 +126,7 @@ const table: Readonly<Record<string, Expected>> = {
   },
 };
 
-const usualCaches = ["169.254.20.10", "169.254.25.10", "169.254.169.254"];
+const defaultCaches = ["169.254.20.10", "169.254.25.10", "169.254.169.254"];
 
 describe("the plan adapts to the cluster", () => {
   it.each(sheets.filter(({ platform }) => table[platform] !== undefined))("$platform", async (sheet) => {
@@ -136,14 +136,14 @@ describe("the plan adapts to the cluster", () => {
     const { controlPlane, ingress, mesh, monitoring, skipped, cluster } = config;
     const caches = controlPlane.mode === "existing" ? controlPlane.dnsCaches : [];
     const expected = table[sheet.platform] ?? {};
-    const said = (part: RegExp, text: string | undefined) =>
+    const output = (part: RegExp, text: string | undefined) =>
       text === undefined ? expect(noteOf(part)).toBeUndefined() : expect(noteOf(part)).toContain(text);
-    said(/NetworkPolicies/, expected.policies && "nothing in the cluster enforces NetworkPolicies");
-    said(/^roles/, expected.roles);
-    said(/web\.expose/, expected.outside);
-    said(/web\.ingress/, expected.ingress);
+    output(/NetworkPolicies/, expected.policies && "nothing in the cluster enforces NetworkPolicies");
+    output(/^roles/, expected.roles);
+    output(/web\.expose/, expected.outside);
+    output(/web\.ingress/, expected.ingress);
     expect({
-      dns: caches.filter((address) => !usualCaches.includes(address)),
+      dns: caches.filter((address) => !defaultCaches.includes(address)),
       className: ingress.className,
       metricsServer: monitoring.metricsServer.enabled,
       skipped: skipped.map(({ name }) => name),

@@ -30,11 +30,11 @@ describe("a stack that calls into another namespace", () => {
       stack: "dev",
       config: sections(["redis.data:6379", "mail.data"]),
     });
-    const said = warn.mock.calls.flat().join("\n");
+    const output = warn.mock.calls.flat().join("\n");
     warn.mockRestore();
     expect(made.get("shop-deployment")).toBeDefined();
     expect(cluster.asked).toEqual(["networkpolicies data", "networkpolicies data"]);
-    expect(said).toContain("the NetworkPolicy closed there allows no connections from apps at port 6379");
-    expect(said).toContain("quorum:services.shop.calls refers to mail, but data has no such Service");
+    expect(output).toContain("the NetworkPolicy closed there allows no connections from apps at port 6379");
+    expect(output).toContain("quorum:services.shop.calls refers to mail, but data has no such Service");
   });
 });

@@ -20,9 +20,9 @@ for i in $(seq 60); do [ -d /var/lib/etcd/member/snap ] && break; sleep 1; done
 sleep 5`;
 
 /** Takes a snapshot of etcd and copies it from the host to a directory. @returns the file */
-export async function saveSnapshot(own: OwnHosts, host: string, folder: string, name: string): Promise<string> {
+export async function saveSnapshot(own: OwnHosts, host: string, directory: string, name: string): Promise<string> {
   await own.etcdctl(host, `snapshot save ~/${name} >&2`);
-  const file = join(folder, name);
+  const file = join(directory, name);
   writeFileSync(file, Buffer.from(await own.ssh(host, `base64 ~/${name}; rm ~/${name}`), "base64"));
   return file;
 }

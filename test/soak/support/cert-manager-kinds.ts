@@ -8,6 +8,6 @@ import { goProgram } from "../../../src/local/toolchain/programs.ts";
 export async function certManagerKinds(): Promise<string[]> {
   const args = ["mod", "download", "-json", "github.com/cert-manager/cert-manager"];
   const { Dir } = JSON.parse(await run(goProgram(), args, { cwd: partDirectory("cert-manager") })) as { Dir: string };
-  const folder = join(Dir, "deploy", "crds");
-  return readdirSync(folder).flatMap((name) => (name.endsWith(".yaml") ? [join(folder, name)] : []));
+  const directory = join(Dir, "deploy", "crds");
+  return readdirSync(directory).flatMap((name) => (name.endsWith(".yaml") ? [join(directory, name)] : []));
 }

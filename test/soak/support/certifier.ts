@@ -36,18 +36,18 @@ export class Certifier {
   readonly #folder: string;
   readonly #started: ChildProcess[] = [];
 
-  private constructor(folder: string, port: number) {
-    this.#folder = folder;
+  private constructor(directory: string, port: number) {
+    this.#folder = directory;
     this.directory = `https://127.0.0.1:${port}/dir`;
-    this.serverCertificate = readFileSync(join(folder, "server.crt"), "utf8");
+    this.serverCertificate = readFileSync(join(directory, "server.crt"), "utf8");
   }
 
   static async start({ kubeconfig, address, validSeconds }: CertifierArgs): Promise<Certifier> {
     await ensureParts(["cert-manager", "pebble"], console.log);
-    const folder = mkdtempSync(join(tmpdir(), "quorum-certifier-"));
+    const directory = mkdtempSync(join(tmpdir(), "quorum-certifier-"));
     const curve = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-days", "2"];
     const subject = ["-subj", "/CN=authority", "-addext", "subjectAltName=IP:127.0.0.1"];
-    const files = { key: join(folder, "server.key"), certificate: join(folder, "server.crt") };
+    const files = { key: join(directory, "server.key"), certificate: join(directory, "server.crt") };
     await run("openssl", ["req", "-x509", ...curve, ...subject, "-keyout", files.key, "-out", files.certificate]);
     const [acme, management, names] = [await freePort(), await freePort(), await freePort()];
     const config = {
@@ -61,14 +61,14 @@ export class Certifier {
       retryAfter: { authz: 1, order: 1 },
       profiles: { default: { description: "short", validityPeriod: validSeconds } },
     };
-    writeFileSync(join(folder, "pebble.json"), JSON.stringify({ pebble: config }));
-    const certifier = new Certifier(folder, acme);
+    writeFileSync(join(directory, "pebble.json"), JSON.stringify({ pebble: config }));
+    const certifier = new Certifier(directory, acme);
     const resolver = `127.0.0.1:${names}`;
     const nothingElse = ["http01", "https01", "doh", "tlsalpn01", "defaultIPv6"].flatMap((name) => [`-${name}`, ""]);
     const ownPort = `127.0.0.1:${await freePort()}`;
     const dns = ["-dnsserver", resolver, "-defaultIPv4", address, "-management", ownPort];
     certifier.#run("pebble-challtestsrv", binaryPath("pebble", "pebble-challtestsrv"), [...nothingElse, ...dns]);
-    const authority = ["-config", join(folder, "pebble.json"), "-dnsserver", resolver];
+    const authority = ["-config", join(directory, "pebble.json"), "-dnsserver", resolver];
     certifier.#run("pebble", binaryPath("pebble", "pebble"), authority, { PEBBLE_VA_NOSLEEP: "1" });
     certifier.root = await eventually("the authority's root", 20, () => certifier.#ask(`${management}/roots/0`));
     certifier.#run("cert-manager", binaryPath("cert-manager", "controller"), [

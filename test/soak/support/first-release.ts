@@ -7,9 +7,9 @@ import { root } from "../../../src/system/paths.ts";
 export const firstRelease = "c3725c9";
 
 /** The files of a release, with the packages of this checkout. */
-export function checkOutRelease(folder: string, commit = firstRelease): void {
-  mkdirSync(folder, { recursive: true });
+export function checkOutRelease(directory: string, commit = firstRelease): void {
+  mkdirSync(directory, { recursive: true });
   const files = execFileSync("git", ["archive", commit], { cwd: root, maxBuffer: 1 << 30 });
-  execFileSync("tar", ["-x", "-C", folder], { input: files });
-  symlinkSync(join(root, "node_modules"), join(folder, "node_modules"));
+  execFileSync("tar", ["-x", "-C", directory], { input: files });
+  symlinkSync(join(root, "node_modules"), join(directory, "node_modules"));
 }

@@ -34,8 +34,8 @@ export class Flux {
   readonly #controller: ChildProcess;
   readonly #server: Server;
 
-  private constructor(folder: string, controller: ChildProcess, server: Server) {
-    this.#folder = folder;
+  private constructor(directory: string, controller: ChildProcess, server: Server) {
+    this.#folder = directory;
     this.#controller = controller;
     this.#server = server;
   }
@@ -44,12 +44,12 @@ export class Flux {
     await ensurePart("kustomize-controller", console.log);
     for (const file of await definitions()) await kubectl(["apply", "--server-side", "-f", file]);
     await kubectl(["create", "namespace", namespace]);
-    const folder = mkdtempSync(join(tmpdir(), "quorum-flux-"));
+    const directory = mkdtempSync(join(tmpdir(), "quorum-flux-"));
     const server = createServer((request, response) =>
-      response.end(readFileSync(join(folder, basename(request.url ?? "")))),
+      response.end(readFileSync(join(directory, basename(request.url ?? "")))),
     );
     await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
-    const log = openSync(join(folder, "controller.log"), "w");
+    const log = openSync(join(directory, "controller.log"), "w");
     const addresses = ["metrics", "health"].map(async (name) => `--${name}-addr=127.0.0.1:${await freePort()}`);
     const controller = spawn(
       binaryPath("kustomize-controller", "kustomize-controller"),
@@ -57,7 +57,7 @@ export class Flux {
       { env: { ...process.env, KUBECONFIG: kubeconfig, RUNTIME_NAMESPACE: namespace }, stdio: ["ignore", log, log] },
     );
     closeSync(log);
-    return new Flux(folder, controller, server);
+    return new Flux(directory, controller, server);
   }
 
   /** Publishes a directory as a commit, and waits until the Kustomizations have applied it. */
@@ -141,7 +141,7 @@ export class Flux {
 
 /** The CRD files of Flux's releases. */
 async function definitions(): Promise<string[]> {
-  const folders = await Promise.all(
+  const directories = await Promise.all(
     ["github.com/fluxcd/kustomize-controller", sourceKinds].map(async (module) => {
       const args = ["mod", "download", "-json", module];
       const { Dir } = JSON.parse(await run(goProgram(), args, { cwd: partDirectory("kustomize-controller") })) as {
@@ -150,5 +150,5 @@ async function definitions(): Promise<string[]> {
       return join(Dir, "config/crd/bases");
     }),
   );
-  return folders.flatMap((folder) => readdirSync(folder).map((name) => join(folder, name)));
+  return directories.flatMap((directory) => readdirSync(directory).map((name) => join(directory, name)));
 }

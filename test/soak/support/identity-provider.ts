@@ -32,14 +32,14 @@ export async function startProvider(
   client: Client,
   people: Readonly<Record<string, readonly string[]>>,
 ): Promise<IdentityProvider> {
-  const folder = mkdtempSync(join(tmpdir(), "identity-"));
-  const [key, file] = [join(folder, "key.pem"), join(folder, "certificate.pem")];
+  const directory = mkdtempSync(join(tmpdir(), "identity-"));
+  const [key, file] = [join(directory, "key.pem"), join(directory, "certificate.pem")];
   const curve = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-days", "2"];
   const subject = ["-subj", "/CN=identity", "-addext", `subjectAltName=IP:${address}`];
   await run("openssl", ["req", "-x509", ...curve, ...subject, "-keyout", key, "-out", file]);
   const certificate = readFileSync(file, "utf8");
   const server = createServer({ key: readFileSync(key), cert: certificate });
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
   await new Promise<void>((resolve) => server.listen(0, address, resolve));
   const issuerUrl = `https://${address}:${(server.address() as AddressInfo).port}`;
   const provider = new Provider(issuerUrl, {

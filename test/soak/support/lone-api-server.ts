@@ -15,19 +15,24 @@ export interface LoneApiServer {
 }
 
 /** etcd and an API server on loopback, without controllers or nodes: for cluster-scoped objects that must not get into a shared cluster. */
-export async function startApiServer(folder: string): Promise<LoneApiServer> {
+export async function startApiServer(directory: string): Promise<LoneApiServer> {
   await ensureParts(["etcd", "control-plane", "kubernetes"], console.log);
   const [client, peer] = [`http://127.0.0.1:${await freePort()}`, `http://127.0.0.1:${await freePort()}`];
-  const [port, token, key, tokens] = [await freePort(), randomUUID(), join(folder, "sa.key"), join(folder, "tokens")];
+  const [port, token, key, tokens] = [
+    await freePort(),
+    randomUUID(),
+    join(directory, "sa.key"),
+    join(directory, "tokens"),
+  ];
   const { privateKey } = generateKeyPairSync("rsa", { modulusLength: 2048 });
   writeFileSync(key, privateKey.export({ type: "pkcs1", format: "pem" }));
   writeFileSync(tokens, `${token},admin,admin,system:masters\n`);
   const etcd = [
-    ...[`--data-dir=${join(folder, "etcd")}`, `--listen-peer-urls=${peer}`],
+    ...[`--data-dir=${join(directory, "etcd")}`, `--listen-peer-urls=${peer}`],
     ...[`--listen-client-urls=${client}`, `--advertise-client-urls=${client}`],
   ];
   const server = [
-    ...[`--etcd-servers=${client}`, `--cert-dir=${folder}`, "--bind-address=127.0.0.1", `--secure-port=${port}`],
+    ...[`--etcd-servers=${client}`, `--cert-dir=${directory}`, "--bind-address=127.0.0.1", `--secure-port=${port}`],
     ...["--advertise-address=127.0.0.1", "--endpoint-reconciler-type=none", "--service-cluster-ip-range=10.96.0.0/16"],
     ...[`--service-account-key-file=${key}`, `--service-account-signing-key-file=${key}`],
     ...["--service-account-issuer=https://kubernetes.default.svc", `--token-auth-file=${tokens}`],
@@ -39,8 +44,8 @@ export async function startApiServer(folder: string): Promise<LoneApiServer> {
   ];
   const ended = children.map((child) => once(child, "exit"));
   const access = [
-    ...["--kubeconfig=/dev/null", `--cache-dir=${join(folder, "cache")}`, `--server=https://127.0.0.1:${port}`],
-    ...[`--certificate-authority=${join(folder, "apiserver.crt")}`, `--token=${token}`],
+    ...["--kubeconfig=/dev/null", `--cache-dir=${join(directory, "cache")}`, `--server=https://127.0.0.1:${port}`],
+    ...[`--certificate-authority=${join(directory, "apiserver.crt")}`, `--token=${token}`],
   ];
   const kubectl = async (args: readonly string[], input = "") => {
     const { code, stdout, stderr } = await runProcess(binaryPath("kubernetes", "kubectl"), [...access, ...args], {

@@ -132,11 +132,11 @@ export async function holdRequests(edge: Edge, seconds: number): Promise<Record<
     "busy gRPC stream": grpcStream(edge, seconds, 1),
     "idle gRPC stream": grpcStream(edge, seconds, seconds),
   };
-  const began = Date.now();
+  const startedAt = Date.now();
   const outcomes = Object.entries(kinds).map(([kind, held]) =>
     held.then(
       () => [kind, "whole"],
-      (error: Error) => [kind, `cut after ${Math.round((Date.now() - began) / 1000)} s: ${error.message}`],
+      (error: Error) => [kind, `cut after ${Math.round((Date.now() - startedAt) / 1000)} s: ${error.message}`],
     ),
   );
   return Object.fromEntries(await Promise.all(outcomes)) as Record<string, string>;

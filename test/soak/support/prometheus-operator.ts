@@ -42,9 +42,9 @@ export class ClusterMonitoring {
     const module = await run(goProgram(), ["mod", "download", "-json", parts[part].module], {
       cwd: partDirectory(part),
     });
-    const folder = join((JSON.parse(module) as { Dir: string }).Dir, "example", "prometheus-operator-crd");
+    const directory = join((JSON.parse(module) as { Dir: string }).Dir, "example", "prometheus-operator-crd");
     const definitions = kinds.map(
-      (kind) => parse(readFileSync(join(folder, `${group}_${kind}.yaml`), "utf8")) as object,
+      (kind) => parse(readFileSync(join(directory, `${group}_${kind}.yaml`), "utf8")) as object,
     );
     await create(definitions);
     await kubectl(["wait", "--for=condition=Established", "--timeout=180s", ...definitionNames]);

@@ -50,8 +50,8 @@ export function giveRelease(host: string): void {
   giveBinaries(host, `var-lib/quorum/kubernetes/v${currentVersion}`, "kubernetes");
 }
 
-function giveBinaries(host: string, folder: string, part: Parameters<typeof releasePrograms>[0]): void {
-  const target = join(stateDir, "hosts", host, folder);
+function giveBinaries(host: string, directory: string, part: Parameters<typeof releasePrograms>[0]): void {
+  const target = join(stateDir, "hosts", host, directory);
   mkdirSync(target, { recursive: true });
   for (const [program, from] of releasePrograms(part)) {
     const created = join(target, `${program}.new`);

@@ -15,8 +15,8 @@ const resource = "certificates.cert-manager.io";
 export class Authority {
   readonly #folder: string;
 
-  private constructor(folder: string) {
-    this.#folder = folder;
+  private constructor(directory: string) {
+    this.#folder = directory;
   }
 
   static async make(name: string): Promise<Authority> {

@@ -19,8 +19,8 @@ const keyId = "test";
 
 /** @param address an address of this machine that hosts can reach */
 export async function startIssuer(address: string): Promise<TokenIssuer> {
-  const folder = mkdtempSync(join(tmpdir(), "issuer-"));
-  const [key, file] = [join(folder, "key.pem"), join(folder, "certificate.pem")];
+  const directory = mkdtempSync(join(tmpdir(), "issuer-"));
+  const [key, file] = [join(directory, "key.pem"), join(directory, "certificate.pem")];
   const curve = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-days", "2"];
   const subject = ["-subj", "/CN=issuer", "-addext", `subjectAltName=IP:${address}`];
   await run("openssl", ["req", "-x509", ...curve, ...subject, "-keyout", key, "-out", file]);
@@ -43,7 +43,7 @@ export async function startIssuer(address: string): Promise<TokenIssuer> {
     response.writeHead(answer === undefined ? 404 : 200, { "content-type": "application/json" });
     response.end(JSON.stringify(answer ?? {}));
   });
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
   await new Promise<void>((resolve) => server.listen(0, address, resolve));
   url = `https://${address}:${(server.address() as AddressInfo).port}`;
   const token = (claims: Readonly<Record<string, unknown>>) => sign(signing.privateKey, { iss: url, ...claims });

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { prepare, proveSame, renderModel } from "../../../tools/bench/render.ts";
 import { generateServices } from "../../../tools/bench/generated-services.ts";
 import { toolPath } from "../../../src/local/tools.ts";
-import { temporaryFolder } from "../../support/temporary-files.ts";
+import { temporaryDirectory } from "../../support/temporary-files.ts";
 
 describe("the render and delivery benchmarks", () => {
   // On a cluster, as in the delivery benchmark, the services are of a different kind.
@@ -16,8 +16,8 @@ describe("the render and delivery benchmarks", () => {
       cdk8s: { missing: "not installed" },
       first: { missing: "" },
     };
-    const folder = join(temporaryFolder(), "bench");
-    const { proofs } = await prepare(folder, generateServices(2), await renderModel(cluster), peers, cluster);
+    const directory = join(temporaryDirectory(), "bench");
+    const { proofs } = await prepare(directory, generateServices(2), await renderModel(cluster), peers, cluster);
     expect([...proofs.keys()]).toEqual(["quorum render", "bare loop over the SDK (floor)", "helm template"]);
     const objects = await proveSame(proofs);
     expect(objects.filter((object) => object.kind === kind)).toHaveLength(2);

@@ -22,20 +22,20 @@ interface Manifest {
 }
 
 export async function installLibrary(): Promise<Installed> {
-  const folder = mkdtempSync(join(tmpdir(), "library-"));
-  const dist = join(folder, "dist");
+  const directory = mkdtempSync(join(tmpdir(), "library-"));
+  const dist = join(directory, "dist");
   await buildLibrary(root, dist);
-  const archive = await run("npm", ["pack", dist, "--pack-destination", folder, "--offline", "--silent"], {
-    cwd: folder,
+  const archive = await run("npm", ["pack", dist, "--pack-destination", directory, "--offline", "--silent"], {
+    cwd: directory,
   });
-  cpSync(join(root, "examples"), folder, { recursive: true });
-  const library = join(folder, "node_modules", "quorum");
+  cpSync(join(root, "examples"), directory, { recursive: true });
+  const library = join(directory, "node_modules", "quorum");
   mkdirSync(library, { recursive: true });
-  await run("tar", ["-xzf", join(folder, archive.trim()), "-C", library, "--strip-components=1"]);
+  await run("tar", ["-xzf", join(directory, archive.trim()), "-C", library, "--strip-components=1"]);
   const { dependencies, peerDependencies } = readJson<Manifest>(library, "package.json");
   for (const name of Object.keys({ ...dependencies, ...peerDependencies })) {
-    mkdirSync(dirname(join(folder, "node_modules", name)), { recursive: true });
-    symlinkSync(join(root, "node_modules", name), join(folder, "node_modules", name));
+    mkdirSync(dirname(join(directory, "node_modules", name)), { recursive: true });
+    symlinkSync(join(root, "node_modules", name), join(directory, "node_modules", name));
   }
-  return { directory: folder, library, remove: () => rmSync(folder, { recursive: true, force: true }) };
+  return { directory, library, remove: () => rmSync(directory, { recursive: true, force: true }) };
 }

@@ -4,12 +4,12 @@ import { expect, test } from "vitest";
 import { createRelease, planRelease } from "../../../tools/package/release.ts";
 import { buildVersion } from "../../../tools/package/version.ts";
 import { run } from "../../../src/system/run.ts";
-import { temporaryFolder } from "../../support/temporary-files.ts";
+import { temporaryDirectory } from "../../support/temporary-files.ts";
 
 const author = ["-c", "user.name=Test", "-c", "user.email=test@example.com"];
 
 async function repository() {
-  const root = temporaryFolder();
+  const root = temporaryDirectory();
   const git = (...args: string[]) => run("git", [...author, ...args], { cwd: root });
   const commit = (message: string) => git("commit", "--quiet", "--allow-empty", "--message", message);
   await git("init", "--quiet");

@@ -20,7 +20,7 @@ export interface Decisions {
   /** Keys of the generated secrets. */
   readonly keys: ReadonlyMap<string, readonly string[]>;
   /** Variables that are secrets, by service. */
-  readonly parted: ReadonlyMap<string, MutableEnvironment>;
+  readonly environments: ReadonlyMap<string, MutableEnvironment>;
 }
 
 /** Decides the source of each secret variable; equal values stay equal. */
@@ -30,7 +30,7 @@ export function decideSecrets(all: readonly ServiceEnvironment[], classifier: Se
   const byName = new Map<string, string>();
   const keptNames = new Map<string, string>();
   const keys = new Map<string, string[]>();
-  const parted = new Map<string, MutableEnvironment>();
+  const environments = new Map<string, MutableEnvironment>();
   const sorted = [...all].sort((a, b) => Number(isDatabase(b)) - Number(isDatabase(a)));
 
   const values = new Map<string, string>();
@@ -45,7 +45,7 @@ export function decideSecrets(all: readonly ServiceEnvironment[], classifier: Se
   };
   for (const item of sorted) {
     const own: MutableEnvironment = { env: {}, generated: {}, kept: {} };
-    parted.set(item.service, own);
+    environments.set(item.service, own);
     for (const [name, value] of Object.entries(item.values)) {
       if (!classifier.isSecret(name, value)) continue;
       if (classifier.isUser(name, value)) {
@@ -74,7 +74,7 @@ export function decideSecrets(all: readonly ServiceEnvironment[], classifier: Se
       if (classifier.isFixed(value)) keptNames.set(value, "CACHE_PASSWORD");
       else sources.set(value, create("cache", "password", value));
     }
-  return { sources, keptNames, keys, parted };
+  return { sources, keptNames, keys, environments };
 }
 
 /** `POSTGRES_PASSWORD` of the service postgres is its password, `MYSQL_ROOT_PASSWORD` its root-password. */

@@ -17,7 +17,7 @@ export interface ServiceEnvironment {
 }
 
 /** A service's environment, split into plain values and secrets. */
-export interface PartedEnvironment {
+export interface SplitEnvironment {
   readonly env: Readonly<Record<string, string>>;
   /** Variable to `<secret>/<key>`. */
   readonly generated: Readonly<Record<string, string>>;
@@ -28,12 +28,12 @@ export interface PartedEnvironment {
 export interface SecretPlan {
   /** For quorum:security.generatedSecrets. */
   readonly generatedSecrets: Readonly<Record<string, { readonly keys?: readonly string[] }>>;
-  readonly services: ReadonlyMap<string, PartedEnvironment>;
+  readonly services: ReadonlyMap<string, SplitEnvironment>;
   /** Whether a string contains one of the secrets. */
   readonly isIn: (text: string) => boolean;
   /** Arguments of a command, with `$(NAME)` instead of secrets; the variables are added to the service's environment. */
   readonly inArguments: (service: string, words: readonly string[]) => string[];
-  /** Like `inWords`, for a health check, whose variables a shell has to expand. */
+  /** Like `inArguments`, for a health check, whose variables a shell has to expand. */
   readonly inCheck: (service: string, command: readonly string[]) => readonly string[];
 }
 
@@ -42,25 +42,25 @@ export interface SecretPlan {
  * cluster, and equal ones stay equal, including those in URLs. Existing values are kept if they are set outside of the
  * file and no database has them, or if they belong to a database whose clients only have them in their image or files.
  */
-export function planSecrets(all: readonly ServiceEnvironment[], reported: SecretSources): SecretPlan {
-  const classifier = secretClassifier(all, reported);
-  const { sources, keptNames, keys, parted } = decideSecrets(all, classifier);
+export function planSecrets(all: readonly ServiceEnvironment[], inputs: SecretSources): SecretPlan {
+  const classifier = secretClassifier(all, inputs);
+  const { sources, keptNames, keys, environments } = decideSecrets(all, classifier);
   /** Name of the variable with a secret; adds the variable to the service if it has none yet. */
   const refer = (service: string, value: string, written: string): string => {
-    const { env = {}, generated = {}, kept = {} } = parted.get(service) ?? {};
+    const { env = {}, generated = {}, kept = {} } = environments.get(service) ?? {};
     const source = sources.get(value);
     // A kept value is used as written, including percent-encoding such as %40 in a URL.
-    const [among, desired] = source === undefined ? [kept, written] : [generated, source];
-    const present = Object.entries(among).find(([, from]) => from === desired)?.[0];
+    const [target, desired] = source === undefined ? [kept, written] : [generated, source];
+    const present = Object.entries(target).find(([, from]) => from === desired)?.[0];
     let name = present ?? keptNames.get(value) ?? desired.toUpperCase().replace(/[^A-Z0-9]+/g, "_");
     const others = all.find((item) => item.service === service)?.values ?? {};
     while (present === undefined && [env, generated, kept, others].some((taken) => name in taken)) name += "_2";
-    among[name] = desired;
+    target[name] = desired;
     return name;
   };
   const references = (service: string, searched: Searched): Reference[] => {
     const found = [...sources.keys(), ...keptNames.keys()].flatMap((value) =>
-      classifier.occurrencesOf(value, searched).places.map((location) => ({ ...location, value })),
+      classifier.occurrencesOf(value, searched).places.map((range) => ({ ...range, value })),
     );
     const inOrder = found.sort((a, b) => a.from - b.from || b.to - a.to);
     return inOrder
@@ -74,7 +74,7 @@ export function planSecrets(all: readonly ServiceEnvironment[], reported: Secret
   const inText = (service: string, searched: Searched): string =>
     withReferences(searched.text, references(service, searched));
   for (const { service, values } of all) {
-    const own = parted.get(service);
+    const own = environments.get(service);
     if (own === undefined) continue;
     for (const [name, value] of Object.entries(values)) {
       if (name in own.generated || name in own.kept) continue;
@@ -106,7 +106,7 @@ export function planSecrets(all: readonly ServiceEnvironment[], reported: Secret
     generatedSecrets: Object.fromEntries(
       [...keys].map(([set, own]) => [set, own.join() === "password" ? {} : { keys: own }]),
     ),
-    services: parted,
+    services: environments,
     isIn: (text) =>
       [...sources.keys(), ...keptNames.keys()].some((value) => {
         const { places, isEncoded } = classifier.occurrencesOf(value, { text });
@@ -119,9 +119,9 @@ export function planSecrets(all: readonly ServiceEnvironment[], reported: Secret
       if (references(service, searched).length === 0) return command;
       const [shell = "", option, text = "", ...more] = command;
       const isShell = /(^|\/)(ba|da|a)?sh$/.test(shell) && option === "-c";
-      const requested = { name: "command", text: isShell ? text : command.map(shellQuote).join(" ") };
-      const asking = withVariables(requested.text, references(service, requested));
-      return isShell ? [shell, option, asking, ...more] : ["sh", "-c", asking];
+      const check = { name: "command", text: isShell ? text : command.map(shellQuote).join(" ") };
+      const withRefs = withVariables(check.text, references(service, check));
+      return isShell ? [shell, option, withRefs, ...more] : ["sh", "-c", withRefs];
     },
   };
 }

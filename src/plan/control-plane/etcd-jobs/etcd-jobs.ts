@@ -109,11 +109,11 @@ export function withoutEtcdJobs<ControlPlane extends EtcdJobControlPlane>(
   out: { readonly backup?: boolean; readonly maintenance?: boolean },
 ): ControlPlane {
   if (controlPlane.mode === "existing") return controlPlane;
-  const left = {
+  const remaining = {
     ...(out.backup === true && { backup: undefined }),
     ...(out.maintenance === true && { maintenance: undefined }),
   };
-  return { ...controlPlane, etcd: { ...controlPlane.etcd, ...left } };
+  return { ...controlPlane, etcd: { ...controlPlane.etcd, ...remaining } };
 }
 
 /** Client URLs of the members of each etcd cluster. Events are not backed up: they expire after an hour anyway. */

@@ -56,8 +56,8 @@ export interface Loss extends LossEffect {
 
 /** Computes what still works when these hosts fail. */
 export function effectOf(placements: readonly Placement[], lost: ReadonlySet<string>): LossEffect {
-  const left = placements.filter(({ host }) => !lost.has(host));
-  const sum = (of: (placement: Placement) => number, among: readonly Placement[] = left) =>
+  const remaining = placements.filter(({ host }) => !lost.has(host));
+  const sum = (of: (placement: Placement) => number, among: readonly Placement[] = remaining) =>
     among.reduce((total, placement) => total + of(placement), 0);
   const members = sum(({ etcd }) => etcd, placements);
   const alive = sum(({ etcd }) => etcd);
@@ -68,11 +68,12 @@ export function effectOf(placements: readonly Placement[], lost: ReadonlySet<str
     ({ host, holdsEndpoint, leasesEndpoint }) => (!holdsEndpoint || !lost.has(host)) && (!leasesEndpoint || hasQuorum),
   );
   const isServing = reached && sum(({ apiServers }) => apiServers) > 0;
-  const acts = sum(({ schedulers }) => schedulers) > 0 && sum(({ controllerManagers }) => controllerManagers) > 0;
+  const hasControllers =
+    sum(({ schedulers }) => schedulers) > 0 && sum(({ controllerManagers }) => controllerManagers) > 0;
   return {
     reads: !isServing ? "none" : hasQuorum ? "all" : "cached",
     writes: isServing && hasQuorum,
-    scheduling: isServing && hasQuorum && acts && left.some(({ takesPods }) => takesPods),
+    scheduling: isServing && hasQuorum && hasControllers && remaining.some(({ takesPods }) => takesPods),
     data: hasQuorum ? "safe" : alive > 0 ? "partial" : "gone",
     events: isServing && hasQuorum && keepsEvents,
     apiRestarts: isServing && hasQuorum && keepsEvents,
@@ -104,10 +105,10 @@ export function lossesOf(placements: readonly Placement[], down: readonly string
     return { kind, what, hosts, ...effect };
   };
   const names = placements.flatMap(({ host }) => (down.includes(host) ? [] : [host]));
-  const nothing = effectOf(placements, new Set(down));
+  const noLoss = effectOf(placements, new Set(down));
   const disks = placements.filter(({ etcd, redundantStorage }) => etcd > 0 && redundantStorage);
   return [
-    ...disks.map(({ host }): Loss => ({ kind: "disk", what: `a disk of ${host}`, hosts: [], ...nothing })),
+    ...disks.map(({ host }): Loss => ({ kind: "disk", what: `a disk of ${host}`, hosts: [], ...noLoss })),
     ...names.map((name) => loss("host", name, [name])),
     ...groups(placements, "hypervisor").map(([machine, hosts]) => loss("machine", `machine ${machine}`, hosts)),
     ...groups(placements, "zone").map(([zone, hosts]) => loss("zone", `zone ${zone}`, hosts)),
@@ -120,8 +121,8 @@ export function lossesOf(placements: readonly Placement[], down: readonly string
 /** Zones or physical machines that have several of the hosts. */
 function groups(placements: readonly Placement[], by: "zone" | "hypervisor"): [string, string[]][] {
   return [...Map.groupBy(placements, (placement) => placement[by])]
-    .flatMap(([location, inside]): [string, string[]][] =>
-      location === undefined || inside.length < 2 ? [] : [[location, inside.map(({ host }) => host)]],
+    .flatMap(([domain, inside]): [string, string[]][] =>
+      domain === undefined || inside.length < 2 ? [] : [[domain, inside.map(({ host }) => host)]],
     )
     .sort(byKey);
 }

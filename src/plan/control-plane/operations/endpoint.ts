@@ -36,11 +36,11 @@ export const endpointHost = (endpoint: string): string => endpoint.replace(/:\d+
  * Gives a running cluster the endpoint of its plan, without a restart of API servers. No host changes to it before all can connect.
  * The `up` that follows writes it into the settings of kubeadm and kube-proxy.
  */
-export function endpointOperation(context: StepContext, found: ControlPlaneStatus, previous: string): Operation {
+export function endpointOperation(context: StepContext, status: ControlPlaneStatus, previous: string): Operation {
   const { plan } = context;
   const { endpoint, first, hosts } = plan;
   const serving = hosts.filter(({ role }) => role === "control-plane");
-  const creators = found.hosts.filter(({ facts }) => facts["endpoint"] !== undefined);
+  const creators = status.hosts.filter(({ facts }) => facts["endpoint"] !== undefined);
   const readyPath = healthPath("/readyz", hasOwnEvents(plan));
   const steps: OperationStep[] = [
     ...serving.map((host) => ({

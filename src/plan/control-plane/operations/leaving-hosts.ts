@@ -29,8 +29,8 @@ const controlPlaneLabel = "node-role.kubernetes.io/control-plane";
  * Hosts, roles and members of a running cluster that its plan does not have, in a safe order: hosts that are down and workers
  * first, as their removal costs no tolerance, and the host of etcd's leader last.
  */
-export function leavingHosts(plan: ControlPlanePlan, found: ControlPlaneStatus): LeavingHost[] {
-  const { nodes, members, leaving } = found;
+export function leavingHosts(plan: ControlPlanePlan, status: ControlPlaneStatus): LeavingHost[] {
+  const { nodes, members, leaving } = status;
   const names = new Set([
     ...nodes.map(({ name }) => name),
     ...members.map(({ host }) => host),
@@ -41,31 +41,31 @@ export function leavingHosts(plan: ControlPlanePlan, found: ControlPlaneStatus):
   const rank = (name: string) => Number(has(name, ({ answers }) => answers)) + Number(has(name, ({ leads }) => leads));
   return [...names]
     .sort((a, b) => rank(a) - rank(b) || (a < b ? -1 : 1))
-    .flatMap((name) => leavingHost(plan, found, name) ?? []);
+    .flatMap((name) => leavingHost(plan, status, name) ?? []);
 }
 
-function leavingHost(plan: ControlPlanePlan, found: ControlPlaneStatus, name: string): LeavingHost | undefined {
+function leavingHost(plan: ControlPlanePlan, status: ControlPlaneStatus, name: string): LeavingHost | undefined {
   const planned = machinesOf(plan).find((host) => host.name === name);
-  const node = found.nodes.find((item) => item.name === name);
-  const record = found.leaving.find(({ host }) => host === name);
-  const own = found.members.filter(({ host }) => host === name);
+  const node = status.nodes.find((item) => item.name === name);
+  const record = status.leaving.find(({ host }) => host === name);
+  const own = status.members.filter(({ host }) => host === name);
   const serves = node?.labels[controlPlaneLabel] !== undefined;
   const address = planned?.address ?? record?.address ?? node?.addresses[0] ?? hostOfUrl(own[0]?.peerUrl) ?? name;
-  const seen = found.others?.[name];
+  const seen = status.others?.[name];
   const known = node !== undefined || own.length > 0;
   const common = {
     ...{ name, address, serves },
     sshAddress: planned?.sshAddress ?? record?.sshAddress ?? node?.sshAddress,
     recorded: !known,
     // If no API server responds, each host may be a node.
-    isNode: node !== undefined || found.nodes.length === 0,
+    isNode: node !== undefined || status.nodes.length === 0,
     down: seen === undefined ? known && node?.ready !== true && own.every(({ answers }) => !answers) : !seen,
   };
   if (planned === undefined) return { ...common, to: "out", members: own, pods: [] };
   if (planned.role === "worker" && (serves || record?.to === "worker"))
     return { ...common, to: "worker", members: own, pods: [] };
   const members = own.filter((item) => item.name !== "" && !plan.etcd.some(({ name: known }) => known === item.name));
-  const pods = [...new Set([...members.map(podOf), ...stalePods(plan, found, name)])];
+  const pods = [...new Set([...members.map(podOf), ...stalePods(plan, status, name)])];
   return pods.length === 0 ? undefined : { ...common, to: "fewer", members, pods };
 }
 

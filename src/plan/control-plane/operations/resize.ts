@@ -174,9 +174,9 @@ function withoutLost({ plan, found, dead }: ResizeInput): ControlPlaneStatus {
 }
 
 /** Workers that the plan has as control-plane hosts. */
-export function promotedWorkers({ hosts }: ControlPlanePlan, found: ControlPlaneStatus): string[] {
+export function promotedWorkers({ hosts }: ControlPlanePlan, status: ControlPlaneStatus): string[] {
   return hosts.flatMap(({ name, role }) => {
-    const worker = found.hosts.some(
+    const worker = status.hosts.some(
       ({ host, joined, authorities, pods }) =>
         host === name && joined === "whole" && !authorities && !pods.includes("kube-apiserver"),
     );
@@ -311,10 +311,10 @@ export function losesTolerance({ plan, found }: ResizeInput): boolean {
 }
 
 /** Machines of the cluster that are not in the plan, with the address for SSH. */
-export function otherAddresses(plan: ControlPlanePlan, found: ControlPlaneStatus): ReadonlyMap<string, string> {
+export function otherAddresses(plan: ControlPlanePlan, status: ControlPlaneStatus): ReadonlyMap<string, string> {
   const planned = new Set(machinesOf(plan).map(({ name }) => name));
   return new Map(
-    leavingHosts(plan, found).flatMap(({ name, address, sshAddress = address }) =>
+    leavingHosts(plan, status).flatMap(({ name, address, sshAddress = address }) =>
       planned.has(name) ? [] : [[name, sshAddress]],
     ),
   );

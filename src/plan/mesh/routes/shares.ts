@@ -50,10 +50,10 @@ function scaleTo(shares: readonly Share[], total: number): ReadonlyMap<string, n
   if (weights === 0) return new Map();
   const exact = shares.map(({ version, percent }) => ({ version, exact: (percent * total) / weights }));
   const scaled = new Map(exact.map(({ version, exact: value }) => [version, Math.floor(value)]));
-  const left = total - sum([...scaled.values()]);
+  const remaining = total - sum([...scaled.values()]);
   const rests = exact
     .map(({ version, exact: value }) => ({ version, rest: value - Math.floor(value) }))
     .sort((a, b) => b.rest - a.rest);
-  for (const { version } of rests.slice(0, left)) scaled.set(version, (scaled.get(version) ?? 0) + 1);
+  for (const { version } of rests.slice(0, remaining)) scaled.set(version, (scaled.get(version) ?? 0) + 1);
   return scaled;
 }

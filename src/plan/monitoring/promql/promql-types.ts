@@ -177,11 +177,11 @@ function callKind(check: TypeCheck, node: SyntaxNode): Kind {
 }
 
 function binaryKind(check: TypeCheck, node: SyntaxNode): Kind | undefined {
-  const [left, right] = expressions(node);
+  const [remaining, right] = expressions(node);
   const operation = node.getChild("Expr")?.nextSibling ?? null;
-  if (!left || !right || !operation) return undefined;
+  if (!remaining || !right || !operation) return undefined;
   const operator = textOf(check, operation).toLowerCase();
-  const kinds = [left, right].map((side) => expect(check, side, ["vector", "scalar"], operator));
+  const kinds = [remaining, right].map((side) => expect(check, side, ["vector", "scalar"], operator));
   const bool = node.getChild("BoolModifier");
   const matching = node.getChild("MatchingModifierClause");
   const comparison = comparisons.includes(operator);

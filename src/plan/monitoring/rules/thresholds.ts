@@ -5,17 +5,17 @@ const thresholdOperators = [">", "<", ">=", "<="];
 
 /** Position of the threshold that an expression's value is compared with; undefined if there is none. */
 function thresholdAt(node: SyntaxNode, expression: string): { readonly from: number; readonly to: number } | undefined {
-  const [left, right] = node.getChildren("Expr");
-  if (left === undefined) return undefined;
-  if (node.name === "ParenExpr") return thresholdAt(left, expression);
-  const operation = left.nextSibling;
+  const [remaining, right] = node.getChildren("Expr");
+  if (remaining === undefined) return undefined;
+  if (node.name === "ParenExpr") return thresholdAt(remaining, expression);
+  const operation = remaining.nextSibling;
   if (node.name !== "BinaryExpr" || right === undefined || operation === null) return undefined;
   const operator = expression.slice(operation.from, operation.to).toLowerCase();
   // The right operand of these only restricts when the alert applies.
-  if (operator === "and" || operator === "unless") return thresholdAt(left, expression);
+  if (operator === "and" || operator === "unless") return thresholdAt(remaining, expression);
   if (!thresholdOperators.includes(operator) || !isNumber(right)) return undefined;
   // In `x > 0.9 < 1`, the first number.
-  return thresholdAt(left, expression) ?? { from: right.from, to: right.to };
+  return thresholdAt(remaining, expression) ?? { from: right.from, to: right.to };
 }
 
 /** Whether a node is a number, or is computed only from numbers. */

@@ -198,13 +198,15 @@ function meshSeries({ ingress, mesh, services }: SizingInputs, nodes: number): n
   const sidecars = members.map((member) => podsOf(member, nodes) * proxy((member.calls ?? []).map(calleeOf)));
   if (mesh.mode === "existing") return sum(sidecars);
   const reached = Object.keys(services).filter((name) => services[name]?.ingress !== undefined);
-  const left = Object.entries(mesh.external ?? {}).flatMap(([name, { gateway }]) => (gateway === true ? [name] : []));
+  const remaining = Object.entries(mesh.external ?? {}).flatMap(([name, { gateway }]) =>
+    gateway === true ? [name] : [],
+  );
   return sum([
     ...sidecars,
     mesh.istiod.replicas * seriesOf.istiod,
     nodes * seriesOf.meshAgent,
     ingress.controller === "istio" ? (ingress.replicas ?? 1) * proxy(reached) : 0,
-    hasEgressGateway(mesh) ? (mesh.egress?.replicas ?? 1) * proxy(left) : 0,
+    hasEgressGateway(mesh) ? (mesh.egress?.replicas ?? 1) * proxy(remaining) : 0,
   ]);
 }
 

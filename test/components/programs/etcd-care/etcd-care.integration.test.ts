@@ -20,7 +20,7 @@ import { chooseArchive, drill, sourceOf } from "../../../../components/programs/
 import { bump, etcdClient, scratchEtcd } from "../../../../components/programs/etcd-care/etcd.mjs";
 import { archivesOf, openStore } from "../../../../components/programs/etcd-care/store.mjs";
 import { archiveSource, openArchive } from "../../../../src/cli/backup/etcd-archive.ts";
-import { temporaryFolder } from "../../../support/temporary-files.ts";
+import { temporaryDirectory } from "../../../support/temporary-files.ts";
 import { freePort } from "../../../support/free-port.ts";
 import { lacksEtcd, programs, RealEtcd } from "./real-etcd.ts";
 
@@ -28,10 +28,10 @@ const site = makeIdentity();
 const cluster = "care";
 
 /** A host with files in /etc/kubernetes, and a backup store. */
-function world(etcd: Pick<RealEtcd, "endpoints">, folder: string) {
+function world(etcd: Pick<RealEtcd, "endpoints">, directory: string) {
   const at = (name: string) => {
-    mkdirSync(join(folder, name), { recursive: true });
-    return join(folder, name);
+    mkdirSync(join(directory, name), { recursive: true });
+    return join(directory, name);
   };
   writeFileSync(join(at("etc/kubernetes/pki"), "ca.key"), "the key of the authority");
   writeFileSync(join(at("etc/kubernetes/tmp"), "old"), "a data directory that was put aside");
@@ -47,7 +47,7 @@ function world(etcd: Pick<RealEtcd, "endpoints">, folder: string) {
     host: "cp-a",
     kubernetesVersion: "1.37.2",
   };
-  const keyFile = join(folder, "site.key");
+  const keyFile = join(directory, "site.key");
   writeFileSync(keyFile, `${site.identity}\n`);
   const store = openStore({ STORE_FOLDER: storeFolder });
   let time = new Date("2026-11-23T10:00:00Z").getTime();
@@ -74,7 +74,7 @@ function world(etcd: Pick<RealEtcd, "endpoints">, folder: string) {
       drill({
         source: await sourceOf(store, chosen.archive, chosen.keys),
         programs,
-        work: temporaryFolder(),
+        work: temporaryDirectory(),
         ports: { port: await freePort(), peer: await freePort() },
       }),
   };
@@ -82,7 +82,7 @@ function world(etcd: Pick<RealEtcd, "endpoints">, folder: string) {
 
 /** An etcdctl that saves damaged snapshots. */
 function cuttingPrograms(damage: string) {
-  const etcdctl = join(temporaryFolder(), "etcdctl");
+  const etcdctl = join(temporaryDirectory(), "etcdctl");
   writeFileSync(etcdctl, `#!/bin/sh\n${programs.etcdctl} "$@" || exit\n[ "$1" = snapshot ] || exit 0\n${damage}\n`);
   chmodSync(etcdctl, 0o755);
   return { ...programs, etcdctl };
@@ -117,7 +117,7 @@ describe.skipIf(lacksEtcd())("with a real etcd", () => {
     for (const secret of ["the key of the authority", "/registry/thing/8", "snapshot.db"])
       expect(stored.includes(secret)).toBe(false);
 
-    const opened = temporaryFolder();
+    const opened = temporaryDirectory();
     const metadata = await openArchive(file, here.keyFile, opened);
     expect(metadata).toMatchObject({ cluster, host: "cp-a", members: [{ name: "m0", learner: false }] });
     expect(metadata.snapshot).toMatchObject({ keys: 299, revision: made.revision });
@@ -131,7 +131,7 @@ describe.skipIf(lacksEtcd())("with a real etcd", () => {
     expect((await here.drill({ archive, ...(keys && { keys }) })).snapshot.keys).toBe(299);
     const source = archiveSource(join(here.storeFolder, archive.name), here.keyFile);
     const ports = { port: await freePort(), peer: await freePort() };
-    expect((await drill({ source, programs, work: temporaryFolder(), ports })).snapshot.keys).toBe(299);
+    expect((await drill({ source, programs, work: temporaryDirectory(), ports })).snapshot.keys).toBe(299);
   });
 
   it.each([
@@ -199,12 +199,12 @@ describe.skipIf(lacksEtcd())("with a real etcd", () => {
   it("a recovered etcd can be backed up and drilled, also after a second recovery", async () => {
     let endpoint = etcd.endpoints[0] ?? "";
     for (const round of [1, 2]) {
-      const snapshot = join(temporaryFolder(), "snapshot.db");
+      const snapshot = join(temporaryDirectory(), "snapshot.db");
       await etcdClient(programs).save(endpoint, snapshot, 60);
       const ports = { port: await freePort(), peer: await freePort() };
       const recovered = await scratchEtcd(programs, {
         snapshot,
-        folder: join(temporaryFolder(), "data"),
+        folder: join(temporaryDirectory(), "data"),
         bump,
         ...ports,
       });
@@ -232,9 +232,9 @@ describe.skipIf(lacksEtcd())("with a real etcd", () => {
     const body = JSON.stringify({ action: "ACTIVATE", memberID, alarm });
     expect((await fetch(`${endpoint}/v3/maintenance/alarm`, { method: "POST", body })).status).toBe(200);
     expect((await world(three, join(root, alarm)).backUp({ endpoints: [endpoint, ...three.endpoints] })).keys).toBe(30);
-    const said = vi.mocked(console.log).mock.calls.flat().join("\n");
-    expect(said.includes(`saving ${endpoint} `)).toBe(says === undefined);
-    if (says !== undefined) expect(said).toMatch(says);
+    const output = vi.mocked(console.log).mock.calls.flat().join("\n");
+    expect(output.includes(`saving ${endpoint} `)).toBe(says === undefined);
+    if (says !== undefined) expect(output).toMatch(says);
   });
 
   it("unreachable members are skipped, and the backup fails if none is reachable", async () => {

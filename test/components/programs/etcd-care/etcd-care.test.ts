@@ -5,7 +5,7 @@ import { backupFigures, healthyMembers } from "../../../../components/programs/e
 import { chooseArchive, drillFigures } from "../../../../components/programs/etcd-care/drill.mjs";
 import type { MemberStatus } from "../../../../components/programs/etcd-care/etcd.mjs";
 import { lentPrograms } from "../../../../components/programs/etcd-care/programs.mjs";
-import { temporaryFolder } from "../../../support/temporary-files.ts";
+import { temporaryDirectory } from "../../../support/temporary-files.ts";
 
 describe("snapshot candidates", () => {
   const of = async (...errors: string[]) => {
@@ -57,7 +57,7 @@ describe("metrics", () => {
 
 describe("etcd binaries", () => {
   it("are copied from the file system of a neighboring process", async () => {
-    const processes = temporaryFolder();
+    const processes = temporaryDirectory();
     const bin = join(processes, "17", "root", "usr/local/bin");
     mkdirSync(bin, { recursive: true });
     mkdirSync(join(processes, "1"));

@@ -8,7 +8,7 @@ import {
   maintenanceFigures,
   needsDefrag,
 } from "../../../../components/programs/etcd-care/maintenance.mjs";
-import { temporaryFolder } from "../../../support/temporary-files.ts";
+import { temporaryDirectory } from "../../../support/temporary-files.ts";
 
 const mebibyte = 1024 * 1024;
 const rule = { quotaPercent: 80, freeMiB: 200 };
@@ -25,7 +25,7 @@ describe("whether a member needs defragmentation", () => {
     ],
     ["not with 200 MiB", { dbSize: 300 * mebibyte, dbSizeInUse: 100 * mebibyte, quota: 2048 * mebibyte }, false],
     ["not with an unknown quota", { dbSize: 100, dbSizeInUse: 100, quota: 0 }, false],
-  ])("%s", (_, sizes, wanted) => expect(needsDefrag(sizes, rule)).toBe(wanted));
+  ])("%s", (_, sizes, expected) => expect(needsDefrag(sizes, rule)).toBe(expected));
 });
 
 /** A fake cluster with configurable failures, which records the requests. */
@@ -150,8 +150,8 @@ describe("maintenance", () => {
     const result = await run(true);
     expect(log).toEqual([]);
     expect(result.get("m0")).toMatchObject({ needed: true, done: false });
-    const said = vi.mocked(console.log).mock.calls.flat().join("\n");
-    expect(said).toMatch(/m1 would be defragmented\n[^]*m0 would be defragmented, last, as it is the leader/);
+    const output = vi.mocked(console.log).mock.calls.flat().join("\n");
+    expect(output).toMatch(/m1 would be defragmented\n[^]*m0 would be defragmented, last, as it is the leader/);
   });
 
   it("rejects a cluster with unknown members", async () => {
@@ -214,7 +214,7 @@ describe("metrics", () => {
   });
 
   it("read a certificate's validity period from its file", async () => {
-    const file = join(temporaryFolder(), "ca.crt");
+    const file = join(temporaryDirectory(), "ca.crt");
     writeFileSync(file, madeFor30Days);
     expect(await certificateLives({ files: { "etcd authority": file }, servers: [] })).toEqual([
       [{ certificate: "etcd authority", host: "" }, 1_800_469_980, 1_797_877_980],

@@ -24,14 +24,14 @@ export class RealEtcd {
   readonly #members: ChildProcess[] = [];
   readonly #folder: string;
 
-  private constructor(endpoints: readonly string[], folder: string) {
+  private constructor(endpoints: readonly string[], directory: string) {
     this.endpoints = endpoints;
-    this.#folder = folder;
+    this.#folder = directory;
   }
 
   /** @param flags for every member, such as `--quota-backend-bytes=…` */
   static async start(members = 1, flags: readonly string[] = []): Promise<RealEtcd> {
-    const folder = mkdtempSync(join(tmpdir(), "quorum-etcd-"));
+    const directory = mkdtempSync(join(tmpdir(), "quorum-etcd-"));
     const urls = await Promise.all(
       Array.from({ length: members }, async () => ({
         client: `http://127.0.0.1:${await freePort()}`,
@@ -41,11 +41,11 @@ export class RealEtcd {
     const cluster = urls.map(({ peer }, index) => `m${index}=${peer}`).join(",");
     const own = new RealEtcd(
       urls.map(({ client }) => client),
-      folder,
+      directory,
     );
     urls.forEach(({ client, peer }, index) => {
       const args = [
-        ...["--name", `m${index}`, "--data-dir", join(folder, `m${index}`), "--initial-cluster", cluster],
+        ...["--name", `m${index}`, "--data-dir", join(directory, `m${index}`), "--initial-cluster", cluster],
         ...["--listen-client-urls", client, "--advertise-client-urls", client],
         ...["--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer, "--log-level", "error", ...flags],
       ];

@@ -4,14 +4,14 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { archivesOf, nameOf, openStore, surplus } from "../../../../components/programs/etcd-care/store.mjs";
 import { fileSum } from "../../../../components/programs/etcd-care/programs.mjs";
-import { temporaryFolder } from "../../../support/temporary-files.ts";
+import { temporaryDirectory } from "../../../support/temporary-files.ts";
 
 const day = 86_400_000;
 const now = new Date("2026-11-23T12:00:00Z");
 
 describe("archives in a directory", () => {
-  const folderOf = (names: readonly string[]) => {
-    const folder = temporaryFolder();
+  const directoryOf = (names: readonly string[]) => {
+    const folder = temporaryDirectory();
     for (const name of names) writeFileSync(join(folder, name), "x");
     return { folder, store: openStore({ STORE_FOLDER: folder }) };
   };
@@ -19,7 +19,7 @@ describe("archives in a directory", () => {
   it("are the cluster's archives that have metadata, latest first", async () => {
     const name = (hours: number, cluster = "prod") =>
       nameOf({ cluster, time: new Date(now.getTime() - hours * 3_600_000), revision: 7, encrypted: true });
-    const { store } = folderOf([
+    const { store } = directoryOf([
       ...[3, 1, 2].flatMap((hours) => [name(hours), `${name(hours)}.json`]),
       // Without metadata, incomplete, of another cluster, and unrelated.
       name(0),
@@ -38,15 +38,15 @@ describe("archives in a directory", () => {
     const name = (hours: number, revision: number) =>
       nameOf({ cluster: "prod", time: new Date(now.getTime() + hours * 3_600_000), revision, encrypted: true });
     const names = [name(-3, 1), name(8760, 2), name(8761, 3), name(-1, 4), name(0, 5), name(8762, 6)];
-    const { store } = folderOf(names.flatMap((one) => [one, `${one}.json`]));
+    const { store } = directoryOf(names.flatMap((one) => [one, `${one}.json`]));
     const found = await archivesOf(store, "prod", now);
     expect(found.map(({ revision }) => revision)).toEqual([6, 5, 4, 3, 2, 1]);
     expect(found.every(({ time }) => time <= now)).toBe(true);
   });
 
   it("get their final name only after read-back verification", async () => {
-    const { folder, store } = folderOf([]);
-    const file = join(temporaryFolder(), "archive");
+    const { folder, store } = directoryOf([]);
+    const file = join(temporaryDirectory(), "archive");
     writeFileSync(file, "all of it");
     await store.put("a.tar", file, await fileSum(file));
     expect(readdirSync(folder)).toEqual(["a.tar"]);

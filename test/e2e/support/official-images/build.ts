@@ -36,7 +36,7 @@ function keyOf(name: OfficialName): string {
 }
 
 /** The mmdebstrap options other than the packages; `$1` is the root file system. */
-function optionsOf(folder: string, { program, tag, user }: OfficialImage): string[] {
+function optionsOf(directory: string, { program, tag, user }: OfficialImage): string[] {
   const owner = `${user.name}:x:${user.id}:`;
   return [
     // The official images also contain the directories that packages create in /run.
@@ -44,7 +44,7 @@ function optionsOf(folder: string, { program, tag, user }: OfficialImage): strin
     `--essential-hook=echo '${owner}' >>"$1/etc/group"; echo '${owner}${user.id}::${user.home}:/bin/bash' >>"$1/etc/passwd"`,
     // A tag that differs from Debian's package version would make the tests misleading.
     `--customize-hook=chroot "$1" dpkg-query --show --showformat='\${Version}' ${program} | grep -Eq '^([0-9]+:)?${tag.replaceAll(".", "\\.")}[.-]'`,
-    `--customize-hook=cp '${folder}/docker-entrypoint.sh' "$1/usr/local/bin/" && cp '${folder}/prepare.sh' "$1/prepare.sh"`,
+    `--customize-hook=cp '${directory}/docker-entrypoint.sh' "$1/usr/local/bin/" && cp '${directory}/prepare.sh' "$1/prepare.sh"`,
     '--customize-hook=chroot "$1" sh -e /prepare.sh && rm "$1/prepare.sh"',
   ];
 }

@@ -22,7 +22,7 @@ const year = 365 * day;
 const none = "10000000000000";
 const lost = "1x60 0x90";
 
-const usualNode = {
+const defaultNode = {
   certificates: { client: String(year), server: String(year) },
   allocatable: { cpu: 4, memoryGiB: 16 },
   fileSystems: { "/": { used: 0.4 } },
@@ -74,7 +74,7 @@ const nodeLost = { NodeDown: 1, NodeNotReady: 1 };
  * @see https://docs.aws.amazon.com/eks/latest/userguide/fargate-pod-configuration.html
  */
 const eksNode = (name: string): PlatformNode => ({
-  ...usualNode,
+  ...defaultNode,
   name,
   certificates: { client: none, server: String(4.6 * day) },
   // Bottlerocket's root is a read-only image, and always full.
@@ -113,7 +113,7 @@ const eks: Platform = {
  * @see https://cloud.google.com/kubernetes-engine/docs/concepts/cluster-upgrades
  */
 const gkeNode = (name: string): PlatformNode => ({
-  ...usualNode,
+  ...defaultNode,
   name,
   fileSystems: { "/": { used: 0.95, readOnly: true }, "/mnt/stateful_partition": { used: 0.5 } },
 });
@@ -151,7 +151,7 @@ const gke: Platform = {
 
 /** @see https://learn.microsoft.com/azure/aks/virtual-nodes, https://learn.microsoft.com/azure/aks/upgrade-aks-cluster */
 const virtual = 'key="virtual-kubelet.io/provider", value="azure", effect="NoSchedule"';
-const aksNode = (name: string): PlatformNode => ({ ...usualNode, name });
+const aksNode = (name: string): PlatformNode => ({ ...defaultNode, name });
 const aks: Platform = {
   name: "AKS, with virtual nodes",
   series: cluster(
@@ -178,7 +178,7 @@ const aks: Platform = {
  *
  * @see https://docs.k3s.io/cli/certificate
  */
-const k3sNode: PlatformNode = { ...usualNode, name: "box", certificates: { client: none, server: none } };
+const k3sNode: PlatformNode = { ...defaultNode, name: "box", certificates: { client: none, server: none } };
 const k3s: Platform = {
   name: "k3s, on one machine",
   series: cluster([k3sNode], ["192.0.2.10:6443"], 3.9),
@@ -201,7 +201,7 @@ const k3s: Platform = {
 
 /** Nodes are containers of one machine, whose disk they share. @see https://kind.sigs.k8s.io/docs/design/initial */
 const controlPlane = 'key="node-role.kubernetes.io/control-plane", effect="NoSchedule"';
-const kindNode = (name: string, taints: readonly string[] = []): PlatformNode => ({ ...usualNode, name, taints });
+const kindNode = (name: string, taints: readonly string[] = []): PlatformNode => ({ ...defaultNode, name, taints });
 const kind: Platform = {
   name: "kind, with two workers",
   series: cluster(
