@@ -821,7 +821,7 @@ export { renewOperation } from "../../src/plan/control-plane/operations/renew.ts
 export { isJoining as isBeingLetIn, machinesOf, replaceOperation, replaceProblems } from "../../src/plan/control-plane/operations/replace.ts";
 
 // plan/control-plane/operations/index plan/control-plane/operations/residents
-export { type LocalVolume, parseDrainBlockers as parseResidents, type DrainBlockers as Residents, drainBlockersScript as residentsScript } from "../../src/plan/control-plane/operations/residents.ts";
+export { type LocalVolume, parseDrainBlockers as parseResidents, type DrainBlockers as Residents, drainBlockersScript as residentsScript } from "../../src/plan/control-plane/operations/drain-blockers.ts";
 
 // plan/control-plane/operations/index plan/control-plane/operations/resize
 export { afterUp, joiningHosts, losesTolerance, otherAddresses, promotedWorkers, resizeAfter, resizeBefore, type ResizeInput, upOutline } from "../../src/plan/control-plane/operations/resize.ts";
@@ -1847,7 +1847,7 @@ export { type MergedPod, mergePod, type PodChanges } from "../../src/plan/object
 export { podImages, withImages } from "../../src/plan/objects/pod-images.ts";
 
 // plan/objects/index plan/objects/pod-needs plan/pod/pod-needs
-export { containerRequests as containerNeeds, type ContainerRequests as ContainerNeeds } from "../../src/plan/objects/pod-needs.ts";
+export { containerRequests as containerNeeds, type ContainerRequests as ContainerNeeds } from "../../src/plan/objects/container-requests.ts";
 
 // plan/objects/index plan/objects/pod-problems plan/pod/pod-problems
 export { podProblems } from "../../src/plan/objects/pod-problems.ts";
@@ -2094,7 +2094,7 @@ export { pageUrls } from "../../src/plan/urls/urls.ts";
 export { webApp } from "../../src/plan/urls/urls.ts";
 
 // plan/urls/entrances plan/urls/index
-export { type AccessPoint as Entrance, accessPoints as entrances, type AccessPointSettings as EntranceSettings, forwarded } from "../../src/plan/urls/endpoints.ts";
+export { type AccessPoint as Entrance, accessPoints as entrances, type AccessPointSettings as EntranceSettings, forwarded } from "../../src/plan/urls/access-points.ts";
 
 // plan/urls/index plan/urls/urls
 export { stackUrls as stackUrls$2 } from "../../src/plan/urls/urls.ts";
@@ -2236,7 +2236,7 @@ export { autoscalersOf, scaledBy } from "../../src/plan/workloads/autoscalers.ts
 export { stackBackups } from "../../src/plan/workloads/claim-backups.ts";
 
 // plan/workloads/container-needs
-export { defaultRequests as defaultNeeds, requestsOfContainer as needsOfContainer } from "../../src/plan/workloads/container-needs.ts";
+export { defaultRequests as defaultNeeds, requestsOfContainer as needsOfContainer } from "../../src/plan/workloads/default-requests.ts";
 
 // plan/workloads/custom-workloads
 export { type CustomWorkload, customWorkloads } from "../../src/plan/workloads/custom-workloads.ts";

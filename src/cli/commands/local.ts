@@ -11,7 +11,7 @@ import {
   stopLocal,
 } from "../../local/cluster.ts";
 import { releaseLine } from "../../local/local-kubernetes.ts";
-import { localRequirements } from "../../local/needs.ts";
+import { localRequirements } from "../../local/requirements.ts";
 import { allowCompiling } from "../../local/toolchain/index.ts";
 import { stateDir } from "../../system/paths.ts";
 

@@ -51,7 +51,7 @@ async function startLocalCluster(run: Run): Promise<Run> {
   printLine(releaseLine());
   const [local, { localRequirements }, images, { existingHosts }] = await Promise.all([
     import("../../local/cluster.ts"),
-    import("../../local/needs.ts"),
+    import("../../local/requirements.ts"),
     import("../../local/local-images.ts"),
     import("../../local/hosts.ts"),
   ]);

@@ -19,7 +19,7 @@ import { isWithin } from "./compose/mounts.ts";
 import { forPostgres, reportData } from "./volumes/existing-data.ts";
 import { withInterpreter } from "./volumes/scripts.ts";
 import type { Storage } from "./volumes/compose-volumes.ts";
-import { mountedFilesOf } from "./volumes/texts.ts";
+import { mountedFilesOf } from "./volumes/mounted-files.ts";
 import { writableOf } from "./writable.ts";
 import { wordsOf } from "./compose/words.ts";
 

@@ -23,12 +23,12 @@ import { labelOf } from "./label-names.ts";
 import { portsOfAll } from "./network/open-ports.ts";
 import { reportNetwork } from "./network/undeclared-calls.ts";
 import { wordEnd } from "./secrets/spans.ts";
-import type { SecretSources } from "./secrets/secret-judge.ts";
+import type { SecretSources } from "./secrets/secret-classifier.ts";
 import { planSecrets } from "./secrets/plan-secrets.ts";
 import { type Remark, remarksOn } from "./remarks.ts";
 import { isMark, isSecret, withoutMarks } from "./secrets/secret-names.ts";
 import { type App, translateService } from "./compose-service.ts";
-import { declaredStrings } from "./volumes/texts.ts";
+import { declaredStrings } from "./volumes/mounted-files.ts";
 import { projectName } from "./volumes/docker-volumes.ts";
 import { storageOf } from "./volumes/compose-volumes.ts";
 

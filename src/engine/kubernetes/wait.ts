@@ -1,7 +1,7 @@
 import { pause } from "../../system/process.ts";
 import { maskSecrets } from "../../system/secret-values.ts";
 import { DeniedPods } from "./denied-pods.ts";
-import { SlowTerminations } from "./end-pods.ts";
+import { SlowTerminations } from "./termination.ts";
 import type { Kubectl } from "./kubectl.ts";
 import {
   describe,

@@ -6,7 +6,7 @@ import type {
   RegisterResourceRequest,
 } from "@pulumi/pulumi/proto/resource_pb.js";
 import { mapValues } from "../../plan/util/index.ts";
-import { computeFix, type CliOnlyRequest, refuseOptions, unsupported } from "./only-by-cli.ts";
+import { computeFix, type CliOnlyRequest, refuseOptions, unsupported } from "./cli-only.ts";
 import {
   decode,
   encode,

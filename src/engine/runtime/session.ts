@@ -6,7 +6,7 @@ import type { PulumiConfig } from "../stack-file/read-stack.ts";
 import type { ToolCluster } from "../../local/tool-clusters.ts";
 import type { Target } from "../targets.ts";
 import { findCluster, kubeCache, withoutOtherClusters } from "../kubernetes/cluster-access.ts";
-import { withShortGracePeriod } from "../kubernetes/end-pods.ts";
+import { withShortGracePeriod } from "../kubernetes/termination.ts";
 import type { StackClaim, ExistingChoice } from "../inventory/find-home.ts";
 import { HostStepProvider, type HostStepResult } from "../hosts/host-step.ts";
 import { type DockerProgram, ImageProvider, type ImageResult, type PushedImage } from "../images/image.ts";

@@ -5,7 +5,7 @@ export { type ChangeLater, directive, isPlainMapping, type Mapping, merge } from
 export { suggestedFieldPath } from "./misplaced-field.ts";
 export * from "./patches.ts";
 export { podImages, withImages } from "./pod-images.ts";
-export { containerRequests, type ContainerRequests } from "./pod-needs.ts";
+export { containerRequests, type ContainerRequests } from "./container-requests.ts";
 export { podProblems } from "./pod-problems.ts";
 export { type MergedPod, mergePod, type PodChanges } from "./pod.ts";
 export { parseQuantity } from "./quantity.ts";

@@ -1,2 +1,2 @@
-export { type AccessPoint, accessPoints, type AccessPointSettings, forwarded } from "./endpoints.ts";
+export { type AccessPoint, accessPoints, type AccessPointSettings, forwarded } from "./access-points.ts";
 export { pageUrls, stackUrls } from "./urls.ts";

@@ -2,7 +2,7 @@ import type { ContainerLimits } from "../manifests/index.ts";
 import { type ContainerRequests, type Mapping, parseQuantity } from "../objects/index.ts";
 import type { Scale } from "../services/index.ts";
 import { isMapping } from "../util/index.ts";
-import { defaultRequests, requestsOfContainer } from "./container-needs.ts";
+import { defaultRequests, requestsOfContainer } from "./default-requests.ts";
 
 /** Pods and volumes that an operator creates for a custom resource. */
 export interface CustomWorkload {

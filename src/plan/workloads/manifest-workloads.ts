@@ -3,7 +3,7 @@ import { type ManifestSource, type AppNamespaceRole, objectsOf, podsOf } from ".
 import { type ChartObject, isBuiltIn, parseQuantity } from "../objects/index.ts";
 import { type RunTimes, scheduleProblem, timeZoneProblem } from "../jobs/index.ts";
 import type { Scale } from "../services/index.ts";
-import { requestsOfContainer } from "./container-needs.ts";
+import { requestsOfContainer } from "./default-requests.ts";
 import { customWorkloads } from "./custom-workloads.ts";
 import type { StackWorkload } from "./workloads.ts";
 

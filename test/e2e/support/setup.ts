@@ -4,7 +4,7 @@ import { loadStack } from "../../../src/engine/stack-file/load-stack.ts";
 import { chooseRelease, compileVariable } from "../../../src/local/choose-release.ts";
 import { existingHosts, hostState } from "../../../src/local/hosts.ts";
 import { ensureImages, ensureLayers, imagesToBuild, partsOf } from "../../../src/local/local-images.ts";
-import { localRequirements } from "../../../src/local/needs.ts";
+import { localRequirements } from "../../../src/local/requirements.ts";
 import { findBrowser } from "../../../tools/docs/browser.ts";
 import { ensurePackages, install } from "../../../src/local/packages.ts";
 import { allowCompiling } from "../../../src/local/toolchain/compiling.ts";

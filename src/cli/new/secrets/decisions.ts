@@ -1,5 +1,5 @@
 import { labelOf } from "../label-names.ts";
-import { isDatabase, type SecretClassifier } from "./secret-judge.ts";
+import { isDatabase, type SecretClassifier } from "./secret-classifier.ts";
 import type { ServiceEnvironment } from "./plan-secrets.ts";
 
 type Strings = Record<string, string>;

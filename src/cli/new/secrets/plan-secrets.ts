@@ -3,7 +3,7 @@ import { literal } from "../compose/words.ts";
 import { decideSecrets } from "./decisions.ts";
 import { type Searched, wordEnd } from "./spans.ts";
 import { type Reference, withReferences, withVariables } from "./secret-references.ts";
-import { secretClassifier, type SecretSources } from "./secret-judge.ts";
+import { secretClassifier, type SecretSources } from "./secret-classifier.ts";
 
 /** A service's environment, with all variables substituted. */
 export interface ServiceEnvironment {

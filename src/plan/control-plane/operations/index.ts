@@ -21,7 +21,7 @@ export {
   type ResizeInput,
   upOutline,
 } from "./resize.ts";
-export { type LocalVolume, parseDrainBlockers, type DrainBlockers, drainBlockersScript } from "./residents.ts";
+export { type LocalVolume, parseDrainBlockers, type DrainBlockers, drainBlockersScript } from "./drain-blockers.ts";
 export { formatOperation } from "./format-operation.ts";
 export { repairOperation, repairProblems } from "./repair-member.ts";
 export { recoverProblems, sourceProblems } from "./recover-problems.ts";

@@ -8,7 +8,7 @@ import {
 import { endSeconds, etcdFunctions, podFunctionsOf } from "../members/index.ts";
 import { leavingRecords, type LiveMember, type LiveNode } from "./cluster-state.ts";
 import type { LeavingHost } from "./leaving-hosts.ts";
-import type { LocalVolume } from "./residents.ts";
+import type { LocalVolume } from "./drain-blockers.ts";
 import { drainLine } from "./upgrade-scripts.ts";
 import { indent, lines, prelude, shellQuote, shellText } from "../../util/index.ts";
 

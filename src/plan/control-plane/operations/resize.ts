@@ -23,7 +23,7 @@ import { type ControlPlaneStatus, type LiveMember, healthWith } from "./cluster-
 import * as scripts from "./leave-scripts.ts";
 import { type LeavingHost, leavingHosts, movedHosts, podOf } from "./leaving-hosts.ts";
 import { leadScript, machinesOf } from "./replace.ts";
-import type { LocalVolume } from "./residents.ts";
+import type { LocalVolume } from "./drain-blockers.ts";
 import { saveLines } from "./upgrade-scripts.ts";
 import { lines, list, prelude } from "../../util/index.ts";
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { withShortGracePeriod } from "../../../src/engine/kubernetes/end-pods.ts";
+import { withShortGracePeriod } from "../../../src/engine/kubernetes/termination.ts";
 import type { DesiredObject } from "../../../src/engine/runtime/objects.ts";
 import { LiveImages } from "../../../src/engine/images/live-images.ts";
 import type { Evaluation, Session } from "../../../src/engine/runtime/session.ts";

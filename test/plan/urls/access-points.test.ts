@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { accessPoints, type AccessPointSettings } from "../../../src/plan/urls/endpoints.ts";
+import { accessPoints, type AccessPointSettings } from "../../../src/plan/urls/access-points.ts";
 import { noMonitoring } from "../../support/monitoring-settings.ts";
 
 const existing = { mode: "existing", context: "lab" } as const;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { parseConfig } from "../../src/config/parse.ts";
-import { localRequirements } from "../../src/local/needs.ts";
+import { localRequirements } from "../../src/local/requirements.ts";
 import { runnableSections } from "../support/stack-sections.ts";
 
 const dev = runnableSections("dev");
