@@ -71,13 +71,13 @@ function lowerPriority(pid: number): void {
 /**
  * Runs one vitest project and counts its tests. A project that could not run at all counts as one failure.
  *
- * @param neighbor buffers its output until it ends, because another project prints in the meantime
+ * @param inBackground buffers its output until it ends, because another project prints in the meantime
  */
 async function runProject(
   project: string,
   directory: string,
   extra: readonly string[],
-  neighbor: boolean,
+  inBackground: boolean,
 ): Promise<Counts & { readonly taken: readonly Taken[]; readonly failures: readonly string[] }> {
   const reportFile = join(directory, `${project}.json`);
   const args = [
@@ -91,7 +91,7 @@ async function runProject(
   const startedAt = Date.now();
   const code = await new Promise<number>((resolve, reject) => {
     const buffered: Buffer[] = [];
-    const output = neighbor ? "pipe" : "inherit";
+    const output = inBackground ? "pipe" : "inherit";
     const covered = extra.includes("--coverage");
     const env = {
       ...process.env,
@@ -104,9 +104,9 @@ async function runProject(
       cwd: root,
       env,
       stdio: ["ignore", output, output],
-      detached: neighbor,
+      detached: inBackground,
     });
-    if (neighbor && child.pid !== undefined) lowerPriority(child.pid);
+    if (inBackground && child.pid !== undefined) lowerPriority(child.pid);
     for (const stream of [child.stdout, child.stderr]) stream?.on("data", (part: Buffer) => buffered.push(part));
     const pass = (signal: NodeJS.Signals) => child.kill(signal);
     process.once("SIGINT", pass).once("SIGTERM", pass);
@@ -195,8 +195,8 @@ export async function main(argv: string[]): Promise<number> {
   const failed: string[] = [];
   // Coverage slows the run, so only `npm run test:unit` has it.
   const extra = namesSuite && name === "unit" && rest.length === 0 ? ["--coverage"] : rest;
-  const run = async (project: string, neighbor: boolean) => {
-    const counts = await runProject(project, directory, extra, neighbor);
+  const run = async (project: string, inBackground: boolean) => {
+    const counts = await runProject(project, directory, extra, inBackground);
     for (const key of ["passed", "failed", "skipped"] as const) total[key] += counts[key];
     taken.push(...counts.taken);
     failed.push(...counts.failures);
@@ -210,8 +210,8 @@ export async function main(argv: string[]): Promise<number> {
     await work();
     taken.push({ what, millis: performance.now() - startedAt });
   };
-  const runInOrder = async (projects: readonly string[], neighbor: boolean) => {
-    for (const project of projects) await run(project, neighbor);
+  const runInOrder = async (projects: readonly string[], inBackground: boolean) => {
+    for (const project of projects) await run(project, inBackground);
   };
   try {
     if (suite.onClusters.length === 0) await runInOrder(suite.withoutCluster, false);

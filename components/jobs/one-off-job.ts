@@ -60,8 +60,8 @@ const textOf = (fields: object) => pulumi.output(fields).apply((known) => JSON.s
 type Strings = Readonly<Record<string, pulumi.Input<string>>>;
 
 /** Uses keys that no variable can have, so that the hash changes if a string moves from one place to another. */
-function within(location: string, strings: Strings = {}): Strings {
-  return Object.fromEntries(Object.entries(strings).map(([variable, text]) => [`${location}/${variable}`, text]));
+function within(prefix: string, strings: Strings = {}): Strings {
+  return Object.fromEntries(Object.entries(strings).map(([variable, text]) => [`${prefix}/${variable}`, text]));
 }
 
 /** Other settings, only if they are set: defaults must not change the names of existing jobs. */

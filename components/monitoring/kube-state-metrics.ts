@@ -50,8 +50,8 @@ export class KubeStateMetrics extends pulumi.ComponentResource {
     const bindings =
       args.namespaces === undefined
         ? [grantClusterRole(name, { metadata: clusterWide, rules: watchRules(), subjects }, { parent: this })]
-        : Object.entries(args.namespaces).map(([location, namespace]) =>
-            this.grantIn(name, location, namespace, subjects),
+        : Object.entries(args.namespaces).map(([namespaceRole, namespace]) =>
+            this.grantIn(name, namespaceRole, namespace, subjects),
           );
     partDeployment(
       name,
@@ -73,9 +73,14 @@ export class KubeStateMetrics extends pulumi.ComponentResource {
   }
 
   /** Permissions in one of the namespaces that it reads. */
-  private grantIn(name: string, location: string, namespace: pulumi.Input<string>, subjects: GrantArgs["subjects"]) {
+  private grantIn(
+    name: string,
+    namespaceRole: string,
+    namespace: pulumi.Input<string>,
+    subjects: GrantArgs["subjects"],
+  ) {
     const metadata = { name: pods.app, namespace, labels: selector };
-    const names = { role: `${name}-role-${location}`, binding: `${name}-binding-${location}` };
+    const names = { role: `${name}-role-${namespaceRole}`, binding: `${name}-binding-${namespaceRole}` };
     return grantRole(name, { metadata, rules: watchRules(namespacedResources), subjects }, { parent: this }, names);
   }
 }

@@ -29,7 +29,7 @@ export function scrapeGrants(
   // A longer name, to avoid conflicts with cluster-wide objects of others.
   const clusterName = `quorum-${name}`;
   const bindings: pulumi.CustomResource[] = Object.entries(permissions.namespaces).map(([namespaceName, rules]) => {
-    const [location, known] = Object.entries(places).find(([, { name: own }]) => own === namespaceName) ?? [
+    const [namespaceRole, known] = Object.entries(places).find(([, { name: own }]) => own === namespaceName) ?? [
       namespaceName,
     ];
     const metadata = {
@@ -38,15 +38,15 @@ export function scrapeGrants(
       labels,
     };
     // Earlier versions only supported the services' namespace.
-    const aliases = (role: string) => (location === "apps" ? { aliases: [{ name: `${name}-${role}` }] } : {});
+    const aliases = (role: string) => (namespaceRole === "apps" ? { aliases: [{ name: `${name}-${role}` }] } : {});
     const role = new k8s.rbac.v1.Role(
-      `${name}-role-${location}`,
+      `${name}-role-${namespaceRole}`,
       { metadata, rules: rules.map((rule) => ({ ...rule })) },
       { ...parent, ...aliases("role") },
     );
     const roleRef = { apiGroup: rbacGroup, kind: "Role", name: role.metadata.name };
     return new k8s.rbac.v1.RoleBinding(
-      `${name}-binding-${location}`,
+      `${name}-binding-${namespaceRole}`,
       { metadata, roleRef, subjects },
       { ...parent, ...aliases("binding") },
     );

@@ -35,7 +35,7 @@ export class GeneratedSecrets extends pulumi.ComponentResource {
   constructor(name: string, args: GeneratedSecretsArgs, opts?: pulumi.ComponentResourceOptions) {
     super("quorum:platform:GeneratedSecrets", name, {}, opts);
     const { namespace, image, secrets } = args;
-    const location = args.job ?? { namespace, name: generatorName };
+    const namespaceRole = args.job ?? { namespace, name: generatorName };
     const script = programText("generate-secrets.mjs");
     const labels = { "app.kubernetes.io/managed-by": "quorum", [generatedLabel]: args.stack };
     // A colon is not allowed in services' names, so the Role cannot belong to one.
@@ -44,7 +44,7 @@ export class GeneratedSecrets extends pulumi.ComponentResource {
     const job = apiProgramJob(
       name,
       {
-        metadata: { ...location, labels: { app: location.name } },
+        metadata: { ...namespaceRole, labels: { app: namespaceRole.name } },
         name: generatorName,
         image,
         files: { "generate-secrets.mjs": script },

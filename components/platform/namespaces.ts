@@ -32,9 +32,10 @@ export class Namespaces extends pulumi.ComponentResource {
    *
    * @throws if `namespaces` has none for this purpose
    */
-  nameOf(location: string): pulumi.Output<string> {
-    const namespace = this.namespaces.get(location);
-    if (namespace === undefined) throw new pulumi.ResourceError(`no namespace is configured for "${location}"`, this);
+  nameOf(namespaceRole: string): pulumi.Output<string> {
+    const namespace = this.namespaces.get(namespaceRole);
+    if (namespace === undefined)
+      throw new pulumi.ResourceError(`no namespace is configured for "${namespaceRole}"`, this);
     return namespace.metadata.name;
   }
 }

@@ -51,10 +51,10 @@ export class NetworkPolicies extends pulumi.ComponentResource {
    *
    * @throws if there is no policy for this purpose
    */
-  nameOf(location: PlannedPolicy["place"]): pulumi.Output<string> {
-    const last = this.last.get(location);
+  nameOf(namespaceRole: PlannedPolicy["place"]): pulumi.Output<string> {
+    const last = this.last.get(namespaceRole);
     if (last === undefined)
-      throw new pulumi.ResourceError(`there is no policy for "${location}"; plan some for it`, this);
+      throw new pulumi.ResourceError(`there is no policy for "${namespaceRole}"; plan some for it`, this);
     return last.metadata.namespace;
   }
 

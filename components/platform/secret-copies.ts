@@ -28,25 +28,25 @@ export class SecretCopies extends pulumi.ComponentResource {
 
   constructor(resource: string, args: SecretCopiesArgs, opts?: pulumi.ComponentResourceOptions) {
     super("quorum:platform:SecretCopies", resource, {}, opts);
-    const { from, copies, image, job: location = { namespace: from, name: generatorName } } = args;
+    const { from, copies, image, job: namespaceRole = { namespace: from, name: generatorName } } = args;
     const all = [...new Set(Object.values(copies).flatMap(({ secrets }) => secrets))].sort();
     const reading = [{ apiGroups: [""], resources: ["secrets"], resourceNames: all, verbs: ["get"] }];
     const roles = [
       { name: `${resource}-from`, metadata: { name, namespace: from }, rules: reading },
-      ...Object.entries(copies).map(([location, { namespace, secrets }]) => ({
-        name: `${resource}-${location}`,
+      ...Object.entries(copies).map(([namespaceRole, { namespace, secrets }]) => ({
+        name: `${resource}-${namespaceRole}`,
         metadata: { name, namespace },
         rules: secretWriterRules(secrets),
       })),
     ];
     const data = Object.fromEntries(files.map((file) => [file, programText(file)]));
     const targets = Object.values(copies).map(({ namespace, secrets }) => ({ namespace, names: [...secrets] }));
-    const desired = Object.entries(copies).map(([location, { secrets }]) => [location, secrets]);
+    const desired = Object.entries(copies).map(([namespaceRole, { secrets }]) => [namespaceRole, secrets]);
     const job = apiProgramJob(
       resource,
       {
         // NetworkPolicies allow pods with this label to connect to the API server.
-        metadata: { name, namespace: location.namespace, labels: { app: location.name } },
+        metadata: { name, namespace: namespaceRole.namespace, labels: { app: namespaceRole.name } },
         name,
         image,
         files: data,

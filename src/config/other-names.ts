@@ -3,7 +3,7 @@ interface Fix {
   /** The key to write instead, in the same mapping. */
   readonly key?: string;
   /** @param value in a form that is safe to show */
-  readonly text: (value: string) => string;
+  readonly advice: (value: string) => string;
 }
 type Row = readonly [parent: string, names: string, fix: Fix];
 
@@ -13,13 +13,13 @@ const part = "monitoring\\.[^.]+";
 
 const as = (key: string, convert = (value: string) => value): Fix => ({
   key,
-  text: (value) => `write ${key}: ${convert(value)}`,
+  advice: (value) => `write ${key}: ${convert(value)}`,
 });
 const toSize = (value: string): string =>
   value.replace(/^([\d.]+) ?([kmgt])i?b?$/i, (_, size: string, unit: string) => `${size}${unit.toUpperCase()}i`);
 /** The fix for a duration such as 15d, converted to the key's unit. */
 const asAmount = (key: string): Fix => as(key, (value) => /^\d+/.exec(value)?.[0] ?? "…");
-const always = (text: string): Fix => ({ text: () => text });
+const always = (text: string): Fix => ({ advice: () => text });
 
 /** Keys of Kubernetes, charts and other tools, by the paths where users write them. */
 const keys: readonly Row[] = [
@@ -52,7 +52,7 @@ const keys: readonly Row[] = [
   [`${version}\\.resources`, "cpu", as("requests", (value) => `{ cpu: ${value} }, or limits`)],
   [`${version}\\.resources`, "memory", as("requests", (value) => `{ memory: ${toSize(value)} }, or limits`)],
   [`${app}\\.strategy`, "rollingUpdate", always("set maxSurge and maxUnavailable with quorum:patches")],
-  [`${app}\\.ingress`, "ingressClassName|className", { text: (value) => `set quorum:ingress.className: ${value}` }],
+  [`${app}\\.ingress`, "ingressClassName|className", { advice: (value) => `set quorum:ingress.className: ${value}` }],
   [`${app}\\.ingress`, "hosts", as("hostname", () => "[a.example.com, b.example.com]")],
   [".*\\.tls", "clusterIssuer", as("issuer")],
   [".*\\.outbound\\.\\d+", "host|hostname|cidr", { ...always("write subnet, such as 198.51.100.7/32"), key: "subnet" }],
@@ -79,7 +79,7 @@ const values: readonly Row[] = [
  * @param at such as `quorum:services.web.replicaCount`
  */
 export function otherKey(at: string, value: string): string | undefined {
-  return fixOfKey(at)?.text(value);
+  return fixOfKey(at)?.advice(value);
 }
 
 /** The name of quorum's equivalent of an unknown key, if it is in the same mapping. */
@@ -94,7 +94,7 @@ function fixOfKey(at: string): Fix | undefined {
 
 /** The fix for a value that the schema rejects at a key. */
 export function otherValue(at: string, value: string): string | undefined {
-  return find(values, at, value)?.text(value);
+  return find(values, at, value)?.advice(value);
 }
 
 const find = (rows: readonly Row[], parent: string, name: string): Fix | undefined =>

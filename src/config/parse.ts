@@ -16,7 +16,6 @@ import {
   mapValues,
   parseJson,
   type Problem,
-  problemAt,
   refuse,
 } from "../plan/util/index.ts";
 import { databaseWarnings } from "../plan/workloads/index.ts";

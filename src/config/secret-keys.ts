@@ -83,14 +83,14 @@ const steps = (paths: readonly string[]) => paths.map((path) => path.split("."))
 const always = steps([...secrets, ...partlySecret]);
 
 /** Whether components treat the value at a path in the sections as a secret. */
-export function isSecretKey(location: ValuePath): boolean {
-  return isAt(location, [...always, ...steps(whereEncrypted)]);
+export function isSecretKey(path: ValuePath): boolean {
+  return isAt(path, [...always, ...steps(whereEncrypted)]);
 }
 
 /** Whether the value at a path is always a secret. */
-export function isSecretItself(location: ValuePath): boolean {
+export function isSecretItself(path: ValuePath): boolean {
   // These two are read before components get them.
-  return isAt(location, steps([...secrets, "controlPlane.ssh.privateKey", "registry.internalSecret"]));
+  return isAt(path, steps([...secrets, "controlPlane.ssh.privateKey", "registry.internalSecret"]));
 }
 
 function isAt(location: ValuePath, keys: readonly ValuePath[]): boolean {

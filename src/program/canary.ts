@@ -34,7 +34,7 @@ export async function analyzeCanaries(context: StackContext): Promise<void> {
 async function analyzeStep(canary: Canary, config: StackContext["config"], cluster: StackCluster): Promise<void> {
   const { monitoring, namespaces } = config;
   const secure = serves("prometheus", monitoring);
-  const location: PrometheusEndpoint = {
+  const endpoint: PrometheusEndpoint = {
     namespace: namespaces.monitoring,
     tls: secure ? { serverName: serverName("prometheus", namespaces), secret: authoritySecret } : undefined,
   };
@@ -43,7 +43,7 @@ async function analyzeStep(canary: Canary, config: StackContext["config"], clust
     if (!needsAnalysis(canary, now)) return;
     const step = `canary ${canary.service} ${canary.settings.to} from ${now} % to ${canaryPercent(canary.settings)} %`;
     const found = await metrics(canary, namespaces.apps, (expressions) =>
-      queryPrometheus(kubectl, location, expressions).catch((error: unknown) => {
+      queryPrometheus(kubectl, endpoint, expressions).catch((error: unknown) => {
         const reason = `Prometheus is unavailable (${(error as Error).message})`;
         throw new Error(`${step}: rejected, as ${reason}; ${canaryFix(canary)}`, { cause: error });
       }),

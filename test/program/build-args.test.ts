@@ -1,4 +1,3 @@
-import { join } from "node:path";
 import { expect, test } from "vitest";
 import { imageCatalog } from "../../src/config/catalog.ts";
 import { imageReference } from "../../src/plan/images/index.ts";

@@ -127,13 +127,13 @@ export function monitoringGraph(
 /** Connections of a component that its table row lists, to those components that the stack has. */
 function defaultCalls(
   name: PartWith<"pods">,
-  exists: readonly PartWith<"pods">[],
+  enabled: readonly PartWith<"pods">[],
   network: ClusterNetwork,
   otlp: boolean,
 ): readonly Connection[] {
   const { pods } = parts[name];
   const { asksApiServer, asks = [], sendsTo = [] } = rows[name];
-  const called = exists.filter(
+  const called = enabled.filter(
     (item) => asks.includes(item) || (sendsTo.includes(item) && (item !== "prometheus" || otlp)),
   );
   return [

@@ -15,12 +15,12 @@ export const maxPasswordBytes = 72;
  * unique for each user and place, which is all that a salt needs to be. It must not be derived from the password, as
  * that would allow fast guessing.
  *
- * @param location distinguishes these users from those with the same name elsewhere
+ * @param scope distinguishes these users from those with the same name elsewhere
  */
-export function htpasswd(location: string, users: Readonly<Record<string, string>>): string {
+export function htpasswd(scope: string, users: Readonly<Record<string, string>>): string {
   const lines = Object.entries(users)
     .sort(byKey)
-    .map(([user, password]) => `${user}:${hashSync(password, saltOf(`${location}/${user}`))}\n`);
+    .map(([user, password]) => `${user}:${hashSync(password, saltOf(`${scope}/${user}`))}\n`);
   return lines.join("");
 }
 

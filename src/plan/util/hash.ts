@@ -13,10 +13,10 @@ export function contentHash(content: Readonly<Record<string, string>>): string {
  * The hash covers the whole content, so a guess must match all of it. A secret that a person could guess in a few
  * million attempts is weak wherever it is used; a generated one cannot be found at all.
  *
- * @param location what the content belongs to, so that equal secrets of two places do not show as equal
+ * @param scope what the content belongs to, so that equal secrets of two places do not show as equal
  */
-export function secretHash(content: Readonly<Record<string, string>>, location: string): string {
-  const salt = `quorum/${location}`;
+export function secretHash(content: Readonly<Record<string, string>>, scope: string): string {
+  const salt = `quorum/${scope}`;
   const text = sorted(content);
   const key = JSON.stringify([salt, text]);
   const hash = known.get(key) ?? scryptSync(text, salt, digits / 2, cost).toString("hex");

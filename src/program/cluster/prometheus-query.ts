@@ -22,12 +22,12 @@ const responseMilliseconds = 15_000;
  */
 export async function queryPrometheus(
   kubectl: KubectlClient,
-  location: PrometheusEndpoint,
+  endpoint: PrometheusEndpoint,
   expressions: readonly string[],
 ): Promise<(number | undefined)[]> {
-  const authority = location.tls && (await readAuthority(kubectl, location.namespace, location.tls.secret));
-  return withForward(kubectl, location.namespace, (port) =>
-    Promise.all(expressions.map(async (expression) => numberOf(await query(port, expression, location, authority)))),
+  const authority = endpoint.tls && (await readAuthority(kubectl, endpoint.namespace, endpoint.tls.secret));
+  return withForward(kubectl, endpoint.namespace, (port) =>
+    Promise.all(expressions.map(async (expression) => numberOf(await query(port, expression, endpoint, authority)))),
   );
 }
 
