@@ -32,7 +32,7 @@ export function textOf(value: unknown): string | undefined {
 
 /** The field at a path of keys; undefined where there is none. */
 export function at(value: unknown, ...keys: readonly string[]): unknown {
-  return keys.reduce<unknown>((location, key) => mapOf(location)[key], value);
+  return keys.reduce<unknown>((node, key) => mapOf(node)[key], value);
 }
 
 /**

@@ -25,11 +25,11 @@ export interface AccessArgs {
 export class Access extends pulumi.ComponentResource {
   constructor(name: string, args: AccessArgs, opts?: pulumi.ComponentResourceOptions) {
     super("quorum:platform:Access", name, {}, opts);
-    for (const [location, namespace] of Object.entries(args.namespaces)) {
+    for (const [namespaceRole, namespace] of Object.entries(args.namespaces)) {
       for (const role of accessRoles) {
-        const rules = namespaceRules(role, location as NamespaceRole, args.clusterRoleOf !== undefined);
+        const rules = namespaceRules(role, namespaceRole as NamespaceRole, args.clusterRoleOf !== undefined);
         const metadata = { name: `quorum-${role}`, namespace };
-        this.allow("Role", `${name}-${location}-${role}`, metadata, rules, groupsOf(args.groups, role));
+        this.allow("Role", `${name}-${namespaceRole}-${role}`, metadata, rules, groupsOf(args.groups, role));
       }
     }
     if (args.clusterRoleOf !== undefined) {

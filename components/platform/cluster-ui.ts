@@ -56,9 +56,9 @@ export class ClusterUi extends pulumi.ComponentResource {
     const parent = { parent: this };
     const roleRef = (roleName: pulumi.Input<string>) => ({ apiGroup: rbacGroup, kind: "ClusterRole", name: roleName });
     if (args.only !== undefined) {
-      for (const [location, namespace] of Object.entries(args.only)) {
+      for (const [namespaceRole, namespace] of Object.entries(args.only)) {
         new k8s.rbac.v1.RoleBinding(
-          `${name}-view-${location}`,
+          `${name}-view-${namespaceRole}`,
           { metadata: { name: viewerAccount, namespace, labels: selector }, roleRef: roleRef("view"), subjects },
           parent,
         );

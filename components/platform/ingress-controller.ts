@@ -73,9 +73,9 @@ export class IngressController extends pulumi.ComponentResource {
     const parent = { parent: this };
     const clusterWide = { metadata: { name: "quorum-traefik", labels: selector }, rules: clusterRules(gatewayApi) };
     // It also reads its own namespace, for the Service whose address it writes into the status of Ingresses.
-    const bindings = Object.entries({ own: args.namespace, ...args.served }).map(([location, namespace]) => {
+    const bindings = Object.entries({ own: args.namespace, ...args.served }).map(([namespaceRole, namespace]) => {
       const metadata = { name: "traefik", namespace, labels: selector };
-      return grantRole(`${name}-${location}`, { metadata, rules: namespaceRules(gatewayApi), subjects }, parent);
+      return grantRole(`${name}-${namespaceRole}`, { metadata, rules: namespaceRules(gatewayApi), subjects }, parent);
     });
     return [grantClusterRole(`${name}-cluster`, { ...clusterWide, subjects }, parent), ...bindings];
   }

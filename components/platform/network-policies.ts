@@ -28,19 +28,19 @@ export class NetworkPolicies extends pulumi.ComponentResource {
   constructor(name: string, args: NetworkPoliciesArgs, opts?: pulumi.ComponentResourceOptions) {
     super("quorum:platform:NetworkPolicies", name, {}, opts);
     this.last = new Map(
-      [...Map.groupBy(args.policies, ({ place }) => place)].map(([location, [first, ...others]]) => {
-        const namespace = args.namespaces[location];
+      [...Map.groupBy(args.policies, ({ place }) => place)].map(([namespaceRole, [first, ...others]]) => {
+        const namespace = args.namespaces[namespaceRole];
         if (first === undefined || namespace === undefined) {
           throw new pulumi.ResourceError(
-            `there is no namespace for "${location}", which the policy ${first?.name ?? ""} is for; add it to namespaces`,
+            `there is no namespace for "${namespaceRole}", which the policy ${first?.name ?? ""} is for; add it to namespaces`,
             this,
           );
         }
         const create = (policy: PolicyArgs, dependsOn: pulumi.Resource[]) =>
-          this.make(`${name}-${location}-${policy.name}`, policy, namespace, dependsOn);
+          this.make(`${name}-${namespaceRole}-${policy.name}`, policy, namespace, dependsOn);
         const created = others.map((policy) => create(policy, []));
         // The default deny is created last: running pods lose no connection in the meantime, and one resource represents all others.
-        return [location, create(first, created)];
+        return [namespaceRole, create(first, created)];
       }),
     );
     this.registerOutputs({});

@@ -86,12 +86,12 @@ export class ServiceIngress extends pulumi.ComponentResource {
     const auth = users
       ? pulumi.all([users.metadata.name, serviceName]).apply(([secret, realm]) => basicAuthAnnotations(secret, realm))
       : pulumi.output({});
-    const common = pulumi.all([auth, serviceName]).apply(([requested, service]) => ({
+    const common = pulumi.all([auth, serviceName]).apply(([basicAuth, service]) => ({
       ...affinityAnnotations(service, args.affinitySeconds),
       ...args.annotations,
       ...skipAwait,
       ...annotations,
-      ...requested,
+      ...basicAuth,
       ...protocolAnnotations(args.protocol),
     }));
     const spec = {
@@ -134,7 +134,7 @@ export class ServiceIngress extends pulumi.ComponentResource {
   ): k8s.core.v1.Secret {
     const lines = pulumi
       .all([namespace, serviceName, pulumi.secret(basicAuth)])
-      .apply(([location, service, users]) => htpasswd(`${location}/${service}`, users));
+      .apply(([resolved, service, users]) => htpasswd(`${resolved}/${service}`, users));
     return new k8s.core.v1.Secret(
       `${name}-basic-auth`,
       {

@@ -90,17 +90,17 @@ export class Ingresses extends pulumi.ComponentResource {
    * @returns services whose Ingress needs no certificate of its own
    */
   private certificates(name: string, { namespace, elsewhere, services }: IngressesArgs): ReadonlySet<string> {
-    const locations = Map.groupBy(Object.entries(services), ([, item]) => namespaceRoleOf(item));
-    const certified = [...locations].flatMap(([location, exists]) => {
-      const [first = ""] = exists[0] ?? [];
-      return sharedCertificates(Object.fromEntries(exists)).flatMap(({ hostnames, ...shared }) => {
+    const byRole = Map.groupBy(Object.entries(services), ([, item]) => namespaceRoleOf(item));
+    const certified = [...byRole].flatMap(([role, entries]) => {
+      const [first = ""] = entries[0] ?? [];
+      return sharedCertificates(Object.fromEntries(entries)).flatMap(({ hostnames, ...shared }) => {
         const { secretName } = shared;
         certificate(
-          `${name}-${secretName}${location === "apps" ? "" : `-${location}`}`,
+          `${name}-${secretName}${role === "apps" ? "" : `-${role}`}`,
           { ...shared, dnsNames: hostnames, namespace: elsewhere?.[first] ?? namespace },
           { parent: this },
         );
-        return exists.flatMap(([service, { ingress }]) =>
+        return entries.flatMap(([service, { ingress }]) =>
           ingress !== undefined && tlsSecretName(service, ingress) === secretName ? [service] : [],
         );
       });

@@ -61,11 +61,11 @@ function volumeFindings({ volumeBackup }: PolicyFacts): Finding[] {
   return volumeBackup === undefined ? [] : staleFindings("quorum:backup", volumeBackup);
 }
 
-function staleFindings(location: string, { schedule }: { schedule: string }): Finding[] {
+function staleFindings(field: string, { schedule }: { schedule: string }): Finding[] {
   const hours = Math.round(largestGapHours(schedule));
   if (hours <= maxGapHours) return [];
   const text = `is "${schedule}", which leaves ${hours} h between two runs, but the maximum is ${maxGapHours} h; run it at least daily`;
-  return [key(`${location}.schedule`, text)];
+  return [key(`${field}.schedule`, text)];
 }
 
 /** Ignores clock changes: a daily backup still counts as daily if one run a year is skipped. */

@@ -9,7 +9,7 @@ export const noPlainSecrets: StackRule = {
     "Secret values are only in Secrets: never in a pod's environment variables or arguments, nor in a ConfigMap.",
   check: (input) => [
     ...objectsOf(input, "ConfigMap").flatMap(configMapFindings),
-    ...allContainers(input).flatMap((location) => [...variableFindings(location), ...commandFindings(location)]),
+    ...allContainers(input).flatMap((container) => [...variableFindings(container), ...commandFindings(container)]),
   ],
 };
 

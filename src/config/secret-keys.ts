@@ -93,9 +93,9 @@ export function isSecretItself(path: ValuePath): boolean {
   return isAt(path, steps([...secrets, "controlPlane.ssh.privateKey", "registry.internalSecret"]));
 }
 
-function isAt(location: ValuePath, keys: readonly ValuePath[]): boolean {
+function isAt(candidate: ValuePath, keys: readonly ValuePath[]): boolean {
   return keys.some(
-    (path) => path.length === location.length && path.every((key, i) => key === "*" || key === location[i]),
+    (path) => path.length === candidate.length && path.every((key, i) => key === "*" || key === candidate[i]),
   );
 }
 

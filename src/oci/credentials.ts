@@ -40,7 +40,7 @@ export function podmanLogins(): NonNullable<DockerConfig["auths"]> {
   const defaults = [
     join(homedir(), ".config", "containers"),
     runtime === undefined ? `/run/containers/${process.getuid?.()}` : join(runtime, "containers"),
-  ].map((location) => join(location, "auth.json"));
+  ].map((directory) => join(directory, "auth.json"));
   const logins = (file: string) => attempt(() => readJsonFile<DockerConfig>(file))?.auths;
   return (chosen === undefined ? defaults : [chosen]).reduce((all, file) => ({ ...all, ...logins(file) }), {});
 }

@@ -14,9 +14,9 @@ export class TarIndex {
   readonly #file: string;
   readonly #positions: ReadonlyMap<string, TarPosition>;
 
-  private constructor(file: string, locations: ReadonlyMap<string, TarPosition>) {
+  private constructor(file: string, positions: ReadonlyMap<string, TarPosition>) {
     this.#file = file;
-    this.#positions = locations;
+    this.#positions = positions;
   }
 
   /** @throws if the file is not a tar archive, or is truncated */
@@ -52,7 +52,7 @@ export class TarIndex {
 async function* emptyStream(): AsyncGenerator<Uint8Array> {}
 
 async function readPositions(handle: FileHandle, file: string): Promise<Map<string, TarPosition>> {
-  const locations = new Map<string, TarPosition>();
+  const positions = new Map<string, TarPosition>();
   const links: [name: string, target: string][] = [];
   const { size: length } = await handle.stat();
   const read: ReadAt = async (offset, size) => {
@@ -64,13 +64,13 @@ async function readPositions(handle: FileHandle, file: string): Promise<Map<stri
     if (end > length) throw new Error(`${file} is truncated; copy it again`);
   };
   for await (const { name, isFile, link, offset, size } of tarEntries(read, check)) {
-    if (isFile) locations.set(name, { offset, size });
+    if (isFile) positions.set(name, { offset, size });
     if (link !== undefined) links.push([name, link]);
   }
   for (const [name, target] of links) {
     // Docker's archives store a layer that several images share as a link.
-    const location = locations.get(target) ?? locations.get(new URL(target, `file:///${name}`).pathname.slice(1));
-    if (location !== undefined) locations.set(name, location);
+    const location = positions.get(target) ?? positions.get(new URL(target, `file:///${name}`).pathname.slice(1));
+    if (location !== undefined) positions.set(name, location);
   }
-  return locations;
+  return positions;
 }

@@ -83,7 +83,7 @@ function isMet(pattern: string, { namespace, ...object }: DeclaredObject): boole
   if (namespace === undefined || typeof namespace === "string") return isFor(pattern, { ...object, namespace });
   return (
     mayBeFor(pattern, object) &&
-    pulumi.output(namespace).apply((location) => isFor(pattern, { ...object, namespace: location }))
+    pulumi.output(namespace).apply((resolved) => isFor(pattern, { ...object, namespace: resolved }))
   );
 }
 

@@ -114,7 +114,7 @@ export function createPlatform(context: StackContext): Platform {
       (namespaceRole) => namespaceRole === "agents" || namespaceRole === "meshAgents",
     );
     const critical = {
-      ...Object.fromEntries(onNodes.map((location) => [location, nameOf(location)])),
+      ...Object.fromEntries(onNodes.map((namespaceRole) => [namespaceRole, nameOf(namespaceRole)])),
       ...(storage && { "local-path": storage.namespace }),
     };
     new CriticalPods("critical-pods", { namespaces: critical }, { provider });

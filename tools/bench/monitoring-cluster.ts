@@ -43,8 +43,8 @@ export class Cluster {
     return JSON.parse(await this.kubectl(["get", ...args, "-o", "json"])) as Found;
   }
 
-  async vector(query: string, pod = "prometheus-0", location = namespace): Promise<MetricSample[]> {
-    const base = `/api/v1/namespaces/${location}/pods/${pod}:9090/proxy/api/v1/query`;
+  async vector(query: string, pod = "prometheus-0", inNamespace = namespace): Promise<MetricSample[]> {
+    const base = `/api/v1/namespaces/${inNamespace}/pods/${pod}:9090/proxy/api/v1/query`;
     const response = await this.kubectl(["get", "--raw", `${base}?${new URLSearchParams({ query }).toString()}`]);
     const { data } = JSON.parse(response) as {
       data: { result: { metric: Record<string, string>; value: [number, string] }[] };
@@ -52,7 +52,7 @@ export class Cluster {
     return data.result.map(({ metric, value }) => ({ labels: metric, value: Number(value[1]) }));
   }
 
-  async number(query: string, pod?: string, location?: string): Promise<number> {
-    return (await this.vector(query, pod, location))[0]?.value ?? NaN;
+  async number(query: string, pod?: string, inNamespace?: string): Promise<number> {
+    return (await this.vector(query, pod, inNamespace))[0]?.value ?? NaN;
   }
 }

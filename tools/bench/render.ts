@@ -86,8 +86,8 @@ async function benchDev({ rounds = 5, first, log }: RenderOptions): Promise<Row[
     commands.set(asAtFirst, byFirstRelease(first.path, renderArguments("dev", out("dev-of-first-release"))));
   log("render of dev");
   for (const command of commands.values()) await runCommand(command);
-  const metrics = await measureInTurn(commands, rounds);
-  return comparedRows("dev", metrics, ours, { note: countByKind(readManifests(out("dev"))) });
+  const results = await measureInTurn(commands, rounds);
+  return comparedRows("dev", results, ours, { note: countByKind(readManifests(out("dev"))) });
 }
 
 /** The objects of the model service. */
@@ -186,10 +186,10 @@ export function helmHome(): Record<string, string> {
   return { HELM_CACHE_HOME: home("cache"), HELM_CONFIG_HOME: home("config"), HELM_DATA_HOME: home("data") };
 }
 
-function sizeRows(size: number, objects: readonly ManifestObject[], metrics: Results): Row[] {
-  const own = metrics.get(ours)?.seconds ?? NaN;
-  return comparedRows(`${size.toLocaleString("en")} services`, metrics, ours, {
-    remark: ofFloor(size, own / (metrics.get(floor)?.seconds ?? NaN)),
+function sizeRows(size: number, objects: readonly ManifestObject[], results: Results): Row[] {
+  const own = results.get(ours)?.seconds ?? NaN;
+  return comparedRows(`${size.toLocaleString("en")} services`, results, ours, {
+    remark: ofFloor(size, own / (results.get(floor)?.seconds ?? NaN)),
     note: `${countByKind(objects)}; the peers make the same, field by field`,
   });
 }

@@ -28,14 +28,14 @@ export function spread(measurement: string, taken: readonly number[]): Row {
  */
 export function comparedRows(
   what: string,
-  metrics: ReadonlyMap<string, Medians>,
+  results: ReadonlyMap<string, Medians>,
   ours: string,
   about: Pick<Row, "remark" | "note">,
 ): Row[] {
-  return [...metrics].map(([name, taken]) => ({
+  return [...results].map(([name, taken]) => ({
     measurement: `${what}: ${name}`,
     ...taken,
-    ratio: taken.seconds / (metrics.get(ours)?.seconds ?? NaN),
+    ratio: taken.seconds / (results.get(ours)?.seconds ?? NaN),
     ...(name === ours && about),
   }));
 }

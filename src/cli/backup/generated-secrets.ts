@@ -190,10 +190,10 @@ async function labelledSecrets(kubectl: KubectlCaller, stack: string): Promise<s
 }
 
 async function orphans({ kubectl, stack, secrets, namespaces }: SecretRun): Promise<string[]> {
-  const locations = (location: string) =>
-    location === "apps" ? ["apps", "appsBaseline", "appsPrivileged"] : [location];
+  const rolesOf = (namespaceRole: string) =>
+    namespaceRole === "apps" ? ["apps", "appsBaseline", "appsPrivileged"] : [namespaceRole];
   const desired = Object.entries(secrets).flatMap(([name, { namespace }]) =>
-    locations(namespace).map((location) => `${namespaces[location] ?? location}/${name}`),
+    rolesOf(namespace).map((namespaceRole) => `${namespaces[namespaceRole] ?? namespaceRole}/${name}`),
   );
   return (await labelledSecrets(kubectl, stack)).filter((each) => !desired.includes(each));
 }

@@ -121,8 +121,8 @@ export async function renderCheckout(
 
 /** Shares this checkout's installed packages with the other if both lock files are the same. */
 function shareDependencies(root: string, directory: string): void {
-  const lock = (location: string) => {
-    const file = join(location, "package-lock.json");
+  const lock = (dir: string) => {
+    const file = join(dir, "package-lock.json");
     return existsSync(file) ? createHash("sha256").update(readFileSync(file)).digest("hex") : undefined;
   };
   const modules = join(root, "node_modules");

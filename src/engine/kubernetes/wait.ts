@@ -143,12 +143,12 @@ function waitingFor(pending: readonly Pending[]): string {
 
 /** Reads the current state of the awaited objects. */
 async function pollObjects(
-  requested: readonly ObjectIdentity[],
+  identities: readonly ObjectIdentity[],
   { kubectl, jobs }: WaitSettings,
 ): Promise<KubeObject[]> {
-  if (jobs === undefined) return kubectl.get(requested);
-  const keys = new Set(requested.map(keyOf));
-  const seen = await kubectl.get([...requested, ...jobs.running.filter((job) => !keys.has(keyOf(job)))]);
+  if (jobs === undefined) return kubectl.get(identities);
+  const keys = new Set(identities.map(keyOf));
+  const seen = await kubectl.get([...identities, ...jobs.running.filter((job) => !keys.has(keyOf(job)))]);
   await jobs.see(seen);
   return seen.filter((object) => keys.has(keyOf(identityOf(object))));
 }

@@ -56,9 +56,9 @@ export interface Pulumi {
 const adopt = { PULUMI_K8S_UPSERT_EXISTING_OBJECTS: "true" };
 
 /** Selects or creates the stack, and configures it. */
-export async function openPulumi(requested: PulumiSettings): Promise<Pulumi> {
-  const { onStack, session, close } = await openCliStack(requested);
-  const settings = { ...requested, session };
+export async function openPulumi(options: PulumiSettings): Promise<Pulumi> {
+  const { onStack, session, close } = await openCliStack(options);
+  const settings = { ...options, session };
   const show = async (args: readonly string[]) => expectSuccess(args[0] ?? "", await onStack(args, { inherit: true }));
   return {
     up: async (targets = []) => upWith(onStack, settings, await targetFlags(targets, session)),

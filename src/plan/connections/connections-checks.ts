@@ -97,14 +97,14 @@ function namespaceProblems(
   controller: ConnectionSettings["ingress"]["controller"],
 ): Problem[] {
   const key = `quorum:services.${name}.exposedTo`;
-  const locations = exposedTo(item);
-  const shown = locations.length === 0 ? "empty" : `[${locations.join(", ")}]`;
-  const problems: Problem[] = locations.flatMap((location, index) =>
-    locations.indexOf(location) < index
-      ? [problemAt(`${key}.${index}`, { value: `"${location}"`, rule: "it is already listed", fix: "remove it" })]
+  const exposures = exposedTo(item);
+  const shown = exposures.length === 0 ? "empty" : `[${exposures.join(", ")}]`;
+  const problems: Problem[] = exposures.flatMap((exposure, index) =>
+    exposures.indexOf(exposure) < index
+      ? [problemAt(`${key}.${index}`, { value: `"${exposure}"`, rule: "it is already listed", fix: "remove it" })]
       : [],
   );
-  if (item.expose !== undefined && !locations.includes("outside")) {
+  if (item.expose !== undefined && !exposures.includes("outside")) {
     problems.push(
       problemAt(key, {
         value: shown,
@@ -113,7 +113,7 @@ function namespaceProblems(
       }),
     );
   }
-  if (item.ingress !== undefined && !locations.includes("ingress")) {
+  if (item.ingress !== undefined && !exposures.includes("ingress")) {
     problems.push(
       problemAt(key, {
         value: shown,
@@ -124,7 +124,7 @@ function namespaceProblems(
   }
   // Only an existing controller can be outside the pod network.
   const comesFromOutside = item.ingress !== undefined && controller === "existing";
-  if (item.expose === undefined && !comesFromOutside && locations.includes("outside")) {
+  if (item.expose === undefined && !comesFromOutside && exposures.includes("outside")) {
     problems.push(
       problemAt(key, {
         value: shown,

@@ -57,11 +57,11 @@ export function warningsOf(settings: KubeadmSettings, { hosts, placements }: Pla
 /** Zones or physical machines whose failure loses the quorum, although etcd has several hosts. */
 function sharedFailureDomains(members: readonly Placement[], by: "zone" | "hypervisor", what: string): string[] {
   if (members.length < 2) return [];
-  return [...new Set(members.flatMap((member) => member[by] ?? []))].flatMap((location) => {
-    const inside = members.filter((member) => member[by] === location).length;
+  return [...new Set(members.flatMap((member) => member[by] ?? []))].flatMap((domain) => {
+    const inside = members.filter((member) => member[by] === domain).length;
     if (members.length - inside >= quorumOf(members.length)) return [];
     return [
-      `${what} ${location} has ${inside} of ${members.length} members: if it fails, the quorum is lost; spread them over 3 ${what}s`,
+      `${what} ${domain} has ${inside} of ${members.length} members: if it fails, the quorum is lost; spread them over 3 ${what}s`,
     ];
   });
 }

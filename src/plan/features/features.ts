@@ -105,8 +105,8 @@ function withoutIngress<Service extends object>(
 ): Record<string, Service & { readonly ingress: undefined }> {
   return mapValues(services, (service: Service) => {
     // With the stack's controller missing, the service would otherwise be open to an unknown controller.
-    const { exposedTo: locations } = service as { readonly exposedTo?: readonly string[] | undefined };
-    const exposedTo = locations?.filter((location) => location !== "ingress");
+    const { exposedTo: exposures } = service as { readonly exposedTo?: readonly string[] | undefined };
+    const exposedTo = exposures?.filter((exposure) => exposure !== "ingress");
     return { ...service, ingress: undefined, ...(exposedTo && { exposedTo }) };
   });
 }

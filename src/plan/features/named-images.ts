@@ -19,13 +19,13 @@ export interface NamingParts {
 }
 
 /** Images of workloads that are set as a reference. Invalid names are omitted: another check reports them. */
-export function namedImages(sections: ImageSections, locations: ImageContext): NamedImage[] {
+export function namedImages(sections: ImageSections, imageContext: ImageContext): NamedImage[] {
   return workloadImages(sections).flatMap(({ key, written, isAdded }) => {
     const isOwn = isAdded
-      ? buildNamed(written, locations.builds) !== undefined
-      : locations.builds.includes(written) || locations.catalog[written] !== undefined;
+      ? buildNamed(written, imageContext.builds) !== undefined
+      : imageContext.builds.includes(written) || imageContext.catalog[written] !== undefined;
     const parsed = parseImage(written);
-    const reference = thirdPartyImage(written, { ...locations, builds: [], catalog: {} });
+    const reference = thirdPartyImage(written, { ...imageContext, builds: [], catalog: {} });
     return !isOwn && parsed && reference ? [{ key, written, upstream: fullName(parsed), reference }] : [];
   });
 }

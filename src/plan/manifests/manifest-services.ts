@@ -122,7 +122,7 @@ export function entriesOf(name: string, source: ManifestSource): Entry[] {
     ingress: objects.filter(({ kind }) => kind === "Ingress" || kind === "HTTPRoute").flatMap(backendsOf),
   };
   const locations =
-    source.exposedTo ?? (["outside", "ingress"] as const).filter((location) => named[location].length > 0);
+    source.exposedTo ?? (["outside", "ingress"] as const).filter((exposure) => named[exposure].length > 0);
   return locations.flatMap((place) => {
     const led = services.filter((service) => named[place].includes(service.name));
     return (led.length > 0 ? led : services).map((service) => ({ place, service }));

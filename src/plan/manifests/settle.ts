@@ -22,7 +22,7 @@ export function settled(
   name: string,
   source: ManifestSource,
   { ingress, mesh, patches = {}, controlPlane = {}, images, security }: Setting,
-  locations: ImageContext,
+  imageContext: ImageContext,
   known: KnownImages,
 ): ManifestSource {
   const { objects, namespace } = source;
@@ -45,7 +45,7 @@ export function settled(
     const own = isOwn ? withSelector(withIngressClass(settle(object), className), selected) : object;
     // Last, because known images are looked up by the names that users write.
     return withPods(own, (pods) =>
-      withPullSecret(withResolvedImages(pods, locations), Object.keys(images?.pull ?? {}), locations),
+      withPullSecret(withResolvedImages(pods, imageContext), Object.keys(images?.pull ?? {}), imageContext),
     );
   };
   return { ...source, objects: { first: objects.first, rest: objects.rest.map(change) } };

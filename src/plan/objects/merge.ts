@@ -111,5 +111,5 @@ export const plainMappingOf = (value: unknown): Mapping => (isPlainMapping(value
 
 /** The value at a path such as `spec.template`. */
 export function valueAtPath(value: unknown, path: string): unknown {
-  return path.split(".").reduce((location, part) => plainMappingOf(location)[part], value);
+  return path.split(".").reduce((node, part) => plainMappingOf(node)[part], value);
 }

@@ -83,6 +83,9 @@ export function secretCopies(users: readonly UserOfSecrets[]): Partial<Record<Ap
   const names = (all: readonly UserOfSecrets[]) =>
     all.flatMap(({ secrets }) => Object.values(secrets.generated).map((reference) => reference.split("/")[0] ?? ""));
   return Object.fromEntries(
-    [...Map.groupBy(otherUsers, namespaceRoleOf)].map(([location, all]) => [location, [...new Set(names(all))].sort()]),
+    [...Map.groupBy(otherUsers, namespaceRoleOf)].map(([namespaceRole, all]) => [
+      namespaceRole,
+      [...new Set(names(all))].sort(),
+    ]),
   );
 }

@@ -93,7 +93,8 @@ function exemptProblems({ mesh, namespaces, security }: SecurityInputs): Problem
   return security.exemptNamespaces.flatMap((name, index) => {
     const key = `quorum:security.exemptNamespaces.${index}`;
     const [own] =
-      Object.entries(namespaces).find(([location, each]) => each === name && isOwn(location, mesh?.mode)) ?? [];
+      Object.entries(namespaces).find(([namespaceRole, each]) => each === name && isOwn(namespaceRole, mesh?.mode)) ??
+      [];
     if (own !== undefined) {
       return oneProblem(key, {
         value: `"${name}"`,
@@ -153,6 +154,6 @@ function generatedProblems({ images, security }: SecurityInputs): Problem[] {
 }
 
 /** An Istio that the stack does not install has namespaces of its own. */
-function isOwn(location: string, mesh: string | undefined): boolean {
-  return mesh === "install" || (location !== "mesh" && location !== "meshAgents");
+function isOwn(namespaceRole: string, mesh: string | undefined): boolean {
+  return mesh === "install" || (namespaceRole !== "mesh" && namespaceRole !== "meshAgents");
 }

@@ -42,11 +42,11 @@ export function environmentProblems(
   ];
 }
 
-function twiceProblems(key: string, locations: Readonly<Record<string, Strings>>, reserved: Strings): Problem[] {
+function twiceProblems(key: string, sources: Readonly<Record<string, Strings>>, reserved: Strings): Problem[] {
   const taken = new Map<string, string>();
-  return Object.entries(locations).flatMap(([location, strings]) =>
+  return Object.entries(sources).flatMap(([field, strings]) =>
     Object.keys(strings).flatMap((variable): Problem[] => {
-      const at = `${key}.${location}.${variable}`;
+      const at = `${key}.${field}.${variable}`;
       const setting = reserved[variable];
       if (setting !== undefined) {
         return oneProblem(at, {
@@ -55,7 +55,7 @@ function twiceProblems(key: string, locations: Readonly<Record<string, Strings>>
           fix: "remove it and set that",
         });
       }
-      const other = claimName(taken, variable, location);
+      const other = claimName(taken, variable, field);
       return other === undefined
         ? []
         : [problemAt(at, { value: "set", rule: `${key}.${other}.${variable} is too`, fix: "remove one of them" })];
@@ -92,11 +92,11 @@ function referenceProblems(at: string, reference: string, known: GeneratedSecret
   });
 }
 
-function sizeProblems(key: string, locations: Readonly<Record<string, Strings>>): Problem[] {
-  return Object.entries(locations).flatMap(([location, strings]): Problem[] => {
+function sizeProblems(key: string, sources: Readonly<Record<string, Strings>>): Problem[] {
+  return Object.entries(sources).flatMap(([field, strings]): Problem[] => {
     const bytes = Object.entries(strings).reduce((sum, [name, text]) => sum + name.length + Buffer.byteLength(text), 0);
     if (bytes <= maxBytes) return [];
-    return oneProblem(`${key}.${location}`, {
+    return oneProblem(`${key}.${field}`, {
       rule: `has ${bytes} bytes, but Kubernetes stores at most ${maxBytes} in total`,
       fix: "put large files in the image or on a volume",
     });

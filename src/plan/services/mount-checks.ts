@@ -48,8 +48,8 @@ export function mountProblems(key: string, name: string, item: MountedDirectorie
     ...writable.flatMap((directory, index) =>
       ["/", "/tmp"].includes(directory) ? [] : [[`writable.${index}`, directory] as const],
     ),
-    ...Object.entries({ config, "secrets.files": files }).flatMap(([location, all]) =>
-      Object.keys(all).flatMap((file) => (file.startsWith("/") ? [[`${location}.${file}`, file] as const] : [])),
+    ...Object.entries({ config, "secrets.files": files }).flatMap(([field, all]) =>
+      Object.keys(all).flatMap((file) => (file.startsWith("/") ? [[`${field}.${file}`, file] as const] : [])),
     ),
   ];
   const hidden: Problem[] =

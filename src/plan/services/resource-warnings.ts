@@ -35,13 +35,13 @@ export function resourceWarnings(key: string, written: unknown): string[] {
     ...containersAtPaths(key, written, [own]).flatMap(limitsAlone),
     ...Object.entries(mapOf(versions)).flatMap(([version, item]) => {
       const at = `${key}.versions.${version}`;
-      const locations = [keyedResources(at, item), own] as const;
+      const resources = [keyedResources(at, item), own] as const;
       const setsMemory =
-        amountOf("memory", "requests", locations.slice(0, 1)) ?? amountOf("memory", "limits", locations.slice(0, 1));
+        amountOf("memory", "requests", resources.slice(0, 1)) ?? amountOf("memory", "limits", resources.slice(0, 1));
       return [
-        ...duplicates(locations[0]),
-        ...(setsMemory ? raisedLimit(locations) : []),
-        ...containersAtPaths(at, item, locations).flatMap(limitsAlone),
+        ...duplicates(resources[0]),
+        ...(setsMemory ? raisedLimit(resources) : []),
+        ...containersAtPaths(at, item, resources).flatMap(limitsAlone),
       ];
     }),
   ];
@@ -59,9 +59,9 @@ function duplicates([at, resources]: KeyedResources): string[] {
   );
 }
 
-function raisedLimit(locations: readonly KeyedResources[]): string[] {
-  const limit = amountOf("memory", "limits", locations);
-  const request = amountOf("memory", "requests", locations) ?? defaultRequest("memory");
+function raisedLimit(resources: readonly KeyedResources[]): string[] {
+  const limit = amountOf("memory", "limits", resources);
+  const request = amountOf("memory", "requests", resources) ?? defaultRequest("memory");
   if (limit === undefined || limit.amount >= request.amount) return [];
   return [
     `${limit.key} is ${limit.text}, but ${request.key} is ${request.text}, so the limit is increased to that; set the request to ${limit.text} or less, or the limit to ${request.text} or more`,
@@ -69,14 +69,14 @@ function raisedLimit(locations: readonly KeyedResources[]): string[] {
 }
 
 /**
- * Without a request, Kubernetes uses the limit; quorum has a default. @param locations the first has the limit, any the
+ * Without a request, Kubernetes uses the limit; quorum has a default. @param resources the first has the limit, any the
  * request
  */
-function limitsAlone(locations: readonly KeyedResources[]): string[] {
+function limitsAlone(resources: readonly KeyedResources[]): string[] {
   return (["cpu", "memory"] as const).flatMap((name) => {
-    const limit = amountOf(name, "limits", locations.slice(0, 1));
+    const limit = amountOf(name, "limits", resources.slice(0, 1));
     const request = defaultRequest(name);
-    if (limit?.isField !== true || limit.amount <= request.amount || amountOf(name, "requests", locations)) return [];
+    if (limit?.isField !== true || limit.amount <= request.amount || amountOf(name, "requests", resources)) return [];
     return [
       `${limit.key} is ${limit.text}, but ${request.key} is ${request.text}, not the limit as in Kubernetes; set ${limit.key.replace(/limits(\.\w+)$/, "requests$1")}`,
     ];
@@ -109,10 +109,10 @@ const defaultRequest = (name: keyof typeof kinds): Omit<Amount, "isField"> => {
 function amountOf(
   name: keyof typeof kinds,
   part: "requests" | "limits",
-  locations: readonly KeyedResources[],
+  resources: readonly KeyedResources[],
 ): Amount | undefined {
   const { unit, suffix, [part]: ours } = kinds[name];
-  const found = locations.flatMap(([key, resources]): Amount[] => {
+  const found = resources.flatMap(([key, resources]): Amount[] => {
     const own = mapOf(resources)[ours];
     const ownAmount = typeof own === "number" ? own * unit : parseQuantity(own);
     if (ownAmount !== undefined) {

@@ -140,7 +140,9 @@ function createExporters(context: StackContext, platform: Platform): void {
                 ...context.connections.places.map(
                   (namespaceRole) => [namespaceRole, platform.nameOf(namespaceRole)] as const,
                 ),
-                ...Object.entries(platform.added ?? {}).map(([name, exists]) => [`added-${name}`, exists] as const),
+                ...Object.entries(platform.added ?? {}).map(
+                  ([name, namespace]) => [`added-${name}`, namespace] as const,
+                ),
               ])
             : undefined,
       },

@@ -78,11 +78,11 @@ export function copiesTo(path: string, text: string, choice: Choice = {}): boole
   const built = stagesOf(text, choice).reduce((all, { lines }) => `${lines}\n${all}`, "");
   let directory: string | undefined;
   for (const [, instruction = "", rest = ""] of built.matchAll(/^\s*(WORKDIR|COPY|ADD)\s+(.*?)\s*$/gim)) {
-    const [location = ""] = rest
+    const [destination = ""] = rest
       .split(/[\s,"[\]]+/)
       .filter((word) => word !== "")
       .slice(-1);
-    const whole = location.startsWith("/") ? join(location) : directory && join(directory, location);
+    const whole = destination.startsWith("/") ? join(destination) : directory && join(directory, destination);
     if (instruction.toUpperCase() === "WORKDIR") directory = whole;
     // The initial working directory is the base image's.
     else if (whole === undefined || whole.includes("$")) return true;

@@ -72,10 +72,8 @@ export function storageOf(services: readonly ComposeService[], context: VolumeCo
     services.map((service, index) => {
       const { name } = service;
       const own = placed[index] ?? [];
-      const config = Object.fromEntries(
-        own.map(([file, location]) => [location, { file: fromStack(directory, file) }]),
-      );
-      const strings = Object.fromEntries(own.map(([file, location]) => [location, files.text(file) ?? ""]));
+      const config = Object.fromEntries(own.map(([file, source]) => [source, { file: fromStack(directory, file) }]));
+      const strings = Object.fromEntries(own.map(([file, source]) => [source, files.text(file) ?? ""]));
       const volumes = Object.fromEntries(claims.flatMap((claim) => volumesOf(claim, name)));
       const existing = existingDataOf(name, { data, claims, files });
       const hasData = data.some((item) => item.service === service && hasFiles(item.mount, files));

@@ -137,13 +137,13 @@ export function parseControlPlaneStatus(
   const read = (key: string) =>
     own.map(({ host }) => valuesOf(responses.get(host) ?? "", key)).reduce((a, b) => (b.length > a.length ? b : a), []);
   const nodes = read("node").map(nodeOf);
-  const locations = [
+  const machines = [
     ...[...plan.hosts, ...plan.etcdHosts].map(({ name, address }) => ({ name, addresses: [address] })),
     ...nodes,
   ];
   const clusters = (["main", "events"] as const).map((cluster) => {
     const statuses = read(`${cluster}-status`).flatMap(statusesOf);
-    return { statuses, members: read(`${cluster}-member`).map((line) => memberOf(cluster, line, statuses, locations)) };
+    return { statuses, members: read(`${cluster}-member`).map((line) => memberOf(cluster, line, statuses, machines)) };
   });
   if (clusters[0]?.members.length === 0) return { reason: "no etcd member reports the others, as after a lost quorum" };
   const errors = clusters.flatMap(({ statuses }) => statuses.flatMap(({ Status }) => Status.errors ?? []));
@@ -220,7 +220,7 @@ function memberOf(
   cluster: EtcdCluster,
   line: string,
   statuses: readonly EndpointStatus[],
-  locations: readonly { readonly name: string; readonly addresses: readonly string[] }[],
+  machines: readonly { readonly name: string; readonly addresses: readonly string[] }[],
 ): LiveMember {
   const [, , name = "", peerUrl = "", clientUrl = "", learner] = line.split(", ");
   const status = statuses.find(({ Endpoint }) => Endpoint === clientUrl)?.Status;
@@ -229,7 +229,7 @@ function memberOf(
   return {
     cluster,
     name,
-    host: named === "" ? (locations.find(({ addresses }) => addresses.includes(address))?.name ?? address) : named,
+    host: named === "" ? (machines.find(({ addresses }) => addresses.includes(address))?.name ?? address) : named,
     peerUrl,
     learner: learner === "true",
     answers: (status?.leader ?? 0) !== 0,

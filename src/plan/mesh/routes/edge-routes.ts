@@ -64,7 +64,7 @@ export function edgeName(hostname: string): string {
 /** A route rule for the ingress gateway: below the service's external path, for each form of it. */
 function edgeRules(table: RouteTable, rule: Rule, address: EdgeAddress): Mapping[] {
   return placesOf(address)
-    .flatMap((location) => urisOf(rule.match?.path, location))
+    .flatMap((target) => urisOf(rule.match?.path, target))
     .map(({ uri, rewritten, suffix, pattern }) => {
       const base = matchesOf(rule);
       const match = (base.length === 0 ? [{}] : base).map((item) => ({

@@ -39,18 +39,18 @@ function weightProblems(key: string, weights: LocalityWeights): Problem[] {
 }
 
 /** A pod in two localities would have two weights. */
-function overlaps(key: string, locations: readonly string[]): Problem[] {
-  return locations.flatMap((location, index): Problem[] => {
-    const other = locations.slice(0, index).find((before) => covers(before, location) || covers(location, before));
+function overlaps(key: string, localities: readonly string[]): Problem[] {
+  return localities.flatMap((locality, index): Problem[] => {
+    const other = localities.slice(0, index).find((before) => covers(before, locality) || covers(locality, before));
     if (other === undefined) return [];
-    return [problemAt(`${key}.${location}`, { rule: `overlaps with ${other}`, fix: "use localities that do not" })];
+    return [problemAt(`${key}.${locality}`, { rule: `overlaps with ${other}`, fix: "use localities that do not" })];
   });
 }
 
 /** Whether a locality, written `region/zone/subzone` with `*` as a wildcard, includes all of another. */
 export function covers(wide: string, narrow: string): boolean {
-  const [outer, inner] = [wide, narrow].map((location) =>
-    location
+  const [outer, inner] = [wide, narrow].map((locality) =>
+    locality
       .replace(/(^|\/)\*$/, "")
       .split("/")
       .filter(Boolean),

@@ -159,11 +159,11 @@ function emailProblems(
     );
   }
   if ((username === undefined) !== (password === undefined)) {
-    const [missing, exists] = username === undefined ? ["username", "password"] : ["password", "username"];
+    const [missing, present] = username === undefined ? ["username", "password"] : ["password", "username"];
     problems.push(
       problemAt(`${at}.${missing}`, {
         value: null,
-        rule: `${exists} is set, which needs it`,
+        rule: `${present} is set, which needs it`,
         fix: "set both or neither",
       }),
     );

@@ -43,8 +43,8 @@ export function ownTargetConnections(from: Peer, desired: readonly OwnTarget[], 
   return desired.flatMap(({ job, targets = [], pods }): Connection[] => {
     const key = `${reason} (${job})`;
     if (pods !== undefined) {
-      const { port, ...exists } = pods;
-      return [tcp(from, { kind: "elsewhere", ...exists }, port, key)];
+      const { port, ...selector } = pods;
+      return [tcp(from, { kind: "elsewhere", ...selector }, port, key)];
     }
     return targets.map((target) => toAddress(from, target, key));
   });
