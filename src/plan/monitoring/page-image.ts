@@ -13,7 +13,7 @@ interface Images<Item extends Build> {
 
 const pageContext = "src/dashboards-ui";
 /** The page's directory in earlier releases, which stack files may name. */
-const earlierContext = /^(\.\/)?pages\/dashboards\/?$/;
+const earlierContext = /^(\.\/)?pages\/dashboards(?=\/|$)/;
 
 /** Build argument with the package registry, for environments that use another one. */
 const packagesArg = "NPM_CONFIG_REGISTRY";
@@ -30,7 +30,7 @@ export function withPageImage<Item extends Build>({
   const [other] = Object.values(builds).filter(({ digest }) => digest === undefined);
   const { network, platform = "linux/amd64", credentials, args = {} } = other ?? {};
   const packages = args[packagesArg];
-  const own = builds[pageImage] ?? {
+  const own: One | Build = builds[pageImage] ?? {
     context: pageContext,
     platform,
     args: packages === undefined ? {} : { [packagesArg]: packages },
@@ -38,6 +38,10 @@ export function withPageImage<Item extends Build>({
     ...(credentials !== undefined && { credentials }),
   };
   const server = imageReference(catalog, "caddy", mirror);
-  const context = own.context.replace(earlierContext, pageContext);
-  return { ...builds, [pageImage]: { ...own, context, args: { SERVER: server, ...own.args } } };
+  const moved = (path: string) => path.replace(earlierContext, pageContext);
+  const paths = {
+    context: moved(own.context),
+    ...(own.dockerfile !== undefined && { dockerfile: moved(own.dockerfile) }),
+  };
+  return { ...builds, [pageImage]: { ...own, ...paths, args: { SERVER: server, ...own.args } } };
 }

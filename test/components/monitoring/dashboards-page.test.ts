@@ -114,6 +114,17 @@ describe("a stack", () => {
     expect(hasPage(images({ unavailable: ["grafana"], builds: { ...built, "quorum-dashboards": page } }))).toBe(true);
   });
 
+  it("finds the page where a stack file names its directory of earlier releases", () => {
+    const page = { context: "pages/dashboards", dockerfile: "./pages/dashboards/Dockerfile" };
+    const { builds } = parsed(
+      images({ unavailable: ["grafana"], builds: { app: { context: "app" }, "quorum-dashboards": page } }),
+    ).images;
+    expect(builds["quorum-dashboards"]).toMatchObject({
+      context: "src/dashboards-ui",
+      dockerfile: "src/dashboards-ui/Dockerfile",
+    });
+  });
+
   it("builds the page like its other images", () => {
     const { builds } = parsed(images({ unavailable: ["grafana"] })).images;
     expect(builds["quorum-dashboards"]).toEqual({
