@@ -30,7 +30,7 @@ export function withPageImage<Item extends Build>({
   const [other] = Object.values(builds).filter(({ digest }) => digest === undefined);
   const { network, platform = "linux/amd64", credentials, args = {} } = other ?? {};
   const packages = args[packagesArg];
-  const own: One | Build = builds[pageImage] ?? {
+  const own: Item | Build = builds[pageImage] ?? {
     context: pageContext,
     platform,
     args: packages === undefined ? {} : { [packagesArg]: packages },
