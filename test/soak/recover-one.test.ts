@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { breakLog, emptyData, saveSnapshot } from "./support/broken-etcd.ts";
 import { createConfigMaps, missingObjects } from "./support/many-objects.ts";
+import { stateDir } from "../../src/system/paths.ts";
 import { OwnHosts } from "../e2e/support/own-hosts.ts";
 
 /** One host that loses its data in every way. Each test starts with the state that the previous one left. */
@@ -86,7 +87,11 @@ describe("a single host", () => {
 
 describe("a lost machine", () => {
   test("is replaced by a new one, on which the cluster is restored from the snapshot", async () => {
+    // The local cluster forgets the key of a host that it creates again; for a real machine it stays.
+    const knownHosts = join(stateDir, "ssh", "known_hosts");
+    const keys = readFileSync(knownHosts);
     await own.remake(host);
+    writeFileSync(knownHosts, keys);
     const refused = await own.tryOperate("recover", "--from", snapshot);
     expect(refused.stderr).toMatch(/host key/);
     const { stdout, stderr, code } = await own.tryOperate("recover", "--dead", host, "--from", snapshot);
