@@ -28,7 +28,9 @@ export async function fetchFromCondaForge(
     const desired = packages.map((name) => `${name}=${version}`);
     const args = ["create", "--yes", "--quiet", "--prefix", environment, "--override-channels"];
     const result = await tryRun(client, [...args, "--channel", "conda-forge", ...desired], { env });
-    if (result.code !== 0) return `conda-forge: ${lastLines(result.stderr || result.stdout, 1).join("")}`;
+    // With --quiet, micromamba may fail without a word.
+    const [reason = `${desired.join(", ")} could not be installed`] = lastLines(result.stderr || result.stdout, 1);
+    if (result.code !== 0) return `conda-forge: ${reason}`;
     const installed = (program: string) => join(environment, "bin", program);
     const missing = programs.filter((program) => !existsSync(installed(program)));
     if (missing.length > 0) return `conda-forge's ${packages.join(", ")} ${version} lack ${missing.join(", ")}`;
