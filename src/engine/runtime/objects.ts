@@ -152,7 +152,7 @@ function problemOf(resource: Registration, stack: string): string | undefined {
     return "has no metadata.name; set one, as generated names differ between engines";
   const label = (labels as Record<string, unknown> | undefined)?.[stackLabel];
   if (label !== stack) {
-    return `has no label ${stackLabel}: ${stack}, so it could never be deleted; create it after index.ts has registered its stack transformation`;
+    return `has no label ${stackLabel}: ${stack}, so it could never be deleted; create it in the function extend of deploy()`;
   }
   return undefined;
 }
