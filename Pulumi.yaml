@@ -11,4 +11,4 @@ template:
   quickstart: |
     Create a stack file for your cluster: npm run new -- test --from compose.yaml
     Preview its changes: npm run preview -- --stack test
-    Documentation: docs/getting-started.md
+    Documentation: docs/start/getting-started.md

@@ -63,7 +63,7 @@ oauth2-proxy: { image: quay.io/oauth2-proxy/oauth2-proxy, tag: v7.15.6, recipe: 
 grafana: { image: docker.io/grafana/grafana, tag: 13.2.3 }
 loki: { image: docker.io/grafana/loki, tag: 3.7.8 }
 # The recipes use the release branch at the version closest to the release that the Go module proxy has, and Envoy's own release instead of
-# Istio's build: see docs/mesh.md.
+# Istio's build: see docs/apps/mesh.md.
 istiod: { image: docker.io/istio/pilot, tag: 1.31.0, recipe: istiod }
 istio-proxy: { image: docker.io/istio/proxyv2, tag: 1.31.0, recipe: istio-proxy }
 istio-cni: { image: docker.io/istio/install-cni, tag: 1.31.0, recipe: istio-cni }

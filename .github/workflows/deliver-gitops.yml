@@ -1,4 +1,4 @@
-# Commits the rendered manifests of each merge to a branch that Argo CD or Flux reads (docs/gitops.md). Needs no access to a cluster.
+# Commits the rendered manifests of each merge to a branch that Argo CD or Flux reads (docs/delivery/gitops.md). Needs no access to a cluster.
 name: Deliver by GitOps
 
 on:

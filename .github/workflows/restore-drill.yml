@@ -30,7 +30,7 @@ jobs:
         with:
           node-version: 24.21.0
           package-manager-cache: false
-      # The API server takes this run's own identity (docs/delivery.md): no key of the cluster is kept anywhere.
+      # The API server takes this run's own identity (docs/delivery/delivery.md): no key of the cluster is kept anywhere.
       - name: Sign in to the cluster
         run: .github/scripts/sign-in.sh prod
         env:

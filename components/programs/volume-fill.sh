@@ -59,7 +59,7 @@ case "$1" in
     if [ -f "$staging/PG_VERSION" ]; then
       release=$(cat "$staging/PG_VERSION")
       [ "${RELEASE:-$release}" = "$release" ] ||
-        fail "the data are of PostgreSQL $release, but the service runs $RELEASE; load a dump instead, as docs/your-app.md shows"
+        fail "the data are of PostgreSQL $release, but the service runs $RELEASE; load a dump instead, as docs/apps/your-app.md shows"
       target=$data/$PGDATA_DIRECTORY
     fi
     check "$target"

@@ -83,7 +83,7 @@ export function unknownKey(
   removal = "remove it",
 ): Problem {
   const allKeys =
-    known.length > shownKeys ? "see docs/configuration.md for all keys" : `use one of ${known.join(", ")}`;
+    known.length > shownKeys ? "see docs/reference/configuration.md for all keys" : `use one of ${known.join(", ")}`;
   const fix =
     otherKey(at, typeof value === "string" || typeof value === "number" ? String(value) : "…") ??
     kubernetesFix(at, name, known) ??

@@ -1,5 +1,5 @@
 /**
- * Differences from released declarations that no adapter can remove, as the releases disagree on one name. docs/library.md lists them
+ * Differences from released declarations that no adapter can remove, as the releases disagree on one name. docs/reference/library.md lists them
  * for users. A new difference needs an adapter in components/compat, not a line here.
  */
 export const knownChanges: readonly string[] = [

@@ -273,7 +273,7 @@ describe("an invalid configuration", () => {
       "setting of the user",
       { ...good, greeting: "hello" },
       [
-        "quorum:greeting is not a known key; write app:greeting for a setting of your own program, or see docs/configuration.md for all keys",
+        "quorum:greeting is not a known key; write app:greeting for a setting of your own program, or see docs/reference/configuration.md for all keys",
       ],
     ],
     [

@@ -15,16 +15,13 @@ function leadsSomewhere(directory: string, link: string): boolean {
 }
 
 // The runbooks themselves are read by test/docs/runbooks/pages.test.ts.
-it.each(find("README.md", "{app,bench}/README.md", "docs/*.md", "docs/runbooks/README.md"))(
-  "%s has no broken links",
-  (page) => {
-    const text = readFileSync(join(packageRoot, page), "utf8");
-    const links = [...text.matchAll(/\]\(([^)\s]+)\)/g)].map(([, link = ""]) =>
-      link.replace(/^#/, `${basename(page)}#`),
-    );
-    expect(links.filter((link) => !link.startsWith("http") && !leadsSomewhere(dirname(page), link))).toEqual([]);
-  },
-);
+it.each(
+  find("README.md", "{app,tools/bench}/README.md", "docs/*.md", "docs/!(runbooks)/*.md", "docs/runbooks/README.md"),
+)("%s has no broken links", (page) => {
+  const text = readFileSync(join(packageRoot, page), "utf8");
+  const links = [...text.matchAll(/\]\(([^)\s]+)\)/g)].map(([, link = ""]) => link.replace(/^#/, `${basename(page)}#`));
+  expect(links.filter((link) => !link.startsWith("http") && !leadsSomewhere(dirname(page), link))).toEqual([]);
+});
 
 it("messages refer only to existing pages and headings", () => {
   const sources = find("*.ts", "{components,policy,src}/**/*.ts", "data/**/*.yaml");

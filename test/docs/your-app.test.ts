@@ -5,7 +5,7 @@ import { parse } from "yaml";
 import { objectsOf, runProgram } from "../support/run-program.ts";
 import { packageRoot } from "../../src/system/paths.ts";
 
-const examples = ["README.md", "docs/your-app.md"].flatMap((page) => {
+const examples = ["README.md", "docs/apps/your-app.md"].flatMap((page) => {
   const text = readFileSync(join(packageRoot, page), "utf8");
   return [...text.matchAll(/```yaml\n(config:\n[^]*?)```/g)].map(([, example = ""]) => example);
 });

@@ -18,7 +18,7 @@ const datasources = ["prometheus", "zipkin", "alertmanager"] as const;
 const manually = { uid: "made-by-hand", title: "Made by hand" };
 const reason = skipReason("grafana");
 
-/** The commands of docs/monitoring.md: the first prints the password, the second sets it in Grafana. */
+/** The commands of docs/monitoring/monitoring.md: the first prints the password, the second sets it in Grafana. */
 const [tellPassword = "", givePassword = ""] = shownCommands(projectRoot)
   .map(({ line }) => line)
   .filter((line) => line.startsWith("kubectl get secret grafana-admin "));
@@ -77,7 +77,7 @@ describe.skipIf(reason !== undefined)("grafana", () => {
     expect(directory.title).toBe(manually.title);
   }, 300_000);
 
-  test("accepts the rotated password after the command of docs/monitoring.md", async () => {
+  test("accepts the rotated password after the command of docs/monitoring/monitoring.md", async () => {
     const before = await run(tellPassword);
     await succeed(["secret", "rotate", "grafana-admin"]);
     expect(await run(tellPassword)).not.toBe(before);

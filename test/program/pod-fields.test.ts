@@ -36,8 +36,8 @@ describe("a Kubernetes field among a service's keys", () => {
     [{ fsGroup: 5 }, "write it as pod.securityContext.fsGroup"],
     [{ nodeSelector: {} }, "write it as placement.nodeSelector"],
     [{ priorityClassName: "high" }, "write it as priority"],
-    [{ exec: {} }, "remove it, or see docs/configuration.md for all keys"],
-    [{ restartPolicy: "Always" }, "remove it, or see docs/configuration.md for all keys"],
+    [{ exec: {} }, "remove it, or see docs/reference/configuration.md for all keys"],
+    [{ restartPolicy: "Always" }, "remove it, or see docs/reference/configuration.md for all keys"],
     [{ replicaz: 2 }, "did you mean replicas?"],
   ])("%j: gets a hint with its correct location", (api, fix) => {
     const [key = ""] = Object.keys(api);

@@ -20,7 +20,7 @@ interface Example {
   readonly "quorum:charts"?: Readonly<Record<string, { readonly chart: string; readonly version: string }>>;
 }
 
-const page = readFileSync(join(projectRoot, "docs/bare-metal.md"), "utf8");
+const page = readFileSync(join(projectRoot, "docs/clusters/bare-metal.md"), "utf8");
 const examples = [...page.matchAll(/^```yaml\n([^]*?)^```/gm)].map(([, text = ""]) => parse(text) as Example);
 
 const stack = {
@@ -54,7 +54,7 @@ function localCharts(example: Example): object {
 }
 
 describe.skipIf(charts === undefined)(
-  "the examples of docs/bare-metal.md, with the charts in QUORUM_TEST_CHARTS",
+  "the examples of docs/clusters/bare-metal.md, with the charts in QUORUM_TEST_CHARTS",
   () => {
     const directory = mkdtempSync(join(tmpdir(), "bare-metal-"));
     let api: LoneApiServer;

@@ -57,7 +57,7 @@ describe("a host that up has set up", () => {
     expect(await status("/api", "-H 'Authorization: Bearer abcdef.0123456789abcdef'")).toBe("401");
   });
 
-  it("matches docs/cis-benchmark.md, item by item", async () => {
+  it("matches docs/security/cis-benchmark.md, item by item", async () => {
     const faults: string[] = [];
     const flags = new Map<string, ReadonlyMap<string, string>>();
     for (const part of ["kube-apiserver", "kube-controller-manager", "kube-scheduler", "etcd"]) {

@@ -66,7 +66,7 @@ describe("from Git", () => {
     const user = await repository("branch", 9493);
     await user.shell(`npm install -D git+file://${remote}`);
     await deployChangeRemove(user, 9493, "npx --no quorum");
-    await user.shell("ls node_modules/quorum/{policy/PulumiPolicy.yaml,stack.schema.json,docs/install.md}");
+    await user.shell("ls node_modules/quorum/{policy/PulumiPolicy.yaml,stack.schema.json,docs/start/install.md}");
   });
 });
 

@@ -15,7 +15,7 @@ type Config = Readonly<Record<string, Map>>;
 
 const stack = ["--stack", "mesh"];
 const file = join(stateDir, "test-mesh-examples.yaml");
-const page = readFileSync(join(projectRoot, "docs/mesh.md"), "utf8");
+const page = readFileSync(join(projectRoot, "docs/apps/mesh.md"), "utf8");
 const { config: shipped } = parse(readFileSync(join(projectRoot, "Pulumi.mesh.yaml"), "utf8")) as { config: Config };
 
 /** The page's examples that contain a word, as configuration. */
@@ -23,7 +23,7 @@ function exampleWith(word: string): Config {
   const found = [...page.matchAll(/```yaml\n([^]*?)```/g)]
     .map(([, text = ""]) => text)
     .find((one) => one.includes(word));
-  if (found === undefined) throw new Error(`docs/mesh.md has no example with ${word}`);
+  if (found === undefined) throw new Error(`docs/apps/mesh.md has no example with ${word}`);
   const read = parse(found) as Config & { readonly config?: Config };
   return read.config ?? read;
 }
@@ -83,8 +83,8 @@ describe("the mesh sample stack", () => {
     expect(await (await fetch(`${front}/dashboards/data/site.json`)).text()).toContain("http://localhost:9377");
   });
 
-  test("responds to each command of docs/mesh.md that queries it", async () => {
-    const asked = commandsOf("docs/mesh.md", page).filter(({ line }) => line.startsWith("curl "));
+  test("responds to each command of docs/apps/mesh.md that queries it", async () => {
+    const asked = commandsOf("docs/apps/mesh.md", page).filter(({ line }) => line.startsWith("curl "));
     expect(asked.length).toBeGreaterThan(1);
     for (const { line } of asked) {
       const { code, stdout } = await runProcess("bash", ["-c", line]);
@@ -122,7 +122,7 @@ describe("the mesh sample stack", () => {
     expect(Math.abs((seen["v0.3"] ?? 0) - 100), JSON.stringify(seen)).toBeLessThan(29);
   });
 
-  test("routes requests as the examples of docs/mesh.md describe", async () => {
+  test("routes requests as the examples of docs/apps/mesh.md describe", async () => {
     const { svca, svcb } = exampleWith("outliers:")["quorum:services"] as Record<"svca" | "svcb", Map>;
     const { canary } = exampleWith("canary:")["quorum:services"]?.["svcb"] as Map;
     const { outside } = shipped["quorum:services"] as { readonly outside: Map };

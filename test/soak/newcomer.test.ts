@@ -36,10 +36,10 @@ function edit(changes: readonly (readonly [readonly string[], unknown])[]): void
   writeFileSync(file, document.toString());
 }
 
-/** The mesh settings that docs/mesh.md adds to stack dev. */
+/** The mesh settings that docs/apps/mesh.md adds to stack dev. */
 function meshOfTheDocuments(): unknown {
   const written = /^For a mesh in stack `dev`[^]*?```yaml\n([^]*?)```/m.exec(
-    readFileSync(join(clone, "docs", "mesh.md"), "utf8"),
+    readFileSync(join(clone, "docs", "apps", "mesh.md"), "utf8"),
   );
   return (parse(written?.[1] ?? "") as { config: Record<string, unknown> }).config["quorum:mesh"];
 }

@@ -53,11 +53,11 @@ afterAll(async () => {
   server.stop();
 });
 
-it("goes from 14 to 18 as docs/databases.md says, with every row", async () => {
+it("goes from 14 to 18 as docs/apps/databases.md says, with every row", async () => {
   await shop.run("backup", "run", "db/data");
   const tagOnly = { ...release18, volumes: { data: volume18 } };
   expect(refusal(await shop.stack.tryUp({ ...shop.sections, services: { db: tagOnly, app } }))).toContain(
-    "docs/databases.md",
+    "docs/apps/databases.md",
   );
   shop.sections = { ...shop.sections, services: { db: release18, app } };
   await shop.up("--allow-empty-volumes");

@@ -25,7 +25,7 @@ Generated from \`--help\` by \`npm run docs\`.
   would be converted, and use \`false\` instead of \`no\` in chart values. Secrets in \`.quorum/secrets.<stack>.yaml\` are used verbatim.
 `;
 
-/** docs/commands.md: each command with its options. */
+/** docs/reference/commands.md: each command with its options. */
 export function commandsPage(): string {
   const sections = Object.entries(allCommands).map(
     ([name, command]) => `## ${commandLineOf(name, "")}\n\n\`\`\`text\n${helpOf(name, command)}\n\`\`\`\n`,

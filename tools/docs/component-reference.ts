@@ -4,7 +4,7 @@ import ts from "typescript";
 
 /**
  * Generates the component reference from docstrings: each class that `components/index.ts` exports, with its arguments and outputs.
- * Uses the TypeScript compiler, so that no additional tool is needed; see docs/design-notes.md for the alternatives.
+ * Uses the TypeScript compiler, so that no additional tool is needed; see docs/reference/design-notes.md for the alternatives.
  */
 export function referencePage(root: string): string {
   const byDirectory = Map.groupBy(typesOf(root), ({ directory }) => directory);

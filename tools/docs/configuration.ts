@@ -29,7 +29,7 @@ function sectionsOf(schema: JsonSchema): [string, JsonSchema][] {
 export function sectionTable(schema: JsonSchema): string {
   const required = schema.properties?.["config"]?.required ?? [];
   const rows = sectionsOf(schema).map(([name, section]) => [
-    `[\`${name}\`](docs/configuration.md#${anchorOf(name)})`,
+    `[\`${name}\`](docs/reference/configuration.md#${anchorOf(name)})`,
     required.includes(name) ? "yes" : "",
     section.description ?? "",
   ]);
@@ -38,7 +38,7 @@ export function sectionTable(schema: JsonSchema): string {
 
 const anchorOf = (name: string) => name.toLowerCase().replaceAll(/[^a-z0-9-]/g, "");
 
-/** Every key of the stack's file: docs/configuration.md. */
+/** Every key of the stack's file: docs/reference/configuration.md. */
 export function configurationPage(schema: JsonSchema): string {
   const parts = sectionsOf(schema).map(([name, section]) => {
     // A list, since all cells of a table would be as wide as the longest.
@@ -57,7 +57,7 @@ Generated from the schema by \`npm run docs\`. Editors with a YAML language serv
 \`stack.schema.json\`, to which the first line of each stack file refers. \`NAME\` is a name that you choose, \`[]\` each item of a list. Strings can
 be \`{ secure: … }\`; names, addresses, numbers and enumerated values cannot.
 
-${parts.join("\n\n").replaceAll("](docs/", "](")}
+${parts.join("\n\n").replaceAll("](docs/", "](../")}
 `;
 }
 

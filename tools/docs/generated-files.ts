@@ -14,17 +14,17 @@ export interface GeneratedFile {
 }
 
 /**
- * The files that `npm run docs` generates. From the schema: the JSON schema of stack files, docs/configuration.md and a table in the
- * README. From docstrings: docs/components.md. From the command table: docs/commands.md.
+ * The files that `npm run docs` generates. From the schema: the JSON schema of stack files, docs/reference/configuration.md and a table in the
+ * README. From docstrings: docs/reference/components.md. From the command table: docs/reference/commands.md.
  */
 export async function generatedFiles(root: string): Promise<GeneratedFile[]> {
   const schema = stackSchema();
   const readme = between(readFileSync(join(root, "README.md"), "utf8"), "configuration", sectionTable(schema));
   return [
     { path: "stack.schema.json", text: schemaText(schema) },
-    { path: "docs/configuration.md", text: configurationPage(schema) },
-    { path: "docs/commands.md", text: commandsPage() },
-    { path: "docs/components.md", text: referencePage(root) },
+    { path: "docs/reference/configuration.md", text: configurationPage(schema) },
+    { path: "docs/reference/commands.md", text: commandsPage() },
+    { path: "docs/reference/components.md", text: referencePage(root) },
     { path: "README.md", text: await format(readme, { parser: "markdown", printWidth: 120 }) },
   ];
 }

@@ -36,9 +36,9 @@ const files = ["*.ts", "*.tsx", "*.mjs", "*.js", "*.go", "*.sh", "*.yaml", "*.ym
 /** Generated from files that are checked themselves, written by others, or lists of released names. */
 const excluded = [
   "stack.schema.json",
-  "docs/configuration.md",
-  "docs/components.md",
-  "docs/commands.md",
+  "docs/reference/configuration.md",
+  "docs/reference/components.md",
+  "docs/reference/commands.md",
   "data/kubernetes",
   "components/compat/released-modules.ts",
   "test/compat/known-changes.ts",

@@ -76,7 +76,7 @@ async function reviewedStacks(stacks: readonly string[]): Promise<string[]> {
       found.push(stack);
     else
       printToStderr(
-        `::notice::no preview of ${stack}: the environment ${name} has no required reviewers (docs/delivery.md)`,
+        `::notice::no preview of ${stack}: the environment ${name} has no required reviewers (docs/delivery/delivery.md)`,
       );
   }
   return found;

@@ -83,7 +83,7 @@ function installWarning(dockerfile: string): string[] {
     ?.some((line) => !/--omit[= ]dev|--prod|--only[= ]prod| -g | --global /.test(line));
   return all === true && !/NODE_ENV[= ]"?production/.test(dockerfile)
     ? [
-        "the Dockerfile installs devDependencies, so it now needs quorum's archive or Git; add --omit=dev there, or move quorum to deploy/ (docs/install.md)",
+        "the Dockerfile installs devDependencies, so it now needs quorum's archive or Git; add --omit=dev there, or move quorum to deploy/ (docs/start/install.md)",
       ]
     : [];
 }

@@ -27,7 +27,7 @@ export function writeProject(root: string): string[] {
   const refuseForeign = (file: string, program: string | undefined) => {
     if (program !== undefined && /["']quorum\/stack["']/.test(readFileSync(program, "utf8"))) return;
     throw new Error(
-      `${file} exists, but does not use quorum/stack, and init overwrites nothing; call deploy() in your program (docs/install.md), or install quorum in a new directory deploy/`,
+      `${file} exists, but does not use quorum/stack, and init overwrites nothing; call deploy() in your program (docs/start/install.md), or install quorum in a new directory deploy/`,
     );
   };
   if (existsSync(join(root, "Pulumi.yaml"))) {

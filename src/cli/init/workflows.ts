@@ -66,7 +66,7 @@ export async function writeWorkflows(project: string): Promise<string[]> {
           "reusable-*.yml are copies, as quorum is not installed from GitHub; after an upgrade, delete them and run init --github",
         ]
       : []),
-    `next: give GitHub the access to your cluster and registry, which ${login} describes (docs/delivery.md)`,
+    `next: give GitHub the access to your cluster and registry, which ${login} describes (docs/delivery/delivery.md)`,
   ];
 }
 

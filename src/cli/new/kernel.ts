@@ -100,7 +100,7 @@ export function reportDropped({ name, keys }: ComposeService, report: Report): v
     else if (!needless.has(key) && !carried.has(key))
       report(
         at,
-        `${key} of {} is skipped, as it has no equivalent; see pod and container in docs/configuration.md`,
+        `${key} of {} is skipped, as it has no equivalent; see pod and container in docs/reference/configuration.md`,
         name,
       );
   }

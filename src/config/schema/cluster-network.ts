@@ -4,7 +4,7 @@ import { choice, dnsName, integer, mapping, text, strings } from "./shapes.ts";
 export const policyEnforcer = choice(policyEnforcers)
   .optional()
   .describe(
-    "What enforces NetworkPolicies, as some rules depend on it: Cilium, Calico, the Amazon VPC CNI plugin, another one, or nothing. Default: as recorded; see [docs/platforms.md](docs/platforms.md).",
+    "What enforces NetworkPolicies, as some rules depend on it: Cilium, Calico, the Amazon VPC CNI plugin, another one, or nothing. Default: as recorded; see [docs/clusters/platforms.md](docs/clusters/platforms.md).",
   );
 
 /** Pods that serve DNS. */

@@ -208,7 +208,7 @@ const volume = mapping({
   backup: volumeBackup
     .default(false)
     .describe(
-      "Whether it is backed up to quorum:backup. With `true`, PostgreSQL, MySQL, MariaDB and MongoDB are dumped, and other volumes are copied as files. `files`, the name of a database, or `{ dump, load }` choose the method: see [docs/databases.md](databases.md).",
+      "Whether it is backed up to quorum:backup. With `true`, PostgreSQL, MySQL, MariaDB and MongoDB are dumped, and other volumes are copied as files. `files`, the name of a database, or `{ dump, load }` choose the method: see [docs/apps/databases.md](docs/apps/databases.md).",
     ),
   ...volumeSources,
 }).check(({ value, issues }) => {
@@ -233,7 +233,7 @@ export const workloadKeys = {
   podSecurity: choice(["restricted", "baseline", "privileged"])
     .optional()
     .describe(
-      "[Pod Security level](https://kubernetes.io/docs/concepts/security/pod-security-standards/). Pods that need more than `restricted` run in a separate namespace, `apps-baseline` or `apps-privileged`: see [docs/kubernetes-fields.md](kubernetes-fields.md). A change moves the workload to that namespace, without its volumes. Default: restricted.",
+      "[Pod Security level](https://kubernetes.io/docs/concepts/security/pod-security-standards/). Pods that need more than `restricted` run in a separate namespace, `apps-baseline` or `apps-privileged`: see [docs/apps/kubernetes-fields.md](docs/apps/kubernetes-fields.md). A change moves the workload to that namespace, without its volumes. Default: restricted.",
     ),
   page: flag()
     .default(true)
@@ -255,7 +255,7 @@ export const processKeys = {
   like: label("the name of another service", "web", 50)
     .optional()
     .describe(
-      "Another service with the same image. Its image, environment, files, user, resources, calls and placement are inherited unless they are set here; from edition 3 on also its identity and each of its secrets: see [docs/your-app.md](docs/your-app.md#what-like-inherits).",
+      "Another service with the same image. Its image, environment, files, user, resources, calls and placement are inherited unless they are set here; from edition 3 on also its identity and each of its secrets: see [docs/apps/your-app.md](docs/apps/your-app.md#what-like-inherits).",
     ),
   serviceAccount: mapping({
     name: text("the name of a ServiceAccount", "reports", dnsName, 253)

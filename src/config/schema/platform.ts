@@ -62,7 +62,7 @@ export const ingressSchema = mapping({
   migrateFrom: text("the name of an IngressClass", "nginx", dnsName, 253)
     .optional()
     .describe(
-      "IngressClass of the controller that the stack's Traefik replaces. Both serve every service until you remove the key; see [docs/ingress.md](docs/ingress.md#migrate-from-ingress-nginx).",
+      "IngressClass of the controller that the stack's Traefik replaces. Both serve every service until you remove the key; see [docs/apps/ingress.md](docs/apps/ingress.md#migrate-from-ingress-nginx).",
     ),
   annotations: choice(["nginx"])
     .optional()

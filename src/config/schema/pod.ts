@@ -19,7 +19,7 @@ export const podFields = {
   pod: fieldsOf<PodFields>("core.v1.PodSpec", "PodSpec")
     .optional()
     .describe(
-      "Any field of Kubernetes' PodSpec, merged over the fields that the other keys generate: see [docs/kubernetes-fields.md](kubernetes-fields.md). An added container without `image` runs the service's own program.",
+      "Any field of Kubernetes' PodSpec, merged over the fields that the other keys generate: see [docs/apps/kubernetes-fields.md](docs/apps/kubernetes-fields.md). An added container without `image` runs the service's own program.",
     ),
   container: fieldsOf<ContainerFields>("core.v1.Container", "Container")
     .optional()

@@ -24,12 +24,12 @@ export const sections = {
   extends: textOr(baseFile, list(baseFile, "files"))
     .optional()
     .describe(
-      "Files whose sections this one overrides, relative to it; `${stack}` in them and in it is the stack's name. See [docs/environments.md](docs/environments.md#share-settings-between-stacks).",
+      "Files whose sections this one overrides, relative to it; `${stack}` in them and in it is the stack's name. See [docs/delivery/environments.md](docs/delivery/environments.md#share-settings-between-stacks).",
     ),
   ephemeral: flag()
     .optional()
     .describe(
-      "Whether stacks of this file are deleted as a whole, like those of pull requests: they get their own namespaces, and no backups. See [docs/environments.md](docs/environments.md#an-environment-for-each-pull-request).",
+      "Whether stacks of this file are deleted as a whole, like those of pull requests: they get their own namespaces, and no backups. See [docs/delivery/environments.md](docs/delivery/environments.md#an-environment-for-each-pull-request).",
     ),
   edition: editionSchema.describe(
     "Defaults of the stack file: a new edition changes some, and a file keeps those of the edition that it names. See [docs/upgrading.md](docs/upgrading.md#editions).",
@@ -37,7 +37,7 @@ export const sections = {
   owner: ownerSchema
     .optional()
     .describe(
-      "ID of the repository that manages the stack; the first `up` writes it to Pulumi.yaml: [docs/engines.md](docs/engines.md#stack-ownership).",
+      "ID of the repository that manages the stack; the first `up` writes it to Pulumi.yaml: [docs/reference/engines.md](docs/reference/engines.md#stack-ownership).",
     ),
   platform: platformSchema.describe(
     "`owned`: the stack configures the whole cluster. `shared`: it creates nothing outside its own namespaces.",
@@ -52,46 +52,48 @@ export const sections = {
     "CronJobs and one-off Jobs: a request to a service, or an image with a command; deadlines, retries, history.",
   ),
   manifests: manifestsSchema.describe(
-    "Your own manifests, deployed unchanged as part of the stack; see [docs/existing.md](docs/existing.md).",
+    "Your own manifests, deployed unchanged as part of the stack; see [docs/apps/existing.md](docs/apps/existing.md).",
   ),
   charts: chartsSchema.describe("Helm charts, deployed as part of the stack."),
   namespaces: namespacesSchema.describe(
     "Namespaces of the services, the monitoring, its node agents and the other components.",
   ),
   security: securitySchema.describe(
-    "Quotas, RBAC, exemptions from admission policies, image signatures, generated Secrets; see [docs/security.md](docs/security.md).",
+    "Quotas, RBAC, exemptions from admission policies, image signatures, generated Secrets; see [docs/security/security.md](docs/security/security.md).",
   ),
   storage: storageSchema.describe("StorageClass: local-path, or one that the cluster already has."),
   backup: backupSchema
     .optional()
     .describe("Backups of volumes with `backup: true`: repository, schedule and retention."),
   ingress: ingressSchema.describe(
-    "An ingress controller that the stack installs, or an existing one; see [docs/ingress.md](docs/ingress.md).",
+    "An ingress controller that the stack installs, or an existing one; see [docs/apps/ingress.md](docs/apps/ingress.md).",
   ),
   loadBalancer: loadBalancerSchema
     .optional()
     .describe(
-      "MetalLB, which gives addresses to Services on your own hosts; see [docs/bare-metal.md](docs/bare-metal.md).",
+      "MetalLB, which gives addresses to Services on your own hosts; see [docs/clusters/bare-metal.md](docs/clusters/bare-metal.md).",
     ),
-  registry: registrySchema.optional().describe("A registry in the cluster; see [docs/registry.md](docs/registry.md)."),
+  registry: registrySchema
+    .optional()
+    .describe("A registry in the cluster; see [docs/delivery/registry.md](docs/delivery/registry.md)."),
   monitoring: monitoringSchema.describe(
-    "Metrics, alerts and their receivers, dashboards, logs, traces, sign-in; see [docs/monitoring.md](docs/monitoring.md).",
+    "Metrics, alerts and their receivers, dashboards, logs, traces, sign-in; see [docs/monitoring/monitoring.md](docs/monitoring/monitoring.md).",
   ),
   mesh: meshSchema.describe(
-    "Service mesh: an installed or existing Istio, its proxies and gateways, external hosts; see [docs/mesh.md](docs/mesh.md).",
+    "Service mesh: an installed or existing Istio, its proxies and gateways, external hosts; see [docs/apps/mesh.md](docs/apps/mesh.md).",
   ),
   ui: uiSchema.describe("Headlamp, a web UI for the cluster, with read-only access."),
   controlPlane: controlPlaneSchema.describe(
-    "The context of an existing cluster, or hosts on which kubeadm creates one; see [docs/control-plane.md](docs/control-plane.md).",
+    "The context of an existing cluster, or hosts on which kubeadm creates one; see [docs/clusters/control-plane.md](docs/clusters/control-plane.md).",
   ),
   patches: patchesSchema.describe(
-    "Patches of any object of the stack, by kind and name; see [docs/kubernetes-fields.md](docs/kubernetes-fields.md).",
+    "Patches of any object of the stack, by kind and name; see [docs/apps/kubernetes-fields.md](docs/apps/kubernetes-fields.md).",
   ),
   delivery: deliverySchema.describe(
-    "GitOps: the tool that applies the rendered manifests, their repository, and the form of Secrets; see [docs/gitops.md](docs/gitops.md).",
+    "GitOps: the tool that applies the rendered manifests, their repository, and the form of Secrets; see [docs/delivery/gitops.md](docs/delivery/gitops.md).",
   ),
   policy: policySchema.describe(
-    "Policy enforcement: whether violations stop `up`, and exceptions; see [docs/policy.md](docs/policy.md).",
+    "Policy enforcement: whether violations stop `up`, and exceptions; see [docs/delivery/policy.md](docs/delivery/policy.md).",
   ),
 } as const;
 

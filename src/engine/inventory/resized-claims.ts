@@ -18,7 +18,7 @@ function sizesOf(
   return { from: String(from), to: String(to), grows: is > was };
 }
 
-const moved = "or move the data to a new volume (docs/databases.md#changes-that-are-refused)";
+const moved = "or move the data to a new volume (docs/apps/databases.md#changes-that-are-refused)";
 
 /**
  * Sizes that existing claims cannot get; the API server's own errors name no key.

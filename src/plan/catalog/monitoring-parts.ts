@@ -232,7 +232,7 @@ export const parts = {
     tls: true,
     sendsTo: ["loki", "victoriaLogs", "zipkin", "prometheus"],
   },
-  /** It does not use TLS: docs/monitoring.md explains why. */
+  /** It does not use TLS: docs/monitoring/monitoring.md explains why. */
   zipkin: {
     images: ["zipkin"],
     pods: part("monitoring", "zipkin"),

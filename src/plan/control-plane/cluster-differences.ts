@@ -35,7 +35,7 @@ export function differenceLines(differences: readonly HostDifference[]): string[
   ];
 }
 
-const guide = "docs/control-plane-operations.md";
+const guide = "docs/clusters/control-plane-operations.md";
 const resize = "`npx quorum control-plane resize`";
 
 /**

@@ -108,7 +108,7 @@ function drainBlockerProblems({ volumes, blocked }: DrainBlockers): Problem[] {
     ...volumes.map(({ node, claim, size }) =>
       problemAt(`${key}.${node}`, {
         rule: `has the volume of ${claim} (${size}) on its disk, and its pods cannot start elsewhere without it`,
-        fix: "move its data first (docs/control-plane-operations.md#volumes-on-a-host-that-leaves), or delete the claim with --volumes abandon",
+        fix: "move its data first (docs/clusters/control-plane-operations.md#volumes-on-a-host-that-leaves), or delete the claim with --volumes abandon",
       }),
     ),
     ...blocked.map(({ node, reason }) =>

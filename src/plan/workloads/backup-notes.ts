@@ -19,7 +19,7 @@ export function backupNotes(sources: Parameters<typeof stackBackups>[0]): {
     ]),
   );
   const locked = [...volumes].filter(([, { dump }]) => dump?.database === "mongodb");
-  const hints = locked.map(([key]) => `${key}: writes to MongoDB wait while it is dumped; see docs/databases.md`);
+  const hints = locked.map(([key]) => `${key}: writes to MongoDB wait while it is dumped; see docs/apps/databases.md`);
   if (backup?.clone === true) return { warnings: [], hints };
   const copied = [...volumes].filter(([, { dump }]) => dump === undefined);
   const ofDatabases = copied.filter(
@@ -50,7 +50,7 @@ export function backupNotes(sources: Parameters<typeof stackBackups>[0]): {
       ...(unchosen.length === 0
         ? []
         : [
-            `${list(unchosen.map(([key]) => key))}: files are copied while they are in use, so a database among them, such as SQLite, may not restore; see docs/databases.md, or write backup: files to accept that`,
+            `${list(unchosen.map(([key]) => key))}: files are copied while they are in use, so a database among them, such as SQLite, may not restore; see docs/apps/databases.md, or write backup: files to accept that`,
           ]),
     ],
   };

@@ -23,7 +23,7 @@ export interface DataComparison {
 
 /** Annotation of a workload: the major version that may open its data, after or for an upgrade in place. */
 const dataVersion = "quorum.dev/data-version";
-const upgradePage = "docs/databases.md#upgrade-to-a-new-major-version";
+const upgradePage = "docs/apps/databases.md#upgrade-to-a-new-major-version";
 const flag = "--allow-empty-volumes";
 
 const idsOf = ({ workload }: ClaimUser, mounts: readonly ClaimMount[]): string[] =>
@@ -120,7 +120,7 @@ function strandedClaims(pair: Pair): DataChange[] {
 function keepingFix(pair: Pair, old: ClaimMount, mount: ClaimMount): string {
   const { from, to, isService } = pair;
   if (isNewMajor(pair)) return `that is right for a new major version: back up, and add ${flag} (${upgradePage})`;
-  const restore = `back up, add ${flag}, and restore (docs/databases.md#changes-that-are-refused)`;
+  const restore = `back up, add ${flag}, and restore (docs/apps/databases.md#changes-that-are-refused)`;
   if (from.workload.metadata.namespace !== to.workload.metadata.namespace)
     return `a claim cannot change its namespace: undo the change, or ${restore}`;
   if (!isService) return `keep the claim's name, or add ${flag} if you want an empty volume`;

@@ -171,7 +171,7 @@ describe("a new major version", () => {
     [mysql, { ...mysql, image: "mariadb:11" }],
   ])("is refused on the old claim, also with the flag: %#", (before, after) =>
     expect(plan({ db: before }, { db: after }, { allowsEmpty: true })).rejects.toThrow(
-      /quorum:services.db.image would run .*docs\/databases.md#upgrade-to-a-new-major-version/,
+      /quorum:services.db.image would run .*docs\/apps\/databases.md#upgrade-to-a-new-major-version/,
     ),
   );
 

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { packageRoot } from "../../../src/system/paths.ts";
 
-/** A row of docs/cis-benchmark.md. */
+/** A row of docs/security/cis-benchmark.md. */
 export interface CisRow {
   readonly item: string;
   readonly how: string;
@@ -18,7 +18,7 @@ export type CisCheck =
   | { readonly kind: "kubelet-absent"; readonly field: string }
   | { readonly kind: "mode" | "owner" | "text"; readonly path: string; readonly value: string };
 
-const file = join(packageRoot, "docs/cis-benchmark.md");
+const file = join(packageRoot, "docs/security/cis-benchmark.md");
 
 export function cisRows(): CisRow[] {
   return readFileSync(file, "utf8")
@@ -43,7 +43,8 @@ function readCheck(text: string): CisCheck {
   }
   if (first === "no") return { kind: "absent", program: subject, flag: second };
   if (second === "has" || second === "lacks") return { kind: second, program: subject, flag: first, value: third };
-  if (!first.startsWith("--")) throw new Error(`docs/cis-benchmark.md: "${text}" is no check that a test knows`);
+  if (!first.startsWith("--"))
+    throw new Error(`docs/security/cis-benchmark.md: "${text}" is no check that a test knows`);
   const equals = first.indexOf("=");
   return equals < 0
     ? { kind: "flag", program: subject, flag: first, value: undefined }

@@ -18,7 +18,7 @@ const [one, three, five] = [{ a: {} }, { a: {}, b: {}, c: {} }, { a: {}, b: {}, 
 const two = { a: { reliability: 80 }, b: {} };
 const at = (name: string, address: string) => ({ [name]: { address } });
 
-const headings = [...readFileSync("docs/control-plane-operations.md", "utf8").matchAll(/^#+ (.*)$/gm)].map(
+const headings = [...readFileSync("docs/clusters/control-plane-operations.md", "utf8").matchAll(/^#+ (.*)$/gm)].map(
   ([, heading = ""]) => heading.toLowerCase().replaceAll(" ", "-"),
 );
 const anchors = (way: string) => [...way.matchAll(/operations\.md#([\w-]+)/g)].map(([, anchor = ""]) => anchor);

@@ -256,7 +256,7 @@ describe("upgrade", () => {
   });
 
   it("documents working commands to move each member to the release that the next minor version requires", () => {
-    const page = readFileSync(join(packageRoot, "docs/control-plane-operations.md"), "utf8");
+    const page = readFileSync(join(packageRoot, "docs/clusters/control-plane-operations.md"), "utf8");
     const shown = commandsOf("", page).filter(({ line }) => line.includes("/var/lib/quorum/etcd.yaml"));
     const host = new BareHost();
     host.write("var/lib/quorum/lock", "");

@@ -13,7 +13,7 @@ import { projectRoot } from "../../../src/system/paths.ts";
 
 export const say = (line: string): void => void process.stderr.write(`${line}\n`);
 
-const guide = readFileSync(join(projectRoot, "docs/control-plane-operations.md"), "utf8");
+const guide = readFileSync(join(projectRoot, "docs/clusters/control-plane-operations.md"), "utf8");
 /** The guide's commands that reset a host. */
 export const [, resetBlock = ""] = /^### Reset a host\n[^]*?^```sh\n([^]*?)^```/m.exec(guide) ?? [];
 

@@ -83,7 +83,7 @@ export function reportData(
     const below = isWithin(target, mountPath) && target !== postgresData ? target.slice(mountPath.length) : "";
     const fill = `npx quorum fill --stack ${app.stack} ${label}/${volume}${below}`;
     if (!isPlaced && destinationOf(target, data) === undefined)
-      app.report(at, `${label}/${volume} starts empty; PostgreSQL needs a dump of ${what}: docs/your-app.md`);
+      app.report(at, `${label}/${volume} starts empty; PostgreSQL needs a dump of ${what}: docs/apps/your-app.md`);
     else if (typeof from === "string" && app.files.names(from) === undefined)
       app.report(
         at,

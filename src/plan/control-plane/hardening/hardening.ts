@@ -28,7 +28,7 @@ const endedPods = 1000;
 export const everyAddress = "0.0.0.0";
 
 /**
- * API server flags in addition to kubeadm's own. docs/cis-benchmark.md maps each to its item of the benchmark.
+ * API server flags in addition to kubeadm's own. docs/security/cis-benchmark.md maps each to its item of the benchmark.
  *
  * @param auditLog file of the audit log; each of several API servers on a host needs its own
  */

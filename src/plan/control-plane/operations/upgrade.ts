@@ -154,7 +154,7 @@ function rollingNotes({ etcdFrom = "", etcdTo = "" }: Upgrade): string[] {
   const first = parseVersion(min);
   if (first === undefined || compareVersions(was, first) >= 0) return [];
   return [
-    `etcd ${plain(etcdFrom)} may be incompatible with members of ${plain(etcdTo)}, which require ${min} or later: to be safe, cancel this upgrade and upgrade every member to ${min} first, as docs/control-plane-operations.md describes under "Upgrade etcd before its next minor version".`,
+    `etcd ${plain(etcdFrom)} may be incompatible with members of ${plain(etcdTo)}, which require ${min} or later: to be safe, cancel this upgrade and upgrade every member to ${min} first, as docs/clusters/control-plane-operations.md describes under "Upgrade etcd before its next minor version".`,
   ];
 }
 
