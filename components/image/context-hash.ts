@@ -20,7 +20,7 @@ export interface BuildInputs {
 /** The variable in which `quorum build-image` gets the inputs of an image, as JSON. */
 export const imageVariable = "QUORUM_IMAGE";
 
-export const isContextUrl = (source: string): boolean => /^([a-z][a-z+-]+:\/\/|git@)/.test(source);
+export const isContextUrl = (source: string): boolean => /^([a-z][a-z+-]+:\/\/|git@|github\.com\/)/.test(source);
 
 /** Further contexts, with absolute paths for their directories. */
 export const resolveContexts = (

@@ -1,6 +1,7 @@
 import type { z } from "zod";
 import { type ClusterRecord, cniDirectoriesOf, istiodOf } from "../plan/cluster/index.ts";
 import { mapValues, valueAt } from "../plan/util/index.ts";
+import { machinePlatform } from "../roots/platform.ts";
 import type { NamespaceNames } from "./complete.ts";
 import type { EditionDefaults } from "./schema/editions.ts";
 import type { controlPlaneSchema } from "./schema/control-plane.ts";
@@ -38,9 +39,6 @@ export type ControlPlaneConfig = ReturnType<typeof completeControlPlane>;
 
 const usualPlatform = "linux/amd64";
 
-/** The platform of nodes on this machine. */
-export const ownPlatform = `linux/${process.arch === "x64" ? "amd64" : process.arch}`;
-
 /** Several platforms are in `platforms`, and the first of them is `platform`. */
 interface Platforms {
   readonly platform: string;
@@ -57,7 +55,7 @@ export function defaultPlatforms(
   { buildsForAllNodes }: EditionDefaults,
   { nodePlatforms = [] }: Partial<ClusterRecord> = {},
 ): Platforms {
-  if (controlPlane?.local === true) return { platform: ownPlatform };
+  if (controlPlane?.local === true) return { platform: machinePlatform };
   return asPlatforms(buildsForAllNodes || !nodePlatforms.includes(usualPlatform) ? nodePlatforms : []);
 }
 

@@ -1,6 +1,6 @@
 import { isMapping, kindOf, listOf, mapOf, mapValues, withoutKeys } from "../plan/util/index.ts";
 import type { DeliveryTool } from "../plan/enums/index.ts";
-import { ownPlatform } from "./by-cluster.ts";
+import { machinePlatform } from "../roots/platform.ts";
 
 /** Settings that override a stack file, depending on where it is run. */
 export interface Overrides {
@@ -58,7 +58,7 @@ export function applyOverrides(sections: Values, overrides: Overrides): Record<s
 /** Nodes on this machine have its architecture, regardless of those in other clusters. */
 function loadedImages(images: Record<string, unknown>): Record<string, unknown> {
   const builds = mapValues(mapOf(images["builds"]), (build) =>
-    isMapping(build) ? { platform: ownPlatform, ...withoutKeys(build, "platforms") } : build,
+    isMapping(build) ? { platform: machinePlatform, ...withoutKeys(build, "platforms") } : build,
   );
   return {
     digests: "allowed",

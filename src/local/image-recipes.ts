@@ -3,7 +3,7 @@ import { chownSync, copyFileSync, mkdirSync, readFileSync, symlinkSync } from "n
 import { basename, dirname, join } from "node:path";
 import { parseJson } from "../plan/util/index.ts";
 import { inTemporaryDirectory } from "../system/files.ts";
-import { machineArch } from "../system/machine-facts.ts";
+import { machineArch } from "../roots/platform.ts";
 import { packageRoot } from "../system/paths.ts";
 import { run } from "../system/run.ts";
 import type { ImageRuntimeSettings } from "../oci/build-image.ts";

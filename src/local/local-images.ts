@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { createHash } from "node:crypto";
 import { basename, join } from "node:path";
 import { type CatalogImage, type ImageCatalog, imageReference } from "../plan/images/index.ts";
-import { machineArch } from "../system/machine-facts.ts";
+import { machinePlatform } from "../roots/platform.ts";
 import { ensureDir, stateDir } from "../system/paths.ts";
 import { twoAtATime } from "../system/concurrency.ts";
 import { createLayer, putImage } from "../oci/build-image.ts";
@@ -22,8 +22,6 @@ import { reportTask, verboseOnly } from "../system/progress.ts";
 const mirror = `localhost:${registryPort}`;
 /** The registry's IPv4 address, which works regardless of how localhost resolves. */
 const registry = `127.0.0.1:${registryPort}`;
-/** Local hosts have this machine's architecture. */
-export const machinePlatform = `linux/${machineArch}`;
 
 /** The digest that the local registry has for a tag. */
 async function digestOf(repository: string, tag: string): Promise<string | undefined> {

@@ -62,6 +62,10 @@ export function toolCluster(context: string, view: KubeconfigView): ToolCluster 
   return { tool: "minikube", context, load };
 }
 
+/** Whether a stack file's context is that of such a tool. Only its name counts, as the file is for every developer's machine. */
+export const isToolContext = (context: string): boolean =>
+  context === "minikube" || toolCluster(context, {}) !== undefined;
+
 /** The user's own kubectl, else quorum's; undefined if neither is available. */
 export async function kubectl(args: readonly string[]): Promise<ProcessResult | undefined> {
   try {

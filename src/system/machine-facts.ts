@@ -26,6 +26,3 @@ export const thisMachine = (): MachineFacts => ({
 
 /** Whether this is a run of a CI system, which has no user and discards what is written. */
 export const isCi = (): boolean => !["", "0", "false"].includes(process.env["CI"] ?? "");
-
-/** This machine's architecture, as Go, Debian and registries call it. */
-export const machineArch: string = process.arch === "x64" ? "amd64" : process.arch;

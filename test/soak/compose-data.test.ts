@@ -6,7 +6,7 @@ import { tarOf } from "../../src/cli/bundle/tar.ts";
 import { newStack } from "../../src/cli/commands/new.ts";
 import { readImages } from "../../src/cli/new/images/read-images.ts";
 import { debianLayer } from "../../src/local/debian-layer.ts";
-import { machinePlatform } from "../../src/local/local-images.ts";
+import { machinePlatform } from "../../src/roots/platform.ts";
 import { registryPort } from "../../src/local/local-registry.ts";
 import { fetchFromCondaForge } from "../../src/local/toolchain/conda-forge.ts";
 import { binaryPath } from "../../src/local/toolchain/programs.ts";

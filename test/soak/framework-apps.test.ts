@@ -9,14 +9,15 @@ import { gunzipSync } from "node:zlib";
 import { expect, onTestFinished, test } from "vitest";
 import { debianLayer } from "../../src/local/debian-layer.ts";
 import { machineAuthorities } from "../../src/local/image-recipes.ts";
-import { archiveOf, machinePlatform } from "../../src/local/local-images.ts";
+import { archiveOf } from "../../src/local/local-images.ts";
+import { machinePlatform } from "../../src/roots/platform.ts";
 import { registryPort } from "../../src/local/local-registry.ts";
 import { createLayer, type ImageRuntimeSettings, putImage } from "../../src/oci/build-image.ts";
 import { Repository } from "../../src/oci/repository.ts";
 import { inTemporaryDirectory } from "../../src/system/files.ts";
 import { ensureDir } from "../../src/system/paths.ts";
 import { ensureOfficialImages } from "../e2e/support/official-images/build.ts";
-import { answerAt } from "../e2e/support/quorum.ts";
+import { answerAt, kubectl } from "../e2e/support/quorum.ts";
 import { packageArchive } from "../support/package-archive.ts";
 import { UserRepository } from "../support/user-repository.ts";
 
@@ -304,9 +305,11 @@ async function expectToRun({ name, port, base, generate = "", files }: Framework
   const user = new UserRepository(name);
   user.env = env;
   onTestFinished(async () => {
-    // Otherwise `down` keeps the database.
-    await user.tryShell(`echo '  quorum:storage: { retain: false }' >> Pulumi.dev.yaml
-      npx --no quorum up || true; npx --no quorum down --yes || true; npx --no quorum local reset`);
+    // The next app needs the CPUs. `down` would keep the database; `reset` ends the repository's own Docker daemon.
+    await Promise.all([
+      kubectl(["delete", "namespace", "--ignore-not-found", `${name}-dev`, `${name}-dev-monitoring`]),
+      user.tryShell("npx --no quorum local reset"),
+    ]);
     user.remove();
   }, 600_000);
   await user.shell(`git init --quiet\n${generate}`);

@@ -23,7 +23,7 @@ import { type Options, readOptions, readWords } from "../options/options.ts";
 import { resolveUserPath } from "../options/user-path.ts";
 import { shellVariables } from "../new/compose/project-variables.ts";
 import { readProjectFile } from "../../engine/runtime/entry-point.ts";
-import { machineArch } from "../../system/machine-facts.ts";
+import { machinePlatform } from "../../roots/platform.ts";
 import { installedPackage } from "../../system/package-manager.ts";
 import { packageRoot, projectRoot } from "../../system/paths.ts";
 import { labelOf } from "../new/label-names.ts";
@@ -61,9 +61,7 @@ export async function newStack(argv: string[], findLocal = localCluster, read = 
   const cluster = await selectCluster(stack, options, findLocal);
   const [isShared, { platforms, hasOneNode, hasPrometheus }, volumes] = await Promise.all([
     !isNew && hasNamespaces(cluster),
-    isNew
-      ? { platforms: [`linux/${machineArch}`], hasOneNode: true, hasPrometheus: false }
-      : clusterCapabilities(cluster),
+    isNew ? { platforms: [machinePlatform], hasOneNode: true, hasPrometheus: false } : clusterCapabilities(cluster),
     source !== undefined && "directory" in source ? dockerVolumes() : undefined,
   ]);
   const apart = isShared ? ownNamespace(stack) : undefined;

@@ -1,7 +1,7 @@
 import { namedImages, requiredImages } from "../../plan/features/index.ts";
 import { type CatalogImage, imageReference } from "../../plan/images/index.ts";
 import type { Config } from "../../config/parse.ts";
-import { machinePlatform } from "../../local/local-images.ts";
+import { machinePlatform } from "../../roots/platform.ts";
 import { LocalImageSources } from "../../local/image-sources.ts";
 import type { Stack } from "../../engine/stack-file/load-stack.ts";
 import { withObjects } from "../../engine/stack-file/with-objects.ts";

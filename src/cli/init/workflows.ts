@@ -8,7 +8,7 @@ import { readJsonFile } from "../../system/files.ts";
 import { nearestWith } from "../../system/package-manager.ts";
 import { packageRoot } from "../../system/paths.ts";
 import { runProcess } from "../../system/process.ts";
-import { isOnThisMachine } from "../new/own-disk.ts";
+import { isToolContext } from "../../local/tool-clusters.ts";
 import { stackNames } from "../options/choose-stack.ts";
 
 const login = ".github/actions/login/action.yml";
@@ -94,7 +94,7 @@ function findStacks(root: string): Pick<Repository, "stacks" | "template"> {
   const all = stackNames(root).map((stack) => ({ stack, values: readStackSource(workspace, { stack }).values }));
   const remote = all.filter(({ values }) => {
     const { local, context } = mapOf(values["quorum:controlPlane"]);
-    return local !== true && !isOnThisMachine(String(context));
+    return local !== true && !isToolContext(String(context));
   });
   const rank = (stack: string) =>
     stack.startsWith("prod") ? 1 : -firstStages.toReversed().findIndex((start) => stack.startsWith(start)) - 1;

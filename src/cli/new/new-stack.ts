@@ -1,6 +1,7 @@
+import { isToolContext } from "../../local/tool-clusters.ts";
 import { mapOf, mapValues, withoutEmptyFields } from "../../plan/util/index.ts";
 import { composeOfDockerfile } from "./compose/dockerfile-project.ts";
-import { isOnThisMachine, mapWorkloads, withOwnDisk, withSmallRequests } from "./own-disk.ts";
+import { mapWorkloads, withOwnDisk, withSmallRequests } from "./own-disk.ts";
 import type { Remark } from "./remarks.ts";
 import type { Source } from "./sources.ts";
 import { type UserInput, translateCompose, type Translation } from "./translate.ts";
@@ -69,7 +70,7 @@ export function appOf(source: Source | undefined, responses: UserInput): Transla
 export function withCluster(sections: Readonly<Record<string, unknown>>, choice: ClusterChoice) {
   const { context, kubeconfig, registry, mirror, isLocal = false, apart } = choice;
   const { images, ...others } =
-    isLocal || choice.hasOneNode === true || isOnThisMachine(context) ? withOwnDisk(sections) : sections;
+    isLocal || choice.hasOneNode === true || isToolContext(context) ? withOwnDisk(sections) : sections;
   return {
     controlPlane: choice.controlPlane ?? withoutEmptyFields({ mode: "existing", context, kubeconfig }),
     ...(choice.controlPlane === undefined && { platform: "shared" }),
@@ -83,7 +84,7 @@ export function withCluster(sections: Readonly<Record<string, unknown>>, choice:
 /** Builds name the platform of ARM nodes, for when there is no cluster record. Nodes on this machine differ from one developer to the next. */
 function withPlatform(images: Readonly<Record<string, unknown>>, choice: ClusterChoice): object {
   const { platforms: [platform = "linux/amd64", another] = [], isLocal, context } = choice;
-  const isOwn = isLocal === true || choice.controlPlane !== undefined || isOnThisMachine(context);
+  const isOwn = isLocal === true || choice.controlPlane !== undefined || isToolContext(context);
   if (isOwn || platform === "linux/amd64" || another !== undefined || images["builds"] === undefined) return images;
   const builds = mapValues(mapOf(images["builds"]), (build) => {
     const keys = mapOf(build);

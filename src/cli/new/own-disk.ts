@@ -11,10 +11,6 @@ interface Workload {
   readonly resources?: object;
 }
 
-/** Whether a context is of a local tool such as kind. */
-export const isOnThisMachine = (context: string): boolean =>
-  /^((kind|k3d)-.*|minikube|docker-(for-)?desktop)$/.test(context);
-
 /**
  * Adapts the sections to a cluster with node-local volumes: a volume is limited to one node, and all pods that share it run there.
  *

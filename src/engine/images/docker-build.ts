@@ -14,7 +14,7 @@ import { secretMask } from "../../system/secret-values.ts";
 import { buildArguments, buildSecrets } from "./build-arguments.ts";
 import { buildMessage, isImmutable, pushMessage } from "./build-messages.ts";
 import { isolatedDockerConfig } from "./docker-settings.ts";
-import { contentName, type ImageJob, withoutTag } from "./image-job.ts";
+import { contentReference, type ImageJob, withoutTag } from "./image-job.ts";
 
 export interface DockerProgram {
   readonly path: string;
@@ -62,7 +62,7 @@ export function buildAndPush(job: ImageJob, settings: BuildSettings): Promise<st
         });
     } else {
       await builder.build("load");
-      const content = await builder.push(contentName(job));
+      const content = await builder.push(contentReference(job));
       if (content.code !== 0) throw new Error(pushMessage(job, content));
       pushed = /digest: (sha256:[0-9a-f]{64})/.exec(content.stdout)?.[1];
       const named = await builder.push(imageName);
@@ -126,7 +126,7 @@ async function withBuilder<Result>(
             `${job.imageName} is for ${job.inputs.platform ?? ""}, but Podman pushes one platform here; use Docker, or set quorum:images.builds.<name>.platform`,
           );
         const found = await withResolvedBase(job);
-        const tags = [...(destination === "load" ? [job.imageName] : []), contentName(job)];
+        const tags = [...(destination === "load" ? [job.imageName] : []), contentReference(job)];
         const build = await run(
           program,
           [

@@ -77,7 +77,7 @@ export function contextsOf({
 }
 
 /** The image's name with its content tag. */
-export const contentName = (job: ImageJob): string => `${withoutTag(job.imageName)}:${job.contextTag}`;
+export const contentReference = (job: ImageJob): string => `${withoutTag(job.imageName)}:${job.contextTag}`;
 
 export function withoutTag(imageName: string): string {
   return imageName.replace(/:[^:/]*$/, "");

@@ -7,7 +7,7 @@ import type { Outcome } from "../runtime/monitor.ts";
 import { hasUnknown, unknown } from "../runtime/registration.ts";
 import { refusedMessage } from "./build-messages.ts";
 import { buildAndPush, buildLocally, type DockerProgram } from "./docker-build.ts";
-import { contentName, type ImageJob, type ImageResource, readJob, withoutTag } from "./image-job.ts";
+import { contentReference, type ImageJob, type ImageResource, readJob, withoutTag } from "./image-job.ts";
 
 /** An image that a stack builds, and that its registry has. */
 export interface PushedImage {
@@ -84,7 +84,7 @@ export class ImageProvider {
 
   /** Without a registry: nodes load the image from the local Docker, with a hash of its content as the tag. */
   async #load(resource: ImageResource, job: ImageJob, cluster: ToolCluster): Promise<Outcome> {
-    const reference = contentName(job);
+    const reference = contentReference(job);
     if (this.#settings.preview) return this.#outcome(resource, reference, false);
     const { path, host } = await this.#settings.docker();
     const env: Record<string, string> = host === undefined ? {} : { DOCKER_HOST: host };

@@ -5,7 +5,7 @@ import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import type { ReadableStream } from "node:stream/web";
 import { reasonOf, sendRequest } from "../../system/http.ts";
-import { machineArch } from "../../system/machine-facts.ts";
+import { machineArch } from "../../roots/platform.ts";
 import { run } from "../../system/run.ts";
 
 /** Download URLs of a project's binaries and their checksums. */

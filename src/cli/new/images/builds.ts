@@ -1,4 +1,5 @@
 import { join } from "node:path/posix";
+import { isContextUrl } from "../../../../components/image/context-hash.ts";
 import type { ComposeService, ProjectFiles, Report } from "../app.ts";
 import { isTypedMap, pairsOf, stringsOf, type TypedMap } from "../compose/compose-file.ts";
 import { fromStack } from "../compose/compose-paths.ts";
@@ -97,12 +98,10 @@ export function hasInContext(names: readonly string[], keys: TypedMap, files: Pr
   return build !== undefined && (files.names(build.context) ?? []).some((name) => names.includes(name));
 }
 
-const remoteContext = /^([a-z][a-z+]*:\/\/|git@|github\.com\/)/;
-
 /** Compose also builds from the URL of a Git repository, a stack only from a directory: the published image is used if there is one. */
 export function withoutRemoteBuild({ name, label, keys }: ComposeService, report: Report): TypedMap {
   const { context = "" } = readBuild(keys) ?? {};
-  if (!remoteContext.test(context)) return keys;
+  if (!isContextUrl(context)) return keys;
   const { build, ...others } = keys;
   if (keys["image"] !== undefined) return others;
   report(["services", name, "build"], `a stack builds only from directories; clone ${context} to ./${label}`);

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { debianLayer } from "../../../../src/local/debian-layer.ts";
-import { machinePlatform } from "../../../../src/local/local-images.ts";
+import { machinePlatform } from "../../../../src/roots/platform.ts";
 import { registryPort } from "../../../../src/local/local-registry.ts";
 import { type Layer, putImage } from "../../../../src/oci/build-image.ts";
 import { Repository } from "../../../../src/oci/repository.ts";
