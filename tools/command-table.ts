@@ -5,7 +5,10 @@ export const maintainerCommands = {
   test: {
     group: "maintainers",
     summary: "run the unit tests, or another suite",
-    words: ["[unit|integration|cluster|e2e|all|soak] [FILE… and whatever else vitest takes]"],
+    words: [
+      "[unit|integration|cluster|e2e|all|soak] [FILE… and whatever else vitest takes]",
+      "soak [--restart|--list] [FILE…]",
+    ],
     options: [],
     load: async () => (await import("./run-tests.ts")).main,
   },

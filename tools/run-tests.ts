@@ -1,9 +1,14 @@
 import { spawn } from "node:child_process";
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { setPriority, tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import { readStart } from "../test/e2e/support/quorum.ts";
 import { startDevStack, prepare, wholeRun } from "../test/e2e/support/setup.ts";
+import { inTemporaryDirectory } from "../src/system/files.ts";
+import { ensureDir, stateDir } from "../src/system/paths.ts";
+import { refuseIfInterrupted } from "../src/system/process.ts";
+import { git } from "./package/version.ts";
+import { readResults, remainingFiles, runFiles, soakReport, type SoakResult } from "./soak-run.ts";
 
 interface Counts {
   passed: number;
@@ -112,6 +117,7 @@ async function runProject(
     process.once("SIGINT", pass).once("SIGTERM", pass);
     child.once("error", reject);
     child.once("close", (exitCode) => {
+      process.off("SIGINT", pass).off("SIGTERM", pass);
       process.stdout.write(Buffer.concat(buffered));
       resolve(exitCode ?? 1);
     });
@@ -123,7 +129,9 @@ async function runProject(
     return { passed: 0, failed: 1, skipped: 0, taken: [], failures: [`  ${project}: ended without a report`] };
   }
   const isEmpty = extra.length > 0 && code === 0 && report.testResults.length === 0;
-  const failed = isEmpty ? [] : failures(project, code, report);
+  // Some soak files need what only some machines have; the suite lists them as skipped.
+  const isSkipped = project === "soak" && code === 0 && report.success && report.numPendingTests > 0;
+  const failed = isEmpty || isSkipped ? [] : failures(project, code, report);
   // A file whose tests are all skipped has the time at which vitest itself started.
   const lived = report.testResults.filter(({ startTime, endTime }) => endTime > startTime);
   const firstTest = Math.min(Date.now(), ...lived.map(({ startTime }) => startTime));
@@ -177,6 +185,47 @@ const suites: Readonly<Record<string, Suite>> = {
   soak: { onClusters: ["soak"], withoutCluster: [] },
 };
 
+const soakOptions = ["--restart", "--list"];
+
+async function runSoakFile(file: string): Promise<SoakResult> {
+  const commit = (await git(root, "rev-parse", "--short=8", "HEAD")) ?? "";
+  const startedAt = performance.now();
+  const { passed, failed, skipped, failures } = await inTemporaryDirectory(
+    join(tmpdir(), "quorum-test-"),
+    (directory) => runProject("soak", directory, [file], false),
+  );
+  return { passed, failed, skipped, failures, commit, seconds: (performance.now() - startedAt) / 1000 };
+}
+
+/** `npm run test:soak`: continues an unfinished suite, or starts a new one. Named files run whatever their last result. */
+async function runSoak(argv: readonly string[]): Promise<number> {
+  const names = argv.filter((word) => !soakOptions.includes(word));
+  const all = globSync("test/soak/**/*.test.ts", { cwd: root }).sort();
+  const files = all.filter((file) => names.length === 0 || names.some((name) => join(root, file).includes(join(name))));
+  if (files.length === 0) throw new Error(`no file of test/soak matches ${names.join(" or ")}`);
+  const resultsPath = join(ensureDir(stateDir), "soak-results.json");
+  const remaining = () => (names.length > 0 ? files : remainingFiles(files, readResults(resultsPath)));
+  let stopped = false;
+  if (!argv.includes("--list")) {
+    if (argv.includes("--restart") || remaining().length === 0) rmSync(resultsPath, { force: true });
+    try {
+      await prepare();
+      await runFiles(remaining(), {
+        resultsPath,
+        refuseIfInterrupted,
+        startCluster: startDevStack,
+        runFile: runSoakFile,
+      });
+    } catch (error) {
+      stopped = true;
+      console.error((error as Error).message);
+    }
+  }
+  const { text, success } = soakReport(files, readResults(resultsPath));
+  console.log(text);
+  return success && !stopped ? 0 : 1;
+}
+
 /** `npm test -- [SUITE] [arguments of vitest]`; without a suite, the unit tests. */
 export async function main(argv: string[]): Promise<number> {
   const namesSuite = /^\w+$/.test(argv[0] ?? "");
@@ -189,6 +238,9 @@ export async function main(argv: string[]): Promise<number> {
   // Hundreds of Go processes live for a second here: more memory is cheaper than garbage collection, a quarter of their
   // work.
   process.env["GOGC"] ??= "400";
+  // An option of vitest can select a part of a file, so such a run is not recorded.
+  if (name === "soak" && rest.every((word) => !word.startsWith("-") || soakOptions.includes(word)))
+    return runSoak(rest);
   const directory = mkdtempSync(join(tmpdir(), "quorum-test-"));
   const total: Counts = { passed: 0, failed: 0, skipped: 0 };
   const taken: Taken[] = [];
