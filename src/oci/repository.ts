@@ -63,8 +63,8 @@ export function describeBlob(mediaType: string, bytes: Uint8Array): Descriptor {
 
 /** A repository in a registry, accessed through the OCI distribution API. */
 export class Repository {
+  readonly path: string;
   readonly #registry: string;
-  readonly #path: string;
   readonly #client: RegistryClient;
 
   /** @param credentials for the registry. @default those of `docker login` */
@@ -75,7 +75,7 @@ export class Repository {
     limits: RequestLimits = {},
   ) {
     this.#registry = registry;
-    this.#path = path;
+    this.path = path;
     this.#client = new RegistryClient(registry, credentials, limits);
   }
 
@@ -93,7 +93,7 @@ export class Repository {
     if (digest !== null) return { state: "found", digest };
     throw new RegistryError({
       registry: this.#registry,
-      what: `returned no digest of ${this.#path}:${tag}`,
+      what: `returned no digest of ${this.path}:${tag}`,
       fix: "check the registry's log",
     });
   }
@@ -147,7 +147,7 @@ export class Repository {
     if (head.ok) return;
     const started = await this.#request("POST", "/blobs/uploads/", {}, [404]);
     if (started.status === 404) {
-      const missing = { what: `has no repository ${this.#path}`, fix: createRepositoryFix(this.#registry, this.#path) };
+      const missing = { what: `has no repository ${this.path}`, fix: createRepositoryFix(this.#registry, this.path) };
       throw new RegistryError({ registry: this.#registry, status: 404, ...missing, lacksRepository: true });
     }
     const location = new URL(started.headers.get("location") ?? "", registryUrl(this.#registry));
@@ -171,7 +171,8 @@ export class Repository {
 
   /** Like `putFound`, but returns false if the registry rejects the manifest because referenced content is missing. */
   async offerManifest(found: Pick<FetchedManifest, "descriptor" | "bytes">, name: string): Promise<boolean> {
-    return (await this.#putManifest(found, name, [400, 404, 422])).ok;
+    // ECR refuses manifests with 405.
+    return (await this.#putManifest(found, name, [400, 404, 405, 422])).ok;
   }
 
   #putManifest(
@@ -216,7 +217,7 @@ export class Repository {
   }
 
   #name(reference: string): string {
-    return `${this.#path}${reference.startsWith("sha256:") ? "@" : ":"}${reference}`;
+    return `${this.path}${reference.startsWith("sha256:") ? "@" : ":"}${reference}`;
   }
 
   /** @param location a path relative to the repository, or a location that the registry returned */
@@ -227,18 +228,27 @@ export class Repository {
     expected: readonly number[] = [],
   ): Promise<Response> {
     const url =
-      typeof location === "string" ? `${registryUrl(this.#registry)}/v2/${this.#path}${location}` : location.href;
+      typeof location === "string" ? `${registryUrl(this.#registry)}/v2/${this.path}${location}` : location.href;
     const response = await this.#client.request(method, url, request);
     if (response.ok || expected.includes(response.status)) return response;
     const reference =
       typeof location === "string" ? /^\/(?:manifests|blobs|referrers)\/(.+)$/.exec(location)?.[1] : undefined;
-    const what = reference === undefined || reference === "uploads/" ? this.#path : this.#name(reference);
+    const what = reference === undefined || reference === "uploads/" ? this.path : this.#name(reference);
     const signIn = `sign in with docker login ${this.#registry}, or set quorum:images.builds.<name>.credentials, as a user who can`;
     const { status } = response;
     const limited = `rate limit exceeded; wait, or ${signIn} send more requests`;
-    const fix = [401, 403].includes(status) ? signIn : status === 429 ? limited : "check the registry's log";
+    const fix = [401, 403].includes(status) ? signIn : status === 429 ? limited : await explanationOf(response);
     throw new RegistryError({ registry: this.#registry, status, what: `answered ${status} for ${what}`, fix });
   }
+}
+
+/** The registry's own words: hosted ones, such as ECR and Artifact Registry, have no log that their users can read. */
+async function explanationOf(response: Response): Promise<string> {
+  const text = await response.text().catch(() => "");
+  const message = attempt(
+    () => (parseJson(text, "the answer") as { errors: { message?: unknown }[] }).errors[0]?.message,
+  );
+  return typeof message === "string" ? `it says ${JSON.stringify(message.slice(0, 300))}` : "check the registry's log";
 }
 
 /** A proxy or a login page may respond instead of the registry. */

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { describe, expect, it, onTestFinished, test } from "vitest";
 import { type RegistryCredentials, dockerCredentials, identityUser } from "../../src/oci/credentials.ts";
 import { parseReference, registryUrl } from "../../src/oci/reference.ts";
-import { manifestType, Repository } from "../../src/oci/repository.ts";
+import { describeBlob, manifestType, Repository } from "../../src/oci/repository.ts";
 import { attach } from "../../src/cli/supply-chain/attach.ts";
 import { FakeRegistry, identityToken, user } from "../support/fake-registry.ts";
 import { failureOf } from "../support/failure.ts";
@@ -87,8 +87,8 @@ describe("a registry that requires authentication", () => {
 });
 
 describe("a registry that responds with status", () => {
-  const at = async (status: number) => {
-    const server = createServer((_request, response) => void response.writeHead(status).end());
+  const at = async (status: number, body = "") => {
+    const server = createServer((_request, response) => void response.writeHead(status).end(body));
     await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
     onTestFinished(() => new Promise<void>((resolve) => void server.close(() => resolve())));
     const host = `localhost:${(server.address() as AddressInfo).port}`;
@@ -100,6 +100,21 @@ describe("a registry that responds with status", () => {
     [403, { state: "refused", status: 403 }],
   ])("%i", async (status, expected) => {
     expect(await (await at(status)).repository.find("1")).toEqual(expected);
+  });
+
+  const bytes = Buffer.from("{}");
+  const manifest = { bytes, descriptor: describeBlob(manifestType, bytes) };
+
+  test("400 is reported with its reason, by which a build recognizes an immutable tag", async () => {
+    const errors = [{ code: "TAG_INVALID", message: "the tag is immutable" }];
+    const { host, repository } = await at(400, JSON.stringify({ errors }));
+    expect(await failureOf(() => repository.putFound(manifest, "1"))).toBe(
+      `registry ${host} answered 400 for a:1; it says "the tag is immutable"`,
+    );
+  });
+
+  test("405 declines an offered manifest", async () => {
+    expect(await (await at(405)).repository.offerManifest(manifest, "1")).toBe(false);
   });
 
   test("500 is reported", async () => {
