@@ -16,6 +16,7 @@ import {
   removeHost,
   startHost,
   stopHost,
+  type HostNetwork,
   type LocalHost,
 } from "./hosts.ts";
 import { ensureImages, ensureLayers } from "./local-images.ts";
@@ -24,7 +25,8 @@ import { ensureBridge, otherCheckout, refuseFirewall, refuseForeignBridge, remov
 import { ensurePackages, findProgram } from "./packages.ts";
 import { stateDir } from "../system/paths.ts";
 import { reachDirectly } from "../system/proxy.ts";
-import { registryPort, startRegistry, startRegistryForHosts } from "./local-registry.ts";
+import { registryPort, startRegistry } from "./local-registry.ts";
+import { registryProgram } from "./registry-program.ts";
 import {
   logFile,
   logTail,
@@ -88,20 +90,13 @@ export async function ensureLocal(needs: LocalRequirements, log: Log): Promise<{
   if (findProgram("ip") !== undefined) await refuseForeignBridge();
   await refusePortsInUse(needs);
   await chooseRelease(log);
-  // Compiling needs none of the packages, but root file systems need all of them.
-  const isFirst = !hasParts(hostParts);
-  await Promise.all([
-    timed("packages", () => ensurePackages(log)).then(() => (isFirst ? ensureLayers(needs.images, log) : undefined)),
-    ...(isFirst ? [timed("toolchain", () => ensureParts(hostParts, log))] : []),
-  ]);
   const network = { gateway: gatewayOf(needs.hosts), serviceSubnet: needs.serviceSubnet };
   reachDirectly([network.gateway, ...needs.hosts.map(({ address }) => address)]);
-  await timed("registry", async () => {
-    await ensureBridge(network);
-    await startRegistry();
-    await startRegistryForHosts(network.gateway);
-  });
-  const unavailable = await timed("images", () => ensureImages(needs.images, log));
+  // Compiling needs none of the packages, and few images need what is compiled.
+  const [unavailable] = await Promise.all([
+    provideImages(needs.images, network, log),
+    hasParts(hostParts) ? undefined : timed("toolchain", () => ensureParts(hostParts, log)),
+  ]);
   raiseLimits();
   await timed("hosts", async () => {
     for (const host of needs.hosts) {
@@ -112,6 +107,20 @@ export async function ensureLocal(needs: LocalRequirements, log: Log): Promise<{
     }
   });
   return { unavailable };
+}
+
+/** Starts the local registry, and fills it. @returns the unavailable images */
+async function provideImages(images: readonly string[], network: HostNetwork, log: Log): Promise<string[]> {
+  await timed("packages", () => ensurePackages(log));
+  const [program] = await Promise.all([
+    registryProgram(log),
+    hasParts(hostParts) ? undefined : ensureLayers(images, log),
+  ]);
+  await timed("registry", async () => {
+    await ensureBridge(network);
+    await startRegistry(program, network.gateway);
+  });
+  return timed("images", () => ensureImages(images, log));
 }
 
 /** Restarts a host, like a reboot. */

@@ -16,7 +16,7 @@ import { putFile, type Recipe, recipes } from "./image-recipes.ts";
 import { LocalImageSources } from "./image-sources.ts";
 import { localCatalog } from "./local-kubernetes.ts";
 import { binaryPath, ensurePart, partKey, type ToolchainPartName, partNotNeeded } from "./toolchain/index.ts";
-import { registryPort } from "./local-registry.ts";
+import { registryPort, storeIndex } from "./local-registry.ts";
 import { reportTask, verboseOnly } from "../system/progress.ts";
 
 const mirror = `localhost:${registryPort}`;
@@ -190,7 +190,7 @@ async function copyPublished(
   target: Repository,
   here: LocalImageSources,
 ): Promise<string | undefined> {
-  const copied = { reference: tag, tags: [tag, "upstream"], platforms: [machinePlatform] };
+  const copied = { reference: tag, tags: [tag, "upstream"], platforms: [machinePlatform], storeIndex };
   const copy = (origin: ImageOrigin) => copyImage(origin, target, copied);
   if ((await here.with(`${image}:${tag}`, copy)) === true) return undefined;
   const { registry: host, repository } = parseReference(image);

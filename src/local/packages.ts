@@ -1,5 +1,6 @@
-import { existsSync } from "node:fs";
-import { delimiter, join } from "node:path";
+import { existsSync, readdirSync, renameSync } from "node:fs";
+import { basename, delimiter, dirname, join } from "node:path";
+import { inTemporaryDirectory } from "../system/files.ts";
 import { ensureDir, stateDir } from "../system/paths.ts";
 import { run, tryRun } from "../system/run.ts";
 
@@ -96,6 +97,24 @@ export async function install(findMissing: () => string[], log: (line: string) =
   if (stillMissing.some((name) => !missing.includes(name))) return install(findMissing, log);
   if (stillMissing.length > 0)
     throw new Error(`apt-get installed its packages, but ${stillMissing.join(", ")} is still missing; see ${logFile}`);
+}
+
+/**
+ * Takes a program out of a Debian package without installing it, so that the machine gets neither its service nor its user.
+ *
+ * @param target its path, with the name that it has in /usr/bin
+ * @returns the package's version; undefined if it is unavailable
+ */
+export async function extractProgram(name: string, target: string): Promise<string | undefined> {
+  if (findProgram("apt-get") === undefined) return undefined;
+  return inTemporaryDirectory(join(ensureDir(dirname(target)), ".package-"), async (cwd) => {
+    const { code } = await tryRun("apt-get", ["download", name], { cwd });
+    const [file] = readdirSync(cwd);
+    if (code !== 0 || file === undefined) return undefined;
+    await run("dpkg-deb", ["--extract", file, "."], { cwd });
+    renameSync(join(cwd, "usr", "bin", basename(target)), target);
+    return (await run("dpkg-deb", ["--field", file, "Version"], { cwd })).trim();
+  });
 }
 
 /**

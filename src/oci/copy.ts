@@ -8,6 +8,9 @@ export interface ImageOrigin {
   stream(digest: string): Promise<AsyncIterable<Uint8Array>>;
 }
 
+/** Adds an index to a registry by other means than its API. */
+export type IndexStore = (repository: string, index: FetchedManifest, tags: readonly string[]) => void;
+
 export interface CopiedImage {
   /** Tag or digest of the source image. */
   readonly reference: string;
@@ -15,6 +18,8 @@ export interface CopiedImage {
   readonly tags: readonly string[];
   /** Platforms to copy from a multi-platform image, such as linux/amd64. @default all */
   readonly platforms?: readonly string[] | undefined;
+  /** For a registry that refuses an index with missing manifests. @default the other platforms are copied too */
+  readonly storeIndex?: IndexStore | undefined;
 }
 
 /**
@@ -36,8 +41,13 @@ export async function copyImage(from: ImageOrigin, to: Repository, image: Copied
   await copyParts(from, to, found);
   for (const each of desired) await copyByDigest(from, to, each.digest);
   const names = [found.descriptor.digest, ...image.tags];
-  if (all.length > 0 && !(await to.offerManifest(found, found.descriptor.digest)))
+  if (all.length > 0 && !(await to.offerManifest(found, found.descriptor.digest))) {
+    if (image.storeIndex !== undefined) {
+      image.storeIndex(to.path, found, image.tags);
+      return true;
+    }
     for (const each of all) if (!desired.includes(each)) await copyByDigest(from, to, each.digest);
+  }
   for (const name of names) await to.putFound(found, name);
   return true;
 }

@@ -1,7 +1,7 @@
 import { type NamedImage, parseImage } from "../plan/images/index.ts";
 import { list } from "../plan/util/index.ts";
 import { twoAtATime } from "../system/concurrency.ts";
-import { copyImage, type ImageOrigin } from "./copy.ts";
+import { copyImage, type ImageOrigin, type IndexStore } from "./copy.ts";
 import type { RegistryCredentials } from "./credentials.ts";
 import { unreachableReason } from "./reach.ts";
 import { failureReason, RegistryError } from "./registry-error.ts";
@@ -21,6 +21,8 @@ export interface RegistryContext {
   readonly credentials: (registry: string) => RegistryCredentials | undefined;
   /** @default all platforms of the image */
   readonly platforms?: readonly string[] | undefined;
+  /** By registry. */
+  readonly indexStores?: Readonly<Record<string, IndexStore>> | undefined;
   readonly log: (line: string) => void;
 }
 
@@ -78,7 +80,8 @@ async function mirrorImage(image: ImageToPull, context: RegistryContext): Promis
 
   // Some registries refuse requests for a repository that does not exist yet: the push shows whether access is denied.
   const started = performance.now();
-  const copied = { reference: target.reference, tags: target.tags, platforms: context.platforms };
+  const storeIndex = context.indexStores?.[target.registry];
+  const copied = { reference: target.reference, tags: target.tags, platforms: context.platforms, storeIndex };
   const copy = (origin: ImageOrigin) => copyImage(origin, target.repository, copied);
   const here = (await context.here.with(image.upstream, copy)) === true;
   if (!here && response.state === "refused" && image.upstream === image.reference)

@@ -1,4 +1,7 @@
 import { describe, expect, it } from "vitest";
+import { join } from "node:path";
+import { extractProgram } from "../../src/local/packages.ts";
+import { temporaryDirectory } from "../support/temporary-files.ts";
 import { checkouts, hasNamespaces, isolated, module } from "../support/linux-namespaces.ts";
 
 /** A root file system with one file that has distinctive content. */
@@ -47,6 +50,34 @@ describe.skipIf(!hasNamespaces)("a locally built image", () => {
 });
 
 describe.skipIf(!hasNamespaces)("a third-party image", () => {
+  it("keeps its digest in Debian's registry, although its source has only this machine's platform", async () => {
+    const program = join(temporaryDirectory(), "docker-registry");
+    expect(await extractProgram("docker-registry", program)).toMatch(/^\d/);
+    const output = isolated(
+      `${checkouts("a")}
+      ${module(`
+        import { ensureImages } from "/media/a/src/local/local-images.ts";
+        import { startRegistry } from "/media/a/src/local/local-registry.ts";
+        import { Repository } from "/media/a/src/oci/repository.ts";
+        import { machineArch } from "/media/a/src/roots/platform.ts";
+        import { FakeRegistry } from "/media/a/test/support/fake-registry.ts";
+        await startRegistry("${program}", "127.0.0.2");
+        const published = await FakeRegistry.start();
+        const own = published.image("q/tool", "own", ["layer"]);
+        const manifests = [[machineArch, own], ["s390x", "sha256:" + "0".repeat(64)]].map(([architecture, digest]) =>
+          ({ mediaType: "application/vnd.oci.image.manifest.v1+json", digest, size: 1, platform: { os: "linux", architecture } }));
+        const mediaType = "application/vnd.oci.image.index.v1+json";
+        const index = published.manifest("q/tool", "1", mediaType, { schemaVersion: 2, mediaType, manifests });
+        console.log(await ensureImages(["tool"], console.error, { tool: { image: published.host + "/q/tool", tag: "1" } }));
+        const local = new Repository("127.0.0.1:5000", "q/tool");
+        for (const [name, digest] of [["1", index], [index, index], [own, own]])
+          console.log((await local.manifest(name))?.descriptor.digest === digest);
+        published.stop();`)}`,
+      { XDG_CACHE_HOME: "/media/cache" },
+    );
+    expect(output.split("\n")).toEqual(["[]", "true", "true", "true"]);
+  });
+
   it("is copied to the local registry without Docker, and a missing one does not block others", () => {
     const output = isolated(
       `${checkouts("a")}

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { install, missingPackages } from "../../src/local/packages.ts";
+import { extractProgram, install, missingPackages } from "../../src/local/packages.ts";
 import { failureOf } from "../support/failure.ts";
 import { fakeProgram } from "../support/fake-program.ts";
 import { temporaryDirectory } from "../support/temporary-files.ts";
@@ -31,6 +31,11 @@ function machine({ removes = "", installs = "true" } = {}) {
 }
 
 const quietly = () => undefined;
+
+it("a program is reported as unavailable if the distribution has no package of it", async () => {
+  fakeProgram("apt-get", "exit 100");
+  expect(await extractProgram("docker-registry", join(temporaryDirectory(), "docker-registry"))).toBeUndefined();
+});
 
 describe("installed packages", () => {
   it("do not start their services, now or at the next boot", async () => {

@@ -53,6 +53,16 @@ describe("a machine with Go, an empty cache and no network", () => {
     expect([code, hasCalledGo()]).toEqual([1, false]);
   });
 
+  test("the attempt to download a program does not wait for the process that compiles it", async () => {
+    const { stdout, stderr } = await createMachine().evaluate(`
+      import { fetchPart, partDir } from "./src/local/toolchain/index.ts";
+      import { withLock } from "./src/system/lock.ts";
+      import { cacheDir, ensureDir } from "./src/system/paths.ts";
+      ensureDir(cacheDir + "/bin");
+      console.log(await withLock(partDir("kubernetes") + ".lock", () => fetchPart("kubernetes", console.log)));`);
+    expect(stdout, stderr).toBe("false\n");
+  });
+
   test.each(["helm", "kubectl"])("%s is taken from conda-forge, once", async (name) => {
     const micromamba = `mkdir -p "$5/bin"; echo >"$5/bin/${name}"`;
     const { directory, evaluate, hasCalledGo } = createMachine({ micromamba });

@@ -8,6 +8,7 @@ import { runProcess } from "../../src/system/process.ts";
 import { gatewayOf } from "../../src/local/hosts.ts";
 import { namespaceFile } from "../../src/local/network.ts";
 import { registryPort } from "../../src/local/local-registry.ts";
+import { registryProgram } from "../../src/local/registry-program.ts";
 import { binaryPath } from "../../src/local/toolchain/programs.ts";
 import { OwnHosts } from "../e2e/support/own-hosts.ts";
 import { eventually, succeed } from "../e2e/support/quorum.ts";
@@ -49,7 +50,7 @@ async function serveRegistry(address: string): Promise<() => void> {
     JSON.stringify({ version: 0.1, log: { level: "error" }, storage, http: { addr: `${address}:${port}` } }),
   );
   const env = { ...process.env, OTEL_TRACES_EXPORTER: "none" };
-  const child = spawn(binaryPath("registry", "registry"), ["serve", config], { stdio: "ignore", env });
+  const child = spawn(await registryProgram(console.log), ["serve", config], { stdio: "ignore", env });
   await eventually("the site's registry", 30, async () =>
     (await fetch(`http://${address}:${port}/v2/`).catch(() => undefined))?.ok ? true : undefined,
   );

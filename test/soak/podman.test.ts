@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { ImageProvider } from "../../src/engine/images/image.ts";
 import { findProgram } from "../../src/local/packages.ts";
-import { binaryPath } from "../../src/local/toolchain/programs.ts";
+import { registryProgram } from "../../src/local/registry-program.ts";
 import { runningDocker } from "../../src/local/tools.ts";
 import { run } from "../../src/system/run.ts";
 import { Repository } from "../../src/oci/repository.ts";
@@ -68,7 +68,7 @@ describe.skipIf(findProgram("micromamba") === undefined)("Podman 5 in place of D
     writeFileSync(join(directory, "registry.json"), JSON.stringify(config));
     const env = { ...process.env, OTEL_TRACES_EXPORTER: "none" };
     const words = ["serve", join(directory, "registry.json")];
-    const child = spawn(binaryPath("registry", "registry"), words, { stdio: "ignore", env });
+    const child = spawn(await registryProgram(console.log), words, { stdio: "ignore", env });
     stopRegistry = () => child.kill();
     await eventually("the registry", 30, () => fetch(`http://${registry}/v2/`).catch(() => undefined));
   });

@@ -2,13 +2,14 @@ import { namedImages, requiredImages } from "../../plan/features/index.ts";
 import { type CatalogImage, imageReference } from "../../plan/images/index.ts";
 import type { Config } from "../../config/parse.ts";
 import { machinePlatform } from "../../roots/platform.ts";
+import { registryRuns } from "../../local/cluster-project.ts";
 import { LocalImageSources } from "../../local/image-sources.ts";
 import type { Stack } from "../../engine/stack-file/load-stack.ts";
 import { withObjects } from "../../engine/stack-file/with-objects.ts";
 import { copyToMirror, type ImageToPull } from "../../oci/mirror.ts";
 import type { RegistryCredentials } from "../../oci/credentials.ts";
 import { openStackCluster } from "../open-cluster.ts";
-import { usesLocalRegistry } from "../../local/local-registry.ts";
+import { registryPort, storeIndex, usesLocalRegistry } from "../../local/local-registry.ts";
 import type { Run } from "../run.ts";
 
 /**
@@ -31,6 +32,7 @@ export async function mirrorImages({ stack, log }: Run): Promise<void> {
     here: new LocalImageSources(archives),
     credentials: (host) => credentialsFor(host, config),
     platforms: local ? [machinePlatform] : mirror === undefined ? undefined : await nodePlatforms(stack),
+    indexStores: registryRuns() ? { [`localhost:${registryPort}`]: storeIndex } : undefined,
     log,
   });
   if (problems.length > 0) throw new Error(problems.join("\n"));

@@ -88,22 +88,23 @@ export function partNotNeeded(name: ToolchainPartName): void {
 
 /** Adds a component to the cache: its project's release, else conda-forge's package, else a build from its module if that is allowed. */
 export async function ensurePart(name: ToolchainPartName, log: Log): Promise<void> {
-  await buildAtomically(name, (work) => createPart(name, work, log));
+  ensureDir(join(cacheDir, "bin"));
+  await createOnce(partDir(name), () => buildAtomically(name, (work) => createPart(name, work, log)));
 }
 
 /** Adds a component to the cache if no compilation is needed. @returns whether the cache has it */
 export async function fetchPart(name: ToolchainPartName, log: Log): Promise<boolean> {
-  await buildAtomically(name, async (work) => (await fetchInto(name, work, log)) === undefined);
+  // Without the lock, which a process that compiles the component holds for minutes.
+  if (!existsSync(partDir(name)))
+    await buildAtomically(name, async (work) => (await fetchInto(name, work, log)) === undefined);
   return existsSync(partDir(name));
 }
 
 /** @param create fills a directory, which becomes the component's unless it returns false */
 async function buildAtomically(name: ToolchainPartName, create: (work: string) => Promise<boolean>): Promise<void> {
   const bin = ensureDir(join(cacheDir, "bin"));
-  await createOnce(partDir(name), async () => {
-    await inTemporaryDirectory(join(bin, `.${name}-`), async (work) => {
-      if (await create(work)) renameSync(work, partDir(name));
-    });
+  await inTemporaryDirectory(join(bin, `.${name}-`), async (work) => {
+    if ((await create(work)) && !existsSync(partDir(name))) renameSync(work, partDir(name));
   });
 }
 
@@ -267,8 +268,8 @@ async function buildPart(name: ToolchainPartName, work: string, report: Log): Pr
   log(`  ${name} built in ${seconds} s`);
 }
 
-/** Components that hosts and this machine run, needed before any image. */
-export const hostParts = ["kubernetes", "registry", "etcd"] as const satisfies readonly ToolchainPartName[];
+/** Components that hosts run outside of images. */
+export const hostParts = ["kubernetes", "etcd"] as const satisfies readonly ToolchainPartName[];
 
 export const hasParts = (names: readonly ToolchainPartName[]): boolean =>
   names.every((name) => existsSync(partDir(name)));
