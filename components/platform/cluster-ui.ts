@@ -102,7 +102,8 @@ function podOf({ image }: ClusterUiArgs): PartPod {
     // For the API server's address and certificate; the ServiceAccount itself has no permissions.
     token: true,
     pod: { securityContext: restrictedPod(userId, groupId) },
-    volumes: [tmpVolume(64)],
+    // Each start of the container leaves another copy of its frontend here.
+    volumes: [tmpVolume(512)],
     container: {
       name: pods.app,
       image,
@@ -114,7 +115,7 @@ function podOf({ image }: ClusterUiArgs): PartPod {
       lifecycle: { preStop: { sleep: { seconds: 5 } } },
       resources: {
         requests: { cpu: "50m", memory: "256Mi", "ephemeral-storage": "64Mi" },
-        limits: { cpu: "500m", memory: "256Mi", "ephemeral-storage": "128Mi" },
+        limits: { cpu: "500m", memory: "256Mi", "ephemeral-storage": "576Mi" },
       },
     },
   };
