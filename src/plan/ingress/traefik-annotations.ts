@@ -96,15 +96,23 @@ export interface AnnotatedServices {
   readonly ingress: { readonly controller: "traefik" | "istio" | "existing" };
 }
 
-/** All other annotations that the stack's own Traefik ignores. */
+/** Traefik only sends the headers of its option globalAllowedResponseHeaders, which is empty here, and disables a route with any other. */
+const customHeaders = "nginx.ingress.kubernetes.io/custom-headers";
+
+/** All other annotations that the stack's own Traefik ignores, or cannot serve. */
 export function ignoredAnnotationWarnings({ services, ingress }: AnnotatedServices): string[] {
   if (ingress.controller !== "traefik") return [];
-  return Object.entries(services).flatMap(([service, { ingress: route }]) =>
-    (route === undefined ? [] : ignoredAnnotations(route))
+  return Object.entries(services).flatMap(([service, { ingress: route }]) => [
+    ...(route?.api === "Ingress" && route.annotations?.[customHeaders] !== undefined
+      ? [
+          `quorum:services.${service}.ingress.annotations.${customHeaders} makes the route answer 503, as the stack's Traefik allows no such header; set the headers in the service`,
+        ]
+      : []),
+    ...(route === undefined ? [] : ignoredAnnotations(route))
       .filter(({ protects }) => !protects)
       .map(
         ({ name, fix }) =>
           `quorum:services.${service}.ingress.annotations.${name} has no effect, as the stack's Traefik ignores it; ${fix}`,
       ),
-  );
+  ]);
 }

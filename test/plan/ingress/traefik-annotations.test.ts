@@ -59,6 +59,10 @@ describe("annotations that the stack's Traefik ignores", () => {
     ]);
   });
 
+  it("warns that custom headers disable the route", () => {
+    expect(warned(nginx({ "custom-headers": "apps/headers" }))).toEqual([expect.stringContaining("answer 503")]);
+  });
+
   it("are all of those on an HTTPRoute, including Traefik's own", () => {
     const annotations = nginx({ "allowlist-source-range": "10.0.0.0/8", "proxy-read-timeout": "60" });
     expect(refused(annotations, "HTTPRoute")).toEqual(["allowlist-source-range: use api: Ingress"]);
