@@ -21,12 +21,12 @@ const reason = skipReason("grafana");
 /** The commands of docs/monitoring/monitoring.md: the first prints the password, the second sets it in Grafana. */
 const [tellPassword = "", givePassword = ""] = shownCommands(projectRoot)
   .map(({ line }) => line)
-  .filter((line) => line.startsWith("kubectl get secret grafana-admin "));
+  .filter((line) => line === "npx quorum ui password" || line.startsWith("kubectl get secret grafana-admin "));
 
 async function run(line: string): Promise<string> {
   const { code, stdout, stderr } = await shell(line);
   expect(code, `${line}\n${stderr}`).toBe(0);
-  return stdout;
+  return stdout.trim();
 }
 
 async function ask<T>(path: string, more: RequestInit = {}): Promise<T> {
