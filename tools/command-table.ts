@@ -54,7 +54,7 @@ export const maintainerCommands = {
   },
   screenshots: {
     group: "maintainers",
-    summary: "take the README's screenshots of stack dev",
+    summary: "take the README's screenshot of stack dev",
     options: [],
     load: async () => (await import("./commands/screenshots.ts")).screenshots,
   },

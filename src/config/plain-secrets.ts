@@ -16,7 +16,7 @@ export function plainSecrets({ raw, secretSections, encrypted }: StoredConfig): 
     .map(({ path }) =>
       problemAt(`quorum:${path.join(".")}`, {
         rule: "is a secret in plain text, visible to everyone who can read the stack file",
-        fix: "write { secure: unset }, and set the value as described in docs/delivery/environments.md",
+        fix: "write { secure: unset }, and set the value as described in docs/apps/secrets.md",
       }),
     );
 }

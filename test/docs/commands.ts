@@ -21,9 +21,13 @@ export function commandsOf(file: string, text: string): ShownCommand[] {
   );
 }
 
-/** The commands of the README and docs/. Runbooks have their own test, which runs each of their commands. */
+/** The commands of the READMEs and docs/. Runbooks have their own test, which runs each of their commands. */
 export function shownCommands(root: string): ShownCommand[] {
-  const files = ["README.md", ...globSync("docs/**/*.md", { cwd: root, exclude: ["docs/runbooks"] }).sort()];
+  const files = [
+    "README.md",
+    "app/README.md",
+    ...globSync("docs/**/*.md", { cwd: root, exclude: ["docs/runbooks"] }).sort(),
+  ];
   return files.flatMap((file) => commandsOf(file, readFileSync(join(root, file), "utf8")));
 }
 

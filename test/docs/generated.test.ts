@@ -7,7 +7,6 @@ import { z } from "zod";
 import { sections } from "../../src/config/schema/sections.ts";
 import { formsOf } from "../../src/config/schema-walk.ts";
 import { descriptionOf, type JsonSchema, stackSchema } from "../../tools/docs/stack-schema.ts";
-import { between } from "../../tools/docs/configuration.ts";
 import { generatedFiles } from "../../tools/docs/generated-files.ts";
 import { undocumentedMembers } from "./undocumented-members.ts";
 import { packageRoot } from "../../src/system/paths.ts";
@@ -33,15 +32,11 @@ function silentKeys(schema: z.core.$ZodType, path: string): string[] {
   });
 }
 
-it("generated documents are up to date", async () => {
-  for (const { path, text } of await generatedFiles(packageRoot))
+it("generated documents are up to date", () => {
+  for (const { path, text } of generatedFiles(packageRoot))
     expect(readFileSync(join(packageRoot, path), "utf8") === text, `${path} is out of date; run npm run docs`).toBe(
       true,
     );
-});
-
-it("a page without its markers is rejected", () => {
-  expect(() => between("# A page", "configuration", "")).toThrow(/has no markers/);
 });
 
 describe("the component reference", () => {

@@ -16,7 +16,13 @@ function leadsSomewhere(directory: string, link: string): boolean {
 
 // The runbooks themselves are read by test/docs/runbooks/pages.test.ts.
 it.each(
-  find("README.md", "{app,tools/bench}/README.md", "docs/*.md", "docs/!(runbooks)/*.md", "docs/runbooks/README.md"),
+  find(
+    "*.md",
+    "{app,examples/*,src/local,src/local/toolchain,tools/bench}/README.md",
+    "docs/*.md",
+    "docs/!(runbooks)/*.md",
+    "docs/runbooks/README.md",
+  ),
 )("%s has no broken links", (page) => {
   const text = readFileSync(join(packageRoot, page), "utf8");
   const links = [...text.matchAll(/\]\(([^)\s]+)\)/g)].map(([, link = ""]) => link.replace(/^#/, `${basename(page)}#`));

@@ -65,7 +65,7 @@ async function typed(line: string): Promise<string> {
 /** The README's commands for your own app, without their comments. */
 function ownAppCommands(): string[] {
   const [, block = ""] =
-    /## Deploy your own app[^]*?```sh\n([^]*?)```/.exec(readFileSync(join(projectRoot, "README.md"), "utf8")) ?? [];
+    /```sh\n(npx quorum new [^]*?)```/.exec(readFileSync(join(projectRoot, "README.md"), "utf8")) ?? [];
   return block.split("\n").flatMap((line) => line.replace(/\s+#.*/, "") || []);
 }
 

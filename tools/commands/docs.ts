@@ -9,7 +9,7 @@ import { maintainerCommands } from "../command-table.ts";
 export async function docs(argv: string[]): Promise<number> {
   const { check } = readOptions("docs", argv, maintainerCommands.docs.options);
   const { generatedFiles } = await import("../docs/generated-files.ts");
-  const files = await generatedFiles(packageRoot);
+  const files = generatedFiles(packageRoot);
   const stale = files.filter(({ path, text }) => current(path) !== text);
   if (check === true) {
     for (const { path } of stale) printLine(`${path} is out of date; run npm run docs`);

@@ -59,7 +59,7 @@ export const sections = {
     "Namespaces of the services, the monitoring, its node agents and the other components.",
   ),
   security: securitySchema.describe(
-    "Quotas, RBAC, exemptions from admission policies, image signatures, generated Secrets; see [docs/security/security.md](docs/security/security.md).",
+    "Quotas, RBAC, exemptions from admission policies, image signatures, generated Secrets; see [docs/security/security.md](docs/security/security.md) and [docs/apps/secrets.md](docs/apps/secrets.md).",
   ),
   storage: storageSchema.describe("StorageClass: local-path, or one that the cluster already has."),
   backup: backupSchema
