@@ -112,15 +112,13 @@ function createServices(context: StackContext, platform: Platform): Map<string, 
       created.set(name, job);
       return job.oneOff.map((run) => run.job);
     });
-  for (const name of startOrder(Object.keys(services), jobs)) {
+  for (const name of startOrder(Object.keys(services), jobs, services)) {
     const service = services[name];
     if (service === undefined) continue;
     const isShared = Object.values(jobs).some(({ serviceAccount }) => serviceAccount?.name === name);
     const accountNamespace = isShared ? platform.nameOf(namespaceRoleOf(service)) : undefined;
-    workloads.set(
-      name,
-      createService(name, { ...service, accountNamespace }, context, waitingFor(createdBefore(name), platform)),
-    );
+    const earlier = [...createdBefore(name), ...(service.after ?? []).flatMap((other) => workloads.get(other) ?? [])];
+    workloads.set(name, createService(name, { ...service, accountNamespace }, context, waitingFor(earlier, platform)));
   }
   return workloads;
 }

@@ -200,6 +200,15 @@ it("a service starts after its prerequisite jobs, which start after the services
   expect(recording.get("db-deployment").dependencies).not.toContain(migration.urn);
 });
 
+it("a service is created after those that it names, which must exist and not wait for it", async () => {
+  const run = (api: string[], db: string[] = []) =>
+    runProgram({ ...base, services: { api: { image: "app", after: api }, db: { image: "app", after: db } } });
+  const recording = await run(["db"]);
+  expect(recording.get("api-deployment").dependencies).toContain(recording.get("db-deployment").urn);
+  await expect(run(["dv"])).rejects.toThrow(/services.api.after.* is "dv", but there is no such service/);
+  await expect(run(["db"], ["api"])).rejects.toThrow("(api → db → api); remove an entry of after");
+});
+
 it("a service can have annotations for its ServiceAccount, or an existing one with its token", async () => {
   const plain = { image: "app", scrape: false };
   const annotations = { "eks.amazonaws.com/role-arn": "arn:aws:iam::1:role/web" };

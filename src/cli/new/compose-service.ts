@@ -14,7 +14,7 @@ import { calleesOf } from "./network/callees.ts";
 import type { Port } from "./network/ports.ts";
 import type { ChosenUser } from "./images/image-users.ts";
 import type { SecretPlan, ServiceEnvironment } from "./secrets/plan-secrets.ts";
-import { servicesAfter } from "./one-off.ts";
+import { servicesAfter, servicesBefore } from "./one-off.ts";
 import { servedOf } from "./served.ts";
 import { isWithin } from "./compose/mounts.ts";
 import { forPostgres, reportData } from "./volumes/existing-data.ts";
@@ -140,6 +140,7 @@ export function translateService(service: ComposeService, app: App): TranslatedS
         : undefined,
     user,
     before: isJob ? servicesAfter(name, app) : [],
+    after: isJob ? [] : servicesBefore(service, app),
     backoffLimit: isJob && calls.length > 0 ? patientRetries : undefined,
     resources: { ...(isJob && { memoryLimitMiB: foreignMemoryMiB }), ...resources },
     calls,

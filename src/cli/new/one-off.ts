@@ -1,17 +1,38 @@
 import type { ComposeService } from "./app.ts";
 import { isTypedMap, type TypedMap } from "./compose/compose-file.ts";
 import type { App } from "./compose-service.ts";
-import { commandOf } from "./network/detected-calls.ts";
+import { publicImage } from "./images/builds.ts";
+import { isForPrograms } from "./images/image-ports.ts";
+import { isOwnCode } from "./network/call-graph.ts";
+import { commandOf, dependenciesOf } from "./network/detected-calls.ts";
 
 /**
  * The services that wait for one to finish. That is the only sign of a job in Compose: servers also have `restart: "no"`, and steps
  * that end also have `on-failure`.
  */
 export function waitingFor(name: string, all: readonly ComposeService[]): ComposeService[] {
-  return all.filter(({ keys: { depends_on: depends } }) => {
-    const condition = isTypedMap(depends) ? depends[name] : undefined;
-    return isTypedMap(condition) && condition["condition"] === "service_completed_successfully";
-  });
+  return all.filter((service) => conditionOf(service, name) === "service_completed_successfully");
+}
+
+function conditionOf({ keys: { depends_on: depends } }: ComposeService, name: string): unknown {
+  const dependency = isTypedMap(depends) ? depends[name] : undefined;
+  return isTypedMap(dependency) ? dependency["condition"] : undefined;
+}
+
+/**
+ * `after` of a service: those whose health it waits for, and the databases that built code depends on. These start much later than in
+ * Compose, and a start script may go on after a failed migration.
+ */
+export function servicesBefore(service: ComposeService, { services, jobs, storage, files }: App): string[] {
+  const isAwaited = ({ name, keys }: ComposeService) =>
+    conditionOf(service, name) === "service_healthy" ||
+    (dependenciesOf(service).includes(name) && isOwnCode(service, files) && isForPrograms(publicImage(keys, files)));
+  // A claim is created with its service, which may be one that waits.
+  const needsClaim = ({ name }: ComposeService) =>
+    Object.values(storage.get(name)?.volumes ?? {}).some((volume) => volume.persistentVolumeClaim !== undefined);
+  return services
+    .filter((item) => isAwaited(item) && !jobs.has(item.name) && !needsClaim(item))
+    .map(({ label }) => label);
 }
 
 /** `before` of a job; empty if it calls a service that may need one of them, as all would wait for each other. */

@@ -263,6 +263,9 @@ export const serviceSchema = mapping({
     .describe(
       "Allowed outgoing connections: services, Services of quorum:manifests and quorum:charts, Services of other namespaces such as `redis.data:6379`, and hosts of quorum:mesh.external. NetworkPolicies deny all others, and in a mesh both proxies do. With its own name, the pods of a StatefulSet can connect to each other.",
     ),
+  after: list(label("the name of a service", "db", serviceNameLength), "service names")
+    .optional()
+    .describe("Services that must be ready before `up` creates or changes this one. Restarts of its pods do not wait."),
   outbound: list(ownOutbound, "subnets and ports")
     .default([])
     .describe(

@@ -10,7 +10,7 @@ import {
 } from "../services/index.ts";
 import type { JobKeys, Slice } from "../../config/schema/slice.ts";
 import { scheduleProblem, timeZoneProblem } from "./schedule.ts";
-import { startOrder } from "./start-order.ts";
+import { type StartedServices, startOrder } from "./start-order.ts";
 
 /** Job settings that the checks need. Types are already checked. */
 export interface CheckedJob
@@ -49,7 +49,7 @@ export interface JobContext {
   /** quorum:security.generatedSecrets. */
   readonly generated: GeneratedSecrets | undefined;
   /** Services that jobs can call. @default none */
-  readonly services?: Readonly<Record<string, PortedService>> | undefined;
+  readonly services?: Readonly<Record<string, PortedService & StartedServices[string]>> | undefined;
 }
 
 /** All problems in jobs. The existence of their callees is checked with the other connections. */
@@ -77,7 +77,10 @@ export function jobProblems(
         : [...environmentProblems(key, job, generated, {}), ...secretNameProblems(name, job, generated)]),
     ];
   });
-  return [...each, ...cycleProblems(jobs, Object.keys(services))];
+  const unknown = Object.entries(services).flatMap(([name, { after = [] }]) =>
+    unknownServices(`quorum:services.${name}.after`, after, services),
+  );
+  return [...each, ...unknown, ...cycleProblems(jobs, services)];
 }
 
 function orderProblems(
@@ -93,23 +96,28 @@ function orderProblems(
         fix: "remove one of them",
       }),
     ];
-  return before.flatMap((service, index) => {
+  return unknownServices(`${key}.before`, before, services);
+}
+
+function unknownServices(key: string, names: readonly string[], services: object): Problem[] {
+  return names.flatMap((service, index) => {
     if (Object.hasOwn(services, service)) return [];
     const fix = suggestion(service, Object.keys(services), "declare it in quorum:services");
-    return [problemAt(`${key}.before.${index}`, { value: `"${service}"`, rule: "there is no such service", fix })];
+    return [problemAt(`${key}.${index}`, { value: `"${service}"`, rule: "there is no such service", fix })];
   });
 }
 
-function cycleProblems(jobs: Readonly<Record<string, CheckedJob>>, services: readonly string[]): Problem[] {
+function cycleProblems(jobs: Readonly<Record<string, CheckedJob>>, services: StartedServices): Problem[] {
   try {
-    startOrder(services, jobs);
+    startOrder(Object.keys(services), jobs, services);
     return [];
   } catch (error) {
+    const hasAfter = Object.values(services).some(({ after }) => after !== undefined);
     const details = {
       rule: `have services and jobs that wait for each other (${(error as Error).message})`,
-      fix: "remove a call, or an entry of before",
+      fix: hasAfter ? "remove an entry of after or before" : "remove a call, or an entry of before",
     };
-    return [problemAt("quorum:jobs", details)];
+    return [problemAt(hasAfter ? "quorum:services" : "quorum:jobs", details)];
   }
 }
 

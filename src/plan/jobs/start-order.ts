@@ -1,10 +1,12 @@
 import { type Call, calledService, calleeOf } from "../calls/index.ts";
-import type { JobKeys, Slice } from "../../config/schema/slice.ts";
+import type { JobKeys, ServiceKeys, Slice } from "../../config/schema/slice.ts";
 
 /** Settings of a job that determine when it starts. */
 export interface StartedJob extends Slice<JobKeys, "before?" | "call?"> {
   readonly calls?: readonly Call[] | undefined;
 }
+
+export type StartedServices = Readonly<Record<string, Slice<ServiceKeys, "after?">>>;
 
 type Jobs = Readonly<Record<string, StartedJob>>;
 
@@ -21,15 +23,17 @@ export function calleesOf({ call, calls = [] }: StartedJob): string[] {
 /**
  * Services in an order in which they can be created: those that a job connects to before those that wait for the job.
  *
+ * @param settings those of the services that wait for others
  * @throws Error with the services and jobs that wait for each other
  */
-export function startOrder(services: readonly string[], jobs: Jobs): string[] {
+export function startOrder(services: readonly string[], jobs: Jobs, settings: StartedServices = {}): string[] {
   const order = new Set<string>();
   const visit = (service: string, path: readonly string[]) => {
     if (order.has(service) || !services.includes(service)) return;
     if (path.includes(service)) throw new Error([...path.slice(path.indexOf(service)), service].join(" → "));
     for (const job of jobsBefore(service, jobs))
       for (const callee of calleesOf(jobs[job] ?? {})) visit(callee, [...path, service, job]);
+    for (const other of settings[service]?.after ?? []) visit(other, [...path, service]);
     order.add(service);
   };
   for (const service of services) visit(service, []);
