@@ -24,6 +24,8 @@ export interface BuildKitSettings {
   readonly ssh?: readonly string[] | undefined;
   /** Further contexts by name: directories and URLs. */
   readonly additionalContexts?: Readonly<Record<string, string>> | undefined;
+  /** Instructions after those of the built stage. */
+  readonly append?: readonly string[] | undefined;
   /** Caches from which layers are reused. */
   readonly cacheFrom?: readonly string[] | undefined;
   /** Caches to which layers are exported. */
@@ -101,8 +103,8 @@ export class AppImage extends pulumi.ComponentResource {
   }
 
   private build(name: string, imageName: pulumi.Input<string>, args: AppImageArgs, skipPush = false): Built {
-    const { secrets, ssh, additionalContexts, cacheFrom, cacheTo, credentials } = args;
-    const buildKit = withoutEmptyFields({ secrets, ssh, additionalContexts, cacheFrom, cacheTo });
+    const { secrets, ssh, additionalContexts, append, cacheFrom, cacheTo, credentials } = args;
+    const buildKit = withoutEmptyFields({ secrets, ssh, additionalContexts, append, cacheFrom, cacheTo });
     const inputs = {
       imageName,
       buildOnPreview: false,
@@ -169,6 +171,7 @@ function contentReference(args: AppImageArgs): pulumi.Output<string> {
       platform: platformOf(args),
       target,
       additionalContexts: resolveContexts(".", args.additionalContexts),
+      append: args.append,
     };
     return `${repository}:${contentTag({ ...inputs, args: values }, secretArgs, repository)}`;
   });

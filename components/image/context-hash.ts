@@ -15,6 +15,8 @@ export interface BuildInputs {
   readonly target?: string | undefined;
   /** Further contexts by name: absolute paths and URLs. */
   readonly additionalContexts?: Readonly<Record<string, string>> | undefined;
+  /** Instructions after those of the built stage. */
+  readonly append?: readonly string[] | undefined;
 }
 
 /** The variable in which `quorum build-image` gets the inputs of an image, as JSON. */
@@ -48,6 +50,7 @@ export function contextHash(inputs: BuildInputs, only?: ReadonlySet<string>): st
   part(hash, "platform", inputs.platform ?? "");
   part(hash, "target", inputs.target ?? "");
   part(hash, "dockerfile", readFileSync(inputs.dockerfile));
+  for (const instruction of inputs.append ?? []) part(hash, "append", instruction);
   addDirectory(hash, inputs.context, "", ignoreRules(inputs.context, inputs.dockerfile), only);
   for (const [name, source] of Object.entries(inputs.additionalContexts ?? {}).sort(([a], [b]) => (a < b ? -1 : 1))) {
     part(hash, "context", isContextUrl(source) ? `${name}=${source}` : name);

@@ -96,7 +96,7 @@ export function buildFacts(
 }
 
 function inputsOf(root: string, build: Builds[string]): BuildInputs {
-  const { context, dockerfile, args, platform, platforms, target, additionalContexts } = build;
+  const { context, dockerfile, args, platform, platforms, target, additionalContexts, append } = build;
   return {
     context: resolve(root, context),
     dockerfile: resolve(root, dockerfile ?? join(context, "Dockerfile")),
@@ -104,5 +104,6 @@ function inputsOf(root: string, build: Builds[string]): BuildInputs {
     platform: platforms?.join(",") ?? platform,
     target,
     additionalContexts: resolveContexts(root, additionalContexts),
+    append,
   };
 }

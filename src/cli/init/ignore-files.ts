@@ -1,7 +1,9 @@
 import { appendFileSync, existsSync, readFileSync } from "node:fs";
 import { join, relative, resolve, sep } from "node:path";
+import { type BuildInputs, resolveContexts } from "../../../components/image/context-hash.ts";
 import { ignoreRules } from "../../../components/image/ignore-rules.ts";
 import { readTextFile } from "../../config/text-file.ts";
+import { contextsOf } from "../../engine/images/image-job.ts";
 import { list, mapOf, valueAt } from "../../plan/util/index.ts";
 import { runProcess } from "../../system/process.ts";
 
@@ -29,12 +31,15 @@ export async function keepOutOfGit(project: string): Promise<string[]> {
 /** The builds of a stack's `images` whose context contains the project. */
 function buildsAround(project: string, images: unknown) {
   return Object.values(mapOf(valueAt(images, ["builds"]))).flatMap((build) => {
-    const paths = build as { readonly context: string; readonly dockerfile?: string };
+    const paths = build as Partial<BuildInputs> & Pick<BuildInputs, "context">;
     const context = resolve(project, paths.context);
     const dockerfile = resolve(project, paths.dockerfile ?? join(context, "Dockerfile"));
-    const below = relative(context, project).replaceAll(sep, "/");
-    if (below.startsWith("..") || !existsSync(dockerfile)) return [];
-    return [{ context, dockerfile, below, text: readTextFile(dockerfile) }];
+    if (!existsSync(dockerfile)) return [];
+    const additionalContexts = resolveContexts(project, paths.additionalContexts);
+    return contextsOf({ context, dockerfile, additionalContexts, args: {} }).flatMap((sent) => {
+      const below = relative(sent.context, project).replaceAll(sep, "/");
+      return below.startsWith("..") ? [] : [{ ...sent, below, text: readTextFile(dockerfile) }];
+    });
   });
 }
 

@@ -69,6 +69,9 @@ const build = mapping({
   )
     .optional()
     .describe("Further contexts for `COPY --from=NAME`: directories relative to Pulumi.yaml, or URLs."),
+  append: list(text("one line of a Dockerfile", "COPY . /app", /^[A-Z]+ [^\n]+$/, 1024), "instructions")
+    .optional()
+    .describe("Instructions after those of the built stage, such as a `COPY` of code that Compose only mounts."),
   cacheFrom: caches.describe("Caches from which layers are reused, as for `docker build --cache-from`."),
   cacheTo: caches.describe("Caches to which layers are exported, as for `docker build --cache-to`."),
   credentials: credentials.optional().describe("Credentials of the registry that the image is pushed to."),

@@ -1,4 +1,4 @@
-import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { appendFileSync, copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join, relative } from "node:path";
 import { buildxProgram } from "../../local/tools.ts";
 import { serverName } from "../../oci/credentials.ts";
@@ -8,6 +8,7 @@ import { parseImage } from "../../plan/images/index.ts";
 import { Interrupted } from "../../system/errors.ts";
 import { inTemporaryDirectory, type Workspace } from "../../system/files.ts";
 import { removeLeftovers } from "../../system/lock.ts";
+import { ensureDir } from "../../system/paths.ts";
 import { type ProcessResult, runProcess } from "../../system/process.ts";
 import { reportTask, type Task, verboseOnly } from "../../system/progress.ts";
 import { secretMask } from "../../system/secret-values.ts";
@@ -125,7 +126,7 @@ async function withBuilder<Result>(
           throw new Error(
             `${job.imageName} is for ${job.inputs.platform ?? ""}, but Podman pushes one platform here; use Docker, or set quorum:images.builds.<name>.platform`,
           );
-        const found = await withResolvedBase(job);
+        const found = withAppended(await withResolvedBase(job), directory);
         const tags = [...(destination === "load" ? [job.imageName] : []), contentReference(job)];
         const build = await run(
           program,
@@ -184,6 +185,17 @@ function lineWriter(file: string, mask: (text: string) => string): (chunk: strin
 
 function reportBuild({ imageName }: ImageJob, state: Task["state"], text: string): void {
   reportTask({ id: imageName, name: `image ${basename(withoutTag(imageName))}`, state, text });
+}
+
+/** The job with a copy of its Dockerfile in `directory`, which ends with the instructions of `append`. */
+function withAppended(job: ImageJob, directory: string): ImageJob {
+  const { dockerfile: own, target, append = [] } = job.inputs;
+  if (append.length === 0) return job;
+  const dockerfile = join(ensureDir(join(directory, "appended")), "Dockerfile");
+  const stage = target === undefined ? [] : [`FROM ${target}`];
+  writeFileSync(dockerfile, [readFileSync(own, "utf8"), ...stage, ...append, ""].join("\n"));
+  if (existsSync(`${own}.dockerignore`)) copyFileSync(`${own}.dockerignore`, `${dockerfile}.dockerignore`);
+  return { ...job, inputs: { ...job.inputs, dockerfile, target: undefined } };
 }
 
 /** Resolves the base image's tag to its present digest, for the image's labels; unchanged if no registry responds. */

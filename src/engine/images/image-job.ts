@@ -43,6 +43,7 @@ export function readJob(resource: ImageResource, { root, stateDir }: Workspace):
     platform: text(build["platform"]),
     target: text(build["target"]),
     additionalContexts: resolveContexts(root, buildKit.additionalContexts),
+    append: buildKit.append,
   };
   for (const each of contextsOf(inputs)) {
     const problem = stateInContext(each, stateDir);
