@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { existsSync, mkdirSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import fc from "fast-check";
 import { beforeAll, expect, it } from "vitest";
@@ -32,9 +32,9 @@ function settingsOf(keys: TypedMap, environment: object, directory: string): obj
     environment,
     command: wordsOf(keys["command"]),
     ports: readPorts(keys["ports"], undefined).sort((a, b) => a.number - b.number),
-    volumes: Object.fromEntries(
-      mountsOf(keys).map(({ source = "", target, readOnly }) => [target, [resolve(directory, source), readOnly]]),
-    ),
+    volumes: mountsOf(keys)
+      .map(({ source = "", target, readOnly }) => `${target} ${resolve(directory, source)} ${readOnly}`)
+      .sort(),
     context: stringsOf(isTypedMap(build) ? build["context"] : build).map((path) => resolve(directory, path)),
     target: isTypedMap(build) ? build["target"] : undefined,
     tmpfs: [...new Set(stringsOf(keys["tmpfs"]))].sort(),
@@ -84,3 +84,19 @@ it("generated projects have the same services as in docker-compose config", ({ s
     expect(ofQuorum(directory, project), JSON.stringify(project, null, 1)).toEqual(ofCompose(directory, project));
   }
 });
+
+/** For other projects, set QUORUM_TEST_COMPOSE_DIRECTORY to their parent. */
+const parent = process.env["QUORUM_TEST_COMPOSE_DIRECTORY"] ?? join(import.meta.dirname, "compose");
+
+it.for(readdirSync(parent).filter((name) => existsSync(join(parent, name, "compose.yaml"))))(
+  "so has the project %s",
+  (name, { skip }) => {
+    skip(missing !== undefined, missing);
+    const directory = join(parent, name);
+    // Only quorum finds this file by itself.
+    const shell = existsSync(join(directory, "compose.prod.yaml"))
+      ? { COMPOSE_FILE: "compose.yaml:compose.prod.yaml" }
+      : {};
+    expect(ofQuorum(directory, { files: {} })).toEqual(ofCompose(directory, { files: {}, shell }));
+  },
+);

@@ -58,11 +58,10 @@ const fields = {
   env_file: one("a.env", "[b.env, a.env]", "[{ path: raw.env, format: raw }]", "[{ path: none.env, required: false }]"),
   command: fc.oneof(listOf(text), one("run 'a b'", "null")),
   ports: listOf(one('"80:8000"', '"${PORT:-81}:8001"', "{ target: 8002, published: '82' }")),
-  // A list has one mount for each place.
   volumes: joined(
     "[",
     one('"./one:/data"', '"${DIRECTORY:-./two}:/data:ro"', '"../three:${TARGET:-/data}"'),
-    one("]", ', "./four:/more"]'),
+    one("]", ', "./four:/more"]', ', "./six:/data"]'),
   ),
   build: one("./app", "{ context: ./other }", "{ context: ., target: last }"),
   tmpfs: one("/run", "[/cache]"),

@@ -38,11 +38,10 @@ export function readComposeFile(written: string, file: string): ComposeFile {
 export function parseCompose(written: string, file: string): ComposeFile {
   const text = withUnixLines(written);
   const document = parseYamlDocument(text, file, tags);
-  // As for Compose, 0042 and 1.50 in an environment are strings.
   visit(document, {
     Scalar(key, node) {
       if (key === "key" || node.type !== "PLAIN") return;
-      node.value = /^(|~|null|Null|NULL)$/.test(node.source ?? "") && node.tag !== stringTag ? null : node.source;
+      node.value = node.tag === stringTag ? node.source : plainValue(node.source ?? "");
     },
   });
   markTags(document);
@@ -55,6 +54,13 @@ export function parseCompose(written: string, file: string): ComposeFile {
     resets,
     locate: (path) => locate(document, text, path),
   };
+}
+
+/** What Compose makes of a value without quotes: `True` is `true`, and `1.50` is `1.5`. Integers and exponents stay as they are written. */
+function plainValue(source: string): string | null {
+  if (/^(|~|null|Null|NULL)$/.test(source)) return null;
+  if (/^(True|TRUE|False|FALSE)$/.test(source)) return source.toLowerCase();
+  return /^-?\d+\.\d+$/.test(source) ? source.replace(/\.?0+$/, "") : source;
 }
 
 const tags = ["!reset", "!override"];

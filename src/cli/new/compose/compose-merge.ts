@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import { isTypedMap, pairsOf, stringsOf, type Typed, type TypedMap } from "./compose-file.ts";
 import { targetOf } from "./mounts.ts";
 
@@ -26,6 +27,8 @@ export function merged(below: Typed | undefined, above: Typed, path: readonly st
   }
   if (!Array.isArray(first) || !Array.isArray(second)) return above;
   const all = [...(first as Typed[]), ...(second as Typed[])];
+  // Compose selects among them only after `extends`.
+  if (key === "volumes") return all;
   return [...new Map(all.map((item) => [identityOf(item, key) ?? JSON.stringify(item), item])).values()];
 }
 
@@ -46,11 +49,30 @@ function longForm(value: Typed, key: string): Typed {
 /** An entry of a list replaces an earlier one with the same identity: nothing else can be mounted at its place. */
 function identityOf(item: Typed, key: string): string | undefined {
   const field = (name: string) => stringsOf(isTypedMap(item) ? item[name] : item)[0];
-  if (key === "volumes" || key === "devices") return targetOf(item);
+  if (key === "devices") return targetOf(item);
   if (key === "env_file") return field("path");
   if (key !== "secrets" && key !== "configs") return undefined;
   const target = field("target") ?? field("source") ?? "";
   return target.startsWith("/") ? target : `${key === "secrets" ? "/run/secrets" : ""}/${target}`;
+}
+
+/** A service with the last of its mounts for each place. */
+export function withLastMounts(keys: Typed): Typed {
+  if (!isTypedMap(keys) || !Array.isArray(keys["volumes"])) return keys;
+  return {
+    ...keys,
+    volumes: [...new Map((keys["volumes"] as Typed[]).map((item) => [targetOf(item), item])).values()],
+  };
+}
+
+/** A service without the mounts that its base in the same file has too: Compose leaves these in the base's order. */
+export function withoutRepeatedMounts(keys: TypedMap, base: Typed | undefined): TypedMap {
+  const inherited = isTypedMap(base) ? base["volumes"] : undefined;
+  if (!Array.isArray(keys["volumes"]) || !Array.isArray(inherited)) return keys;
+  return {
+    ...keys,
+    volumes: (keys["volumes"] as Typed[]).filter((item) => !inherited.some((other) => isDeepStrictEqual(item, other))),
+  };
 }
 
 /** Removes the keys that a later file marks with `!reset` or `!override`. */

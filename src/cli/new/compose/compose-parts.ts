@@ -10,7 +10,7 @@ import {
   type Typed,
   type TypedMap,
 } from "./compose-file.ts";
-import { merged, without } from "./compose-merge.ts";
+import { merged, withLastMounts, without, withoutRepeatedMounts } from "./compose-merge.ts";
 import { type EnvFile, readEnvFile } from "./env-file.ts";
 import { moved, within } from "./moved-paths.ts";
 import { valueOf, type Variables, withVariables } from "./variables.ts";
@@ -69,7 +69,8 @@ function load(all: readonly ComposeFile[], loader: Loader): TypedMap {
     const whole = merged(without(mapOf(imported), compose.resets), loader.fill(own, loader.variables)) as TypedMap;
     const defined = mapOf(whole["services"]);
     const services = mapValues(defined, (_, name) => extended(name, defined, compose, loader, []));
-    return merged(without(below, compose.resets), { ...whole, services }) as TypedMap;
+    const both = merged(without(below, compose.resets), { ...whole, services }) as TypedMap;
+    return { ...both, services: mapValues(mapOf(both["services"]), withLastMounts) };
   }, {});
 }
 
@@ -145,5 +146,6 @@ function extended(
   const directory = dirname(path ?? ".");
   const inner = { ...loader, directory: within(loader.directory, directory) };
   const below = moved({ services: { [name]: extended(other, others, part, inner, [...seen, here]) } }, directory);
-  return merged(mapOf(without(below, compose.resets)["services"])[name], own, ["services", name]);
+  const inherited = mapOf(without(below, compose.resets)["services"])[name];
+  return merged(inherited, path === undefined ? withoutRepeatedMounts(own, inherited) : own, ["services", name]);
 }

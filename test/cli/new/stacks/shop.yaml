@@ -17,12 +17,14 @@ config:
         LOG_LEVEL: info
         DATABASE_URL: postgres://shop:$(DB_PASSWORD)@db:5432/shop
         REDIS_URL: redis://cache:6379/0
-        VERSION: "1.50"
+        VERSION: "1.5"
+        CACHE: "true"
         DEBUG: "no"
       secrets:
         env: { STRIPE_API_KEY: { secure: unset } }
         generated: { SESSION_SECRET: web/session-secret, DB_PASSWORD: db/password }
       volumes: { media: { mountPath: /srv/media, persistentVolumeClaim: { claimName: proxy-media } } }
+      after: [db]
       calls: [proxy, db, cache]
     worker:
       image: web
@@ -30,6 +32,7 @@ config:
       args: [npm, run, worker]
       env: { LOG_LEVEL: info, DATABASE_URL: postgres://shop:$(DB_PASSWORD)@db:5432/shop }
       secrets: { generated: { DB_PASSWORD: db/password } }
+      after: [db, cache]
       resources: { cpuLimitMillis: 500, memoryMiB: 128, memoryLimitMiB: 512 }
       calls: [proxy, web, db, cache]
     db:

@@ -27,6 +27,7 @@ services:
       SESSION_SECRET: change-me
       STRIPE_API_KEY: ${STRIPE_API_KEY}
       VERSION: 1.50
+      CACHE: True
       DEBUG: no
     volumes:
       - .:/app
