@@ -28,17 +28,17 @@ export async function keepOutOfGit(project: string): Promise<string[]> {
   return append(project, file, missing);
 }
 
-/** The builds of a stack's `images` whose context contains the project. */
-function buildsAround(project: string, images: unknown) {
+/** The contexts of a stack's builds, each with the path of the project from it. */
+function contextsIn(project: string, images: unknown) {
   return Object.values(mapOf(valueAt(images, ["builds"]))).flatMap((build) => {
     const paths = build as Partial<BuildInputs> & Pick<BuildInputs, "context">;
     const context = resolve(project, paths.context);
     const dockerfile = resolve(project, paths.dockerfile ?? join(context, "Dockerfile"));
     if (!existsSync(dockerfile)) return [];
     const additionalContexts = resolveContexts(project, paths.additionalContexts);
-    return contextsOf({ context, dockerfile, additionalContexts, args: {} }).flatMap((sent) => {
+    return contextsOf({ context, dockerfile, additionalContexts, args: {} }).map((sent) => {
       const below = relative(sent.context, project).replaceAll(sep, "/");
-      return below.startsWith("..") ? [] : [{ ...sent, below, text: readTextFile(dockerfile) }];
+      return { ...sent, below, text: readTextFile(dockerfile), isAppended: paths.append !== undefined };
     });
   });
 }
@@ -51,7 +51,7 @@ function buildsAround(project: string, images: unknown) {
  * @returns messages for the user
  */
 export function keepOutOfBuilds(project: string, images: unknown): string[] {
-  return buildsAround(project, images).flatMap(({ context, dockerfile, below, text }) => {
+  return contextsIn(project, images).flatMap(({ context, dockerfile, below, text, isAppended }) => {
     const rules = ignoreRules(context, dockerfile);
     const own = [
       ".quorum",
@@ -60,9 +60,12 @@ export function keepOutOfBuilds(project: string, images: unknown): string[] {
       "quorum.?js",
       ...(copiesModules(project, text) ? [] : ["node_modules"]),
     ];
-    const lines = (
-      below === "" ? own : [...own, "package*.json", "quorum-*.tgz"].map((name) => `${below}/${name}`)
-    ).filter((line) => !rules.ignores(line.replace("*", "x").replace("?", "m")));
+    const ofProject = below === "" ? own : [...own, "package*.json", "quorum-*.tgz"].map((name) => `${below}/${name}`);
+    // The authors of the Dockerfile did not expect its whole context to be copied.
+    const hasSecrets = isAppended && existsSync(join(context, ".env")) && !text.includes(".env");
+    const lines = [...(below.startsWith("..") ? [] : ofProject), ...(hasSecrets ? [".env"] : [])].filter(
+      (line) => !rules.ignores(line.replace("*", "x").replace("?", "m")),
+    );
     const ignoreFile = [`${dockerfile}.dockerignore`].find(existsSync) ?? join(context, ".dockerignore");
     return append(project, ignoreFile, lines);
   });
@@ -70,7 +73,7 @@ export function keepOutOfBuilds(project: string, images: unknown): string[] {
 
 /** Warns of Dockerfiles that would install quorum with the app's packages. */
 export const installWarnings = (project: string, images: unknown): string[] =>
-  buildsAround(project, images).flatMap(({ below, text }) => (below === "" ? installWarning(text) : []));
+  contextsIn(project, images).flatMap(({ below, text }) => (below === "" ? installWarning(text) : []));
 
 const installs = /^.*\b(npm\s+(ci|install|i)|pnpm\s+(install|i)|yarn)\b.*$/gm;
 

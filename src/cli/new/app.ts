@@ -21,6 +21,8 @@ export interface ComposeService {
   readonly keys: TypedMap;
   /** Configuration of its public image, or of the one that its own is based on. */
   readonly image?: ImageFacts | undefined;
+  /** For a Traefik: the services whose labels have its routes. */
+  readonly routed?: readonly ComposeService[];
   /** Strings of the files that are mounted into it. */
   readonly strings?: readonly string[];
 }

@@ -32,12 +32,13 @@ const privileged: Readonly<Record<string, string>> = {
   pids_limit: "podPidsLimit of the node's kubelet",
 };
 
-const installs = /\b(apk add|(apt|apt-get|yum|dnf)( -\S+)* install)\b/;
+const installs =
+  /\b(apk add|(apt|apt-get|yum|dnf)( -\S+)* install|(npm|pnpm|yarn|pip3?|bundle|composer) (install|ci))\b/;
 
 /** Converts the settings that map to Kubernetes' own fields. */
 export function ownFieldsOf(
   { label, keys }: ComposeService,
-  { volumes = {}, nested = [] }: Partial<Pick<Storage, "volumes" | "nested">> = {},
+  { volumes = {}, nested = [], initContainers }: Partial<Pick<Storage, "volumes" | "nested" | "initContainers">> = {},
   podVolumes: readonly object[] = [],
 ): Record<string, unknown> {
   const capabilities = capabilitiesOf(keys).filter((name) => baselineCapabilities.includes(name));
@@ -57,6 +58,7 @@ export function ownFieldsOf(
     pod: withoutEmptyFields({
       hostname: Object.keys(volumes).length === 0 ? undefined : hostnameOf(label, keys),
       hostAliases: hosts,
+      initContainers,
       volumes: podVolumes,
     }),
     container: withoutEmptyFields({
@@ -82,7 +84,7 @@ const isImplied = (key: string, value: Typed) =>
   key === "security_opt" && stringsOf(value).every((option) => /^no-new-privileges(:true)?$/.test(option));
 
 /** Reports every key that has no equivalent in a stack file. */
-export function reportDropped({ name, keys }: ComposeService, report: Report): void {
+export function reportDropped({ name, keys, image }: ComposeService, report: Report): void {
   for (const [key, value] of Object.entries(keys)) {
     const at = ["services", name, key];
     const way = privileged[key];
@@ -104,14 +106,6 @@ export function reportDropped({ name, keys }: ComposeService, report: Report): v
         name,
       );
   }
-  const routes = pairsOf(keys["labels"]).filter(([key]) => /^traefik\..*\.rule$/i.test(key));
-  if (routes.length > 0) {
-    const [, hostname = "..."] = /Host\(`([^`]+)`/.exec(routes.map(([, rule]) => rule).join()) ?? [];
-    report(
-      ["services", name, "labels"],
-      `Traefik's labels of ${name} are skipped; route to it with: ingress: { hostname: ${hostname} }`,
-    );
-  }
   const hosts = stringsOf(keys["extra_hosts"]).find((host) => host.includes("host-gateway"));
   if (hosts !== undefined)
     report(
@@ -127,10 +121,11 @@ export function reportDropped({ name, keys }: ComposeService, report: Report): v
       `${lost.join(", ")} of ${name} is skipped; if it needs it: ${add} and ${onHost}`,
     );
   }
-  if (installs.test([...stringsOf(keys["entrypoint"]), ...stringsOf(keys["command"])].join(" ")))
+  const { Entrypoint, Cmd } = image?.built?.own ?? {};
+  if (installs.test([keys["entrypoint"] ?? Entrypoint, keys["command"] ?? Cmd].flatMap(stringsOf).join(" ")))
     report(
       ["services", name, "command"],
-      "{} installs packages when it starts, which requires root and internet access; build an image with them",
+      "{} installs packages when it starts, which requires internet access; build an image with them",
       name,
     );
   if (isGpu(keys))

@@ -59,7 +59,10 @@ export function appOf(source: Source | undefined, responses: UserInput): Transla
   if (source.kind === "compose")
     return translateCompose(source.compose, source.files, { ...responses, directory: source.directory });
   const { files, directory } = source;
-  const app = translateCompose(composeOfDockerfile(source), files, { ...responses, directory });
+  const translate = (lacksPort: boolean) =>
+    translateCompose(composeOfDockerfile(source, lacksPort), files, { ...responses, directory });
+  const first = translate(false);
+  const app = first.open.ports.length > 0 ? translate(true) : first;
   const sections = mapWorkloads(app.sections, (item) =>
     "port" in item ? { ...item, expose: { port: item.port } } : item,
   );

@@ -3,10 +3,11 @@ import { basename, dirname, isAbsolute, join, relative, resolve } from "node:pat
 import { readTextFile } from "../../config/text-file.ts";
 import { parseYamlStream, UnreadableBytes } from "../../plan/util/index.ts";
 import type { ProjectFiles } from "./app.ts";
-import { exampleNotes, requiredExamples } from "./compose/required-examples.ts";
+import { candidateNotes, exampleNotes, requiredExamples } from "./compose/required-examples.ts";
 import { type ComposeFile, parseCompose, readComposeFile } from "./compose/compose-file.ts";
 import { manifestPaths, manifestsNextToCode } from "./manifests/manifest-paths.ts";
 import { labelOf } from "./label-names.ts";
+import { isComposeName, isDockerfileName, ownFiles } from "./source-files.ts";
 import { loadProject } from "./compose/compose-parts.ts";
 import { findCompose } from "./compose/find-compose.ts";
 import { projectVariables } from "./compose/project-variables.ts";
@@ -35,6 +36,7 @@ export type Source =
       readonly files: ProjectFiles;
       readonly directory: string;
       readonly envFiles: readonly string[];
+      readonly dockerfile?: string;
     };
 
 /**
@@ -74,13 +76,21 @@ function findSource(
   if (missing !== undefined) throw new Error(`--from is ${missing}, but that file or directory does not exist`);
   const inside = (file: string) => relative(root, file).replaceAll("\\", "/") || ".";
   const [from = ".", second] = all;
-  const other = all.find((path) => statSync(path).isDirectory() || isManifest(path));
+  const other = all.find((path) => statSync(path).isDirectory() || isDockerfileName(path) || isManifest(path));
   if (other === undefined) return openCompose(all, inside, shell, chosen(from));
   if (second !== undefined)
     throw new Error(
       `--from is repeated, but ${other} is not a Compose file; only those are merged, so name each file, or only one source`,
     );
   const path = resolve(from);
+  const built = (context: string) => ({
+    kind: "dockerfile" as const,
+    name: labelOf(basename(context)),
+    files: filesIn(context),
+    directory: inside(context),
+    envFiles: envFilesFrom(context),
+  });
+  if (statSync(path).isFile() && isDockerfileName(path)) return { ...built(dirname(path)), dockerfile: basename(path) };
   if (!statSync(path).isDirectory())
     return { kind: "manifests", name: labelOf(basename(path).replace(/\.\w+$/, "")), paths: [inside(path)] };
   const { paths: found, notes } = findCompose(
@@ -101,13 +111,17 @@ function findSource(
   if (names.includes("Dockerfile")) {
     const paths = manifestsNextToCode(path).map(inside);
     if (paths.length > 0) return { kind: "manifests", name, paths, context: inside(path) };
-    return { kind: "dockerfile", name, files: filesIn(path), directory: inside(path), envFiles: envFilesFrom(path) };
+    return built(path);
   }
   const paths = manifestsIn(path, from);
   if (paths !== undefined) return { kind: "manifests", name, paths: paths.map(inside) };
-  throw new Error(
-    `--from is ${from}, but it has no Compose file, no manifests and no Dockerfile; add a Dockerfile, or a Compose file that names an image`,
-  );
+  const below = ownFiles(filesIn(path));
+  const nested = below.find(isComposeName) ?? below.find(isDockerfileName);
+  const fix =
+    nested === undefined
+      ? "add a Dockerfile, or a Compose file that names an image"
+      : `name a file, such as ${join(from, nested)}`;
+  throw new Error(`--from is ${from}, but it has no Compose file, no manifests and no Dockerfile; ${fix}`);
 }
 
 /** Whether Compose finds a file in a directory. */
@@ -149,7 +163,11 @@ function openCompose(
       `${first} has no services, so it is not a Compose file; set another with --from, or indent a file of Compose 1 below services:`,
     );
   const examples = requiredExamples(project, compose.envFiles ?? [".env"], files);
-  const notes = [...(compose.notes ?? []), ...exampleNotes(examples, files)];
+  const notes = [
+    ...(compose.notes ?? []),
+    ...exampleNotes(examples, files),
+    ...(examples.has(".env") ? [] : candidateNotes(project, files)),
+  ];
   return {
     kind: "compose",
     compose: { ...compose, notes },

@@ -13,6 +13,10 @@ import { isVolumeInitializer, waitingFor } from "./one-off.ts";
 import { probeTarget, healthOf } from "./health.ts";
 import type { ImageFacts } from "./images/image-facts.ts";
 import { portsOf } from "./images/image-ports.ts";
+import { codeKeysOf, withMountedCode } from "./images/mounted-code.ts";
+import { withNamesOfCode } from "./network/names-in-code.ts";
+import { withoutDockerProvider } from "./network/traefik.ts";
+import { reportUnread } from "./unread.ts";
 import type { ImageToRead } from "./images/read-images.ts";
 import { raisedServices, userOfService } from "./images/image-users.ts";
 import { labelOf } from "./label-names.ts";
@@ -82,17 +86,21 @@ export function translateCompose(compose: ComposeFile, files: ProjectFiles, resp
     report,
   });
   const { content, variables, profiles, unset } = project;
-  const taken = takenServices(content["services"] as TypedMap, { profiles, compose, report }).map((service, _, all) => {
-    // Another service may build the image that this one names.
-    const {
-      image,
-      build = all.find(({ keys }) => image !== undefined && keys["image"] === image && keys["build"] !== undefined)
-        ?.keys["build"],
-    } = service.keys;
-    const own = { ...service, keys: { ...service.keys, ...(build !== undefined && { build }) } };
-    const keys = withArguments(withoutRemoteBuild(own, report), variables);
-    return { ...service, keys, image: imageOfService(keys, files, images) };
-  });
+  const listed = takenServices(content["services"] as TypedMap, { profiles, compose, report }).map(
+    (service, _, all) => {
+      // Another service may build the image that this one names.
+      const {
+        image,
+        build = all.find(({ keys }) => image !== undefined && keys["image"] === image && keys["build"] !== undefined)
+          ?.keys["build"],
+      } = service.keys;
+      const own = { ...service, keys: { ...service.keys, ...(build !== undefined && { build }) } };
+      const keys = withArguments(withoutRemoteBuild(own, report), variables);
+      return withMountedCode({ ...service, keys, image: imageOfService(keys, files, images) }, files);
+    },
+  );
+  const taken = withoutDockerProvider(withNamesOfCode(listed, files, report), report);
+  reportUnread(taken, files, report);
   const jobs = new Set([
     ...taken.map(({ name }) => name).filter((name) => waitingFor(name, taken).length > 0),
     ...(responses.jobs ?? []),
@@ -131,9 +139,13 @@ export function translateCompose(compose: ComposeFile, files: ProjectFiles, resp
     { ...secretInputs, called, withData, ofVariables: project.secrets },
     report,
   );
+  const isKept = (name: string, value: string) =>
+    [...secrets.services.values()].some(({ kept }) => Object.values(kept).includes(value)) ||
+    services.some(({ strings }) => value !== "" && strings.some((text) => text.includes(name) && text.includes(value)));
   for (const [name, value] of exampleVariables(files))
-    if ([...secrets.services.values()].some(({ kept }) => isSecret(name, value) && Object.values(kept).includes(value)))
+    if (isSecret(name, value) && isKept(name, value))
       report([], "the example's value of {} is kept, but is not secret; replace it in the secrets file", name);
+  const users = new Map(services.map((service) => [service.name, userOfService(service, { ...sources, report })]));
   const {
     builds,
     imageOf,
@@ -141,11 +153,11 @@ export function translateCompose(compose: ComposeFile, files: ProjectFiles, resp
   } = buildsOf(services, {
     directory,
     declared: content["secrets"],
+    codeOf: (service) => codeKeysOf(service, users.get(service.name)?.user, directory),
     platforms: responses.platforms ?? [],
     report,
     isSecret: (name, value) => value !== "" && !isMark(value) && (isSecret(name, value) || secrets.isIn(value)),
   });
-  const users = new Map(services.map((service) => [service.name, userOfService(service, { ...sources, report })]));
   const app: App = {
     services,
     environments,
@@ -198,7 +210,7 @@ export function translateCompose(compose: ComposeFile, files: ProjectFiles, resp
 
 /** Everything other than environments that may contain a secret. */
 function secretSources(
-  services: readonly Required<Omit<ComposeService, "image">>[],
+  services: readonly Required<Omit<ComposeService, "image" | "routed">>[],
   { content, variables, files }: Pick<App, "content" | "variables" | "files">,
 ): Pick<SecretSources, "commands" | "fixed"> {
   const checks = services.map((service) =>

@@ -633,3 +633,68 @@ check-only-from-loopback: # the server would refuse the kubelet's request
     Dockerfile: "FROM scratch\nCOPY sites /etc/sites\nEXPOSE 80\nHEALTHCHECK CMD curl -f http://127.0.0.1/alive\n"
     sites/main.conf: "location /alive { allow 127.0.0.1; deny all; }"
   stack: { services: { site: { probes: { command: [sh, -c, "curl -f http://127.0.0.1/alive"] } } } }
+
+only-mounted-code: # also outside the context; data stay a volume
+  compose:
+    services:
+      web: { build: web, volumes: ["./web:/app", /app/node_modules, "./lib:/opt/lib", "./uploads:/uploads"] }
+  files:
+    web/Dockerfile: "FROM scratch\nWORKDIR /app\nCOPY package.json .\nUSER 1000\n"
+    web/package.json: "{}"
+    web/sample.env: "JWT_SECRET=from-the-example\n"
+    lib/shared.js: "export {};"
+    uploads/first.txt: text
+  stack:
+    images:
+      builds:
+        web:
+          append: [COPY --chown=1000 . /app, COPY --from=code-opt-lib --chown=1000 . /opt/lib]
+          additionalContexts: { code-opt-lib: /lib$/ }
+    services: { web: { volumes: { uploads: { mountPath: /uploads }, node-modules: null, lib: null } } }
+  secrets: { 'services.web.secrets.files["/app/.env"]': "JWT_SECRET=from-the-example\n" }
+  says: /the example's value of JWT_SECRET is kept/
+
+files-of-new-volume: # the init container sees the image's directory
+  compose: { services: { web: { build: ., volumes: ["static:/static"] } } }
+  files: { Dockerfile: "FROM example/python:1\nRUN collect /static\n" }
+  render:
+    Deployment/web:
+      spec: { template: { spec: { initContainers: [{ volumeMounts: [{ mountPath: /new/static }] }] } } }
+
+start-order: # files mounts a claim that is only created with web
+  compose:
+    services:
+      web:
+        build: .
+        volumes: ["media:/media"]
+        depends_on: { db: {}, mail: {}, auth: { condition: service_healthy }, files: { condition: service_healthy } }
+      db: { image: "redis:8" }
+      mail: { image: "example/mail:1" }
+      auth: { image: "example/auth:1" }
+      files: { image: "example/files:1", volumes: ["media:/media"] }
+  files: { Dockerfile: "FROM scratch\n" }
+  stack: { services: { web: { after: [db, auth] } } }
+
+random-port:
+  compose: { services: { web: { image: "example/web:1", ports: [80] } } }
+  says: /web gets a random port, so it is not available outside/
+
+built-before-docker:
+  compose: { services: { web: { build: . } } }
+  files: { Dockerfile: "FROM scratch\nCOPY Docker* Dockerfile target/*.jar /app/\n" }
+  says: /copies target\/\*.jar, which does not exist/
+
+only-the-database:
+  compose: { services: { db: { image: "redis:8" } } }
+  files: { Dockerfile: "FROM scratch\n" }
+  says: /no service builds the Dockerfile/
+
+documented-example:
+  compose: { services: { web: { image: "example/web:1", env_file: .env } } }
+  files: { README.md: "Run `cp config/docker.vars .env`.", config/docker.vars: "MODE=fast\n" }
+  stack: { services: { web: { env: { MODE: fast } } } }
+
+several-env-files:
+  compose: { services: { web: { image: "example/web:1", environment: { SPEED: $SPEED } } } }
+  files: { env-fast: "SPEED=fast\n", env-safe: "SPEED=safe\n", env-other: "A=b\n" }
+  says: /missing values are in env-fast, env-safe;/

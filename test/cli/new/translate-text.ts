@@ -23,7 +23,9 @@ export function translateText(text: string, texts: Readonly<Record<string, strin
   return {
     services,
     jobs,
-    remarks: remarks.map((remark) => remark.text).filter((one) => !/^(unlike in Compose|no port is known)/.test(one)),
+    remarks: remarks
+      .map((remark) => remark.text)
+      .filter((one) => !/^(unlike in Compose|no port is known|with Compose .* a random port)/.test(one)),
     ...others,
   };
 }

@@ -392,6 +392,21 @@ describe("a build with BuildKit", () => {
     expect(images.results.map(({ built }) => built)).toEqual([true, false, true]);
   });
 
+  test("appends instructions to its target, keeps its ignore file, and is repeated when they change", async () => {
+    const workspace = checkout();
+    const host = await registry(pushedTags(workspace));
+    const saves = `for word; do case "$word" in */Dockerfile) cat "$word" "$word.dockerignore" >${workspace.stateDir}/sent;; esac; done`;
+    fakeProgram("docker", withBuildx(workspace, saves));
+    writeFileSync(join(workspace.root, "app/Dockerfile"), "FROM scratch AS dev\nFROM scratch");
+    writeFileSync(join(workspace.root, "app/Dockerfile.dockerignore"), ".env");
+    const { maker: images } = maker(workspace);
+    for (const line of ["COPY . /a", "COPY . /a", "COPY . /b"])
+      await images.make(image(host, { build: { context: "app", target: "dev" }, buildKit: { append: [line] } }));
+    expect(images.results.map(({ built }) => built)).toEqual([true, false, true]);
+    expect(read(workspace, "sent")).toBe("FROM scratch AS dev\nFROM scratch\nFROM dev\nCOPY . /b\n.env");
+    expect(buildOf(workspace)).not.toContain("--target");
+  });
+
   test("succeeds in a registry that refuses to move the stack's tag", async () => {
     const workspace = checkout();
     const host = await registry(pushedTags(workspace));

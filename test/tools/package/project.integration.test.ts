@@ -64,6 +64,21 @@ describe("init", () => {
     expect(await shop.shell("node $QUORUM diff --base HEAD")).toContain("MODE");
   });
 
+  test("takes variables from --env-file, and keeps .env out of the mounted code that it copies", async () => {
+    const files = {
+      "web/Dockerfile": "FROM scratch\nEXPOSE 80\n",
+      "web/.env": "API_TOKEN=from-the-shop-4711\n",
+      "compose.yaml": 'services: { web: { build: web, volumes: ["./web:/app"], environment: [SPEED] } }',
+      ".env": "SPEED=development\n",
+      "live.env": "SPEED=live\n",
+    };
+    const shop = await repository("shop", files, "deploy");
+    await shop.shell(`cd deploy && ${init} --env-file ../live.env`);
+    expect(shop.read("deploy/Pulumi.dev.yaml")).toContain("SPEED: live");
+    expect(shop.read("web/.dockerignore")).toBe(".env\n");
+    expect(shop.read("deploy/.quorum/secrets.dev.yaml")).toContain("from-the-shop-4711");
+  });
+
   test("leaves another Pulumi project as it is", async () => {
     const files = { ...smallApp("hello", 8080), "Pulumi.yaml": "name: aws\nruntime: nodejs\n", "index.js": "" };
     const shop = await repository("shop", files);

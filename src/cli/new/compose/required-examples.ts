@@ -1,17 +1,19 @@
 import { join } from "node:path/posix";
 import type { ProjectFiles } from "../app.ts";
+import { mountedDirectories } from "../images/mounted-code.ts";
 import { isSecret } from "../secrets/secret-names.ts";
 import { envFilesOf } from "./compose-environment.ts";
 import { isTypedMap, type TypedMap } from "./compose-file.ts";
 import type { Project } from "./compose-parts.ts";
 import { exampleOf } from "./env-examples.ts";
 import { readEnvFile } from "./env-file.ts";
+import { mountsOf } from "./mounts.ts";
 
 const valuesOf = (path: string | undefined, files: ProjectFiles) =>
   Object.entries(readEnvFile((path && files.text(path)) ?? "").values);
 
 /**
- * The examples of the missing env files that a project needs: those that a service requires, and those with a variable that has no value.
+ * The examples of the missing env files that a project needs: those that a service requires or mounts, and those with a variable that has no value.
  *
  * @param envFiles the files with the project's variables
  */
@@ -21,8 +23,12 @@ export function requiredExamples(
   files: ProjectFiles,
 ): Map<string, string> {
   const ofServices = Object.values(content["services"] as TypedMap)
-    .flatMap((keys) => (isTypedMap(keys) ? envFilesOf(keys["env_file"]) : []))
-    .flatMap(({ path, required }) => (required ? [path] : []));
+    .filter(isTypedMap)
+    .flatMap((keys) => [
+      ...envFilesOf(keys["env_file"]).flatMap(({ path, required }) => (required ? path : [])),
+      ...mountsOf(keys).flatMap(({ source }) => (source?.endsWith("/.env") === true ? source : [])),
+      ...mountedDirectories(keys, files).map(({ source }) => join(source, ".env")),
+    ]);
   const ofProject = envFiles.filter((path) =>
     valuesOf(exampleOf(path, files), files).some(([name]) => unset.has(name)),
   );
@@ -42,4 +48,14 @@ export function exampleNotes(examples: ReadonlyMap<string, string>, files: Proje
       ...(empty.length > 0 ? [`${example} has no value for ${empty.join(", ")}; set those that the app needs`] : []),
     ];
   });
+}
+
+/** Names the env files, of any name, with variables that have no value. */
+export function candidateNotes({ unset }: Project, files: ProjectFiles): string[] {
+  const found = (files.names(".") ?? []).filter(
+    (path) => /\benv\b/.test(path) && valuesOf(path, files).some(([name]) => unset.has(name)),
+  );
+  return found.length === 0
+    ? []
+    : [`missing values are in ${found.join(", ")}; to use one, remove the stack file and add --env-file FILE`];
 }

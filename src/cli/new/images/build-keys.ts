@@ -11,6 +11,8 @@ export interface BuildSources {
   readonly declared: Typed | undefined;
   /** Platforms of the cluster's nodes; empty if unknown. */
   readonly platforms: readonly string[];
+  /** The instructions that copy the mounted code of a service, and their contexts. */
+  readonly codeOf: (service: ComposeService) => { readonly append: readonly string[]; readonly contexts: object };
   readonly report: Report;
 }
 
@@ -23,7 +25,9 @@ const fixes: Readonly<Record<string, string>> = {
 };
 
 /** The keys of a stack's build for those of `build` that are neither its context, Dockerfile, arguments nor target. */
-export function buildKeysOf({ name, keys }: ComposeService, sources: BuildSources): object {
+export function buildKeysOf(service: ComposeService, sources: BuildSources): object {
+  const { name, keys } = service;
+  const code = sources.codeOf(service);
   const { directory, platforms: ofNodes, report } = sources;
   const build = isTypedMap(keys["build"]) ? keys["build"] : {};
   const note = (key: string, text: string) => report(["services", name, "build", key], text);
@@ -59,7 +63,8 @@ export function buildKeysOf({ name, keys }: ComposeService, sources: BuildSource
     ssh: pairsOf(build["ssh"]).map(([id, path]) =>
       path === null || path === "" ? id : `${id}=${pathOf(directory, path)}`,
     ),
-    additionalContexts: Object.fromEntries(contexts) as object,
+    additionalContexts: { ...(Object.fromEntries(contexts) as object), ...code.contexts },
+    append: code.append,
     cacheFrom: stringsOf(build["cache_from"]),
     cacheTo: stringsOf(build["cache_to"]),
   });

@@ -40,7 +40,13 @@ export function imageOfService(
     ...(images === undefined && own.User === undefined && { user: undefined }),
     ...(ports.length > 0 && { ports: [...new Set([...(main === undefined ? [] : [main]), ...ports])] }),
     hasFilesInTmp: facts.hasFilesInTmp || base?.hasFilesInTmp === true,
-    built: { own, copies, assumed: actual === undefined ? assumed : [], hasPorts: ports.length > 0 },
+    built: {
+      own,
+      copies,
+      assumed: actual === undefined ? assumed : [],
+      hasPorts: ports.length > 0,
+      hasShell: scripts.length > 0,
+    },
   };
 }
 
@@ -96,12 +102,21 @@ export function requiredBuilds(
   return all.filter(({ key }, index) => all.findIndex((other) => other.key === key) === index);
 }
 
-/** What a service's Dockerfile copies to a directory or below it: paths from the Compose file's directory, or of another stage. */
-export function copiedTo(path: string, { keys, image }: ComposeService, files: ProjectFiles): string[] {
+/**
+ * What a service's Dockerfile copies to a directory or below it: paths from the Compose file's directory, or of another stage.
+ *
+ * @param isExact whether copies to directories below it are left out
+ */
+export function copiedTo(
+  path: string,
+  { keys, image }: ComposeService,
+  files: ProjectFiles,
+  isExact = false,
+): string[] {
   const { context = "." } = readBuild(keys) ?? {};
   return (image?.built?.copies ?? []).flatMap(({ sources, destination, isFromContext }) => {
     const paths = isFromContext ? sources.map((source) => join(context, source, ".")) : sources;
-    if (destination === path || isWithin(destination, path)) return paths;
+    if (destination === path || (!isExact && isWithin(destination, path))) return paths;
     if (!isWithin(path, destination) || !isFromContext) return [];
     return paths
       .map((source) => join(source, relative(destination, path)))

@@ -18,6 +18,8 @@ export interface Copy {
   readonly destination: string;
   /** Whether the sources are in the build context, not in another stage or image. */
   readonly isFromContext: boolean;
+  /** Whether the stack's build adds it to the Dockerfile. */
+  readonly isAppended?: boolean;
 }
 
 /** The result of a stage's instructions, and of those of the stages that it is based on. */

@@ -27,6 +27,8 @@ export interface ImageFacts {
     /** Users that it creates without an ID. */
     readonly assumed: readonly string[];
     readonly hasPorts: boolean;
+    /** Whether it runs a script, which shows that the image has a shell. */
+    readonly hasShell: boolean;
   };
 }
 

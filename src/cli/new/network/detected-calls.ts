@@ -122,6 +122,8 @@ export function lostHosts(text: string, services: readonly ComposeService[]): [s
   return otherNames(services).filter(([host]) => names(text, host, false));
 }
 
+export const hasAddress = (text: string, host: string): boolean => addressesOf(host).test(text);
+
 function renamed(text: string, isHost: boolean, services: readonly ComposeService[]): string {
   return otherNames(services).reduce((result, [host, label]) => {
     const addressed = result.replace(addressesOf(host), label);
@@ -140,7 +142,7 @@ const otherNames = (services: readonly ComposeService[]) =>
 
 function names(written: string, host: string, isHost: boolean): boolean {
   const text = withoutRanges(written);
-  return addressesOf(host).test(text) || (isHost && text.split(separators).includes(host));
+  return hasAddress(text, host) || (isHost && text.split(separators).includes(host));
 }
 
 const rangeIn = /\{(\d+)\.{2,3}(\d+)\}/;

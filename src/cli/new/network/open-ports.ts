@@ -9,6 +9,7 @@ import { isForPrograms, portsOf, portByName, similarKnownImage } from "../images
 import { publicImageFacts } from "../images/public-images.ts";
 import { listenersOf } from "./listeners.ts";
 import { type Port, readPorts } from "./ports.ts";
+import { routedPort } from "./traefik.ts";
 
 /** Ports of each service that has one; the main one is the first. */
 export function portsOfAll(
@@ -24,7 +25,7 @@ export function portsOfAll(
   const found = services.map((service): [string, readonly Port[]] => {
     const { name, keys } = service;
     const written = readPorts(keys["ports"], keys["expose"]);
-    const addressed = addressedPorts(service, withCopied, environments);
+    const addressed = [addressedPorts(service, withCopied, environments), routedPort(service) ?? []].flat();
     if (written.length + addressed.length === 0 && given[name] === undefined && isReplaced(service, files))
       return [name, []];
     const image = publicImage(keys, files);
@@ -62,7 +63,6 @@ export function portsOfAll(
       healthOf(service, false).port ??
       listening.find((port) => addressed.includes(port)) ??
       addressed[0] ??
-      routedPort(service) ??
       (isMain ? (listening[0] ?? (built?.hasPorts === true ? undefined : publicImageFacts(image).port)) : undefined);
     const implied = impliedPort(service, withCopied, environments);
     const other = stated ?? declared[0]?.number ?? portByName(image) ?? implied;
@@ -101,12 +101,6 @@ function ownVariables(
     !pairsOf(keys["environment"]).some(([own]) => own === key) &&
     others.some((other) => environments.get(other.name)?.values[key] === value);
   return Object.fromEntries(all.filter((pair) => (facts?.ports ?? []).length === 0 || !isShared(pair)));
-}
-
-/** The port in a service's labels for Traefik. */
-function routedPort({ keys }: ComposeService): number | undefined {
-  const [, port] = pairsOf(keys["labels"]).find(([key]) => /^traefik\..*\.server\.port$/i.test(key)) ?? [];
-  return Number(port) || undefined;
 }
 
 /** Programs that start a server, or an image's own entrypoint. */

@@ -5,7 +5,7 @@ import { escaped, isCalled, stringsOfAll } from "./detected-calls.ts";
 import { isForPrograms } from "../images/image-ports.ts";
 import { mountsOf } from "../compose/mounts.ts";
 import { type CallGraph, isOwnCode } from "./call-graph.ts";
-import { isForMachine } from "./ports.ts";
+import { isForMachine, readPorts } from "./ports.ts";
 import type { App } from "../compose-service.ts";
 
 /**
@@ -128,10 +128,13 @@ function reportMachine({ services, environments, report }: App): void {
   for (const service of services) {
     const { name, keys } = service;
     const image = environments.get(name)?.image;
-    if (isForMachine(keys["ports"]) && !isForPrograms(image) && !isCalled(service, services, environments))
+    const ports = readPorts(keys["ports"], undefined);
+    const isClosed = ports.length > 0 && ports.every(({ published }) => published === undefined);
+    const reason = isForMachine(keys["ports"]) ? "only the local machine can connect to {}" : "{} gets a random port";
+    if (isClosed && !isForPrograms(image) && !isCalled(service, services, environments))
       report(
         ["services", name, "ports"],
-        "with Compose only the local machine can connect to {}, so it is not available outside the cluster; for users: expose: { port: 80 } or ingress: { hostname: ... }",
+        `with Compose ${reason}, so it is not available outside the cluster; for users: expose: { port: 80 } or ingress: { hostname: ... }`,
         name,
       );
   }

@@ -1,3 +1,4 @@
+import { isProgram } from "../source-files.ts";
 import { isSecret } from "./secret-names.ts";
 
 const names =
@@ -19,13 +20,12 @@ const contents = [
 const setting = /^[ \t]*-?[ \t]*["']?([\w.-]+)["']?[ \t]*[=:][ \t]*["']?([^\s"'#,;]+)/gm;
 /** Start of a value that is a reference. */
 const reference = /^[$<{%[|>&*!]/;
-/** In source code, `password` on the right-hand side is a variable's name. */
-const program = /\.([cm]?[jt]sx?|py|php|rb|go|java|html?|css|lua|pl)$/i;
 
 /** Whether a file is a secret, judging by its name or because it contains a key or a password. */
 export function isSecretFile(path: string, text: string): boolean {
   if (names.test(path) || contents.some((content) => content.test(text))) return true;
-  if (program.test(path)) return false;
+  // In source code, `password` on the right-hand side is a variable's name.
+  if (isProgram(path)) return false;
   return [...text.matchAll(setting)].some(
     ([, name = "", value = ""]) => !/^key$/i.test(name) && !reference.test(value) && isSecret(name, value),
   );

@@ -88,7 +88,7 @@ export function reportClaim({ name, users }: SharedVolume, { report }: VolumeCon
   if (others.size > 1 && mount.nfs === undefined)
     report(
       at,
-      `{} is shared by ${[...others].join(", ")}; with several nodes the cluster needs a StorageClass with ReadWriteMany; unlike in Docker, files of an image are not copied to it`,
+      `{} is shared by ${[...others].join(", ")}; with several nodes the cluster needs a StorageClass with ReadWriteMany`,
       name,
     );
 }

@@ -6,6 +6,7 @@ import { copiedTo } from "../images/built-image.ts";
 import { publicImage, readBuild } from "../images/builds.ts";
 import { dataOf } from "../images/image-ports.ts";
 import { fromStack } from "../compose/compose-paths.ts";
+import { envText } from "../compose/env-examples.ts";
 import { replicasOf } from "../compose-limits.ts";
 import { lostHosts } from "../network/detected-calls.ts";
 import {
@@ -20,6 +21,7 @@ import {
 } from "./compose-claims.ts";
 import { withDeclared } from "./declared.ts";
 import { type ExistingData, existingDataOf, hasFiles } from "./existing-data.ts";
+import { canCopy, copyContainers } from "./image-files.ts";
 import { isForData, isWritten, volumeFor } from "./settings.ts";
 import { isNamed, isSocket, isWithin, type Mount, mountsOf, scratchOf } from "../compose/mounts.ts";
 
@@ -28,6 +30,8 @@ export interface Storage {
   readonly volumes: Readonly<Record<string, StackVolume>>;
   /** Additional `volumeMounts` of the container, for directories of these volumes. */
   readonly nested: readonly object[];
+  /** They fill new volumes. */
+  readonly initContainers: readonly object[];
   /** Files of the project, by the path at which they are mounted. */
   readonly config: Readonly<Record<string, { readonly file: string }>>;
   /** Contents of these files, by the same paths. */
@@ -55,10 +59,12 @@ const ofHost =
 export function storageOf(services: readonly ComposeService[], context: VolumeContext): Map<string, Storage> {
   const { files, directory, declared, docker, report } = context;
   const data: Data[] = [];
+  const isShared = (source: string) =>
+    services.filter(({ keys }) => mountsOf(keys).some((mount) => mount.source === source)).length > 1;
   const placed = services.map((service) =>
     [...mountsOf(service.keys), ...mountsOfImage(service, context)].flatMap((written, index) => {
       const mount = withDeclared(written, declared, docker);
-      if (isSkipped(service, mount, index, context)) return [];
+      if (isSkipped(service, mount, index, { ...context, isShared })) return [];
       const found = mount.isOfImage === true ? undefined : configOf(service, mount, index, context);
       if (found === undefined) data.push({ service, mount, index });
       for (const [file] of found ?? [])
@@ -77,12 +83,14 @@ export function storageOf(services: readonly ComposeService[], context: VolumeCo
       const { name } = service;
       const own = placed[index] ?? [];
       const config = Object.fromEntries(own.map(([file, source]) => [source, { file: fromStack(directory, file) }]));
-      const strings = Object.fromEntries(own.map(([file, source]) => [source, files.text(file) ?? ""]));
+      const strings = Object.fromEntries(own.map(([file, source]) => [source, envText(file, files) ?? ""]));
       const volumes = Object.fromEntries(claims.flatMap((claim) => volumesOf(claim, name)));
       const existing = existingDataOf(name, { data, claims, files });
       const hasData = data.some((item) => item.service === service && hasFiles(item.mount, files));
       const nested = nestedMounts(volumesOfImage(service, files), volumes);
-      return [name, { volumes, nested, config, strings, existing, hasData }];
+      const mounts = data.flatMap((item) => (item.service === service ? item.mount : []));
+      const initContainers = canCopy(service, files) ? copyContainers(mounts, volumes) : [];
+      return [name, { volumes, nested, initContainers, config, strings, existing, hasData }];
     }),
   );
 }
@@ -127,7 +135,12 @@ function mountsOfImage(service: ComposeService, { files, isJob, isRead }: Volume
 }
 
 /** Whether a mount is omitted; reports the reason if the user has to know it. */
-function isSkipped(service: ComposeService, mount: Mount, index: number, { files, report }: VolumeContext): boolean {
+function isSkipped(
+  service: ComposeService,
+  mount: Mount,
+  index: number,
+  { files, report, isShared }: VolumeContext & { readonly isShared: (source: string) => boolean },
+): boolean {
   const { name, keys } = service;
   const { source, target, isTmpfs } = mount;
   const at = ["services", name, "volumes", index];
@@ -169,7 +182,18 @@ function isSkipped(service: ComposeService, mount: Mount, index: number, { files
     return true;
   }
   if (isNamed(source)) {
-    if (copied.length > 0 || (service.image !== undefined && !isDeclared))
+    if (canCopy(service, files)) {
+      if (copied.length > 0)
+        report(
+          at,
+          "as in Docker, {} gets the image's files only once; for those of each new image, remove the volume",
+          `${name}:${target}`,
+        );
+    } else if (
+      copied.length > 0 ||
+      (service.image !== undefined && !isDeclared) ||
+      (isShared(source) && mount.nfs === undefined)
+    )
       report(
         at,
         "unlike Docker, Kubernetes does not copy an image's files to a new volume; if it has any in {}: npx quorum fill",
@@ -192,7 +216,10 @@ function isSkipped(service: ComposeService, mount: Mount, index: number, { files
   const isCopied = copied.includes(join(source, "."));
   if (files.text(source) === undefined && !source.startsWith("/") && copied.length > 0) {
     const what = isCopied ? "its files" : `only ${copied.join(", ")}`;
-    report(at, `${source} is not mounted in {}; the Dockerfile copies ${what} to ${target}`, name);
+    const copy = copies.some(({ isAppended }) => isAppended === true)
+      ? `its build copies ${what} to ${target}, except for those in .dockerignore, which must list secrets`
+      : `the Dockerfile copies ${what} to ${target}`;
+    report(at, `${source} is not mounted in {}; ${copy}; what is written there ends with the pod`, name);
     return true;
   }
   if (source === "." || join(source, ".") === join(readBuild(keys)?.context ?? ".", ".")) {
@@ -217,7 +244,7 @@ function configOf(
   const { source, target } = mount;
   if (source === undefined || isNamed(source)) return undefined;
   const at = ["services", name, "volumes", index];
-  const text = files.text(source);
+  const text = envText(source, files);
   const names = files.names(source);
   if (names === undefined && isWritten(mount, text)) {
     const state = text === undefined ? `${source} is missing in {}` : `{} cannot write ${target}, which is read-only`;

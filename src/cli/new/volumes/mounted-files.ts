@@ -1,6 +1,7 @@
 import type { ComposeService, ProjectFiles } from "../app.ts";
 import { isTypedMap, stringsOf, type Typed, type TypedMap } from "../compose/compose-file.ts";
 import { fromStack } from "../compose/compose-paths.ts";
+import { routeFiles } from "../network/traefik.ts";
 import { isSecretFile } from "../secrets/secret-files.ts";
 import type { App } from "../compose-service.ts";
 
@@ -17,8 +18,9 @@ export function mountedFilesOf(service: ComposeService, app: App): MountedFiles 
   const mounted = Object.entries(config).map(
     ([path, { file }]) => [path, { file, text: strings[path] ?? "" }] as const,
   );
+  const others: ReturnType<typeof filesOf> = { ...filesOf(service, "configs", app), ...routeFiles(service, app.ports) };
   const areSecret = Map.groupBy(
-    [...mounted, ...Object.entries(filesOf(service, "configs", app))],
+    [...mounted, ...Object.entries(others)],
     ([path, { file = path, text }]) => isSecretFile(file, text) || isSecretFile(path, text) || app.secrets.isIn(text),
   );
   const secrets = [...Object.entries(filesOf(service, "secrets", app)), ...(areSecret.get(true) ?? [])];

@@ -1,0 +1,91 @@
+import { join, relative } from "node:path/posix";
+import type { ComposeService, ProjectFiles } from "../app.ts";
+import { envFilesOf } from "../compose/compose-environment.ts";
+import { pairsOf, type TypedMap } from "../compose/compose-file.ts";
+import { fromStack } from "../compose/compose-paths.ts";
+import { envText } from "../compose/env-examples.ts";
+import { readEnvFile } from "../compose/env-file.ts";
+import { isWithin, type Mount, mountsOf } from "../compose/mounts.ts";
+import { labelOf } from "../label-names.ts";
+import { isOwnCode } from "../network/call-graph.ts";
+import { isSecret } from "../secrets/secret-names.ts";
+import { isProgram } from "../source-files.ts";
+import { isEmpty } from "../volumes/compose-claims.ts";
+import { readBuild } from "./builds.ts";
+import { copiedTo } from "./built-image.ts";
+
+type Directory = Mount & { readonly source: string };
+
+/** The directories of the project with files that are mounted into a built service. */
+export function mountedDirectories(keys: TypedMap, files: ProjectFiles): Directory[] {
+  return (readBuild(keys) === undefined ? [] : mountsOf(keys)).flatMap(({ source = "", ...mount }) =>
+    source.startsWith(".") && files.names(source) !== undefined && !isEmpty(source, files) ? { ...mount, source } : [],
+  );
+}
+
+/** A service whose image also gets the code that only a mount provides, and whose `.env` among the code is mounted by itself. */
+export function withMountedCode(service: ComposeService, files: ProjectFiles): ComposeService {
+  const { keys, image } = service;
+  if (image?.built === undefined || !isOwnCode(service, files)) return service;
+  const { context = "." } = readBuild(keys) ?? {};
+  const isData = (path: string) => image.volumes.some((volume) => volume === path || isWithin(path, volume));
+  const code = mountedDirectories(keys, files).filter(
+    ({ source, target }) =>
+      !relative(source, context).startsWith("..") ||
+      (!isData(target) && (target === image.config.WorkingDir || files.names(source)?.some(isProgram) === true)),
+  );
+  if (code.length === 0) return service;
+  const envFiles = code
+    .filter(({ source }) => hasOtherValues(join(source, ".env"), keys, files))
+    .map(({ source, target }) => ({ source: `${source}/.env`, target: join(target, ".env"), read_only: "true" }))
+    .filter(({ target }) => !mountsOf(keys).some((mount) => mount.target === target));
+  const added = code
+    .filter(({ source, target }) => !copiedTo(target, service, files, true).includes(join(source, ".")))
+    .map(({ source, target }) => ({
+      sources: [relative(context, source) || "."],
+      destination: target,
+      isFromContext: true,
+      isAppended: true,
+    }));
+  return {
+    ...service,
+    keys: { ...keys, volumes: [...(keys["volumes"] as TypedMap[]), ...envFiles] },
+    image: { ...image, built: { ...image.built, copies: [...image.built.copies, ...added] } },
+  };
+}
+
+/** Whether an env file has values that a service does not get as variables. */
+function hasOtherValues(path: string, keys: TypedMap, files: ProjectFiles): boolean {
+  if (envFilesOf(keys["env_file"]).some((file) => join(file.path) === path)) return false;
+  const own = pairsOf(keys["environment"]);
+  return Object.entries(readEnvFile(envText(path, files) ?? "").values).some(
+    ([name, value]) =>
+      !own.some(([key, text]) => key === name || (isSecret(name, value) && text?.includes(value) === true)),
+  );
+}
+
+/**
+ * The keys of a build that copy this code.
+ *
+ * @param user the service's, who can write to a mount
+ * @param directory that of the Compose file, relative to the project
+ */
+export function codeKeysOf(
+  { keys, image }: ComposeService,
+  user: string | undefined,
+  directory: string,
+): { readonly append: string[]; readonly contexts: Record<string, string> } {
+  const { context = "." } = readBuild(keys) ?? {};
+  const contexts: Record<string, string> = {};
+  const owner = user === undefined || user === "root" ? [] : [`--chown=${user}`];
+  const append = (image?.built?.copies ?? [])
+    .filter(({ isAppended }) => isAppended === true)
+    .map(({ sources: [source = "."], destination }) => {
+      const outside = source.startsWith("..") ? labelOf(`code${destination}`) : undefined;
+      if (outside !== undefined) contexts[outside] = fromStack(directory, join(context, source));
+      const paths = [outside === undefined ? source : ".", destination];
+      const words = paths.some((path) => /\s/.test(path)) ? [JSON.stringify(paths)] : paths;
+      return ["COPY", ...(outside === undefined ? [] : [`--from=${outside}`]), ...owner, ...words].join(" ");
+    });
+  return { append, contexts };
+}

@@ -1,0 +1,31 @@
+import { podVolumeName } from "../../../plan/services/index.ts";
+import type { ComposeService, ProjectFiles } from "../app.ts";
+import { isNamed, type Mount } from "../compose/mounts.ts";
+import { isOwnCode } from "../network/call-graph.ts";
+import type { StackVolume } from "./compose-claims.ts";
+
+/** Whether a service's image is known to have the programs that copy its files. */
+export const canCopy = (service: ComposeService, files: ProjectFiles): boolean =>
+  service.image?.built?.hasShell === true && isOwnCode(service, files);
+
+/** Only root can keep the owners of files, and set the times of the volume's directory. */
+const script =
+  'for d; do ls -A "/new$d" | grep -qv lost+found || [ ! -d "$d" ] || cp -a "$d/." "/new$d" || cp -Rf "$d/." "/new$d" || exit; done';
+
+/** The init container that copies an image's files to its empty volumes, as Docker does, except for directories of the host. */
+export function copyContainers(mounts: readonly Mount[], volumes: Readonly<Record<string, StackVolume>>): object[] {
+  const filled = Object.entries(volumes).filter(([, { mountPath }]) =>
+    mounts.some(
+      ({ source, target, readOnly }) => target === mountPath && !readOnly && (source === undefined || isNamed(source)),
+    ),
+  );
+  if (filled.length === 0) return [];
+  const moved = filled.map(([name, { mountPath }]) => ({ name: podVolumeName(name), mountPath: `/new${mountPath}` }));
+  return [
+    {
+      name: "fill-volumes",
+      command: ["sh", "-c", script, "sh", ...filled.map(([, { mountPath }]) => mountPath)],
+      volumeMounts: [{ $patch: "replace" }, ...moved],
+    },
+  ];
+}

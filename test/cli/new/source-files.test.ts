@@ -1,0 +1,69 @@
+import { mkdirSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { expect, it } from "vitest";
+import { appOf, withCluster } from "../../../src/cli/new/new-stack.ts";
+import { openSource } from "../../../src/cli/new/sources.ts";
+import { valueAt } from "../../../src/plan/util/index.ts";
+import { temporaryDirectory } from "../../support/temporary-files.ts";
+
+function imported(files: Readonly<Record<string, string>>, from = ".") {
+  const directory = join(temporaryDirectory(), "web");
+  for (const [path, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(directory, path)), { recursive: true });
+    writeFileSync(join(directory, path), text);
+  }
+  const { sections, remarks } = appOf(openSource(join(directory, from), directory), { images: new Map() });
+  return { sections, said: remarks.map(({ text }) => text).join("\n") };
+}
+
+const Dockerfile = "FROM scratch\n";
+
+it.each([
+  ["docker run -p 5432:5432 postgres\ndocker run \\\n -dp 80:3000 web\nhttp://localhost:80", "", 3000],
+  ["Open http://localhost:8000 or http://127.0.0.1:8000/docs", "", 8000],
+  ["Open http://localhost:8000 or http://localhost:8001", "", undefined],
+  ["docker run -p 80:3000 web", "EXPOSE 81", 81],
+])("the README %j and %j give the port %s", (readme, instruction, port) => {
+  const { sections } = imported({ Dockerfile: Dockerfile + instruction, "README.md": readme });
+  expect(valueAt(sections, ["services", "web", "port"])).toBe(port);
+});
+
+it("names what the README and a nested Compose file add to a Dockerfile", () => {
+  const readme = '`docker run -e "TOKEN=abc" --volume=data:/data web`';
+  const { said } = imported({ Dockerfile, "readme.md": readme, "docker/compose.dev.yml": "" });
+  expect(said).toContain("the README runs it with TOKEN, /data;");
+  expect(said).toContain("such as docker/compose.dev.yml");
+});
+
+it("proposes a Dockerfile with another name, and builds it", () => {
+  const files = { "Dockerfile.live": Dockerfile };
+  expect(() => imported(files)).toThrow(/name a file, such as .*Dockerfile.live$/);
+  expect(imported(files, "Dockerfile.live").sections["images"]).toEqual({
+    builds: { web: { context: ".", dockerfile: "Dockerfile.live" } },
+  });
+});
+
+it("a service gets the hostname that the code uses, or the file is named", () => {
+  const { sections, said } = imported({
+    Dockerfile,
+    "src/db.js": 'connect("redis://shop-cache"); connect({ host: "shop_queue" });',
+    "compose.yaml": `services:
+  web: { build: ., environment: { CACHE_HOST: cache } }
+  cache: { image: "redis:8", container_name: shop-cache }
+  queue: { image: "redis:8", container_name: shop_queue }
+  other: { image: "redis:8", container_name: shop-other }
+`,
+  });
+  expect(sections["services"]).toMatchObject({
+    web: { env: { CACHE_HOST: "shop-cache" }, calls: ["shop-cache", "queue", "other"] },
+  });
+  expect(said).toContain("src/db.js contains shop_queue, whose name is queue here");
+});
+
+it.each([
+  ...["orbstack", "colima", "rancher-desktop", "minikube"].map((context) => [context, undefined] as const),
+  ["eks", "linux/arm64"] as const,
+])("a build for the ARM nodes of %s has the platform %s", (context, platform) => {
+  const stack = withCluster(imported({ Dockerfile }).sections, { context, registry: "r", platforms: ["linux/arm64"] });
+  expect(valueAt(stack, ["images", "builds", "web", "platform"])).toBe(platform);
+});
