@@ -69,7 +69,7 @@ const database = `  db:
     image: postgres:15
     environment: { POSTGRES_PASSWORD: example }
     volumes: ["data:/var/lib/postgresql/data"]
-volumes: { data: null }
+volumes: { data: null, storage: null }
 `;
 
 const express: FrameworkApp = {
@@ -175,12 +175,13 @@ $app->map(["GET", "POST"], "/notes", function ($request, $response) {
 });
 $app->run();
 `,
-    // Apache starts as root, listens on port 80 and switches users. Only the base has a port and a command.
-    Dockerfile: "FROM php:8.2-apache\nRUN a2enmod rewrite\nCOPY public/ /var/www/html/\n",
+    // Apache starts as root, listens on port 80 and switches users. Only the base has a port and a command, and only a mount the code.
+    Dockerfile: "FROM php:8.2-apache\nRUN a2enmod rewrite\n",
     "compose.yaml": `services:
   slim:
     build: .
     ports: ["9473:80"]
+    volumes: ["./public:/var/www/html"]
     environment: { DB_HOST: db, DB_PASSWORD: example }
     depends_on: [db]
 ${database}`,
@@ -197,6 +198,7 @@ const sinatra: FrameworkApp = {
     }),
   files: {
     Gemfile: 'gem "sinatra"\ngem "pg"\ngem "puma"\n',
+    "storage/heading": "notes:",
     "config.ru": 'require "./app"\nrun Sinatra::Application\n',
     "app.rb": `require "sinatra"
 require "pg"
@@ -206,9 +208,9 @@ before("/notes") do
 end
 after("/notes") { @db&.close }
 post("/notes") { @db.exec_params("INSERT INTO notes VALUES ($1)", [params["text"]]).cmd_status }
-get("/notes") { "notes:" + @db.exec("SELECT text FROM notes").column_values(0).join(",") }
+get("/notes") { File.read("storage/heading") + @db.exec("SELECT text FROM notes").column_values(0).join(",") }
 `,
-    // Two stages, and a server that writes to its working directory. The gems are Debian's.
+    // Two stages, and a server that writes to its working directory and reads a file of the image from a volume. The gems are Debian's.
     Dockerfile: `ARG RUBY_VERSION=3.1
 FROM ruby:$RUBY_VERSION-slim AS base
 WORKDIR /app
@@ -230,6 +232,7 @@ CMD bundle exec puma --port $PORT --pidfile tmp/puma.pid
   sinatra:
     build: .
     ports: ["9474:4567"]
+    volumes: ["storage:/app/storage"]
     environment: { DATABASE_URL: "postgres://postgres:example@db/postgres" }
 ${database}`,
   },
