@@ -20,13 +20,16 @@ function conditionOf({ keys: { depends_on: depends } }: ComposeService, name: st
 }
 
 /**
- * `after` of a service: those whose health it waits for, and the databases that built code depends on. These start much later than in
- * Compose, and a start script may go on after a failed migration.
+ * `after` of a service: those whose health it waits for, and the databases that built code can call. These start much later than in
+ * Compose, and code may go on after a failed connection or migration.
  */
-export function servicesBefore(service: ComposeService, { services, jobs, storage, files }: App): string[] {
+export function servicesBefore(service: ComposeService, { services, jobs, calls, storage, files }: App): string[] {
   const isAwaited = ({ name, keys }: ComposeService) =>
     conditionOf(service, name) === "service_healthy" ||
-    (dependenciesOf(service).includes(name) && isOwnCode(service, files) && isForPrograms(publicImage(keys, files)));
+    (calls.get(service.name)?.has(name) === true &&
+      dependenciesOf({ keys }).length === 0 &&
+      isOwnCode(service, files) &&
+      isForPrograms(publicImage(keys, files)));
   // A claim is created with its service, which may be one that waits.
   const needsClaim = ({ name }: ComposeService) =>
     Object.values(storage.get(name)?.volumes ?? {}).some((volume) => volume.persistentVolumeClaim !== undefined);

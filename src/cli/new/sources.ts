@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { basename, dirname, isAbsolute, join, relative, resolve } from "node:path";
 import { readTextFile } from "../../config/text-file.ts";
-import { parseYamlStream, UnreadableBytes } from "../../plan/util/index.ts";
+import { attempt, parseYamlStream, UnreadableBytes } from "../../plan/util/index.ts";
 import type { ProjectFiles } from "./app.ts";
 import { candidateNotes, exampleNotes, requiredExamples } from "./compose/required-examples.ts";
 import { type ComposeFile, parseCompose, readComposeFile } from "./compose/compose-file.ts";
@@ -37,6 +37,7 @@ export type Source =
       readonly directory: string;
       readonly envFiles: readonly string[];
       readonly dockerfile?: string;
+      readonly note?: string;
     };
 
 /**
@@ -109,7 +110,10 @@ function findSource(
   const name = labelOf(basename(path));
   if (names.includes("Chart.yaml")) return { kind: "chart", name, path: inside(path) };
   if (names.includes("Dockerfile")) {
-    const paths = manifestsNextToCode(path).map(inside);
+    const paths = attempt(() => manifestsNextToCode(path))?.map(inside);
+    const note =
+      "the manifests here have several variants, so only the Dockerfile is read; to use one, set --from to its directory";
+    if (paths === undefined) return { ...built(path), note };
     if (paths.length > 0) return { kind: "manifests", name, paths, context: inside(path) };
     return built(path);
   }

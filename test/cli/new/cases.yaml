@@ -698,3 +698,16 @@ several-env-files:
   compose: { services: { web: { image: "example/web:1", environment: { SPEED: $SPEED } } } }
   files: { env-fast: "SPEED=fast\n", env-safe: "SPEED=safe\n", env-other: "A=b\n" }
   says: /missing values are in env-fast, env-safe;/
+
+database-only-in-code: # which may not try again
+  compose: { services: { web: { build: . }, db: { image: "redis:8" } } }
+  files: { Dockerfile: "FROM scratch\n" }
+  stack: { services: { web: { after: [db] } } }
+
+job-before-database: # it shares the files of web, but not its calls
+  compose:
+    services:
+      setup: { image: "example/web:1", volumes: ["files:/files"] }
+      db: { image: "redis:8", depends_on: { setup: { condition: service_completed_successfully } } }
+      web: { image: "example/web:1", volumes: ["files:/files"], depends_on: [db] }
+  stack: { jobs: { setup: { before: [db], calls: null } } }

@@ -70,12 +70,27 @@ function ofCompose(directory: string, { shell = {}, profiles = [] }: TestProject
   );
 }
 
+/** Not valid YAML, but Compose reads it. */
+const unindented = `services:
+  web:
+    image: example/web:1
+    command: [
+    "serve",
+  "--all"
+  ]
+    environment:
+      SETTINGS: '{
+        "a": "b",
+      "c": "d"
+      }'
+`;
+
 /** For a longer run, set QUORUM_TEST_COMPOSE_PROJECTS. */
 const numRuns = Number(process.env["QUORUM_TEST_COMPOSE_PROJECTS"] ?? 25);
 
 it("generated projects have the same services as in docker-compose config", ({ skip }) => {
   skip(missing !== undefined, missing);
-  for (const project of fc.sample(projects, { seed: 1, numRuns })) {
+  for (const project of [{ files: { "compose.yaml": unindented } }, ...fc.sample(projects, { seed: 1, numRuns })]) {
     const directory = temporaryDirectory();
     for (const [path, text] of Object.entries(project.files)) {
       mkdirSync(dirname(join(directory, path)), { recursive: true });

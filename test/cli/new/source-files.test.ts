@@ -43,6 +43,11 @@ it("proposes a Dockerfile with another name, and builds it", () => {
   });
 });
 
+it("builds the Dockerfile if its manifests have several variants", () => {
+  const { said } = imported({ Dockerfile, "deploy/a/kustomization.yaml": "", "deploy/b/kustomization.yaml": "" });
+  expect(said).toContain("several variants, so only the Dockerfile is read");
+});
+
 it("a service gets the hostname that the code uses, or the file is named", () => {
   const { sections, said } = imported({
     Dockerfile,

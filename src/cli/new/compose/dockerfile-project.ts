@@ -13,6 +13,8 @@ interface Directory {
   readonly envFiles: readonly string[];
   /** @default Dockerfile */
   readonly dockerfile?: string;
+  /** On other sources in the directory. */
+  readonly note?: string;
 }
 
 /**
@@ -20,7 +22,10 @@ interface Directory {
  *
  * @param lacksPort whether the image has none
  */
-export function composeOfDockerfile({ name, files, envFiles, dockerfile }: Directory, lacksPort = false): ComposeFile {
+export function composeOfDockerfile(
+  { name, files, envFiles, dockerfile, note }: Directory,
+  lacksPort = false,
+): ComposeFile {
   // Fly.io runs the same Dockerfile. See https://fly.io/docs/reference/configuration/
   const fly = files.text("fly.toml") ?? "";
   const [, ofFly] = /^\s*internal_port\s*=\s*(\d+)/m.exec(fly) ?? [];
@@ -39,6 +44,7 @@ export function composeOfDockerfile({ name, files, envFiles, dockerfile }: Direc
     ...runOptions(files, "v", "volume").flatMap((volume) => targetOf(volume) ?? []),
   ];
   const notes = [
+    note,
     options.length > 0
       ? `the README runs it with ${[...new Set(options)].join(", ")}; set those that it needs in env, config or volumes`
       : undefined,
@@ -51,16 +57,16 @@ export function composeOfDockerfile({ name, files, envFiles, dockerfile }: Direc
     envFiles.length === 0 && unread !== undefined
       ? `${unread} is not read; if the app needs its variables: set env, or remove the stack file and add --env-file FILE`
       : undefined,
-  ].filter((note) => note !== undefined);
+  ].filter((text) => text !== undefined);
   return { ...readComposeFile(JSON.stringify({ services: { [name]: service } }), "Dockerfile"), notes };
 }
 
-/** The one port that the README publishes with `docker run`, or else the one in its URLs of localhost. */
+/** The one port that the README publishes with `docker run`, or else the one in its local addresses. */
 function documentedPort(files: ProjectFiles): string | undefined {
   const portsIn = (texts: readonly string[]) =>
     readPorts(texts, undefined).filter(({ number }) => !isDatabasePort(number));
   const published = portsIn(runOptions(files, "p", "publish"));
-  const inUrls = readmeOf(files).match(/(?<=http:\/\/(localhost|127\.0\.0\.1):)\d+/g) ?? [];
+  const inUrls = readmeOf(files).match(/(?<=\b(localhost|127\.0\.0\.1|0\.0\.0\.0):)\d+/g) ?? [];
   const [port, another] = published.length > 0 ? published : portsIn(inUrls);
   return another === undefined ? port?.number.toString() : undefined;
 }

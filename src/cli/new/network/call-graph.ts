@@ -27,7 +27,11 @@ export function callGraph(services: readonly ComposeService[], { environments, f
       const alike = services.filter((item) => item !== service && sharesFiles(item.keys, service.keys));
       const callees = services.filter(
         (other) =>
-          calls(service, other) || (other !== service && isDatabase(other) && alike.some((item) => calls(item, other))),
+          calls(service, other) ||
+          (other !== service &&
+            isDatabase(other) &&
+            !dependenciesOf(other).includes(service.name) &&
+            alike.some((item) => calls(item, other))),
       );
       return [service.name, new Set(callees.map(({ name }) => name))];
     }),

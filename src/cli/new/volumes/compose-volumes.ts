@@ -49,7 +49,7 @@ const maxLetters = 800_000;
 /** Paths that every pod already has, or gets from its node. */
 const needless = /^\/(tmp|dev\/shm|etc\/(localtime|timezone|resolv\.conf))$/;
 /** Directories that package managers fill during a build. */
-const installed = /\/(node_modules|vendor|\.?venv|bundle)$/;
+const installed = /\/(node_modules|vendor|\.?venv|bundle|\.m2|\.gradle)$/;
 const everywhere = /^\/dev\/(null|zero|u?random)$/;
 /** Host paths that belong to the machine, and contain no data of the app. */
 const ofHost =

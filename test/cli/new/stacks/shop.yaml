@@ -24,7 +24,7 @@ config:
         env: { STRIPE_API_KEY: { secure: unset } }
         generated: { SESSION_SECRET: web/session-secret, DB_PASSWORD: db/password }
       volumes: { media: { mountPath: /srv/media, persistentVolumeClaim: { claimName: proxy-media } } }
-      after: [db]
+      after: [db, cache]
       calls: [proxy, db, cache]
     worker:
       image: web
