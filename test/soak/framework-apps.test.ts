@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { readFileSync, writeFileSync } from "node:fs";
 import { gunzipSync } from "node:zlib";
-import { expect, onTestFinished, test } from "vitest";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { debianLayer } from "../../src/local/debian-layer.ts";
 import { machineAuthorities } from "../../src/local/image-recipes.ts";
 import { archiveOf } from "../../src/local/local-images.ts";
@@ -302,22 +302,35 @@ async function startPrivateIndex(token: string): Promise<string> {
   return `127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
+const apps = [express, django, slim, sinatra];
+const repositories = new Map<string, UserRepository>();
+
+beforeAll(async () => {
+  const archive = await packageArchive();
+  for (const { name, generate = "" } of [...apps, { name: "flask", generate: "" }]) {
+    const user = new UserRepository(name);
+    repositories.set(name, user);
+    await user.shell(`git init --quiet\n${generate}\nnpm install -D ${archive}`);
+  }
+});
+
+afterAll(() => repositories.forEach((user) => user.remove()));
+
 /** Deploys the app from its own repository, and writes and reads a row through it. */
-async function expectToRun({ name, port, base, generate = "", files }: FrameworkApp, env = {}) {
-  const [archive] = await Promise.all([packageArchive(), ensureOfficialImages(["postgres"], console.log), base?.()]);
-  const user = new UserRepository(name);
+async function expectToRun({ name, port, base, files }: FrameworkApp, env = {}) {
+  await Promise.all([ensureOfficialImages(["postgres"], console.log), base?.()]);
+  const user = repositories.get(name) ?? expect.unreachable();
   user.env = env;
+  const namespaces = ["dev", "dev-baseline", "dev-monitoring"].map((suffix) => `${name}-${suffix}`);
   onTestFinished(async () => {
     // The next app needs the CPUs. `down` would keep the database; `reset` ends the repository's own Docker daemon.
     await Promise.all([
-      kubectl(["delete", "namespace", "--ignore-not-found", `${name}-dev`, `${name}-dev-monitoring`]),
+      kubectl(["delete", "namespace", "--ignore-not-found", "--wait=false", ...namespaces]),
       user.tryShell("npx --no quorum local reset"),
     ]);
-    user.remove();
   }, 600_000);
-  await user.shell(`git init --quiet\n${generate}`);
   user.write(files);
-  const output = await user.shell(`exec 2>&1; npm install -D ${archive}; npx --no quorum init; npx --no quorum up`);
+  const output = await user.shell("exec 2>&1; npx --no quorum init; npx --no quorum up");
   console.log(output);
 
   const url = `http://localhost:${port}/notes`;
@@ -327,7 +340,7 @@ async function expectToRun({ name, port, base, generate = "", files }: Framework
   return { user, output };
 }
 
-test.each([express, django, slim, sinatra])("$name runs after init and up, and keeps a row", async (app) => {
+test.each(apps)("$name runs after init and up, and keeps a row", async (app) => {
   await expectToRun(app);
 });
 
