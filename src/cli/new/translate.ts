@@ -14,7 +14,7 @@ import { probeTarget, healthOf } from "./health.ts";
 import type { ImageFacts } from "./images/image-facts.ts";
 import { portsOf } from "./images/image-ports.ts";
 import { codeKeysOf, withMountedCode } from "./images/mounted-code.ts";
-import { withNamesOfCode } from "./network/names-in-code.ts";
+import { urlsInCode, withNamesOfCode } from "./network/names-in-code.ts";
 import { withoutDockerProvider } from "./network/traefik.ts";
 import { reportUnread } from "./unread.ts";
 import type { ImageToRead } from "./images/read-images.ts";
@@ -225,6 +225,7 @@ function secretSources(
     ),
     fixed: [
       ...services.flatMap(({ keys, strings }) => [...strings, ...Object.values(argumentsOf(keys))]),
+      ...urlsInCode(services, files),
       ...declaredStrings(content, files, variables),
       ...checks.flatMap(({ path }) => path ?? []),
     ],

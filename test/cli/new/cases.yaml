@@ -711,3 +711,22 @@ job-before-database: # it shares the files of web, but not its calls
       db: { image: "redis:8", depends_on: { setup: { condition: service_completed_successfully } } }
       web: { image: "example/web:1", volumes: ["files:/files"], depends_on: [db] }
   stack: { jobs: { setup: { before: [db], calls: null } } }
+
+password-in-code: # the migrations do not read the variable
+  compose:
+    services:
+      web: { build: ., environment: { DATABASE_URL: "postgres://postgres:hunter22@db/app" } }
+      db: { image: "postgres:18", environment: { POSTGRES_PASSWORD: hunter22 } }
+  files: { Dockerfile: "FROM scratch\n", alembic.ini: "url = postgresql://postgres:hunter22@db:5432/app" }
+  secrets: { services.db.secrets.env.POSTGRES_PASSWORD: hunter22 }
+
+database-on-localhost:
+  compose: { services: { web: { build: ., env_file: .env }, cache: { image: "redis:8" } } }
+  files: { Dockerfile: "FROM scratch\n", .env: "CACHE_URL=redis://localhost:6379\nOWN_URL=http://localhost:80\n" }
+  says: / CACHE_URL of web has localhost with the port of cache/
+
+code-in-declared-volume: # and a user that is an empty argument
+  compose: { services: { web: { build: ., volumes: ["./tasks:/data"] } } }
+  files: { Dockerfile: "FROM scratch\nARG AS\nUSER ${AS}\nWORKDIR /data\nVOLUME /data\n", tasks/main.py: pass }
+  stack:
+    { images: { builds: { web: { append: [COPY tasks /data] } } }, services: { web: { user: root, volumes: null } } }

@@ -29,14 +29,14 @@ it.each([
 });
 
 it("names what the README and a nested Compose file add to a Dockerfile", () => {
-  const readme = '`docker run -e "TOKEN=abc" --volume=data:/data web`';
+  const readme = "`docker run --rm -p 80:80 web`, or `docker run -d web --store local`";
   const { said } = imported({ Dockerfile, "readme.md": readme, "docker/compose.dev.yml": "" });
-  expect(said).toContain("the README runs it with TOKEN, /data;");
+  expect(said).toContain("the README has docker run -d web --store local;");
   expect(said).toContain("such as docker/compose.dev.yml");
 });
 
 it("proposes a Dockerfile with another name, and builds it", () => {
-  const files = { "Dockerfile.live": Dockerfile };
+  const files = { "Dockerfile.live": Dockerfile, "app/package.json": "{}" };
   expect(() => imported(files)).toThrow(/name a file, such as .*Dockerfile.live$/);
   expect(imported(files, "Dockerfile.live").sections["images"]).toEqual({
     builds: { web: { context: ".", dockerfile: "Dockerfile.live" } },

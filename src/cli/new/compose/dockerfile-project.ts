@@ -4,7 +4,6 @@ import { readPorts } from "../network/ports.ts";
 import { isComposeName, ownFiles, readmeOf } from "../source-files.ts";
 import { type ComposeFile, readComposeFile } from "./compose-file.ts";
 import { exampleOf } from "./env-examples.ts";
-import { targetOf } from "./mounts.ts";
 
 interface Directory {
   readonly name: string;
@@ -39,15 +38,10 @@ export function composeOfDockerfile(
   };
   const unread = files.text(".env") === undefined ? exampleOf(".env", files) : ".env";
   const [compose] = ownFiles(files).filter(isComposeName);
-  const options = [
-    ...runOptions(files, "e", "env").map((pair) => pair.replace(/=.*/, "")),
-    ...runOptions(files, "v", "volume").flatMap((volume) => targetOf(volume) ?? []),
-  ];
+  const command = runCommands(files).find((words) => /\s/.test(words.replace(plainOptions, "").trim()));
   const notes = [
     note,
-    options.length > 0
-      ? `the README runs it with ${[...new Set(options)].join(", ")}; set those that it needs in env, config or volumes`
-      : undefined,
+    command && `the README has docker run${command}; set what the app needs of that in args, env, config or volumes`,
     ofFly &&
       `the port ${ofFly} is that of fly.toml; its other settings, and secrets and databases at Fly.io, are not used`,
     documented &&
@@ -65,14 +59,19 @@ export function composeOfDockerfile(
 function documentedPort(files: ProjectFiles): string | undefined {
   const portsIn = (texts: readonly string[]) =>
     readPorts(texts, undefined).filter(({ number }) => !isDatabasePort(number));
-  const published = portsIn(runOptions(files, "p", "publish"));
+  const published = portsIn(
+    runCommands(files)
+      .join("")
+      .match(/(?<= (-[dit]*p|--publish)[ =]"?)[\d.:]+/g) ?? [],
+  );
   const inUrls = readmeOf(files).match(/(?<=\b(localhost|127\.0\.0\.1|0\.0\.0\.0):)\d+/g) ?? [];
   const [port, another] = published.length > 0 ? published : portsIn(inUrls);
   return another === undefined ? port?.number.toString() : undefined;
 }
 
-/** The values of an option of `docker run` in the README. */
-function runOptions(files: ProjectFiles, short: string, long: string): string[] {
-  const commands = (readmeOf(files).match(/\bdocker (container )?run\b.*/g) ?? []).join("\n").replace(/["'`]/g, "");
-  return commands.match(new RegExp(`(?<=\\s(-[dit]*${short}|--${long})[ =])\\S+`, "g")) ?? [];
-}
+/** The options of `docker run` that need nothing in a stack file. */
+const plainOptions = / (-[dit]*p|--publish|--name|--restart)[ =]\S+| (-[dit]+|--rm|--detach)\b/g;
+
+/** What follows each `docker run` in the README. */
+const runCommands = (files: ProjectFiles): string[] =>
+  (readmeOf(files).match(/(?<=\bdocker (container )?run) [^`\r\n]*/g) ?? []).map((words) => words.replace(/\s+/g, " "));

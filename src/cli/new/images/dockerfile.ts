@@ -50,10 +50,9 @@ export function builtStage(text: string, { target, args = {} }: Choice = {}, bas
       const stage = named(from) ?? { ...empty, base: /^$|^:|:$/.test(from) ? undefined : from };
       stages.push({ name: name?.toLowerCase(), stage });
     } else if (instruction === "ARG") {
-      const declared = (wordsOf(expanded(rest, { ...global, ...last?.stage.variables })) ?? []).flatMap((word) => {
-        const [name = "", otherwise = global[name]] = word.split(/=(.*)/s);
-        const value = args[name] ?? otherwise;
-        return value === undefined ? [] : [[name, value] as const];
+      const declared = (wordsOf(expanded(rest, { ...global, ...last?.stage.variables })) ?? []).map((word) => {
+        const [name = "", otherwise = global[name] ?? last?.stage.variables[name]] = word.split(/=(.*)/s);
+        return [name, args[name] ?? otherwise ?? ""] as const;
       });
       const variables = Object.fromEntries(declared);
       if (last === undefined) Object.assign(global, variables);
@@ -79,6 +78,7 @@ function after(stage: Stage, instruction: string, rest: string, base: ImageConfi
       return set({ Env: [...(config.Env ?? []), ...(first.includes("=") ? words : [`${first}=${others.join(" ")}`])] });
     }
     case "USER":
+      if (stage.variables[rest.replace(/^\$|[{}]/g, "")] === text) return set({ User: text });
       // A variable of a base image that could not be read must not count as root.
       return set({ User: /^(:|$)/.test(words[0] ?? "") ? rest : (words[0] ?? "") });
     case "WORKDIR":

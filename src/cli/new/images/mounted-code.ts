@@ -29,11 +29,10 @@ export function withMountedCode(service: ComposeService, files: ProjectFiles): C
   if (image?.built === undefined || !isOwnCode(service, files)) return service;
   const { context = "." } = readBuild(keys) ?? {};
   const isData = (path: string) => image.volumes.some((volume) => volume === path || isWithin(path, volume));
-  const code = mountedDirectories(keys, files).filter(
-    ({ source, target }) =>
-      !relative(source, context).startsWith("..") ||
-      (!isData(target) && (target === image.config.WorkingDir || files.names(source)?.some(isProgram) === true)),
-  );
+  const code = mountedDirectories(keys, files).filter(({ source, target }) => {
+    const signs = [target === image.config.WorkingDir, files.names(source)?.some(isProgram) === true];
+    return !relative(source, context).startsWith("..") || (isData(target) ? signs.every(Boolean) : signs.some(Boolean));
+  });
   if (code.length === 0) return service;
   const envFiles = code
     .filter(({ source }) => hasOtherValues(join(source, ".env"), keys, files))

@@ -22,8 +22,10 @@ export function manifestPaths(directory: string): string[] | undefined {
     const isAlone = manifests.length === files.length && !hasYamlBelow(directory);
     return isAlone ? [directory] : manifests;
   }
-  const kustomizations = subdirectories(directory).filter(isKustomization);
-  if (kustomizations.length === 0) return hasYamlBelow(directory) ? [directory] : undefined;
+  const below = subdirectories(directory);
+  const kustomizations = below.filter(isKustomization);
+  if (kustomizations.length === 0)
+    return below.some((path) => manifestFiles(path).length > 0) ? [directory] : undefined;
   const shown = kustomizations.map((path) => relative(directory, path)).join(", ");
   throw new Error(`has the kustomizations ${shown}; name the one to use, such as an overlay`);
 }

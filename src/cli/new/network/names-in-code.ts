@@ -15,12 +15,7 @@ export function withNamesOfCode(
 ): readonly ComposeService[] {
   const hasOthers = ({ hosts, label }: ComposeService) => hosts.some((host) => host.toLowerCase() !== label);
   if (!services.some(hasOthers)) return services;
-  const texts = ownFiles(
-    files,
-    services.flatMap(({ keys }) => readBuild(keys)?.context ?? []),
-  )
-    .filter((path) => !isComposeName(path) && !/\.(md|rst)$|(^|\/)Pulumi\./.test(path))
-    .map((path) => ({ path, text: files.text(path) ?? "" }));
+  const texts = builtFiles(services, files);
   const taken = new Set(services.map(({ label }) => label));
   return services.map((service) => {
     const used = (hasOthers(service) ? service.hosts : []).flatMap((host) => {
@@ -39,4 +34,22 @@ export function withNamesOfCode(
         );
     return { ...service, label };
   });
+}
+
+/** The URLs of services with a password that the built code has. Env files do not count, as variables take precedence over them. */
+export function urlsInCode(services: readonly ComposeService[], files: ProjectFiles): string[] {
+  const hosts = services.flatMap((service) => service.hosts).map(escaped);
+  const url = new RegExp(`\\b\\w+://[^\\s:@/]*:[^\\s@/]+@(${hosts.join("|")})(?![\\w.-])`, "g");
+  return builtFiles(services, files).flatMap(({ path, text }) =>
+    /\.env\b|\benv[.-](example|sample)/.test(path) ? [] : (text.match(url) ?? []),
+  );
+}
+
+function builtFiles(services: readonly ComposeService[], files: ProjectFiles): { path: string; text: string }[] {
+  return ownFiles(
+    files,
+    services.flatMap(({ keys }) => readBuild(keys)?.context ?? []),
+  )
+    .filter((path) => !isComposeName(path) && !/\.(md|rst)$|(^|\/)Pulumi\./.test(path))
+    .map((path) => ({ path, text: files.text(path) ?? "" }));
 }
