@@ -205,3 +205,20 @@ function reasonOf({ code, message }: YAMLError): string {
       return "this is unexpected; put a string with such characters in quotes, or close a quote before this";
   }
 }
+
+/** Each line needs another pass. */
+const maxIndentedLines = 100;
+
+/** Unlike YAML, Go's parser accepts any indentation inside quotes and brackets. The text is unchanged if that is not its only fault. */
+export function withIndentedLines(written: string): string {
+  let text = written;
+  for (let count = 0; count < maxIndentedLines; count++) {
+    const [error] = parseDocument(text, { uniqueKeys: false }).errors;
+    if (error === undefined) return text;
+    const start = text.lastIndexOf("\n", error.pos[0]) + 1;
+    const isQuote = error.code === "MISSING_CHAR" && start === error.pos[0] + 1;
+    if (!isQuote && !(error.code === "BAD_INDENT" && error.message.startsWith("Flow"))) break;
+    text = `${text.slice(0, start)}        ${text.slice(start)}`;
+  }
+  return written;
+}

@@ -1,5 +1,11 @@
-import { type Document, isAlias, isMap, isScalar, isSeq, parseDocument, visit } from "yaml";
-import { aliasTargets, maxAliasCount, parseYamlDocument, withUnixLines } from "../../../plan/util/index.ts";
+import { type Document, isAlias, isMap, isScalar, isSeq, visit } from "yaml";
+import {
+  aliasTargets,
+  maxAliasCount,
+  parseYamlDocument,
+  withIndentedLines,
+  withUnixLines,
+} from "../../../plan/util/index.ts";
 
 /** Strings as written, null for empty values, and lists and mappings of them. */
 export type Typed = string | null | readonly Typed[] | { readonly [key: string]: Typed };
@@ -54,23 +60,6 @@ export function parseCompose(written: string, file: string): ComposeFile {
     resets,
     locate: (path) => locate(document, text, path),
   };
-}
-
-/** Each line needs another pass. */
-const maxIndentedLines = 100;
-
-/** Unlike YAML, Compose accepts any indentation inside quotes and brackets. The text is unchanged if that is not its only fault. */
-function withIndentedLines(written: string): string {
-  let text = written;
-  for (let count = 0; count < maxIndentedLines; count++) {
-    const [error] = parseDocument(text, { uniqueKeys: false }).errors;
-    if (error === undefined) return text;
-    const start = text.lastIndexOf("\n", error.pos[0]) + 1;
-    const isQuote = error.code === "MISSING_CHAR" && start === error.pos[0] + 1;
-    if (!isQuote && !(error.code === "BAD_INDENT" && error.message.startsWith("Flow"))) break;
-    text = `${text.slice(0, start)}        ${text.slice(start)}`;
-  }
-  return written;
 }
 
 /** What Compose makes of a value without quotes: `True` is `true`, and `1.50` is `1.5`. Integers and exponents stay as they are written. */
