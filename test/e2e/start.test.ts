@@ -26,6 +26,26 @@ describe("npm start", () => {
     expect(answering).toHaveLength(urls.length);
   });
 
+  test("leaves no failed pod", () => {
+    const { pods } = readStart();
+    expect(pods.filter(({ status }) => status["phase"] === "Failed").map(({ metadata }) => metadata.name)).toEqual([]);
+  });
+
+  test("fires no warning and no critical alert", async () => {
+    await eventually("every group of rules has been evaluated", 150, () =>
+      query("min(prometheus_rule_group_last_evaluation_timestamp_seconds) > 0"),
+    );
+    const firing = 'ALERTS{alertstate="firing", severity=~"warning|critical"}';
+    const answer = await fetch(`${prometheusUrl}/api/v1/query?query=${encodeURIComponent(firing)}`);
+    expect(await answer.json()).toMatchObject({ data: { result: [] } });
+  });
+
+  test("the URL of each component leads to a page", async () => {
+    const urls = readStart().started.stdout.match(/(?<=^urls\.(?!app\s)\S+ +)http\S+/gm) ?? [];
+    expect(urls).toContain(prometheusUrl);
+    for (const url of urls) expect(await (await fetch(url)).text(), url).toMatch(/<title>[^<]+<\/title>/);
+  });
+
   test("has turned a host without Kubernetes into a real, ready node", async () => {
     const [node] = JSON.parse(await kubectl(["get", "nodes", "--output", "json"])).items;
     expect(node.metadata.name).toBe("local-1");

@@ -24,6 +24,8 @@ export interface CommandResult {
 
 export interface StartRecord {
   readonly started: CommandResult;
+  /** The pods that it created, as they were at its end: other tests make pods fail. */
+  readonly pods: readonly KubernetesObject[];
   /** Whether hosts of this checkout ran before the tests did. */
   readonly wasRunning: boolean;
 }
@@ -98,6 +100,7 @@ export interface KubernetesObject {
     readonly name: string;
     readonly namespace?: string;
     readonly uid: string;
+    readonly creationTimestamp: string;
     readonly labels?: Record<string, string>;
     readonly deletionTimestamp?: string;
     readonly managedFields?: readonly { readonly manager: string }[];

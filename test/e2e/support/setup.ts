@@ -16,7 +16,7 @@ import { ensureEnvoy } from "../../support/real-envoy.ts";
 import { ensureRestic } from "../../support/real-restic.ts";
 import { ensureOfficialImages } from "./official-images/build.ts";
 import { kubernetesVersions, schemaLocation } from "../../program/conformance/schemas.ts";
-import { asTyped, startRecord, type StartRecord } from "./quorum.ts";
+import { asTyped, kubectl, type KubernetesObject, startRecord, type StartRecord } from "./quorum.ts";
 
 /** Set for the projects of a run that deploys stack dev itself. */
 export const wholeRun = "QUORUM_TEST_WHOLE_RUN";
@@ -83,11 +83,19 @@ export async function startDevStack(): Promise<void> {
     writeFileSync(file, readFileSync(file, "utf8").replace(/^id: .*\n/m, ""));
   }
   const wasRunning = existingHosts().some((name) => hostState(name) === "running");
+  const began = Date.now();
   const started = await asTyped(["start"], {}, write);
-  writeFileSync(startRecord, JSON.stringify({ started, wasRunning } satisfies StartRecord));
+  const pods = started.code === 0 ? await podsSince(began) : [];
+  writeFileSync(startRecord, JSON.stringify({ started, pods, wasRunning } satisfies StartRecord));
   if (started.code !== 0) throw new Error(`npm start ended with ${started.code}\n${started.stdout}\n${started.stderr}`);
   await ensureImages(["restic", "perl", "node", "haproxy", "keepalived"], log);
   await ensureOfficialImages(["postgres"], log);
+}
+
+async function podsSince(time: number): Promise<KubernetesObject[]> {
+  const answer = await kubectl(["get", "pods", "--all-namespaces", "--output", "json"]);
+  const { items } = JSON.parse(answer) as { items: KubernetesObject[] };
+  return items.filter(({ metadata }) => Date.parse(metadata.creationTimestamp) >= time);
 }
 
 /** If vitest runs this project alone, the stack has not been deployed yet. */

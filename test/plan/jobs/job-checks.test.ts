@@ -149,6 +149,11 @@ describe("in a configuration", () => {
       expect(() => parse(jobs)).toThrow(`quorum:jobs.${key}`);
   });
 
+  it("a job that calls a service is skipped until the cluster has DNS, as each of its pods would fail", () => {
+    const both = { pi: { image: "perl" }, wake: { schedule: "* * * * *", call: "metricsdemo/x" } };
+    expect(Object.keys(parse(both, { unavailable: ["coredns"] }).jobs)).toEqual(["pi"]);
+  });
+
   it("a job whose image is unavailable is skipped and listed", () => {
     const { jobs, skipped } = parse({ pi: { image: "perl" }, own: { image: "app" } }, { unavailable: ["perl"] });
     expect(Object.keys(jobs)).toEqual(["own"]);
