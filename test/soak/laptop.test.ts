@@ -5,9 +5,11 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { imageCatalog } from "../../src/config/parse.ts";
 import { sshKeyFile } from "../../src/local/hosts.ts";
+import { localImageLocation } from "../../src/local/local-images.ts";
 import { binaryPath } from "../../src/local/toolchain/programs.ts";
-import { dockerHost } from "../../src/local/tools.ts";
+import { Repository } from "../../src/oci/repository.ts";
 import { imageReference } from "../../src/plan/images/index.ts";
+import { machineArch } from "../../src/roots/platform.ts";
 import { cacheDir, ensureDir, projectRoot } from "../../src/system/paths.ts";
 import { runProcess } from "../../src/system/process.ts";
 import { run } from "../../src/system/run.ts";
@@ -18,12 +20,31 @@ import { temporaryDirectory } from "../support/temporary-files.ts";
 
 const address = "10.210.0.59";
 const published = (name: string) => imageReference(imageCatalog(), name, undefined);
-const mirrored = (name: string) => imageReference(imageCatalog(), name, "localhost:5000");
+const mirrored = (name: string) => localImageLocation(name).reference;
+const localRegistry = "127.0.0.1:5000";
 
-/** Stands in for the images that cannot be built here, and answers their probes. */
-const standIn = `FROM ${mirrored("node")}
-ENTRYPOINT ["node", "-e", "for (const port of [3000, 3100, 4466]) http.createServer((_, r) => r.end()).listen(port)", "--"]
-CMD []`;
+/** Stands in for the images that cannot be built here: Node, answering their probes. @returns its name */
+async function pushStandIn(): Promise<string> {
+  const { repository, tag } = localImageLocation("node");
+  const node = new Repository(localRegistry, repository);
+  const platforms = (await node.manifest(tag))?.manifest.manifests;
+  const own = platforms?.find(({ platform }) => platform?.architecture === machineArch);
+  const manifest = (await node.manifest(own?.digest ?? tag))?.manifest;
+  if (manifest?.config === undefined) throw new Error("the local registry has no image of Node");
+  const settings = JSON.parse((await node.blob(manifest.config.digest)).toString()) as object;
+  const server = "for (const port of [3000, 3100, 4466]) http.createServer((_, r) => r.end()).listen(port)";
+  const changed = { ...settings, config: { Entrypoint: ["/usr/local/bin/node", "-e", server, "--"] } };
+  const config = await node.putBlob(manifest.config.mediaType, Buffer.from(JSON.stringify(changed)));
+  await node.putManifest({ ...manifest, config }, "stand-in");
+  return `localhost:5000/${repository}:stand-in`;
+}
+
+/** Docker Hub, with the images of the local registry, whose Caddy may be conda-forge's. */
+const dockerHub: RequestListener = (request, response) => {
+  request.url = request.url?.replace(/(?<=\/caddy\/manifests\/)[\d.]+$/, localImageLocation("caddy").tag);
+  request.headers["x-forwarded-proto"] = "https";
+  forwardTo(localRegistry)(request, response);
+};
 
 /** dl.k8s.io, with kubectl and its checksum. */
 const downloads: RequestListener = ({ url = "" }, response) => {
@@ -34,35 +55,29 @@ const downloads: RequestListener = ({ url = "" }, response) => {
 /** Makes the cluster one that quorum did not create. @returns the variables of a laptop with its kubeconfig and the command `kind` */
 async function turnIntoKind(own: OwnHosts): Promise<Record<string, string>> {
   const directory = temporaryDirectory();
-  const host = await dockerHost();
   const env = {
     KUBECONFIG: join(directory, "config"),
     PATH: `${directory}:${process.env["PATH"] ?? ""}`,
-    ...(host && { DOCKER_HOST: host }),
+    // No daemon answers there, so the checkout starts its own, which is behind the proxy too.
+    DOCKER_HOST: `unix://${directory}/docker.sock`,
   };
   cpSync(own.kubeconfig, env.KUBECONFIG);
   const kubectl = async (...args: string[]) => run(binaryPath("kubernetes", "kubectl"), args, { env });
   await kubectl("config", "rename-context", (await kubectl("config", "current-context")).trim(), "kind-laptop");
   await succeed(["down", "--yes", ...own.flags()]);
+  await kubectl("patch", "node", "laptop-1", "--patch", '{"spec": {"providerID": "kind://docker/laptop/laptop-1"}}');
 
   const ssh = `ssh -i '${sshKeyFile}' -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null root@${address}`;
   const kind = `#!/bin/sh\ndocker save "$3" | ${ssh} ctr -n k8s.io images import -\n`;
   writeFileSync(join(directory, "kind"), kind, { mode: 0o755 });
-  writeFileSync(join(ensureDir(join(directory, "image")), "Dockerfile"), standIn);
-  const standInImage = "localhost/stand-in:1";
-  await run("docker", ["build", "--tag", standInImage, join(directory, "image")], { env });
-  // Docker gets the base images beforehand, so that it asks no registry for them.
-  const bases = ["node", "caddy"];
-  for (const name of bases) {
-    await run("docker", ["pull", mirrored(name)], { env });
-    await run("docker", ["tag", mirrored(name), published(name)], { env });
-  }
-  const tags = [standInImage, ...bases.map(published)];
-  onTestFinished(async () => void (await run("docker", ["rmi", "--no-prune", ...tags], { env })));
-  await run("kind", ["load", "docker-image", standInImage], { env });
 
   // The node pulls the images of every registry from the local one, which has them under the same paths.
-  const kindest = { "local-path-provisioner": "local-path-provisioner", "local-path-helper": "busybox" };
+  const standIn = await pushStandIn();
+  const copies = {
+    ...Object.fromEntries(["grafana", "loki", "headlamp"].map((name) => [published(name), standIn])),
+    "docker.io/kindest/local-path-provisioner:v1": mirrored("local-path-provisioner"),
+    "docker.io/kindest/local-path-helper:v1": mirrored("busybox"),
+  };
   await own.ssh(
     "laptop-1",
     [
@@ -70,10 +85,9 @@ async function turnIntoKind(own: OwnHosts): Promise<Record<string, string>> {
       ...[...new Set(Object.values(imageCatalog()).map(({ image }) => image.split("/")[0]))].map(
         (name) => `cp -r /etc/containerd/certs.d/localhost:5000 /etc/containerd/certs.d/${name}`,
       ),
-      ...["grafana", "loki", "headlamp"].map((name) => `ctr -n k8s.io images tag ${standInImage} ${published(name)}`),
-      ...Object.entries(kindest).flatMap(([name, image]) => [
-        `ctr -n k8s.io images pull --hosts-dir /etc/containerd/certs.d ${mirrored(image)} >/dev/null`,
-        `ctr -n k8s.io images tag ${mirrored(image)} docker.io/kindest/${name}:v1`,
+      ...Object.entries(copies).flatMap(([name, image]) => [
+        `ctr -n k8s.io images pull --hosts-dir /etc/containerd/certs.d ${image} >/dev/null`,
+        `ctr -n k8s.io images tag ${image} ${name}`,
       ]),
     ].join("\n"),
   );
@@ -88,6 +102,8 @@ async function newCheckout(): Promise<{ readonly cwd: string; readonly cache: st
     cpSync(join(projectRoot, file), join(cwd, file));
   symlinkSync(join(projectRoot, "node_modules"), join(cwd, "node_modules"));
   symlinkSync(join(cacheDir, "dashboards-page"), join(ensureDir(join(cache, "quorum")), "dashboards-page"));
+  const docker = 'await (await import("./src/local/docker.ts")).removeDocker()';
+  onTestFinished(async () => void (await run(process.execPath, ["--input-type=module", "--eval", docker], { cwd })));
   return { cwd, cache };
 }
 
@@ -98,17 +114,18 @@ test("the README's command for laptops passes on a cluster like kind's, behind a
     const { cwd, cache } = await newCheckout();
     const proxy = await startCompanyProxy({
       "dl.k8s.io": downloads,
-      "registry-1.docker.io": forwardTo("127.0.0.1:5000"),
+      "registry-1.docker.io": dockerHub,
     });
     const env = {
       ...laptop,
       XDG_CACHE_HOME: cache,
+      HTTP_PROXY: proxy.url,
       HTTPS_PROXY: proxy.url,
       NO_PROXY: address,
       SSL_CERT_FILE: proxy.caFile,
     };
-    const npm = async (command: string) => {
-      const args = ["run", command, "--", "--context", "kind-laptop", "--engine", "direct"];
+    const npm = async (command: string, ...more: string[]) => {
+      const args = ["run", command, "--", "--context", "kind-laptop", "--engine", "direct", ...more];
       const { code, stdout, stderr } = await runProcess("npm", args, { cwd, env });
       expect(code, stdout + stderr).toBe(0);
       return stdout + stderr;
@@ -117,6 +134,13 @@ test("the README's command for laptops passes on a cluster like kind's, behind a
     expect(started).toContain("npx quorum ui password --stack dev --context kind-laptop");
     expect(started).toContain("cluster overview: npx quorum open dashboards --stack dev --context kind-laptop");
     expect(proxy.asked).toContain("registry-1.docker.io:443");
+
+    await npm("start", "--registry", "docker.io/laptop");
+    const image = "--output=jsonpath={.spec.template.spec.containers[0].image}";
+    const deployed = ["get", "deployment", "metricsdemo", "--namespace", "apps", image];
+    expect(await run(binaryPath("kubernetes", "kubectl"), deployed, { env: laptop })).toMatch(
+      /^docker\.io\/laptop\/app:dev@sha256:/,
+    );
 
     const file = join(cwd, "Pulumi.dev.yaml");
     writeFileSync(file, readFileSync(file, "utf8").replace("quorum:security:\n", "$&    admissionScope: cluster\n"));
