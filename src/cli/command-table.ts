@@ -29,7 +29,7 @@ export const commands: Readonly<Record<string, Command>> = {
   start: {
     group: "clusters",
     summary: "create the local cluster if the stack has one, and deploy the stack",
-    options: [...change, "allow-empty-volumes", "compile"],
+    options: [...change, "registry", "allow-empty-volumes", "compile"],
     load: async () => (await import("./commands/start.ts")).start,
   },
   init: {
@@ -55,13 +55,13 @@ export const commands: Readonly<Record<string, Command>> = {
   up: {
     group: "everyday",
     summary: "deploy a stack",
-    options: [...change, "allow-empty-volumes", "target", "json", "images-from"],
+    options: [...change, "registry", "allow-empty-volumes", "target", "json", "images-from"],
     load: async () => (await import("./commands/up.ts")).up,
   },
   dev: {
     group: "everyday",
     summary: "deploy a stack and reload your app's code on every change",
-    options: [...cluster, "timeout", "existing", "yes", "allow-empty-volumes", "verbose"],
+    options: [...cluster, "registry", "timeout", "existing", "yes", "allow-empty-volumes", "verbose"],
     load: async () => (await import("./commands/dev.ts")).dev,
   },
   status: {
@@ -111,6 +111,7 @@ export const commands: Readonly<Record<string, Command>> = {
     summary: "preview the changes of up without applying them",
     options: [
       ...cluster,
+      "registry",
       "engine",
       "json",
       "existing",

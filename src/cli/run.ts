@@ -37,9 +37,13 @@ export type Step = ((run: Run) => Run | Promise<Run>) | ((run: Run) => void | Pr
  * @throws naming the file, if it is missing or has problems; if it is unclear which stack is meant
  */
 export function createRun(options: Options, log: Log = printLine, announce: Log = printToStderr): Run {
-  const { configFile, context, stackOrigin } = options;
+  const { configFile, context, registry, stackOrigin } = options;
+  if (registry !== undefined && context === undefined)
+    throw new Error(
+      "--registry is for another cluster than the stack's; add --context NAME, or set quorum:images.registry",
+    );
   if (stackOrigin === "default" && configFile === undefined) refuseAmbiguous(options.stack, workspace.root);
-  const stack = new Stack({ stack: options.stack, configFile, context });
+  const stack = new Stack({ stack: options.stack, configFile, context, registry });
   const { pulumi } = stackOrigin === "default" && options.hasEngine === true ? chooseEngine(options.engine) : {};
   if (pulumi !== undefined && findBackend(workspace) === "user")
     refuseOtherSelection(stack.name, workspace.root, pulumi);

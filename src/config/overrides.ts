@@ -6,6 +6,8 @@ import { machinePlatform } from "../roots/platform.ts";
 export interface Overrides {
   /** Replaces quorum:controlPlane by an existing cluster's kubeconfig context. */
   readonly context?: string | undefined;
+  /** With `context`: replaces quorum:images.registry by one that its nodes can pull from. */
+  readonly registry?: string | undefined;
   /**
    * Whether the local registry is running. Without it, a stack for local hosts that is deployed to another context has no mirror. @default
    * true
@@ -29,15 +31,17 @@ type Values = Readonly<Record<string, unknown>>;
 
 /** The sections of a stack file, with the overrides applied. */
 export function applyOverrides(sections: Values, overrides: Overrides): Record<string, unknown> {
-  const { owner, context, localRegistryRuns, loadsInto, unavailableImages = [], deliveryTool } = overrides;
+  const { owner, context, registry, localRegistryRuns, loadsInto, unavailableImages = [], deliveryTool } = overrides;
   const result: Record<string, unknown> = { ...(overrides.rewrite?.(sections) ?? sections) };
   const given = () => asMap(result["quorum:images"] ?? {}, "quorum:images");
   if (owner !== undefined) result["quorum:owner"] = owner;
   if (context !== undefined) {
     const before = result["quorum:controlPlane"];
     result["quorum:controlPlane"] = { mode: "existing", context };
-    // Nodes that load images do not pull from the local registry.
-    if ((localRegistryRuns === false || loadsInto !== undefined) && isMapping(before) && before["local"] === true)
+    if (registry !== undefined) result["quorum:images"] = { ...given(), registry };
+    // Nodes that load images, or need another registry, do not pull from the local one.
+    const isElsewhere = loadsInto !== undefined || (registry !== undefined && registry !== given()["mirror"]);
+    if ((localRegistryRuns === false || isElsewhere) && isMapping(before) && before["local"] === true)
       result["quorum:images"] = withoutKeys(given(), "mirror");
   }
   if (deliveryTool !== undefined)

@@ -86,6 +86,18 @@ describe("a stack's configuration", () => {
   });
 
   test.each([
+    ["replaces the local registry, also as the mirror", true, "other", { registry: "other" }],
+    ["keeps the local mirror if it names that", true, "m", { registry: "m", mirror: "m" }],
+    ["keeps any other mirror", false, "other", { registry: "other", mirror: "m" }],
+  ])("--registry %s", (_title, local, registry, images) => {
+    const workspace = workspaceWith(
+      `config:\n  quorum:controlPlane: {mode: kubeadm, local: ${local}}\n  quorum:images: {registry: r, mirror: m}\n`,
+    );
+    const { values } = readStack(workspace, { stack: "dev", context: "remote", registry, env: {} });
+    expect(JSON.parse(values["quorum:images"] ?? "")).toEqual(images);
+  });
+
+  test.each([
     [
       "no such stack",
       {},
