@@ -47,10 +47,25 @@ function isPlain({ from, isMutual = false }: Connection, inputs: AuthorizationIn
   return !isMutual && !hasIdentity(from, inputs);
 }
 
+function plainPortsOf(taken: readonly Connection[], inputs: AuthorizationInputs): number[] {
+  const plain = taken.filter((item) => isPlain(item, inputs)).flatMap(({ port }) => port ?? []);
+  return [...new Set(plain)].sort((a, b) => a - b);
+}
+
+/** The ports of services in the mesh that also accept plain text. */
+export function permissivePorts(
+  plan: ConnectionPlan,
+  inputs: AuthorizationInputs,
+): { service: string; port: number }[] {
+  const services = plan.parties.filter((peer) => peer.kind === "service" && hasProxy(peer, inputs));
+  if (services.length === 0) return [];
+  const taken = connectionIndex(plan, "to");
+  return services.flatMap((peer) => plainPortsOf(taken(peer), inputs).map((port) => ({ service: peer.app, port })));
+}
+
 function policiesOf(peer: Peer, taken: readonly Connection[], inputs: AuthorizationInputs): MeshObject[] {
   const selector = { matchLabels: { app: peer.app } };
-  const plain = taken.filter((item) => isPlain(item, inputs)).flatMap(({ port }) => port ?? []);
-  const plainPorts = [...new Set(plain)].sort((a, b) => a - b);
+  const plainPorts = plainPortsOf(taken, inputs);
   const common = { name: peer.app, app: peer.app };
   return [
     {

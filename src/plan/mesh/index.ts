@@ -19,3 +19,4 @@ export { hasProxy, plainClientWarnings } from "./members.ts";
 export { fieldsOfIstiod, rootPolicies, type RootTelemetry } from "./root-policies.ts";
 export { tracePorts } from "./trace-ports.ts";
 export { planTraffic, type TrafficPlan } from "./traffic.ts";
+export { permissivePorts } from "./authorization.ts";

@@ -7,6 +7,7 @@ import { Prometheus, type PrometheusArgs } from "../../../components/monitoring/
 import { etcdJobRules } from "../../plan/control-plane/etcd-jobs/index.ts";
 import { withLayout } from "../../plan/control-plane/balancer/index.ts";
 import { jobRules } from "../../plan/jobs/index.ts";
+import { permissivePorts } from "../../plan/mesh/index.ts";
 import { podInjectionLabels } from "../../plan/catalog/index.ts";
 import {
   alertmanagerTargets,
@@ -41,7 +42,8 @@ function createPrometheus(context: StackContext, platform: Platform): void {
   const { stack, config, provider } = context;
   const { prometheus, alertmanager } = config.monitoring;
   const size = sizing(config);
-  const jobs = withSampleLimits(scrapeJobs(withLayout(config)), prometheus.samplesPerTarget, size);
+  const scraped = { ...withLayout(config), permissivePorts: permissivePorts(context.connections, config) };
+  const jobs = withSampleLimits(scrapeJobs(scraped), prometheus.samplesPerTarget, size);
   void pulumi.log.info(sizingText(size, prometheus));
   // The cluster may be larger than the stack file states, whose values have already been checked.
   for (const { key, text } of prometheusProblems(config)) void pulumi.log.warn(`${key} ${text}`);

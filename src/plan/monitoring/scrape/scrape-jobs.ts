@@ -31,6 +31,8 @@ export interface ScrapeInputs extends Slice<StackKeys, "platform" | "namespaces.
   /** The user's own manifests, and charts. @default none */
   readonly additions?: ManifestSources | undefined;
   readonly mesh?: MeshMode | undefined;
+  /** Ports in the mesh that also accept plain text. @default none */
+  readonly permissivePorts?: readonly { readonly service: string; readonly port: number }[];
   readonly monitoring: ClusterInputs["monitoring"] &
     ScrapedInputs & {
       readonly tls?: object | undefined;
@@ -169,7 +171,7 @@ function isAddress({ target_label }: Relabelling): boolean {
 
 const versionLabel = { version: "__meta_kubernetes_pod_label_version" };
 
-function serviceJobs({ mesh, namespaces, services }: ScrapeInputs): ScrapeJob[] {
+function serviceJobs({ mesh, namespaces, services, permissivePorts = [] }: ScrapeInputs): ScrapeJob[] {
   const types = scrapedTypes(services);
   // A job with an empty list of service types would keep the services without a type.
   if (types.length === 0) return [];
@@ -191,6 +193,15 @@ function serviceJobs({ mesh, namespaces, services }: ScrapeInputs): ScrapeJob[] 
         ...(Object.values(services).some(({ versions }) => versions !== undefined) ? labelled(versionLabel) : []),
         ...ownNamespaceRoles(services),
         ...(isMeshed(mesh) ? [declaredPorts, securePods] : []),
+        // There the proxy accepts TLS only with Istio's own ALPN, which Prometheus cannot send.
+        ...permissivePorts
+          .filter(({ service }) => services[service]?.scrape)
+          .map(({ service, port }) => ({
+            source_labels: ["__meta_kubernetes_pod_label_app", "__address__"],
+            regex: `${service};.+:${port}`,
+            target_label: "__scheme__",
+            replacement: "http",
+          })),
       ],
       ...(isMeshed(mesh) && meshTls),
     },
