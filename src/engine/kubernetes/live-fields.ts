@@ -1,5 +1,6 @@
 import type { types } from "@pulumi/kubernetes";
 import type { Unwrap } from "@pulumi/pulumi";
+import { attempt, parseJson } from "../../plan/util/index.ts";
 import type { KubeObject } from "../runtime/objects.ts";
 
 type Labels = Readonly<Record<string, string>>;
@@ -103,7 +104,18 @@ export const podSpecOf = (pod: KubeObject): LivePodSpec => ({ containers: [], ..
 
 export function containerOf(pod: KubeObject, name: string): LiveContainer | undefined {
   const { containers, initContainers = [] } = podSpecOf(pod);
-  return [...containers, ...initContainers].find((container) => container.name === name);
+  const all = [...containers, ...initContainers];
+  const container = all.find((item) => item.name === name);
+  // Istio points probes at its agent, which has the container's own.
+  const rewritten = all.flatMap(({ env = [] }) => env).find((item) => item.name === "ISTIO_KUBE_APP_PROBERS")?.value;
+  if (container === undefined || rewritten === undefined) return container;
+  const originals = attempt(() => parseJson(rewritten, "Istio's probes") as Record<string, LiveProbe>) ?? {};
+  const probes = (["startupProbe", "readinessProbe", "livenessProbe"] as const).flatMap((kind) => {
+    const { httpGet, ...timing } = container[kind] ?? {};
+    const original = originals[httpGet?.path ?? ""];
+    return original ? [[kind, { ...timing, ...original }] as const] : [];
+  });
+  return { ...container, ...Object.fromEntries(probes) };
 }
 
 export const templateOf = (workload: KubeObject): LivePodTemplate => specOf(workload).template ?? {};
