@@ -15,6 +15,7 @@ kube-network-policies:
     recipe: kube-network-policies,
     recipeTag: v0.8.0,
   }
+flannel: { image: ghcr.io/flannel-io/flannel, tag: v0.28.11, recipe: flannel }
 pause: { image: registry.k8s.io/pause, tag: 3.10.2, recipe: pause }
 prometheus: { image: docker.io/prom/prometheus, tag: v3.16.0, recipe: prometheus }
 metrics-server: { image: registry.k8s.io/metrics-server/metrics-server, tag: v0.9.0, recipe: metrics-server }
@@ -33,6 +34,13 @@ kube-vip: { image: ghcr.io/kube-vip/kube-vip, tag: v1.0.2 }
 rclone: { image: docker.io/rclone/rclone, tag: 1.75.2, recipe: rclone, recipeTag: 1.60.1 }
 registry: { image: docker.io/library/registry, tag: 3.1.3, recipe: registry }
 traefik: { image: docker.io/library/traefik, tag: v3.7.13, recipe: traefik }
+cert-manager-controller:
+  { image: quay.io/jetstack/cert-manager-controller, tag: v1.21.3, recipe: cert-manager-controller }
+cert-manager-webhook: { image: quay.io/jetstack/cert-manager-webhook, tag: v1.21.3, recipe: cert-manager-webhook }
+cert-manager-cainjector:
+  { image: quay.io/jetstack/cert-manager-cainjector, tag: v1.21.3, recipe: cert-manager-cainjector }
+cert-manager-acmesolver:
+  { image: quay.io/jetstack/cert-manager-acmesolver, tag: v1.21.3, recipe: cert-manager-acmesolver }
 # In no package registry, so it has no recipe, and is skipped if ghcr.io is unreachable.
 headlamp: { image: ghcr.io/headlamp-k8s/headlamp, tag: v0.45.0 }
 perl: { image: docker.io/library/perl, tag: 5.44.0-slim-bookworm, recipe: perl, recipeTag: 5.36.0-slim-bookworm }

@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import { chownSync, copyFileSync, mkdirSync, readFileSync, symlinkSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
+import { certManagerPrograms } from "../plan/enums/index.ts";
 import { parseJson } from "../plan/util/index.ts";
 import { inTemporaryDirectory } from "../system/files.ts";
 import { machineArch } from "../roots/platform.ts";
@@ -205,10 +206,21 @@ export const recipes: Readonly<Record<string, Recipe>> = {
     prepare: (image) => putFile(image, machineAuthorities, machineAuthorities),
     settings: { User: "65532:65532", ExposedPorts: ports(4180), Entrypoint: ["/bin/oauth2-proxy"] },
   },
-  "cert-manager-acmesolver": {
-    part: "cert-manager",
-    programs: ["/bin/acmesolver"],
-    settings: { User: "1000:1000", Entrypoint: ["/bin/acmesolver"] },
+  ...Object.fromEntries(
+    certManagerPrograms.map((name): [string, Recipe] => [
+      `cert-manager-${name}`,
+      {
+        part: "cert-manager",
+        programs: [`/bin/${name}`],
+        settings: { User: "1000:1000", Entrypoint: [`/bin/${name}`] },
+      },
+    ]),
+  ),
+  flannel: {
+    part: "flannel",
+    programs: ["/opt/bin/flanneld"],
+    debian: shared,
+    settings: { Env: [defaultPath], Entrypoint: ["/opt/bin/flanneld"] },
   },
   "prometheus-config-reloader": {
     part: "prometheus-operator",

@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { certManagerPrograms } from "../../plan/enums/index.ts";
 import { runsPackaged } from "./packaged-kubernetes.ts";
 import { istioRelease, prometheusRelease } from "./releases.ts";
 import type { ModulePatch } from "./module-patch.ts";
@@ -202,6 +203,19 @@ export const parts = {
       },
     ],
   },
+  flannel: {
+    module: "github.com/flannel-io/flannel",
+    binaries: { flanneld: "github.com/flannel-io/flannel" },
+    versionFlags: (version) => `-X github.com/flannel-io/flannel/pkg/version.Version=${version}`,
+    // Without the backends for UDP, which needs cgo, and for Tencent's cloud.
+    patches: [
+      {
+        module: "github.com/flannel-io/flannel",
+        files: {},
+        deletions: { "main.go": '^.*/backend/(udp|tencentvpc)"\\n' },
+      },
+    ],
+  },
   "kube-state-metrics": {
     module: "k8s.io/kube-state-metrics/v2",
     binaries: { "kube-state-metrics": "k8s.io/kube-state-metrics/v2" },
@@ -361,15 +375,14 @@ export const parts = {
     binaries: { versitygw: "github.com/versity/versitygw/cmd/versitygw" },
     versionFlags: (version) => `-X main.Version=${version}`,
   },
-  // For the certificate tests: cert-manager and an ACME server. The release's own main packages are in modules that no
+  // The release's own main packages are in modules that no
   // proxy serves, so these are custom ones; DNS challenges are omitted, with the cloud providers' libraries.
   "cert-manager": {
     module: "github.com/cert-manager/cert-manager",
-    binaries: {
-      controller: "quorum.dev/toolchain/cert-manager/controller",
-      acmesolver: "quorum.dev/toolchain/cert-manager/acmesolver",
-    },
-    sources: ["controller/main.go", "acmesolver/main.go"],
+    binaries: Object.fromEntries(
+      certManagerPrograms.map((name) => [name, `github.com/cert-manager/cert-manager/quorum/${name}`]),
+    ),
+    sources: certManagerPrograms.map((name) => `${name}/main.go`),
     patches: [
       {
         module: "github.com/cert-manager/cert-manager",
@@ -401,6 +414,7 @@ export const parts = {
       "prometheus-config-reloader": "github.com/prometheus-operator/prometheus-operator/cmd/prometheus-config-reloader",
     },
   },
+  // An ACME server for tests.
   pebble: {
     module: "github.com/letsencrypt/pebble/v2",
     binaries: {

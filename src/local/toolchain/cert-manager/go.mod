@@ -1,4 +1,5 @@
-module quorum.dev/toolchain/cert-manager
+// Below the release's path, as the webhook is one of its internal packages.
+module github.com/cert-manager/cert-manager/quorum
 
 go 1.26.4
 
@@ -6,6 +7,30 @@ require (
 	github.com/cert-manager/cert-manager v1.21.3
 	github.com/go-logr/stdr v1.2.2
 	k8s.io/apimachinery v0.37.2
+)
+
+require (
+	cel.dev/expr v0.25.1 // indirect
+	github.com/antlr4-go/antlr/v4 v4.13.1 // indirect
+	github.com/cenkalti/backoff/v5 v5.0.3 // indirect
+	github.com/felixge/httpsnoop v1.0.4 // indirect
+	github.com/fsnotify/fsnotify v1.9.0 // indirect
+	github.com/google/cel-go v0.29.2 // indirect
+	github.com/grpc-ecosystem/grpc-gateway/v2 v2.29.0 // indirect
+	go.opentelemetry.io/auto/sdk v1.2.1 // indirect
+	go.opentelemetry.io/contrib/instrumentation/net/http/otelhttp v0.69.0 // indirect
+	go.opentelemetry.io/otel/exporters/otlp/otlptrace v1.44.0 // indirect
+	go.opentelemetry.io/otel/exporters/otlp/otlptrace/otlptracegrpc v1.44.0 // indirect
+	go.opentelemetry.io/otel/metric v1.44.0 // indirect
+	go.opentelemetry.io/otel/sdk v1.44.0 // indirect
+	go.opentelemetry.io/proto/otlp v1.10.0 // indirect
+	golang.org/x/exp v0.0.0-20260410095643-746e56fc9e2f // indirect
+	gomodules.xyz/jsonpatch/v2 v2.5.0 // indirect
+	google.golang.org/genproto/googleapis/api v0.0.0-20260526163538-3dc84a4a5aaa // indirect
+	google.golang.org/genproto/googleapis/rpc v0.0.0-20260526163538-3dc84a4a5aaa // indirect
+	google.golang.org/grpc v1.82.1 // indirect
+	k8s.io/kube-aggregator v0.37.2 // indirect
+	sigs.k8s.io/apiserver-network-proxy/konnectivity-client v0.36.0 // indirect
 )
 
 require (
@@ -51,7 +76,7 @@ require (
 	github.com/prometheus/common v0.70.0 // indirect
 	github.com/prometheus/procfs v0.21.1 // indirect
 	github.com/spf13/cobra v1.10.2 // indirect
-	github.com/spf13/pflag v1.0.10 // indirect
+	github.com/spf13/pflag v1.0.10
 	github.com/x448/float16 v0.8.4 // indirect
 	go.opentelemetry.io/otel v1.44.0 // indirect
 	go.opentelemetry.io/otel/trace v1.44.0 // indirect
@@ -74,12 +99,13 @@ require (
 	gopkg.in/inf.v0 v0.9.1 // indirect
 	k8s.io/api v0.37.2 // indirect
 	k8s.io/apiextensions-apiserver v0.37.2 // indirect
+	k8s.io/apiserver v0.37.2
 	k8s.io/client-go v0.37.2 // indirect
 	k8s.io/component-base v0.37.2 // indirect
-	k8s.io/klog/v2 v2.140.0 // indirect
+	k8s.io/klog/v2 v2.140.0
 	k8s.io/kube-openapi v0.0.0-20260721132016-d427ff9ee9ad // indirect
 	k8s.io/utils v0.0.0-20260626114624-be93311217bd // indirect
-	sigs.k8s.io/controller-runtime v0.24.1 // indirect
+	sigs.k8s.io/controller-runtime v0.24.1
 	sigs.k8s.io/gateway-api v1.6.0 // indirect
 	sigs.k8s.io/json v0.0.0-20250730193827-2d320260d730 // indirect
 	sigs.k8s.io/randfill v1.0.0 // indirect
@@ -92,13 +118,27 @@ exclude github.com/go-logr/logr v1.4.4
 
 exclude github.com/google/gnostic-models v0.7.1
 
-exclude go.opentelemetry.io/otel v1.45.0
+exclude (
+	go.opentelemetry.io/otel v1.45.0
+	go.opentelemetry.io/otel v1.46.0
+	go.opentelemetry.io/otel v1.48.0
+)
 
-exclude go.opentelemetry.io/otel/trace v1.45.0
+exclude (
+	go.opentelemetry.io/otel/trace v1.45.0
+	go.opentelemetry.io/otel/trace v1.46.0
+	go.opentelemetry.io/otel/trace v1.48.0
+)
 
-exclude golang.org/x/crypto v0.57.0
+exclude (
+	golang.org/x/crypto v0.55.0
+	golang.org/x/crypto v0.57.0
+)
 
-exclude golang.org/x/net v0.60.0
+exclude (
+	golang.org/x/net v0.58.0
+	golang.org/x/net v0.60.0
+)
 
 exclude golang.org/x/sync v0.23.0
 
@@ -106,11 +146,59 @@ exclude golang.org/x/sys v0.48.0
 
 exclude golang.org/x/term v0.46.0
 
-exclude golang.org/x/text v0.42.0
+exclude (
+	golang.org/x/text v0.41.0
+	golang.org/x/text v0.42.0
+)
 
-exclude golang.org/x/tools v0.49.0
+exclude (
+	golang.org/x/tools v0.48.0
+	golang.org/x/tools v0.49.0
+)
 
 tool (
-	quorum.dev/toolchain/cert-manager/acmesolver
-	quorum.dev/toolchain/cert-manager/controller
+	github.com/cert-manager/cert-manager/quorum/acmesolver
+	github.com/cert-manager/cert-manager/quorum/cainjector
+	github.com/cert-manager/cert-manager/quorum/controller
+	github.com/cert-manager/cert-manager/quorum/webhook
+)
+
+exclude cel.dev/expr v0.25.2
+
+exclude github.com/google/cel-go v0.30.0
+
+exclude go.opentelemetry.io/auto/sdk v1.2.2
+
+exclude go.opentelemetry.io/otel/exporters/otlp/otlptrace/otlptracegrpc v1.45.0
+
+exclude go.opentelemetry.io/otel/exporters/otlp/otlptrace v1.45.0
+
+exclude (
+	go.opentelemetry.io/otel/metric v1.45.0
+	go.opentelemetry.io/otel/metric v1.48.0
+)
+
+exclude go.opentelemetry.io/otel/sdk v1.45.0
+
+exclude go.opentelemetry.io/proto/otlp v1.11.0
+
+exclude (
+	go.yaml.in/yaml/v3 v3.0.5
+	go.yaml.in/yaml/v3 v3.0.6
+)
+
+exclude (
+	google.golang.org/genproto/googleapis/api v0.0.0-20260720211330-0afa2a65878a
+	google.golang.org/genproto/googleapis/api v0.0.0-20260803160001-6ac0973c030d
+)
+
+exclude (
+	google.golang.org/genproto/googleapis/rpc v0.0.0-20260720211330-0afa2a65878a
+	google.golang.org/genproto/googleapis/rpc v0.0.0-20260729162451-8efbd57d26e0
+	google.golang.org/genproto/googleapis/rpc v0.0.0-20260803160001-6ac0973c030d
+)
+
+exclude (
+	google.golang.org/grpc v1.83.0
+	google.golang.org/grpc v1.83.2
 )

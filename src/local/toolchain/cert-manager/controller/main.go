@@ -6,6 +6,8 @@ import (
 	"context"
 	"flag"
 	"log"
+	"net"
+	"net/http"
 	"os/signal"
 	"strings"
 	"sync"
@@ -36,6 +38,10 @@ func main() {
 	namespace := flag.String("cluster-resource-namespace", "kube-system", "")
 	image := flag.String("acme-http01-solver-image", "", "")
 	nameservers := flag.String("acme-http01-solver-nameservers", "", "")
+	challenges := flag.Int("max-concurrent-challenges", 60, "")
+	// The chart sets these too. This build has no leader election.
+	flag.Int("v", 0, "")
+	flag.String("leader-election-namespace", "", "")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGINT, syscall.SIGTERM)
 	defer stop()
@@ -49,7 +55,7 @@ func main() {
 			HTTP01SolverResourceLimitsCPU:     resource.MustParse("100m"),
 			HTTP01SolverResourceLimitsMemory:  resource.MustParse("64Mi"),
 			ACMEHTTP01SolverRunAsNonRoot:      true,
-			HTTP01SolverNameservers:           strings.Split(*nameservers, ","),
+			HTTP01SolverNameservers:           strings.FieldsFunc(*nameservers, func(r rune) bool { return r == ',' }),
 		},
 		IngressShimOptions: controller.IngressShimOptions{DefaultIssuerKind: "Issuer", DefaultIssuerGroup: "cert-manager.io"},
 		CertificateOptions: controller.CertificateOptions{
@@ -57,7 +63,7 @@ func main() {
 			CertificateRequestMinimumBackoffDuration: time.Hour,
 			CertificateRequestMaximumBackoffDuration: 32 * time.Hour,
 		},
-		SchedulerOptions: controller.SchedulerOptions{MaxConcurrentChallenges: 60},
+		SchedulerOptions: controller.SchedulerOptions{MaxConcurrentChallenges: *challenges},
 	})
 	if err != nil {
 		log.Fatal(err)
@@ -65,6 +71,9 @@ func main() {
 	shared, err := factory.Build()
 	if err != nil {
 		log.Fatal(err)
+	}
+	if *kubeconfig == "" {
+		serveProbeAndMetrics(shared)
 	}
 	var running sync.WaitGroup
 	for name, construct := range controller.Known() {
@@ -82,4 +91,15 @@ func main() {
 	shared.KubeSharedInformerFactory.Start(ctx.Done())
 	shared.HTTP01ResourceMetadataInformersFactory.Start(ctx.Done())
 	running.Wait()
+}
+
+// At the ports of the chart.
+func serveProbeAndMetrics(shared *controller.Context) {
+	listener, err := net.Listen("tcp", ":9402")
+	if err != nil {
+		log.Fatal(err)
+	}
+	shared.Metrics.SetupCertificateCollector(shared.SharedInformerFactory.Certmanager().V1().Certificates().Lister())
+	go shared.Metrics.NewServer(listener).Serve(listener)
+	go http.ListenAndServe(":9403", http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
 }
