@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=./stack.schema.json
-# Three hosts behind one endpoint, with everything redundant. The names and addresses are reserved for documentation:
-# replace them with your own.
+# From three new Debian or Ubuntu servers to HTTPS, with a mesh, alerts and backups: docs/guides/rented-servers.md. The names and
+# addresses are reserved for documentation: replace them with your own.
 config:
   quorum:edition: 3
   quorum:images:
@@ -18,9 +18,10 @@ config:
       role: web
       replicas: 3
       port: 80
-      expose:
-        port: 80
+      ingress:
         hostname: metricsdemo.example.com
+        tls:
+          issuer: letsencrypt
       scrape: true
       resources:
         cpuMillis: 250
@@ -31,13 +32,14 @@ config:
       role: svca
       ingress:
         hostname: pay.example.com
+        path: /pay
         tls:
           issuer: letsencrypt
       scrape: true
       autoscale:
         minReplicas: 3
         maxReplicas: 10
-      calls: [{ service: svcb, methods: [GET], paths: [/notify] }]
+      calls: [{ service: svcb, methods: [GET], paths: [/notify] }, db]
     svcb:
       image: app
       role: svcb
@@ -56,9 +58,21 @@ config:
       route:
         timeoutMillis: 2000
         retries: { attempts: 2, perTryMillis: 600 }
+    # For your own app: the sample stores nothing. Its volume is on the disk of one host, and is backed up every night.
+    db:
+      # `npx quorum pull --stack prod` writes the digest.
+      image: postgres:18@sha256:0000000000000000000000000000000000000000000000000000000000000000
+      secrets: { generated: { POSTGRES_PASSWORD: db/password } }
+      volumes: { data: { mountPath: /var/lib/postgresql, storageGiB: 20, backup: true } }
+  quorum:backup:
+    repository: s3:https://s3.example.com/quorum-prod/volumes
+    password: { secure: unset }
+    environment:
+      AWS_ACCESS_KEY_ID: { secure: unset }
+      AWS_SECRET_ACCESS_KEY: { secure: unset }
   quorum:mesh:
-    # Uses the cluster's existing Istio. If there is none, set `install`: the stack then installs Istio, and a render needs Go.
-    mode: existing
+    mode: install
+    istiod: { replicas: 2 }
     external:
       msgd: { host: msgd.example.com, subnets: [198.51.100.0/24], port: 9997, protocol: http }
   quorum:jobs:
@@ -72,8 +86,7 @@ config:
       viewers: [shop-support]
       developers: [shop-team]
       operators: [platform-team]
-    # cert-manager, which provides the issuer below, runs images that are not in this stack's registry.
-    exemptNamespaces: [cert-manager]
+    generatedSecrets: { db: {} }
   quorum:monitoring:
     prometheus:
       replicas: 2
@@ -108,12 +121,18 @@ config:
       gateway:
         replicas: 2
   quorum:ingress:
-    className: nginx
-    controllerNamespace: ingress-nginx
+    controller: traefik
+    # Ports 80 and 443 of every host, so no load balancer is needed.
+    expose: { hostPorts: true }
+    # Installs cert-manager, and the issuer letsencrypt.
+    acme: { email: ops@example.com }
   quorum:controlPlane:
     mode: kubeadm
     kubernetesVersion: 1.37.2
     clusterName: quorum-prod
+    # Installs containerd and Kubernetes on the hosts.
+    install: true
+    # A DNS name with the address of each host.
     endpoint: k8s.example.com:6443
     etcd:
       backup:
@@ -143,7 +162,8 @@ config:
     network:
       podSubnet: 10.244.0.0/16
       serviceSubnet: 10.96.0.0/16
-      plugin: routed
+      # An overlay: the hosts need no common layer-2 network.
+      plugin: flannel
   # Policy violations stop `up`.
   quorum:policy:
     enforcement: mandatory

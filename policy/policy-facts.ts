@@ -18,7 +18,12 @@ export function policyFacts(config: Config, stack: string): PolicyFacts {
   return {
     stack,
     local,
-    own: ownExceptions({ ...config, local, nodesKnown: controlPlane.mode === "kubeadm" }),
+    own: ownExceptions({
+      ...config,
+      local,
+      nodesKnown: controlPlane.mode === "kubeadm",
+      backupEntries: serviceEntriesOf(backup ? [backup.outbound] : []),
+    }),
     trusted: images.trusted,
     trustsNamed: images.trustsNamed,
     pinnedTags: Object.keys(images.catalog).map((name) => imageReference(images.catalog, name, images.mirror)),
@@ -70,10 +75,7 @@ function outboundFacts({ services, jobs, manifests, charts }: Config): OutboundF
   const byList = Map.groupBy(all, ({ outbound }) => JSON.stringify(outbound));
   return [...byList.values()].flatMap((users) =>
     (users[0]?.outbound ?? []).map((entry, index) => {
-      const inMesh = outboundOf(service("", {}), [entry], "").flatMap(
-        (connection) => outboundEntry(connection)?.object.name ?? [],
-      );
-      const objects = [...users.map(({ kind, name }) => `${kind}-${name}`), ...inMesh];
+      const objects = [...users.map(({ kind, name }) => `${kind}-${name}`), ...serviceEntriesOf([entry])];
       return { ...entry, key: `${users[0]?.key ?? ""}.outbound.${index}`, objects };
     }),
   );
@@ -103,4 +105,11 @@ function membersOf(controlPlane: Config["controlPlane"]): Record<string, number>
     counts[name] = (counts[name] ?? 0) + 1;
   }
   return counts;
+}
+
+/** Names of the ServiceEntries that a mesh has for these destinations. */
+function serviceEntriesOf(outbound: Service["outbound"]): string[] {
+  return outboundOf(service("", {}), outbound, "").flatMap(
+    (connection) => outboundEntry(connection)?.object.name ?? [],
+  );
 }

@@ -5,6 +5,8 @@ import * as balancerModule from "../../src/plan/control-plane/balancer/balancer.
 import * as existingCluster from "../../src/plan/control-plane/existing-cluster.ts";
 import * as firewall from "../../src/plan/control-plane/firewall.ts";
 import * as formatPlanModule from "../../src/plan/control-plane/format-plan.ts";
+import { hostStepReferences } from "../../src/plan/control-plane/host-images.ts";
+import type { BalancerSettings } from "../../src/plan/control-plane/layout/balancer-settings.ts";
 import * as encryption from "../../src/plan/control-plane/hardening/encryption.ts";
 import * as kubeadmConfig from "../../src/plan/control-plane/hardening/kubeadm-config.ts";
 import * as kubeletCertificates from "../../src/plan/control-plane/hardening/kubelet-certificates.ts";
@@ -242,3 +244,8 @@ export function encryptionSteps(given: StepContext): EncryptionStep[] {
   }));
   return members.length === 1 ? encrypt : [...encrypt, ...settle];
 }
+
+export const balancerReferences = (
+  balancer: BalancerSettings | undefined,
+  images: Parameters<typeof hostStepReferences>[1],
+): Record<string, string> => hostStepReferences({ balancer }, images);

@@ -451,7 +451,7 @@ export { balancerProblems } from "./control-plane.ts";
 export { balancerHealthPort } from "../../src/plan/control-plane/balancer/balancer.ts";
 
 // plan/control-plane/balancer plan/control-plane/balancer-step plan/control-plane/balancer/balancer plan/control-plane/balancer/index
-export { balancerImageProblems, balancerImages, balancerMetricsPort, balancerReferences, planBalancer } from "../../src/plan/control-plane/balancer/balancer.ts";
+export { balancerImageProblems, balancerImages, balancerMetricsPort, planBalancer } from "../../src/plan/control-plane/balancer/balancer.ts";
 
 // plan/control-plane/balancer plan/control-plane/balancer/balancer plan/control-plane/balancer/index
 export { balancerHost } from "../../src/plan/control-plane/balancer/balancer.ts";
@@ -662,7 +662,7 @@ export type { HostScript } from "../../src/plan/control-plane/steps/host-scripts
 export { kubeconfigStep } from "../../src/plan/control-plane/steps/host-scripts.ts";
 
 // plan/control-plane/host-steps
-export { networkScript, nodeScript, prepareScript, type StepContext as StepContext$2 } from "./control-plane.ts";
+export { balancerReferences, networkScript, nodeScript, prepareScript, type StepContext as StepContext$2 } from "./control-plane.ts";
 
 // plan/control-plane/host-steps plan/control-plane/host-waits
 export { onlyRun } from "./control-plane.ts";

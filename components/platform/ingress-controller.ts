@@ -1,6 +1,6 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { partAccount, partDeployment, partMetadata } from "./part-pods.ts";
+import { partAccount, partDaemonSet, partDeployment, partMetadata } from "./part-pods.ts";
 import { selectingService, servicePort } from "./part-services.ts";
 import { classLabel, controllerOf, type IngressControllerArgs, selector, traefikPod } from "./traefik-pod.ts";
 import { accountSubjects, grantClusterRole, grantRole } from "./rbac.ts";
@@ -29,23 +29,24 @@ export class IngressController extends pulumi.ComponentResource {
     const account = partAccount(name, metadata, { parent: this });
     const grants = this.grant(name, args, account);
     const { httpPort, httpsPort, ...balancer } = args.expose;
-    const expose = { ...balancer, port: httpPort };
+    const onHosts = args.hostAddresses !== undefined;
+    const expose = onHosts ? undefined : { ...balancer, port: httpPort };
     const ports = [servicePort("web", httpPort), servicePort("websecure", httpsPort)];
     const service = selectingService(`${name}-service`, { metadata, expose, ports }, { parent: this });
-    const deployment = partDeployment(
-      name,
-      { ...traefikPod(args, service.metadata.name), metadata, account, replicas: args.replicas ?? 2 },
-      { parent: this, dependsOn: grants },
-    );
+    const pods = { ...traefikPod(args, service.metadata.name), metadata, account };
+    const after = { parent: this, dependsOn: grants };
+    const workload = onHosts
+      ? partDaemonSet(name, pods, after)
+      : partDeployment(name, { ...pods, replicas: args.replicas ?? 2 }, after);
     this.className = new k8s.networking.v1.IngressClass(
       `${name}-class`,
       {
         metadata: { name: className, labels: selector },
         spec: { controller: controllerOf(namespace) },
       },
-      { parent: this, dependsOn: [deployment] },
+      { parent: this, dependsOn: [workload] },
     ).metadata.name;
-    this.gatewayClassName = args.gatewayApi ? this.gatewayClass(name, className, args, deployment) : undefined;
+    this.gatewayClassName = args.gatewayApi ? this.gatewayClass(name, className, args, workload) : undefined;
     this.registerOutputs({});
   }
 
@@ -53,7 +54,7 @@ export class IngressController extends pulumi.ComponentResource {
     name: string,
     className: string,
     { namespace }: IngressControllerArgs,
-    deployment: k8s.apps.v1.Deployment,
+    workload: pulumi.Resource,
   ): pulumi.Output<string> {
     return new k8s.apiextensions.CustomResource(
       `${name}-gateway-class`,
@@ -63,7 +64,7 @@ export class IngressController extends pulumi.ComponentResource {
         metadata: { name: className, labels: { ...selector, [classLabel]: namespace } },
         spec: { controllerName: "traefik.io/gateway-controller" },
       },
-      { parent: this, dependsOn: [deployment] },
+      { parent: this, dependsOn: [workload] },
     ).metadata.name;
   }
 

@@ -18,6 +18,8 @@ export interface IngressControllerArgs {
   readonly replicas?: number;
   /** Ports of the load balancer, which are also Traefik's ports, and the load balancer's class and address. */
   readonly expose: ExposeArgs;
+  /** Addresses of the nodes, to run on each of them at the ports of the host. @default replicas behind a load balancer */
+  readonly hostAddresses?: readonly string[] | undefined;
   /** Whether it serves the Gateway API too, whose CRDs (1.5 or later, standard channel) must then exist. @default false */
   readonly gatewayApi?: boolean;
   /** Seconds between SIGTERM and SIGKILL, 20 or more: open requests get 15 seconds less to finish. @default 45 */
@@ -57,6 +59,7 @@ export function controllerOf(namespace: pulumi.Input<string>): pulumi.Output<str
 export function traefikPod(args: IngressControllerArgs, service: pulumi.Output<string>): PartPod {
   const { httpPort, httpsPort } = args.expose;
   const lowest = Math.min(httpPort, httpsPort);
+  const onHosts = args.hostAddresses !== undefined;
   const ping = { httpGet: { path: "/ping", port: "admin" } };
   return {
     token: true,
@@ -69,7 +72,7 @@ export function traefikPod(args: IngressControllerArgs, service: pulumi.Output<s
           sysctls: [{ name: "net.ipv4.ip_unprivileged_port_start", value: String(lowest) }],
         }),
       },
-      topologySpreadConstraints: softSpread(selector),
+      ...(!onHosts && { topologySpreadConstraints: softSpread(selector) }),
     },
     volumes: [tmpVolume(16)],
     container: {
@@ -77,8 +80,8 @@ export function traefikPod(args: IngressControllerArgs, service: pulumi.Output<s
       image: args.image,
       args: traefikArgs(args, service),
       ports: [
-        { name: "web", containerPort: httpPort, protocol: "TCP" },
-        { name: "websecure", containerPort: httpsPort, protocol: "TCP" },
+        { name: "web", containerPort: httpPort, protocol: "TCP", ...(onHosts && { hostPort: httpPort }) },
+        { name: "websecure", containerPort: httpsPort, protocol: "TCP", ...(onHosts && { hostPort: httpsPort }) },
         { name: "admin", containerPort: adminPort, protocol: "TCP" },
       ],
       readinessProbe: { ...ping, initialDelaySeconds: readingSeconds, periodSeconds: 2, failureThreshold: 2 },
@@ -92,7 +95,14 @@ export function traefikPod(args: IngressControllerArgs, service: pulumi.Output<s
 }
 
 function traefikArgs(
-  { namespace, served, expose, gatewayApi, gracePeriodSeconds = defaultGraceSeconds }: IngressControllerArgs,
+  {
+    namespace,
+    served,
+    expose,
+    hostAddresses,
+    gatewayApi,
+    gracePeriodSeconds = defaultGraceSeconds,
+  }: IngressControllerArgs,
   service: pulumi.Output<string>,
 ): pulumi.Input<string>[] {
   const entryPoint = (name: string, port: number) => [
@@ -125,14 +135,19 @@ function traefikArgs(
     `${ingress}.proxySendTimeout=0`,
     pulumi.interpolate`${ingress}.controllerClass=${controllerOf(namespace)}`,
     pulumi.interpolate`${ingress}.watchNamespaceSelector=kubernetes.io/metadata.name in (${watched.apply((names) => names.join(", "))})`,
-    pulumi.interpolate`${ingress}.publishService=${namespace}/${service}`,
+    ...(hostAddresses === undefined
+      ? [pulumi.interpolate`${ingress}.publishService=${namespace}/${service}`]
+      : // The pods of a failed host stay endpoints for a minute: a request goes to the next pod after this time, instead of 60 s.
+        [`${ingress}.publishStatusAddress=${hostAddresses.join(",")}`, `${ingress}.proxyConnectTimeout=3`]),
     ...(gatewayApi
       ? [
           `${gateway}=true`,
           pulumi.interpolate`${gateway}.namespaces=${watched.apply((names) => names.join(","))}`,
           pulumi.interpolate`${gateway}.labelSelector=${classLabel}=${namespace}`,
-          pulumi.interpolate`${gateway}.statusAddress.service.namespace=${namespace}`,
-          pulumi.interpolate`${gateway}.statusAddress.service.name=${service}`,
+          ...(hostAddresses?.slice(0, 1).map((address) => `${gateway}.statusAddress.ip=${address}`) ?? [
+            pulumi.interpolate`${gateway}.statusAddress.service.namespace=${namespace}`,
+            pulumi.interpolate`${gateway}.statusAddress.service.name=${service}`,
+          ]),
         ]
       : []),
   ];

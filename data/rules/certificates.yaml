@@ -107,6 +107,20 @@ groups:
             A client of the API server uses a certificate that expires in less than a day: a control plane component or
             a user.
           runbook_url: docs/runbooks/certificate-expires.md
+      # A certificate that was never issued has no expiry.
+      - alert: CertificateNotIssued
+        expr: |
+          max by (namespace, name) (certmanager_certificate_ready_status{condition="True"}) == 0
+        for: 15m
+        keep_firing_for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Certificate {{ $labels.name }} is not issued
+          description: >-
+            cert-manager has no valid certificate for {{ $labels.namespace }}/{{ $labels.name }}, so clients reject its
+            hostnames.
+          runbook_url: docs/runbooks/certificate-expires.md
       # cert-manager renews after two thirds of a certificate's lifetime, so there is time to react.
       - alert: CertificateNotRenewed
         expr: |

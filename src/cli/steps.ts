@@ -10,6 +10,7 @@ import { NotCompiledError } from "../local/toolchain/index.ts";
 import { requiredImages } from "../plan/features/index.ts";
 import { accessHints, withBalancedUrls } from "./access-hints.ts";
 import { withMigrationLogs } from "./app/migration-logs.ts";
+import { waitForCertificates } from "./certificates.ts";
 import { compareHosts } from "./control-plane/host-check.ts";
 import { refuseDelivered } from "./gitops/refuse-delivered.ts";
 import { openStackCluster } from "./open-cluster.ts";
@@ -97,7 +98,7 @@ export async function apply(run: Run, options: Partial<UpOptions> = {}): Promise
 export function upHooks(run: Run): UpOptions {
   return {
     mirrorImages: async () => (await import("./images/mirror-images.ts")).mirrorImages(run),
-    beforeHostSteps: async () => run.hosts?.releaseAddress(),
+    beforeHostSteps: async () => run.hosts?.beforeSteps(),
   };
 }
 
@@ -130,6 +131,13 @@ export async function printRemainingDifferences({ hosts, log }: Run): Promise<vo
 export async function verifyBackups(run: Run): Promise<void> {
   if (run.stack.config().backup === undefined || run.options.targets !== undefined) return;
   await (await import("./backup/first-backups.ts")).runFirstBackups(run);
+}
+
+/** Waits for the certificates of the stack's own issuer, after a deployment of the whole stack. */
+export async function verifyCertificates(run: Run): Promise<void> {
+  if (run.stack.config().ingress.acme === undefined || run.options.targets !== undefined) return;
+  const { config, kubectl } = await openStackCluster(run.stack);
+  await waitForCertificates(kubectl, config, Math.min(run.options.timeoutSeconds, 180), run.log);
 }
 
 /** The steps of `up` that `start` and the operations on the control plane run too. */

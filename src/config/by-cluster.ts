@@ -20,7 +20,7 @@ export function completeControlPlane(
   const policyEnforcer = given.policyEnforcer ?? cluster?.policyEnforcer;
   if (given.mode === "kubeadm") {
     const { network } = given;
-    const brings = enforcePolicies === "always" && network.plugin === "routed" ? true : undefined;
+    const brings = enforcePolicies === "always" && network.plugin !== "none" ? true : undefined;
     const complete = { ...network, enforcePolicies: network.enforcePolicies ?? brings };
     return { ...given, policyEnforcer, network: complete };
   }

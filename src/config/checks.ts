@@ -24,7 +24,7 @@ import {
 } from "../plan/platform/index.ts";
 import { podSecurityProblems, securityProblems } from "../plan/security/index.ts";
 import { isMapping, oneProblem, type Problem, problemAt, suggestion } from "../plan/util/index.ts";
-import { ingressProblems } from "../plan/ingress/index.ts";
+import { acmeProblems, hostPortProblems, ingressProblems } from "../plan/ingress/index.ts";
 import { serviceProblems } from "../plan/features/index.ts";
 import { podHosts, workloadProblems } from "../plan/services/index.ts";
 import { databaseProblems } from "../plan/workloads/index.ts";
@@ -115,8 +115,8 @@ const checks: readonly Check[] = [
       ],
     }),
   (all, { raw }) => trafficConfigProblems(all, namesIn(raw["services"])),
-  ({ mesh, ingress, services, monitoring, controlPlane }) =>
-    installationProblems({ mesh, ingress, services, monitoring, local: isLocal(controlPlane) }),
+  ({ mesh, ingress, services, monitoring, controlPlane, images }) =>
+    installationProblems({ mesh, ingress, services, monitoring, local: isLocal(controlPlane), mirror: images.mirror }),
   ({ jobs, services }, context) =>
     jobProblems(jobs, givenKeys(context.raw["jobs"]), {
       images: imageSources(context),
@@ -143,6 +143,8 @@ const checks: readonly Check[] = [
   (all) => databaseProblems(all),
   (all) => ingressProblems(all),
   (all) => loadBalancerConflicts(all),
+  (all) => hostPortProblems(all),
+  (all) => acmeProblems(all),
   ({ services, ingress }) => podSecurityProblems("quorum:services", services, ingress.controller),
   ({ jobs }) => podSecurityProblems("quorum:jobs", jobs, "existing"),
   ({ services, security, storage, monitoring, controlPlane }) =>
@@ -290,6 +292,22 @@ function hostProblems(controlPlane: ControlPlaneConfig, catalog: ImageCatalog): 
       }),
     );
   }
+  if (controlPlane.install === true && local)
+    problems.push(
+      problemAt("quorum:controlPlane.install", {
+        value: "true",
+        rule: "local hosts have their programs already",
+        fix: "remove it",
+      }),
+    );
+  if (controlPlane.binaries !== undefined && controlPlane.install !== true)
+    problems.push(
+      problemAt("quorum:controlPlane.binaries", {
+        value: `"${controlPlane.binaries}"`,
+        rule: "only install uses it",
+        fix: "set install to true, or remove it",
+      }),
+    );
   const shipped = catalogRelease(catalog);
   if (local && kubernetesVersion !== shipped) {
     problems.push(

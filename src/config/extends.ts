@@ -108,7 +108,7 @@ const foreign = Symbol("a secret of another stack");
 
 /** Below these, null is a value: it removes a field that quorum or a chart generates. */
 const keepsNull =
-  /^quorum:(patches\n[^\n]+|(services|jobs|manifests|charts)\n[^\n]+\n(versions\n[^\n]+\n)?(pod|container|values)|loadBalancer\nvalues)\n/;
+  /^quorum:(patches\n[^\n]+|(services|jobs|manifests|charts)\n[^\n]+\n(versions\n[^\n]+\n)?(pod|container|values)|(loadBalancer|ingress\nacme)\nvalues)\n/;
 
 /** JSON Merge Patch (RFC 7396): mappings are merged by key, null removes one, and anything else replaces. */
 function mergePatch(target: unknown, patch: unknown, path: readonly string[]): unknown {

@@ -20,6 +20,7 @@ import {
 } from "../plan/util/index.ts";
 import { databaseWarnings } from "../plan/workloads/index.ts";
 import { anyAddressAt } from "../plan/calls/index.ts";
+import { acmeCharts, withAcmeTarget } from "./acme.ts";
 import { readApplications } from "./applications-section.ts";
 import {
   completeBuilds,
@@ -128,7 +129,8 @@ export function parseConfig(given: Raw, options: ParseOptions = {}): Config {
   refuse("the configuration of this stack", forUser(problems, respelled, stored));
   if (monitoring === undefined) throw new Error("a section of the configuration failed without a problem");
   const valid = { ...all, monitoring };
-  const detected = found && withDetected(valid, found, { given: written, jobs });
+  const facts = withAcmeTarget(found, all.ingress);
+  const detected = facts && withDetected(valid, facts, { given: written, jobs });
   const known =
     detected === undefined ? valid : { ...valid, ...detected, monitoring: sized({ ...valid, ...detected }) };
   return {
@@ -280,7 +282,7 @@ function withDefaults(
       },
       owner,
       policy,
-      charts: { ...all.charts, ...loadBalancerCharts(all.loadBalancer, controlPlane) },
+      charts: { ...all.charts, ...loadBalancerCharts(all.loadBalancer, controlPlane), ...acmeCharts(all, catalog) },
       services: isMeshed(mesh) ? withKnownPorts(all.services) : all.services,
       images: { ...images, catalog, digests: digestsOf(images, controlPlane) },
       storage: { ...storage, provisioner: provisionerOf(storage, controlPlane), retain: storage.retain ?? !local },

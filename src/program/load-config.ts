@@ -8,7 +8,7 @@ import type {
   SshArgs,
 } from "../../components/control-plane/control-plane.ts";
 import type { KubeadmSettings } from "../plan/control-plane/layout/index.ts";
-import { balancerReferences } from "../plan/control-plane/balancer/index.ts";
+import { hostStepReferences } from "../plan/control-plane/index.ts";
 import type { DetectedCluster } from "../plan/monitoring/scrape/index.ts";
 import { receiverPorts } from "../plan/connections/index.ts";
 import { decodeText, isMapping } from "../plan/util/index.ts";
@@ -118,7 +118,7 @@ export function writtenValue(key: string): unknown {
 function controlPlaneArgs({ controlPlane, images }: WithSecrets<Config>): StackControlPlane {
   if (controlPlane.mode === "existing") return controlPlane;
   const { user, port, bastion } = controlPlane.ssh;
-  const references = balancerReferences(controlPlane.balancer, images);
+  const references = hostStepReferences(controlPlane, images);
   return {
     ...controlPlane,
     mirror: images.mirror,

@@ -6,8 +6,7 @@ import { Kiali } from "../../components/mesh/kiali.ts";
 import { istioProfileOf } from "../plan/cluster/index.ts";
 import { authoritySecret, hasEgressGateway, partPriorityClass, parts, ports } from "../plan/catalog/index.ts";
 import { planEdge } from "../plan/mesh/index.ts";
-import { istioCharts } from "../local/charts.ts";
-import { sendRequest } from "../system/http.ts";
+import { isServed, istioCharts } from "../local/charts.ts";
 import { cacheDir } from "../system/paths.ts";
 import { istioRelease } from "../local/toolchain/index.ts";
 import { toolPath } from "../local/tools.ts";
@@ -116,13 +115,7 @@ async function createIstio(
 /** The charts of a release never change, so their rendered objects are cached. A stock build gets those of the module that it is built from. */
 async function charts({ charts: source, build }: StackContext["config"]["mesh"]): Promise<IstioCharts> {
   if (source !== undefined) return istioChartsAt(source, istioRelease);
-  const isPublished = build === "official" && (await isServed(`${istioRepository}/index.yaml`));
+  const isPublished = build === "official" && (await isServed(istioRepository));
   const found = isPublished ? istioRepository : await istioCharts();
   return { ...istioChartsAt(found, istioRelease), keptIn: join(cacheDir, "charts") };
 }
-
-const isServed = (url: string): Promise<boolean> =>
-  sendRequest(url, { method: "HEAD", signal: AbortSignal.timeout(5000) }).then(
-    ({ ok }) => ok,
-    () => false,
-  );

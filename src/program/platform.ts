@@ -14,7 +14,7 @@ import { challengeNamespaceRoles, planNetworkPolicies } from "../plan/connection
 import { type AppNamespaceRole, type Call, type NamespaceRole, namespaceRoleOf } from "../plan/calls/index.ts";
 import { partPriorityClass, partsWithIngress } from "../plan/catalog/index.ts";
 import { planSecurity } from "../plan/security/index.ts";
-import { routesOf } from "../plan/ingress/index.ts";
+import { hostPortAddresses, routesOf } from "../plan/ingress/index.ts";
 import { ClusterUi } from "../../components/platform/cluster-ui.ts";
 import { CriticalPods } from "../../components/platform/critical-pods.ts";
 import { GeneratedSecrets } from "../../components/platform/generated-secrets.ts";
@@ -182,6 +182,7 @@ export function createIngressController(
         ...(partsWithIngress(monitoring).length > 0 && { monitoring: nameOf("monitoring") }),
       },
       image: images.thirdParty("traefik"),
+      hostAddresses: hostPortAddresses(config),
       gatewayApi: routesOf(services).length > 0,
       priorityClassName: partPriorityClass(config.platform),
     },

@@ -8,6 +8,9 @@ import { renderChart } from "../../components/platform/chart.ts";
 import type { Config } from "./load-config.ts";
 import type { ValuePath } from "../config/encrypted.ts";
 import { projectRoot } from "../system/paths.ts";
+import { acmeKey } from "../config/acme.ts";
+import type { ChartEntry } from "../config/load-balancer-charts.ts";
+import { certManagerModuleChart, isServed } from "../local/charts.ts";
 import { toolPath } from "../local/tools.ts";
 import { namingProblems } from "./chart-names.ts";
 import { readManifestFiles } from "./manifest-files.ts";
@@ -70,9 +73,8 @@ export async function readManifestSources({
     add(name, key, plan, settings);
   }
   const helm = Object.keys(charts).length > 0 ? await toolPath("helm") : "";
-  for (const [name, { chart, repository, version, values, objects: more = [], ...settings }] of Object.entries(
-    charts,
-  )) {
+  for (const [name, entry] of Object.entries(charts)) {
+    const { chart, repository, version, values, objects: more = [], ...settings } = await withReachableSource(entry);
     const { key = `quorum:charts.${name}` } = settings;
     const inProject = repository === undefined && existsSync(resolve(projectRoot, chart));
     const render = (given: typeof values) =>
@@ -99,4 +101,10 @@ export async function readManifestSources({
     add(name, key, { ...objects, rest: [...objects.rest, ...more] }, settings);
   }
   return { additions: withScopes(sources), problems };
+}
+
+/** The stack's own cert-manager is also available where only package registries are. */
+async function withReachableSource(entry: ChartEntry): Promise<ChartEntry> {
+  if (entry.key !== acmeKey || entry.repository === undefined || (await isServed(entry.repository))) return entry;
+  return { ...entry, chart: await certManagerModuleChart(), repository: undefined, version: undefined };
 }

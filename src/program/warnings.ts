@@ -11,6 +11,7 @@ import { admissionWarnings } from "../plan/security/index.ts";
 import { serviceHints, workloadWarnings } from "../plan/services/index.ts";
 import { ignoredReplicaWarnings } from "../plan/workloads/index.ts";
 import { ignoredAnnotationWarnings, ingressHints } from "../plan/ingress/index.ts";
+import { missingAddonWarnings } from "../config/missing-addons.ts";
 import { runnerOf } from "../config/runner.ts";
 import type { StackConfig } from "./load-config.ts";
 
@@ -25,6 +26,7 @@ export function logWarnings(config: StackConfig): void {
     ...ignoredReplicaWarnings(config),
     ...trafficWarnings(config),
     ...ignoredAnnotationWarnings(config),
+    ...missingAddonWarnings(config),
     ...admissionWarnings(config),
     ...foreignReferenceWarnings(config),
     ...clusterWarnings(config),

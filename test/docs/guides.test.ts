@@ -30,7 +30,9 @@ async function render(sections: Sections = {}): Promise<Map<string, KubeObject>>
 
 it("the guide for EKS gives the API, the worker and the migration one IAM role", async () => {
   const objects = await render(stacksOf("guides/eks.md")[0]);
-  expect(objects.get("ServiceAccount shop/api")?.metadata.annotations).toHaveProperty(["eks.amazonaws.com/role-arn"]);
+  expect(objects.get("ServiceAccount shop/api")?.metadata["annotations"]).toHaveProperty([
+    "eks.amazonaws.com/role-arn",
+  ]);
   const workloads = [...objects].filter(([key]) => /^(Deployment|Job) shop\//.test(key));
   expect(workloads).toHaveLength(3);
   for (const [key, one] of workloads) expect(one, key).toHaveProperty("spec.template.spec.serviceAccountName", "api");

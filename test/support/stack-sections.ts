@@ -11,7 +11,9 @@ const unset = "unset:secret";
 
 const files = {
   dev: "Pulumi.dev.yaml",
-  prod: "Pulumi.prod.yaml",
+  // Pulumi.prod.yaml has charts, and unit tests have no helm.
+  prod: "test/fixtures/prod-with-addons.yaml",
+  rented: "Pulumi.prod.yaml",
   mesh: "Pulumi.mesh.yaml",
   everything: "test/fixtures/everything.yaml",
 };

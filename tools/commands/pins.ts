@@ -11,7 +11,7 @@ import {
 } from "../../src/local/toolchain/index.ts";
 import { parseReference } from "../../src/oci/reference.ts";
 import { Repository } from "../../src/oci/repository.ts";
-import { metallbChart } from "../../src/plan/enums/index.ts";
+import { certManagerChart, metallbChart } from "../../src/plan/enums/index.ts";
 import { harborChart } from "../../src/plan/platform/index.ts";
 import { parseYaml, valueAt } from "../../src/plan/util/index.ts";
 import { reasonOf, sendRequest } from "../../src/system/http.ts";
@@ -78,12 +78,13 @@ export function allPins(): Pin[] {
     version: istioRelease,
     repository: istioRepository,
   }));
+  const certManager = { ...certManagerChart, version: imageCatalog()["cert-manager-controller"]?.tag ?? "" };
   return [
     // Harbor 2.14 is published for amd64 only.
     ...Object.entries(imageCatalog()).map(([name, { image, tag }]) =>
       imagePin(`${image}:${tag}`, name.startsWith("harbor-") ? ["amd64"] : architectures),
     ),
-    ...[...istio, harborChart, metallbChart].map(chartPin),
+    ...[...istio, harborChart, metallbChart, certManager].map(chartPin),
     ...[...new Set(files.flatMap(({ url, checksums }) => [url, checksums]))].map(filePin),
   ];
 }

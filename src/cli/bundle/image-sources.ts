@@ -1,4 +1,4 @@
-import { balancerImages } from "../../plan/control-plane/balancer/index.ts";
+import { hostStepImages } from "../../plan/control-plane/index.ts";
 import {
   catalogRelease,
   controlPlaneImages,
@@ -34,7 +34,7 @@ function hostImages({ controlPlane, images }: Config): BundledReference[] {
     throw new Error(
       `quorum:controlPlane.kubernetesVersion is ${requested}, but data/images.yaml has the control plane images of ${known ?? "none"}; add those that "kubeadm config images list" of ${requested} prints, or set it to ${known ?? "an existing one"}`,
     );
-  return [...controlPlaneImages, ...balancerImages(controlPlane.balancer)].map((name) => {
+  return [...controlPlaneImages, ...hostStepImages(controlPlane)].map((name) => {
     const reference = imageReference(images.catalog, name, siteRegistry);
     const [named = "", digest] = reference.split("@");
     const repository = repositoryOf(named).slice(siteRegistry.length + 1);

@@ -1,4 +1,4 @@
-import { balancerReferences } from "../../plan/control-plane/balancer/index.ts";
+import { hostStepReferences } from "../../plan/control-plane/index.ts";
 import { endpointProblems, planControlPlane } from "../../plan/control-plane/index.ts";
 import { refuse } from "../../plan/util/index.ts";
 import {
@@ -80,7 +80,7 @@ export async function controlPlane(argv: string[]): Promise<number> {
     throw new Error(`stack ${options.stack} uses an existing cluster, whose control plane quorum does not manage`);
   const plan = planControlPlane(controlPlane);
   const settings = { workspace, controlPlane, log: printLine };
-  const references = balancerReferences(controlPlane.balancer, images);
+  const references = hostStepReferences(controlPlane, images);
   const steps = { settings: controlPlane, plan, mirror: images.mirror, images: references };
   await action.run({ ...run, plan, settings, steps }, words);
   return 0;

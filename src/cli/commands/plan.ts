@@ -1,11 +1,12 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { planConnections } from "../../plan/connections/index.ts";
-import { balancerReferences, withLayout } from "../../plan/control-plane/balancer/index.ts";
+import { withLayout } from "../../plan/control-plane/balancer/index.ts";
 import {
   clusterLines,
   formatChange,
   formatPlan,
+  hostStepReferences,
   planWithLiveMembers,
   planChange,
   planControlPlane,
@@ -15,6 +16,9 @@ import { policyEnforcerWarnings } from "../../plan/platform/index.ts";
 import type { ControlPlanePlan } from "../../plan/control-plane/layout/index.ts";
 import { refuse } from "../../plan/util/index.ts";
 import { queryStack, clusterJson } from "../control-plane/query-cluster.ts";
+import { stackOnHosts } from "../control-plane/stack-on-hosts.ts";
+import { missingAddonWarnings } from "../../config/missing-addons.ts";
+import { withObjects } from "../../engine/stack-file/with-objects.ts";
 import { withRevision } from "../diff/base.ts";
 import { kubeconfigFile } from "../../engine/kubernetes/cluster-access.ts";
 import { writeBundle } from "../control-plane/plan-bundle.ts";
@@ -59,7 +63,7 @@ export async function plan(argv: string[]): Promise<number> {
   const planned = planControlPlane(controlPlane);
   const format = options.markdown ? "markdown" : "text";
   if (bundle !== undefined) {
-    const references = balancerReferences(controlPlane.balancer, images);
+    const references = hostStepReferences(controlPlane, images);
     const context = { settings: controlPlane, plan: planned, mirror: images.mirror, images: references };
     const files = writeBundle(context, bundle);
     printLine(`${files.length} files in ${bundle}: see its README.md for the steps on each host`);
@@ -72,10 +76,13 @@ export async function plan(argv: string[]): Promise<number> {
     const livePlan =
       response !== undefined && "value" in response ? planWithLiveMembers(planned, response.value) : planned;
     const clusterStatus = response && clusterLines(planned, response);
+    const onHosts = await stackOnHosts(config, cluster && (await kubectlFor(config, stack)));
+    // Charts are only rendered if they may provide something that is missing.
+    const missing = missingAddonWarnings(config).length > 0 ? missingAddonWarnings(await withObjects(config)) : [];
     const page = () =>
-      formatPlan(livePlan, format, planConnections(withLayout(config)), controlPlane.ssh.port, clusterStatus);
+      formatPlan(livePlan, format, planConnections(withLayout(config)), controlPlane.ssh.port, clusterStatus, onHosts);
     const document = () => ({ ...livePlan, ...(cluster && { cluster: clusterJson(cluster) }) });
-    for (const warning of policyEnforcerWarnings(controlPlane)) printToStderr(`warning: ${warning}`);
+    for (const warning of [...policyEnforcerWarnings(controlPlane), ...missing]) printToStderr(`warning: ${warning}`);
     printLine(json ? JSON.stringify(document(), null, 2) : page().trimEnd());
     return 0;
   }

@@ -35,6 +35,7 @@ export async function up(argv: string[]): Promise<number> {
     printExistingCluster,
     steps.printRemainingDifferences,
     steps.verifyBackups,
+    steps.verifyCertificates,
     steps.printOutputs,
   ]);
   if (options.json) printJson({ stack: options.stack, engine: chooseEngine(options.engine).engine, summary, outputs });

@@ -2,6 +2,7 @@ import { releaseScript } from "../../plan/control-plane/balancer/index.ts";
 import { driftLines, type ControlPlaneDrift, planControlPlane } from "../../plan/control-plane/index.ts";
 import type { ControlPlanePlan } from "../../plan/control-plane/layout/index.ts";
 import { lastLines } from "../../system/process.ts";
+import { copyBinaries, refuseUnfitHosts } from "./prepare-hosts.ts";
 import { queryCluster } from "./query-cluster.ts";
 import { HostUnreachable, Ssh } from "../../engine/hosts/ssh.ts";
 import { refuseUnreachableHosts } from "./reach-hosts.ts";
@@ -14,8 +15,8 @@ const timeoutSeconds = 45;
 export interface HostCheck {
   /** As lines for the user. */
   readonly differences: readonly string[];
-  /** Releases the API's virtual IP on these hosts, before the hosts that share it change. */
-  readonly releaseAddress: () => Promise<void>;
+  /** Copies binaries to new hosts, and releases the API's virtual IP on the removed ones, before the hosts that share it change. */
+  readonly beforeSteps: () => Promise<void>;
   /** Queries the cluster again, for the differences that `up` has left. */
   readonly remainingDifferences: () => Promise<readonly string[]>;
 }
@@ -31,13 +32,17 @@ export async function compareHosts(settings: OperationSettings, requiresLogin: b
   const [response] = await Promise.all([
     queryCluster(settings, plan, timeoutSeconds),
     requiresLogin ? refuseUnreachableHosts(settings) : undefined,
+    refuseUnfitHosts(settings, plan),
   ]);
   const report = response !== undefined && "value" in response ? response.value : undefined;
   const differences = response === undefined ? [] : driftLines(plan, response);
   if (report?.differences.some(({ blocks }) => blocks) === true) throw new Error(differences.join("\n"));
   return {
     differences,
-    releaseAddress: async () => (report === undefined ? undefined : releaseAddress(settings, plan, report)),
+    beforeSteps: async () => {
+      await copyBinaries(settings, plan);
+      if (report !== undefined) await releaseAddress(settings, plan, report);
+    },
     remainingDifferences: async () => {
       if (report === undefined || differences.length === 0) return [];
       const after = await queryCluster(settings, plan, timeoutSeconds);

@@ -14,6 +14,7 @@ import {
 } from "../../plan/control-plane/operations/index.ts";
 import { list, type Problem, problemAt, refuse } from "../../plan/util/index.ts";
 import { workspace } from "../../engine/stack-file/load-stack.ts";
+import { copyBinaries } from "./prepare-hosts.ts";
 import { queryHosts, runOperation } from "./run-operation.ts";
 import { forgetHostKey } from "../../system/host-keys.ts";
 import { readSnapshotFile } from "../backup/snapshot-file.ts";
@@ -97,6 +98,7 @@ async function recoverQuorum(context: OperationContext, findings: readonly HostF
   }
   const from = options.from === undefined || options.from === "survivor" ? options.from : "snapshot";
   refuse("the recovery", recoverProblems(steps, findings, from));
+  if (!options.show) await copyBinaries(context.settings, { hosts: [plan.first], etcdHosts: [] });
   const isRestored = await inTemporaryDirectory(join(tmpdir(), "quorum-recover-"), async (directory) => {
     const started = lead?.recovery;
     // Several hosts restore sequentially, so one restored host does not mean that all are.

@@ -1,5 +1,6 @@
 import { refuse } from "../../plan/util/index.ts";
 import { upgradeOf, upgradeOperation, upgradeProblems } from "../../plan/control-plane/operations/index.ts";
+import { stageRelease } from "./prepare-hosts.ts";
 import { queryHosts } from "./run-operation.ts";
 import { printLine } from "../output.ts";
 import { executeOperation, type OperationContext } from "./operation-context.ts";
@@ -10,11 +11,17 @@ export async function upgrade(context: OperationContext, version: string): Promi
   const { controlPlane } = settings;
   // Problems that can be found without connecting to a host are reported first.
   refuse("the upgrade", upgradeProblems(controlPlane, plan, version, []));
-  const findings = await queryHosts(
-    [...plan.hosts, ...plan.etcdHosts].map(({ name }) => name),
-    settings,
-  );
-  refuse("the upgrade", upgradeProblems(controlPlane, plan, version, findings));
+  const hosts = [...plan.hosts, ...plan.etcdHosts].map(({ name }) => name);
+  const checkHosts = async (needsBinaries: boolean) => {
+    const found = await queryHosts(hosts, settings);
+    refuse("the upgrade", upgradeProblems(controlPlane, plan, version, found, needsBinaries));
+    return found;
+  };
+  let findings = await checkHosts(controlPlane.install !== true);
+  if (controlPlane.install === true && !context.options.show) {
+    await stageRelease(settings, plan);
+    findings = await checkHosts(true);
+  }
   const operation = upgradeOperation(steps, upgradeOf(version, findings));
   if (await executeOperation(operation, context))
     printLine(`the cluster runs Kubernetes ${version}; run up to update the stack's steps and kubeconfig`);

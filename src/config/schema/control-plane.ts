@@ -206,6 +206,16 @@ export const controlPlaneSchema = z.discriminatedUnion(
         .describe(
           "Whether the hosts are those that `npx quorum local` creates on this machine. From edition 3 on, it sets the defaults of `ssh`, `kubelet` and `kubeProxy` that they need.",
         ),
+      install: flag()
+        .optional()
+        .describe(
+          "Whether `up` installs containerd and Kubernetes on new hosts with Debian 12, Ubuntu 24.04 or later. Default: false.",
+        ),
+      binaries: text("a directory", "vendor/kubernetes", localName)
+        .optional()
+        .describe(
+          "Directory from which `install` copies kubeadm, kubelet and kubectl, as `vVERSION/ARCH/NAME` with `NAME.sha256`. Default: each host downloads them from dl.k8s.io.",
+        ),
       hosts: named(label("a host name", "cp-a"), host, "hosts, by name").describe("Machines of the cluster, by name."),
       ...hardeningKeys,
       firstHost: label("the name of the host that initializes the cluster", "cp-a")
@@ -251,13 +261,15 @@ export const controlPlaneSchema = z.discriminatedUnion(
       network: mapping({
         podSubnet: subnet("10.244.0.0/16").default("10.244.0.0/16").describe("CIDR range of all pods."),
         serviceSubnet: subnet("10.96.0.0/16").default("10.96.0.0/16").describe("CIDR range of all Services."),
-        plugin: choice(["routed", "none"])
+        plugin: choice(["routed", "flannel", "none"])
           .default("routed")
-          .describe("CNI plugin: `routed` configures routes between the hosts; with `none` you install one."),
+          .describe(
+            "CNI plugin: `routed` configures routes between hosts of one layer-2 network, `flannel` a VXLAN overlay between any hosts; with `none` you install one.",
+          ),
         enforcePolicies: flag()
           .optional()
           .describe(
-            "Whether the stack installs a controller that enforces NetworkPolicies, which plugin `routed` does not. Default: true; before edition 2 only on local hosts.",
+            "Whether the stack installs a controller that enforces NetworkPolicies, which `routed` and `flannel` do not. Default: true; before edition 2 only on local hosts.",
           ),
       })
         .prefault({})

@@ -1,6 +1,7 @@
 import { annotations } from "./containers.ts";
+import { pemCertificate } from "./remote-stores.ts";
 import { expose } from "./services.ts";
-import { aliases, integer, text, label, choice, flag, address, mapping, dnsName } from "./shapes.ts";
+import { aliases, integer, text, label, choice, flag, address, mapping, dnsName, fields, localName } from "./shapes.ts";
 
 /** Whether the stack configures the whole cluster, or creates nothing outside its own namespaces. */
 export const platformSchema = choice(["owned", "shared"]).default("owned");
@@ -85,7 +86,29 @@ export const ingressSchema = mapping({
     .describe(
       "Gateway of every HTTPRoute. With a controller of the stack, it is created in quorum:namespaces.apps; otherwise it must exist.",
     ),
-  replicas: integer(1, 100, 2).default(2).describe("Pods of the controller."),
+  acme: mapping({
+    email: text("an email address", "ops@example.com", /^[^\s@]+@[^\s@]+\.[^\s@]+$/, 254).describe(
+      "Contact of the ACME account.",
+    ),
+    issuer: label("the name of a ClusterIssuer", "letsencrypt")
+      .default("letsencrypt")
+      .describe("Name of the ClusterIssuer, for `tls.issuer`."),
+    server: text("an HTTPS URL", "https://acme-staging-v02.api.letsencrypt.org/directory", /^https:\/\/\S+$/, 1024)
+      .default("https://acme-v02.api.letsencrypt.org/directory")
+      .describe("Directory of the ACME server."),
+    caCertificate: pemCertificate
+      .optional()
+      .describe("CA of the ACME server's own certificate, if it is not a public one."),
+    chart: text("a directory or an archive of the project", "vendor/cert-manager.tgz", localName)
+      .optional()
+      .describe("cert-manager's chart. Default: from its repository or, if that is unreachable, from its Go module."),
+    values: fields.default({}).describe("Values of cert-manager's chart, merged over quorum's."),
+  })
+    .optional()
+    .describe(
+      "Installs cert-manager, and a ClusterIssuer that gets certificates by HTTP-01 challenges. Default: neither.",
+    ),
+  replicas: integer(1, 100, 2).default(2).describe("Pods of the controller, unless it has `hostPorts`."),
   gracePeriodSeconds: integer(20, 86_400, 600)
     .default(45)
     .describe(
@@ -94,6 +117,11 @@ export const ingressSchema = mapping({
   expose: mapping({
     httpPort: integer(1, 65535, 80).default(80).describe("Port for HTTP."),
     httpsPort: integer(1, 65535, 443).default(443).describe("Port for HTTPS."),
+    hostPorts: flag()
+      .optional()
+      .describe(
+        "Whether Traefik runs on every node, at these ports of the host, instead of behind a load balancer. Default: false.",
+      ),
     loadBalancerClass: text("a load balancer class", "metallb.io/metallb", /^[a-z0-9]([a-z0-9.\/-]*[a-z0-9])?$/)
       .optional()
       .describe("Class of the load balancer, if the cluster has several."),
@@ -103,7 +131,7 @@ export const ingressSchema = mapping({
       .describe("Annotations of its Service, which configure the load balancer of many clouds."),
   })
     .prefault({})
-    .describe("Service of type LoadBalancer of the controller."),
+    .describe("Ports of the controller, and its Service of type LoadBalancer."),
 });
 
 export const uiSchema = mapping({

@@ -1,5 +1,5 @@
-import { apiPort, type ControlPlaneLayout } from "../control-plane/layout/index.ts";
-import { overlap, parseSubnet } from "../util/index.ts";
+import { apiPort, type ControlPlaneLayout, podSubnetOf } from "../control-plane/layout/index.ts";
+import { formatSubnet, overlap, parseSubnet } from "../util/index.ts";
 import type { PolicyEnforcerName } from "../enums/index.ts";
 import type { DnsPods } from "./peers.ts";
 
@@ -38,8 +38,10 @@ export type NetworkSettings =
   | {
       readonly mode: "kubeadm";
       readonly policyEnforcer?: PolicyEnforcerName | undefined;
-      readonly hosts: Readonly<Record<string, { readonly address: string; readonly role: string }>>;
-      readonly network: { readonly podSubnet: string; readonly serviceSubnet: string };
+      readonly hosts: Readonly<
+        Record<string, { readonly address: string; readonly role: string; readonly podSubnet?: string | undefined }>
+      >;
+      readonly network: { readonly podSubnet: string; readonly serviceSubnet: string; readonly plugin?: string };
       readonly layout?: ControlPlaneLayout | undefined;
     };
 
@@ -62,12 +64,18 @@ export function clusterNetwork(controlPlane: NetworkSettings): ClusterNetwork {
   }
   const { hosts, network, layout } = controlPlane;
   const targets = Object.values(layout?.targets ?? {}).flat();
+  const overlay = network.plugin === "flannel" ? parseSubnet(network.podSubnet) : undefined;
+  // Through flannel, a host connects to pods of other hosts from the first address of its pod range.
+  const addressesOf = (host: (typeof hosts)[string]) => {
+    const range = overlay && podSubnetOf(host, overlay);
+    return [host.address, ...(range ? formatSubnet(range).split("/", 1) : [])];
+  };
   return {
     selectsNodes,
     inside: [network.podSubnet, network.serviceSubnet],
     apiServers: Object.values(hosts)
       .filter(({ role }) => role === "control-plane")
-      .map(({ address }) => address)
+      .flatMap(addressesOf)
       .sort(),
     nodes: Object.values(hosts)
       .map(({ address }) => address)

@@ -212,7 +212,7 @@ function addressProblems(settings: KubeadmSettings): Problem[] {
 
 function podSubnetProblems(settings: KubeadmSettings): Problem[] {
   const whole = parseSubnet(settings.network.podSubnet);
-  if (settings.network.plugin !== "routed" || whole === undefined) return [];
+  if (settings.network.plugin === "none" || whole === undefined) return [];
   const names = Object.keys(settings.hosts);
   const slots = slotsOf(whole);
   if (slots < names.length) {

@@ -45,6 +45,8 @@ export function planControlPlane(settings: KubeadmSettings): ControlPlanePlan {
     kubernetesVersion: settings.kubernetesVersion,
     endpoint: givenEndpoint(settings) ?? `${first.address}:${apiPort}`,
     network: { podSubnet: settings.network.podSubnet, serviceSubnet: settings.network.serviceSubnet },
+    ...(settings.network.plugin === "flannel" && { overlay: true as const }),
+    ...(settings.install === true && { install: true as const }),
     hosts,
     first,
     placements,
@@ -72,7 +74,7 @@ export function planControlPlane(settings: KubeadmSettings): ControlPlanePlan {
 
 /** The Kubernetes nodes. A host without a role in the control plane is a worker, and a dedicated etcd host is not a node. */
 function placeHosts(settings: KubeadmSettings, placements: readonly Placement[]): PlannedHost[] {
-  const whole = settings.network.plugin === "routed" ? parseSubnet(settings.network.podSubnet) : undefined;
+  const whole = settings.network.plugin !== "none" ? parseSubnet(settings.network.podSubnet) : undefined;
   const part = new Map(placements.map((placement) => [placement.host, placement]));
   const serves = (name: string) => (part.get(name)?.apiServers ?? 0) > 0;
   const nodes = byName(settings).filter(([, { role }]) => isNode(role));

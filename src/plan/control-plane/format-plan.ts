@@ -6,6 +6,7 @@ import { differenceLines } from "./cluster-differences.ts";
 import type { MemberStep } from "./members/index.ts";
 import type { ChangeStep, PlanChange } from "./plan-change.ts";
 import { openPorts } from "./firewall.ts";
+import { dnsRecords, lostVolumes, type StackOnHosts, volumeNotes } from "./stack-on-hosts.ts";
 import { recoveryItems } from "./site.ts";
 
 export type { PlanFormat } from "../util/index.ts";
@@ -22,12 +23,19 @@ export function formatPlan(
   stack?: Graph,
   sshPort?: number,
   health?: readonly string[],
+  onHosts: StackOnHosts = { ingressPorts: [], hostnames: [], volumes: [] },
 ): string {
   const table = (head: readonly string[], rows: readonly (readonly string[])[]) => planTable(head, rows, format);
   const heading = (title: string) => (format === "markdown" ? `## ${title}` : title.toUpperCase());
   const { placements, quorum, tolerance } = plan;
   const voters = placements.reduce((sum, { etcd }) => sum + etcd, 0);
   const own = placements.some(({ events }) => events > 0);
+  const records = dnsRecords(plan, onHosts);
+  const { ingressPorts, volumes } = onHosts;
+  const volumesOf = ({ kind, hosts }: Loss) => {
+    if (volumes.length === 0) return [];
+    return [kind === "two hosts" ? "those of both" : lostVolumes(plan, onHosts, hosts)];
+  };
   const sections = [
     [
       heading(`Control plane of ${plan.clusterName}`),
@@ -66,16 +74,26 @@ export function formatPlan(
     [
       heading("Impact of failures"),
       table(
-        ["failed", "reads", "writes", "scheduling", "data", ...(own ? ["events", "restart of an API server"] : [])],
-        gathered(plan.losses).map(([what, loss]) => [
+        [
+          "failed",
+          "reads",
+          "writes",
+          "scheduling",
+          "etcd's data",
+          ...(own ? ["events", "restart of an API server"] : []),
+          ...(volumes.length > 0 ? ["volumes lost"] : []),
+        ],
+        gathered(plan.losses, volumesOf).map(([what, loss]) => [
           what,
           { all: "work", cached: "only from API servers' caches", none: "fail" }[loss.reads],
           loss.writes ? "work" : "fail",
           loss.scheduling ? "works" : "stops",
           { safe: "safe", partial: "one copy remains; recover", gone: "lost except for backups" }[loss.data],
           ...(own ? [loss.events ? "kept" : "lost", loss.apiRestarts ? "works" : "waits for etcd"] : []),
+          ...volumesOf(loss),
         ]),
       ),
+      ...volumeNotes(onHosts),
     ],
     [
       heading("Steps"),
@@ -100,9 +118,19 @@ export function formatPlan(
       heading("Firewall rules"),
       table(
         ["port", "", "on", "from", "for"],
-        openPorts(plan, stack, sshPort).map(({ port, protocol, on, from, what }) => [port, protocol, on, from, what]),
+        [
+          ...(ingressPorts.length > 0 ? [[ingressPorts.join(", "), "TCP", "all nodes", "anywhere", "ingress"]] : []),
+          ...openPorts(plan, stack, sshPort).map(({ port, protocol, on, from, what }) => [
+            port,
+            protocol,
+            on,
+            from,
+            what,
+          ]),
+        ],
       ),
     ],
+    ...(records.length === 0 ? [] : [[heading("DNS records"), table(["name", "an A record for each of"], records)]]),
     [
       heading("Hardening"),
       table(
@@ -220,10 +248,11 @@ function balancerText({ kind, address, port, hosts }: BalancerPlan): string {
 const namedInRow = 4;
 
 /** Groups failures of the same kind and impact into one row. */
-function gathered(losses: readonly Loss[]): [string, Loss][] {
-  const rows = Map.groupBy(losses, ({ kind, reads, writes, scheduling, data, events, apiRestarts }) =>
-    [kind, reads, writes, scheduling, data, events, apiRestarts].join(),
-  );
+function gathered(losses: readonly Loss[], volumesOf: (loss: Loss) => readonly string[]): [string, Loss][] {
+  const rows = Map.groupBy(losses, (loss) => {
+    const { kind, reads, writes, scheduling, data, events, apiRestarts } = loss;
+    return [kind, reads, writes, scheduling, data, events, apiRestarts, ...volumesOf(loss)].join();
+  });
   return [...rows.values()].map((row): [string, Loss] => {
     const named = row.slice(0, namedInRow).map(({ what }) => what);
     const more = row.length - named.length;

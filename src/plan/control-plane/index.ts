@@ -12,3 +12,5 @@ export { formatChange, formatPlan } from "./format-plan.ts";
 export { planChange } from "./plan-change.ts";
 export { endpointProblems } from "./endpoint-problems.ts";
 export { resizeProblems } from "./resize-problems.ts";
+export { hostStepImages, hostStepReferences } from "./host-images.ts";
+export type { StackOnHosts } from "./stack-on-hosts.ts";

@@ -44,9 +44,7 @@ export function warningsOf(settings: KubeadmSettings, { hosts, placements }: Pla
     ...sharedFailureDomains(members, "hypervisor", "machine"),
   );
   if (hosts.length > 1 && settings.network.plugin === "routed") {
-    warnings.push(
-      "network.plugin routed needs all hosts on one layer-2 network; otherwise use none and install a CNI plugin",
-    );
+    warnings.push("network.plugin routed needs all hosts on one layer-2 network; otherwise use flannel");
   }
   if (!hosts.some((host) => host.schedulable)) {
     warnings.push("no host accepts ordinary pods: set schedulable: true on one or add a worker");

@@ -1,5 +1,6 @@
 import { installsPolicyEnforcer, harborImagePaths, policyEnforcer } from "../platform/index.ts";
 import { platformParts, type PlatformRow } from "../catalog/index.ts";
+import { certManagerImages } from "../ingress/index.ts";
 import type { ImageInputs } from "./required-images.ts";
 
 /** Istio's own: istiod, the proxies, and the agents on the nodes. */
@@ -25,6 +26,7 @@ export const platformImages = {
   mesh: ({ mesh }) => (mesh?.mode === "install" ? istioImages : []),
   kiali: imagesOf(platformParts.kiali),
   "ingress-controller": imagesOf(platformParts.traefik),
+  "cert-manager": ({ ingress }) => (ingress.acme === undefined ? [] : certManagerImages),
   "volume backups": ({ backup }) => (backup === undefined ? [] : ["restic"]),
   "registry (distribution)": imagesOf(platformParts.registry),
   "registry (harbor)": ({ registry }) => (registry?.kind === "harbor" ? harborImages : []),

@@ -1,4 +1,4 @@
-import { balancerImages } from "../control-plane/balancer/index.ts";
+import { hostStepImages } from "../control-plane/index.ts";
 import type { BalancerSettings } from "../control-plane/layout/index.ts";
 import { type EtcdJobControlPlane, etcdJobImages } from "../control-plane/etcd-jobs/index.ts";
 import { type MonitoringImages, monitoringImages } from "../catalog/index.ts";
@@ -17,7 +17,7 @@ export interface JobImages extends Slice<JobKeys, "call?" | "image?"> {
 /** Settings of a configuration that determine which third-party images it needs. */
 export interface ImageInputs extends Slice<
   StackKeys,
-  "storage.provisioner" | "ingress.controller" | "mesh?.mode" | "mesh?.kiali.enabled"
+  "storage.provisioner" | "ingress.controller" | "ingress.acme?" | "mesh?.mode" | "mesh?.kiali.enabled"
 > {
   readonly images: {
     readonly builds: Readonly<Record<string, { readonly digest?: string | undefined }>>;
@@ -45,7 +45,7 @@ export function appImages(config: Omit<ImageInputs, "monitoring">): string[] {
   const { images, controlPlane, security } = config;
   const builds = Object.values(images.builds).some((build) => build.digest === undefined);
   const needed = [
-    ...(controlPlane.mode === "kubeadm" ? [...controlPlaneImages, ...balancerImages(controlPlane.balancer)] : []),
+    ...(controlPlane.mode === "kubeadm" ? [...controlPlaneImages, ...hostStepImages(controlPlane)] : []),
     ...etcdJobImages(controlPlane),
     ...(builds || Object.keys(security.generatedSecrets).length > 0 ? ["node"] : []),
     ...Object.values(platformImages).flatMap((imagesOf) => imagesOf(config)),

@@ -3,3 +3,7 @@ export { type IngressConfig, ingressProblems, tlsPortProblem } from "./ingress-c
 export { ingressHints } from "./ingress-hints.ts";
 export * from "./ingress.ts";
 export { ignoredAnnotationWarnings, ignoredProtection } from "./traefik-annotations.ts";
+export { acmeProblems } from "./acme-checks.ts";
+export { certManagerImages, certManagerMetricsPort, certManagerObjects, certManagerValues } from "./cert-manager.ts";
+export { hostPortAddresses, hostPortProblems } from "./host-ports.ts";
+export { type IngressSources, issuersOf, stackIngresses } from "./stack-ingresses.ts";

@@ -16,6 +16,8 @@ export interface InstallationInputs {
   readonly monitoring: { readonly prometheus: { readonly enabled: boolean } } & Readonly<Record<string, unknown>>;
   /** Whether the hosts are processes of this machine, whose images may be built here. */
   readonly local: boolean;
+  /** It can have the images of the local recipes. @default none */
+  readonly mirror?: string | undefined;
 }
 
 type ServiceRoute = { readonly api: string; readonly basicAuth?: object | undefined };
@@ -57,10 +59,10 @@ export function installationProblems(inputs: InstallationInputs): Problem[] {
       rule: "Kiali needs Prometheus, which quorum:monitoring.prometheus.enabled disables",
       fix: "set both to the same value",
     });
-  if (mesh.mode === "install" && mesh.build === "stock" && !local) {
+  if (mesh.mode === "install" && mesh.build === "stock" && !local && inputs.mirror === undefined) {
     refuse("build", {
       value: '"stock"',
-      rule: "only local hosts run locally built images",
+      rule: "only local hosts and a mirror have locally built images",
       fix: "remove it: Istio's official images also have metrics by caller and version",
     });
   }

@@ -10,11 +10,15 @@ export type EnforcedNetwork =
       readonly mode: "kubeadm";
       readonly local?: boolean | undefined;
       readonly network?:
-        { readonly plugin?: "routed" | "none" | undefined; readonly enforcePolicies?: boolean | undefined } | undefined;
+        | {
+            readonly plugin?: "routed" | "flannel" | "none" | undefined;
+            readonly enforcePolicies?: boolean | undefined;
+          }
+        | undefined;
     };
 
 /**
- * Whether the stack installs a NetworkPolicy enforcer: the plugin `routed` does not enforce them, and every other
+ * Whether the stack installs a NetworkPolicy enforcer: `routed` and `flannel` do not enforce them, and every other
  * plugin is the user's own.
  */
 export function installsPolicyEnforcer(controlPlane: EnforcedNetwork): boolean {

@@ -1,6 +1,6 @@
 import { isTrusted } from "../images/index.ts";
 import type { Slice, StackKeys } from "../../config/schema/slice.ts";
-import { stringsIn } from "../util/index.ts";
+import { issuersOf } from "../ingress/index.ts";
 
 /** Settings that make a stack rely on third-party workloads whose images admission may reject. */
 export interface AdmissionReliance extends Slice<
@@ -25,9 +25,14 @@ export function admissionWarnings(settings: AdmissionReliance): string[] {
   if (platform === "shared" || security.admissionScope === "stack") return [];
   const exempt = (namespaces: readonly string[]) =>
     namespaces.some((namespace) => security.exemptNamespaces.includes(namespace));
-  const issuer = issuerKey({ services, monitoring, registry });
+  const issuer = issuersOf({ services, monitoring, registry })[0]?.key;
   const warnings: string[] = [];
-  if (issuer !== undefined && !exempt([certManager.namespace]) && !isTrusted(`${certManager.image}:v1`, images.trusted))
+  if (
+    issuer !== undefined &&
+    settings.charts?.[certManager.namespace] === undefined &&
+    !exempt([certManager.namespace]) &&
+    !isTrusted(`${certManager.image}:v1`, images.trusted)
+  )
     warnings.push(
       `${issuer} needs cert-manager, but the admission policies will reject its images when its pods restart; add its namespace to ${exemptKey}, usually ${certManager.namespace}, or quay.io/jetstack to quorum:images.trusted`,
     );
@@ -43,12 +48,4 @@ export function admissionWarnings(settings: AdmissionReliance): string[] {
       `quorum:controlPlane.network.plugin is none, and the admission policies reject the images of a CNI plugin outside kube-system; add its namespaces to ${exemptKey}, for Calico calico-system and tigera-operator, for Flannel kube-flannel`,
     );
   return warnings;
-}
-
-/** The first key that specifies a cert-manager issuer. */
-function issuerKey(sections: object): string | undefined {
-  const found = stringsIn(sections).find(
-    ({ path }) => path.at(-1) === "issuer" && path.join(".").endsWith(".tls.issuer"),
-  );
-  return found && `quorum:${found.path.join(".")}`;
 }

@@ -10,6 +10,7 @@ import {
   platformParts,
   rows,
 } from "../catalog/index.ts";
+import { certManagerChart } from "../enums/index.ts";
 import { lessRestricted, lessRestrictedNamespaceRoles } from "./namespaces.ts";
 import { policyEnforcer } from "../platform/index.ts";
 
@@ -34,6 +35,12 @@ export interface ExceptionInputs {
   readonly local: boolean;
   /** Whether the stack knows the addresses of its nodes, as it does if it creates them. */
   readonly nodesKnown: boolean;
+  readonly ingress?: {
+    readonly acme?: object | undefined;
+    readonly expose?: { readonly hostPorts?: boolean | undefined };
+  };
+  /** ServiceEntries through which dumps in a mesh reach their repository. */
+  readonly backupEntries?: readonly string[];
   readonly storage: { readonly className?: string | undefined };
 }
 
@@ -100,6 +107,25 @@ const others: readonly Placed[] = [
   },
 ];
 
+const onHostPorts: Placed = {
+  rule: "restricted-security",
+  kind: "DaemonSet",
+  place: "ingress",
+  name: platformParts.traefik.pods.app,
+  reason: "Traefik listens at ports of the hosts (quorum:ingress.expose.hostPorts)",
+};
+
+const certManager = `${certManagerChart.namespace}/${certManagerChart.name}`;
+const ofCertManager: readonly Placed[] = [
+  { rule: "probes", kind: "Deployment", name: `${certManager}*`, reason: "it is from cert-manager's chart" },
+  {
+    rule: "closed-egress",
+    kind: "NetworkPolicy",
+    name: certManager,
+    reason: "it connects to the ACME server and to each hostname, whose addresses can change",
+  },
+];
+
 const unknownNodes: Placed = {
   rule: "closed-egress",
   kind: "NetworkPolicy",
@@ -110,7 +136,14 @@ const unknownNodes: Placed = {
 /**
  * Policy exceptions for the platform's own objects, each with its component's reason; no stack file has to list them.
  */
-export function ownExceptions({ namespaces, local, nodesKnown, storage }: ExceptionInputs): OwnException[] {
+export function ownExceptions({
+  namespaces,
+  local,
+  nodesKnown,
+  storage,
+  ingress,
+  backupEntries = [],
+}: ExceptionInputs): OwnException[] {
   const ofParts = partsWith("exceptions").flatMap((part): Placed[] => {
     const { pods, exceptions = [] } = rows[part];
     if (pods === undefined) return [];
@@ -134,6 +167,14 @@ export function ownExceptions({ namespaces, local, nodesKnown, storage }: Except
       ),
     ...ofParts,
     ...others,
+    ...backupEntries.map((name): Placed => ({
+      ...callsByName("quorum:backup.outbound"),
+      kind: "ServiceEntry",
+      place: "apps",
+      name,
+    })),
+    ...(ingress?.acme === undefined ? [] : ofCertManager),
+    ...(ingress?.expose?.hostPorts === true ? [namespace(namespaces.ingress, onHostPorts.reason), onHostPorts] : []),
     ...(nodesKnown ? [] : [unknownNodes]),
     ...(local
       ? ([

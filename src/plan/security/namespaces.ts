@@ -31,6 +31,10 @@ export interface NamespaceInputs
   extends WorkloadSources, Slice<StackKeys, "images.digests" | "storage.retain" | "monitoring.prometheus.enabled"> {
   readonly security: NonNullable<WorkloadSources["security"]> & { readonly signatures?: unknown };
   readonly mesh?: MeshMode | undefined;
+  readonly ingress?: {
+    readonly controllerNamespace?: string | undefined;
+    readonly expose?: { readonly hostPorts?: boolean | undefined };
+  };
 }
 
 /** Places whose pods need more than `restricted` allows, and why. */
@@ -71,11 +75,16 @@ export function planNamespaces(inputs: NamespaceInputs, namespaceRoles: readonly
     withVolumes.has(namespaces[namespaceRole]) ||
     namespaceRole === "registry" ||
     (namespaceRole === "monitoring" && monitoring.prometheus.enabled);
+  // Even `baseline` forbids host ports.
+  const hasHostPorts = (namespaceRole: NamespaceRole) =>
+    namespaceRole === "ingress" && inputs.ingress?.expose?.hostPorts === true;
   return namespaceRoles.map((place) => ({
     place,
     name: namespaces[place],
     labels: {
-      ...podSecurityLabels(lessRestrictedNamespaceRoles[place]?.level ?? "restricted"),
+      ...podSecurityLabels(
+        hasHostPorts(place) ? "privileged" : (lessRestrictedNamespaceRoles[place]?.level ?? "restricted"),
+      ),
       ...(place === "apps" ? injectionLabels(inputs.mesh) : {}),
       ...(isAppNamespaceRole(place) && images.digests === "required" ? { [digestsLabel]: "required" } : {}),
       ...(security.signatures === undefined ? {} : { [signaturesLabel]: "true" }),

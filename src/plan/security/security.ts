@@ -31,7 +31,7 @@ export interface SecuritySettings
   extends AdmissionSettings, QuotaInputs, Omit<NamespaceInputs, "services" | "monitoring" | "mesh" | "images"> {
   readonly images: AdmissionSettings["images"] & { readonly registry: string };
   readonly mesh?: (AdmissionSettings["mesh"] & QuotaInputs["mesh"]) | undefined;
-  readonly ingress: { readonly controllerNamespace?: string | undefined };
+  readonly ingress: NonNullable<NamespaceInputs["ingress"]>;
   readonly delivery?: DeliverySettings | undefined;
   readonly security: QuotaInputs["security"] &
     Slice<StackKeys["security"], "admissionScope?" | "exemptNamespaces" | "access" | "signatures?.publicKey">;

@@ -1,3 +1,4 @@
+import { certManagerChart } from "../../plan/enums/index.ts";
 import {
   followMonitors,
   type DetectedPod,
@@ -34,10 +35,11 @@ type MonitoringKeys = "prometheus.serviceMonitors" | "kubeStateMetrics.enabled" 
 export function monitoredNamespaces({
   namespaces,
   monitoring,
-}: Slice<StackKeys, "namespaces.*" | `monitoring.${MonitoringKeys}`>): MonitoredNamespaces {
+  ingress,
+}: Slice<StackKeys, "ingress?.acme?" | "namespaces.*" | `monitoring.${MonitoringKeys}`>): MonitoredNamespaces {
   const { kubeStateMetrics, nodeExporter, prometheus } = monitoring;
   return {
-    own: Object.values(namespaces),
+    own: [...Object.values(namespaces), ...(ingress?.acme === undefined ? [] : [certManagerChart.namespace])],
     serviceMonitors: prometheus.serviceMonitors,
     ownExporters: [
       ...(kubeStateMetrics.enabled ? ["kube-state-metrics"] : []),

@@ -57,7 +57,7 @@ describe("before up changes a host", () => {
       expect.stringMatching(/^`up` does not change these/),
       expect.stringMatching(/^- d: .*\n- e: /),
     ]);
-    await check.releaseAddress();
+    await check.beforeSteps();
     expect(released()).toEqual(["4"]);
     expect(lines).toEqual(["d is no longer part of the load balancer at 192.0.2.200: its keepalived is stopped"]);
     expect(await check.remainingDifferences()).toEqual(check.differences);
@@ -69,7 +69,7 @@ describe("before up changes a host", () => {
       "echo 'Permission denied (publickey).' >&2; exit 255",
     );
     const { check } = await begin();
-    expect(await failureOf(() => check.releaseAddress())).toMatch(
+    expect(await failureOf(() => check.beforeSteps())).toMatch(
       /^d would claim 192\.0\.2\.200, which other hosts now serve, .* Permission denied .*; run 'rm \/etc\/kubernetes\/manifests\/quorum-keepalived\.yaml' on d, then up again$/,
     );
   });

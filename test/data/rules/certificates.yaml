@@ -145,7 +145,22 @@ tests:
         values: 0x60
       - series: certmanager_certificate_expiration_timestamp_seconds{namespace="apps", name="new", issuer_name="ca", issuer_kind="ClusterIssuer", issuer_group="cert-manager.io"}
         values: 0x60
+      - series: certmanager_certificate_ready_status{namespace="apps", name="new", condition="True"}
+        values: 0x60
+      - series: certmanager_certificate_ready_status{namespace="apps", name="short", condition="True"}
+        values: 0 1x59
+      - series: certmanager_certificate_ready_status{namespace="apps", name="short", condition="False"}
+        values: 1 0x59
     alert_rule_test:
+      - { eval_time: 10m, alertname: CertificateNotIssued, exp_alerts: [] }
+      - eval_time: 30m
+        alertname: CertificateNotIssued
+        exp_alerts:
+          - exp_labels: { severity: warning, namespace: apps, name: new }
+            exp_annotations:
+              summary: Certificate new is not issued
+              description: cert-manager has no valid certificate for apps/new, so clients reject its hostnames.
+              runbook_url: docs/runbooks/certificate-expires.md
       - { eval_time: 125m, alertname: CertificateNotRenewed, exp_alerts: [] }
       - { eval_time: 124m, alertname: CertificateExpires, exp_alerts: [] }
       - eval_time: 150m

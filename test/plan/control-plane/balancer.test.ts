@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
+import { balancerReferences } from "../../../components/compat/control-plane.ts";
 import { parse } from "yaml";
 import {
   balancerImageProblems,
   balancerImages,
   balancerProblems,
-  balancerReferences,
 } from "../../../src/plan/control-plane/balancer/balancer.ts";
 import type { BalancerPlan, BalancerSettings } from "../../../src/plan/control-plane/layout/balancer-settings.ts";
 import {

@@ -11,7 +11,6 @@ import {
   type Placement,
 } from "../layout/index.ts";
 import { healthPath } from "../members/index.ts";
-import { type ImageCatalog, imageReference } from "../../images/index.ts";
 import {
   contains,
   formatSubnet,
@@ -65,14 +64,6 @@ export function balancerHost(
 export function balancerImages(balancer: BalancerSettings | undefined): string[] {
   if (balancer?.kind === "haproxy") return ["haproxy", "keepalived"];
   return balancer?.kind === "kube-vip" ? ["kube-vip"] : [];
-}
-
-/** The references of those images. */
-export function balancerReferences(
-  balancer: BalancerSettings | undefined,
-  { catalog, mirror }: { readonly catalog: ImageCatalog; readonly mirror?: string | undefined },
-): Record<string, string> {
-  return Object.fromEntries(balancerImages(balancer).map((name) => [name, imageReference(catalog, name, mirror)]));
 }
 
 /** The load balancer on the control-plane hosts; undefined if an external one is used. */

@@ -14,7 +14,6 @@ export {
   balancerImages,
   balancerMetricsPort,
   balancerProblems,
-  balancerReferences,
   planBalancer,
 } from "./balancer.ts";
 export { balancerJob, eventsJob, withLayout } from "./balancer-jobs.ts";

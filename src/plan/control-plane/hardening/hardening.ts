@@ -88,7 +88,7 @@ export function controllerManagerFlags(settings: KubeadmSettings): Flag[] {
   return overlaid(
     [
       // The plan assigns the pod ranges: a controller that also did would publish different ones in the Node objects.
-      ...(settings.network.plugin === "routed" ? [{ name: "allocate-node-cidrs", value: "false" }] : []),
+      ...(settings.network.plugin !== "none" ? [{ name: "allocate-node-cidrs", value: "false" }] : []),
       ...metricsAddress(settings),
       ...(settings.local ? fastStartFlags : []),
       { name: "cluster-signing-duration", value: hours(settings.certificates.days) },

@@ -89,6 +89,10 @@ export interface KubeadmSettings extends HardeningSettings {
   readonly clusterName: string;
   /** The hosts are processes of this machine: nothing may be written outside their own directories. */
   readonly local: boolean;
+  /** Whether containerd and Kubernetes' binaries are installed on new Debian and Ubuntu hosts. @default false */
+  readonly install?: boolean | undefined;
+  /** Directory from which quorum's commands copy these binaries to the hosts. @default each host downloads them */
+  readonly binaries?: string | undefined;
   /** The failures that one or two hosts must tolerate. */
   readonly goal: Goal;
   readonly etcd: EtcdSettings;
@@ -115,10 +119,14 @@ export interface KubeadmSettings extends HardeningSettings {
   /** Load balancer in front of the API servers. @default given */
   readonly balancer?: BalancerSettings | undefined;
   /**
-   * Subnets, and how pods reach other hosts: by routes, which need all hosts on one layer-2 network, or by the user's
-   * own CNI plugin.
+   * Subnets, and how pods reach other hosts: by routes, which need all hosts on one layer-2 network, by flannel's
+   * overlay, or by the user's own CNI plugin.
    */
-  readonly network: { readonly podSubnet: string; readonly serviceSubnet: string; readonly plugin: "routed" | "none" };
+  readonly network: {
+    readonly podSubnet: string;
+    readonly serviceSubnet: string;
+    readonly plugin: "routed" | "flannel" | "none";
+  };
   /** @default containerd's own settings */
   readonly proxy?: ImageProxySettings | undefined;
   /** KubeletConfiguration fields for all hosts. */
@@ -157,6 +165,15 @@ export function byName(settings: KubeadmSettings): [string, HostSettings][] {
   return Object.entries(settings.hosts).sort(byKey);
 }
 
+/** The address at which clients from outside reach a host. */
+export function publicAddressOf({
+  address,
+  addresses = [],
+  sshAddress = address,
+}: Pick<HostSettings, "address" | "addresses" | "sshAddress">): string {
+  return [...addresses, sshAddress].find((item) => parseAddress(item) !== undefined) ?? address;
+}
+
 /** Number of hosts that fit into a pod subnet. */
 export function slotsOf(whole: Subnet): number {
   return whole.prefix > hostSubnetPrefix ? 0 : 2 ** (hostSubnetPrefix - whole.prefix);
@@ -166,7 +183,7 @@ export function slotsOf(whole: Subnet): number {
  * A host's pod range. It depends on the host's address, not on its position in a list, so that adding a host changes no
  * other range.
  */
-export function podSubnetOf(host: HostSettings, whole: Subnet): Subnet | undefined {
+export function podSubnetOf(host: Pick<HostSettings, "address" | "podSubnet">, whole: Subnet): Subnet | undefined {
   if (host.podSubnet !== undefined) return parseSubnet(host.podSubnet);
   const address = parseAddress(host.address);
   return address === undefined ? undefined : part(whole, hostSubnetPrefix, address % slotsOf(whole));

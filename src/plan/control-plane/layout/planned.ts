@@ -58,6 +58,10 @@ export interface ControlPlanePlan {
   readonly endpoint: string;
   /** Address ranges of pods and Services. */
   readonly network: Pick<KubeadmSettings["network"], "podSubnet" | "serviceSubnet">;
+  /** Whether pods reach other hosts through VXLAN. @default false */
+  readonly overlay?: true;
+  /** Whether new hosts get their container runtime and binaries from quorum. @default false */
+  readonly install?: true;
   /** Control-plane hosts, starting with the one that bootstraps the cluster, then workers; each sorted by name. */
   readonly hosts: readonly PlannedHost[];
   readonly first: PlannedHost;

@@ -1,8 +1,12 @@
 import type { PlannedHost } from "./planned.ts";
 import { lines } from "../../util/index.ts";
 
+export const cniFile = "/etc/cni/net.d/10-quorum.conflist";
+/** UDP port of flannel's packets between hosts. */
+export const vxlanPort = 8472;
+
 /**
- * CNI configuration of plugin `routed`: a point-to-point link for each pod, addresses from the host's own range.
+ * CNI configuration of the plugins `routed` and `flannel`: a point-to-point link for each pod, addresses from the host's own range.
  *
  * Not a bridge: with one, Service traffic between pods of a host would need masquerading to find its way back.
  */

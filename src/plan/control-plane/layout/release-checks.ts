@@ -62,7 +62,7 @@ function rangeProblems({ network, flags }: KubeadmSettings): Problem[] {
   const given = flags.controllerManager;
   const pods = parseSubnet(network.podSubnet);
   // Ranges that the plan assigns itself are checked where it assigns them.
-  if (pods === undefined || network.plugin === "routed" || given["allocate-node-cidrs"] === "false") return problems;
+  if (pods === undefined || network.plugin !== "none" || given["allocate-node-cidrs"] === "false") return problems;
   const node = Number(given["node-cidr-mask-size-ipv4"] ?? given["node-cidr-mask-size"] ?? defaultNodePrefix);
   if (pods.prefix > node || node - pods.prefix > nodePartBits)
     problems.push(

@@ -51,6 +51,7 @@ export function upgradeProblems(
   plan: ControlPlanePlan,
   to: string,
   findings: readonly HostFindings[],
+  needsBinaries = true,
 ): Problem[] {
   if (parseVersion(to) === undefined) return versionProblems("VERSION", to, to);
   if (to !== settings.kubernetesVersion) {
@@ -75,7 +76,7 @@ export function upgradeProblems(
     ...clusterProblems(plan, to, findings),
     ...alarmProblems(findings),
     ...findings.flatMap((found) => memberProblems(plan, found)),
-    ...findings.flatMap((found) => binaryProblems(found, to)),
+    ...(needsBinaries ? findings.flatMap((found) => binaryProblems(found, to)) : []),
   ];
 }
 

@@ -2,6 +2,7 @@ import {
   adminKubeconfig,
   apiPort,
   cniConflist,
+  cniFile,
   type ControlPlanePlan,
   criSocket,
   hostDirectory,
@@ -29,6 +30,9 @@ import {
 } from "../hardening/index.ts";
 import { noBalancerLines } from "../balancer/index.ts";
 import { proxyLines, serviceLines } from "./host-services.ts";
+import { flannelLines } from "./flannel.ts";
+import { installLines } from "./install.ts";
+import { podNetworkCheckLines } from "./preflight.ts";
 import { machineLines } from "./machine-checks.ts";
 import { newcomerLines } from "./newcomer-checks.ts";
 import { byKey, lines, prelude, putFile, shellQuote, shellText } from "../../util/index.ts";
@@ -54,6 +58,7 @@ export function prepareScript(context: StepContext, host: PlannedHost): string {
   const key = `quorum:controlPlane.hosts.${host.name}`;
   return lines(
     prelude,
+    ...installLines(context, host, joinsEtcd(plan, host)),
     shellText("hosts/host-programs.sh", {
       host: host.name,
       address: host.address,
@@ -91,13 +96,16 @@ function joinsEtcd({ etcd }: ControlPlanePlan, { name }: PlannedHost): boolean {
 }
 
 /** Sets up a host's pod network: addresses, routes to the other hosts, and outbound traffic. */
-export function networkScript({ settings, plan }: StepContext, host: PlannedHost): string {
+export function networkScript(context: StepContext, host: PlannedHost): string {
+  const { settings, plan } = context;
+  const isOverlay = settings.network.plugin === "flannel";
   const script = `${hostDirectory}/network.sh`;
   const unit = "quorum-network.service";
   return lines(
     prelude,
-    putFile("/etc/cni/net.d/10-quorum.conflist", "600", cniConflist(host)),
-    putFile(script, "755", networkFile(host, plan.hosts, settings.network.podSubnet)),
+    ...(settings.local ? [] : podNetworkCheckLines(context, host)),
+    ...(isOverlay ? overlayConflistLines(host) : [putFile(cniFile, "600", cniConflist(host))]),
+    putFile(script, "755", networkFile(host, isOverlay ? [] : plan.hosts, settings.network.podSubnet)),
     script,
     ...(settings.local
       ? []
@@ -124,8 +132,17 @@ export function networkScript({ settings, plan }: StepContext, host: PlannedHost
   );
 }
 
+/** Pods get the MTU of the host's interface, less the 50 bytes of VXLAN's headers. */
+function overlayConflistLines(host: PlannedHost): string[] {
+  return [
+    `mtu=$(ip -4 address show to ${host.address} | sed -n '1s/.* mtu \\([0-9]*\\) .*/\\1/p')`,
+    `printf %s ${shellQuote(cniConflist(host))} | sed 's/"ipMasq"/"mtu": '$((mtu - 50))', &/' | put ${cniFile} 600`,
+  ];
+}
+
 /** On the first host: labels, taints and the kubelet's serving certificate of a node, then waits until it is Ready. */
-export function nodeScript({ settings, plan }: StepContext, host: PlannedHost): string {
+export function nodeScript(context: StepContext, host: PlannedHost): string {
+  const { settings, plan } = context;
   const taint = "node-role.kubernetes.io/control-plane";
   const serving = asksForServing(settings, host);
   const remove = `kubectl taint node ${host.name} ${taint}:NoSchedule- >/dev/null 2>&1 || true`;
@@ -144,9 +161,13 @@ export function nodeScript({ settings, plan }: StepContext, host: PlannedHost): 
     ...(host.keepsTaints === true ? [] : [host.schedulable ? remove : add]),
     ...(serving ? servingLines(host) : []),
     ...(serving && !settings.local ? signingLines(plan, host) : []),
-    ...(settings.network.plugin === "routed"
+    ...flannelLines(context, host),
+    ...(settings.network.plugin !== "none"
       ? [
           `kubectl wait --for=condition=Ready node/${host.name} --timeout=${nodeSeconds}s >&2 || { kubectl describe node ${host.name} >&2; fail "node ${host.name} (${host.address}) is not Ready; its conditions are above"; }`,
+          ...(settings.local || host.name === plan.first.name
+            ? []
+            : [shellText("hosts/spread-dns.sh", { first: plan.first.name })]),
         ]
       : []),
   );

@@ -3,3 +3,5 @@ export { hostScripts, kubeconfigStep, stepsOf } from "./host-scripts.ts";
 export { networkScript, nodeScript } from "./host-steps.ts";
 export { certificatesScript, factsOf, initScript } from "./init-step.ts";
 export { shownSteps } from "./step-order.ts";
+export { hostBinaries, installMarker, stageReleaseScript } from "./install.ts";
+export { preflightScript } from "./preflight.ts";

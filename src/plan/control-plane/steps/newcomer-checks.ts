@@ -9,7 +9,7 @@ import {
 } from "../layout/index.ts";
 import { indent, shellText } from "../../util/index.ts";
 
-/** CNI plugins that a pod of the network `routed` needs. */
+/** CNI plugins that a pod needs. */
 const plugins = ["ptp", "host-local", "portmap", "loopback"];
 
 /**
@@ -17,7 +17,7 @@ const plugins = ["ptp", "host-local", "portmap", "loopback"];
  * checks must not block changes there.
  */
 export function newcomerLines({ settings, plan }: StepContext, host: PlannedHost): string[] {
-  const hasPods = host.role !== "etcd" && settings.network.plugin === "routed";
+  const hasPods = host.role !== "etcd" && settings.network.plugin !== "none";
   return [
     `if [ ! -e ${hostDirectory}/init.done ] && [ ! -e ${hostDirectory}/join.done ]; then`,
     ...[

@@ -19,7 +19,10 @@ export interface OrderedStep {
   readonly summary: string;
 }
 
-type Ordered = Pick<ControlPlanePlan, "first" | "hosts" | "etcdHosts" | "placements" | "balancer">;
+type Ordered = Pick<
+  ControlPlanePlan,
+  "first" | "hosts" | "etcdHosts" | "placements" | "balancer" | "overlay" | "install"
+>;
 
 /**
  * Every step of a plan, in order: each waits for the one before it, so that one host at a time changes.
@@ -71,13 +74,17 @@ const step = (action: OrderedStep["action"], of: PlannedHost, summary: string): 
   summary,
 });
 
-function preparing({ balancer }: Ordered, host: PlannedHost): OrderedStep[] {
+function preparing({ balancer, overlay, install }: Ordered, host: PlannedHost): OrderedStep[] {
   const share = balancerHost(balancer, host);
   return [
-    step("prepare", host, "checks the machine, writes kubeadm's files"),
+    step(
+      "prepare",
+      host,
+      `${install ? "installs containerd and Kubernetes" : "checks the machine"}, writes kubeadm's files`,
+    ),
     ...(host.podSubnet === undefined
       ? []
-      : [step("network", host, `pods get ${host.podSubnet}, routes to the others`)]),
+      : [step("network", host, `pods get ${host.podSubnet}, ${overlay ? "VXLAN" : "routes"} to the others`)]),
     // Before the host's API server, as the endpoint must work as soon as that starts.
     ...(balancer === undefined || share === undefined
       ? []

@@ -4,6 +4,7 @@ export {
   type CountedList,
   countOf,
   type DetectedCluster,
+  detectedTarget,
   type DetectedPod,
   knownPrograms,
   knownTargets,

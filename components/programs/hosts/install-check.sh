@@ -1,0 +1,20 @@
+# shellcheck shell=dash
+## Changes nothing. Sets `installs` unless another installer has prepared this host, which is then left alone if it is in the cluster.
+installs=yes
+if [ ! -e @marker@ ]; then
+  if [ -e @hostFolder@/cluster ]; then installs=; else
+    for program in kubelet kubeadm containerd dockerd crio k3s k0s rke2 microk8s; do
+      ! found=$(PATH=$PATH:/snap/bin command -v $program) || fail "quorum:controlPlane.install is true, but @host@ (@address@) has $found from another installer, which quorum does not take over; use a new host, uninstall it, or remove install"
+    done
+    [ ! -e /etc/containerd/config.toml ] || fail "quorum:controlPlane.install is true, but @host@ (@address@) has /etc/containerd/config.toml from another installer, which quorum does not take over; remove that file, or remove install"
+    # shellcheck disable=SC1091
+    system=$(. /etc/os-release && echo "$ID ${VERSION_ID:-}") || system="an unknown system"
+    ## The CNI plugins of older releases do not support version 1.0 of the specification.
+    case $system in
+      "debian 1"[2-9] | "ubuntu 2"[4-9].*) ;;
+      *) fail "quorum:controlPlane.install is true, but @host@ (@address@) runs $system, and only Debian from 12 and Ubuntu from 24.04 are supported; remove install, and install containerd with SystemdCgroup = true, the CNI plugins, iptables, and kubeadm, kubelet and kubectl @version@ on it" ;;
+    esac
+    [ -d /run/systemd/system ] || fail "quorum:controlPlane.install is true, but @host@ (@address@) does not run systemd, which starts containerd and the kubelet; use a host that does, or remove install"
+  fi
+fi
+: "$installs"

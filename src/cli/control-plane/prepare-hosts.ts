@@ -1,0 +1,89 @@
+import { existsSync } from "node:fs";
+import { resolve } from "node:path";
+import { sendFile } from "../../engine/hosts/host-files.ts";
+import { Ssh, SshLoginError } from "../../engine/hosts/ssh.ts";
+import { type ControlPlanePlan, hostDirectory, type PlannedHost } from "../../plan/control-plane/layout/index.ts";
+import { releaseDirectory } from "../../plan/control-plane/members/index.ts";
+import {
+  hostBinaries,
+  installMarker,
+  preflightScript,
+  stageReleaseScript,
+} from "../../plan/control-plane/steps/index.ts";
+import { lines, oneProblem, refuse } from "../../plan/util/index.ts";
+import { lastLines } from "../../system/process.ts";
+import { addressOf, type OperationSettings, runOn } from "./run-operation.ts";
+
+type Hosts = Pick<ControlPlanePlan, "hosts" | "etcdHosts">;
+
+/** Runs a script on all hosts at once. @returns the output of each @throws with the message of each that fails */
+async function onAllHosts(
+  { workspace, controlPlane }: OperationSettings,
+  plan: Hosts,
+  scriptOf: (host: PlannedHost) => string,
+): Promise<{ readonly host: string; readonly stdout: string }[]> {
+  using ssh = new Ssh(workspace);
+  const results = await Promise.all(
+    [...plan.hosts, ...plan.etcdHosts].map(async (host) => ({
+      host: host.name,
+      ...(await runOn(ssh, addressOf(controlPlane, host.name), scriptOf(host))),
+    })),
+  );
+  const failed = results.filter(({ code }) => code !== 0);
+  if (failed.length > 0) throw new Error(failed.flatMap(({ stderr }) => lastLines(stderr, 1)).join("\n"));
+  return results;
+}
+
+/** @throws with each host that cannot be part of the cluster. Failed logins are left to the caller, or to the Pulumi CLI. */
+export async function refuseUnfitHosts(settings: OperationSettings, plan: ControlPlanePlan): Promise<void> {
+  if (settings.controlPlane.local) return;
+  try {
+    await onAllHosts(settings, plan, (host) => preflightScript({ settings: settings.controlPlane, plan }, host));
+  } catch (error) {
+    if (!(error instanceof SshLoginError)) throw error;
+  }
+}
+
+/** Copies the files of `quorum:controlPlane.binaries` to the hosts that lack them, which then verify them. */
+export async function copyBinaries(settings: OperationSettings, plan: Hosts): Promise<void> {
+  const { workspace, controlPlane, log } = settings;
+  const { binaries, kubernetesVersion: version } = controlPlane;
+  if (binaries === undefined) return;
+  const directory = releaseDirectory(version);
+  const lacking = await onAllHosts(settings, plan, () =>
+    lines(
+      `[ -e ${installMarker} ] || [ ! -e ${hostDirectory}/cluster ] || exit 0`,
+      `for name in ${hostBinaries.join(" ")}; do [ -x ${directory}/$name ] || echo "$(dpkg --print-architecture) $name"; done`,
+    ),
+  );
+  const copies = lacking.flatMap(({ host, stdout }) =>
+    [...stdout.matchAll(/^(\w+) (\w+)$/gm)].flatMap(([, arch = "", name = ""]) => {
+      const file = resolve(workspace.root, binaries, `v${version}`, arch, name);
+      return [
+        { host, arch, file, to: `${directory}/${name}.unverified` },
+        { host, arch, file: `${file}.sha256`, to: `${directory}/${name}.sha256` },
+      ];
+    }),
+  );
+  const absent = copies.find(({ file }) => !existsSync(file));
+  if (absent !== undefined)
+    refuse(
+      "the control plane",
+      oneProblem("quorum:controlPlane.binaries", {
+        value: `"${binaries}"`,
+        rule: `${absent.file} does not exist`,
+        fix: `download ${hostBinaries.join(", ")} and their .sha256 files from https://dl.k8s.io/release/v${version}/bin/linux/${absent.arch}/`,
+      }),
+    );
+  using ssh = new Ssh(workspace);
+  for (const [host, files] of Map.groupBy(copies, (copy) => copy.host)) {
+    log(`copying Kubernetes ${version} to ${host}`);
+    for (const { file, to } of files) await sendFile(ssh, { file }, addressOf(controlPlane, host), to);
+  }
+}
+
+/** Gives every host that quorum has installed the binaries of the stack's version, beside those that run. */
+export async function stageRelease(settings: OperationSettings, plan: ControlPlanePlan): Promise<void> {
+  await copyBinaries(settings, plan);
+  await onAllHosts(settings, plan, (host) => stageReleaseScript(settings.controlPlane, host));
+}

@@ -1,0 +1,88 @@
+import { type ManifestSources, objectsOf } from "../plan/calls/index.ts";
+import { type IngressSources, issuersOf, stackIngresses } from "../plan/ingress/index.ts";
+import { list } from "../plan/util/index.ts";
+import { type ExposedPart, exposedParts } from "../plan/catalog/index.ts";
+import type { Config } from "./parse.ts";
+
+interface Stack extends IngressSources, Pick<Config, "ingress" | "mesh" | "loadBalancer" | "ui"> {
+  readonly services: Readonly<Record<string, IngressSources["services"][string] & Exposed>>;
+  readonly monitoring: IngressSources["monitoring"] & Readonly<Record<ExposedPart, Exposed>>;
+  readonly registry?: object | undefined;
+  readonly controlPlane: {
+    readonly mode: string;
+    readonly local?: boolean;
+    readonly cloudProvider?: string | undefined;
+  };
+  readonly additions?: ManifestSources | undefined;
+}
+
+interface Exposed {
+  readonly enabled?: boolean;
+  readonly expose?: object | undefined;
+}
+
+/**
+ * What a stack expects in the cluster that it creates, but does not install. These are no errors, as an administrator can install it
+ * beside the stack.
+ */
+export function missingAddonWarnings(config: Stack): string[] {
+  const { controlPlane, ingress, mesh, additions = {} } = config;
+  if (controlPlane.mode !== "kubeadm") return [];
+  const objects = Object.values(additions).flatMap(objectsOf);
+  const has = (kind: RegExp, name?: string) =>
+    objects.some((object) => kind.test(object.kind) && (name === undefined || object.metadata.name === name));
+  const missing = (keys: readonly string[], what: string, fix: string) =>
+    keys.length === 0
+      ? []
+      : [
+          `${list(keys)} cannot work unless you install ${what} yourself, as the cluster that this stack creates has none; ${fix}`,
+        ];
+  const getsAddresses =
+    controlPlane.local === true ||
+    controlPlane.cloudProvider !== undefined ||
+    config.loadBalancer !== undefined ||
+    has(/^(IPAddressPool|CiliumLoadBalancerIPPool)$/);
+  const hasController =
+    ingress.controller !== "existing" || has(/^IngressClass$/, ingress.className) || has(/^Gateway$/);
+  const hasIstio = mesh.mode !== "existing" || has(/^CustomResourceDefinition$/, "virtualservices.networking.istio.io");
+  const unknownIssuers = issuersOf(config).filter(
+    ({ name }) => name !== ingress.acme?.issuer && !has(/^ClusterIssuer$/, name),
+  );
+  return [
+    ...missing(
+      getsAddresses ? [] : loadBalancerKeys(config),
+      "a load balancer",
+      "serve HTTP through an ingress with quorum:ingress.expose.hostPorts: true, or set quorum:loadBalancer",
+    ),
+    ...missing(
+      hasController ? [] : Object.keys(stackIngresses(config)),
+      `an ingress controller${ingress.className === undefined ? "" : ` of the class ${ingress.className}`}`,
+      "set quorum:ingress.controller to traefik",
+    ),
+    ...[...Map.groupBy(unknownIssuers, ({ name }) => name)].flatMap(([name, users]) =>
+      missing(
+        users.map(({ key }) => key),
+        `a ClusterIssuer ${name}`,
+        ingress.acme === undefined
+          ? "for Let's Encrypt, set quorum:ingress.acme.email"
+          : `the stack's own is ${ingress.acme.issuer}`,
+      ),
+    ),
+    ...missing(hasIstio ? [] : ["quorum:mesh.mode existing"], "Istio", "set it to install"),
+  ];
+}
+
+/** The keys that create a Service of type LoadBalancer. */
+function loadBalancerKeys({ ingress, mesh, monitoring, registry, services, ui }: Stack): string[] {
+  const all: (readonly [string, Exposed])[] = [
+    ...Object.entries(services).map(([name, service]) => [`services.${name}`, service] as const),
+    ...exposedParts.map((name) => [`monitoring.${name}`, monitoring[name]] as const),
+    ["ui.headlamp", ui.headlamp],
+    ["mesh.kiali", mesh.kiali],
+  ];
+  return [
+    ...(ingress.controller === "existing" || ingress.expose.hostPorts === true ? [] : ["quorum:ingress.controller"]),
+    ...all.flatMap(([key, { enabled = true, expose }]) => (enabled && expose ? [`quorum:${key}.expose`] : [])),
+    ...(registry === undefined ? [] : ["quorum:registry"]),
+  ];
+}

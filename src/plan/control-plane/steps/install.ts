@@ -1,0 +1,77 @@
+import { hostDirectory, type KubeadmSettings, type PlannedHost, type StepContext } from "../layout/index.ts";
+import { kubeletDocument } from "../hardening/index.ts";
+import { releaseDirectory } from "../members/index.ts";
+import { lines, prelude, shellQuote, shellText } from "../../util/index.ts";
+
+/** Exists on a host whose container runtime and Kubernetes binaries quorum has installed. */
+export const installMarker = "/var/lib/quorum/installed";
+export const hostBinaries = ["kubeadm", "kubelet", "kubectl"] as const;
+
+const packages = "containerd containernetworking-plugins ca-certificates conntrack curl iproute2 iptables kmod openssl";
+
+const valuesOf = ({ kubernetesVersion: version }: KubeadmSettings, { name, address }: PlannedHost) => ({
+  host: name,
+  address,
+  version,
+  marker: installMarker,
+  hostFolder: hostDirectory,
+  folder: releaseDirectory(version),
+});
+
+/** Lines that reject a host on which `install` cannot work. */
+export function installCheckLines(settings: KubeadmSettings, host: PlannedHost): string[] {
+  return settings.install === true ? [shellText("hosts/install-check.sh", valuesOf(settings, host))] : [];
+}
+
+/**
+ * Lines that install what a host needs. Once it is in the cluster, its binaries change only by an upgrade, and containerd's
+ * configuration is its administrator's.
+ */
+export function installLines({ settings, mirror }: StepContext, host: PlannedHost, needsEtcdctl: boolean): string[] {
+  if (settings.install !== true) return [];
+  const values = valuesOf(settings, host);
+  const { failSwapOn, cgroupDriver } = kubeletDocument(settings, host);
+  const hasJoined = `[ -e /etc/kubernetes/kubelet.conf ] || [ -n "$(ls /etc/kubernetes/manifests 2>/dev/null)" ]`;
+  return [
+    ...installCheckLines(settings, host),
+    `if [ -n "$installs" ]; then`,
+    proxyFunction(settings),
+    shellText("hosts/install-packages.sh", {
+      ...values,
+      packages: needsEtcdctl ? `${packages} etcd-client` : packages,
+    }),
+    ...(failSwapOn === false ? [] : [shellText("hosts/swap-off.sh")]),
+    `if ${hasJoined}; then`,
+    `[ "$(kubeadm version -o short)" = v${values.version} ] || fail "quorum:controlPlane.kubernetesVersion is ${values.version}, but ${host.name} runs $(kubeadm version -o short) and up does not upgrade; restore the value, or run 'npx quorum control-plane upgrade ${values.version}'"`,
+    `else`,
+    releaseLines(settings, host),
+    `for program in ${hostBinaries.join(" ")}; do put /usr/local/bin/$program 755 < ${values.folder}/$program; done`,
+    shellText("hosts/install-services.sh", {
+      version: values.version,
+      registry: shellQuote(mirror ?? "registry.k8s.io"),
+      systemdCgroup: String(cgroupDriver !== "cgroupfs"),
+    }),
+    `fi`,
+    `fi`,
+  ];
+}
+
+/** Before an upgrade: gets the binaries of the stack's version, without activating them. Hosts of another installer are left alone. */
+export function stageReleaseScript(settings: KubeadmSettings, host: PlannedHost): string {
+  return lines(prelude, `[ -e ${installMarker} ] || exit 0`, proxyFunction(settings), releaseLines(settings, host));
+}
+
+function releaseLines(settings: KubeadmSettings, host: PlannedHost): string {
+  const source = { programs: hostBinaries.join(" "), downloads: String(settings.binaries === undefined) };
+  return shellText("hosts/install-release.sh", { ...valuesOf(settings, host), ...source });
+}
+
+/** Defines `use_proxy`, which exports the proxy of the SSH session, and that of the stack over it. */
+function proxyFunction({ proxy }: KubeadmSettings): string {
+  const variables = { http_proxy: proxy?.http, https_proxy: proxy?.https, no_proxy: proxy?.noProxy?.join(",") };
+  const exports = Object.entries(variables).flatMap(([name, value]) =>
+    value ? [`export ${name}=${shellQuote(value)}; `] : [],
+  );
+  // In a function, bash's `declare -x` would define local variables.
+  return `use_proxy() { eval "$(echo "$proxies" | sed 's/^declare -x/export/')"; ${exports.join("")}}`;
+}

@@ -1,0 +1,37 @@
+import { expect, test } from "vitest";
+import { waitForCertificates } from "../../src/cli/certificates.ts";
+import { parseConfig } from "../../src/config/parse.ts";
+import { stackSections } from "../support/stack-sections.ts";
+
+const config = parseConfig(stackSections("rented"));
+const condition = (status: string, message = "") => ({ conditions: [{ type: "Ready", status, message }] });
+const certificate = (name: string, status = "True") => ({
+  kind: "Certificate",
+  metadata: { name },
+  spec: { dnsNames: [`${name}.example.com`] },
+  status: condition(status, "not issued"),
+});
+
+function wait(...more: object[]) {
+  const items = [certificate("grafana"), certificate("metricsdemo"), ...more];
+  return waitForCertificates({ call: () => Promise.resolve(JSON.stringify({ items })) }, config, 0, () => undefined);
+}
+
+test("it succeeds only if every hostname has a certificate", async () => {
+  await wait(certificate("pay"));
+  await expect(wait()).rejects.toThrow(/:\n {2}pay.example.com: cert-manager has not requested one$/);
+});
+
+test("the reason is that of the challenge, else of the issuer, else of the certificate", async () => {
+  const pending = certificate("pay", "False");
+  const challenge = { kind: "Challenge", spec: { dnsName: "pay.example.com" }, status: { reason: "no such host" } };
+  const issuer = {
+    kind: "ClusterIssuer",
+    metadata: { name: "letsencrypt" },
+    spec: {},
+    status: condition("False", "invalid contact"),
+  };
+  await expect(wait(pending, challenge)).rejects.toThrow("pay.example.com: no such host");
+  await expect(wait(pending, issuer)).rejects.toThrow("pay.example.com: invalid contact");
+  await expect(wait(pending)).rejects.toThrow("pay.example.com: not issued");
+});

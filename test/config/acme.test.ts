@@ -1,0 +1,29 @@
+import { expect, test } from "vitest";
+import { parseConfig } from "../../src/config/parse.ts";
+import { merge } from "../../src/plan/objects/index.ts";
+import { type Sections, stackSections } from "../support/stack-sections.ts";
+
+const parsed = (more: Record<string, unknown>) => parseConfig(merge(stackSections("rented"), more) as Sections);
+
+test.each([
+  [{ ingress: { acme: { email: "ops" } } }, /acme.email is "ops".*an email address/],
+  [{ platform: "shared" }, /acme is set.*platform is shared/],
+  [{ ingress: { controller: "istio" } }, /acme is set.*HTTP-01/],
+  [{ charts: { "cert-manager": { chart: "vendor/chart" } } }, /installs cert-manager too/],
+  [
+    { services: { svca: { ingress: { hostname: "*.example.com" } } } },
+    /svca.ingress.tls.issuer .*cannot prove \*.example.com/,
+  ],
+  [{ ingress: { controller: "existing" } }, /hostPorts is true.*controller is existing/],
+  [{ ingress: { expose: { address: "192.0.2.80" } } }, /hostPorts is true.*address is for a load balancer/],
+  [{ controlPlane: { install: false, binaries: "vendor" } }, /binaries is "vendor".*only install uses it/],
+])("%j cannot work, and is rejected", (more, message) => {
+  expect(() => parsed(more)).toThrow(message);
+});
+
+test("with a mirror, cert-manager starts its solvers from there", () => {
+  const { charts } = parsed({ images: { mirror: "mirror.example.com" } });
+  expect(charts["cert-manager"]?.values).toMatchObject({
+    acmesolver: { image: { repository: "mirror.example.com/jetstack/cert-manager-acmesolver" } },
+  });
+});
