@@ -1,0 +1,187 @@
+import { type ChildProcess, spawn } from "node:child_process";
+import { createHash } from "node:crypto";
+import { closeSync, createReadStream, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { createServer, type IncomingMessage, request, type Server, type ServerResponse } from "node:http";
+import { createServer as createTlsServer } from "node:https";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { text } from "node:stream/consumers";
+import { registryPort } from "../../../../src/local/local-registry.ts";
+import { namespaceFile } from "../../../../src/local/network.ts";
+import { findProgram, install } from "../../../../src/local/packages.ts";
+import { binaryPath, ensureParts, partVersion } from "../../../../src/local/toolchain/index.ts";
+import { ensureDir } from "../../../../src/system/paths.ts";
+import { run, tryRun } from "../../../../src/system/run.ts";
+import { eventually } from "../quorum.ts";
+
+export const directory = join(tmpdir(), "quorum-rented");
+export const file = (name: string) => join(directory, name);
+/** The network namespace between the servers. It has no link to this machine's network, so no packet leaves the test. */
+export const router = "router";
+/** The address of the router, and of every site. */
+export const internet = "10.211.0.1";
+export const storeKey = "key-of-the-test-store";
+
+const [certificate, privateKey] = [file("site.crt"), file("site.key")];
+
+const sites = [
+  ...["dl.k8s.io", "registry.k8s.io", "registry-1.docker.io", "ghcr.io", "quay.io"],
+  ...["registry", "acme", "s3", "hooks", "msgd"].map((name) => `${name}.example.com`),
+];
+
+/** Arguments of nsenter that run a program on the router, with its DNS. */
+export const withRouter = (...command: string[]) => [
+  ...[`--net=${namespaceFile(router)}`, "unshare", "--mount", "sh", "-c"],
+  `mount --bind ${file("resolv.conf")} /etc/resolv.conf && mount --bind ${file("hosts")} /etc/hosts && exec "$@"`,
+  ...["sh", ...command],
+];
+
+/** What rented servers use on the internet: DNS, Kubernetes' downloads, registries, an ACME server, an S3 store and webhooks. */
+export class Internet {
+  /** Path and body of each request to hooks.example.com. */
+  readonly notifications: string[] = [];
+  /** Whether dl.k8s.io serves other bytes than its checksums describe. */
+  corruptsDownloads = false;
+  readonly #processes: ChildProcess[] = [];
+  readonly #servers: Server[] = [];
+  #dns: ChildProcess | undefined;
+
+  async start(): Promise<void> {
+    await install(() => (findProgram("dnsmasq") === undefined ? ["dnsmasq-base"] : []), console.log);
+    ensureDir(directory);
+    await run("ip", ["netns", "add", `quorum-${router}`]);
+    for (const line of [
+      "link set lo up",
+      `address add ${internet}/32 dev lo`,
+      "link add nowhere arp off up type bridge",
+    ])
+      await run("ip", ["-n", `quorum-${router}`, ...line.split(" ")]);
+    writeFileSync(file("resolv.conf"), `nameserver ${internet}\n`);
+    writeFileSync(file("hosts"), "127.0.0.1 localhost\n");
+    await run("nsenter", withRouter("sysctl", "-w", "net.ipv4.ip_forward=1"));
+    await run("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", file("ssh-key")]);
+    await run("openssl", [
+      ...[
+        "req",
+        "-x509",
+        "-newkey",
+        "rsa:2048",
+        "-nodes",
+        "-subj",
+        "/CN=sites",
+        "-keyout",
+        privateKey,
+        "-out",
+        certificate,
+      ],
+      ...["-addext", `subjectAltName=${sites.map((name) => `DNS:${name}`).join()}`],
+    ]);
+    this.setRecords({});
+    const options = [
+      "keep-in-foreground",
+      "conf-file=/dev/null",
+      "pid-file=",
+      "no-resolv",
+      "no-hosts",
+      "local=/#/",
+      "user=root",
+    ];
+    this.#dns = this.#run("dnsmasq", ...options.map((option) => `--${option}`), `--addn-hosts=${file("records")}`);
+    const tls = { cert: readFileSync(certificate), key: readFileSync(privateKey) };
+    for (const port of [80, 443, 9997]) {
+      const server = port === 443 ? createTlsServer(tls) : createServer();
+      this.#servers.push(server.on("request", this.#serve.bind(this)).listen(file(`${port}.sock`)));
+      this.#run(
+        "socat",
+        "-b",
+        "262144",
+        `TCP-LISTEN:${port},fork,reuseaddr,backlog=100`,
+        `UNIX-CONNECT:${file(`${port}.sock`)}`,
+      );
+    }
+  }
+
+  /** The S3 store, the ACME server, and the user's SSH agent. */
+  async startAccounts(): Promise<void> {
+    await ensureParts(["pebble", "versitygw"], console.log);
+    ensureDir(file("store/quorum-prod"));
+    const store = [
+      "--port",
+      ":9000",
+      "--access",
+      storeKey,
+      "--secret",
+      storeKey,
+      "--cert",
+      certificate,
+      "--key",
+      privateKey,
+    ];
+    this.#run(binaryPath("versitygw", "versitygw"), ...store, "--quiet", "posix", file("store"));
+    const pebble = {
+      listenAddress: ":14000",
+      managementListenAddress: ":15000",
+      certificate,
+      privateKey,
+      httpPort: 80,
+      tlsPort: 443,
+      keyAlgorithm: "ecdsa",
+    };
+    writeFileSync(file("pebble.json"), JSON.stringify({ pebble }));
+    this.#run("env", "PEBBLE_VA_NOSLEEP=1", binaryPath("pebble", "pebble"), "-config", file("pebble.json"));
+    this.#run("ssh-agent", "-D", "-a", file("agent.sock"));
+    const root = ["-fsS", "--cacert", certificate, "-o", file("pebble.crt"), "https://acme.example.com:15000/roots/0"];
+    await eventually("Pebble's root certificate", 60, () => run("nsenter", withRouter("curl", ...root)));
+    await run("ssh-add", [file("ssh-key")], { env: { SSH_AUTH_SOCK: file("agent.sock") } });
+  }
+
+  /** The user's A records. */
+  setRecords(records: Readonly<Record<string, readonly string[]>>): void {
+    const own = Object.entries(records).flatMap(([name, addresses]) =>
+      addresses.map((address) => `${address} ${name}\n`),
+    );
+    writeFileSync(file("records"), `${internet} ${sites.join(" ")}\n${own.join("")}`);
+    this.#dns?.kill("SIGHUP");
+  }
+
+  #run(...command: string[]): ChildProcess {
+    const log = openSync(file("internet.log"), "a");
+    const child = spawn("nsenter", withRouter(...command), { stdio: ["ignore", log, log], detached: true });
+    closeSync(log);
+    this.#processes.push(child);
+    return child;
+  }
+
+  #serve(incoming: IncomingMessage, response: ServerResponse): void {
+    const { url: path = "", method, headers } = incoming;
+    const [, version, program, checksum] = /^\/release\/(.+)\/bin\/linux\/\w+\/(\w+)(\.sha256)?$/.exec(path) ?? [];
+    if (program !== undefined) {
+      const binary = binaryPath("kubernetes", program);
+      if (version !== partVersion("kubernetes")) response.writeHead(404).end();
+      else if (checksum) response.end(createHash("sha256").update(readFileSync(binary)).digest("hex"));
+      else createReadStream(binary, { start: this.corruptsDownloads ? 1 : 0 }).pipe(response);
+    } else if (path.startsWith("/v2/")) {
+      const forwarded = request(
+        { host: "127.0.0.1", port: registryPort, path, method, headers: { ...headers, "x-forwarded-proto": "https" } },
+        (answer) => answer.pipe(response.writeHead(answer.statusCode ?? 502, answer.headers)),
+      );
+      incoming.pipe(forwarded.on("error", () => response.destroy()));
+    } else if (headers.host === "hooks.example.com") {
+      void text(incoming).then(
+        (body) => {
+          this.notifications.push(`${path} ${body}`);
+          response.end("ok");
+        },
+        () => undefined,
+      );
+    } else response.setHeader("content-type", "application/json").end('{"service":"msgd","result":"sent"}');
+  }
+
+  async stop(): Promise<void> {
+    for (const { pid, exitCode } of this.#processes.splice(0))
+      if (pid && exitCode === null) process.kill(-pid, "SIGKILL");
+    for (const server of this.#servers.splice(0)) server.close();
+    await tryRun("ip", ["netns", "delete", `quorum-${router}`]);
+    rmSync(directory, { recursive: true, force: true });
+  }
+}

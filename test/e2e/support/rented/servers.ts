@@ -1,0 +1,118 @@
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { startService, stopService } from "../../../../src/local/background-service.ts";
+import { createCgroups, endHostProcesses, removeCgroups } from "../../../../src/local/cgroups.ts";
+import { debianLayer } from "../../../../src/local/debian-layer.ts";
+import { namespaceFile } from "../../../../src/local/network.ts";
+import { kernelSettings } from "../../../../src/plan/control-plane/hardening/index.ts";
+import { ensureDir } from "../../../../src/system/paths.ts";
+import { run, tryRun } from "../../../../src/system/run.ts";
+import { directory, file, internet, router, withRouter } from "./internet.ts";
+
+/** Packages that a server can install, from a repository on its own disk. */
+const offered = "containerd containernetworking-plugins apparmor conntrack curl iptables kmod";
+const repository = `mkdir -p /srv/debian/partial && cd /srv/debian && apt-get -qq -o Dir::Cache::archives=/srv/debian install --download-only --no-install-recommends ${offered} && for f in *%*; do mv "$f" "$(echo "$f" | tr % _)"; done && apt-ftparchive packages . >Packages`;
+/** These would change the machine's kernel or terminals. */
+const masked =
+  "systemd-binfmt systemd-modules-load systemd-pstore console-getty getty-static getty@tty1 sys-kernel-config.mount sys-kernel-debug.mount sys-kernel-tracing.mount";
+
+export function serverImage() {
+  const options = [repository, `systemctl mask ${masked}`].map(
+    (line) => `--customize-hook=chroot "$1" env -u APT_CONFIG sh -c '${line}'`,
+  );
+  const packages = ["systemd", "dbus", "openssh-server", "iproute2", "ca-certificates", "apt-utils", "procps"];
+  return debianLayer(packages, console.log, { options, key: options.join() });
+}
+
+/** A new Debian with systemd and sshd. As at a provider, it has a /32 address and a small MTU, and its only neighbour is a router. */
+export class RentedServer {
+  readonly name: string;
+  readonly address: string;
+  readonly #root: string;
+
+  constructor(number: number) {
+    this.name = `rented-${number}`;
+    this.address = `10.211.${number}.${10 + number}`;
+    this.#root = join(directory, this.name);
+  }
+
+  async create(): Promise<void> {
+    await run("tar", ["-xzf", (await serverImage()).file, "--numeric-owner", "-C", ensureDir(this.#root)]);
+    const files = {
+      "etc/hostname": this.name,
+      "etc/hosts": `127.0.0.1 localhost ${this.name}`,
+      "etc/machine-id": crypto.randomUUID().replaceAll("-", ""),
+      // All servers share two cores, so Go programs trade memory for fewer garbage collections.
+      "etc/systemd/system.conf": "[Manager]\nDefaultEnvironment=GOGC=400",
+      "etc/resolv.conf": `nameserver ${internet}`,
+      "etc/apt/sources.list": "deb [trusted=yes] file:/srv/debian ./",
+      "etc/ssl/certs/ca-certificates.crt": readFileSync(file("site.crt"), "utf8"),
+      "root/.ssh/authorized_keys": readFileSync(file("ssh-key.pub"), "utf8"),
+      ...Object.fromEntries(Object.keys(kernelSettings).map((name) => [`etc/kernel-settings/${name}`, "0"])),
+    };
+    for (const [path, text] of Object.entries(files)) {
+      ensureDir(dirname(join(this.#root, path)));
+      writeFileSync(join(this.#root, path), `${text}\n`);
+    }
+    await this.powerOn();
+  }
+
+  async powerOn(): Promise<void> {
+    const { name, address } = this;
+    const [own, routers] = [`-n quorum-${name}`, `-n quorum-${router}`];
+    for (const line of [
+      `netns add quorum-${name}`,
+      `${routers} link add ${name} mtu 1450 up type veth peer name eth0 mtu 1450 netns quorum-${name}`,
+      `${own} link set eth0 up`,
+      `${own} address add ${address}/32 dev eth0`,
+      `${own} route add default via ${internet} dev eth0 onlink`,
+      `${routers} route replace ${address} dev ${name}`,
+    ])
+      await run("ip", line.split(" "));
+    const enter = `for folder in ${createCgroups(name).join(" ")}; do echo $$ >"$folder/cgroup.procs"; done; exec "$@"`;
+    await startService({
+      name,
+      command: "/bin/bash",
+      args: [
+        ...["-c", enter, "bash", "nsenter", `--net=${namespaceFile(name)}`],
+        ...["unshare", "--mount", "--uts", "--ipc", "--cgroup", "--pid", "--fork"],
+        ...["/bin/bash", join(import.meta.dirname, "boot.sh"), this.#root],
+      ],
+      ready: async () => (await this.trySsh("true")).code === 0,
+      readySeconds: 120,
+    });
+  }
+
+  /** Packets to it then get no answer at all. */
+  async powerOff(): Promise<void> {
+    await tryRun("ip", ["-n", `quorum-${router}`, "link", "delete", this.name]);
+    await tryRun("ip", ["-n", `quorum-${router}`, "route", "replace", this.address, "dev", "nowhere"]);
+    await stopService(this.name, 0);
+    await endHostProcesses(this.name);
+    await removeCgroups(this.name);
+    await tryRun("ip", ["netns", "delete", `quorum-${this.name}`]);
+  }
+
+  trySsh(script: string) {
+    const options = [
+      "BatchMode=yes",
+      "ConnectTimeout=5",
+      "StrictHostKeyChecking=no",
+      "UserKnownHostsFile=/dev/null",
+      "LogLevel=ERROR",
+    ];
+    const args = [
+      "-i",
+      file("ssh-key"),
+      ...options.flatMap((option) => ["-o", option]),
+      `root@${this.address}`,
+      script,
+    ];
+    return tryRun("nsenter", withRouter("ssh", ...args));
+  }
+
+  async remove(): Promise<void> {
+    await this.powerOff();
+    rmSync(this.#root, { recursive: true, force: true });
+  }
+}
