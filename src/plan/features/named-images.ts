@@ -1,3 +1,5 @@
+import { certManagerImages } from "../ingress/index.ts";
+import { withoutKeys } from "../util/index.ts";
 import { type ImageInputs, type JobImages, requiredImages } from "./required-images.ts";
 import {
   buildNamed,
@@ -48,7 +50,9 @@ export type TrustInputs = ImageInputs &
 export function trustedRepositories(config: TrustInputs, catalog: ImageCatalog): string[] {
   const { registry, mirror, trusted, builds } = config.images;
   if (trusted !== undefined) return [...new Set([...trusted, ...ownRepositories(config, catalog)])];
-  const others = mirror === undefined ? Object.values(catalog).map(({ image }) => image) : [mirror];
+  // Stack files that do not install these must not come to trust them: flannel is in kube-system, which admission exempts.
+  const offered = withoutKeys(catalog, "flannel", ...(config.ingress.acme === undefined ? certManagerImages : []));
+  const others = mirror === undefined ? Object.values(offered).map(({ image }) => image) : [mirror];
   const named = namedImages(config, { builds: Object.keys(builds), catalog, registry, mirror });
   return [...new Set([registry, ...others, ...named.map(({ reference }) => repositoryOf(reference))])].sort();
 }

@@ -18,7 +18,7 @@ COMPONENTS PER HOST
   a     1     1           1          1                   yes
 
 IMPACT OF FAILURES
-  failed  reads  writes  scheduling  data
+  failed  reads  writes  scheduling  etcd's data
   a       fail   fail    stops       lost except for backups
 
 STEPS
