@@ -32,7 +32,7 @@ export async function pull(argv: string[]): Promise<number> {
     ({ tagged, before, digest }) => `${tagged}: ${shortDigest(before)} → ${shortDigest(digest)}`,
   );
   for (const line of [...unresolved, ...new Set(changes)]) printLine(line);
-  if (Object.keys({ ...config.manifests, ...config.charts }).length > 0)
+  if (Object.keys(config.manifests).length > 0 || Object.values(config.charts).some(({ key }) => key === undefined))
     printLine("the images in the files of quorum:manifests and quorum:charts are not checked");
   if (changed.length === 0) {
     const checked = images.length === 0 ? "has no image with a tag" : "has the latest digests";
