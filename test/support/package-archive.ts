@@ -8,7 +8,12 @@ import { buildPackage } from "../../tools/package/build-package.ts";
 
 /** The package of this checkout as an archive. It is built once for all tests, and again when a file changes. */
 export async function packageArchive(): Promise<string> {
-  const sources = ["{.github,components,data,docs,policy,src,tools/package}/**", "*.json", "README.md"];
+  const sources = [
+    "{.github,components,data,docs,policy,src,tools/package}/**",
+    "*.json",
+    "README.md",
+    "Pulumi.prod.yaml",
+  ];
   const hash = createHash("sha256");
   for (const file of globSync(sources, { cwd: packageRoot, exclude: ["**/node_modules"] }).sort())
     if (statSync(join(packageRoot, file)).isFile()) hash.update(file).update(readFileSync(join(packageRoot, file)));

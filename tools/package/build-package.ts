@@ -35,6 +35,7 @@ const assets = [
   "{components,data,policy,src}/**",
   "docs/**/*.md",
   "LICENSE",
+  "Pulumi.prod.yaml",
   "README.md",
   "stack.schema.json",
 ];

@@ -31,6 +31,7 @@ it("has compiled modules and their data, in an archive of at most 8 MB", async (
   expect(readdirSync(library).sort()).toEqual([
     ".github",
     "LICENSE",
+    "Pulumi.prod.yaml",
     "README.md",
     "components",
     "data",
