@@ -452,6 +452,7 @@ export { balancerHealthPort } from "../../src/plan/control-plane/balancer/balanc
 
 // plan/control-plane/balancer plan/control-plane/balancer-step plan/control-plane/balancer/balancer plan/control-plane/balancer/index
 export { balancerImageProblems, balancerImages, balancerMetricsPort, planBalancer } from "../../src/plan/control-plane/balancer/balancer.ts";
+export { balancerReferences } from "./control-plane.ts";
 
 // plan/control-plane/balancer plan/control-plane/balancer/balancer plan/control-plane/balancer/index
 export { balancerHost } from "../../src/plan/control-plane/balancer/balancer.ts";
@@ -662,7 +663,7 @@ export type { HostScript } from "../../src/plan/control-plane/steps/host-scripts
 export { kubeconfigStep } from "../../src/plan/control-plane/steps/host-scripts.ts";
 
 // plan/control-plane/host-steps
-export { balancerReferences, networkScript, nodeScript, prepareScript, type StepContext as StepContext$2 } from "./control-plane.ts";
+export { networkScript, nodeScript, prepareScript, type StepContext as StepContext$2 } from "./control-plane.ts";
 
 // plan/control-plane/host-steps plan/control-plane/host-waits
 export { onlyRun } from "./control-plane.ts";

@@ -66,9 +66,9 @@ export function clusterNetwork(controlPlane: NetworkSettings): ClusterNetwork {
   const targets = Object.values(layout?.targets ?? {}).flat();
   const overlay = network.plugin === "flannel" ? parseSubnet(network.podSubnet) : undefined;
   // Through flannel, a host connects to pods of other hosts from the first address of its pod range.
-  const addressesOf = (host: (typeof hosts)[string]) => {
-    const range = overlay && podSubnetOf(host, overlay);
-    return [host.address, ...(range ? formatSubnet(range).split("/", 1) : [])];
+  const addressesOf = ({ address, podSubnet }: (typeof hosts)[string]) => {
+    const range = overlay && podSubnetOf({ address, podSubnet }, overlay);
+    return [address, ...(range ? formatSubnet(range).split("/", 1) : [])];
   };
   return {
     selectsNodes,

@@ -183,7 +183,10 @@ export function slotsOf(whole: Subnet): number {
  * A host's pod range. It depends on the host's address, not on its position in a list, so that adding a host changes no
  * other range.
  */
-export function podSubnetOf(host: Pick<HostSettings, "address" | "podSubnet">, whole: Subnet): Subnet | undefined {
+export function podSubnetOf(
+  host: Partial<HostSettings> & Pick<HostSettings, "address">,
+  whole: Subnet,
+): Subnet | undefined {
   if (host.podSubnet !== undefined) return parseSubnet(host.podSubnet);
   const address = parseAddress(host.address);
   return address === undefined ? undefined : part(whole, hostSubnetPrefix, address % slotsOf(whole));
