@@ -73,6 +73,7 @@ type Check = (all: Sections, context: CheckContext) => readonly Problem[];
 /** The cross-section checks, in the order in which their problems are reported. */
 const checks: readonly Check[] = [
   ({ images }, { catalog, complete }) => imageProblems(images, catalog, complete),
+  ({ services }, { complete }) => (complete ? placeholderDigestProblems(services) : []),
   ({ namespaces }) => namespaceProblems(namespaces),
   ({ platform, namespaces, security, storage, requestedParts: monitoring, ingress, mesh, controlPlane }) =>
     platformProblems({ platform, namespaces, security, storage, monitoring, ingress, mesh, controlPlane }),
@@ -258,6 +259,18 @@ function imageProblems(images: Images, catalog: ImageCatalog, complete: boolean)
     }
   }
   return problems;
+}
+
+/** Services whose image still has the placeholder of Pulumi.prod.yaml. */
+export function placeholderDigestProblems(services: Sections["services"]): Problem[] {
+  return Object.entries(services)
+    .filter(([, { image }]) => image?.endsWith(zeroDigest))
+    .map(([name]) =>
+      problemAt(`quorum:services.${name}.image`, {
+        rule: "has a digest of all zeros, which is a placeholder",
+        fix: "run `npx quorum pull` for this stack",
+      }),
+    );
 }
 
 function hostProblems(controlPlane: ControlPlaneConfig, catalog: ImageCatalog): Problem[] {

@@ -36,3 +36,9 @@ test("an issuer is the stack's own, or one of its manifests", () => {
   const additions = { issuer: { objects: { first: [], rest } } as unknown as ManifestSource };
   expect(missingAddonWarnings({ ...config, additions })).toEqual([]);
 });
+
+test("Pulumi.prod.yaml is not deployed with the placeholder of PostgreSQL's digest", () => {
+  expect(() => parseConfig(rented, { complete: true })).toThrow(
+    /services.db.image has a digest of all zeros.*quorum pull/,
+  );
+});

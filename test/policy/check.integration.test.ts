@@ -7,7 +7,7 @@ import { runnableSections } from "../support/stack-sections.ts";
 
 const today = "2026-11-23";
 
-describe.each(["dev", "prod", "mesh", "everything"] as const)("stack %s", (stack) => {
+describe.each(["dev", "prod", "rented", "mesh", "everything"] as const)("stack %s", (stack) => {
   it("passes every rule, and uses each of its exceptions", async () => {
     const sections = runnableSections(stack);
     const config = parseConfig(sections);

@@ -1,4 +1,4 @@
-# shellcheck shell=dash disable=SC2050
+# shellcheck shell=dash disable=SC2043,SC2050
 ## Puts the binaries of a release into its directory; each gets its name only after its checksum matches.
 mkdir -p @folder@
 for program in @programs@; do

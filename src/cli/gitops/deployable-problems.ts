@@ -1,3 +1,4 @@
+import { placeholderDigestProblems } from "../../config/checks.ts";
 import type { Config } from "../../config/parse.ts";
 import { deliveryNamespaces, type Placeholders, toolTitles } from "../../plan/delivery/index.ts";
 import { clusterWideName } from "../../plan/security/index.ts";
@@ -19,6 +20,7 @@ export function stackProblems(
     ...missingRecord(config, stack, isRecorded),
     ...config.plainSecrets.map(formatProblem),
     ...unsetDigests(config),
+    ...placeholderDigestProblems(config.services).map(formatProblem),
     ...lockoutProblems(config, objects, stack),
     ...(sops
       ? ["quorum:delivery.secrets.kind is sops, which Argo CD only decrypts with a plugin; use external or sealed"]

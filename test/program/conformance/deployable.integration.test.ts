@@ -14,7 +14,7 @@ import { isMissing } from "../../support/missing-program.ts";
 
 type Config = Record<string, Record<string, unknown>>;
 
-/** The shipped stack file with what a user sets before a deployment: the digest of the image, and how secrets are delivered. */
+/** The shipped stack file with what a user sets before a deployment: the digests of images, and how secrets are delivered. */
 function deployableStack(stack: string, services: object = {}): string {
   const directory = temporaryDirectory();
   const { config } = parse(readFileSync(join(packageRoot, `Pulumi.${stack}.yaml`), "utf8")) as { config: Config };
@@ -29,7 +29,10 @@ function deployableStack(stack: string, services: object = {}): string {
       secrets: { kind: "external" },
     },
   };
-  writeFileSync(join(directory, `Pulumi.${stack}.yaml`), JSON.stringify({ config: { ...config, ...own } }));
+  writeFileSync(
+    join(directory, `Pulumi.${stack}.yaml`),
+    JSON.stringify({ config: { ...config, ...own } }).replaceAll(/sha256:0{64}/g, digest),
+  );
   writeFileSync(join(directory, `cluster.${stack}.yaml`), "format: 1\nnodes: 3\npods: 60\n");
   return directory;
 }
