@@ -88,7 +88,7 @@ describe.skipIf(runsPackaged())("Pulumi.prod.yaml on three new servers, by the g
   });
 
   test("a second up changes nothing", async () => {
-    expect(await typed(up)).toMatch(/nothing to change: \d+ objects, \d+ host steps/);
+    expect(await typed(`${up} --verbose`)).toMatch(/nothing to change: \d+ objects, \d+ host steps/);
   });
 
   test("the database comes back from its backup, and the plan names its host", async () => {
