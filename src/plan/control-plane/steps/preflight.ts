@@ -41,7 +41,7 @@ function endpointCheckLines({ plan: { balancer, endpoint } }: StepContext, host:
   return [
     ...(balancer !== undefined && host.role === "control-plane"
       ? [
-          `! ${behindRouter(balancer.address)} || fail "${key}.balancer.address is ${balancer.address}, but ${host.name} reaches it through a router, and a virtual IP needs one layer-2 network; remove balancer, and set endpoint to a DNS name with the address of each control-plane host"`,
+          `! ${behindRouter(balancer.address)} || fail "${key}.balancer.address is ${balancer.address}, but ${host.name} reaches it through a router, and a virtual IP needs one layer-2 network; remove the load balancer, and set endpoint to a DNS name with the address of each control-plane host"`,
         ]
       : []),
     ...(parseAddress(name) === undefined
