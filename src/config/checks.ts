@@ -72,8 +72,8 @@ type Check = (all: Sections, context: CheckContext) => readonly Problem[];
 
 /** The cross-section checks, in the order in which their problems are reported. */
 const checks: readonly Check[] = [
-  ({ images }, { catalog, complete }) => imageProblems(images, catalog, complete),
-  ({ services }, { complete }) => (complete ? placeholderDigestProblems(services) : []),
+  ({ images }, { catalog }) => imageProblems(images, catalog),
+  (sections, { complete }) => (complete ? placeholderDigestProblems(sections) : []),
   ({ namespaces }) => namespaceProblems(namespaces),
   ({ platform, namespaces, security, storage, requestedParts: monitoring, ingress, mesh, controlPlane }) =>
     platformProblems({ platform, namespaces, security, storage, monitoring, ingress, mesh, controlPlane }),
@@ -228,7 +228,7 @@ function imageSources({ raw, catalog, read: { images, controlPlane } }: CheckCon
   };
 }
 
-function imageProblems(images: Images, catalog: ImageCatalog, complete: boolean): Problem[] {
+function imageProblems(images: Images, catalog: ImageCatalog): Problem[] {
   const names = Object.keys(catalog);
   const problems = images.unavailable.flatMap((name, index): Problem[] => {
     if (names.includes(name)) return [];
@@ -248,29 +248,31 @@ function imageProblems(images: Images, catalog: ImageCatalog, complete: boolean)
         }),
       );
     }
-    if (complete && build.digest === zeroDigest) {
-      problems.push(
+  }
+  return problems;
+}
+
+/** Builds and services whose image still has the placeholder of Pulumi.prod.yaml. */
+export function placeholderDigestProblems({ images, services }: Pick<Sections, "images" | "services">): Problem[] {
+  return [
+    ...Object.entries(images.builds)
+      .filter(([, { digest }]) => digest === zeroDigest)
+      .map(([name]) =>
         problemAt(`quorum:images.builds.${name}.digest`, {
           value: "all zeros",
           rule: "it must be the digest of an image that was pushed",
           fix: "set it, or remove it to build the image",
         }),
-      );
-    }
-  }
-  return problems;
-}
-
-/** Services whose image still has the placeholder of Pulumi.prod.yaml. */
-export function placeholderDigestProblems(services: Sections["services"]): Problem[] {
-  return Object.entries(services)
-    .filter(([, { image }]) => image?.endsWith(zeroDigest))
-    .map(([name]) =>
-      problemAt(`quorum:services.${name}.image`, {
-        rule: "has a digest of all zeros, which is a placeholder",
-        fix: "run `npx quorum pull` for this stack",
-      }),
-    );
+      ),
+    ...Object.entries(services)
+      .filter(([, { image }]) => image?.endsWith(zeroDigest))
+      .map(([name]) =>
+        problemAt(`quorum:services.${name}.image`, {
+          rule: "has a digest of all zeros, which is a placeholder",
+          fix: "run `npx quorum pull` for this stack",
+        }),
+      ),
+  ];
 }
 
 function hostProblems(controlPlane: ControlPlaneConfig, catalog: ImageCatalog): Problem[] {

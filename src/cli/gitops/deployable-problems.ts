@@ -6,7 +6,6 @@ import { formatProblem, list } from "../../plan/util/index.ts";
 import { describe, type DesiredObject, identityOf } from "../../engine/runtime/objects.ts";
 import { hasUnknown } from "../../engine/runtime/registration.ts";
 import type { DeliveryTool } from "../../plan/enums/index.ts";
-import { zeroDigest } from "../../plan/images/index.ts";
 
 /** Reasons in a stack's configuration why its manifests could not be applied. */
 export function stackProblems(
@@ -19,8 +18,7 @@ export function stackProblems(
   return [
     ...missingRecord(config, stack, isRecorded),
     ...config.plainSecrets.map(formatProblem),
-    ...unsetDigests(config),
-    ...placeholderDigestProblems(config.services).map(formatProblem),
+    ...placeholderDigestProblems(config).map(formatProblem),
     ...lockoutProblems(config, objects, stack),
     ...(sops
       ? ["quorum:delivery.secrets.kind is sops, which Argo CD only decrypts with a plugin; use external or sealed"]
@@ -67,12 +65,6 @@ export function objectProblems(
   return placeholders
     .keysIn(JSON.stringify(object))
     .map((key) => `${title} contains the secret quorum:${key}, ${visible}`);
-}
-
-function unsetDigests({ images }: Config): string[] {
-  return Object.entries(images.builds)
-    .filter(([, { digest }]) => digest === zeroDigest)
-    .map(([name]) => `quorum:images.builds.${name}.digest is a placeholder; set it to the digest of an image`);
 }
 
 export function pathProblems(files: readonly { readonly path: string }[]): string[] {
