@@ -81,7 +81,7 @@ export async function plan(argv: string[]): Promise<number> {
     const missing = missingAddonWarnings(config).length > 0 ? missingAddonWarnings(await withObjects(config)) : [];
     const page = () =>
       formatPlan(livePlan, format, planConnections(withLayout(config)), controlPlane.ssh.port, clusterStatus, onHosts);
-    const document = () => ({ ...livePlan, ...(cluster && { cluster: clusterJson(cluster) }) });
+    const document = () => ({ ...livePlan, ...onHosts, ...(cluster && { cluster: clusterJson(cluster) }) });
     for (const warning of [...policyEnforcerWarnings(controlPlane), ...missing]) printToStderr(`warning: ${warning}`);
     printLine(json ? JSON.stringify(document(), null, 2) : page().trimEnd());
     return 0;
