@@ -69,13 +69,19 @@ function referenceFix(subject: Subject, pod: KubeObject, message: string): strin
   return `create it in the namespace ${pod.metadata.namespace}, or correct ${settingOf(subject, isWhole ? "envFrom" : "env")}`;
 }
 
+function evictionFix(subject: Subject, message: string): string {
+  if (/DiskPressure|low on resource: (ephemeral-storage|inodes)/.test(message))
+    return "free space on the node's disk, or enlarge it";
+  return /ephemeral|emptydir/i.test(message)
+    ? `raise ${settingOf(subject, "resources.ephemeralMiB", "its limit of ephemeral-storage")}, or write to a volume`
+    : `raise ${settingOf(subject, "resources.requests.memory")}, or add a node`;
+}
+
 /** Why a pod has no containers: it has no node, its volumes or its network are not ready, or it was evicted. */
 export async function podCause(subject: Subject, pod: KubeObject, evidence: Evidence): Promise<Cause | undefined> {
   const { phase, reason, message = "", conditions = [] } = statusOf(pod);
   if (reason === "Evicted") {
-    const fix = /ephemeral|emptydir/i.test(message)
-      ? `raise ${settingOf(subject, "resources.ephemeralMiB", "its limit of ephemeral-storage")}, or write to a volume`
-      : `raise ${settingOf(subject, "resources.requests.memory")}, or add a node`;
+    const fix = evictionFix(subject, message);
     return { id: "evicted", state: "evicted", text: `was evicted: ${sentence(message)}; ${fix}` };
   }
   if (phase !== "Pending" && phase !== undefined) return undefined;

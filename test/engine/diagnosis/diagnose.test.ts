@@ -301,6 +301,18 @@ test.each<[string, Scene, string | RegExp]>([
     "raise services.web.resources.ephemeralMiB",
   ],
   [
+    "an eviction from a node with a full disk",
+    {
+      pod: {
+        phase: "Failed",
+        reason: "Evicted",
+        startTime: ago(30),
+        message: "The node was low on resource: ephemeral-storage.",
+      },
+    },
+    "free space on the node's disk",
+  ],
+  [
     "a quota",
     {
       pod: false,
