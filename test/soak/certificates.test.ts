@@ -41,42 +41,30 @@ const shownDays = async (own: OwnHosts, name: string): Promise<number> => {
   return (Date.parse(ends) - Date.now()) / 86_400_000;
 };
 
-describe.each([
-  { what: "one host", options: single },
-  { what: "three hosts", options: behindBalancer("expired") },
-])("certificates of $what have all expired", ({ options }) => {
-  let own: OwnHosts;
-  const names = Object.keys(options.hosts);
-  beforeAll(async () => {
-    own = await OwnHosts.make(options, console.log);
-    await own.up();
-    await createConfigMaps(own, "keep", objects);
-  });
-  afterAll(async () => own.remove());
+async function expectRenewalAfterExpiry(own: OwnHosts): Promise<void> {
+  const names = own.hosts.map(({ name }) => name);
+  await createConfigMaps(own, "keep", objects);
+  for (const name of names) expect(Number(await own.ssh(name, expireAll))).toBeGreaterThanOrEqual(10);
+  for (const name of names) await own.kill(name);
+  for (const name of names) await own.start(name);
+  const refused = await own.tryKubectl(["get", "namespaces", "--request-timeout=5s"]);
+  expect(refused.code).not.toBe(0);
 
-  test("renew replaces all of them without an API server, also if run twice; up does the rest", async () => {
-    for (const name of names) expect(Number(await own.ssh(name, expireAll))).toBeGreaterThanOrEqual(10);
-    for (const name of names) await own.kill(name);
-    for (const name of names) await own.start(name);
-    const refused = await own.tryKubectl(["get", "namespaces", "--request-timeout=5s"]);
-    expect(refused.code).not.toBe(0);
+  const { seconds, stdout } = await own.operate("renew");
+  console.log(`certificates of ${names.length} hosts that had run out: new in ${Math.round(seconds)} s`);
+  expect(stdout).toContain("the control plane's certificates are renewed");
+  await own.operate("renew");
+  for (const name of names) expect(await shownDays(own, name)).toBeGreaterThan(300);
 
-    const { seconds, stdout } = await own.operate("renew");
-    console.log(`certificates of ${names.length} hosts that had run out: new in ${Math.round(seconds)} s`);
-    expect(stdout).toContain("the control plane's certificates are renewed");
-    await own.operate("renew");
-    for (const name of names) expect(await shownDays(own, name)).toBeGreaterThan(300);
+  await own.up();
+  expect(await missingObjects(own, "keep", objects)).toEqual([]);
+  const ready = ["wait", "nodes", "--all", "--for=condition=Ready", "--timeout=120s"];
+  expect((await own.kubectl(ready)).trim().split("\n")).toHaveLength(names.length);
+  const { stdout: again } = await own.up();
+  expect(again).toMatch(/^nothing to change: /m);
+}
 
-    await own.up();
-    expect(await missingObjects(own, "keep", objects)).toEqual([]);
-    const ready = ["wait", "nodes", "--all", "--for=condition=Ready", "--timeout=120s"];
-    expect((await own.kubectl(ready)).trim().split("\n")).toHaveLength(names.length);
-    const { stdout: again } = await own.up();
-    expect(again).toMatch(/^nothing to change: /m);
-  });
-});
-
-describe("the API server's certificate is wrong", () => {
+describe("one host", () => {
   const [host = ""] = Object.keys(single.hosts);
   const names = () => own.ssh(host, `openssl x509 -noout -ext subjectAltName -in ${pki}/apiserver.crt`);
   let own: OwnHosts;
@@ -85,6 +73,10 @@ describe("the API server's certificate is wrong", () => {
     await own.up();
   });
   afterAll(async () => own.remove());
+
+  test("with expired certificates: renew replaces all without an API server, also if run twice; up does the rest", async () => {
+    await expectRenewalAfterExpiry(own);
+  });
 
   test("a missing name is added with certSans and an up, and the server presents it", async () => {
     expect(await names()).not.toContain("api.example.org");
@@ -111,5 +103,18 @@ rm ~/request ~/names ~/serial`,
     await own.up();
     expect(await names()).toContain("api.example.org");
     expect(await own.kubectl(["get", "--raw", "/readyz"])).toBe("ok");
+  });
+});
+
+describe("three hosts", () => {
+  let own: OwnHosts;
+  beforeAll(async () => {
+    own = await OwnHosts.make(behindBalancer("expired"), console.log);
+    await own.up();
+  });
+  afterAll(async () => own.remove());
+
+  test("with expired certificates: renew replaces all without an API server, also if run twice; up does the rest", async () => {
+    await expectRenewalAfterExpiry(own);
   });
 });

@@ -140,7 +140,7 @@ describe("the payment sample on a real mesh", () => {
     );
     expect(await chain.one("svca", "http://svcb/health")).toBe("403 RBAC: access denied");
     expect(await chain.one("svca", notify, { method: "POST" })).toBe("403 RBAC: access denied");
-    expect(await chain.one("front", notify)).toMatch(refused);
+    for (const from of ["front", "stranger"]) expect(await chain.one(from, notify), from).toMatch(refused);
     // With one boundary deleted, the next one holds.
     await own.kubectl(["delete", "sidecars.networking.istio.io", "default", "front", "-n", "apps"]);
     await expect

@@ -2,9 +2,10 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
-import { breakLog, emptyData, saveSnapshot } from "./support/broken-etcd.ts";
+import { breakLog, emptyData, saveSnapshot, stateOf } from "./support/broken-etcd.ts";
 import { createConfigMaps, missingObjects } from "./support/many-objects.ts";
 import { stateDir } from "../../src/system/paths.ts";
+import { killAtOutput } from "../e2e/support/kill-command.ts";
 import { OwnHosts } from "../e2e/support/own-hosts.ts";
 
 /** One host that loses its data in every way. Each test starts with the state that the previous one left. */
@@ -82,6 +83,30 @@ describe("a single host", () => {
     expect((await own.tryOperate("recover", "--from", cut)).stderr).toMatch(/checksum is wrong/);
     expect((await own.tryOperate("recover", "--from", "/nowhere")).stderr).toMatch(/that file does not exist/);
     await own.operate("recover", "--from", snapshot);
+  });
+});
+
+const steps = [
+  "checks the machine",
+  "stops etcd",
+  "restores the data",
+  "starts etcd with one member",
+  "labels, taints",
+  "records the end of the recovery",
+];
+
+describe("recover killed by SIGKILL", () => {
+  test.each(steps)("as it %s: rerun, it reaches the same state", async (step) => {
+    const whole = await stateOf(own, host);
+    await own.ssh(host, breakLog);
+    await killAtOutput(
+      ["control-plane", "recover", "--from", snapshot, ...own.flags()],
+      new RegExp(`\\d/\\d ${host}: ${step}`),
+    );
+    const { seconds } = await own.operate("recover", "--from", snapshot);
+    expect(await stateOf(own, host)).toBe(whole);
+    expect(await missingObjects(own, "keep", objects)).toEqual([]);
+    console.log(`killed as it ${step}; the run after it took ${Math.round(seconds)} s`);
   });
 });
 
