@@ -98,8 +98,9 @@ describe("a control plane that grows from one host to five, and shrinks to one",
   test("two leave the file: up alone keeps them, and says so", async () => {
     edit([one, two, three]);
     const { stdout } = await underWrites(own, "up", () => own.up());
-    expect(stdout.trim().split("\n").slice(-3).join("\n")).toMatch(
-      /run `npx quorum control-plane resize` afterwards:(\n- size-[45]: control-plane host, but not in.*){2}$/,
+    // Only the stack's outputs follow it.
+    expect(stdout).toMatch(
+      /run `npx quorum control-plane resize` afterwards:(\n- size-[45]: control-plane host, but not in.*){2}(\n\S+ {2}.*)*\n$/,
     );
     await expectPlan(own, /5 etcd members \(.*\), all healthy, 2 can fail; the file plans 3 /);
   });
