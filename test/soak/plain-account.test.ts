@@ -1,5 +1,5 @@
 import { spawn } from "node:child_process";
-import { chmodSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { chmodSync, copyFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { connect, createServer, type Server } from "node:net";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
@@ -95,7 +95,9 @@ beforeAll(async () => {
   const contexts = config.contexts.map((context) => ({ ...context, name: "kind-laptop" }));
   mkdirSync(join(home, ".kube"));
   writeFileSync(join(home, ".kube/config"), stringify({ ...config, contexts, "current-context": "kind-laptop" }));
-  await run("ln", ["--symbolic", binaryPath("kubernetes", "kubectl"), await toolPath("docker"), join(home, "bin")]);
+  // A copy, as the cache is in root's home directory.
+  copyFileSync(binaryPath("kubernetes", "kubectl"), join(home, "bin/kubectl"));
+  await run("ln", ["--symbolic", await toolPath("docker"), join(home, "bin")]);
   host = await dockerHost();
   const socket = (host ?? "unix:///var/run/docker.sock").replace("unix://", "");
   docker = createServer({ allowHalfOpen: true }, (client) => {
