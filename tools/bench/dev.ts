@@ -66,7 +66,7 @@ async function benchApp(name: AppName, rounds: number): Promise<Row[]> {
     await runCommand(quorum("down", "--stack", stack, "--yes")).catch(() => undefined);
     // `down` keeps the volume, and the namespace with it.
     await runProcess(await toolPath("kubectl"), ["--kubeconfig", kubeconfig, "delete", "namespace", stack]);
-    rmSync(stackFile, { force: true });
+    for (const file of [stackFile, join(root, `cluster.${stack}.yaml`)]) rmSync(file, { force: true });
     rmSync(join(directory, ".."), { recursive: true, force: true });
   }
 }

@@ -48,7 +48,7 @@ export async function renderDev(commit?: string): Promise<Manifest[]> {
   const checkout = commit === undefined ? root : join(work, "checkout");
   if (commit !== undefined) checkOutRelease(checkout, commit);
   const document = readStackDocument<Record<string, object>>(checkout);
-  Object.assign(document.config["quorum:monitoring"] ?? {}, { grafana: { enabled: false } });
+  Object.assign(document.config["quorum:monitoring"] ?? {}, { grafana: { enabled: false }, loki: { enabled: false } });
   const [file, out] = [`${work}.yaml`, join(work, "rendered")];
   writeFileSync(file, stringify(document));
   const cli = join(checkout, commit === undefined ? "src/cli/main.ts" : "engine/cli.ts");

@@ -3,14 +3,13 @@ import { toolPath } from "../../src/local/tools.ts";
 import { refuseWithoutCluster } from "./local-cluster-times.ts";
 import { anonymousMiB, cpuSeconds } from "./container-cpu.ts";
 import { admission, compared, copiesOf, copyLabel, renderDev } from "./idle-copies.ts";
-import { Cluster } from "./monitoring-cluster.ts";
+import { Cluster, scrapedNamespaces } from "./monitoring-cluster.ts";
 import type { Row } from "./table.ts";
 import type { BenchOptions } from "./measure.ts";
 
 /** The release before every workload was monitored. */
 const baseline = "ff2fb6a";
 const namespaces = { before: "bench-idle-before", now: "bench-idle-now" };
-const stackNamespaces = ["apps", "monitoring", "monitoring-agents"];
 /** Most usage, as a multiple of the baseline's. */
 const aim = 1.1;
 /** Until the log agents have read the existing logs, and rates have their whole range. */
@@ -27,7 +26,7 @@ export async function benchIdle({ rounds: minutes = 10, log }: BenchOptions): Pr
   refuseWithoutCluster();
   const cluster = new Cluster(await toolPath("kubectl"));
   const items = [
-    ...stackNamespaces.map(admission),
+    ...scrapedNamespaces.map(admission),
     ...(await copiesOf(await renderDev(baseline), namespaces.before, cluster)),
     ...(await copiesOf(await renderDev(), namespaces.now, cluster)),
   ];

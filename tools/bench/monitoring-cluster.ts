@@ -7,6 +7,8 @@ import { packageRoot, stateDir } from "../../src/system/paths.ts";
 export const stack = "dev";
 /** Namespace of the cluster's monitoring. */
 export const namespace = "monitoring";
+/** The stack's namespaces that have pods with metrics. */
+export const scrapedNamespaces = ["apps", namespace, "monitoring-agents"];
 export const kubeconfig = join(stateDir, `${stack}.kubeconfig`);
 
 /** The content of the stack's file in a checkout. */

@@ -1,13 +1,32 @@
 import { parse, stringify } from "yaml";
 import type { LiveConfigMap } from "../../src/plan/cluster/index.ts";
 import { withoutKeys } from "../../src/plan/util/index.ts";
-import { type Cluster, namespace } from "./monitoring-cluster.ts";
+import { type Cluster, namespace, scrapedNamespaces } from "./monitoring-cluster.ts";
 
 /** Name of the baseline Prometheus. */
 export const peer = "bench-prometheus";
+/** Label of all its objects. */
+export const peerLabel = "quorum.dev/bench-peer";
+const peerLabels = { [peerLabel]: "true" };
 /** Pods that are started in a separate namespace to measure the cost per pod. */
 export const morePods = 20;
 export const podsNamespace = "bench-pods";
+
+/** The stack's namespaces deny all connections that its plan does not have. */
+function peerPolicies(): object[] {
+  const podSelector = { matchLabels: peerLabels };
+  const policy = (name: string, inNamespace: string, spec: object) => ({
+    apiVersion: "networking.k8s.io/v1",
+    kind: "NetworkPolicy",
+    metadata: { name, namespace: inNamespace, labels: peerLabels },
+    spec,
+  });
+  const from = [{ namespaceSelector: { matchLabels: { "kubernetes.io/metadata.name": namespace } }, podSelector }];
+  return [
+    policy(peer, namespace, { podSelector, ingress: [{ ports: [{ port: 9090 }] }], egress: [{}] }),
+    ...scrapedNamespaces.map((each) => policy(`from-${peer}`, each, { podSelector: {}, ingress: [{ from }] })),
+  ];
+}
 
 /** A Prometheus with the same scrape jobs as the stack's, but with all series and without rules. */
 export async function peerObjects(cluster: Cluster): Promise<object> {
@@ -23,11 +42,12 @@ export async function peerObjects(cluster: Cluster): Promise<object> {
   // Only the interval: the stack's limits would reject targets with all of their series.
   const { scrape_interval } = global;
   const config = stringify({ global: { scrape_interval }, scrape_configs: [...bare, self] });
-  const metadata = { name: peer, namespace };
+  const metadata = { name: peer, namespace, labels: peerLabels };
   return {
     apiVersion: "v1",
     kind: "List",
     items: [
+      ...peerPolicies(),
       { apiVersion: "v1", kind: "ConfigMap", metadata, data: { "prometheus.yml": config } },
       {
         apiVersion: "v1",

@@ -8,7 +8,7 @@ import { toolPath } from "../../src/local/tools.ts";
 import { refuseWithoutCluster } from "./local-cluster-times.ts";
 import { type BenchOptions, median, quorum, runCommand } from "./measure.ts";
 import { Cluster, type MetricSample, namespace, readStackDocument, stack } from "./monitoring-cluster.ts";
-import { morePods, pauseImage, peer, peerObjects, podObjects, podsNamespace } from "./monitoring-peer.ts";
+import { morePods, pauseImage, peer, peerLabel, peerObjects, podObjects, podsNamespace } from "./monitoring-peer.ts";
 import { benchDir, root } from "./bench-paths.ts";
 import { type Row, spread } from "./table.ts";
 
@@ -102,7 +102,7 @@ async function measureSizes(cluster: Cluster, log: Log): Promise<Row[]> {
       ...parts,
     ];
   } finally {
-    await cluster.kubectl(["delete", "pod,configmap", peer, "--namespace", namespace, "--ignore-not-found"]);
+    await cluster.kubectl(["delete", "pods,configmaps,networkpolicies", "--all-namespaces", "--selector", peerLabel]);
     await cluster.kubectl(["delete", "namespace", podsNamespace, "--ignore-not-found"]);
   }
 }

@@ -44,7 +44,8 @@ export async function benchNodes({ log }: Pick<BenchOptions, "log">): Promise<Ro
         return rows;
       } finally {
         await nodes.stop();
-        for (const file of [configFile, join(stateDir, `${stack}.unavailable.json`)]) rmSync(file, { force: true });
+        const written = [`${stack}.unavailable.json`, `cluster.${stack}.yaml`].map((file) => join(stateDir, file));
+        for (const file of [configFile, ...written]) rmSync(file, { force: true });
       }
     },
     log,
@@ -85,15 +86,10 @@ function writeStack(own: OwnHosts): string {
 async function measureSize(own: OwnHosts, nodes: SimulatedNodes, count: number, log: Log): Promise<Row[]> {
   log(`${count} nodes with ${podsPerNode} pods each`);
   await nodes.grow(count);
-  const { stdout, stderr } = await succeed([
-    "up",
-    "--stack",
-    stack,
-    "--config-file",
-    writeStack(own),
-    "--engine",
-    "direct",
-  ]);
+  const flags = ["--stack", stack, "--config-file", writeStack(own)];
+  // The monitoring is sized by the cluster record, which `up` does not update.
+  await succeed(["inspect", ...flags]);
+  const { stdout, stderr } = await succeed(["up", ...flags, "--engine", "direct"]);
   await nodes.answerForAgents(agents, ports.collectorMetrics, parts.nodeExporter.port);
   const planned = /prometheus: .*/.exec(`${stdout}\n${stderr}`)?.[0] ?? "";
   const minutes = count === sizes.at(-1) ? watchedMinutes : settleMinutes;

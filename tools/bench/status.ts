@@ -1,4 +1,4 @@
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse } from "yaml";
 import { Kubectl } from "../../src/engine/kubernetes/kubectl.ts";
@@ -22,6 +22,8 @@ const deployment = { replicas: 1, pod: { schedulerName: "nobody" } };
 /** `status` of 10 and 100 healthy services on the local cluster, next to `kubectl get deploy,pods`. */
 export async function benchStatus({ rounds = 9, log }: BenchOptions): Promise<Row[]> {
   refuseWithoutCluster();
+  // An earlier run's cluster record may be of another cluster.
+  rmSync(directory, { recursive: true, force: true });
   mkdirSync(directory, { recursive: true });
   const { contexts } = parse(readFileSync(kubeconfig, "utf8")) as { contexts: { name: string }[] };
   const cluster = { kubeconfig, context: contexts[0]?.name ?? "" };
