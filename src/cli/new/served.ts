@@ -2,7 +2,8 @@ import { join } from "node:path/posix";
 import type { ComposeService } from "./app.ts";
 import { isTypedMap } from "./compose/compose-file.ts";
 import { probeTarget, type Health, healthOf } from "./health.ts";
-import { hasInContext, publicImage, readBuild } from "./images/builds.ts";
+import { hasInContext, publicImage } from "./images/builds.ts";
+import { copiedPaths } from "./images/built-image.ts";
 import { isForPrograms, portsOf } from "./images/image-ports.ts";
 import { publicImageFacts } from "./images/public-images.ts";
 import { replicasOf } from "./compose-limits.ts";
@@ -105,11 +106,10 @@ function checkOf(service: ComposeService, hasDefault: boolean, app: App): Health
 }
 
 /** Whether a web server's configuration, mounted or copied, keeps a path for clients on loopback, which the kubelet is not. */
-function checksClient({ keys, image, strings = [] }: ComposeService, { files }: App): boolean {
-  const { context = "." } = readBuild(keys) ?? {};
-  const copied = (image?.built?.copies ?? [])
-    .flatMap(({ sources, isFromContext }) => (isFromContext ? sources : []))
-    .flatMap((source) => (files.names(join(context, source)) ?? [""]).map((name) => join(context, source, name)))
+function checksClient(service: ComposeService, { files }: App): boolean {
+  const { strings = [] } = service;
+  const copied = copiedPaths(service)
+    .flatMap((path) => (files.names(path) ?? [""]).map((name) => join(path, name)))
     .flatMap((path) => (path.endsWith(".conf") ? (files.text(path) ?? []) : []));
   return [...strings, ...copied].some((text) => /\ballow\s+127\.0\.0\.1\b|\bRequire\s+(local|ip\s+127\.)/.test(text));
 }

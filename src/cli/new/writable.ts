@@ -1,7 +1,7 @@
 import { nameInTable } from "../../plan/images/index.ts";
 import type { ComposeService } from "./app.ts";
 import { isWithin, mountsOf, scratchOf } from "./compose/mounts.ts";
-import { isBuilt, namesPath, publicImage } from "./images/builds.ts";
+import { dockerfileOf, isBuilt, publicImage } from "./images/builds.ts";
 import { portsOf } from "./images/image-ports.ts";
 import { publicImageFacts } from "./images/public-images.ts";
 import type { App } from "./compose-service.ts";
@@ -38,5 +38,5 @@ function configured({ name, keys }: ComposeService, { environments, files, users
     NGINX_ENVSUBST_OUTPUT_DIR: to = "/etc/nginx/conf.d",
   } = values;
   const isMounted = mountsOf(keys).some(({ target }) => target === from || isWithin(target, from));
-  return isMounted || namesPath(from, keys, files) ? [to] : [];
+  return isMounted || dockerfileOf(keys, files).includes(from) ? [to] : [];
 }

@@ -88,10 +88,6 @@ export function publicImage(keys: TypedMap, files: ProjectFiles): string | undef
   return builtStage(dockerfileOf(keys, files), build).base;
 }
 
-/** Whether a service's Dockerfile mentions a path. */
-export const namesPath = (path: string, keys: TypedMap, files: ProjectFiles): boolean =>
-  dockerfileOf(keys, files).includes(path);
-
 /** Whether the build context of a service has one of these files. */
 export function hasInContext(names: readonly string[], keys: TypedMap, files: ProjectFiles): boolean {
   const build = readBuild(keys);

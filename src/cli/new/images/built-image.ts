@@ -1,4 +1,4 @@
-import { join, relative } from "node:path/posix";
+import { basename, join, relative } from "node:path/posix";
 import type { ComposeService, ProjectFiles } from "../app.ts";
 import { isTypedMap, stringsOf, type TypedMap } from "../compose/compose-file.ts";
 import { isWithin } from "../compose/mounts.ts";
@@ -124,13 +124,17 @@ export function copiedTo(
   });
 }
 
-/** Contents of the files that a Dockerfile copies by name, such as the configuration of a proxy. */
-export function copiedStrings({ keys, image }: ComposeService, files: ProjectFiles): string[] {
+/** The files and directories of the project that are copied into a service's image. */
+export function copiedPaths({ keys, image }: ComposeService): string[] {
   const { context = "." } = readBuild(keys) ?? {};
   return (image?.built?.copies ?? [])
     .flatMap(({ sources, isFromContext }) => (isFromContext ? sources : []))
-    .flatMap((source) => (/lock|package\.json/.test(source) ? [] : (files.text(join(context, source)) ?? [])));
+    .map((source) => join(context, source, "."));
 }
+
+/** Contents of the files that a Dockerfile copies by name, such as the configuration of a proxy. */
+export const copiedStrings = (service: ComposeService, files: ProjectFiles): string[] =>
+  copiedPaths(service).flatMap((path) => (/lock|package\.json/.test(basename(path)) ? [] : (files.text(path) ?? [])));
 
 /** Whether two services run the same image. */
 export const isSameImage = (item: TypedMap, other: TypedMap): boolean =>

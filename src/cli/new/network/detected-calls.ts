@@ -149,7 +149,7 @@ const rangeIn = /\{(\d+)\.{2,3}(\d+)\}/;
 const maxInRange = 64;
 
 /** Expands ranges like `http://minio{1...4}/data`, which MinIO and shells use for several hosts. */
-export function withoutRanges(text: string): string {
+function withoutRanges(text: string): string {
   if (!rangeIn.test(text)) return text;
   return text.replace(/[^\s,"']+/g, (word) => {
     const [range = "", from, to] = rangeIn.exec(word) ?? [];

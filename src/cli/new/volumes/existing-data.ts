@@ -65,7 +65,7 @@ export function forPostgres(image: string | undefined, volumes: Storage["volumes
 }
 
 /** Destination of the files that Docker has at `target`; undefined if the PostgreSQL version cannot use an older version's files. */
-export function destinationOf(target: string, { volumes, env = {} }: PostgresVolumes): string | undefined {
+function destinationOf(target: string, { volumes, env = {} }: PostgresVolumes): string | undefined {
   if (target !== postgresData) return target;
   const isMoved = !Object.values(volumes).some(({ mountPath }) => mountPath === target);
   return isMoved ? undefined : (env["PGDATA"] ?? target);
