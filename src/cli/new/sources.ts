@@ -2,10 +2,12 @@ import { existsSync, readdirSync, statSync } from "node:fs";
 import { basename, dirname, isAbsolute, join, relative, resolve } from "node:path";
 import { readTextFile } from "../../config/text-file.ts";
 import { attempt, parseYamlStream, UnreadableBytes } from "../../plan/util/index.ts";
+import { nearestWith } from "../../system/package-manager.ts";
 import type { ProjectFiles } from "./app.ts";
 import { candidateNotes, exampleNotes, requiredExamples } from "./compose/required-examples.ts";
 import { type ComposeFile, parseCompose, readComposeFile } from "./compose/compose-file.ts";
 import { manifestPaths, manifestsNextToCode } from "./manifests/manifest-paths.ts";
+import { missingInputs } from "./images/builds.ts";
 import { labelOf } from "./label-names.ts";
 import { isComposeName, isDockerfileName, ownFiles } from "./source-files.ts";
 import { loadProject } from "./compose/compose-parts.ts";
@@ -70,12 +72,12 @@ function findSource(
   shell: Variables,
   envFiles: readonly string[],
 ): Source {
-  const envFilesFrom = (directory: string) => envFiles.map((file) => relative(directory, file).replaceAll("\\", "/"));
+  const envFilesFrom = (directory: string) => envFiles.map((file) => pathFrom(directory, file));
   const chosen = (first: string) => (envFiles.length === 0 ? {} : { envFiles: envFilesFrom(dirname(first)) });
   const all = [given].flat();
   const missing = all.find((path) => !existsSync(path));
   if (missing !== undefined) throw new Error(`--from is ${missing}, but that file or directory does not exist`);
-  const inside = (file: string) => relative(root, file).replaceAll("\\", "/") || ".";
+  const inside = (file: string) => pathFrom(root, file);
   const [from = ".", second] = all;
   const other = all.find((path) => statSync(path).isDirectory() || isDockerfileName(path) || isManifest(path));
   if (other === undefined) return openCompose(all, inside, shell, chosen(from));
@@ -91,7 +93,10 @@ function findSource(
     directory: inside(context),
     envFiles: envFilesFrom(context),
   });
-  if (statSync(path).isFile() && isDockerfileName(path)) return { ...built(dirname(path)), dockerfile: basename(path) };
+  if (statSync(path).isFile() && isDockerfileName(path)) {
+    const context = contextOf(path);
+    return { ...built(context), dockerfile: pathFrom(context, path) };
+  }
   if (!statSync(path).isDirectory())
     return { kind: "manifests", name: labelOf(basename(path).replace(/\.\w+$/, "")), paths: [inside(path)] };
   const { paths: found, notes } = findCompose(
@@ -120,12 +125,25 @@ function findSource(
   const paths = manifestsIn(path, from);
   if (paths !== undefined) return { kind: "manifests", name, paths: paths.map(inside) };
   const below = ownFiles(filesIn(path));
-  const nested = below.find(isComposeName) ?? below.find(isDockerfileName);
+  const nested = [...below.filter(isComposeName), ...below.filter(isDockerfileName)].slice(0, 3);
   const fix =
-    nested === undefined
+    nested.length === 0
       ? "add a Dockerfile, or a Compose file that names an image"
-      : `name a file, such as ${join(from, nested)}`;
+      : `name a file, such as ${nested.map((file) => join(from, file)).join(" or ")}`;
   throw new Error(`--from is ${from}, but it has no Compose file, no manifests and no Dockerfile; ${fix}`);
+}
+
+const pathFrom = (directory: string, path: string): string => relative(directory, path).replaceAll("\\", "/") || ".";
+
+/** The nearest directory that has the most of what a Dockerfile copies: within its repository, or outside Git up to its parent. */
+function contextOf(dockerfile: string): string {
+  let best = dirname(dockerfile);
+  const top = nearestWith(best, [".git"]) ?? dirname(best);
+  const missing = (context: string) =>
+    missingInputs({ build: { dockerfile: pathFrom(context, dockerfile) } }, filesIn(context)).length;
+  for (let below = best; below !== top; below = dirname(below))
+    if (missing(dirname(below)) < missing(best)) best = dirname(below);
+  return best;
 }
 
 /** Whether Compose finds a file in a directory. */

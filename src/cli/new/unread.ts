@@ -1,7 +1,7 @@
 import { join } from "node:path/posix";
 import type { ComposeService, ProjectFiles, Report } from "./app.ts";
 import { exampleOf } from "./compose/env-examples.ts";
-import { isBuilt, readBuild } from "./images/builds.ts";
+import { exists, isBuilt, missingInputs, readBuild } from "./images/builds.ts";
 
 /** Reports files that the app may need, but that the project lacks or the Compose file leaves out. */
 export function reportUnread(services: readonly ComposeService[], files: ProjectFiles, report: Report): void {
@@ -10,20 +10,14 @@ export function reportUnread(services: readonly ComposeService[], files: Project
       [],
       "no service builds the Dockerfile here, so the stack does not run this code; give a service build: . or set --from to the Dockerfile",
     );
-  const exists = (path: string) => files.names(join(path, ".."))?.includes(path.split("/").at(-1) ?? "") === true;
-  for (const { name, keys, image } of services) {
+  for (const { name, keys } of services) {
     const { context } = readBuild(keys) ?? {};
     if (context === undefined) continue;
     const at = ["services", name, "build"];
-    const copied = (image?.built?.copies ?? []).flatMap(({ sources, isFromContext }) => (isFromContext ? sources : []));
-    for (const source of copied.filter((item) => !item.includes(":"))) {
-      // Of a pattern, only its directory.
-      const path = join(context, source.replace(/[^/]*[*?[].*/, ""), ".");
-      if (files.names(path) === undefined && !exists(path))
-        report(at, "a Dockerfile copies {}, which does not exist; create or build it before up", join(context, source));
-    }
+    for (const path of missingInputs(keys, files))
+      report(at, "a Dockerfile copies {}, which does not exist; create or build it before up", path);
     const env = join(context, ".env");
-    const example = exists(env) || files.examples?.has(env) === true ? undefined : exampleOf(env, files);
+    const example = exists(env, files) || files.examples?.has(env) === true ? undefined : exampleOf(env, files);
     if (example !== undefined && keys["env_file"] === undefined)
       report(at, `${example} is not read; if {} needs its variables: set env`, name);
   }

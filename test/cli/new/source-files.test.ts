@@ -72,3 +72,23 @@ it.each([
   const stack = withCluster(imported({ Dockerfile }).sections, { context, registry: "r", platforms: ["linux/arm64"] });
   expect(valueAt(stack, ["images", "builds", "web", "platform"])).toBe(platform);
 });
+
+it.each([
+  ["ops/image/app/main.c", { image: { context: "ops/image" } }],
+  ["app/main.c", { web: { context: ".", dockerfile: "ops/image/Dockerfile" } }],
+  ["../app/main.c", { image: { context: "ops/image" } }],
+])("a Dockerfile's context is where its repository has what it copies: %s", (path, builds) => {
+  const text = "FROM gcc AS make\nCOPY app /app\nFROM scratch\nCOPY --from=make /out /";
+  const { sections } = imported({ ".git/HEAD": "", "ops/image/Dockerfile": text, [path]: "" }, "ops/image/Dockerfile");
+  expect(sections["images"]).toMatchObject({ builds });
+});
+
+it("names the missing files of the stages that the image needs", () => {
+  const stages = ["one", "two", "unused"].map((name) => `FROM gcc AS ${name}\nCOPY ${name}.c /\n`).join("");
+  const { said } = imported({ Dockerfile: `${stages}FROM scratch\nCOPY --from=0 /a /\nCOPY --link --from=two /b /` });
+  expect(said).toContain("copies one.c, two.c, which does not exist");
+});
+
+it("proposes each variant of a Compose file", () => {
+  expect(() => imported({ "compose.dev.yml": "", "compose.live.yml": "" })).toThrow(/dev.yml or .*live.yml$/);
+});

@@ -1,4 +1,4 @@
-import { join } from "node:path/posix";
+import { basename, dirname, join } from "node:path/posix";
 import { isContextUrl } from "../../../../components/image/context-hash.ts";
 import type { ComposeService, ProjectFiles, Report } from "../app.ts";
 import { isTypedMap, pairsOf, stringsOf, type TypedMap } from "../compose/compose-file.ts";
@@ -87,6 +87,20 @@ export function publicImage(keys: TypedMap, files: ProjectFiles): string | undef
   if (build === undefined) return stringsOf(keys["image"])[0];
   return builtStage(dockerfileOf(keys, files), build).base;
 }
+
+/** The paths that a service's build copies, but that do not exist. */
+export function missingInputs(keys: TypedMap, files: ProjectFiles): string[] {
+  const build = readBuild(keys);
+  if (build === undefined) return [];
+  return builtStage(dockerfileOf(keys, files), build).inputs.flatMap((source) => {
+    // Of a pattern, only its directory.
+    const path = join(build.context, source.replace(/[^/]*[*?[].*/, ""), ".");
+    return exists(path, files) ? [] : join(build.context, source);
+  });
+}
+
+export const exists = (path: string, files: ProjectFiles): boolean =>
+  files.names(path) !== undefined || files.names(dirname(path))?.includes(basename(path)) === true;
 
 /** Whether the build context of a service has one of these files. */
 export function hasInContext(names: readonly string[], keys: TypedMap, files: ProjectFiles): boolean {

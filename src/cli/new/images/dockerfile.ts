@@ -30,6 +30,8 @@ export interface Stage {
   readonly config: ImageConfig;
   readonly variables: Strings;
   readonly copies: readonly Copy[];
+  /** What it and the stages that it copies from need of the build context. */
+  readonly inputs: readonly string[];
   /** The scripts of RUN, with the values of their variables. */
   readonly scripts: readonly string[];
 }
@@ -38,7 +40,7 @@ const platformArguments = { TARGETOS: "linux", TARGETARCH: "amd64" };
 
 /** @param base the configuration of the base image, whose variables and working directory apply to the instructions */
 export function builtStage(text: string, { target, args = {} }: Choice = {}, base: ImageConfig = {}): Stage {
-  const empty: Stage = { base: undefined, config: {}, variables: {}, copies: [], scripts: [] };
+  const empty: Stage = { base: undefined, config: {}, variables: {}, copies: [], inputs: [], scripts: [] };
   const stages: { readonly name: string | undefined; stage: Stage }[] = [];
   const named = (name: string | undefined) =>
     name === undefined ? undefined : stages.find((item) => item.name === name.toLowerCase())?.stage;
@@ -57,7 +59,16 @@ export function builtStage(text: string, { target, args = {} }: Choice = {}, bas
       const variables = Object.fromEntries(declared);
       if (last === undefined) Object.assign(global, variables);
       else last.stage = { ...last.stage, variables: { ...last.stage.variables, ...variables } };
-    } else if (last !== undefined) last.stage = after(last.stage, instruction, rest, base);
+    } else if (last !== undefined) {
+      const [, from] = /^(?:--\S+\s+)*--from=(\S+)/.exec(rest) ?? [];
+      const { inputs = [] } = named(from) ?? stages[Number(from)]?.stage ?? {};
+      last.stage = after(
+        { ...last.stage, inputs: [...new Set([...last.stage.inputs, ...inputs])] },
+        instruction,
+        rest,
+        base,
+      );
+    }
   }
   return named(target) ?? stages.at(-1)?.stage ?? empty;
 }
@@ -108,7 +119,8 @@ function after(stage: Stage, instruction: string, rest: string, base: ImageConfi
     case "ADD": {
       const isFromContext = !/(^|\s)--from=|<</.test(text);
       const copy = { sources: words.slice(0, -1), destination: absolute(words.at(-1)), isFromContext };
-      return { ...stage, copies: [...copies, copy] };
+      const local = isFromContext ? copy.sources.filter((source) => !source.includes(":")) : [];
+      return { ...stage, copies: [...copies, copy], inputs: [...stage.inputs, ...local] };
     }
     case "RUN":
       return { ...stage, scripts: [...scripts, jsonWords(text)?.join(" ") ?? withoutFlags(text)] };
