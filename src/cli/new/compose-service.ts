@@ -7,6 +7,7 @@ import { commandOf, withLabels, wordsWithLabels } from "./network/detected-calls
 import { stringsOf, type Typed, type TypedMap } from "./compose/compose-file.ts";
 import { homeOf } from "./home.ts";
 import { ownFieldsOf, reportDropped } from "./kernel.ts";
+import { variablesOf } from "./images/dockerfile.ts";
 import { portsOf } from "./images/image-ports.ts";
 import { memoryOfImage, outboundOfImage, publicImageFacts } from "./images/public-images.ts";
 import { resourcesOf } from "./compose-limits.ts";
@@ -86,8 +87,9 @@ export function translateService(service: ComposeService, app: App): TranslatedS
     return written && wordsWithLabels(app.secrets.inArguments(name, written), app.services);
   };
   const { config, secrets: secretFiles } = mountedFilesOf(service, app);
-  const command = words(keys["entrypoint"]);
-  const args = words(keys["command"]);
+  const [entrypoint, written] = [words(keys["entrypoint"]), words(keys["command"])];
+  // An empty entrypoint removes that of the image, which an empty command does not in Kubernetes.
+  const [command, args] = entrypoint?.join("") === "" ? [written] : [entrypoint, written];
   const served = isJob ? {} : servedOf(service, app);
   // Commands and checks add the secrets that they refer to.
   const environments = app.secrets.services.get(name);
@@ -117,8 +119,10 @@ export function translateService(service: ComposeService, app: App): TranslatedS
   reportData(service, { isPlaced, data, app });
   const calls = calleesOf(service, app);
   const { user } = app.users.get(name) ?? {};
-  const output = [...Object.values(env), ...commandOf(service)];
-  const resources = resourcesOf(keys, output, memoryOfImage(publicImage(keys, app.files)));
+  const { Env, Entrypoint, Cmd } = service.image?.built?.own ?? {};
+  const ofImage = entrypoint === undefined ? [...(Entrypoint ?? []), ...(written ?? Cmd ?? [])] : [];
+  const settings = [...Object.values({ ...variablesOf(Env), ...env }), ...ofImage, ...commandOf(service)];
+  const resources = resourcesOf(keys, settings, memoryOfImage(publicImage(keys, app.files)));
   const shared = {
     image: built ?? withTag(image),
     command,

@@ -92,3 +92,22 @@ it("names the missing files of the stages that the image needs", () => {
 it("proposes each variant of a Compose file", () => {
   expect(() => imported({ "compose.dev.yml": "", "compose.live.yml": "" })).toThrow(/dev.yml or .*live.yml$/);
 });
+
+const withServices = (services: object, files: Readonly<Record<string, string>> = {}) =>
+  imported({ Dockerfile, "compose.yaml": JSON.stringify({ services }), ...files });
+
+it.each([[[]], [""], [[""]]])("the entrypoint %j removes that of the image", (entrypoint) => {
+  const { sections } = withServices({ web: { build: ".", entrypoint, command: "work --all" } });
+  expect(valueAt(sections, ["services", "web", "command"])).toEqual(["work", "--all"]);
+  expect(valueAt(sections, ["services", "web", "args"])).toBeUndefined();
+});
+
+it.each([
+  ["ENV OPTS=-Xmx2g", {}, 3072],
+  ["ENV OPTS=-Xmx2g", { environment: { OPTS: "-Xmx1g" } }, 1536],
+  ["CMD java -Xmx2g Main", {}, 3072],
+  ["CMD java -Xmx2g Main", { command: "tidy" }, undefined],
+])("%s with %j gives the memory limit %s", (instruction, keys, limit) => {
+  const { sections } = withServices({ web: { build: ".", ...keys } }, { Dockerfile: Dockerfile + instruction });
+  expect(valueAt(sections, ["services", "web", "resources", "memoryLimitMiB"])).toBe(limit);
+});
