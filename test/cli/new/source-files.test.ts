@@ -111,3 +111,9 @@ it.each([
   const { sections } = withServices({ web: { build: ".", ...keys } }, { Dockerfile: Dockerfile + instruction });
   expect(valueAt(sections, ["services", "web", "resources", "memoryLimitMiB"])).toBe(limit);
 });
+
+it.each(["", "shop"])("MongoDB only gets a password with a user: %j", (user) => {
+  const environment = { MONGO_INITDB_ROOT_USERNAME: "$LOGIN", MONGO_INITDB_ROOT_PASSWORD: "$PASS" };
+  const { sections } = withServices({ db: { image: "mongo:8", environment } }, { ".env": `LOGIN=${user}\nPASS=` });
+  expect("security" in sections).toBe(user !== "");
+});

@@ -3,7 +3,14 @@ import { type ComposeFile, isTypedMap, pairsOf, stringsOf, type Typed, type Type
 import { publicImage } from "../images/builds.ts";
 import { isForPrograms } from "../images/image-ports.ts";
 import { envFilesOf } from "./compose-environment.ts";
-import { isDatabaseVariable, isInitialPassword, isOwnSecret, isSecret, markOf } from "../secrets/secret-names.ts";
+import {
+  isDatabaseVariable,
+  isInitialPassword,
+  isOwnSecret,
+  isSecret,
+  lacksUser,
+  markOf,
+} from "../secrets/secret-names.ts";
 import { loadProject, type Project } from "./compose-parts.ts";
 import { envText } from "./env-examples.ts";
 import { type EnvFile, invalidLine, readEnvFile } from "./env-file.ts";
@@ -119,9 +126,10 @@ function neededBy(services: TypedMap, files: ProjectFiles, marks: Readonly<Recor
     const empty = inFiles.flatMap(([name, value]): [string, string | null][] =>
       value === "" && isInitialPassword(name) ? [[name, marks[name] ?? null]] : [],
     );
+    const values = Object.fromEntries([...inFiles, ...pairsOf(keys["environment"])]);
     const ofDatabase = isForPrograms(publicImage(keys, files))
       ? [...empty, ...pairsOf(keys["environment"])].flatMap(([name, value]) =>
-          isDatabaseVariable(name) ? (value ?? []) : [],
+          isDatabaseVariable(name) && !lacksUser(name, values) ? (value ?? []) : [],
         )
       : [];
     return [

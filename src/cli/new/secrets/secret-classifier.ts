@@ -1,7 +1,7 @@
 import { hasStandIn } from "../compose/shell-secrets.ts";
 import { isForPrograms } from "../images/image-ports.ts";
 import { type FindOccurrences, occurrenceFinder, type Searched } from "./spans.ts";
-import { isDatabaseVariable, isInitialPassword, isMark, isSecret } from "./secret-names.ts";
+import { isDatabaseVariable, isInitialPassword, isMark, isSecret, lacksUser } from "./secret-names.ts";
 import type { ServiceEnvironment } from "./plan-secrets.ts";
 
 /** Sources of secrets other than environments. */
@@ -94,6 +94,7 @@ export function secretClassifier(
     isNeeded: (item, name) =>
       isItsOwn(item, name) &&
       isInitialPassword(name) &&
+      !lacksUser(name, item.values) &&
       !Object.keys(item.values).some((other) => mayBeEmpty.test(other)),
     isKept: (item, name, value) => {
       if (isMark(value)) return false;

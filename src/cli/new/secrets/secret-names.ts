@@ -23,6 +23,10 @@ export const isDatabaseVariable = (name: string): boolean => ofDatabase.test(nam
 export const isInitialPassword = (name: string): boolean =>
   /^(postgres|mysql_root|mariadb_root|mongo_initdb_root|rabbitmq_default|minio_root|elastic)_pass/i.test(name);
 
+/** Whether a variable is MongoDB's password without its user. It starts with both or with neither. */
+export const lacksUser = (name: string, values: Readonly<Record<string, string | null>>): boolean =>
+  name === "MONGO_INITDB_ROOT_PASSWORD" && values["MONGO_INITDB_ROOT_USERNAME"] === "";
+
 /** Marks a secret that is not generated yet, so that equal ones are recognized. */
 export const markOf = (variable: string): string => `\u0001${variable}\u0001`;
 export const isMark = (value: string): boolean => /^\u0001.*\u0001$/.test(value);
