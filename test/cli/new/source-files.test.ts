@@ -117,3 +117,14 @@ it.each(["", "shop"])("MongoDB only gets a password with a user: %j", (user) => 
   const { sections } = withServices({ db: { image: "mongo:8", environment } }, { ".env": `LOGIN=${user}\nPASS=` });
   expect("security" in sections).toBe(user !== "");
 });
+
+it("a long key keeps its length, and replaced values are named unless a database has them", () => {
+  const { sections, said } = withServices({
+    web: { build: ".", environment: { SIGNING_KEY: "xy".repeat(32), BANK_TOKEN: "issued", DB_PASSWORD: "sesame" } },
+    db: { image: "postgres:18", environment: { POSTGRES_PASSWORD: "sesame" } },
+  });
+  expect(sections["security"]).toEqual({
+    generatedSecrets: { db: {}, web: { keys: ["bank-token"] }, "web-64": { keys: ["signing-key"], length: 64 } },
+  });
+  expect(said).toContain("random values replace those of SIGNING_KEY, BANK_TOKEN;");
+});

@@ -22,9 +22,14 @@ export interface Decisions {
   readonly keptNames: ReadonlyMap<string, string>;
   /** Keys of the generated secrets. */
   readonly keys: ReadonlyMap<string, readonly string[]>;
+  /** Lengths of those whose values are longer than the default. */
+  readonly lengths: ReadonlyMap<string, number>;
   /** Variables that are secrets, by service. */
   readonly environments: ReadonlyMap<string, MutableEnvironment>;
 }
+
+/** Frameworks such as Phoenix reject a signing key below 64 characters, so values in this range keep their length. */
+const longKey = /^\S{64,512}$/;
 
 /** Decides the source of each secret variable. A value is either kept everywhere, or generated for each secret that has it. */
 export function decideSecrets(
@@ -43,8 +48,12 @@ export function decideSecrets(
   const sorted = [...all].sort((a, b) => Number(isDatabase(b)) - Number(isDatabase(a)));
 
   const values = new Map<string, string>();
+  const lengths = new Map<string, number>();
   const create = (service: string, name: string, value = name): string => {
-    const set = labelOf(service);
+    const { length } = longKey.exec(all.find((item) => item.service === service)?.values[name] ?? "")?.[0] ?? "";
+    // All keys of a secret have one length.
+    const set = length === 0 ? labelOf(service) : `${labelOf(service)}-${length}`;
+    if (length > 0) lengths.set(set, length);
     const isFree = (key: string) => (values.get(`${set}/${key}`) ?? value) === value;
     const key = [keyOf(name, service), labelOf(name)].find(isFree) ?? `${labelOf(name)}-2`;
     values.set(`${set}/${key}`, value);
@@ -94,7 +103,7 @@ export function decideSecrets(
     replaced.has(value) ? generate(groupOf(value, service, name), "cache", "password") : undefined;
   for (const { service } of all)
     for (const value of classifier.requestedBy(service)) sourceOf(value, service, "command");
-  return { replaced, sourceOf, keptNames, keys, environments };
+  return { replaced, sourceOf, keptNames, keys, lengths, environments };
 }
 
 /** `POSTGRES_PASSWORD` of the service postgres is its password, `MYSQL_ROOT_PASSWORD` its root-password. */

@@ -6,7 +6,8 @@ import { decideSecrets } from "./decisions.ts";
 import { secretGroups } from "./groups.ts";
 import { type Searched, wordEnd } from "./spans.ts";
 import { type Reference, withReferences, withVariables } from "./secret-references.ts";
-import { secretClassifier, type SecretSources } from "./secret-classifier.ts";
+import { isDatabase, secretClassifier, type SecretSources } from "./secret-classifier.ts";
+import { isDatabaseVariable, isMark } from "./secret-names.ts";
 
 /** A service's environment, with all variables substituted. */
 export interface ServiceEnvironment {
@@ -32,7 +33,7 @@ export interface SplitEnvironment {
 
 export interface SecretPlan {
   /** For quorum:security.generatedSecrets. */
-  readonly generatedSecrets: Readonly<Record<string, { readonly keys?: readonly string[] }>>;
+  readonly generatedSecrets: Readonly<Record<string, { readonly keys?: readonly string[]; readonly length?: number }>>;
   readonly services: ReadonlyMap<string, SplitEnvironment>;
   /** Whether a string contains one of the secrets. */
   readonly isIn: (text: string) => boolean;
@@ -50,8 +51,21 @@ export interface SecretPlan {
 export function planSecrets(all: readonly ServiceEnvironment[], inputs: SecretSources, report: Report): SecretPlan {
   const classifier = secretClassifier(all, inputs);
   const groupOf = secretGroups(all, inputs.commands, classifier);
-  const { replaced, sourceOf, keptNames, keys, environments } = decideSecrets(all, classifier, { ...inputs, groupOf });
-  reportSeparated(all, environments, report);
+  const { replaced, sourceOf, keptNames, keys, lengths, environments } = decideSecrets(all, classifier, {
+    ...inputs,
+    groupOf,
+  });
+  const variables = all.flatMap((item) =>
+    Object.entries(environments.get(item.service)?.generated ?? {}).map(([name, source]) => ({
+      service: item.service,
+      name,
+      source,
+      value: item.values[name] ?? "",
+      isOfDatabase: isDatabase(item) && isDatabaseVariable(name),
+    })),
+  );
+  reportSeparated(variables, report);
+  reportReplaced(variables, report);
   /** Name of the variable with a secret; adds the variable to the service if it has none yet. */
   const refer = (service: string, variable: string, value: string, written: string): string => {
     const { env = {}, generated = {}, kept = {} } = environments.get(service) ?? {};
@@ -111,7 +125,10 @@ export function planSecrets(all: readonly ServiceEnvironment[], inputs: SecretSo
   }
   return {
     generatedSecrets: Object.fromEntries(
-      [...keys].map(([set, own]) => [set, own.join() === "password" ? {} : { keys: own }]),
+      [...keys].map(([set, own]) => {
+        const length = lengths.get(set);
+        return [set, { ...(own.join() !== "password" && { keys: own }), ...(length !== undefined && { length }) }];
+      }),
     ),
     services: environments,
     isIn: (text) =>
@@ -133,20 +150,29 @@ export function planSecrets(all: readonly ServiceEnvironment[], inputs: SecretSo
   };
 }
 
+/** A variable whose value is generated. */
+interface Generated {
+  readonly service: string;
+  readonly name: string;
+  readonly source: string;
+  /** The one in Compose. */
+  readonly value: string;
+  readonly isOfDatabase: boolean;
+}
+
+/** Names the values that are replaced, except for the passwords of the app's databases: a name does not tell who issued a key. */
+function reportReplaced(generated: readonly Generated[], report: Report): void {
+  for (const { service, name, source, value } of generated)
+    if (value !== "" && !isMark(value) && !generated.some((other) => other.isOfDatabase && other.source === source))
+      report(
+        ["services", service, "environment", name],
+        "random values replace those of {}; move a key of an external service from secrets.generated to secrets.env",
+        name,
+      );
+}
+
 /** Names the variables that had one value and get different ones, as only the user knows whether the app compares them. */
-function reportSeparated(
-  all: readonly ServiceEnvironment[],
-  environments: SecretPlan["services"],
-  report: Report,
-): void {
-  const generated = all.flatMap(({ service, values }) =>
-    Object.entries(environments.get(service)?.generated ?? {}).map(([name, source]) => ({
-      service,
-      name,
-      source,
-      value: values[name],
-    })),
-  );
+function reportSeparated(generated: readonly Generated[], report: Report): void {
   for (const [value, holders] of Map.groupBy(generated, (item) => item.value)) {
     const separate = [...Map.groupBy(holders, ({ source }) => source).values()].flatMap(([first]) => first ?? []);
     const [first, second] = separate;
