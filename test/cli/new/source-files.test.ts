@@ -128,3 +128,19 @@ it("a long key keeps its length, and replaced values are named unless a database
   });
   expect(said).toContain("random values replace those of SIGNING_KEY, BANK_TOKEN;");
 });
+
+it.each([
+  [[], true],
+  [["80:80"], false],
+])("a service without a fixed port, whose client has the ports %j, is named: %s", (ports, isNamed) => {
+  const { said } = withServices({
+    web: { build: ".", ports: ["4000"] },
+    client: { build: ".", ports, depends_on: ["web"] },
+  });
+  expect(said.includes("web gets a random port")).toBe(isNamed);
+});
+
+it("names the additional ports of built code that a load balancer gets", () => {
+  const { said } = withServices({ web: { build: ".", ports: ["80:4000", "5005:5005", "127.0.0.1:6060:6060"] } });
+  expect(said).toContain("which may be public, also has port 5005;");
+});
