@@ -144,3 +144,29 @@ it("names the additional ports of built code that a load balancer gets", () => {
   const { said } = withServices({ web: { build: ".", ports: ["80:4000", "5005:5005", "127.0.0.1:6060:6060"] } });
   expect(said).toContain("which may be public, also has port 5005;");
 });
+
+const withCode = { Dockerfile: `${Dockerfile}WORKDIR /srv\nCOPY . .` };
+
+it("says that services no longer share their mounted code", () => {
+  const web = { build: ".", volumes: [".:/srv"] };
+  expect(withServices({ web, styles: web }, withCode).said).toContain(". is no longer shared by web, styles;");
+  expect(withServices({ web }, withCode).said).not.toContain("no longer shared");
+});
+
+it("names a working directory that stays empty", () => {
+  const web = { build: ".", volumes: ["./site:/srv", "./uploads:/uploads"] };
+  const { said } = withServices({ web }, { Dockerfile: `${Dockerfile}WORKDIR /srv` });
+  expect(said.match(/\S+ has no files/g)).toEqual(["./site has no files"]);
+});
+
+it.each([
+  [{}, true],
+  [{ ".dockerignore": ".env*" }, false],
+  [{ ".env": "MODE=1" }, false],
+])("with an example and %j, the image is said to lack .env: %s", (files, isSaid) => {
+  const { said } = withServices(
+    { web: { build: ".", env_file: ".env" } },
+    { ...withCode, ".env.example": "MODE=1", ...files },
+  );
+  expect(said.includes("the image of web has no .env")).toBe(isSaid);
+});

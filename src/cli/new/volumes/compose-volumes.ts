@@ -220,6 +220,12 @@ function isSkipped(
       ? `its build copies ${what} to ${target}, except for those in .dockerignore, which must list secrets`
       : `the Dockerfile copies ${what} to ${target}`;
     report(at, `${source} is not mounted in {}; ${copy}; what is written there ends with the pod`, name);
+    if (isShared(source))
+      report(
+        at,
+        `${source} is no longer shared by {}; if one writes files for another, such as assets: create them in the Dockerfile, or add a volume`,
+        name,
+      );
     return true;
   }
   if (source === "." || join(source, ".") === join(readBuild(keys)?.context ?? ".", ".")) {
@@ -230,6 +236,12 @@ function isSkipped(
     );
     return true;
   }
+  if (source.startsWith(".") && target === service.image?.built?.own.WorkingDir && isEmpty(source, files))
+    report(
+      at,
+      `${source} has no files, so the working directory of {} is an empty volume; if it is for code: add that, remove the stack file and run new again`,
+      name,
+    );
   return false;
 }
 
