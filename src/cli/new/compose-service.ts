@@ -15,6 +15,7 @@ import { calleesOf } from "./network/callees.ts";
 import type { Port } from "./network/ports.ts";
 import type { ChosenUser } from "./images/image-users.ts";
 import type { SecretPlan, ServiceEnvironment } from "./secrets/plan-secrets.ts";
+import { isLogin } from "./secrets/secret-names.ts";
 import { servicesAfter, servicesBefore } from "./one-off.ts";
 import { servedOf } from "./served.ts";
 import { isWithin } from "./compose/mounts.ts";
@@ -63,8 +64,6 @@ export interface TranslatedService {
 const unset = { secure: "unset" };
 /** Memory limit of an unknown image. For jobs the stack has no such default. */
 const foreignMemoryMiB = 1024;
-/** Variables with users' login credentials. */
-const login = /(admin|superuser|www_user|dashboard|login).*(pass|token)/i;
 /** Retries of a job whose database is still being created: with backoff they take about five minutes. */
 const patientRetries = 6;
 
@@ -104,9 +103,9 @@ export function translateService(service: ComposeService, app: App): TranslatedS
     const isShared = [...app.secrets.services].some(
       ([other, { generated: ofOther }]) => other !== name && Object.values(ofOther).includes(source),
     );
-    const isWebPort =
-      login.test(variable) || (/pass|pwd/i.test(variable) && !isShared && served["expose"] !== undefined);
-    if (isWebPort && known?.internal !== true)
+    const isForPeople =
+      isLogin(variable) || (/pass|pwd/i.test(variable) && !isShared && served["expose"] !== undefined);
+    if (isForPeople && known?.internal !== true)
       app.report(
         ["services", name, "environment", variable],
         `${variable} of {} is generated; to sign in, read it with: ${read}`,

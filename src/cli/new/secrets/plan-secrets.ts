@@ -7,7 +7,7 @@ import { secretGroups } from "./groups.ts";
 import { type Searched, wordEnd } from "./spans.ts";
 import { type Reference, withReferences, withVariables } from "./secret-references.ts";
 import { isDatabase, secretClassifier, type SecretSources } from "./secret-classifier.ts";
-import { isDatabaseVariable, isMark } from "./secret-names.ts";
+import { isDatabaseVariable, isLogin, isMark } from "./secret-names.ts";
 
 /** A service's environment, with all variables substituted. */
 export interface ServiceEnvironment {
@@ -160,10 +160,15 @@ interface Generated {
   readonly isOfDatabase: boolean;
 }
 
-/** Names the values that are replaced, except for the passwords of the app's databases: a name does not tell who issued a key. */
+/** Names the values that are replaced, except for logins and the passwords of the app's databases: a name does not tell who issued a key. */
 function reportReplaced(generated: readonly Generated[], report: Report): void {
   for (const { service, name, source, value } of generated)
-    if (value !== "" && !isMark(value) && !generated.some((other) => other.isOfDatabase && other.source === source))
+    if (
+      value !== "" &&
+      !isMark(value) &&
+      !isLogin(name) &&
+      !generated.some((other) => other.isOfDatabase && other.source === source)
+    )
       report(
         ["services", service, "environment", name],
         "random values replace those of {}; move a key of an external service from secrets.generated to secrets.env",

@@ -17,6 +17,10 @@ export const isSecret = (name: string, value: string): boolean =>
 /** Whether an unset variable is a password between the app's own services, and not a key of an external service. */
 export const isOwnSecret = (name: string): boolean => isSecret(name, "") && !ofOthers.test(name);
 
+/** Whether a variable has a user's login credentials. */
+export const isLogin = (name: string): boolean =>
+  /(admin|superuser|www_user|dashboard|login).*(pass|token)/i.test(name);
+
 export const isDatabaseVariable = (name: string): boolean => ofDatabase.test(name);
 
 /** Whether a database does not start without this variable. */
