@@ -4,10 +4,11 @@ import { ensureImages } from "../../src/local/local-images.ts";
 import { waitForNotifications, receivedRequests, webhookService, messagesOn } from "../support/webhook-receiver.ts";
 import { OwnStack, type Sections } from "../e2e/support/own-stack.ts";
 import { eventually, kubectl, pods } from "../e2e/support/quorum.ts";
+import { stopService } from "./support/stop-service.ts";
 
 const stack = new OwnStack("alert-pair");
 const port = 9488;
-const app = { image: "app", role: "web", replicas: 1, resources: { cpuMillis: 20, memoryMiB: 96 } };
+const app = { image: "app", role: "web", replicas: 2, resources: { cpuMillis: 20, memoryMiB: 96 } };
 const on = (service: string) => ["ServiceDown", service] as const;
 /** Longer than a replica's silence after its start, and than Prometheus takes to send it the firing alerts. */
 const settledMs = 90_000;
@@ -17,6 +18,7 @@ const sections = (groupWaitSeconds: number): Sections => ({
   monitoring: {
     prometheus: { enabled: true, replicas: 2, scrapeIntervalSeconds: 5, retentionDays: 1, cpuMillis: 50 },
     metricsServer: { enabled: false },
+    kubeStateMetrics: { enabled: false },
     alertmanager: {
       enabled: true,
       replicas: 2,
@@ -28,8 +30,6 @@ const sections = (groupWaitSeconds: number): Sections => ({
   },
 });
 
-const scale = (service: string, replicas: number) =>
-  kubectl(["scale", `deployment/${service}`, "--namespace", stack.apps, `--replicas=${replicas}`]);
 const inMember = (ordinal: number, ...command: string[]) =>
   kubectl(["exec", "--namespace", stack.monitoring, `alertmanager-${ordinal}`, "--", ...command]);
 const amtool = (ordinal: number, ...args: string[]) =>
@@ -69,7 +69,7 @@ describe("two Alertmanager replicas with two Prometheus replicas", () => {
   });
 
   it("notify once, even if one of each is killed while the alert fires", async () => {
-    await scale("shop", 0);
+    await stopService(stack, "shop");
     await waitForNotifications(port, on("shop"), 1, 180);
     await kill("alertmanager-0", "prometheus-0");
     await bothReady("alertmanager");
@@ -80,7 +80,7 @@ describe("two Alertmanager replicas with two Prometheus replicas", () => {
   });
 
   it("notify once, even if one of each is killed before the notification", async () => {
-    await scale("cart", 0);
+    await stopService(stack, "cart");
     // It fires after a minute.
     await sleep(40_000);
     expect(await statuses("cart")).toEqual([]);

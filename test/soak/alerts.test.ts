@@ -4,6 +4,7 @@ import { ensureImages } from "../../src/local/local-images.ts";
 import { waitForNotifications, receivedRequests, webhookService, messagesOn } from "../support/webhook-receiver.ts";
 import { OwnStack, type Sections } from "../e2e/support/own-stack.ts";
 import { eventually, kubectl, only } from "../e2e/support/quorum.ts";
+import { stopService } from "./support/stop-service.ts";
 import { Traffic } from "./support/traffic.ts";
 
 const stack = new OwnStack("alerts");
@@ -19,13 +20,14 @@ const errors = ["ServiceErrorsHigh", "till"] as const;
 const app = { image: "app", role: "web", replicas: 1, resources: { cpuMillis: 20, memoryMiB: 96 } };
 const sections = (failPercent: number): Sections => ({
   services: {
-    shop: app,
+    shop: { ...app, replicas: 2 },
     till: { ...app, expose: { port: failingPort }, env: { FAIL_PERCENT: String(failPercent) } },
     hook: webhookService(port),
   },
   monitoring: {
     prometheus: { enabled: true, scrapeIntervalSeconds: 5, retentionDays: 1, cpuMillis: 50 },
     metricsServer: { enabled: false },
+    kubeStateMetrics: { enabled: false },
     alertmanager: {
       enabled: true,
       // Long enough to group alerts that are a moment apart, short enough to wait for.
@@ -39,8 +41,6 @@ const sections = (failPercent: number): Sections => ({
 // From the start, since the error alert needs two minutes of errors: the other tests run in the meantime.
 const traffic = new Traffic(`http://localhost:${failingPort}/api/job/run/wakeUp`);
 
-const scale = (replicas: number) =>
-  kubectl(["scale", "deployment/shop", "--namespace", stack.apps, `--replicas=${replicas}`]);
 const heartbeats = async () => (await receivedRequests(port)).filter(({ path }) => path === "/heartbeat");
 
 beforeAll(async () => {
@@ -56,7 +56,7 @@ afterAll(async () => {
 describe("an alert", () => {
   test("pipeline that works sends a heartbeat every interval", async () => {
     // Started now, since the next test has to wait for it.
-    await scale(0);
+    await stopService(stack, "shop");
     const beats = await eventually("three heartbeats", 240, async () => {
       const all = await heartbeats();
       return all.length >= 3 ? all : undefined;
@@ -82,7 +82,7 @@ describe("an alert", () => {
     await sleep(thriceSeconds * 1000);
     expect(await messagesOn(port, ...down)).toHaveLength(1);
 
-    await scale(1);
+    await kubectl(["scale", "deployment/shop", "--namespace", stack.apps, "--replicas=2"]);
     const told = await waitForNotifications(port, down, 2, 120);
     await sleep(10_000);
     expect(await messagesOn(port, ...down)).toHaveLength(2);

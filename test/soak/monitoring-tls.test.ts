@@ -174,6 +174,7 @@ describe("monitoring with certificates", () => {
     expect(all.map(({ metadata, spec }) => `${metadata.namespace}/${spec.secretName}`).sort()).toEqual([
       `${stack.apps}/monitoring-authority`,
       `${stack.monitoring}/alertmanager-server-tls`,
+      `${stack.monitoring}/kube-state-metrics-server-tls`,
       `${stack.monitoring}/monitoring-authority`,
       `${stack.monitoring}/otel-gateway-server-tls`,
       `${stack.monitoring}/prometheus-server-tls`,
@@ -185,12 +186,13 @@ describe("monitoring with certificates", () => {
   test("scrapes every component, over HTTPS if it supports that", async () => {
     const all = await eventually("every target to be up", 120, async () => {
       const found = await targets();
-      return found.every(({ health }) => health === "up") ? found : undefined;
+      return found.length > 0 && found.every(({ health }) => health === "up") ? found : undefined;
     });
     const schemes = new Map(all.map(({ labels, scrapeUrl }) => [labels["job"], new URL(scrapeUrl).protocol]));
     expect(Object.fromEntries(schemes)).toEqual({
       prometheus: "https:",
       alertmanager: "https:",
+      "kube-state-metrics": "https:",
       "victoria-logs": "https:",
       "otel-gateway": "http:",
       zipkin: "http:",
