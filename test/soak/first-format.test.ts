@@ -14,6 +14,8 @@ const port = 9481;
 const directory = mkdtempSync(join(tmpdir(), "quorum-first-format-"));
 
 const sections: Sections = {
+  // With a build, the first release would start a Docker daemon of its own.
+  images: { ...stack.images, builds: {} },
   monitoring: {
     prometheus: {
       scrapeIntervalSeconds: 5,
@@ -41,7 +43,7 @@ async function upByFirstRelease(): Promise<void> {
   const [old, current] = [read(file), read(join(projectRoot, "data/images.yaml"))];
   for (const [name, image] of Object.entries(old)) image.tag = current[name]?.tag ?? image.tag;
   writeFileSync(file, stringify(old));
-  const args = ["src/cli/main.ts", "up", ...stack.flags(sections)];
+  const args = ["engine/cli.ts", "up", ...stack.flags(sections)];
   const { code, stdout, stderr } = await runProcess(process.execPath, args, { cwd: directory });
   if (code !== 0) throw new Error(`up of ${firstRelease} ended with ${code}\n${stdout}\n${stderr}`);
 }

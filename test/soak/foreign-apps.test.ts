@@ -23,11 +23,14 @@ const asker = server(`
     answer.resume();
   }).on("error", (error) => response.end(error.message));`);
 
+/** Stack dev has requested most of two cores. */
+const small = { image: "node", resources: { cpuMillis: 10 } };
+
 const services = {
-  worker: { image: "node", command: node("setInterval(() => undefined, 1000)") },
-  health: { image: "node", port: 3000, command: node(ownHealth), probes: "/-/ready" },
+  worker: { ...small, command: node("setInterval(() => undefined, 1000)") },
+  health: { ...small, port: 3000, command: node(ownHealth), probes: "/-/ready" },
   migrated: {
-    image: "node",
+    ...small,
     port: 3000,
     command: node(told),
     volumes: { shared: { mountPath: "/shared", emptyDir: {} } },
@@ -38,11 +41,11 @@ const services = {
       ],
     },
   },
-  asker: { image: "node", port: 3000, command: node(asker), access: { configmaps: ["get", "list"] } },
+  asker: { ...small, port: 3000, command: node(asker), access: { configmaps: ["get", "list"] } },
 };
 const jobs = {
   secretive: {
-    image: "node",
+    ...small,
     command: ["sh", "-c", '[ "$(cat /run/keys/token)" = "0042 letters" ]'],
     secrets: { files: { "/run/keys/token": "0042 letters" } },
   },

@@ -18,6 +18,7 @@ function withTwoMore(round: number): string {
         replicas: replicasIn(round),
         port: 8080,
         scrape: false,
+        resources: { cpuMillis: 10 },
         config: { "round.txt": String(round) },
       };
       setPath(config, ["quorum:services", name], service);

@@ -14,11 +14,13 @@ beforeAll(async () => {
     services: {
       cache: {
         image: "redis:7",
+        resources: { cpuMillis: 10 },
         args: ["--appendonly", "yes", "--maxmemory", "50mb"],
         volumes: { data: { mountPath: "/data", storageGiB: 1 } },
       },
       site: {
         image: "nginx:1.22",
+        resources: { cpuMillis: 10 },
         config: {
           "/etc/nginx/conf.d/default.conf": 'server { listen 80; location / { return 200 "as configured"; } }',
         },

@@ -39,6 +39,8 @@ describe("an existing cluster", () => {
           (name) => `- ${kind} monitoring-agents/${prefix}${name}`,
         );
       expect(changes(stdout).map((line) => line.split("  ")[0])).toEqual([
+        // Only the stack's own pods are restricted there.
+        "~ admissionregistration.k8s.io/v1 ValidatingAdmissionPolicy quorum-dev-trusted-images",
         ...["apps", "monitoring", "monitoring-agents"].map((namespace) => `~ v1 LimitRange ${namespace}/quorum`),
         "~ v1 ResourceQuota monitoring-agents/quorum",
         ...[

@@ -17,6 +17,8 @@ const stack = (publicKey?: string) =>
   editedDev("supply-chain", (config) => {
     setPath(config, ["quorum:images", "registry"], registry);
     setPath(config, ["quorum:images", "builds", "app", "digest"], digest);
+    // Its image is a build of the stack too, and is not copied.
+    setPath(config, ["quorum:monitoring", "dashboards"], { enabled: false });
     if (publicKey !== undefined) setPath(config, ["quorum:security", "signatures"], { publicKey });
   });
 

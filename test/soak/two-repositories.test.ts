@@ -9,7 +9,7 @@ import { kubectl, pods, succeed, verbose } from "../e2e/support/quorum.ts";
 import { projectRoot } from "../../src/system/paths.ts";
 
 /** Files of a checkout that are not copied: they are generated, or belong to a running stack. */
-const notCopied = /^(\.git|\.quorum|node_modules|app\/node_modules|coverage|dist)$/;
+const notCopied = /^(\.git|\.quorum|(.*\/)?node_modules|coverage|dist)$/;
 /** Another team's fork of this project. */
 const fork = mkdtempSync(join(tmpdir(), "team-"));
 const uids = async () => (await pods()).map(({ uid }) => uid).sort();

@@ -128,6 +128,8 @@ export class Flux {
 
   async stop(): Promise<void> {
     if (this.#controller.exitCode === null) {
+      // After a failed test: without the controller, their finalizers would keep the namespace forever.
+      await this.deleteEntries();
       const ended = new Promise((resolve) => this.#controller.once("exit", resolve));
       this.#controller.kill();
       await ended;
