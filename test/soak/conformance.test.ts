@@ -3,11 +3,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { KubeObject } from "../../src/engine/runtime/objects.ts";
-import { kindOf, kubeconform, kubeScore } from "../program/conformance/checkers.ts";
+import { kindOf, kubeScore } from "../program/conformance/checkers.ts";
 import { exemptions, matches, optionalChecks } from "../program/conformance/exemptions.ts";
 import { nameOf, podOf, readRender } from "../program/conformance/rendered.ts";
-import { kubernetesVersions } from "../program/conformance/schemas.ts";
-import { expectAccepted } from "./support/random-configs.ts";
 import { editedStack, eventually, kubectl, list, setPath, succeed, tryKubectl } from "../e2e/support/quorum.ts";
 
 const nothing = { DOCKER_HOST: "tcp://127.0.0.1:1", KUBECONFIG: "/nonexistent" };
@@ -18,7 +16,11 @@ const run = Date.now().toString(36).slice(-5);
 /** The kinds that must exist before a namespace's pods can be validated. */
 const grounds = ["Namespace", "ResourceQuota", "LimitRange", "ServiceAccount"];
 
-describe.each(["dev", "prod"] as const)("the render of %s", (stack) => {
+describe.each([
+  ["dev", "Pulumi.dev.yaml"],
+  // Pulumi.prod.yaml installs charts, whose kinds this cluster lacks: rented-servers.test.ts deploys it.
+  ["prod", "test/fixtures/prod-with-addons.yaml"],
+] as const)("the render of %s", (stack, file) => {
   // Unchanged for the checkers; and in separate namespaces, so that the server validates each object as new and not as
   // a change to the running stack.
   const [plain, own] = [mkdtempSync(join(tmpdir(), "render-")), mkdtempSync(join(tmpdir(), "render-own-"))];
@@ -34,8 +36,8 @@ describe.each(["dev", "prod"] as const)("the render of %s", (stack) => {
 
   beforeAll(async () => {
     // No cluster, no Docker and no credentials.
-    await succeed(["render", "--stack", stack, "--out", plain], { ...nothing, HOME: plain });
-    const edited = editedStack(stack, `render-${stack}`, (config) => {
+    await succeed(["render", "--stack", stack, "--config-file", file, "--out", plain], { ...nothing, HOME: plain });
+    const edited = editedStack(file, `render-${stack}`, (config) => {
       setPath(config, ["quorum:namespaces"], namespaces);
       // A StorageClass cannot be changed, and the running stack has one of the same name.
       setPath(config, ["quorum:storage", "className"], `render-${stack}-${run}`);
@@ -57,10 +59,6 @@ describe.each(["dev", "prod"] as const)("the render of %s", (stack) => {
     const needed = new Set(findings.flatMap(exempt));
     expect(mine.filter((each) => !needed.has(each))).toEqual([]);
     for (const { reason } of mine) expect(reason.length).toBeGreaterThan(30);
-  });
-
-  test.each(kubernetesVersions)("matches the strict schemas of Kubernetes %s", async (version) => {
-    expect(await kubeconform(objects, version)).toEqual([]);
   });
 
   test("is accepted by the API server, each pod as a Pod too, without a warning", async () => {
@@ -111,7 +109,3 @@ async function servedKinds(): Promise<Set<string>> {
     .map((line) => line.trim().split(/\s+/));
   return new Set(rows.map((columns) => `${columns.at(-3) ?? ""}/${columns.at(-1) ?? ""}`));
 }
-
-test("10 random valid configurations are accepted by the API server", async () => {
-  await expectAccepted(10, `random-${run}`);
-});

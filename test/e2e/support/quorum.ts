@@ -210,8 +210,8 @@ export async function query(expression: string): Promise<number | undefined> {
 }
 
 /** Writes a copy of a stack's file, changed by `edit`, and returns its path for --config-file. */
-export function editedStack(stack: string, name: string, edit: (config: Record<string, unknown>) => void): string {
-  const document = parse(readFileSync(join(projectRoot, `Pulumi.${stack}.yaml`), "utf8")) as {
+export function editedStack(source: string, name: string, edit: (config: Record<string, unknown>) => void): string {
+  const document = parse(readFileSync(join(projectRoot, source), "utf8")) as {
     config: Record<string, unknown>;
   };
   edit(document.config);
@@ -221,7 +221,7 @@ export function editedStack(stack: string, name: string, edit: (config: Record<s
 }
 
 export const editedDev = (name: string, edit: (config: Record<string, unknown>) => void) =>
-  editedStack("dev", name, edit);
+  editedStack("Pulumi.dev.yaml", name, edit);
 
 /** Changes one value deep in a configuration. */
 export function setPath(config: Record<string, unknown>, path: readonly string[], value: unknown): void {
