@@ -1,4 +1,4 @@
-import { readFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { BackedUpShop, setAsideKey } from "./support/backed-up-shop.ts";
 import { kubectl } from "../e2e/support/quorum.ts";
@@ -44,5 +44,61 @@ describe("a volume", () => {
     await shop.ready();
     expect(await shop.read("orders")).toContain(precious);
     expect(await shop.files()).toEqual([".quorum-volume-id", "orders"]);
+  });
+});
+
+async function failing(...words: string[]): Promise<string> {
+  const ended = await shop.tryBackup(...words);
+  expect(ended.code).toBe(1);
+  return ended.stdout + ended.stderr;
+}
+
+describe("a restore", () => {
+  it("does not touch a non-empty volume, or backs it up before overwriting it", async () => {
+    await shop.write("orders", "a newer order");
+    expect(await failing("restore", "shop/data", "--yes")).toMatch(/the volume is not empty \(orders/);
+    await shop.ready();
+    expect(await shop.read("orders")).toContain("a newer order");
+
+    await shop.backup("restore", "shop/data", "--yes", "--overwrite");
+    await shop.ready();
+    expect(await shop.read("orders")).toContain(precious);
+    expect((await shop.backup("list", "shop/data")).stdout).toMatch(/before-restore/);
+  });
+
+  it("that was interrupted is finished by the next run", async () => {
+    // The state after a run that was killed once it had stopped the pods and started writing.
+    await shop.write(".quorum-restore", "latest");
+    await shop.write("orders", "half of it");
+    const patch = {
+      metadata: { annotations: { "quorum.dev/replicas-before-restore": "1" } },
+      spec: { replicas: 0 },
+    };
+    const shopSet = ["patch", "statefulset", "shop", "-n", shop.stack.apps];
+    await kubectl([...shopSet, "--type=merge", "-p", JSON.stringify(patch)]);
+    const { stdout } = await shop.backup("restore", "shop/data", "--yes");
+    expect(stdout).toMatch(/is stopped by an incomplete restore[^]*resuming an incomplete restore/);
+    await shop.ready();
+    expect(await shop.read("orders")).toContain(precious);
+    expect(await shop.files()).toEqual([".quorum-volume-id", "orders"]);
+  });
+});
+
+describe("a repository", () => {
+  it("reports a wrong password", async () => {
+    await shop.setPassword("another password");
+    expect(await failing("check")).toMatch(/the password of quorum:backup is wrong for this repository/);
+    await shop.setPassword();
+  });
+
+  it("that is damaged is detected, and no snapshot is deleted", async () => {
+    const before = shop.snapshotFiles();
+    const [pack = ""] = shop.packFiles();
+    const bytes = readFileSync(pack);
+    bytes.writeUInt8((bytes[20] ?? 0) ^ 0xff, 20);
+    writeFileSync(pack, bytes);
+    expect(await failing("check", "shop/data/0")).toMatch(/the repository is damaged/);
+    expect(await failing("run", "shop/data")).toMatch(/the repository is damaged, so no backup is deleted/);
+    expect(shop.snapshotFiles()).toEqual(expect.arrayContaining(before));
   });
 });

@@ -106,7 +106,15 @@ beforeAll(async () => {
 }, 1_800_000);
 afterAll(async () => {
   await succeed(["down", "--stack", stack, "--yes"], kube);
-  await kubectl(["delete", "namespace", stack, `${stack}-monitoring`, "--ignore-not-found", "--wait=false"]);
+  await kubectl([
+    "delete",
+    "namespace",
+    stack,
+    `${stack}-baseline`,
+    `${stack}-monitoring`,
+    "--ignore-not-found",
+    "--wait=false",
+  ]);
   // It lists the volumes that `down` has kept.
   await kubectl([
     "delete",
@@ -127,6 +135,7 @@ it("an app with web, worker, database, cache and object store runs without an ed
   await newStack([stack, "--from", directory], undefined, (expected, sources) =>
     readImages(expected, { ...sources, open }),
   ).finally(() => output.mockRestore());
+  await succeed(["preview", "--stack", stack], kube);
   await succeed(["up", "--stack", stack, "--timeout", "1200"], kube);
   const fills = [...message.matchAll(/npx quorum fill (.*)/g)].map(([, words = ""]) => words.split(" "));
   expect(fills, message).toHaveLength(3);

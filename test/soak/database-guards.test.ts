@@ -6,7 +6,7 @@ import { kubectl, pods, quorum } from "../e2e/support/quorum.ts";
 import { fakeProgram } from "../support/fake-program.ts";
 import { temporaryDirectory } from "../support/temporary-files.ts";
 import { ensureOfficialImages } from "../e2e/support/official-images/build.ts";
-import { inPod } from "../e2e/support/official-images/in-pod.ts";
+import { expectRestricted, inPod, losePods } from "../e2e/support/official-images/in-pod.ts";
 
 const stack = new OwnStack("guards");
 const minutes = 60_000;
@@ -34,6 +34,12 @@ beforeAll(async () => {
   await query("db", "CREATE TABLE orders AS SELECT generate_series(1, 1000)");
 }, 20 * minutes);
 afterAll(() => stack.down(), 10 * minutes);
+
+it("runs restricted, and keeps the rows when its pod is lost", async () => {
+  await expectRestricted(stack);
+  await losePods(stack, "db");
+  expect(await orders("db")).toBe("1000");
+});
 
 it("refuses each edit that would lose the data, and the pod keeps running", { timeout: 10 * minutes }, async () => {
   const before = await pods("db", stack.apps);

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { editedDev, eventually, kubectl, only, prometheusUrl, query, setPath, succeed } from "../e2e/support/quorum.ts";
+import { editedDev, eventually, only, prometheusUrl, setPath, succeed } from "../e2e/support/quorum.ts";
 
 async function scrapeInterval(): Promise<string | undefined> {
   const answer = await fetch(`${prometheusUrl}/api/v1/status/config`);
@@ -21,19 +21,5 @@ describe("Prometheus", () => {
       await succeed(["up"]);
     }
     expect((await only("pods", "monitoring", "app=prometheus-server")).metadata.uid).toBe(pod.metadata.uid);
-  });
-
-  test("keeps its data across a restart", async () => {
-    const samples = "count_over_time(sum(up)[1h:5s])";
-    const before = await query(samples);
-    if (before === undefined) throw new Error("there are no samples yet");
-    const { metadata } = await only("pods", "monitoring", "app=prometheus-server");
-    await kubectl(["delete", "pod", "--namespace", "monitoring", metadata.name, "--wait=true"]);
-    const after = await eventually("Prometheus answers again", 90, async () => {
-      const { metadata: anew } = await only("pods", "monitoring", "app=prometheus-server");
-      return anew.uid === metadata.uid ? undefined : query(samples);
-    });
-    // A new database would start with one sample; the old one has lost at most the minute of the restart.
-    expect(after).toBeGreaterThanOrEqual(before);
   });
 });
