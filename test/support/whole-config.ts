@@ -189,6 +189,7 @@ export function wholeConfig(base: Sections): Sections {
       proxyImages: ["registry.example.com/istio/proxyv2:1.30.2"],
       trustDomain: "example.org",
       external: {
+        ...(base["mesh"]?.["external"] as object | undefined),
         bank: {
           host: "bank.example.com",
           port: 443,
