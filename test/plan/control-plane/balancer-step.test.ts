@@ -122,6 +122,15 @@ describe("the load balancer's step on a host without a cluster", () => {
     expect(host.signals).toEqual([]);
   });
 
+  it("keeps a second API server that the plan no longer has, only if the host still runs it", () => {
+    const config = () => host.read(`${directory}/haproxy/haproxy.cfg`);
+    host.run(script);
+    expect(config()).not.toContain(":6453");
+    host.put("etc/kubernetes/manifests/kube-apiserver2.yaml");
+    host.run(script);
+    expect(config()).toMatch(/^backend answering\n {2}server \S+ 192.0.2.1:6453 check/m);
+  });
+
   it("gives HAProxy the CA certificate as soon as it exists, and no key", () => {
     mkdirSync(join(host.root, "etc/kubernetes/pki"));
     host.put("etc/kubernetes/pki/ca.crt", "CERTIFICATE");

@@ -1,4 +1,5 @@
 import {
+  apiPort,
   type BalancerHost,
   type BalancerPlan,
   type ControlPlanePlan,
@@ -7,6 +8,7 @@ import {
   waitForKubeadmLines,
   pki,
   type PlannedHost,
+  portStep,
   type StepContext,
 } from "../layout/index.ts";
 import { balancerHealthPort, balancerHost } from "./balancer.ts";
@@ -102,6 +104,7 @@ export function balancerScript({ plan, images }: StepContext, host: PlannedHost)
     ),
     ...balancerFiles(balancer, own, images ?? {}).flatMap(({ path, mode, text }) => [
       putFile(`${directory}/new`, "600", text),
+      ...(path.endsWith("/haproxy.cfg") ? leavingServerLines(balancer, own) : []),
       // A worker's kubelet would start it at once, before all others send to it, and it would claim the address.
       path === podFile("keepalived")
         ? `if [ -e ${hostDirectory}/join.started ] && [ ! -e ${hostDirectory}/join.done ] && [ ! -e ${path} ]; then fill ${waitingKeepalived} ${mode}; else fill ${path} ${mode}; fi`
@@ -112,6 +115,18 @@ export function balancerScript({ plan, images }: StepContext, host: PlannedHost)
     `reached() { timeout 2 bash -c ': </dev/tcp/${balancer.address}/${balancer.port}' 2>/dev/null; }`,
     `wait_for ${balancerSeconds} reached || fail "quorum:controlPlane.balancer.address ${balancer.address} does not respond at port ${balancer.port} on ${host.name}; check the logs of ${pods[balancer.kind].join(" and ")} on ${host.address}"`,
   );
+}
+
+/**
+ * A second API server that the plan no longer has runs until `resize` ends it. HAProxy keeps it as a last resort: when one host
+ * grows to several, its first API server restarts before another host has joined.
+ */
+function leavingServerLines({ servers }: BalancerPlan, { name, address }: BalancerHost): string[] {
+  if (servers.filter(({ host }) => host === name).length > 1) return [];
+  const server = `server ${name}.2 ${address}:${apiPort + portStep} check inter 1s fall 2 rise 1`;
+  return [
+    `[ ! -e ${manifests}/kube-apiserver2.yaml ] || sed -i 's/^backend answering$/&\\n  ${server}/' ${directory}/new`,
+  ];
 }
 
 /** @param marker file that exists once the address is the cluster's own */

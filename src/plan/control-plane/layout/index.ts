@@ -8,6 +8,7 @@ export {
   type EtcdMember,
   etcdMembers,
   etcdModeOf,
+  portStep,
 } from "./etcd-members.ts";
 export type { ExtraFlags, HardeningSettings, IssuerSettings } from "./hardening-settings.ts";
 export { hostKeyWarnings } from "./host-keys.ts";
