@@ -170,3 +170,12 @@ it.each([
   );
   expect(said.includes("the image of web has no .env")).toBe(isSaid);
 });
+
+it.each([
+  ['"csrf-token": "^2.0.0"', "config"],
+  ['"resolved": "https://ci:sesame@packages.example/a.tgz"', "secrets"],
+])("a mounted lock file with %s is in %s", (line, key) => {
+  const web = { build: ".", volumes: ["./package-lock.json:/srv/package-lock.json"] };
+  const { sections } = withServices({ web }, { "package-lock.json": `{\n${line}\n}` });
+  expect(sections).toHaveProperty(["services", "web", key]);
+});

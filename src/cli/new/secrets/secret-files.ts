@@ -18,6 +18,8 @@ const contents = [
   /:\/\/[^:@/\s$]+:[^@/\s$]+@/,
 ];
 const setting = /^[ \t]*-?[ \t]*["']?([\w.-]+)["']?[ \t]*[=:][ \t]*["']?([^\s"'#,;]+)/gm;
+/** Their keys are names of packages, such as `jsonwebtoken`. */
+const packageList = /(^|\/)(package|composer)\.json$|[.-]lock(\.json|\.yaml)?$/;
 /** Start of a value that is a reference. */
 const reference = /^[$<{%[|>&*!]/;
 
@@ -25,7 +27,7 @@ const reference = /^[$<{%[|>&*!]/;
 export function isSecretFile(path: string, text: string): boolean {
   if (names.test(path) || contents.some((content) => content.test(text))) return true;
   // In source code, `password` on the right-hand side is a variable's name.
-  if (isProgram(path)) return false;
+  if (isProgram(path) || packageList.test(path)) return false;
   return [...text.matchAll(setting)].some(
     ([, name = "", value = ""]) => !/^key$/i.test(name) && !reference.test(value) && isSecret(name, value),
   );
