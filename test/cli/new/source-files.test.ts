@@ -130,14 +130,16 @@ it("a long key keeps its length, and replaced values are named unless a database
 });
 
 it.each([
-  [[], true],
-  [["80:80"], false],
-])("a service without a fixed port, whose client has the ports %j, is named: %s", (ports, isNamed) => {
-  const { said } = withServices({
-    web: { build: ".", ports: ["4000"] },
+  [["4000", "5005"], [], { port: 4000 }],
+  [[{ target: 4000 }], [], { port: 4000 }],
+  [["127.0.0.1::4000", "5005"], [], undefined],
+  [["4000"], ["80:80"], undefined],
+])("built code with the ports %j, whose client has %j, exposes %j", (own, ports, expose) => {
+  const { sections } = withServices({
+    web: { build: ".", ports: own },
     client: { build: ".", ports, depends_on: ["web"] },
   });
-  expect(said.includes("web gets a random port")).toBe(isNamed);
+  expect(valueAt(sections, ["services", "web", "expose"])).toEqual(expose);
 });
 
 it("names the additional ports of built code that a load balancer gets", () => {

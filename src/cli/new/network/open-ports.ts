@@ -8,7 +8,7 @@ import { healthOf } from "../health.ts";
 import { isForPrograms, portsOf, portByName, similarKnownImage } from "../images/image-ports.ts";
 import { publicImageFacts } from "../images/public-images.ts";
 import { listenersOf } from "./listeners.ts";
-import { type Port, readPorts } from "./ports.ts";
+import { isPublished, type Port, readPorts } from "./ports.ts";
 import { routedPort } from "./traefik.ts";
 
 /** Ports of each service that has one; the main one is the first. */
@@ -22,6 +22,7 @@ export function portsOfAll(
     strings: [...(item.strings ?? []), ...copiedStrings(item, files)],
   }));
   const hasOwnCode = services.some((item) => isOwnCode(item, files));
+  const fronts = withCopied.filter(({ keys }) => readPorts(keys["ports"], keys["expose"]).length > 0);
   const found = services.map((service): [string, readonly Port[]] => {
     const { name, keys } = service;
     const written = readPorts(keys["ports"], keys["expose"]);
@@ -79,7 +80,14 @@ export function portsOfAll(
       same.find(({ protocol }) => protocol === "TCP") ??
       same[0] ??
       declared.find((port) => port.number === number) ?? { number, protocol: "TCP" };
-    return [name, [isUncertain ? { ...main, isUncertain } : main, ...all.filter((port) => port !== main)]];
+    // Behind a proxy or next to a fixed port, a random one is not meant for users.
+    const isEntrance =
+      isOwnCode(service, files) &&
+      isPublished(number, keys["ports"]) &&
+      written.every(({ published }) => published === undefined) &&
+      !isCalled(service, fronts, environments);
+    const first = { ...main, ...(isUncertain && { isUncertain }), ...(isEntrance && { published: number }) };
+    return [name, [first, ...all.filter((port) => port !== main)]];
   });
   return new Map(found.filter(([, ports]) => ports.length > 0));
 }

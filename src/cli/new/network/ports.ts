@@ -27,6 +27,12 @@ export function isForMachine(ports: Typed | undefined): boolean {
   return hosts.length > 0 && hosts.every(isLoopback);
 }
 
+/** Whether other machines can connect to a port, be it under a number that Docker chooses. */
+export const isPublished = (number: number, ports: Typed | undefined): boolean =>
+  (Array.isArray(ports) ? (ports as Typed[]) : []).some(
+    (entry) => !isForMachine([entry]) && readPorts([entry], undefined).some((item) => item.number === number),
+  );
+
 function readShort(text: string): Port[] {
   const [, host, from, target = "", protocol] =
     /^(?:(\[[^\]]*\]|[\d.]+(?=:[^:]*:)):)?(?:([\d-]*):)?([\d-]+)(?:\/(\w+))?$/.exec(text.trim()) ?? [];

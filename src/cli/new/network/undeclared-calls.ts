@@ -141,14 +141,15 @@ function reportDockerDns({ services, storage, calls, raised, namespace, report }
 }
 
 /** Ports that are only published on loopback are for a proxy on the machine, which is not part of the file. */
-function reportMachine({ services, environments, report }: App): void {
+function reportMachine({ services, environments, ports, report }: App): void {
   // A worker that depends on a service gives users no way to it.
   const fronts = services.filter(({ keys }) => readPorts(keys["ports"], keys["expose"]).length > 0);
   for (const service of services) {
     const { name, keys } = service;
     const image = environments.get(name)?.image;
-    const ports = readPorts(keys["ports"], undefined);
-    const isClosed = ports.length > 0 && ports.every(({ published }) => published === undefined);
+    const isClosed =
+      readPorts(keys["ports"], undefined).length > 0 &&
+      (ports.get(name) ?? []).every(({ published }) => published === undefined);
     const reason = isForMachine(keys["ports"]) ? "only the local machine can connect to {}" : "{} gets a random port";
     if (isClosed && !isForPrograms(image) && !isCalled(service, fronts, environments))
       report(
