@@ -181,3 +181,19 @@ it.each([
   const { sections } = withServices({ web }, { "package-lock.json": `{\n${line}\n}` });
   expect(sections).toHaveProperty(["services", "web", key]);
 });
+
+it.each([
+  ["BANK_CLIENT_SECRET", "fill-in", { BANK_CLIENT_ID: "7" }, "env"],
+  ["STORE_SECRET_ACCESS_KEY", "fill-in", { STORE_ACCESS_KEY_ID: "7" }, "env"],
+  ["STORE_SECRET_ACCESS_KEY", "sesame99", { STORE_ACCESS_KEY_ID: "7" }, "generated"],
+  ["RELAY_PASSWORD", "fill-in", { RELAY_HOST: "relay.example.org" }, "env"],
+  ["BANK_KEY", "rk_test_1", {}, "env"],
+  ["APP_SECRET", "fill-in", { APP_ID: "7", APP_HOST: "shop.example.org" }, "generated"],
+])("%s=%s next to %j is in secrets.%s", (name, value, others, kind) => {
+  const { sections } = withServices({
+    web: { build: ".", environment: { [name]: value, ...others, COOKIE_SECRET: "fill-in" } },
+    store: { image: "minio/minio", environment: { MINIO_ROOT_PASSWORD: "sesame99" } },
+  });
+  expect(sections).toHaveProperty(`services.web.secrets.${kind}.${name}`);
+  expect(sections).toHaveProperty("services.web.secrets.generated.COOKIE_SECRET");
+});

@@ -71,7 +71,7 @@ export function decideSecrets(
     environments.set(item.service, own);
     for (const [name, value] of Object.entries(item.values)) {
       if (!classifier.isSecret(name, value)) continue;
-      if (classifier.isUser(name, value)) {
+      if (classifier.isUser(name, value) || classifier.isIssued(item, name, value)) {
         own.kept[name] = value;
         continue;
       }

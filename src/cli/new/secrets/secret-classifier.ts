@@ -23,6 +23,8 @@ export interface SecretClassifier {
   readonly isSecret: (name: string, value: string) => boolean;
   /** Whether an access key is the user name that belongs to a secret key. */
   readonly isUser: (name: string, value: string) => boolean;
+  /** Whether a service outside the app has issued it, and would reject a random value. */
+  readonly isIssued: (item: ServiceEnvironment, name: string, value: string) => boolean;
   /** Whether a service fails to start without it. For others an empty value means that there is no password. */
   readonly isNeeded: (item: ServiceEnvironment, name: string) => boolean;
   /** Whether the value must be kept as it is. */
@@ -40,6 +42,17 @@ const hasForm = /^(base64:|-----BEGIN |eyJ[\w-]+\.|\$\w+\$|([0-9a-f]{2}){16,}$|[
 const mayBeEmpty = /allow_empty|random_root|host_auth_method/i;
 /** Passwords that Redis and similar servers are configured with, regardless of the variable in their clients. */
 const requirePass = /--requirepass[\s=\u0002]+["']?([^\s"'$\u0002]+)/g;
+
+/** Issuers start their keys with a type, as in `sk_live_…`. */
+const typedKey = /^([a-z]+_(test|live)_|sk-|whsec_)/;
+
+/** Whether a secret comes with the ID of an account, or is the password for a host with a domain. */
+function hasAccount(name: string, values: ServiceEnvironment["values"]): boolean {
+  const [, credential] = /^(.*(?:CLIENT|KEY))_?$/.exec(name.replace(/SECRET_?/, "")) ?? [];
+  if (credential !== undefined && name.includes("SECRET")) return `${credential}_ID` in values;
+  const [, prefix] = /^(.+?_)(?:HOST_)?PASS(?:WORD)?$/.exec(name) ?? [];
+  return prefix !== undefined && /^[\w.-]+\.[a-z]{2,}$/.test(values[`${prefix}HOST`] ?? "");
+}
 
 export const isDatabase = ({ image }: ServiceEnvironment): boolean => isForPrograms(image);
 
@@ -91,6 +104,18 @@ export function secretClassifier(
   return {
     isSecret: isOne,
     isUser: (name, value) => /(^|_)access_?key$/i.test(name) && value !== "" && users.has(value),
+    isIssued: (item, name, value) =>
+      value !== "" &&
+      !isMark(value) &&
+      !item.given.has(name) &&
+      !askedFor.has(value) &&
+      (typedKey.test(value) || hasAccount(name, item.values)) &&
+      // The other end may be one of the app's services.
+      !all.some((other) =>
+        Object.entries(other.values).some(
+          ([key, text]) => text.includes(value) && (text !== value || isItsOwn(other, key) || !(key in item.values)),
+        ),
+      ),
     isNeeded: (item, name) =>
       isItsOwn(item, name) &&
       isInitialPassword(name) &&
