@@ -14,7 +14,7 @@ import { writeWorkflows } from "../init/workflows.ts";
 import { localCluster } from "../new/local-cluster.ts";
 import { composeNames } from "../new/compose/find-compose.ts";
 import { shellVariables } from "../new/compose/project-variables.ts";
-import { hasCompose, openSource } from "../new/sources.ts";
+import { choiceNote, hasCompose, obviousIn, openSource } from "../new/sources.ts";
 import { type Options, readWords } from "../options/options.ts";
 import { workingDirectory } from "../options/user-path.ts";
 import { printLine } from "../output.ts";
@@ -57,7 +57,12 @@ function findApp(project: string): string | undefined {
   if (hasCompose(project, shellVariables())) return project;
   const found = nearestWith(project, [...composeNames, "Dockerfile"]);
   const top = nearestWith(project, [".git"]) ?? join(project, "..");
-  return found !== undefined && !relative(top, found).startsWith("..") ? found : undefined;
+  if (found !== undefined && !relative(top, found).startsWith("..")) return found;
+  // Outside Git, the parent may have unrelated projects.
+  const directory = nearestWith(project, [".git"]) ?? project;
+  const file = obviousIn(directory);
+  if (file !== undefined) printLine(choiceNote(file));
+  return file && join(directory, file);
 }
 
 /** Without any cluster, the stack gets one of its own if this machine can run it. */

@@ -11,7 +11,7 @@ import { missingInputs } from "./images/builds.ts";
 import { labelOf } from "./label-names.ts";
 import { isComposeName, isDockerfileName, ownFiles } from "./source-files.ts";
 import { loadProject } from "./compose/compose-parts.ts";
-import { findCompose } from "./compose/find-compose.ts";
+import { findCompose, obviousFile } from "./compose/find-compose.ts";
 import { projectVariables } from "./compose/project-variables.ts";
 import { withStandIns } from "./compose/shell-secrets.ts";
 import type { Variables } from "./compose/variables.ts";
@@ -39,7 +39,7 @@ export type Source =
       readonly directory: string;
       readonly envFiles: readonly string[];
       readonly dockerfile?: string;
-      readonly note?: string;
+      readonly notes?: readonly string[];
     };
 
 /**
@@ -71,6 +71,7 @@ function findSource(
   root: string,
   shell: Variables,
   envFiles: readonly string[],
+  reasons: readonly string[] = [],
 ): Source {
   const envFilesFrom = (directory: string) => envFiles.map((file) => pathFrom(directory, file));
   const chosen = (first: string) => (envFiles.length === 0 ? {} : { envFiles: envFilesFrom(dirname(first)) });
@@ -80,7 +81,7 @@ function findSource(
   const inside = (file: string) => pathFrom(root, file);
   const [from = ".", second] = all;
   const other = all.find((path) => statSync(path).isDirectory() || isDockerfileName(path) || isManifest(path));
-  if (other === undefined) return openCompose(all, inside, shell, chosen(from));
+  if (other === undefined) return openCompose(all, inside, shell, { notes: reasons, ...chosen(from) });
   if (second !== undefined)
     throw new Error(
       `--from is repeated, but ${other} is not a Compose file; only those are merged, so name each file, or only one source`,
@@ -95,7 +96,7 @@ function findSource(
   });
   if (statSync(path).isFile() && isDockerfileName(path)) {
     const context = contextOf(path);
-    return { ...built(context), dockerfile: pathFrom(context, path) };
+    return { ...built(context), dockerfile: pathFrom(context, path), notes: reasons };
   }
   if (!statSync(path).isDirectory())
     return { kind: "manifests", name: labelOf(basename(path).replace(/\.\w+$/, "")), paths: [inside(path)] };
@@ -114,16 +115,22 @@ function findSource(
   const names = readdirSync(path);
   const name = labelOf(basename(path));
   if (names.includes("Chart.yaml")) return { kind: "chart", name, path: inside(path) };
+  const openObvious = () => {
+    const file = obviousIn(path);
+    return file === undefined ? undefined : findSource(join(from, file), root, shell, envFiles, [choiceNote(file)]);
+  };
   if (names.includes("Dockerfile")) {
     const paths = attempt(() => manifestsNextToCode(path))?.map(inside);
     const note =
       "the manifests here have several variants, so only the Dockerfile is read; to use one, set --from to its directory";
-    if (paths === undefined) return { ...built(path), note };
+    if (paths === undefined) return { ...built(path), notes: [note] };
     if (paths.length > 0) return { kind: "manifests", name, paths, context: inside(path) };
-    return built(path);
+    return openObvious() ?? built(path);
   }
   const paths = manifestsIn(path, from);
   if (paths !== undefined) return { kind: "manifests", name, paths: paths.map(inside) };
+  const obvious = openObvious();
+  if (obvious !== undefined) return obvious;
   const below = ownFiles(filesIn(path));
   const nested = [...below.filter(isComposeName), ...below.filter(isDockerfileName)].slice(0, 3);
   const fix =
@@ -149,6 +156,11 @@ function contextOf(dockerfile: string): string {
 /** Whether Compose finds a file in a directory. */
 export const hasCompose = (directory: string, shell: Variables): boolean =>
   findCompose(directory, filesIn(directory), shell).paths.length > 0;
+
+export const obviousIn = (directory: string): string | undefined => obviousFile(filesIn(directory));
+
+export const choiceNote = (file: string): string =>
+  `${file} is read, as there is no compose.yaml; set --from to use another file`;
 
 function manifestsIn(path: string, from: string): string[] | undefined {
   try {

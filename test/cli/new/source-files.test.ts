@@ -35,10 +35,9 @@ it("names what the README and a nested Compose file add to a Dockerfile", () => 
   expect(said).toContain("such as docker/compose.dev.yml");
 });
 
-it("proposes a Dockerfile with another name, and builds it", () => {
+it("builds the only Dockerfile, whatever its name", () => {
   const files = { "Dockerfile.live": Dockerfile, "app/package.json": "{}" };
-  expect(() => imported(files)).toThrow(/name a file, such as .*Dockerfile.live$/);
-  expect(imported(files, "Dockerfile.live").sections["images"]).toEqual({
+  expect(imported(files).sections["images"]).toEqual({
     builds: { web: { context: ".", dockerfile: "Dockerfile.live" } },
   });
 });
@@ -196,4 +195,21 @@ it.each([
   });
   expect(sections).toHaveProperty(`services.web.secrets.${kind}.${name}`);
   expect(sections).toHaveProperty("services.web.secrets.generated.COOKIE_SECRET");
+});
+
+const variant = "services: { web: { build: . } }";
+
+it.each([
+  [{ "ops/Dockerfile": Dockerfile }, "ops/Dockerfile"],
+  [{ "Dockerfile.dev": Dockerfile, "Dockerfile.prod": Dockerfile }, "Dockerfile.prod"],
+  [{ "compose.local.yml": variant, "compose.prod.yml": variant }, "compose.prod.yml"],
+  [{ Dockerfile, "compose.local.yml": variant, "compose.prod.yml": "services: { web: {} }" }, "compose.local.yml"],
+  [{ "ops/Dockerfile": Dockerfile, "ops/compose.yaml": variant }, "ops/compose.yaml"],
+  [{ Dockerfile, "compose.test.yml": variant }, "only the Dockerfile"],
+])("of %j, %s is read", (files, file) => {
+  expect(imported(files).said).toContain(`${file} is read`);
+});
+
+it("does not choose between the Dockerfiles of two directories", () => {
+  expect(() => imported({ "a/Dockerfile": Dockerfile, "b/Dockerfile.prod": Dockerfile })).toThrow("name a file");
 });

@@ -13,7 +13,7 @@ interface Directory {
   /** @default Dockerfile */
   readonly dockerfile?: string;
   /** On other sources in the directory. */
-  readonly note?: string;
+  readonly notes?: readonly string[];
 }
 
 /**
@@ -22,7 +22,7 @@ interface Directory {
  * @param lacksPort whether the image has none
  */
 export function composeOfDockerfile(
-  { name, files, envFiles, dockerfile, note }: Directory,
+  { name, files, envFiles, dockerfile, notes: others = [] }: Directory,
   lacksPort = false,
 ): ComposeFile {
   // Fly.io runs the same Dockerfile. See https://fly.io/docs/reference/configuration/
@@ -40,7 +40,7 @@ export function composeOfDockerfile(
   const [compose] = ownFiles(files).filter(isComposeName);
   const command = runCommands(files).find((words) => /\s/.test(words.replace(plainOptions, "").trim()));
   const notes = [
-    note,
+    ...others,
     command && `the README has docker run${command}; set what the app needs of that in args, env, config or volumes`,
     ofFly &&
       `the port ${ofFly} is that of fly.toml; its other settings, and secrets and databases at Fly.io, are not used`,

@@ -1,10 +1,11 @@
 import { existsSync } from "node:fs";
-import { delimiter, join, resolve } from "node:path";
-import { withoutKeys } from "../../../plan/util/index.ts";
+import { delimiter, dirname, join, resolve } from "node:path";
+import { attempt, withoutKeys } from "../../../plan/util/index.ts";
 import { workingDirectory } from "../../options/user-path.ts";
 import { readTextFile } from "../../../config/text-file.ts";
 import { isTypedMap, pairsOf, parseCompose, type Typed, type TypedMap } from "./compose-file.ts";
 import type { ProjectFiles } from "../app.ts";
+import { isComposeName, isDockerfileName, ownFiles } from "../source-files.ts";
 import { listIn, projectVariables } from "./project-variables.ts";
 import type { Variables } from "./variables.ts";
 
@@ -74,6 +75,34 @@ function withProduction(main: string, production: string, directory: string): Re
   const omitted = Object.keys(defaults).filter((name) => !(name in services));
   const without = omitted.length === 0 ? "" : `, so there is no ${omitted.join(", ")}`;
   return { paths: [production], notes: [`this file for production is read instead of ${main}${without}; ${other}`] };
+}
+
+/** Names of variants, the best for a cluster first: for production, without a purpose, for development. */
+const variants = [
+  /\bprod(uction)?\b/,
+  /(^|\/)((docker-)?compose\.ya?ml|(Docker|Container)file)$/,
+  /\b(local|dev(elopment)?)\b/,
+];
+
+/** The file that runs the app of a directory in which Compose finds none; undefined if that is the user's choice. */
+export function obviousFile(files: ProjectFiles): string | undefined {
+  const best = (paths: readonly string[]) => {
+    const [first, second] =
+      variants.map((name) => paths.filter((path) => name.test(path))).find((some) => some.length > 0) ?? [];
+    return second === undefined ? first : undefined;
+  };
+  const all = ownFiles(files);
+  const complete = all.filter(isComposeName).filter((path) => {
+    const services = attempt(() => parseCompose(files.text(path) ?? "", path).content["services"]);
+    return isTypedMap(services) && runsAlone(services);
+  });
+  const here = best(complete.filter((path) => dirname(path) === "."));
+  if (here !== undefined || all.includes("Dockerfile")) return here;
+  const building = complete.filter((path) => dirname(path) === "." || /\bbuild"?:/.test(files.text(path) ?? ""));
+  const candidates = building.length > 0 ? building : all.filter(isDockerfileName);
+  // Files in several directories may be several apps.
+  if (new Set(candidates.map(dirname)).size > 1) return undefined;
+  return candidates.length === 1 ? candidates[0] : best(candidates);
 }
 
 function runsAlone(services: TypedMap): boolean {
