@@ -1,4 +1,4 @@
-import { existsSync, writeFileSync } from "node:fs";
+import { constants, copyFileSync, existsSync, writeFileSync } from "node:fs";
 import { basename, join, relative, resolve, sep } from "node:path";
 import { stringify } from "yaml";
 import { imageCatalog } from "../../config/catalog.ts";
@@ -124,6 +124,12 @@ export async function newStack(argv: string[], findLocal = localCluster, read = 
         ? inLines(remark)
         : `${path}:${line}: ${inLines(remark, `${basename(path)}:${line}: `.length)}`,
     );
+  if (source !== undefined && "directory" in source)
+    for (const [path, example] of app.copies ?? []) {
+      const directory = resolve(workspace.root, source.directory);
+      copyFileSync(resolve(directory, example), resolve(directory, path), constants.COPYFILE_EXCL);
+      printLine(`${path} is created from ${example}, as a Dockerfile copies it`);
+    }
   const fill = `npx quorum fill --stack ${stack}`;
   // With Docker here, `new` has found the volumes that have data.
   if (

@@ -12,6 +12,7 @@ import { withNames, withSecrets } from "./compose/shell-secrets.ts";
 import { isVolumeInitializer, waitingFor } from "./one-off.ts";
 import { probeTarget, healthOf } from "./health.ts";
 import type { ImageFacts } from "./images/image-facts.ts";
+import { envFilesToCreate, envInImage, withCopiedEnv } from "./images/copied-env.ts";
 import { portsOf } from "./images/image-ports.ts";
 import { codeKeysOf, withMountedCode } from "./images/mounted-code.ts";
 import { urlsInCode, withNamesOfCode } from "./network/names-in-code.ts";
@@ -63,6 +64,8 @@ export interface Translation {
   readonly remarks: readonly Remark[];
   /** For the secrets file: values by their keys in the stack file. */
   readonly secrets: Readonly<Record<string, string>>;
+  /** Files that builds need, each with the example to copy; from the Compose file's directory. */
+  readonly copies?: readonly (readonly [path: string, example: string])[];
   /** Missing values: `images` are read from registries, the user is prompted for the others. */
   readonly open: {
     readonly variables: readonly string[];
@@ -96,7 +99,10 @@ export function translateCompose(compose: ComposeFile, files: ProjectFiles, resp
       } = service.keys;
       const own = { ...service, keys: { ...service.keys, ...(build !== undefined && { build }) } };
       const keys = withArguments(withoutRemoteBuild(own, report), variables);
-      return withMountedCode({ ...service, keys, image: imageOfService(keys, files, images) }, files);
+      return withMountedCode(
+        withCopiedEnv({ ...service, keys, image: imageOfService(keys, files, images) }, files),
+        files,
+      );
     },
   );
   const taken = withoutDockerProvider(withNamesOfCode(listed, files, report), report);
@@ -199,6 +205,7 @@ export function translateCompose(compose: ComposeFile, files: ProjectFiles, resp
     sections,
     remarks: withNames(remarks(project.sources)),
     secrets: mapValues(values, (text) => withSecrets(text, shell)),
+    copies: envFilesToCreate(services, files),
     open: {
       variables: unset,
       ...(images !== undefined && { builds: withNames(requiredBuilds(services, files, images)) }),
@@ -225,6 +232,7 @@ function secretSources(
     ),
     fixed: [
       ...services.flatMap(({ keys, strings }) => [...strings, ...Object.values(argumentsOf(keys))]),
+      ...services.map((service) => envInImage(service, files).replace(comment, "")),
       ...urlsInCode(services, files),
       ...declaredStrings(content, files, variables),
       ...checks.flatMap(({ path }) => path ?? []),

@@ -1,9 +1,7 @@
 import { join } from "node:path/posix";
-import { parseDockerIgnore } from "../../plan/util/index.ts";
 import type { ComposeService, ProjectFiles, Report } from "./app.ts";
 import { exampleOf } from "./compose/env-examples.ts";
-import { mountsOf } from "./compose/mounts.ts";
-import { copiedPaths } from "./images/built-image.ts";
+import { envFilesToCreate } from "./images/copied-env.ts";
 import { exists, isBuilt, missingInputs, readBuild } from "./images/builds.ts";
 
 /** Reports files that the app may need, but that the project lacks or the Compose file leaves out. */
@@ -13,28 +11,16 @@ export function reportUnread(services: readonly ComposeService[], files: Project
       [],
       "no service builds the Dockerfile here, so the stack does not run this code; give a service build: . or set --from to the Dockerfile",
     );
-  for (const service of services) {
-    const { name, keys } = service;
+  const created = new Map(envFilesToCreate(services, files));
+  for (const { name, keys } of services) {
     const { context } = readBuild(keys) ?? {};
     if (context === undefined) continue;
     const at = ["services", name, "build"];
-    for (const path of missingInputs(keys, files))
+    for (const path of missingInputs(keys, files).filter((item) => !created.has(item)))
       report(at, "a Dockerfile copies {}, which does not exist; create or build it before up", path);
     const env = join(context, ".env");
     const example = exists(env, files) || files.examples?.has(env) === true ? undefined : exampleOf(env, files);
     if (example !== undefined && keys["env_file"] === undefined)
       report(at, `${example} is not read; if {} needs its variables: set env`, name);
-    if (files.examples?.has(env) === true && wouldCopyEnv(service, context, files))
-      report(
-        at,
-        `the image of {} has no ${env}; if its code needs that file, and not only variables: add it to secrets.files`,
-        name,
-      );
   }
 }
-
-/** Whether the image would have its context's `.env`, and no mount provides it. */
-const wouldCopyEnv = (service: ComposeService, context: string, files: ProjectFiles): boolean =>
-  copiedPaths(service).includes(join(context, ".")) &&
-  !parseDockerIgnore(files.text(join(context, ".dockerignore")) ?? "").ignores(".env") &&
-  !mountsOf(service.keys).some(({ target }) => target.endsWith("/.env"));

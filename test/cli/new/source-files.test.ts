@@ -12,8 +12,8 @@ function imported(files: Readonly<Record<string, string>>, from = ".") {
     mkdirSync(dirname(join(directory, path)), { recursive: true });
     writeFileSync(join(directory, path), text);
   }
-  const { sections, remarks } = appOf(openSource(join(directory, from), directory), { images: new Map() });
-  return { sections, said: remarks.map(({ text }) => text).join("\n") };
+  const { remarks, ...app } = appOf(openSource(join(directory, from), directory), { images: new Map() });
+  return { ...app, said: remarks.map(({ text }) => text).join("\n") };
 }
 
 const Dockerfile = "FROM scratch\n";
@@ -160,16 +160,30 @@ it("names a working directory that stays empty", () => {
   expect(said.match(/\S+ has no files/g)).toEqual(["./site has no files"]);
 });
 
+const withDatabase = {
+  web: { build: ".", environment: { DB_PASS: "$DB_PASS" } },
+  db: { image: "postgres:18", environment: { POSTGRES_PASSWORD: "$DB_PASS" } },
+};
+const withExample = { ...withCode, ".env.example": "DB_PASS=sesame", "README.md": "Start with .env.example." };
+
 it.each([
-  [{}, true],
-  [{ ".dockerignore": ".env*" }, false],
-  [{ ".env": "MODE=1" }, false],
-])("with an example and %j, the image is said to lack .env: %s", (files, isSaid) => {
-  const { said } = withServices(
-    { web: { build: ".", env_file: ".env" } },
-    { ...withCode, ".env.example": "MODE=1", ...files },
+  [{}, "DB_PASS=sesame", "sesame", []],
+  [{ ".dockerignore": ".env*" }, undefined, undefined, []],
+  [{ ".env": "DB_PASS=barley" }, undefined, "barley", []],
+  [{ Dockerfile: `${Dockerfile}COPY .env /` }, undefined, "sesame", [[".env", ".env.example"]]],
+])("with an example and %j, .env is mounted as %s and the password stays %s", (files, text, password, created) => {
+  const { secrets, copies } = withServices(withDatabase, { ...withExample, ...files });
+  expect(secrets['services.web.secrets.files["/srv/.env"]']).toBe(text);
+  expect(secrets["services.db.secrets.env.POSTGRES_PASSWORD"]).toBe(password);
+  expect(copies).toEqual(created);
+});
+
+it("code gets the generated password that its .env leaves empty", () => {
+  const { sections } = withServices(
+    { ...withDatabase, web: { build: "." } },
+    { ...withExample, ".env.example": "DB_PASS=" },
   );
-  expect(said.includes("the image of web has no .env")).toBe(isSaid);
+  expect(sections).toHaveProperty("services.web.secrets.generated.DB_PASS", "db/password");
 });
 
 it.each([

@@ -1,10 +1,12 @@
 import type { ComposeService, ProjectFiles, Report } from "../app.ts";
 import { publicImage } from "../images/builds.ts";
+import { copiedEnv } from "../images/copied-env.ts";
 import type { ServiceEnvironment } from "../secrets/plan-secrets.ts";
 import { isTypedMap, pairsOf, type Typed, type TypedMap } from "./compose-file.ts";
 import type { FilledContent } from "./content.ts";
 import { envText, exampleVariables } from "./env-examples.ts";
 import { invalidLine, readEnvFile } from "./env-file.ts";
+import { mountsOf } from "./mounts.ts";
 import { type Reference, referencesIn, valueOf } from "./variables.ts";
 
 /** A service's environment: that of its env files, overridden by the Compose file's own. */
@@ -41,6 +43,10 @@ export function environmentOf(
       if (interpolated.has(key)) forCompose.add(key);
     }
   }
+  // A password that the code's own .env leaves empty may be generated, and only a variable can have it.
+  const mounted = mountsOf(keys).find(({ target }) => target.endsWith("/.env"))?.source ?? copiedEnv(keys, files)?.path;
+  const inFile = readEnvFile((mounted && envText(mounted, files)) ?? "").values;
+  for (const [key, mark] of Object.entries(generated)) if (inFile[key] === "") values[key] ??= mark;
   const raw = isTypedMap(services[name]) ? services[name] : {};
   const before = new Map(pairsOf(raw["environment"]));
   const scope = Object.assign({}, ...envFiles.map((file) => file.values), variables) as typeof variables;

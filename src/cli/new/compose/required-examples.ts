@@ -1,5 +1,6 @@
 import { join } from "node:path/posix";
 import type { ProjectFiles } from "../app.ts";
+import { copiedEnv } from "../images/copied-env.ts";
 import { mountedDirectories } from "../images/mounted-code.ts";
 import { isSecret } from "../secrets/secret-names.ts";
 import { envFilesOf } from "./compose-environment.ts";
@@ -13,7 +14,7 @@ const valuesOf = (path: string | undefined, files: ProjectFiles) =>
   Object.entries(readEnvFile((path && files.text(path)) ?? "").values);
 
 /**
- * The examples of the missing env files that a project needs: those that a service requires or mounts, and those with a variable that has no value.
+ * The examples of the missing env files that a project needs: those that a service requires, copies or mounts, and those with a variable that has no value.
  *
  * @param envFiles the files with the project's variables
  */
@@ -27,6 +28,7 @@ export function requiredExamples(
     .flatMap((keys) => [
       ...envFilesOf(keys["env_file"]).flatMap(({ path, required }) => (required ? path : [])),
       ...mountsOf(keys).flatMap(({ source }) => (source?.endsWith("/.env") === true ? source : [])),
+      ...[copiedEnv(keys, files)?.path ?? []].flat(),
       ...mountedDirectories(keys, files).map(({ source }) => join(source, ".env")),
     ]);
   const ofProject = envFiles.filter((path) =>
