@@ -5,12 +5,14 @@ import { attempt, parseYamlStream, UnreadableBytes } from "../../plan/util/index
 import { nearestWith } from "../../system/package-manager.ts";
 import type { ProjectFiles } from "./app.ts";
 import { candidateNotes, exampleNotes, requiredExamples } from "./compose/required-examples.ts";
-import { type ComposeFile, parseCompose, readComposeFile } from "./compose/compose-file.ts";
+import { type ComposeFile, parseCompose, readComposeFile, type TypedMap } from "./compose/compose-file.ts";
 import { manifestPaths, manifestsNextToCode } from "./manifests/manifest-paths.ts";
 import { missingInputs } from "./images/builds.ts";
 import { labelOf } from "./label-names.ts";
 import { isComposeName, isDockerfileName, ownFiles } from "./source-files.ts";
 import { loadProject } from "./compose/compose-parts.ts";
+import { withOwnApp } from "./compose/dockerfile-project.ts";
+import { exampleOf } from "./compose/env-examples.ts";
 import { findCompose, obviousFile } from "./compose/find-compose.ts";
 import { projectVariables } from "./compose/project-variables.ts";
 import { withStandIns } from "./compose/shell-secrets.ts";
@@ -90,7 +92,7 @@ function findSource(
   const built = (context: string) => ({
     kind: "dockerfile" as const,
     name: labelOf(basename(context)),
-    files: filesIn(context),
+    files: envFiles.length === 0 ? withExample(filesIn(context)) : filesIn(context),
     directory: inside(context),
     envFiles: envFilesFrom(context),
   });
@@ -140,6 +142,11 @@ function findSource(
   throw new Error(`--from is ${from}, but it has no Compose file, no manifests and no Dockerfile; ${fix}`);
 }
 
+function withExample(files: ProjectFiles): ProjectFiles {
+  const example = files.text(".env") === undefined ? exampleOf(".env", files) : undefined;
+  return example === undefined ? files : { ...files, examples: new Map([[".env", example]]) };
+}
+
 const pathFrom = (directory: string, path: string): string => relative(directory, path).replaceAll("\\", "/") || ".";
 
 /** The nearest directory that has the most of what a Dockerfile copies: within its repository, or outside Git up to its parent. */
@@ -186,16 +193,18 @@ function openCompose(
 ): Source {
   const overrides = others.map((path) => parseCompose(readTextFile(path), path));
   const read = overrides.length === 0 ? readComposeFile : parseCompose;
-  const compose = { ...read(readTextFile(first), first), overrides, ...found };
+  const written = { ...read(readTextFile(first), first), overrides, ...found };
   const directory = dirname(resolve(first));
   const files = filesIn(directory);
   // Fails before anything is written.
-  const project = loadProject(compose, files, projectVariables(files, withStandIns(shell), compose.envFiles).variables);
-  const { content } = project;
+  const { variables } = projectVariables(files, withStandIns(shell), written.envFiles);
+  const { content } = loadProject(written, files, variables);
   if (Object.keys(content["services"] ?? {}).length === 0)
     throw new Error(
       `${first} has no services, so it is not a Compose file; set another with --from, or indent a file of Compose 1 below services:`,
     );
+  const compose = withOwnApp(written, content["services"] as TypedMap, files);
+  const project = loadProject(compose, files, variables);
   const examples = requiredExamples(project, compose.envFiles ?? [".env"], files);
   const notes = [
     ...(compose.notes ?? []),

@@ -723,7 +723,7 @@ password-in-code: # the migrations do not read the variable
 database-on-localhost:
   compose: { services: { web: { build: ., env_file: .env }, cache: { image: "redis:8" } } }
   files: { Dockerfile: "FROM scratch\n", .env: "CACHE_URL=redis://localhost:6379\nOWN_URL=http://localhost:80\n" }
-  says: / CACHE_URL of web has localhost with the port of cache/
+  says: /so it is replaced in CACHE_URL/
 
 code-in-declared-volume: # and a user that is an empty argument
   compose: { services: { web: { build: ., volumes: ["./tasks:/data"] } } }

@@ -227,3 +227,48 @@ it.each([
 it("does not choose between the Dockerfiles of two directories", () => {
   expect(() => imported({ "a/Dockerfile": Dockerfile, "b/Dockerfile.prod": Dockerfile })).toThrow("name a file");
 });
+
+it("a Dockerfile gets the variables of the example that it does not set itself", () => {
+  const { sections, said } = imported({
+    Dockerfile: `${Dockerfile}ENV MODE=live\nEXPOSE 80`,
+    ".env.example": "MODE=debug\nHOST=localhost\nPORT=3000\nCOOKIE_SECRET=fill-in\nQUEUE=amqp://localhost",
+  });
+  expect(sections).toHaveProperty("services.web.env", { HOST: "0.0.0.0", PORT: "80", QUEUE: "amqp://localhost" });
+  expect(sections).toHaveProperty("services.web.secrets.generated.COOKIE_SECRET");
+  expect(said).toContain("localhost in QUEUE is the pod itself");
+});
+
+const backing = {
+  db: { image: "postgres:18", ports: ["127.0.0.1:6543:5432"], environment: { POSTGRES_PASSWORD: "sesame" } },
+  cache: { image: "redis:8", networks: ["back"] },
+};
+const server = { Dockerfile: `${withCode.Dockerfile}\nEXPOSE 4000` };
+
+it("adds the app to a Compose file that only has what it needs, without exposing it", () => {
+  const example = [
+    "DB=postgres://postgres:sesame@localhost:6543/shop",
+    "CACHE=redis://localhost",
+    "SELF=http://localhost:4000",
+    "MAIL_HOST=127.0.0.1",
+    "MAIL_PORT=2525",
+  ];
+  const mail = { image: "example/mail", ports: ["2525:25"] };
+  const { sections } = withServices({ ...backing, mail }, { ...server, ".env.example": example.join("\n") });
+  expect(valueAt(sections, ["services", "app"])).toMatchObject({
+    port: 4000,
+    calls: ["db", "cache", "mail"],
+    env: {
+      DB: "postgres://postgres:$(DB_PASSWORD)@db:5432/shop",
+      CACHE: "redis://cache",
+      SELF: "http://localhost:4000",
+      MAIL_HOST: "mail",
+      MAIL_PORT: "25",
+    },
+  });
+  expect(sections).not.toHaveProperty("services.app.expose");
+});
+
+it.each([[["80:4000"]], [[]]])("adds no app next to an image that may be its own, with the ports %j", (ports) => {
+  const { sections } = withServices({ ...backing, shop: { image: "example/shop", ports } }, server);
+  expect(sections).not.toHaveProperty("services.app");
+});

@@ -1,9 +1,17 @@
+import { dirname, join } from "node:path";
 import type { ProjectFiles } from "../app.ts";
-import { isDatabasePort } from "../images/image-ports.ts";
+import { publicImage, readBuild } from "../images/builds.ts";
+import { builtStage } from "../images/dockerfile.ts";
+import { isDatabasePort, isForPrograms } from "../images/image-ports.ts";
 import { readPorts } from "../network/ports.ts";
 import { isComposeName, ownFiles, readmeOf } from "../source-files.ts";
-import { type ComposeFile, readComposeFile } from "./compose-file.ts";
+import { type ComposeFile, isTypedMap, pairsOf, readComposeFile, type TypedMap } from "./compose-file.ts";
 import { exampleOf } from "./env-examples.ts";
+import { exampleNotes } from "./required-examples.ts";
+
+/** Marks a service whose env file was not written for a container. */
+export const hostEnvKey = "x-quorum-host-env";
+const hostEnv = { env_file: [".env"], [hostEnvKey]: "true" };
 
 interface Directory {
   readonly name: string;
@@ -34,13 +42,14 @@ export function composeOfDockerfile(
   const service = {
     build: { context: ".", dockerfile },
     env_file: envFiles.map((path) => path.replaceAll("$", "$$$$")),
+    ...(envFiles.length === 0 && files.examples?.has(".env") === true && hostEnv),
     ...(port !== undefined && { expose: [port], environment: variable === port ? { PORT: port } : {} }),
   };
-  const unread = files.text(".env") === undefined ? exampleOf(".env", files) : ".env";
   const [compose] = ownFiles(files).filter(isComposeName);
   const command = runCommands(files).find((words) => /\s/.test(words.replace(plainOptions, "").trim()));
   const notes = [
     ...others,
+    ...exampleNotes(files.examples ?? new Map(), files),
     command && `the README has docker run${command}; set what the app needs of that in args, env, config or volumes`,
     ofFly &&
       `the port ${ofFly} is that of fly.toml; its other settings, and secrets and databases at Fly.io, are not used`,
@@ -48,11 +57,54 @@ export function composeOfDockerfile(
       `the image has no port, so it is ${documented}, as in the README; if that is wrong: set port and expose`,
     compose &&
       `only the Dockerfile is read; for a database and other services, set --from to a Compose file, such as ${compose}`,
-    envFiles.length === 0 && unread !== undefined
-      ? `${unread} is not read; if the app needs its variables: set env, or remove the stack file and add --env-file FILE`
+    envFiles.length === 0 && files.text(".env") !== undefined
+      ? ".env is not read; if the app needs its variables: set env, or remove the stack file and add --env-file FILE"
       : undefined,
   ].filter((text) => text !== undefined);
   return { ...readComposeFile(JSON.stringify({ services: { [name]: service } }), "Dockerfile"), notes };
+}
+
+/** Adds the directory's Dockerfile to a Compose file that only runs what its code needs. */
+export function withOwnApp(compose: ComposeFile, services: TypedMap, files: ProjectFiles): ComposeFile {
+  const text = files.text("Dockerfile");
+  const { base, config, inputs } = builtStage(text ?? "");
+  const exposed = readPorts(Object.keys(config.ExposedPorts ?? {}), undefined).map(({ number }) => number);
+  const all = Object.values(services).filter(isTypedMap);
+  const others = all.filter((keys) => !isForPrograms(publicImage(keys, files)));
+  // A published image of this Dockerfile would have its port.
+  const isTool = (keys: TypedMap) => {
+    const ports = readPorts(keys["ports"], keys["expose"]);
+    return (
+      readBuild(keys) === undefined &&
+      exposed.length > 0 &&
+      ports.length > 0 &&
+      !ports.some(({ number }) => exposed.includes(number))
+    );
+  };
+  if (
+    inputs.length === 0 ||
+    isForPrograms(base) ||
+    "app" in services ||
+    others.length === all.length ||
+    !others.every(isTool)
+  )
+    return compose;
+  const hasEnv = (files.text(".env") ?? exampleOf(".env", files)) !== undefined;
+  const envFiles = compose.envFiles?.filter((path) => path !== ".env") ?? [];
+  const app = {
+    build: ".",
+    ...(envFiles.length > 0 ? { ...hostEnv, env_file: envFiles } : hasEnv && hostEnv),
+    expose: exposed.length > 0 ? undefined : documentedPort(files),
+    networks: [...new Set(all.flatMap((keys) => pairsOf(keys["networks"] ?? "default").map(([name]) => name)))],
+  };
+  const notes = [
+    "no service builds the Dockerfile, so it is added as app, only inside the cluster; for users: expose: { port: 80 } or ingress: { hostname: ... }",
+    ...("env_file" in app
+      ? []
+      : ["app has no .env, so its code may look for the other services on localhost; set their addresses in env"]),
+  ];
+  const added = readComposeFile(JSON.stringify({ services: { app } }), join(dirname(compose.file), "Dockerfile"));
+  return { ...compose, overrides: [...(compose.overrides ?? []), added], notes: [...(compose.notes ?? []), ...notes] };
 }
 
 /** The one port that the README publishes with `docker run`, or else the one in its local addresses. */

@@ -27,6 +27,14 @@ export function isForMachine(ports: Typed | undefined): boolean {
   return hosts.length > 0 && hosts.every(isLoopback);
 }
 
+/** The ports as the machine that runs Compose sees them, which includes those on loopback. */
+export const hostPorts = (ports: Typed | undefined): Port[] =>
+  (Array.isArray(ports) ? (ports as Typed[]) : []).flatMap((entry) =>
+    isTypedMap(entry)
+      ? readLong({ ...entry, host_ip: null })
+      : stringsOf(entry).flatMap((text) => readShort(text.split(":").slice(-2).join(":"))),
+  );
+
 /** Whether other machines can connect to a port, be it under a number that Docker chooses. */
 export const isPublished = (number: number, ports: Typed | undefined): boolean =>
   (Array.isArray(ports) ? (ports as Typed[]) : []).some(

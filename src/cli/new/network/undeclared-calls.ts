@@ -21,7 +21,6 @@ export function reportNetwork(app: App, opened: readonly ComposeService[], named
   reportDockerDns(app);
   reportNames(app);
   reportAddresses(app);
-  reportLoopback(app);
   reportMachine(app);
   reportWithoutPort(app);
 }
@@ -56,22 +55,6 @@ function reportAddresses({ services, environments, report }: App): void {
           );
     }
   }
-}
-
-/** An env file may be for running the code outside Docker, where the databases are on localhost. */
-function reportLoopback({ services, environments, ports, files, report }: App): void {
-  const databases = services.filter(({ name }) => ports.has(name) && isForPrograms(environments.get(name)?.image));
-  for (const { name } of services.filter((service) => isOwnCode(service, files)))
-    for (const { name: other, label } of databases) {
-      const address = new RegExp(`\\b(localhost|127\\.0\\.0\\.1):${ports.get(other)?.[0]?.number ?? ""}\\b`);
-      for (const [variable, value] of Object.entries(environments.get(name)?.values ?? {}))
-        if (address.test(value))
-          report(
-            ["services", name],
-            `{} of ${name} has localhost with the port of ${other}; replace it by ${label}`,
-            variable,
-          );
-    }
 }
 
 function reportWithoutPort({ services, jobs, ports, report }: App): void {
