@@ -272,3 +272,11 @@ it.each([[["80:4000"]], [[]]])("adds no app next to an image that may be its own
   const { sections } = withServices({ ...backing, shop: { image: "example/shop", ports } }, server);
   expect(sections).not.toHaveProperty("services.app");
 });
+
+it.each([
+  ["npm ci --omit=dev", "production"],
+  ["npm ci", "development"],
+])("after %s, the example's NODE_ENV is %s", (command, mode) => {
+  const { sections } = imported({ Dockerfile: `${Dockerfile}RUN ${command}`, ".env.example": "NODE_ENV=development" });
+  expect(sections).toHaveProperty("services.web.env.NODE_ENV", mode);
+});

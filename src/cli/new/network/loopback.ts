@@ -1,7 +1,7 @@
 import type { ComposeService, ProjectFiles, Report } from "../app.ts";
 import { pairsOf } from "../compose/compose-file.ts";
 import { hostEnvKey } from "../compose/dockerfile-project.ts";
-import { publicImage } from "../images/builds.ts";
+import { dockerfileOf, publicImage } from "../images/builds.ts";
 import { variablesOf } from "../images/dockerfile.ts";
 import { isForPrograms, portByName, similarKnownImage } from "../images/image-ports.ts";
 import type { ServiceEnvironment } from "../secrets/plan-secrets.ts";
@@ -13,6 +13,7 @@ const loopback = String.raw`(?:localhost|127\.0\.0\.1|0\.0\.0\.0)`;
 const alone = new RegExp(`^${loopback}$`);
 const withPort = new RegExp(String.raw`(?<![\w.-])${loopback}:(\d+)`, "g");
 const withoutPort = new RegExp(String.raw`^((\w+)[\w+]*://(?:[^/]*@)?)${loopback}(?=[/?]|$)`);
+const withoutDevPackages = /--(prod|omit[= ]dev|only[= ]prod)/;
 
 /** Adapts variables that are for running the code outside Docker, where the other services are on localhost. */
 export function withoutLoopback(
@@ -36,6 +37,9 @@ export function withoutLoopback(
   const exposed = hasPorts === true ? (service.image?.ports ?? []).map(({ number }) => String(number)) : [];
   if (isForHost && !written.has("PORT") && "PORT" in values && !exposed.includes(values["PORT"] ?? ""))
     values["PORT"] = exposed[0] ?? values["PORT"] ?? "";
+  // Code in development mode loads packages that such an image lacks.
+  if (isForHost && values["NODE_ENV"] === "development" && withoutDevPackages.test(dockerfileOf(service.keys, files)))
+    values["NODE_ENV"] = "production";
   const listening = hostPorts(service.keys["ports"]).map(({ number }) => String(number));
   const targets = services.flatMap(({ name, keys }) => {
     const image = publicImage(keys, files);
