@@ -280,3 +280,10 @@ it.each([
   const { sections } = imported({ Dockerfile: `${Dockerfile}RUN ${command}`, ".env.example": "NODE_ENV=development" });
   expect(sections).toHaveProperty("services.web.env.NODE_ENV", mode);
 });
+
+it("a token's lifetime is no secret, and an empty key is named", () => {
+  const example = "TOKEN_AGE=15m\nTOKEN_SECONDS=3600\nTOKEN_SECRET=123456\nSIGNING_KEY_PEM=";
+  const { sections, said } = imported({ Dockerfile, ".env.example": example });
+  expect(sections).toHaveProperty("services.web.env", { TOKEN_AGE: "15m", TOKEN_SECONDS: "3600", SIGNING_KEY_PEM: "" });
+  expect(said).toContain("has no value for SIGNING_KEY_PEM;");
+});

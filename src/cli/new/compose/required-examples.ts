@@ -44,7 +44,9 @@ export function requiredExamples(
 
 export function exampleNotes(examples: ReadonlyMap<string, string>, files: ProjectFiles): string[] {
   return [...examples].flatMap(([path, example]) => {
-    const empty = valuesOf(example, files).flatMap(([name, value]) => (value === "" && isSecret(name, "") ? name : []));
+    const empty = valuesOf(example, files).flatMap(([name, value]) =>
+      value === "" && (isSecret(name, "") || /_KEY_(?!ID$)/.test(name)) ? name : [],
+    );
     return [
       `${path} does not exist, so ${example} is read; check its values, which may be for development`,
       ...(empty.length > 0 ? [`${example} has no value for ${empty.join(", ")}; set those that the app needs`] : []),

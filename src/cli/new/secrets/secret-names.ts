@@ -5,6 +5,8 @@ const secretName =
 const noSecret = /_(file|path|url|uri|ttl|expir\w*|length|min|max|enabled|type|name|id|algorithm)$|^allow_|public/i;
 /** Switches, short numbers and paths are settings, regardless of the variable's name. */
 const setting = /^(true|false|yes|no|on|off|\d{1,3}|\/.*)$/i;
+/** A number or a duration under a name that goes on after the secret, such as `TOKEN_LIFETIME=15m`. */
+const quantity = /(token|secret|password)_(?!\w*(key|secret|pass|token|salt))[a-z_]+=\d{1,9}(ms|[smhdw])?$/i;
 /** Credentials that external services issue. */
 const ofOthers = /api_?key|access_?key|client_?secret|smtp|mail|webhook|oauth|oidc|ldap|aws|s3|github|google/i;
 /** Variables that set the initial passwords of known databases. */
@@ -12,7 +14,7 @@ const ofDatabase =
   /^(postgres|pg|sa_|mssql|mysql|mariadb|mongo|redis|valkey|rabbitmq|elastic|clickhouse|minio|neo4j|couchdb)/i;
 
 export const isSecret = (name: string, value: string): boolean =>
-  secretName.test(name) && !noSecret.test(name) && !setting.test(value);
+  secretName.test(name) && !noSecret.test(name) && !setting.test(value) && !quantity.test(`${name}=${value}`);
 
 /** Whether an unset variable is a password between the app's own services, and not a key of an external service. */
 export const isOwnSecret = (name: string): boolean => isSecret(name, "") && !ofOthers.test(name);
