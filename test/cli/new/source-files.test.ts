@@ -215,6 +215,7 @@ const variant = "services: { web: { build: . } }";
 
 it.each([
   [{ "ops/Dockerfile": Dockerfile }, "ops/Dockerfile"],
+  [{ "Dockerfile.linux": Dockerfile, "Dockerfile.windows": Dockerfile }, "Dockerfile.linux"],
   [{ "Dockerfile.dev": Dockerfile, "Dockerfile.prod": Dockerfile }, "Dockerfile.prod"],
   [{ "compose.local.yml": variant, "compose.prod.yml": variant }, "compose.prod.yml"],
   [{ Dockerfile, "compose.local.yml": variant, "compose.prod.yml": "services: { web: {} }" }, "compose.local.yml"],

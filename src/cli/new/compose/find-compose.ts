@@ -80,7 +80,7 @@ function withProduction(main: string, production: string, directory: string): Re
 /** Names of variants, the best for a cluster first: for production, without a purpose, for development. */
 const variants = [
   /\bprod(uction)?\b/,
-  /(^|\/)((docker-)?compose\.ya?ml|(Docker|Container)file)$/,
+  /(^|\/)((docker-)?compose\.ya?ml|(Docker|Container)file(\.linux)?)$/,
   /\b(local|dev(elopment)?)\b/,
 ];
 
