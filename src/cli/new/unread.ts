@@ -1,8 +1,11 @@
 import { join } from "node:path/posix";
+import { attempt } from "../../plan/util/index.ts";
 import type { ComposeService, ProjectFiles, Report } from "./app.ts";
+import { isTypedMap, pairsOf, parseCompose } from "./compose/compose-file.ts";
 import { exampleOf } from "./compose/env-examples.ts";
 import { envFilesToCreate } from "./images/copied-env.ts";
 import { exists, isBuilt, missingInputs, readBuild } from "./images/builds.ts";
+import { isComposeName } from "./source-files.ts";
 
 /** Reports files that the app may need, but that the project lacks or the Compose file leaves out. */
 export function reportUnread(services: readonly ComposeService[], files: ProjectFiles, report: Report): void {
@@ -11,6 +14,7 @@ export function reportUnread(services: readonly ComposeService[], files: Project
       [],
       "no service builds the Dockerfile here, so the stack does not run this code; give a service build: . or set --from to the Dockerfile",
     );
+  reportOtherFiles(services, files, report);
   const created = new Map(envFilesToCreate(services, files));
   for (const { name, keys } of services) {
     const { context } = readBuild(keys) ?? {};
@@ -22,5 +26,19 @@ export function reportUnread(services: readonly ComposeService[], files: Project
     const example = exists(env, files) || files.examples?.has(env) === true ? undefined : exampleOf(env, files);
     if (example !== undefined && keys["env_file"] === undefined)
       report(at, `${example} is not read; if {} needs its variables: set env`, name);
+  }
+}
+
+/** Names the Compose files with a host that a service is set to, but that the stack lacks. */
+function reportOtherFiles(services: readonly ComposeService[], files: ProjectFiles, report: Report): void {
+  const missing = services
+    .flatMap(({ keys }) => pairsOf(keys["environment"]))
+    .flatMap(([key, value]) => (/host/i.test(key) ? (value ?? []) : []))
+    .filter((host) => !services.some(({ hosts }) => hosts.includes(host)));
+  for (const file of (files.names(".") ?? []).filter(isComposeName)) {
+    const defined = attempt(() => parseCompose(files.text(file) ?? "", file).content["services"]);
+    for (const host of missing)
+      if (isTypedMap(defined) && isTypedMap(defined[host]) && !("profiles" in defined[host]))
+        report([], `the host {} is only in ${file}; remove the stack file, and name each file with --from`, host);
   }
 }

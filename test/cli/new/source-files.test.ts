@@ -288,3 +288,17 @@ it("a token's lifetime is no secret, and an empty key is named", () => {
   expect(sections).toHaveProperty("services.web.env", { TOKEN_AGE: "15m", TOKEN_SECONDS: "3600", SIGNING_KEY_PEM: "" });
   expect(said).toContain("has no value for SIGNING_KEY_PEM;");
 });
+
+it("variables correct the addresses in the code's own .env", () => {
+  const { sections } = withServices(
+    { web: { build: "." }, the_cache: { image: "redis:8" } },
+    { ...withCode, ".env": "QUEUE=redis://localhost:6379\nCACHE_HOST=the_cache\nMODE=fast" },
+  );
+  expect(sections).toHaveProperty("services.web.env", { QUEUE: "redis://the-cache:6379", CACHE_HOST: "the-cache" });
+});
+
+it("names the other Compose file that has a service's host", () => {
+  const files = { "compose.data.yml": JSON.stringify({ services: backing }) };
+  const { said } = withServices({ web: { build: ".", environment: { DB_HOST: "db" } } }, files);
+  expect(said).toContain("the host db is only in compose.data.yml;");
+});

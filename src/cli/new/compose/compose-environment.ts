@@ -44,8 +44,7 @@ export function environmentOf(
     }
   }
   // A password that the code's own .env leaves empty may be generated, and only a variable can have it.
-  const mounted = mountsOf(keys).find(({ target }) => target.endsWith("/.env"))?.source ?? copiedEnv(keys, files)?.path;
-  const inFile = readEnvFile((mounted && envText(mounted, files)) ?? "").values;
+  const inFile = dotenvOf(keys, files);
   for (const [key, mark] of Object.entries(generated)) if (inFile[key] === "") values[key] ??= mark;
   const raw = isTypedMap(services[name]) ? services[name] : {};
   const before = new Map(pairsOf(raw["environment"]));
@@ -79,6 +78,12 @@ export function environmentOf(
   ];
   const origins = new Map([...references].map(([key, direct]) => [key, withSources(direct)]));
   return { service: name, image: publicImage(keys, files), values, given, forCompose, origins };
+}
+
+/** The values of the `.env` that is mounted or copied into a service. */
+export function dotenvOf(keys: TypedMap, files: ProjectFiles): Readonly<Record<string, string>> {
+  const path = mountsOf(keys).find(({ target }) => target.endsWith("/.env"))?.source ?? copiedEnv(keys, files)?.path;
+  return readEnvFile((path && envText(path, files)) ?? "").values;
 }
 
 export function envFilesOf(value: Typed | undefined): { path: string; required: boolean; isRaw: boolean }[] {

@@ -1,4 +1,6 @@
+import { withoutKeys } from "../../../plan/util/index.ts";
 import type { ComposeService, ProjectFiles, Report } from "../app.ts";
+import { dotenvOf } from "../compose/compose-environment.ts";
 import { pairsOf } from "../compose/compose-file.ts";
 import { hostEnvKey } from "../compose/dockerfile-project.ts";
 import { dockerfileOf, publicImage } from "../images/builds.ts";
@@ -6,6 +8,7 @@ import { variablesOf } from "../images/dockerfile.ts";
 import { isForPrograms, portByName, similarKnownImage } from "../images/image-ports.ts";
 import type { ServiceEnvironment } from "../secrets/plan-secrets.ts";
 import { isOwnCode } from "./call-graph.ts";
+import { withLabels } from "./detected-calls.ts";
 import { listenersOf } from "./listeners.ts";
 import { hostPorts } from "./ports.ts";
 
@@ -29,11 +32,13 @@ export function withoutLoopback(
   const isForHost = hostEnvKey in service.keys;
   const { own, hasPorts } = service.image?.built ?? {};
   // As with dotenv, the file only has defaults for what the image does not set.
-  const ofImage = isForHost ? variablesOf(own?.Env) : {};
+  const ofImage = Object.keys(variablesOf(own?.Env));
   const written = new Map(pairsOf(service.keys["environment"]));
-  const values = Object.fromEntries(
-    Object.entries(environment.values).filter(([key]) => !(key in ofImage) || written.has(key)),
-  );
+  const inFile = withoutKeys(dotenvOf(service.keys, files), ...ofImage, ...Object.keys(environment.values));
+  const values: Record<string, string> = {
+    ...withoutKeys(environment.values, ...ofImage.filter((key) => isForHost && !written.has(key))),
+    ...inFile,
+  };
   const exposed = hasPorts === true ? (service.image?.ports ?? []).map(({ number }) => String(number)) : [];
   if (isForHost && !written.has("PORT") && "PORT" in values && !exposed.includes(values["PORT"] ?? ""))
     values["PORT"] = exposed[0] ?? values["PORT"] ?? "";
@@ -57,7 +62,7 @@ export function withoutLoopback(
     targets.find(({ product }) => product !== undefined && word.toLowerCase().startsWith(product));
   for (const [key, value] of Object.entries(values).filter(([, text]) => new RegExp(loopback).test(text))) {
     if (alone.test(value)) {
-      const portKey = key.replace(/(HOST(NAME)?|SERVER|ADDR(ESS)?)$/, "PORT");
+      const portKey = key.replace(/(HOST(NAME)?|SERVER|URL|ADDR(ESS)?)$/, "PORT");
       const port = values[portKey];
       const target = port === undefined ? named(key) : at(port);
       if (target !== undefined)
@@ -76,8 +81,11 @@ export function withoutLoopback(
         });
     const path = ["services", service.name];
     if (values[key] !== value) report(path, "localhost is the pod itself, so it is replaced in {}", key);
-    else if (isForHost && value !== "0.0.0.0")
+    else if (isForHost && !value.startsWith("0.0.0.0"))
       report(path, "localhost in {} is the pod itself; if another server is meant: set its address in env", key);
   }
+  // Variables override the addresses of the code's own .env that are wrong here.
+  for (const [key, value] of Object.entries(inFile))
+    if (withLabels(values[key] ?? "", key, services) === value) delete values[key];
   return { ...environment, values };
 }
