@@ -302,3 +302,29 @@ it("names the other Compose file that has a service's host", () => {
   const { said } = withServices({ web: { build: ".", environment: { DB_HOST: "db" } } }, files);
   expect(said).toContain("the host db is only in compose.data.yml;");
 });
+
+it("an added app gets the port and the release command of fly.toml", () => {
+  const { sections } = withServices(backing, {
+    ...withCode,
+    "fly.toml": "internal_port = 81\nrelease_command = 'migrate up'",
+  });
+  expect(sections).toMatchObject({
+    services: { app: { port: 81 } },
+    jobs: { "app-release": { args: ["migrate", "up"], before: ["app"] } },
+  });
+});
+
+it("a command that expects PORT gets one", () => {
+  const { sections } = imported({ Dockerfile: `${Dockerfile}CMD serve --on $PORT` });
+  expect(sections).toMatchObject({ services: { web: { port: 8080, env: { PORT: "8080" } } } });
+});
+
+it("code that insists on a .env gets one", () => {
+  const { sections } = imported({ Dockerfile, "go.mod": "require github.com/joho/godotenv v1", ".env.example": "A=b" });
+  expect(sections).toHaveProperty(["services", "web", "config", "/.env"]);
+});
+
+it("names a linked page that runs the image with options", () => {
+  const { said } = imported({ Dockerfile, "README.md": "[Run](docs/run.md)", "docs/run.md": "docker run -v a:/a web" });
+  expect(said).toContain("docs/run.md has docker run with options;");
+});

@@ -33,28 +33,26 @@ export function composeOfDockerfile(
   { name, files, envFiles, dockerfile, notes: others = [] }: Directory,
   lacksPort = false,
 ): ComposeFile {
-  // Fly.io runs the same Dockerfile. See https://fly.io/docs/reference/configuration/
-  const fly = files.text("fly.toml") ?? "";
-  const [, ofFly] = /^\s*internal_port\s*=\s*(\d+)/m.exec(fly) ?? [];
-  const [, variable] = /^\s*PORT\s*=\s*["']?(\d+)/m.exec(fly) ?? [];
-  const documented = lacksPort ? documentedPort(files) : undefined;
-  const port = ofFly ?? documented;
+  const { keys, notes: ofPort } = portKeys(files, dockerfile, lacksPort);
   const service = {
     build: { context: ".", dockerfile },
     env_file: envFiles.map((path) => path.replaceAll("$", "$$$$")),
     ...(envFiles.length === 0 && files.examples?.has(".env") === true && hostEnv),
-    ...(port !== undefined && { expose: [port], environment: variable === port ? { PORT: port } : {} }),
+    ...keys,
   };
   const [compose] = ownFiles(files).filter(isComposeName);
-  const command = runCommands(files).find((words) => /\s/.test(words.replace(plainOptions, "").trim()));
+  const needsMore = (words: string) => /\s/.test(words.replace(plainOptions, "").trim());
+  const command = runCommands(readmeOf(files)).find(needsMore);
+  const page = readmeOf(files)
+    .match(/(?<=\]\((\.\/)?)\w[\w/-]*\.md/g)
+    ?.find((path) => runCommands(files.text(path) ?? "").some(needsMore));
+  const run =
+    command === undefined ? page && `${page} has docker run with options` : `the README has docker run${command}`;
   const notes = [
     ...others,
     ...exampleNotes(files.examples ?? new Map(), files),
-    command && `the README has docker run${command}; set what the app needs of that in args, env, config or volumes`,
-    ofFly &&
-      `the port ${ofFly} is that of fly.toml; its other settings, and secrets and databases at Fly.io, are not used`,
-    documented &&
-      `the image has no port, so it is ${documented}, as in the README; if that is wrong: set port and expose`,
+    run && `${run}; set what the app needs of that in args, env, config or volumes`,
+    ...ofPort,
     compose &&
       `only the Dockerfile is read; for a database and other services, set --from to a Compose file, such as ${compose}`,
     envFiles.length === 0 && files.text(".env") !== undefined
@@ -62,6 +60,30 @@ export function composeOfDockerfile(
       : undefined,
   ].filter((text) => text !== undefined);
   return { ...readComposeFile(JSON.stringify({ services: { [name]: service } }), "Dockerfile"), notes };
+}
+
+/** Fly.io runs the same Dockerfile. See https://fly.io/docs/reference/configuration/ */
+const flySetting = (name: string, files: ProjectFiles): string | undefined =>
+  new RegExp(String.raw`^\s*${name}\s*=\s*(?:(\d+)|"([^"\\]+)"|'([^']+)')`, "m")
+    .exec(files.text("fly.toml") ?? "")
+    ?.slice(1)
+    .join("");
+
+/** The keys of a service for the port that the repository gives a Dockerfile. */
+function portKeys(files: ProjectFiles, dockerfile: string | undefined, lacksPort: boolean) {
+  const ofFly = flySetting("internal_port", files);
+  const documented = lacksPort && ofFly === undefined ? documentedPort(files) : undefined;
+  // As on Heroku and Cloud Run, the platform chooses the port.
+  const takesPort = lacksPort && /^(CMD|ENTRYPOINT)\b.*\$\{?PORT\b/m.test(files.text(dockerfile ?? "Dockerfile") ?? "");
+  const port = ofFly ?? documented ?? (takesPort ? "8080" : undefined);
+  const environment = takesPort || flySetting("PORT", files) === port ? { PORT: port } : {};
+  const notes = [
+    ofFly &&
+      `the port ${ofFly} is that of fly.toml; its other settings, and secrets and databases at Fly.io, are not used`,
+    documented &&
+      `the image has no port, so it is ${documented}, as in the README; if that is wrong: set port and expose`,
+  ].filter((text) => text !== undefined);
+  return { keys: port === undefined ? {} : { expose: [port], environment }, notes };
 }
 
 /** Adds the directory's Dockerfile to a Compose file that only runs what its code needs. */
@@ -94,16 +116,21 @@ export function withOwnApp(compose: ComposeFile, services: TypedMap, files: Proj
   const app = {
     build: ".",
     ...(envFiles.length > 0 ? { ...hostEnv, env_file: envFiles } : hasEnv && hostEnv),
-    expose: exposed.length > 0 ? undefined : documentedPort(files),
     networks: [...new Set(all.flatMap((keys) => pairsOf(keys["networks"] ?? "default").map(([name]) => name)))],
   };
+  const port = portKeys(files, undefined, exposed.length === 0);
+  const command = flySetting("release_command", files)?.replaceAll("$", "$$$$");
+  const after = command && { "app-release": { condition: "service_completed_successfully" } };
+  const own = { app: { ...app, ...port.keys, depends_on: after }, "app-release": command && { ...app, command } };
   const notes = [
+    ...port.notes,
+    ...(command === undefined ? [] : ["the release_command of fly.toml runs as the job app-release"]),
     "no service builds the Dockerfile, so it is added as app, only inside the cluster; for users: expose: { port: 80 } or ingress: { hostname: ... }",
     ...("env_file" in app
       ? []
       : ["app has no .env, so its code may look for the other services on localhost; set their addresses in env"]),
   ];
-  const added = readComposeFile(JSON.stringify({ services: { app } }), join(dirname(compose.file), "Dockerfile"));
+  const added = readComposeFile(JSON.stringify({ services: own }), join(dirname(compose.file), "Dockerfile"));
   return { ...compose, overrides: [...(compose.overrides ?? []), added], notes: [...(compose.notes ?? []), ...notes] };
 }
 
@@ -112,7 +139,7 @@ function documentedPort(files: ProjectFiles): string | undefined {
   const portsIn = (texts: readonly string[]) =>
     readPorts(texts, undefined).filter(({ number }) => !isDatabasePort(number));
   const published = portsIn(
-    runCommands(files)
+    runCommands(readmeOf(files))
       .join("")
       .match(/(?<= (-[dit]*p|--publish)[ =]"?)[\d.:]+/g) ?? [],
   );
@@ -124,6 +151,6 @@ function documentedPort(files: ProjectFiles): string | undefined {
 /** The options of `docker run` that need nothing in a stack file. */
 const plainOptions = / (-[dit]*p|--publish|--name|--restart)[ =]\S+| (-[dit]+|--rm|--detach)\b/g;
 
-/** What follows each `docker run` in the README. */
-const runCommands = (files: ProjectFiles): string[] =>
-  (readmeOf(files).match(/(?<=\bdocker (container )?run) [^`\r\n]*/g) ?? []).map((words) => words.replace(/\s+/g, " "));
+/** What follows each `docker run` in a document. */
+const runCommands = (text: string): string[] =>
+  (text.match(/(?<=\bdocker (container )?run) [^`\r\n]*/g) ?? []).map((words) => words.replace(/\s+/g, " "));

@@ -1,6 +1,9 @@
+import { join } from "node:path/posix";
 import type { ComposeService, ProjectFiles } from "../app.ts";
 import { isTypedMap, stringsOf, type Typed, type TypedMap } from "../compose/compose-file.ts";
 import { fromStack } from "../compose/compose-paths.ts";
+import { hostEnvKey } from "../compose/dockerfile-project.ts";
+import { copiedEnv } from "../images/copied-env.ts";
 import { routeFiles } from "../network/traefik.ts";
 import { isSecretFile } from "../secrets/secret-files.ts";
 import type { App } from "../compose-service.ts";
@@ -25,11 +28,21 @@ export function mountedFilesOf(service: ComposeService, app: App): MountedFiles 
   );
   const secrets = [...Object.entries(filesOf(service, "secrets", app)), ...(areSecret.get(true) ?? [])];
   return {
-    config: Object.fromEntries(
-      (areSecret.get(false) ?? []).map(([path, { file, text }]) => [path, file === undefined ? text : { file }]),
-    ),
+    config: {
+      ...emptyEnv(service, app.files),
+      ...Object.fromEntries(
+        (areSecret.get(false) ?? []).map(([path, { file, text }]) => [path, file === undefined ? text : { file }]),
+      ),
+    },
     secrets: Object.fromEntries(secrets.map(([path, { text }]) => [path, text])),
   };
+}
+
+/** Unlike most such libraries, Go's godotenv fails without the file, even if all variables are set. */
+function emptyEnv({ keys, image }: ComposeService, files: ProjectFiles): Record<string, string> {
+  const isNeeded =
+    hostEnvKey in keys && files.text("go.mod")?.includes("/godotenv") === true && copiedEnv(keys, files) === undefined;
+  return isNeeded ? { [join("/", image?.config.WorkingDir ?? "", ".env")]: "# The values are in env." } : {};
 }
 
 /**
