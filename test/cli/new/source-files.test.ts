@@ -328,3 +328,10 @@ it("names a linked page that runs the image with options", () => {
   const { said } = imported({ Dockerfile, "README.md": "[Run](docs/run.md)", "docs/run.md": "docker run -v a:/a web" });
   expect(said).toContain("docs/run.md has docker run with options;");
 });
+
+it.each([
+  ["linux/x86_64", "linux/amd64"],
+  ["linux/aarch64", "linux/arm64"],
+])("the platform %s is %s", (platform, name) => {
+  expect(withServices({ web: { build: ".", platform } }).sections).toHaveProperty("images.builds.web.platform", name);
+});

@@ -47,9 +47,9 @@ export function buildKeysOf(service: ComposeService, sources: BuildSources): obj
   const isKnown = ["default", "host", "none"].includes(network);
   if (!isKnown) note("network", `${network} is skipped; a build's network is default, host or none`);
   const listed = stringsOf(build["platforms"]);
-  const platforms = (listed.length > 0 ? listed : stringsOf(keys["platform"])).map((each) =>
-    each.includes("/") ? each : `linux/${each}`,
-  );
+  const platforms = (listed.length > 0 ? listed : stringsOf(keys["platform"]))
+    .map((each) => each.replace(/x86[_-]64/, "amd64").replace("aarch64", "arm64"))
+    .map((each) => (each.includes("/") ? each : `linux/${each}`));
   const lacking = ofNodes.filter((node) => !platforms.some((each) => `${each}/`.startsWith(`${node}/`)));
   if (platforms.length > 0 && lacking.length > 0)
     report(
