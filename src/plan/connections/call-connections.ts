@@ -20,6 +20,9 @@ import { type PortedService, portsOf } from "../services/index.ts";
 export interface Callees {
   readonly services: Readonly<Record<string, PortedService & SecuredPods>>;
   readonly mesh?: ExternalHosts | undefined;
+  readonly manifests?: object | undefined;
+  readonly charts?: object | undefined;
+  /** Their objects. Reports on the cluster do not read them, and get no connections to them. */
   readonly additions?: ManifestSources | undefined;
 }
 
@@ -47,6 +50,8 @@ export function callsOf(own: Peer, calls: readonly Call[], why: string, callees:
       }));
     const external = callees.mesh?.external?.[name];
     if (external !== undefined) return externalConnections(own, name, external, why);
+    if (callees.additions === undefined && Object.keys({ ...callees.manifests, ...callees.charts }).length > 0)
+      return [];
     const added = calledServices(name, callees.additions ?? {});
     if (added.length === 0) throw new Error(`${why} refers to ${name}, which is not declared`);
     // The endpoints of a Service without a selector are unknown.
