@@ -1,4 +1,3 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { OwnStack } from "../e2e/support/own-stack.ts";
 import { eventually, kubectl, pods } from "../e2e/support/quorum.ts";
@@ -6,7 +5,8 @@ import { eventually, kubectl, pods } from "../e2e/support/quorum.ts";
 const stack = new OwnStack("prometheus-pair");
 const namespace = stack.monitoring;
 const port = 9485;
-const intervalSeconds = 2;
+/** The shortest at which Prometheus scrapes itself. */
+const intervalSeconds = 15;
 const replicas = ["prometheus-0", "prometheus-1"] as const;
 
 beforeAll(
@@ -65,9 +65,9 @@ async function ask<T>(path: string): Promise<T> {
 
 test("when one of two replicas is killed, the Service uses the other, which has no gap, and the killed one recovers its series", async () => {
   for (const replica of replicas)
-    await eventually(`${replica} has scraped both`, 60, async () => {
+    await eventually(`${replica} has scraped both`, 120, async () => {
       const counts = await Promise.all(replicas.map((other) => askReplica<Scrapes>(replica, scrapesOf(other))));
-      return counts.every((answer) => timesOf(answer).length >= 3) ? true : undefined;
+      return counts.every((answer) => timesOf(answer).length >= 2) ? true : undefined;
     });
   // The worst case: the replica that clients are pinned to.
   const { data } = await ask<{ data: { yaml: string } }>("/api/v1/status/config");
@@ -79,14 +79,13 @@ test("when one of two replicas is killed, the Service uses the other, which has 
 
   await kubectl(["delete", "pod", "--namespace", namespace, killed, "--grace-period=0", "--force"]);
   const killedAt = Date.now() / 1000;
+  const hasNewScrape = (answer: Scrapes) => timesOf(answer).some((time) => time > killedAt);
   let during = await eventually("the Service answers from the other", 15, () => ask<Scrapes>(scrapesOf(survivor)));
   await eventually(`${killed} is back`, 90, async () => {
     const anew = (await pods("prometheus-server", namespace)).find(({ name }) => name === killed);
-    if (anew !== undefined && anew.uid !== uid && anew.ready) return true;
     during = await ask<Scrapes>(scrapesOf(survivor));
-    return undefined;
+    return (anew?.ready === true && anew.uid !== uid && hasNewScrape(during)) || undefined;
   });
-  await sleep(2 * intervalSeconds * 1000);
 
   // Neither what clients got during the outage nor the survivor's data is missing a scrape.
   const kept = await askReplica<Scrapes>(survivor, scrapesOf(survivor));
@@ -94,11 +93,14 @@ test("when one of two replicas is killed, the Service uses the other, which has 
     const times = timesOf(answer);
     expect(times.at(0)).toBeLessThan(killedAt);
     expect(times.at(-1)).toBeGreaterThan(killedAt);
-    expect(longestGap(times)).toBeLessThan(2 * intervalSeconds);
+    expect(longestGap(times)).toBeLessThan(1.5 * intervalSeconds);
   }
 
   // It had no chance to flush, so its last minutes come from its write-ahead log.
-  const again = timesOf(await askReplica<Scrapes>(killed, scrapesOf(killed)));
+  const again = await eventually(`${killed} scrapes again`, 60, async () => {
+    const answer = await askReplica<Scrapes>(killed, scrapesOf(killed));
+    return hasNewScrape(answer) ? timesOf(answer) : undefined;
+  });
   expect(again.slice(0, before.length)).toEqual(before);
   expect(again.length).toBeGreaterThan(before.length);
-}, 120_000);
+});
