@@ -26,6 +26,7 @@ async function printedPlan(...flags: string[]): Promise<string> {
   quorum:services:
     web: { image: caddy, port: 8080, calls: [reports], ingress: { hostname: shop.example.com } }
   quorum:ingress: { controller: traefik }
+  quorum:monitoring: { alertmanager: { unattended: true } }
 `,
   );
   const write = vi.spyOn(process.stdout, "write").mockReturnValue(true);
@@ -35,7 +36,7 @@ async function printedPlan(...flags: string[]): Promise<string> {
 }
 
 test("a call of a manifest's Service does not stop the plan", async () => {
-  expect(await printedPlan()).toContain("Firewall rules");
+  expect(await printedPlan()).toContain("FIREWALL RULES");
 });
 
 test("--json has the hostnames", async () => {
