@@ -4,7 +4,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { stringify } from "yaml";
 import { ensureImages } from "../../src/local/local-images.ts";
 import { OwnStack } from "../e2e/support/own-stack.ts";
-import { eventually, kubectl, list } from "../e2e/support/quorum.ts";
+import { kubectl, list } from "../e2e/support/quorum.ts";
 import { projectRoot, stateDir } from "../../src/system/paths.ts";
 
 const stack = new OwnStack("existing");
@@ -59,7 +59,9 @@ beforeAll(async () => {
   await kubectl(["create", "namespace", bank]);
   await kubectl(["apply", "-n", bank, "-f", "-"], program("ledger", image, "ledger"));
   await stack.up({
-    services: { shop: { image: "node", port: 3000, command: asker, calls: ["reports", "stock", `ledger.${bank}:80`] } },
+    services: {
+      shop: { image: "node", port: 3000, command: asker, calls: ["reports", "stock", `ledger.${bank}:8080`] },
+    },
     manifests: { reports: relative(projectRoot, join(directory, "reports.yaml")) },
     charts: { stock: { chart: relative(projectRoot, join(directory, "stock")), values: { says: "stock" } } },
   });
@@ -72,10 +74,7 @@ afterAll(async () => {
 
 test("a manifest, a chart and a Service of another namespace run unchanged, and a service calls all three", async () => {
   const page = () => kubectl(["get", "--raw", `/api/v1/namespaces/${stack.apps}/services/shop:3000/proxy/`]);
-  const told = await eventually("all three", 120, async () =>
-    (await page()) === "reports, stock, ledger" ? true : undefined,
-  );
-  expect(told).toBe(true);
+  await expect.poll(page, { timeout: 120_000, interval: 500 }).toBe("reports, stock, ledger");
   for (const name of ["reports", "stock"])
     expect(await kubectl(["get", "deployment", name, "-n", stack.apps, "-o", "jsonpath={.status.readyReplicas}"])).toBe(
       "1",
