@@ -36,8 +36,8 @@ config:
       # v0.3 gets 10 % of the requests, the others 45 % each. With `at: 2`, `up` raises it to 50 % if its metrics are no worse.
       canary: { to: v0.3, steps: [10, 50, 100], at: 1 }
       route:
-        timeoutMillis: 2000
-        retries: { attempts: 2, perTryMillis: 600 }
+        timeoutMillis: 5000
+        retries: { attempts: 2 }
         matches:
           # Services propagate a caller's baggage: curl -H 'baggage: tester=yes' http://localhost:9377/pay
           - { headers: { baggage: { exact: tester=yes } }, to: v0.3 }

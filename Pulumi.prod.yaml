@@ -56,8 +56,8 @@ config:
       # v0.3 gets 10 % of the requests; the rest is split by weight. With `at: 2`, `up` raises it to 50 % if its metrics are no worse.
       canary: { to: v0.3, steps: [10, 50, 100], at: 1 }
       route:
-        timeoutMillis: 2000
-        retries: { attempts: 2, perTryMillis: 600 }
+        timeoutMillis: 5000
+        retries: { attempts: 2 }
     # For your own app: the sample stores nothing. Its volume is on the disk of one host, and is backed up every night.
     db:
       # `npx quorum pull --stack prod` writes the digest.

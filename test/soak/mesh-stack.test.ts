@@ -76,6 +76,10 @@ describe("the mesh sample stack", () => {
     rmSync(file, { force: true });
   });
 
+  test("accepts its first 300 payments, while its pods and connections are cold", async () => {
+    expect(Object.keys(await payments(300)).sort()).toEqual(["v0.1", "v0.2", "v0.3"]);
+  });
+
   test("prints its URL, and shows it on its home page", async () => {
     expect(started.stdout).toMatch(/http:\/\/localhost:9377\b/);
     const front = /cluster overview: (\S+)/.exec(started.stdout)?.[1] ?? "";

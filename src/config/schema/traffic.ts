@@ -57,7 +57,11 @@ const retryCauses = [
 
 export const retries = mapping({
   attempts: integer(0, 10, 2).describe("Maximum number of retries. 0 disables them; Istio's default is 2."),
-  perTryMillis: millis(500).optional().describe("Timeout of each attempt. Default: the timeout of the whole request."),
+  perTryMillis: millis(500)
+    .optional()
+    .describe(
+      "Timeout of each attempt, which is only repeated if `on` has reset, gateway-error or 5xx. Default: the timeout of the whole request.",
+    ),
   on: list(choice(retryCauses), "causes")
     .min(1, { error: "one cause or more; remove it for the default ones" })
     .optional()
