@@ -278,8 +278,12 @@ it.each([
   ["npm ci --omit=dev", "production"],
   ["npm ci", "development"],
 ])("after %s, the example's NODE_ENV is %s", (command, mode) => {
-  const { sections } = imported({ Dockerfile: `${Dockerfile}RUN ${command}`, ".env.example": "NODE_ENV=development" });
+  const { sections, said } = imported({
+    Dockerfile: `${Dockerfile}RUN ${command}`,
+    ".env.example": "NODE_ENV=development",
+  });
   expect(sections).toHaveProperty("services.web.env.NODE_ENV", mode);
+  expect(said.includes(`NODE_ENV=${mode} is set`)).toBe(mode === "production");
 });
 
 it("a token's lifetime is no secret, and an empty key is named", () => {

@@ -45,6 +45,10 @@ export function withoutLoopback(
   // Code in development mode loads packages that such an image lacks.
   if (isForHost && values["NODE_ENV"] === "development" && withoutDevPackages.test(dockerfileOf(service.keys, files)))
     values["NODE_ENV"] = "production";
+  const path = ["services", service.name];
+  for (const key of ["PORT", "NODE_ENV"])
+    if (key in values && values[key] !== (environment.values[key] ?? inFile[key]))
+      report(path, "unlike in the env file, {} is set, to match the Dockerfile", `${key}=${values[key]}`);
   const listening = hostPorts(service.keys["ports"]).map(({ number }) => String(number));
   const targets = services.flatMap(({ name, keys }) => {
     const image = publicImage(keys, files);
@@ -79,7 +83,6 @@ export function withoutLoopback(
           const target = named(scheme);
           return target === undefined ? all : start + target.name;
         });
-    const path = ["services", service.name];
     if (values[key] !== value) report(path, "localhost is the pod itself, so it is replaced in {}", key);
     else if (isForHost && !value.startsWith("0.0.0.0"))
       report(path, "localhost in {} is the pod itself; if another server is meant: set its address in env", key);
