@@ -64,6 +64,19 @@ describe("init", () => {
     expect(await shop.shell("node $QUORUM diff --base HEAD")).toContain("MODE");
   });
 
+  test("finds the only Dockerfile in a subdirectory, and creates the .env that it copies", async () => {
+    const files = {
+      "docker/Dockerfile": "FROM scratch\nCOPY server .env /\nEXPOSE 80\n",
+      server: "",
+      ".env.example": "SPEED=slow\n",
+    };
+    const shop = await repository("shop", files);
+    await shop.shell(init);
+    expect(shop.read("Pulumi.dev.yaml")).toContain('context: ".", dockerfile: docker/Dockerfile');
+    expect(shop.read(".env")).toBe("SPEED=slow\n");
+    expect(shop.read(".dockerignore")).not.toContain(".env");
+  });
+
   test("takes variables from --env-file, and keeps .env out of the mounted code that it copies", async () => {
     const files = {
       "web/Dockerfile": "FROM scratch\nEXPOSE 80\n",
