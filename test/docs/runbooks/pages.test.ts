@@ -16,7 +16,7 @@ describe("parsing a page", () => {
       "```sh check",
       "ask $POD",
       "```",
-      "| the answer holds | it means | go to |",
+      "| output contains | meaning | go to |",
       "| --- | --- | --- |",
       "| `a` `b  c` | both | [Fix](#do-it-now) |",
       "| `$POD` † | one | check 2 |",
@@ -83,6 +83,11 @@ describe.each(marked.map((page) => [page.file, page] as const))("%s", (file, pag
         if (words.length > 0) expect(tried.has(name), `check ${place + 1}, ${name}`).toBe(!untried);
       }
     });
+  });
+
+  test("only the last row of a check matches any output", () => {
+    const early = page.checks.flatMap(({ rows }) => rows.slice(0, -1));
+    expect(early.filter(({ words }) => words.length === 0)).toEqual([]);
   });
 
   test("every fix is tested", () => {

@@ -65,7 +65,8 @@ export function parsePage(file: string, text: string): Page {
       if (mark === "sh over") over = command;
       at = end;
     }
-    const row = parseRow(file, line);
+    const isHeader = lines[at + 1]?.startsWith("| -") === true;
+    const row = isHeader ? undefined : parseRow(file, line);
     // A table before the first check is not a table of results.
     if (row) checks.at(-1)?.rows.push(row);
   }
@@ -75,7 +76,7 @@ export function parsePage(file: string, text: string): Page {
 function parseRow(file: string, line: string): Row | undefined {
   const cells = line.split("|").map((cell) => cell.trim());
   const [, first = "", , last = ""] = cells;
-  if (cells.length < 5 || first === "the answer holds" || /^-+$/.test(first)) return undefined;
+  if (cells.length < 5 || /^-+$/.test(first)) return undefined;
   const link = /\]\(([^)]*)\)/.exec(last)?.[1];
   return {
     name: first.replaceAll("`", "").replace(" †", ""),
