@@ -56,10 +56,11 @@ export async function init(argv: string[]): Promise<number> {
 function findApp(project: string): string | undefined {
   if (hasCompose(project, shellVariables())) return project;
   const found = nearestWith(project, [...composeNames, "Dockerfile"]);
-  const top = nearestWith(project, [".git"]) ?? join(project, "..");
+  const repository = nearestWith(project, [".git"]);
+  const top = repository ?? join(project, "..");
   if (found !== undefined && !relative(top, found).startsWith("..")) return found;
   // Outside Git, the parent may have unrelated projects.
-  const directory = nearestWith(project, [".git"]) ?? project;
+  const directory = repository ?? project;
   const file = obviousIn(directory);
   if (file !== undefined) printLine(choiceNote(file));
   return file && join(directory, file);

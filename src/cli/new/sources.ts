@@ -198,13 +198,14 @@ function openCompose(
   const files = filesIn(directory);
   // Fails before anything is written.
   const { variables } = projectVariables(files, withStandIns(shell), written.envFiles);
-  const { content } = loadProject(written, files, variables);
+  const loaded = loadProject(written, files, variables);
+  const { content } = loaded;
   if (Object.keys(content["services"] ?? {}).length === 0)
     throw new Error(
       `${first} has no services, so it is not a Compose file; set another with --from, or indent a file of Compose 1 below services:`,
     );
   const compose = withOwnApp(written, content["services"] as TypedMap, files);
-  const project = loadProject(compose, files, variables);
+  const project = compose === written ? loaded : loadProject(compose, files, variables);
   const examples = requiredExamples(project, compose.envFiles ?? [".env"], files);
   const notes = [
     ...(compose.notes ?? []),

@@ -8,7 +8,7 @@ import { healthOf } from "../health.ts";
 import { isForPrograms, portsOf, portByName, similarKnownImage } from "../images/image-ports.ts";
 import { publicImageFacts } from "../images/public-images.ts";
 import { listenersOf } from "./listeners.ts";
-import { isPublished, type Port, readPorts } from "./ports.ts";
+import { frontsOf, isPublished, type Port, readPorts } from "./ports.ts";
 import { routedPort } from "./traefik.ts";
 
 /** Ports of each service that has one; the main one is the first. */
@@ -22,7 +22,7 @@ export function portsOfAll(
     strings: [...(item.strings ?? []), ...copiedStrings(item, files)],
   }));
   const hasOwnCode = services.some((item) => isOwnCode(item, files));
-  const fronts = withCopied.filter(({ keys }) => readPorts(keys["ports"], keys["expose"]).length > 0);
+  const fronts = frontsOf(withCopied);
   const found = services.map((service): [string, readonly Port[]] => {
     const { name, keys } = service;
     const written = readPorts(keys["ports"], keys["expose"]);

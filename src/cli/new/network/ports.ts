@@ -1,3 +1,4 @@
+import type { ComposeService } from "../app.ts";
 import { isTypedMap, stringsOf, type Typed } from "../compose/compose-file.ts";
 
 /** A port of a container. */
@@ -19,6 +20,10 @@ export function readPorts(ports: Typed | undefined, expose: Typed | undefined): 
   ];
   return [...new Map(all.reverse().map((port) => [`${port.number}/${port.protocol}`, port])).values()].reverse();
 }
+
+/** The services with `ports` or `expose`. Users can reach others through these, but not through a worker. */
+export const frontsOf = (services: readonly ComposeService[]): ComposeService[] =>
+  services.filter(({ keys }) => readPorts(keys["ports"], keys["expose"]).length > 0);
 
 /** Whether all published ports are only accessible from the machine that runs Compose. */
 export function isForMachine(ports: Typed | undefined): boolean {

@@ -5,7 +5,7 @@ import { escaped, isCalled, stringsOfAll } from "./detected-calls.ts";
 import { isForPrograms } from "../images/image-ports.ts";
 import { mountsOf } from "../compose/mounts.ts";
 import { type CallGraph, isOwnCode } from "./call-graph.ts";
-import { isForMachine, readPorts } from "./ports.ts";
+import { frontsOf, isForMachine, readPorts } from "./ports.ts";
 import type { App } from "../compose-service.ts";
 
 /**
@@ -125,8 +125,7 @@ function reportDockerDns({ services, storage, calls, raised, namespace, report }
 
 /** Ports that are only published on loopback are for a proxy on the machine, which is not part of the file. */
 function reportMachine({ services, environments, ports, report }: App): void {
-  // A worker that depends on a service gives users no way to it.
-  const fronts = services.filter(({ keys }) => readPorts(keys["ports"], keys["expose"]).length > 0);
+  const fronts = frontsOf(services);
   for (const service of services) {
     const { name, keys } = service;
     const image = environments.get(name)?.image;
