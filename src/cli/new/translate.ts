@@ -15,7 +15,7 @@ import type { ImageFacts } from "./images/image-facts.ts";
 import { envFilesToCreate, envInImage, withCopiedEnv } from "./images/copied-env.ts";
 import { portsOf } from "./images/image-ports.ts";
 import { codeKeysOf, withMountedCode } from "./images/mounted-code.ts";
-import { withoutLoopback } from "./network/loopback.ts";
+import { forContainer } from "./own-environment.ts";
 import { urlsInCode, withNamesOfCode } from "./network/names-in-code.ts";
 import { withoutDockerProvider } from "./network/traefik.ts";
 import { reportUnread } from "./unread.ts";
@@ -128,7 +128,7 @@ export function translateCompose(compose: ComposeFile, files: ProjectFiles, resp
   const environments = new Map(
     services.map((service) => [
       service.name,
-      withoutLoopback(environmentOf(service, project, { files, report }), service, { services, files, report }),
+      forContainer(environmentOf(service, project, { files, report }), service, { services, files, report }),
     ]),
   );
   const ports = portsOfAll(services, environments, { files, given: responses.ports ?? {} });

@@ -1,54 +1,27 @@
-import { withoutKeys } from "../../../plan/util/index.ts";
-import type { ComposeService, ProjectFiles, Report } from "../app.ts";
-import { dotenvOf } from "../compose/compose-environment.ts";
-import { pairsOf } from "../compose/compose-file.ts";
+import type { ComposeService } from "../app.ts";
+import type { App } from "../compose-service.ts";
 import { hostEnvKey } from "../compose/dockerfile-project.ts";
-import { dockerfileOf, publicImage } from "../images/builds.ts";
-import { variablesOf } from "../images/dockerfile.ts";
+import type { Variables } from "../compose/variables.ts";
+import { publicImage } from "../images/builds.ts";
 import { isForPrograms, portByName, similarKnownImage } from "../images/image-ports.ts";
-import type { ServiceEnvironment } from "../secrets/plan-secrets.ts";
-import { isOwnCode } from "./call-graph.ts";
-import { withLabels } from "./detected-calls.ts";
 import { listenersOf } from "./listeners.ts";
-import { hostPorts } from "./ports.ts";
+import { dockerfilePorts, hostPorts } from "./ports.ts";
 
 const loopback = String.raw`(?:localhost|127\.0\.0\.1|0\.0\.0\.0)`;
 const alone = new RegExp(`^${loopback}$`);
 const withPort = new RegExp(String.raw`(?<![\w.-])${loopback}:(\d+)`, "g");
 const withoutPort = new RegExp(String.raw`^((\w+)[\w+]*://(?:[^/]*@)?)${loopback}(?=[/?]|$)`);
-const withoutDevPackages = /--(prod|omit[= ]dev|only[= ]prod)/;
 
-/** Adapts variables that are for running the code outside Docker, where the other services are on localhost. */
+/** Replaces localhost, where code outside Docker finds the other services, with their names. */
 export function withoutLoopback(
-  environment: ServiceEnvironment,
+  variables: Variables,
   service: ComposeService,
-  {
-    services,
-    files,
-    report,
-  }: { readonly services: readonly ComposeService[]; readonly files: ProjectFiles; readonly report: Report },
-): ServiceEnvironment {
-  if (!isOwnCode(service, files)) return environment;
+  { services, files, report }: Pick<App, "services" | "files" | "report">,
+): Record<string, string> {
+  const values = { ...variables };
   const isForHost = hostEnvKey in service.keys;
-  const { own, hasPorts } = service.image?.built ?? {};
-  // As with dotenv, the file only has defaults for what the image does not set.
-  const ofImage = Object.keys(variablesOf(own?.Env));
-  const written = new Map(pairsOf(service.keys["environment"]));
-  const inFile = withoutKeys(dotenvOf(service.keys, files), ...ofImage, ...Object.keys(environment.values));
-  const values: Record<string, string> = {
-    ...withoutKeys(environment.values, ...ofImage.filter((key) => isForHost && !written.has(key))),
-    ...inFile,
-  };
-  const exposed = hasPorts === true ? (service.image?.ports ?? []).map(({ number }) => String(number)) : [];
-  if (isForHost && !written.has("PORT") && "PORT" in values && !exposed.includes(values["PORT"] ?? ""))
-    values["PORT"] = exposed[0] ?? values["PORT"] ?? "";
-  // Code in development mode loads packages that such an image lacks.
-  if (isForHost && values["NODE_ENV"] === "development" && withoutDevPackages.test(dockerfileOf(service.keys, files)))
-    values["NODE_ENV"] = "production";
   const path = ["services", service.name];
-  for (const key of ["PORT", "NODE_ENV"])
-    if (key in values && values[key] !== (environment.values[key] ?? inFile[key]))
-      report(path, "unlike in the env file, {} is set, to match the Dockerfile", `${key}=${values[key]}`);
+  const exposed = dockerfilePorts(service);
   const listening = hostPorts(service.keys["ports"]).map(({ number }) => String(number));
   const targets = services.flatMap(({ name, keys }) => {
     const image = publicImage(keys, files);
@@ -87,8 +60,5 @@ export function withoutLoopback(
     else if (isForHost && !value.startsWith("0.0.0.0"))
       report(path, "localhost in {} is the pod itself; if another server is meant: set its address in env", key);
   }
-  // Variables override the addresses of the code's own .env that are wrong here.
-  for (const [key, value] of Object.entries(inFile))
-    if (withLabels(values[key] ?? "", key, services) === value) delete values[key];
-  return { ...environment, values };
+  return values;
 }

@@ -25,6 +25,10 @@ export function readPorts(ports: Typed | undefined, expose: Typed | undefined): 
 export const frontsOf = (services: readonly ComposeService[]): ComposeService[] =>
   services.filter(({ keys }) => readPorts(keys["ports"], keys["expose"]).length > 0);
 
+/** The ports of a service's image, if its own Dockerfile exposes any. */
+export const dockerfilePorts = ({ image }: ComposeService): string[] =>
+  image?.built?.hasPorts === true ? image.ports.map(({ number }) => String(number)) : [];
+
 /** Whether all published ports are only accessible from the machine that runs Compose. */
 export function isForMachine(ports: Typed | undefined): boolean {
   const written = Array.isArray(ports) ? (ports as Typed[]) : [];
