@@ -3,11 +3,13 @@
 # every user, or `root` if it must start as root. `port`: the main one. `data`: directories with data. `writable`: other directories that it
 # writes to. `memoryMiB`: memory that it needs at least; of a fixed Java heap, 1.5 times its size. `internal`: a database, whose published
 # ports are for developers. `tmp: image`: it reads its own files in /tmp. `outbound`: ports on the internet that it needs for its purpose.
-# `probes: false`: no port is open at all times. A row also holds for the same name in another registry.
+# `probes: false`: no port is open at all times. `capabilities`: file capabilities of its program, which its history may not show.
+# A row also holds for the same name in another registry.
 ghcr.io/immich-app/postgres: { port: 5432, user: "999:999", data: [/var/lib/postgresql] }
 cassandra: { port: 9042, user: "999:999", data: [/var/lib/cassandra], internal: true, memoryMiB: 4096 }
 influxdb: { port: 8086, user: "1000:1000", data: [/var/lib/influxdb2, /etc/influxdb2] }
-mcr.microsoft.com/mssql/server: { port: 1433, data: [/var/opt/mssql], memoryMiB: 2000, internal: true }
+mcr.microsoft.com/mssql/server:
+  { port: 1433, data: [/var/opt/mssql], memoryMiB: 2000, internal: true, capabilities: [NET_BIND_SERVICE] }
 apache/kafka: { memoryMiB: 1536 }
 eclipse-mosquitto: { user: any, port: 1883 }
 minio/minio: { port: 9000, user: any, data: [/data] }

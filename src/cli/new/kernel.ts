@@ -3,6 +3,7 @@ import { withoutEmptyFields } from "../../plan/util/index.ts";
 import type { ComposeService, Report } from "./app.ts";
 import { pairsOf, stringsOf, type Typed, type TypedMap } from "./compose/compose-file.ts";
 import { secondsOf } from "./compose/durations.ts";
+import { publicImageFacts } from "./images/public-images.ts";
 import type { Storage } from "./volumes/compose-volumes.ts";
 
 /** Keys for settings that always apply here, or that only a developer's machine needs. */
@@ -37,11 +38,11 @@ const installs =
 
 /** Converts the settings that map to Kubernetes' own fields. */
 export function ownFieldsOf(
-  { label, keys }: ComposeService,
+  { label, keys, image }: ComposeService,
   { volumes = {}, nested = [], initContainers }: Partial<Pick<Storage, "volumes" | "nested" | "initContainers">> = {},
   podVolumes: readonly object[] = [],
 ): Record<string, unknown> {
-  const capabilities = capabilitiesOf(keys).filter((name) => baselineCapabilities.includes(name));
+  const capabilities = capabilitiesOf({ keys, image }).filter((name) => baselineCapabilities.includes(name));
   const isReadOnly = keys["read_only"] === "true" && keys["tmpfs"] === undefined;
   const hosts = pairsOf(keys["extra_hosts"]).flatMap(([name, address]) => {
     const [host = "", ip = address ?? ""] = address === null ? name.split(/:(.*)/) : [name];
@@ -113,7 +114,7 @@ export function reportDropped({ name, keys, image }: ComposeService, report: Rep
       "{} cannot connect to the developer's machine; add its address there to outbound",
       name,
     );
-  const lost = capabilitiesOf(keys).filter((capability) => !baselineCapabilities.includes(capability));
+  const lost = capabilitiesOf({ keys, image }).filter((capability) => !baselineCapabilities.includes(capability));
   if (lost.length > 0) {
     const add = `container: { securityContext: { capabilities: { add: [${lost.join(", ")}] } } }`;
     report(
@@ -135,8 +136,19 @@ export function reportDropped({ name, keys, image }: ComposeService, report: Rep
     );
 }
 
-function capabilitiesOf(keys: TypedMap): string[] {
-  return stringsOf(keys["cap_add"]).map((name) => name.toUpperCase().replace(/^CAP_/, ""));
+/** Docker's defaults that the Pod Security level `baseline` lacks. */
+const onlyInDocker = ["NET_RAW"];
+
+const capabilityName = (name: string) => name.toUpperCase().replace(/^CAP_/, "");
+
+/** Those of `cap_add`, and those of Docker's defaults that the image's programs need. */
+function capabilitiesOf({ keys, image }: Pick<ComposeService, "keys" | "image">): string[] {
+  const dropped = stringsOf(keys["cap_drop"]).map(capabilityName);
+  const granted = dropped.includes("ALL") ? [] : [...baselineCapabilities, ...onlyInDocker];
+  const needed = [...(image?.capabilities ?? []), ...(publicImageFacts(stringsOf(keys["image"])[0]).capabilities ?? [])]
+    .map(capabilityName)
+    .filter((name) => granted.includes(name) && !dropped.includes(name));
+  return [...new Set([...stringsOf(keys["cap_add"]).map(capabilityName), ...needed])];
 }
 
 function isGpu(keys: TypedMap): boolean {

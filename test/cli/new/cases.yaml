@@ -238,6 +238,18 @@ password-in-check: # a probe does not expand $(NAME), but its shell has the vari
       app: { image: example/app:1, environment: { CONNECTION: "Server=db;User=sa;Password=Hunter22!x" } }
   stack: { services: { db: { probes: { command: [sh, -c, '/-P "\$MSSQL_SA_PASSWORD"/'] } } } }
 
+file-capability: # without it, the kernel does not execute the program
+  compose:
+    services:
+      db: { image: "mcr.microsoft.com/mssql/server:2022-latest" }
+  render:
+    Deployment/db:
+      spec:
+        {
+          template:
+            { spec: { containers: [{ securityContext: { capabilities: { add: [NET_BIND_SERVICE], drop: [ALL] } } }] } },
+        }
+
 check-is-no-plain-request: # only a GET that fails on its status becomes a path
   compose:
     services:

@@ -136,6 +136,11 @@ it("values that a stack file does not support count as unknown", () => {
   expect(volumes).toEqual(["/data"]);
 });
 
+it("file capabilities are found in the history", () => {
+  const history = [{ created_by: "RUN /bin/sh -c setcap cap_net_raw+ep /bin/ping # buildkit" }];
+  expect(imageFacts({ config: {}, history }).capabilities).toEqual(["cap_net_raw"]);
+});
+
 it.each([
   ["COPY ./nginx.conf /tmp/nginx.conf # buildkit", true],
   ["/bin/sh -c #(nop) ADD file:abc in /tmp/ ", true],

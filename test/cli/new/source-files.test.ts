@@ -339,3 +339,17 @@ it.each([
 ])("the platform %s is %s", (platform, name) => {
   expect(withServices({ web: { build: ".", platform } }).sections).toHaveProperty("images.builds.web.platform", name);
 });
+
+it.each([
+  ["RUN setcap 'cap_net_bind_service=+ep' /server", [], ["NET_BIND_SERVICE"]],
+  ["RUN true && setcap CAP_CHOWN,CAP_SYS_ADMIN+pie /server", [], ["CHOWN"]],
+  ["FROM mcr.microsoft.com/mssql/server", [], ["NET_BIND_SERVICE"]],
+  ["RUN setcap cap_chown=ep /server", ["ALL"], undefined],
+  ["RUN setcap cap_chown=-ep /server", [], undefined],
+])("%s with cap_drop %j gets the capabilities %j", (line, dropped, added) => {
+  const { sections } = withServices(
+    { web: { build: ".", cap_drop: dropped } },
+    { Dockerfile: `${Dockerfile}${line}\nUSER 7` },
+  );
+  expect(valueAt(sections, ["services", "web", "container", "securityContext", "capabilities", "add"])).toEqual(added);
+});

@@ -7,7 +7,8 @@ import { placeholder } from "../volumes/compose-claims.ts";
 import { dockerfileOf, isBuilt, publicImage, readBuild } from "./builds.ts";
 import { createdUsers } from "./created-users.ts";
 import { builtStage } from "./dockerfile.ts";
-import { type ImageFacts, imageFacts, isUserInFiles, userNumber } from "./image-facts.ts";
+import { capabilitiesIn, type ImageFacts, imageFacts, isUserInFiles, userNumber } from "./image-facts.ts";
+import { publicImageFacts } from "./public-images.ts";
 import type { ImageToRead } from "./read-images.ts";
 
 /**
@@ -40,6 +41,11 @@ export function imageOfService(
     ...(images === undefined && own.User === undefined && { user: undefined }),
     ...(ports.length > 0 && { ports: [...new Set([...(main === undefined ? [] : [main]), ...ports])] }),
     hasFilesInTmp: facts.hasFilesInTmp || base?.hasFilesInTmp === true,
+    capabilities: [
+      ...(base?.capabilities ?? []),
+      ...(publicImageFacts(publicImage(keys, files)).capabilities ?? []),
+      ...scripts.flatMap(capabilitiesIn),
+    ],
     built: {
       own,
       copies,

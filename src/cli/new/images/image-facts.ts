@@ -16,6 +16,8 @@ export interface ImageFacts {
   readonly check: TypedMap;
   /** Whether files of the image are in /tmp. */
   readonly hasFilesInTmp: boolean;
+  /** File capabilities of its programs, which cannot be executed in a container that lacks them. */
+  readonly capabilities: readonly string[];
   /** Ports that its command and its variables tell it to listen on. */
   readonly listeners: readonly number[];
   readonly config: ImageConfig;
@@ -56,6 +58,7 @@ export function imageFacts(
       start_period: duration(check?.StartPeriod),
     },
     hasFilesInTmp: history.some(({ created_by: by = "" }) => copiesToTmp.test(by)),
+    capabilities: history.flatMap(({ created_by: by = "" }) => capabilitiesIn(by)),
     listeners,
     config,
     files,
@@ -66,6 +69,12 @@ const duration = (nanoseconds = 0) => `${Math.ceil(nanoseconds / 1e9)}s`;
 
 /** `COPY a /tmp/a # buildkit`, or `#(nop) COPY file:… in /tmp/a`. */
 const copiesToTmp = /\b(COPY|ADD)\b.*\s\/tmp(\/\S*)?\s*(#.*)?$/;
+
+/** The capabilities that a script makes effective, as in `setcap cap_net_bind_service=+ep /bin/server`. */
+export const capabilitiesIn = (script: string): string[] =>
+  [...script.matchAll(/\bsetcap\s+(?:-q\s+)?["']?(cap_[\w,]+)[=+]+[ip]*e/gi)].flatMap(([, names = ""]) =>
+    names.split(","),
+  );
 
 /** Whether the number of a user, or of its group, is only in the image's files. */
 export const isUserInFiles = (user: string): boolean => !/^(|root|0)(:.*)?$|^\d+:\d+$/.test(user);

@@ -14,6 +14,8 @@ export interface PublicImage {
   readonly memoryMiB?: number;
   /** Whether it only has clients inside the app. */
   readonly internal?: boolean;
+  /** File capabilities of its program. */
+  readonly capabilities?: readonly string[];
   readonly tmp?: "image";
   /** Ports on the internet that it needs for its purpose, such as `443` or `53/UDP`. */
   readonly outbound?: readonly (number | string)[];
