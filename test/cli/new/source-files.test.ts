@@ -353,3 +353,11 @@ it.each([
   );
   expect(valueAt(sections, ["services", "web", "container", "securityContext", "capabilities", "add"])).toEqual(added);
 });
+
+it.each([
+  ["VOLUME /tmp/work", "image"],
+  ["ENV TMPDIR=/tmp/work", "image"],
+  ["VOLUME /tmp/", undefined],
+])("with %s, tmp is %s", (line, tmp) => {
+  expect(valueAt(imported({ Dockerfile: Dockerfile + line }).sections, ["services", "web", "tmp"])).toBe(tmp);
+});

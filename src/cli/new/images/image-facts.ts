@@ -14,7 +14,7 @@ export interface ImageFacts {
   readonly home: string | undefined;
   /** The image's own health check, in the format of Compose's `healthcheck`. */
   readonly check: TypedMap;
-  /** Whether files of the image are in /tmp. */
+  /** Whether files or directories of the image are in /tmp. */
   readonly hasFilesInTmp: boolean;
   /** File capabilities of its programs, which cannot be executed in a container that lacks them. */
   readonly capabilities: readonly string[];
@@ -57,7 +57,9 @@ export function imageFacts(
       timeout: duration(check?.Timeout),
       start_period: duration(check?.StartPeriod),
     },
-    hasFilesInTmp: history.some(({ created_by: by = "" }) => copiesToTmp.test(by)),
+    hasFilesInTmp:
+      history.some(({ created_by: by = "" }) => copiesToTmp.test(by)) ||
+      [...Object.keys(volumes ?? {}), variablesOf(env)["TMPDIR"] ?? ""].some((path) => /^\/tmp\/./.test(path)),
     capabilities: history.flatMap(({ created_by: by = "" }) => capabilitiesIn(by)),
     listeners,
     config,
