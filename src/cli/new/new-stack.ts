@@ -66,7 +66,15 @@ export function appOf(source: Source | undefined, responses: UserInput): Transla
   const sections = mapWorkloads(app.sections, (item) =>
     "port" in item ? { ...item, expose: { port: item.port } } : item,
   );
-  return { ...app, sections };
+  const remarks = Object.values(mapOf(sections["services"])).flatMap((service) => {
+    const { port, ports } = mapOf(service);
+    const others = Object.values(mapOf(ports))
+      .filter((other) => other !== port)
+      .map(String);
+    const text = `only port ${String(port)} of the image is available outside the cluster; if users need ${others.join(" or ")}: add it to expose.ports`;
+    return others.length === 0 ? [] : { line: 1, text };
+  });
+  return { ...app, sections, remarks: [...app.remarks, ...remarks] };
 }
 
 /** Adds the cluster. In one that exists, the stack creates nothing outside its own namespaces, as it may be shared. */

@@ -361,3 +361,8 @@ it.each([
 ])("with %s, tmp is %s", (line, tmp) => {
   expect(valueAt(imported({ Dockerfile: Dockerfile + line }).sections, ["services", "web", "tmp"])).toBe(tmp);
 });
+
+it("names the ports of a Dockerfile that are not exposed", () => {
+  expect(imported({ Dockerfile: `${Dockerfile}EXPOSE 2525 8000` }).said).toMatch(/only port 2525 .* need 8000: add/);
+  expect(imported({ Dockerfile: `${Dockerfile}EXPOSE 8000` }).said).not.toContain("only port");
+});
