@@ -366,3 +366,12 @@ it("names the ports of a Dockerfile that are not exposed", () => {
   expect(imported({ Dockerfile: `${Dockerfile}EXPOSE 2525 8000` }).said).toMatch(/only port 2525 .* need 8000: add/);
   expect(imported({ Dockerfile: `${Dockerfile}EXPOSE 8000` }).said).not.toContain("only port");
 });
+
+it("names variables and build arguments with the local URL of a published port", () => {
+  const environment = { ORIGIN: "http://localhost", AGENT: "http://localhost:9", SITE: "http://localhost.test" };
+  const { said } = withServices({
+    api: { build: ".", ports: ["81:3000"], environment },
+    page: { build: { context: ".", args: { API: "http://127.0.0.1:81/v1" } }, ports: ["80:80"] },
+  });
+  expect(said).toContain("localhost in ORIGIN, API is the machine that runs Compose;");
+});

@@ -1,11 +1,12 @@
 import type { ComposeService } from "../app.ts";
 import { isTypedMap, stringsOf } from "../compose/compose-file.ts";
+import { argumentsOf } from "../images/builds.ts";
 import { publicImageFacts } from "../images/public-images.ts";
 import { escaped, isCalled, stringsOfAll } from "./detected-calls.ts";
 import { isForPrograms } from "../images/image-ports.ts";
 import { mountsOf } from "../compose/mounts.ts";
 import { type CallGraph, isOwnCode } from "./call-graph.ts";
-import { frontsOf, isForMachine, readPorts } from "./ports.ts";
+import { frontsOf, hostPorts, isForMachine, readPorts } from "./ports.ts";
 import type { App } from "../compose-service.ts";
 
 /**
@@ -22,6 +23,7 @@ export function reportNetwork(app: App, opened: readonly ComposeService[], named
   reportNames(app);
   reportAddresses(app);
   reportMachine(app);
+  reportLocalUrls(app);
   reportWithoutPort(app);
 }
 
@@ -56,6 +58,24 @@ function reportAddresses({ services, environments, report }: App): void {
     }
   }
 }
+
+/** Reports URLs at which a browser finds a service only on the machine that runs Compose. */
+function reportLocalUrls({ services, environments, report }: App): void {
+  const apps = services.filter(({ name }) => !isForPrograms(environments.get(name)?.image));
+  for (const { name, keys } of apps)
+    for (const [key, value] of [environments.get(name)?.values ?? {}, argumentsOf(keys)].flatMap((values) =>
+      Object.entries(values),
+    ))
+      for (const [, tls, port = tls ? "443" : "80"] of value.matchAll(localUrl))
+        if (apps.some((item) => hostPorts(item.keys["ports"]).some(({ published }) => String(published) === port)))
+          report(
+            ["services", name],
+            "localhost in {} is the machine that runs Compose; if it is for browsers: set the address of the load balancer or ingress, in env or the build's args",
+            key,
+          );
+}
+
+const localUrl = /\b(?:http|ws)(s)?:\/\/(?:localhost|127\.0\.0\.1)(?![\w.-])(?::(\d+))?/g;
 
 function reportWithoutPort({ services, jobs, ports, report }: App): void {
   for (const { name } of services)
