@@ -14,7 +14,7 @@ export function waitingFor(name: string, all: readonly ComposeService[]): Compos
   return all.filter((service) => conditionOf(service, name) === "service_completed_successfully");
 }
 
-function conditionOf({ keys: { depends_on: depends } }: ComposeService, name: string): unknown {
+export function conditionOf({ keys: { depends_on: depends } }: ComposeService, name: string): unknown {
   const dependency = isTypedMap(depends) ? depends[name] : undefined;
   return isTypedMap(dependency) ? dependency["condition"] : undefined;
 }

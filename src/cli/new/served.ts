@@ -9,6 +9,7 @@ import { publicImageFacts } from "./images/public-images.ts";
 import { replicasOf } from "./compose-limits.ts";
 import { commandOf } from "./network/detected-calls.ts";
 import type { Port } from "./network/ports.ts";
+import { conditionOf } from "./one-off.ts";
 import type { App } from "./compose-service.ts";
 
 /** A service's ports and probes. */
@@ -92,6 +93,14 @@ function checkOf(service: ComposeService, hasDefault: boolean, app: App): Health
   const healthcheck = { ...image?.check, ...check };
   const { probes, port } = healthOf({ ...service, keys: { healthcheck } }, hasDefault, isByName);
   if (check["test"] !== undefined) {
+    // Unless another service waits for it, a wrong check goes unnoticed in Compose.
+    const isAwaited = app.services.some((other) => conditionOf(other, name) === "service_healthy");
+    if (probes !== undefined && keys["ports"] !== undefined && !isAwaited)
+      app.report(
+        ["services", name, "healthcheck"],
+        "unlike in Compose, a failing health check stops requests to {}; if docker ps shows unhealthy: correct or remove probes",
+        name,
+      );
     const { command } = probeTarget(probes);
     if (command === undefined) return { probes, port };
     return { probes: { ...probeTarget(probes), command: app.secrets.inCheck(name, command) }, port };

@@ -375,3 +375,10 @@ it("names variables and build arguments with the local URL of a published port",
   });
   expect(said).toContain("localhost in ORIGIN, API is the machine that runs Compose;");
 });
+
+it("names a health check that has no effect in Compose", () => {
+  const web = { build: ".", ports: ["80:80"], healthcheck: { test: "curl -f http://localhost/up" } };
+  const worker = { build: ".", depends_on: { web: { condition: "service_healthy" } } };
+  expect(withServices({ web }).said).toContain("a failing health check stops requests to web;");
+  expect(withServices({ web, worker }).said).not.toContain("a failing health check");
+});
