@@ -16,6 +16,7 @@ import { eventually, succeed } from "../e2e/support/quorum.ts";
 const host = "air-gap-1";
 const hostAddress = "10.210.0.81";
 const port = 5081;
+const ctrImages = "ctr --namespace k8s.io images";
 let own: OwnHosts;
 let directory: string;
 /** Host and port of the air-gapped registry. */
@@ -107,6 +108,8 @@ beforeAll(async () => {
   await own.up();
   // The cluster is kept, without any objects of the stack that created it.
   await succeed(["down", ...own.flags()]);
+  // New hosts start with the images that earlier ones have unpacked.
+  await own.ssh(host, `${ctrImages} list --quiet | grep busybox | xargs --no-run-if-empty ${ctrImages} remove --sync`);
   const gateway = gatewayOf(own.hosts);
   registry = `${gateway}:${port}`;
   site = `${registry}/team`;
@@ -131,8 +134,7 @@ it("the host has no default route, and reaches only its own registry", async () 
   const cannotConnect = 7;
   expect(await asked(`${gatewayOf(own.hosts)}:${registryPort}`)).toBe(cannotConnect);
   expect(await asked(registry)).toBe(0);
-  const images = await own.ssh(host, "ctr --namespace k8s.io images list --quiet");
-  expect(images).not.toMatch(/busybox|quorum\/app/);
+  expect(await own.ssh(host, `${ctrImages} list --quiet`)).not.toMatch(/busybox|quorum\/app/);
   expect(await own.kubectl(["get", "deployments", "--all-namespaces", "--output", "name"])).not.toContain(
     "metricsdemo",
   );
