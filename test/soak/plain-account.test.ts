@@ -46,6 +46,8 @@ function type(line: string) {
     `HOME=${home}`,
     `PATH=${home}/bin:${process.env["PATH"] ?? ""}`,
     `DOCKER_HOST=unix://${home}/docker.sock`,
+    // A checkout builds its page of dashboards from npm's registry, which may be behind a proxy.
+    `NODE_EXTRA_CA_CERTS=${process.env["NODE_EXTRA_CA_CERTS"] ?? ""}`,
   ];
   // In its own process group, which Ctrl-C on a terminal would end.
   const child = spawn("setpriv", [...who, "env", "--chdir", clone, ...env, "bash", "-c", line], { detached: true });
