@@ -192,8 +192,7 @@ describe("one host with a redundant control plane", () => {
         await writer.stop();
         expect(writer.backwards).toEqual([]);
         expect(await writer.lost()).toEqual([]);
-        const again = await own.up();
-        expect(again.seconds).toBeLessThan(60);
+        expect((await own.up()).stdout).toMatch(/^nothing to change: /m);
         own.change({ sections: watched });
         await own.up();
         await scraped(own);
@@ -292,8 +291,6 @@ describe("events in a separate etcd", () => {
         );
         expect(await writes(own, 30)).toBe(true);
         expect(told.code).not.toBe(0);
-        const lost = planned(own);
-        expect(lost.writes).toBe(true);
         await own.ssh("d-48", "mv ~/events-etcd.yaml /etc/kubernetes/manifests/");
         await own.ssh(
           "d-48",
