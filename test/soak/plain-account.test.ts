@@ -76,7 +76,8 @@ const page = async () => {
     config: Record<string, unknown>;
   };
   const { apps = "apps" } = (config["quorum:namespaces"] ?? {}) as { apps?: string };
-  return kubectl(["get", "--raw", `/api/v1/namespaces/${apps}/services/web:8085/proxy/`]);
+  // The image runs as root.
+  return kubectl(["get", "--raw", `/api/v1/namespaces/${apps}-baseline/services/web:8085/proxy/`]);
 };
 
 beforeAll(async () => {
