@@ -224,7 +224,7 @@ function readSections({ raw, ...own }: OwnKeys, stored: StoredConfig, cluster: C
     Object.assign(all, withRecordedIstio(all, raw, cluster));
   // The monitoring's defaults depend on these sections.
   if (["platform", "images", "ingress", "monitoring", "controlPlane", "namespaces"].some((name) => wrong.has(name)))
-    for (const name of ["wantedParts", "monitoring", "scrapeJobs"]) wrong.add(name);
+    for (const name of ["requestedParts", "monitoring", "scrapeJobs"] satisfies (keyof Sections)[]) wrong.add(name);
   return { all, edition, owner, policy, wrong, problems, warnings, written };
 }
 
