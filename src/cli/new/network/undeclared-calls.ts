@@ -62,12 +62,13 @@ function reportAddresses({ services, environments, report }: App): void {
 /** Reports URLs at which a browser finds a service only on the machine that runs Compose. */
 function reportLocalUrls({ services, environments, report }: App): void {
   const apps = services.filter(({ name }) => !isForPrograms(environments.get(name)?.image));
+  const ports = new Set(apps.flatMap(({ keys }) => hostPorts(keys["ports"])).map(({ published }) => String(published)));
   for (const { name, keys } of apps)
     for (const [key, value] of [environments.get(name)?.values ?? {}, argumentsOf(keys)].flatMap((values) =>
       Object.entries(values),
     ))
       for (const [, tls, port = tls ? "443" : "80"] of value.matchAll(localUrl))
-        if (apps.some((item) => hostPorts(item.keys["ports"]).some(({ published }) => String(published) === port)))
+        if (ports.has(port))
           report(
             ["services", name],
             "localhost in {} is the machine that runs Compose; if it is for browsers: set the address of the load balancer or ingress, in env or the build's args",
