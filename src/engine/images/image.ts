@@ -52,8 +52,13 @@ export class ImageProvider {
     this.#settings = settings;
   }
 
+  /** Leaves the image's reference unknown, without reading its build context or its registry. */
+  unresolved(resource: ImageResource): Outcome {
+    return this.#outcome(resource, undefined, false);
+  }
+
   async make(resource: ImageResource): Promise<Outcome> {
-    if (hasUnknown(resource.inputs)) return this.#outcome(resource, undefined, false);
+    if (hasUnknown(resource.inputs)) return this.unresolved(resource);
     if (contextOf(resource) === pageContext) await preparePage(this.#settings.workspace.root, this.#settings.log);
     if (resource.inputs["skipPush"] === true)
       throw new Error(`image "${resource.name}" has skipPush, but without a push it has no digest; remove skipPush`);

@@ -92,8 +92,8 @@ export interface Evaluation {
 }
 
 /**
- * Runs the stack's program. `up` builds images and runs host steps; `preview` only compares; `down` compares too, but fails if a host is
- * unreachable.
+ * Runs the stack's program. `up` builds images and runs host steps; `preview` only compares; `down` needs no images, and fails if a host
+ * is unreachable.
  */
 export async function evaluate(session: Session, purpose: "up" | "preview" | "down"): Promise<Evaluation> {
   const { workspace, log, config } = session;
@@ -102,7 +102,7 @@ export async function evaluate(session: Session, purpose: "up" | "preview" | "do
   const images = imageProvider(session, preview);
   const steps = new HostStepProvider({ workspace, ssh, purpose, log });
   const providers: ResourceProviders = {
-    image: (resource) => images.make(resource),
+    image: async (resource) => (purpose === "down" ? images.unresolved(resource) : images.make(resource)),
     hostStep: (resource) => steps.make(resource),
   };
   const { resources, outputs } = await evaluateWith(

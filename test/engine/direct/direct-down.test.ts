@@ -7,22 +7,33 @@ import { evaluate, type Session } from "../../../src/engine/runtime/session.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
 import { temporaryDirectory, temporaryWorkspace } from "../../support/temporary-files.ts";
 
-test("preview and down query the cluster even if its kubeconfig step is pending, as after control-plane renew", async () => {
-  const host = temporaryDirectory();
-  fakeProgram("ssh", `sed 's#/var/lib/quorum#${host}#g' | bash -s`);
-  const emptyCluster = fakeProgram("kubectl", "cat >/dev/null");
+function onEmptyCluster(fixture: string) {
+  const kubectl = fakeProgram("kubectl", "cat >/dev/null");
   const output: string[] = [];
   const session: Session = {
     workspace: temporaryWorkspace(),
     config: { project: "quorum", stack: "dev", values: {}, secretKeys: [] },
-    program: join(import.meta.dirname, "../fixtures/own-cluster.ts"),
+    program: join(import.meta.dirname, "../fixtures", fixture),
     tools: {
-      kubectl: () => Promise.resolve(emptyCluster),
+      kubectl: () => Promise.resolve(kubectl),
       docker: () => Promise.reject(new Error("no image is built here")),
     },
     timeoutSeconds: 1,
     log: (line) => output.push(line),
   };
+  return { session, output };
+}
+
+test("down needs neither the sources of an image nor its registry", async () => {
+  const { session, output } = onEmptyCluster("lost-sources.ts");
+  await down(session);
+  expect(output).toEqual(["nothing to delete: the cluster has no object of this stack"]);
+});
+
+test("preview and down query the cluster even if its kubeconfig step is pending, as after control-plane renew", async () => {
+  const host = temporaryDirectory();
+  fakeProgram("ssh", `sed 's#/var/lib/quorum#${host}#g' | bash -s`);
+  const { session, output } = onEmptyCluster("own-cluster.ts");
   await evaluate(session, "up");
   rmSync(join(host, "steps/kubeconfig.sha256"));
 
