@@ -7,7 +7,10 @@ import { createConfigMaps, missingObjects } from "./support/many-objects.ts";
 import { OwnHosts } from "../e2e/support/own-hosts.ts";
 import { eventually } from "../e2e/support/quorum.ts";
 
-/** Three hosts that repeatedly lose their quorum. Each test starts with the state that the previous one left. */
+/**
+ * Three hosts that repeatedly lose their quorum. They start as kubeadm's own packages leave them, with etcd's binaries only in its
+ * container and image; their replacements have the binaries. Each test starts with the state that the previous one left.
+ */
 const [a, b, c] = ["f-61", "f-62", "f-63"] as const;
 let own: OwnHosts;
 let directory: string;
@@ -25,11 +28,29 @@ beforeAll(async () => {
     console.log,
   );
   await own.up();
+  for (const host of [a, b, c]) {
+    await own.ssh(host, `rm "$(command -v etcdctl)" "$(command -v etcdutl)"`);
+    expect((await own.trySsh(host, "command -v etcdctl || command -v etcdutl")).code).not.toBe(0);
+  }
 });
 
 afterAll(async () => {
   await own.remove();
   if (existsSync(directory)) rmSync(directory, { recursive: true });
+});
+
+test("a renewal completes on every host: API servers have new certificates too", async () => {
+  const serials = () =>
+    Promise.all(
+      [a, b, c].map((host) =>
+        own.ssh(host, "openssl s_client -connect 127.0.0.1:6443 </dev/null 2>/dev/null | openssl x509 -noout -serial"),
+      ),
+    );
+  const before = await serials();
+  const { stdout } = await own.operate("renew");
+  expect(stdout.match(/3 of 3 etcd members are healthy/g)).toHaveLength(3);
+  const after = await serials();
+  for (const [index, serial] of after.entries()) expect(serial).not.toBe(before[index]);
 });
 
 describe("a member with corrupt files", () => {
@@ -59,7 +80,7 @@ describe.each([
     // The writer's own object is in the snapshot, so that its watch and its writes continue with the restored data.
     const writer = await own.write({ namespace: `writer-${count}` });
     await writer.progress(50, 60);
-    const snapshot = await saveSnapshot(own, a, directory, `${count}.db`);
+    const source = from === "survivor" ? [] : ["--from", await saveSnapshot(own, b, directory, `${count}.db`)];
     await writer.progress(50, 60);
     await own.kill(b);
     await own.kill(c);
@@ -67,9 +88,9 @@ describe.each([
     const refused = await own.tryOperate("replace", b);
     expect(refused.stderr).toContain("recover");
 
-    const recovered = await own.operate("recover", ...(from === "survivor" ? [] : ["--from", snapshot]));
+    const recovered = await own.operate("recover", ...source);
     console.log(recovered.stdout);
-    expect(recovered.stdout).toContain("0 can fail");
+    expect(recovered.stdout).toContain("1 of 1 etcd members are healthy, quorum is 1: 0 can fail");
     expect(recovered.stdout).toContain("must never start again with their disks");
     await writer.progress(20, 120);
     console.log(`${count} objects, ${from}: no write for ${Math.round(writer.longestGap(lost).millis / 1000)} s`);
@@ -86,7 +107,7 @@ describe.each([
     expect(joined.stdout).toContain("3 of 3 etcd members are healthy");
     await writer.stop();
     expect(writer.backwards).toEqual([]);
-    expect(await memberCount(a)).toBe(3);
+    expect(await memberCount(b)).toBe(3);
     await eventually("all nodes are Ready", 120, async () => {
       const nodes = await own.kubectl(["get", "nodes", "--no-headers"]);
       return nodes
