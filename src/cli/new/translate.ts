@@ -106,7 +106,7 @@ export function translateCompose(compose: ComposeFile, files: ProjectFiles, resp
       );
     },
   );
-  const taken = withoutDockerProvider(withNamesOfCode(listed, files, report), report);
+  const taken = withoutDockerProvider(withNamesOfCode(listed, files), report);
   reportUnread(taken, files, report);
   const jobs = new Set([
     ...taken.map(({ name }) => name).filter((name) => waitingFor(name, taken).length > 0),

@@ -1,51 +1,74 @@
-import type { ComposeService, ProjectFiles, Report } from "../app.ts";
+import { relative } from "node:path/posix";
+import type { ComposeService, ProjectFiles } from "../app.ts";
+import type { App } from "../compose-service.ts";
+import { readEnvFile } from "../compose/env-file.ts";
 import { readBuild } from "../images/builds.ts";
 import { labelOf } from "../label-names.ts";
 import { isComposeName, ownFiles } from "../source-files.ts";
 import { escaped, hasAddress } from "./detected-calls.ts";
 
-/**
- * A service has one hostname here. Settings are rewritten to it, but code is not, so it is the one that the built code uses. Reports the
- * files with any other.
- */
-export function withNamesOfCode(
-  services: readonly ComposeService[],
-  files: ProjectFiles,
-  report: Report,
-): readonly ComposeService[] {
-  const hasOthers = ({ hosts, label }: ComposeService) => hosts.some((host) => host.toLowerCase() !== label);
+interface BuiltFile {
+  readonly path: string;
+  readonly text: string;
+}
+
+const hasOthers = ({ hosts, label }: ComposeService): boolean => hosts.some((host) => host.toLowerCase() !== label);
+const isEnvFile = (path: string): boolean => /\.env\b|\benv[.-](example|sample)/.test(path);
+
+/** A service has one hostname here. Settings are rewritten to it, but code is not, so it is the one that the built code uses. */
+export function withNamesOfCode(services: readonly ComposeService[], files: ProjectFiles): readonly ComposeService[] {
   if (!services.some(hasOthers)) return services;
   const texts = builtFiles(services, files);
   const taken = new Set(services.map(({ label }) => label));
   return services.map((service) => {
-    const used = (hasOthers(service) ? service.hosts : []).flatMap((host) => {
-      const setting = new RegExp(`(host|hostname|server)\\W{1,6}${escaped(host)}(?![\\w./-])`, "i");
-      const found = texts.find(({ text }) => text.includes(host) && (hasAddress(text, host) || setting.test(text)));
-      return found === undefined ? [] : { host, path: found.path };
-    });
-    const { host: label = service.label } =
-      used.find(({ host }) => host === service.label || (labelOf(host) === host && !taken.has(host))) ?? {};
+    const used = hasOthers(service) ? service.hosts.filter((host) => fileWith(host, texts) !== undefined) : [];
+    const label =
+      used.find((host) => host === service.label || (labelOf(host) === host && !taken.has(host))) ?? service.label;
     taken.add(label);
-    for (const { host, path } of used)
-      if (host.toLowerCase() !== label)
-        report(
-          ["services", service.name],
-          `${path} contains ${host}, whose name is ${label} here; change it in the file`,
-        );
     return { ...service, label };
   });
+}
+
+/** Reports the files of built code that have another hostname of a service than its one here. */
+export function reportNamesInCode(app: App): void {
+  const { services, files, report } = app;
+  if (!services.some(hasOthers)) return;
+  const texts = builtFiles(services, files).map((file) => (isEnvFile(file.path) ? withoutOverridden(file, app) : file));
+  for (const { name, label, hosts } of services)
+    for (const host of hosts) {
+      const path = host.toLowerCase() === label ? undefined : fileWith(host, texts);
+      if (path !== undefined)
+        report(["services", name], `${path} contains ${host}, whose name is ${label} here; change it in the file`);
+    }
+}
+
+/** An env file without the lines for which each service that is built with it has a variable. */
+function withoutOverridden({ path, text }: BuiltFile, { services, environments }: App): BuiltFile {
+  const readers = services.filter(({ keys }) => {
+    const context = readBuild(keys)?.context;
+    return context !== undefined && !relative(context, path).startsWith("../");
+  });
+  const isOverridden = (line: string): boolean =>
+    Object.keys(readEnvFile(line).values).some((key) =>
+      readers.every(({ name }) => key in (environments.get(name)?.values ?? {})),
+    );
+  const lines = text.split("\n").filter((line) => !isOverridden(line));
+  return { path, text: lines.join("\n") };
+}
+
+function fileWith(host: string, texts: readonly BuiltFile[]): string | undefined {
+  const setting = new RegExp(`(host|hostname|server)\\W{1,6}${escaped(host)}(?![\\w./-])`, "i");
+  return texts.find(({ text }) => text.includes(host) && (hasAddress(text, host) || setting.test(text)))?.path;
 }
 
 /** The URLs of services with a password that the built code has. Env files do not count, as variables take precedence over them. */
 export function urlsInCode(services: readonly ComposeService[], files: ProjectFiles): string[] {
   const hosts = services.flatMap((service) => service.hosts).map(escaped);
   const url = new RegExp(`\\b\\w+://[^\\s:@/]*:[^\\s@/]+@(${hosts.join("|")})(?![\\w.-])`, "g");
-  return builtFiles(services, files).flatMap(({ path, text }) =>
-    /\.env\b|\benv[.-](example|sample)/.test(path) ? [] : (text.match(url) ?? []),
-  );
+  return builtFiles(services, files).flatMap(({ path, text }) => (isEnvFile(path) ? [] : (text.match(url) ?? [])));
 }
 
-function builtFiles(services: readonly ComposeService[], files: ProjectFiles): { path: string; text: string }[] {
+function builtFiles(services: readonly ComposeService[], files: ProjectFiles): BuiltFile[] {
   return ownFiles(
     files,
     services.flatMap(({ keys }) => readBuild(keys)?.context ?? []),

@@ -6,6 +6,7 @@ import { escaped, isCalled, stringsOfAll } from "./detected-calls.ts";
 import { isForPrograms } from "../images/image-ports.ts";
 import { mountsOf } from "../compose/mounts.ts";
 import { type CallGraph, isOwnCode } from "./call-graph.ts";
+import { reportNamesInCode } from "./names-in-code.ts";
 import { frontsOf, hostPorts, isForMachine, readPorts } from "./ports.ts";
 import type { App } from "../compose-service.ts";
 
@@ -21,6 +22,7 @@ export function reportNetwork(app: App, opened: readonly ComposeService[], named
   reportOpened(opened, app);
   reportDockerDns(app);
   reportNames(app);
+  reportNamesInCode(app);
   reportAddresses(app);
   reportMachine(app);
   reportLocalUrls(app);
