@@ -145,7 +145,8 @@ const capabilityName = (name: string) => name.toUpperCase().replace(/^CAP_/, "")
 function capabilitiesOf({ keys, image }: Pick<ComposeService, "keys" | "image">): string[] {
   const dropped = stringsOf(keys["cap_drop"]).map(capabilityName);
   const granted = dropped.includes("ALL") ? [] : [...baselineCapabilities, ...onlyInDocker];
-  const needed = [...(image?.capabilities ?? []), ...(publicImageFacts(stringsOf(keys["image"])[0]).capabilities ?? [])]
+  const publicImage = image?.built === undefined ? stringsOf(keys["image"])[0] : image.built.base;
+  const needed = [...(image?.capabilities ?? []), ...(publicImageFacts(publicImage).capabilities ?? [])]
     .map(capabilityName)
     .filter((name) => granted.includes(name) && !dropped.includes(name));
   return [...new Set([...stringsOf(keys["cap_add"]).map(capabilityName), ...needed])];

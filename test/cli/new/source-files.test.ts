@@ -382,3 +382,23 @@ it("names a health check that has no effect in Compose", () => {
   expect(withServices({ web }).said).toContain("a failing health check stops requests to web;");
   expect(withServices({ web, worker }).said).not.toContain("a failing health check");
 });
+
+it("the name that a build gives its image adds no capabilities", () => {
+  const image = "mcr.microsoft.com/mssql/server";
+  const { sections } = withServices({ built: { build: ".", image: `${image}:own` }, pulled: { image } });
+  expect(sections).not.toHaveProperty("services.built.container.securityContext");
+  expect(sections).toHaveProperty("services.pulled.container.securityContext.capabilities.add", ["NET_BIND_SERVICE"]);
+});
+
+it.each([
+  [".env", { env_file: ".env" }, false],
+  [".env", {}, false],
+  ["config/.env", { environment: { CACHE_HOST: "cache" } }, false],
+  ["config/.env", { environment: { OTHER_HOST: "cache" } }, true],
+])("a hostname in %s of a service with %j has to be changed: %s", (path, keys, isNamed) => {
+  const { said } = withServices(
+    { web: { build: ".", ...keys }, cache: { image: "redis:8", container_name: "shop_cache" } },
+    { Dockerfile: `${Dockerfile}COPY . /app`, [path]: "CACHE_HOST=shop_cache\n" },
+  );
+  expect(said.includes(`${path} contains shop_cache`)).toBe(isNamed);
+});

@@ -8,7 +8,6 @@ import { dockerfileOf, isBuilt, publicImage, readBuild } from "./builds.ts";
 import { createdUsers } from "./created-users.ts";
 import { builtStage } from "./dockerfile.ts";
 import { capabilitiesIn, type ImageFacts, imageFacts, isUserInFiles, userNumber } from "./image-facts.ts";
-import { publicImageFacts } from "./public-images.ts";
 import type { ImageToRead } from "./read-images.ts";
 
 /**
@@ -41,12 +40,9 @@ export function imageOfService(
     ...(images === undefined && own.User === undefined && { user: undefined }),
     ...(ports.length > 0 && { ports: [...new Set([...(main === undefined ? [] : [main]), ...ports])] }),
     hasFilesInTmp: facts.hasFilesInTmp || base?.hasFilesInTmp === true,
-    capabilities: [
-      ...(base?.capabilities ?? []),
-      ...(publicImageFacts(publicImage(keys, files)).capabilities ?? []),
-      ...scripts.flatMap(capabilitiesIn),
-    ],
+    capabilities: [...(base?.capabilities ?? []), ...scripts.flatMap(capabilitiesIn)],
     built: {
+      base: publicImage(keys, files),
       own,
       copies,
       assumed: actual === undefined ? assumed : [],

@@ -24,6 +24,8 @@ export interface ImageFacts {
   readonly files: UserFiles;
   /** What only the Dockerfile of a built image does. */
   readonly built?: {
+    /** The public image that it is based on. */
+    readonly base: string | undefined;
     readonly own: ImageConfig;
     readonly copies: readonly Copy[];
     /** Users that it creates without an ID. */
