@@ -28,13 +28,14 @@ export function servedOf(service: ComposeService, app: App): Record<string, unkn
         `port {} of ${name} is only available in the cluster, as its main port is not published; set port to it, and expose`,
         `${number}/${protocol}`,
       );
-  else if (app.builds.has(name))
-    for (const port of additional)
-      app.report(
-        ["services", name, "ports"],
-        `the load balancer of ${name}, which may be public, also has port {}; remove one for development, such as a debugger's, from expose.ports`,
-        String(port.published),
-      );
+  else if (app.builds.has(name) && additional.length > 0) {
+    const all = [published, ...additional.map((port) => port.published)].join(", ");
+    app.report(
+      ["services", name, "ports"],
+      `the load balancer of {}, which may be public, has the ports ${all}; remove one for development, such as a debugger's, from expose; port must be the app's`,
+      name,
+    );
+  }
   const { probes, port } = checkOf(service, known?.port !== undefined, app);
   const { probes: defaults } = publicImageFacts(publicImage(keys, app.files));
   // `port` refers to the first entry of `ports` with its number, regardless of its protocol.

@@ -141,9 +141,9 @@ it.each([
   expect(valueAt(sections, ["services", "web", "expose"])).toEqual(expose);
 });
 
-it("names the additional ports of built code that a load balancer gets", () => {
+it("names all ports of built code that a load balancer gets, if there are several", () => {
   const { said } = withServices({ web: { build: ".", ports: ["80:4000", "5005:5005", "127.0.0.1:6060:6060"] } });
-  expect(said).toContain("which may be public, also has port 5005;");
+  expect(said).toContain("which may be public, has the ports 80, 5005;");
 });
 
 const withCode = { Dockerfile: `${Dockerfile}WORKDIR /srv\nCOPY . .` };
@@ -401,4 +401,12 @@ it.each([
     { Dockerfile: `${Dockerfile}COPY . /app`, [path]: "CACHE_HOST=shop_cache\n" },
   );
   expect(said.includes(`${path} contains shop_cache`)).toBe(isNamed);
+});
+
+it.each([
+  [{ SERVER_PORT: "4000" }, ["5005:5005", "4000:4000"], 4000],
+  [{ OPTIONS: "--inspect=0.0.0.0:5005" }, ["4000:4000", "5005:5005"], 4000],
+  [{ SERVER_PORT: "4001" }, ["4000:4000", "127.0.0.1:4001:4001"], 4000],
+])("built code with %j and the ports %j has the main port %i", (environment, ports, port) => {
+  expect(withServices({ web: { build: ".", environment, ports } }).sections).toHaveProperty("services.web.port", port);
 });

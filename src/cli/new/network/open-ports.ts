@@ -34,7 +34,8 @@ export function portsOfAll(
     const alike = services.filter((other) => isSameImage(other.keys, keys));
     const isServer = isCalled(service, services, environments);
     const peers = isCalled(service, alike, environments) ? (known?.peers ?? []) : [];
-    const listening = listenersOf(commandOf(service), ownVariables(service, services, environments, image));
+    const variables = ownVariables(service, services, environments, image);
+    const listening = listenersOf(commandOf(service), variables);
     // A worker shares the web server's image, which exposes a port that the worker does not open.
     const hasCommand = commandOf(service).length > 0;
     const { built, ports: ofImage = [] } = service.image ?? {};
@@ -57,7 +58,14 @@ export function portsOfAll(
     const certain = own.find(
       ({ number, published }) => number === publicImageFacts(image).port && published !== undefined,
     );
-    const open = defaults ?? own.find(isWebPort) ?? certain ?? own.find(({ protocol }) => protocol === "TCP") ?? own[0];
+    // Unlike a variable with only a port, an address in options may be that of a debugger.
+    const set = listenersOf(
+      [],
+      Object.fromEntries(Object.entries(variables).filter(([, value]) => /^\d+$/.test(value))),
+    );
+    const tcp = own.filter(({ protocol }) => protocol === "TCP");
+    const ofCode = built && tcp.find(({ number, published }) => set.includes(number) && published !== undefined);
+    const open = defaults ?? own.find(isWebPort) ?? certain ?? ofCode ?? tcp[0] ?? own[0];
     const configured = known?.internal === true && !listening.includes(known.port ?? 0) ? listening[0] : undefined;
     const stated =
       (built?.hasPorts === true ? undefined : known?.port) ??
