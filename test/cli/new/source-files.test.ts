@@ -410,3 +410,8 @@ it.each([
 ])("built code with %j and the ports %j has the main port %i", (environment, ports, port) => {
   expect(withServices({ web: { build: ".", environment, ports } }).sections).toHaveProperty("services.web.port", port);
 });
+
+it("names a docker run of the README that has a command substitution", () => {
+  const { said } = imported({ Dockerfile, "README.md": "docker run -v `pwd`:/files web /files" });
+  expect(said).toContain("the README has docker run -v `pwd`:/files web /files;");
+});

@@ -151,6 +151,8 @@ function documentedPort(files: ProjectFiles): string | undefined {
 /** The options of `docker run` that need nothing in a stack file. */
 const plainOptions = / (-[dit]*p|--publish|--name|--restart)[ =]\S+| (-[dit]+|--rm|--detach)\b/g;
 
-/** What follows each `docker run` in a document. */
+/** What follows each `docker run` in a document. A backtick ends it, unless it starts a command substitution. */
 const runCommands = (text: string): string[] =>
-  (text.match(/(?<=\bdocker (container )?run) [^`\r\n]*/g) ?? []).map((words) => words.replace(/\s+/g, " "));
+  (text.match(/(?<=\bdocker (container )?run) (?:(?<=[\s="])`\w[^`\r\n]*`|[^`\r\n])*/g) ?? []).map((words) =>
+    words.replace(/\s+/g, " "),
+  );
