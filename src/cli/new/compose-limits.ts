@@ -1,5 +1,7 @@
 import { withoutEmptyFields } from "../../plan/util/index.ts";
+import type { ComposeService } from "./app.ts";
 import { isTypedMap, type Typed, type TypedMap } from "./compose/compose-file.ts";
+import { variablesOf } from "./images/dockerfile.ts";
 
 const at = (value: Typed | undefined, ...path: string[]): Typed | undefined =>
   path.reduce<Typed | undefined>((part, key) => (isTypedMap(part) ? part[key] : undefined), value);
@@ -34,6 +36,17 @@ export function resourcesOf(
     memoryMiB: memoryMiB(at(set, "memory") ?? keys["mem_reservation"]) ?? (memoryLimit && Math.min(memoryLimit, 128)),
     memoryLimitMiB: memoryLimit,
   });
+}
+
+/**
+ * Whether a service runs Java, which derives the size of its heap from the memory limit.
+ *
+ * @param strings its command and the values of its variables
+ */
+export function hasDefaultHeap({ image }: ComposeService, strings: readonly string[]): boolean {
+  const isJava =
+    "JAVA_HOME" in variablesOf(image?.config.Env) || strings.some((text) => /(^|[\s/])java(\s|$)/.test(text));
+  return isJava && !strings.some((text) => /-Xmx|-XX:MaxRAM/.test(text));
 }
 
 export function replicasOf(keys: TypedMap): number | undefined {

@@ -415,3 +415,15 @@ it("names a docker run of the README that has a command substitution", () => {
   const { said } = imported({ Dockerfile, "README.md": "docker run -v `pwd`:/files web /files" });
   expect(said).toContain("the README has docker run -v `pwd`:/files web /files;");
 });
+
+it.each([
+  ['ENTRYPOINT ["java", "Main"]', {}, true],
+  ["ENV JAVA_HOME=/opt/jdk\nCMD ./start", {}, true],
+  ["CMD java -Xmx600m Main", {}, false],
+  ["CMD java Main", { environment: { JAVA_TOOL_OPTIONS: "-XX:MaxRAMPercentage=70" } }, false],
+  ["CMD java Main", { mem_limit: "1g" }, false],
+  ["CMD ./start", {}, false],
+])("%j with %j gets a remark on its heap: %s", (instructions, keys, isNamed) => {
+  const { said } = withServices({ web: { build: ".", ...keys } }, { Dockerfile: Dockerfile + instructions });
+  expect(said.includes("256 MiB, for its heap")).toBe(isNamed);
+});
