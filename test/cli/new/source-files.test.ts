@@ -427,3 +427,15 @@ it.each([
   const { said } = withServices({ web: { build: ".", ...keys } }, { Dockerfile: Dockerfile + instructions });
   expect(said.includes("256 MiB, for its heap")).toBe(isNamed);
 });
+
+it.each([
+  ["RUN true\nVOLUME /srv/data", "/srv/data", "web:/srv/data gets the image's files only once"],
+  ["RUN true\nVOLUME /srv", undefined, "add directories with data to volumes"],
+  ["VOLUME /srv/data", undefined, "add directories with data to volumes"],
+])("%j after a copy of the code gives the volume %s", (instructions, path, remark) => {
+  const files = { Dockerfile: `${withCode.Dockerfile}\n${instructions}`, "data/first.json": "{}" };
+  const { sections, said } = withServices({ web: { build: "." } }, files);
+  expect(valueAt(sections, ["services", "web", "volumes", "data", "mountPath"])).toBe(path);
+  expect(valueAt(sections, ["services", "web", "pod", "initContainers"]) !== undefined).toBe(path !== undefined);
+  expect(said).toContain(remark);
+});

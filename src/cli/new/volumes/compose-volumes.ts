@@ -55,6 +55,8 @@ const everywhere = /^\/dev\/(null|zero|u?random)$/;
 const ofHost =
   /^\/($|(proc|sys|dev|boot|run|var\/run|lib\/modules|var\/lib\/docker)(\/|$)|(etc|var\/log|etc\/(machine-id|hostname|os-release|hosts|passwd|group))$)/;
 
+const notKept = "what is written there ends with the pod, so add directories with data to volumes";
+
 /** The volumes and files of all services; a shared volume becomes one claim. */
 export function storageOf(services: readonly ComposeService[], context: VolumeContext): Map<string, Storage> {
   const { files, directory, declared, docker, report } = context;
@@ -155,14 +157,22 @@ function isSkipped(
   }
   const { copies = [] } = service.image?.built ?? {};
   const copied = copiedTo(target, service, files);
+  const reportOnce = (): void =>
+    report(
+      at,
+      "as in Docker, {} gets the image's files only once; for those of each new image, remove the volume",
+      `${name}:${target}`,
+    );
   if (mount.isOfImage === true) {
-    if (copied.length > 0)
-      report(
-        at,
-        `${target} of {} has files of the image, which a volume would hide; what is written there ends with the pod`,
-        name,
-      );
-    return copied.length > 0;
+    if (copied.length === 0) return false;
+    // A directory that only comes with its parent has the first data, but one that COPY names has code, which each image must replace.
+    const isCode = copies.some(({ destination }) => destination === target || isWithin(destination, target));
+    if (!isCode && canCopy(service, files)) {
+      reportOnce();
+      return false;
+    }
+    report(at, `${target} of {} has files of the image, which a volume would hide; ${notKept}`, name);
+    return true;
   }
   // Up to PostgreSQL 17, all data are in the image's own volume below it.
   if (
@@ -183,12 +193,7 @@ function isSkipped(
   }
   if (isNamed(source)) {
     if (canCopy(service, files)) {
-      if (copied.length > 0)
-        report(
-          at,
-          "as in Docker, {} gets the image's files only once; for those of each new image, remove the volume",
-          `${name}:${target}`,
-        );
+      if (copied.length > 0) reportOnce();
     } else if (
       copied.length > 0 ||
       (service.image !== undefined && !isDeclared) ||
@@ -219,7 +224,7 @@ function isSkipped(
     const copy = copies.some(({ isAppended }) => isAppended === true)
       ? `its build copies ${what} to ${target}, except for those in .dockerignore, which must list secrets`
       : `the Dockerfile copies ${what} to ${target}`;
-    report(at, `${source} is not mounted in {}; ${copy}; what is written there ends with the pod`, name);
+    report(at, `${source} is not mounted in {}; ${copy}; ${notKept}`, name);
     if (isShared(source))
       report(
         at,
