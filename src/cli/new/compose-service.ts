@@ -10,7 +10,7 @@ import { ownFieldsOf, reportDropped } from "./kernel.ts";
 import { variablesOf } from "./images/dockerfile.ts";
 import { portsOf } from "./images/image-ports.ts";
 import { memoryOfImage, outboundOfImage, publicImageFacts } from "./images/public-images.ts";
-import { hasDefaultHeap, resourcesOf } from "./compose-limits.ts";
+import { defaultLimitMiB, hasDefaultHeap, resourcesOf } from "./compose-limits.ts";
 import { calleesOf } from "./network/callees.ts";
 import type { Port } from "./network/ports.ts";
 import type { ChosenUser } from "./images/image-users.ts";
@@ -125,7 +125,7 @@ export function translateService(service: ComposeService, app: App): TranslatedS
   if (built !== undefined && resources["memoryLimitMiB"] === undefined && hasDefaultHeap(service, settings))
     app.report(
       ["services", name],
-      "unlike in Compose, the memory of {} is limited, and Java takes a quarter of that, 256 MiB, for its heap; for more: resources: { memoryLimitMiB: 4096 }",
+      `unlike in Compose, the memory of {} is limited, and Java takes a quarter of that, ${defaultLimitMiB / 4} MiB, for its heap; for more: resources: { memoryLimitMiB: 4096 }`,
       name,
     );
   const shared = {
