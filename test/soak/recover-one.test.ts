@@ -1,7 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { breakLog, emptyData, saveSnapshot, stateOf } from "./support/broken-etcd.ts";
 import { createConfigMaps, missingObjects } from "./support/many-objects.ts";
 import { stateDir } from "../../src/system/paths.ts";
@@ -34,10 +34,6 @@ beforeAll(async () => {
 afterAll(async () => {
   await own.remove();
   rmSync(directory, { recursive: true, force: true });
-});
-
-afterEach(({ task }) => {
-  console.log(`${task.result?.state === "fail" ? "failed" : "told"}: ${task.name}`);
 });
 
 describe("a single host", () => {
