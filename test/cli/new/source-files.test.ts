@@ -357,6 +357,10 @@ it.each([
 it.each([
   ["VOLUME /tmp/work", "image"],
   ["ENV TMPDIR=/tmp/work", "image"],
+  ["RUN mkdir -p /data /tmp/uploads && chmod 777 /tmp/uploads", "image"],
+  ['ENV METRICS=/tmp/metrics\nRUN mkdir "$METRICS"', "image"],
+  ["RUN touch /tmp/app.log", "image"],
+  ["RUN mkdir /app/tmp/pids && rm -rf /tmp/*", undefined],
   ["VOLUME /tmp/", undefined],
 ])("with %s, tmp is %s", (line, tmp) => {
   expect(valueAt(imported({ Dockerfile: Dockerfile + line }).sections, ["services", "web", "tmp"])).toBe(tmp);

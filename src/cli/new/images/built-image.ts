@@ -7,7 +7,7 @@ import { placeholder } from "../volumes/compose-claims.ts";
 import { dockerfileOf, isBuilt, publicImage, readBuild } from "./builds.ts";
 import { createdUsers } from "./created-users.ts";
 import { builtStage } from "./dockerfile.ts";
-import { capabilitiesIn, type ImageFacts, imageFacts, isUserInFiles, userNumber } from "./image-facts.ts";
+import { type ImageFacts, imageFacts, isUserInFiles, userNumber } from "./image-facts.ts";
 import type { ImageToRead } from "./read-images.ts";
 
 /**
@@ -31,7 +31,8 @@ export function imageOfService(
   const first = ports.find(({ number }) => `${number}/tcp` === Object.keys(own.ExposedPorts ?? {})[0]);
   const Volumes = { ...before.Volumes, ...own.Volumes };
   const config = { ...before, ...own, Volumes, Env: [...(before.Env ?? []), ...(own.Env ?? [])] };
-  const history = copies.map(({ destination }) => ({ created_by: `COPY . ${destination}` }));
+  const steps = [...copies.map(({ destination }) => `COPY . ${destination}`), ...scripts];
+  const history = steps.map((step) => ({ created_by: step }));
   const actual = images?.get(JSON.stringify(build));
   const facts = imageFacts({ config: actual?.config ?? config, history }, actual?.files ?? created);
   const main = ports.find(({ number }) => facts.listeners.includes(number)) ?? first;
@@ -40,7 +41,7 @@ export function imageOfService(
     ...(images === undefined && own.User === undefined && { user: undefined }),
     ...(ports.length > 0 && { ports: [...new Set([...(main === undefined ? [] : [main]), ...ports])] }),
     hasFilesInTmp: facts.hasFilesInTmp || base?.hasFilesInTmp === true,
-    capabilities: [...(base?.capabilities ?? []), ...scripts.flatMap(capabilitiesIn)],
+    capabilities: [...(base?.capabilities ?? []), ...facts.capabilities],
     built: {
       base: publicImage(keys, files),
       own,

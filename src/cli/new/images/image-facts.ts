@@ -60,7 +60,7 @@ export function imageFacts(
       start_period: duration(check?.StartPeriod),
     },
     hasFilesInTmp:
-      history.some(({ created_by: by = "" }) => copiesToTmp.test(by)) ||
+      history.some(({ created_by: by = "" }) => copiesToTmp.test(by) || createsInTmp.test(by)) ||
       [...Object.keys(volumes ?? {}), variablesOf(env)["TMPDIR"] ?? ""].some((path) => /^\/tmp\/./.test(path)),
     capabilities: history.flatMap(({ created_by: by = "" }) => capabilitiesIn(by)),
     listeners,
@@ -74,8 +74,11 @@ const duration = (nanoseconds = 0) => `${Math.ceil(nanoseconds / 1e9)}s`;
 /** `COPY a /tmp/a # buildkit`, or `#(nop) COPY file:… in /tmp/a`. */
 const copiesToTmp = /\b(COPY|ADD)\b.*\s\/tmp(\/\S*)?\s*(#.*)?$/;
 
+/** `mkdir -p /data /tmp/uploads`. A later `rm` does not matter: in Docker, every container has its image's /tmp. */
+const createsInTmp = /\b(mkdir|touch)\b[^;&|\n]*\s["']?\/tmp\/./;
+
 /** The capabilities that a script makes effective, as in `setcap cap_net_bind_service=+ep /bin/server`. */
-export const capabilitiesIn = (script: string): string[] =>
+const capabilitiesIn = (script: string): string[] =>
   [...script.matchAll(/\bsetcap\s+(?:-q\s+)?["']?(cap_[\w,]+)[=+]+[ip]*e/gi)].flatMap(([, names = ""]) =>
     names.split(","),
   );
