@@ -1,5 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Config } from "../config/parse.ts";
+import { readDelivery } from "../engine/inventory/delivered.ts";
+import type { Kubectl } from "../engine/kubernetes/kubectl.ts";
 import { getItems } from "../engine/kubernetes/read-objects.ts";
 import { hostnamesOf, stackIngresses } from "../plan/ingress/index.ts";
 import { list } from "../plan/util/index.ts";
@@ -23,11 +25,14 @@ const isReady = ({ status }: CertManagerObject): boolean =>
 
 /** Waits until each hostname with the stack's own issuer has its certificate. @throws with cert-manager's reason for each that has none */
 export async function waitForCertificates(
-  kubectl: Parameters<typeof getItems>[0],
+  kubectl: Kubectl,
   config: Config,
+  stack: string,
   seconds: number,
   log: Log,
 ): Promise<void> {
+  // After a handover, a new hostname has no Ingress until the GitOps tool applies it.
+  if ((await readDelivery(kubectl, stack, config.namespaces.apps)) !== undefined) return;
   const issuer = config.ingress.acme?.issuer;
   const ingresses = Object.values(stackIngresses(config)).filter(({ tls }) => tls?.issuer === issuer);
   const hostnames = [...new Set(ingresses.flatMap(hostnamesOf))];

@@ -1,6 +1,6 @@
 import { chooseEngine, describeEngine } from "../engine/choose-engine.ts";
 import type { UpOptions } from "../engine/engine.ts";
-import { deliveryFix, readDelivery } from "../engine/inventory/delivered.ts";
+import { deliveryFix } from "../engine/inventory/delivered.ts";
 import { workspace } from "../engine/stack-file/load-stack.ts";
 import { newOwner, writeOwner } from "../engine/stack-file/owner.ts";
 import { writeUnavailable } from "../engine/stack-file/unavailable.ts";
@@ -137,9 +137,7 @@ export async function verifyBackups(run: Run): Promise<void> {
 export async function verifyCertificates(run: Run): Promise<void> {
   if (run.stack.config().ingress.acme === undefined || run.options.targets !== undefined) return;
   const { config, kubectl } = await openStackCluster(run.stack);
-  // After a handover, a new hostname has no Ingress until the GitOps tool applies it.
-  if ((await readDelivery(kubectl, run.stack.name, config.namespaces.apps)) !== undefined) return;
-  await waitForCertificates(kubectl, config, Math.min(run.options.timeoutSeconds, 180), run.log);
+  await waitForCertificates(kubectl, config, run.stack.name, Math.min(run.options.timeoutSeconds, 180), run.log);
 }
 
 /** The steps of `up` that `start` and the operations on the control plane run too. */

@@ -1,6 +1,8 @@
 import { expect, test } from "vitest";
+import { stackLabel } from "../../components/platform/stack-labels.ts";
 import { waitForCertificates } from "../../src/cli/certificates.ts";
 import { parseConfig } from "../../src/config/parse.ts";
+import type { Kubectl } from "../../src/engine/kubernetes/kubectl.ts";
 import { stackSections } from "../support/stack-sections.ts";
 
 const config = parseConfig(stackSections("rented"));
@@ -12,14 +14,25 @@ const certificate = (name: string, status = "True") => ({
   status: condition(status, "not issued"),
 });
 
-function wait(...more: object[]) {
+/** @param manager the field manager that has applied the stack */
+function wait(more: object[] = [], manager = "quorum") {
   const items = [certificate("grafana"), certificate("metricsdemo"), ...more];
-  return waitForCertificates({ call: () => Promise.resolve(JSON.stringify({ items })) }, config, 0, () => undefined);
+  const managedFields = [{ manager, operation: "Apply" }];
+  const metadata = { name: "allow-dns", labels: { [stackLabel]: "prod" }, managedFields };
+  const kubectl = {
+    get: () => Promise.resolve([{ kind: "NetworkPolicy", metadata }]),
+    call: () => Promise.resolve(JSON.stringify({ items })),
+  };
+  return waitForCertificates(kubectl as unknown as Kubectl, config, "prod", 0, () => undefined);
 }
 
 test("it succeeds only if every hostname has a certificate", async () => {
-  await wait(certificate("pay"));
+  await wait([certificate("pay")]);
   await expect(wait()).rejects.toThrow(/:\n {2}pay.example.com: cert-manager has not requested one$/);
+});
+
+test("it requires none after a handover, as up has not applied the hostnames", async () => {
+  await expect(wait([], "kustomize-controller")).resolves.toBeUndefined();
 });
 
 test("the reason is that of the challenge, else of the issuer, else of the certificate", async () => {
@@ -31,7 +44,7 @@ test("the reason is that of the challenge, else of the issuer, else of the certi
     spec: {},
     status: condition("False", "invalid contact"),
   };
-  await expect(wait(pending, challenge)).rejects.toThrow("pay.example.com: no such host");
-  await expect(wait(pending, issuer)).rejects.toThrow("pay.example.com: invalid contact");
-  await expect(wait(pending)).rejects.toThrow("pay.example.com: not issued");
+  await expect(wait([pending, challenge])).rejects.toThrow("pay.example.com: no such host");
+  await expect(wait([pending, issuer])).rejects.toThrow("pay.example.com: invalid contact");
+  await expect(wait([pending])).rejects.toThrow("pay.example.com: not issued");
 });
