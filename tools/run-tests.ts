@@ -4,6 +4,7 @@ import { setPriority, tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import { readStart } from "../test/e2e/support/quorum.ts";
 import { startDevStack, prepare, wholeRun } from "../test/e2e/support/setup.ts";
+import { stopLocal } from "../src/local/cluster.ts";
 import { inTemporaryDirectory } from "../src/system/files.ts";
 import { ensureDir, stateDir } from "../src/system/paths.ts";
 import { refuseIfInterrupted } from "../src/system/process.ts";
@@ -214,6 +215,7 @@ async function runSoak(argv: readonly string[]): Promise<number> {
         resultsPath,
         refuseIfInterrupted,
         startCluster: startDevStack,
+        stopCluster: stopLocal,
         runFile: runSoakFile,
       });
     } catch (error) {

@@ -25,6 +25,14 @@ export function readResults(path: string): SoakResults {
   return results;
 }
 
+/** These files run whole control planes on hosts of their own. On two cores, stack dev beside them starves etcd. */
+const withoutDev = new Set(
+  [
+    ...["certificates", "earlier-release", "host-life", "host-loss-replace-renew", "kills-of-host-steps", "layouts"],
+    ...["one-and-two-hosts-lost", "recover", "recover-one", "resize", "resize-etcd", "upgrade", "year"],
+  ].map((name) => `test/soak/${name}.test.ts`),
+);
+
 /** The files that have not run, then those that have failed: a lasting failure must not delay the others. */
 export function remainingFiles(files: readonly string[], results: SoakResults): string[] {
   return [
@@ -37,24 +45,27 @@ export interface SoakRun {
   readonly resultsPath: string;
   /** Throws after Ctrl-C. */
   readonly refuseIfInterrupted: () => void;
-  /** Called before the first file, and after a failed one, which may have left the cluster stopped. */
+  /** Called before the first file, as it also builds the tests' images, and whenever the cluster may have stopped since. */
   readonly startCluster: () => Promise<void>;
+  readonly stopCluster: () => Promise<void>;
   readonly runFile: (file: string) => Promise<SoakResult>;
 }
 
 /** Runs files one at a time, and saves each result at once. An interrupted file gets none. */
 export async function runFiles(files: readonly string[], run: SoakRun): Promise<void> {
   const results = { ...readResults(run.resultsPath) };
-  let needsStart = true;
-  for (const file of files) {
-    if (needsStart) await run.startCluster();
+  let mayBeStopped = false;
+  for (const [index, file] of files.entries()) {
+    const usesDev = !withoutDev.has(file);
+    if (index === 0 || (usesDev && mayBeStopped)) await run.startCluster();
+    if (!usesDev) await run.stopCluster();
     run.refuseIfInterrupted();
     const result = await run.runFile(file);
     run.refuseIfInterrupted();
     results[file] = result;
     writeFileSync(`${run.resultsPath}.new`, JSON.stringify(results, undefined, 2));
     renameSync(`${run.resultsPath}.new`, run.resultsPath);
-    needsStart = result.failed > 0;
+    mayBeStopped = !usesDev || result.failed > 0;
   }
 }
 

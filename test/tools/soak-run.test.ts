@@ -15,7 +15,7 @@ beforeEach(() => void (directory = mkdtempSync(join(tmpdir(), "soak-run-"))));
 afterEach(() => rmSync(directory, { recursive: true }));
 
 /** Continues the suite. @returns what it has done, in order */
-async function resume(outcomes: Readonly<Record<string, SoakResult>>, interruptAt?: string): Promise<string[]> {
+async function resume(outcomes: Readonly<Record<string, SoakResult>>, interruptAt?: string, suite = files) {
   const steps: string[] = [];
   const interruption = new AbortController();
   const step = (name: string): Promise<void> => {
@@ -23,10 +23,11 @@ async function resume(outcomes: Readonly<Record<string, SoakResult>>, interruptA
     if (name === interruptAt) interruption.abort();
     return Promise.resolve();
   };
-  await runFiles(remainingFiles(files, readResults(resultsPath())), {
+  await runFiles(remainingFiles(suite, readResults(resultsPath())), {
     resultsPath: resultsPath(),
     refuseIfInterrupted: () => interruption.signal.throwIfAborted(),
     startCluster: () => step("start"),
+    stopCluster: () => step("stop"),
     runFile: (file) => step(file).then(() => outcomes[file] ?? passed),
   }).catch((error: unknown) => steps.push((error as Error).name));
   return steps;
@@ -38,6 +39,12 @@ it("continues with the interrupted file, and repeats failed ones last", async ()
   expect(await resume({ d: skipped })).toEqual(["start", "c", "d", "b"]);
   expect(readResults(resultsPath())).toEqual({ a: passed, b: passed, c: passed, d: skipped });
   expect(await resume({})).toEqual([]);
+});
+
+it("stops stack dev for control planes on other hosts, and starts it again only for a file that uses it", async () => {
+  const [resize, year] = ["test/soak/resize.test.ts", "test/soak/year.test.ts"];
+  const steps = await resume({ [resize]: failed }, undefined, [resize, year, "a", "b"]);
+  expect(steps).toEqual(["start", "stop", resize, "stop", year, "start", "a", "b"]);
 });
 
 it("runs no file after an interruption of the cluster's start", async () => {
