@@ -31,11 +31,12 @@ exit 0
 
 /**
  * Runs a step under the host's lock, unless the host has recorded the same step, and then records it. The first line of
- * its output is a marker; the step's own output follows.
+ * its output is a marker; the step's own output follows. A lost connection or a full disk ends `tee` with only a part of
+ * that output, which later steps read: the step is then not recorded.
  */
 export function runStepScript(step: StepScript): string {
   const stamp = `${directory}/steps/${step.name}`;
-  return `set -eu
+  return `set -euo pipefail
 umask 077
 mkdir -p ${directory}/steps
 exec 9>${directory}/lock
@@ -46,11 +47,7 @@ work=$(mktemp -d ${directory}/run.XXXXXX)
 trap 'rm -rf "$work"' EXIT
 ${file("create", step.create)}${step.update === undefined ? "" : file("update", step.update)}${file("stdin", step.stdin)}${file("environment", exports(step))}script=create
 if [ -f "$work/update" ] && [ -f ${stamp}.sha256 ]; then script=update; fi
-set +e
 ( . "$work/environment"; exec bash "$work/$script" ) <"$work/stdin" 9>&- | tee "$work/stdout" 9>&-
-code=\${PIPESTATUS[0]}
-set -e
-[ "$code" = 0 ] || exit "$code"
 mv "$work/stdout" ${stamp}.stdout
 printf %s ${step.hash} >"$work/sha256"
 mv "$work/sha256" ${stamp}.sha256

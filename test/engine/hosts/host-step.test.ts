@@ -17,10 +17,12 @@ function host(script = ""): { directory: string; calls: () => string[] } {
   writeFileSync(log, "");
   fakeProgram(
     "ssh",
-    `echo "$@" >>"${log}"
+    `calls="${log}"
+run() { sed 's#/var/lib/quorum#${directory}/state#g' | bash -s; }
+echo "$@" >>"$calls"
 while [ $# -gt 0 ]; do [ "$1" = -i ] && { cp "$2" "${directory}/key"; stat -c %a "$2" >"${directory}/key-mode"; }; shift; done
 ${script}
-sed 's#/var/lib/quorum#${directory}/state#g' | bash -s`,
+run`,
   );
   return {
     directory,
@@ -102,6 +104,24 @@ describe("a host step", () => {
       step("a", { create: "echo created", update: "echo updated", triggers: [trigger] });
     expect(await stdout(maker(workspace).steps, both(1))).toBe("created");
     expect(await stdout(maker(workspace).steps, both(2))).toBe("updated");
+  });
+
+  test("whose connection is lost before it prints runs again, so that later steps get its output", async () => {
+    const workspace = temporaryWorkspace();
+    const lost = join(temporaryDirectory(), "lost");
+    // The second connection, that of the step, ends after the marker.
+    host(`[ "$(wc -l <"$calls")" != 2 ] || { run | { head -n 1; exec <&-; touch ${lost}; }; exit 255; }`);
+    const slow = step("a", { create: `until [ -e ${lost} ]; do sleep 0.05; done; echo certificate` });
+    await expect(maker(workspace).steps.make(slow)).rejects.toThrow("exit code 255");
+    expect(await stdout(maker(workspace).steps, slow)).toBe("certificate");
+  });
+
+  test("whose output cannot be saved fails, and is not recorded", async () => {
+    const { directory } = host();
+    fakeProgram("tee", 'cat; : >"$1"; echo "tee: No space left on device" >&2; exit 1');
+    const made = maker(temporaryWorkspace()).steps.make(step("a", { create: "echo certificate" }));
+    await expect(made).rejects.toThrow("No space left on device");
+    expect(readdirSync(join(directory, "state/steps"))).toEqual([]);
   });
 
   test("that fails is reported with its host and last log lines, and reruns next time", async () => {
