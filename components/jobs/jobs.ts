@@ -2,6 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { type CalledService, callUrl } from "../../src/plan/jobs/index.ts";
 import { calledService } from "../../src/plan/calls/index.ts";
 import { withImages } from "../../src/plan/objects/index.ts";
+import { nameAfter } from "../platform/derive.ts";
 import type { ResourceArgs } from "../workload/args.ts";
 import { OneOffJob } from "./one-off-job.ts";
 import { ScheduledJob, type ScheduledJobArgs } from "./scheduled-job.ts";
@@ -125,19 +126,19 @@ export class Jobs extends pulumi.ComponentResource {
             retries: job.callRetries,
           };
     const generated = Object.keys(job.secrets?.generated ?? {}).length > 0;
+    const namespace = args.elsewhere?.[jobName] ?? (generated ? (args.withSecrets ?? args.namespace) : args.namespace);
     const common = {
       ...job,
       call,
-      namespace: args.elsewhere?.[jobName] ?? (generated ? (args.withSecrets ?? args.namespace) : args.namespace),
+      namespace: called === undefined ? namespace : nameAfter(namespace, [called]),
       image: image === undefined ? args.callImage : args.image(image),
       pod: withImages(job.pod, args.image),
       priorityClassName: args.priorityClassName,
       storageClassName: args.storageClassName,
       ...(args.retainVolumes !== undefined && { retainVolumes: args.retainVolumes }),
     };
-    const options = { parent: this, ...(called && { dependsOn: [called] }) };
     return schedule === undefined
-      ? new OneOffJob(jobName, common, options)
-      : new ScheduledJob(jobName, { ...common, schedule, showsRuns: args.showsRuns }, options);
+      ? new OneOffJob(jobName, common, { parent: this })
+      : new ScheduledJob(jobName, { ...common, schedule, showsRuns: args.showsRuns }, { parent: this });
   }
 }

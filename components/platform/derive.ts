@@ -12,3 +12,8 @@ export function derive<Known, Result>(given: Given<Known>, by: (known: Known) =>
   const output: pulumi.Output<unknown> = pulumi.output<unknown>(given);
   return output.apply<Result>((known) => by(known as Known));
 }
+
+/** A name that makes its users depend on these resources. Unlike `dependsOn` of a component, it reaches the component's children. */
+export function nameAfter(name: pulumi.Input<string>, resources: readonly pulumi.Resource[]): pulumi.Output<string> {
+  return pulumi.all([name, pulumi.all(resources.map(({ urn }) => urn))]).apply(([known]) => known);
+}

@@ -15,6 +15,8 @@ export interface HarborArgs extends Omit<HarborSettings, "tls"> {
   readonly kubernetesVersion?: string | undefined;
   /** Secret in `namespace` with tls.crt and tls.key. cert-manager creates it if `issuer`, a ClusterIssuer, is set; else it must exist. */
   readonly tls: { readonly secretName: string; readonly issuer?: string | undefined };
+  /** Resources that must exist before any of its objects, such as its namespace. @default none */
+  readonly after?: readonly pulumi.Resource[];
 }
 
 /**
@@ -25,7 +27,7 @@ export interface HarborArgs extends Omit<HarborSettings, "tls"> {
 export class Harbor extends pulumi.ComponentResource {
   constructor(name: string, args: HarborArgs, opts?: pulumi.ComponentResourceOptions) {
     super("quorum:platform:Harbor", name, {}, opts);
-    const { namespace, tls, hostname, helm, kubernetesVersion } = args;
+    const { namespace, tls, hostname, helm, kubernetesVersion, after = [] } = args;
     const chart = args.chart ?? harborChart.repository;
     const isRepository = /^https?:\/\//.test(chart);
     if (!isRepository && !existsSync(chart)) {
@@ -38,7 +40,7 @@ export class Harbor extends pulumi.ComponentResource {
       certificate(
         `${name}-certificate`,
         { namespace, dnsNames: [hostname], secretName: tls.secretName, issuer: tls.issuer },
-        { parent: this },
+        { parent: this, dependsOn: [...after] },
       );
     }
     new Chart(
@@ -47,6 +49,7 @@ export class Harbor extends pulumi.ComponentResource {
         helm,
         namespace,
         kubernetesVersion,
+        after,
         releaseName: harborChart.name,
         values: harborValues(args),
         ...(isRepository ? { chart: harborChart.name, repository: chart, version: harborChart.version } : { chart }),

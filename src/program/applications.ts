@@ -1,4 +1,4 @@
-import * as pulumi from "@pulumi/pulumi";
+import type * as pulumi from "@pulumi/pulumi";
 import { Jobs } from "../../components/jobs/jobs.ts";
 import { job, namespaceRoleOf, type SecuredPods, service as serviceParty } from "../plan/calls/index.ts";
 import { searchesOf } from "../plan/connections/index.ts";
@@ -16,6 +16,7 @@ import { podHosts, portsOf } from "../plan/services/index.ts";
 import { calleesOf, jobsBefore, startOrder } from "../plan/jobs/index.ts";
 import { autoscalersOfService } from "../plan/workloads/index.ts";
 import { requestedHostname } from "../plan/ingress/index.ts";
+import { nameAfter } from "../../components/platform/derive.ts";
 import type { IngressController } from "../../components/platform/ingress-controller.ts";
 import { Ingresses } from "../../components/workload/ingresses.ts";
 import { type VersionArgs, Workload, type WorkloadArgs } from "../../components/workload/workload.ts";
@@ -126,12 +127,10 @@ function createServices(context: StackContext, platform: Platform): Map<string, 
 /** A copy of the platform whose namespace outputs also wait for these resources. */
 function waitingFor(resources: readonly pulumi.Resource[], platform: Platform): Platform {
   if (resources.length === 0) return platform;
-  const urns = pulumi.all(resources.map(({ urn }) => urn));
-  const last = (name: pulumi.Output<string>) => pulumi.all([name, urns]).apply(([known]) => known);
   return {
     ...platform,
-    nameOf: (namespaceRole) => last(platform.nameOf(namespaceRole)),
-    withSecrets: (namespaceRole) => last(platform.withSecrets(namespaceRole)),
+    nameOf: (namespaceRole) => nameAfter(platform.nameOf(namespaceRole), resources),
+    withSecrets: (namespaceRole) => nameAfter(platform.withSecrets(namespaceRole), resources),
   };
 }
 

@@ -1,8 +1,9 @@
-import * as pulumi from "@pulumi/pulumi";
+import type * as pulumi from "@pulumi/pulumi";
 import { EdgeGateway } from "../../components/mesh/edge-gateway.ts";
 import { Istio } from "../../components/mesh/istio.ts";
 import { type IstioCharts, istioChartsAt, istioRepository } from "../../components/mesh/istio-charts.ts";
 import { Kiali } from "../../components/mesh/kiali.ts";
+import { nameAfter } from "../../components/platform/derive.ts";
 import { istioProfileOf } from "../plan/cluster/index.ts";
 import { authoritySecret, hasEgressGateway, partPriorityClass, parts, ports } from "../plan/catalog/index.ts";
 import { planEdge } from "../plan/mesh/index.ts";
@@ -26,8 +27,7 @@ export async function createMesh(context: StackContext, platform: Platform): Pro
   const ready = await createIstio(context, platform);
   createEdge(context, ready);
   createKiali(context, platform);
-  const after = (name: pulumi.Output<string>) =>
-    pulumi.all([name, pulumi.all(ready.map(({ urn }) => urn))]).apply(([namespace]) => namespace);
+  const after = (name: pulumi.Output<string>) => nameAfter(name, ready);
   return {
     ...platform,
     nameOf: (namespaceRole) =>
@@ -44,7 +44,7 @@ function createEdge({ config, provider }: StackContext, ready: readonly pulumi.R
   if (ingress.controller !== "istio") return;
   const edge = planEdge(services, ingress.expose);
   if (edge.servers.length === 0) return;
-  new EdgeGateway("edge", { ...edge, namespace: namespaces.ingress }, { provider, dependsOn: [...ready] });
+  new EdgeGateway("edge", { ...edge, namespace: nameAfter(namespaces.ingress, ready) }, { provider });
 }
 
 /** Kiali, the mesh's console. */

@@ -219,8 +219,9 @@ export async function createRegistry({ config, provider, images }: StackContext,
         storageClassName: storage.className,
         retain: storage.retain,
         metrics: config.monitoring.prometheus.enabled,
+        after: [platform.policies],
       },
-      { provider, dependsOn: [platform.policies] },
+      { provider },
     );
   }
 }

@@ -28,6 +28,22 @@ describe.skipIf(isMissing(helm))("a chart", () => {
     expect(recording.get("cache-secret-cache").secretPaths).toContainEqual(["stringData"]);
   });
 
+  it("of Harbor is created after the policies of its namespace, with its certificate", async () => {
+    const tls = { secretName: "harbor-tls", issuer: "ca" };
+    const registry = {
+      kind: "harbor",
+      hostname: "harbor.example.com",
+      chart: "test/fixtures/cache-chart",
+      tls,
+      internalSecret: "0123456789abcdef",
+    };
+    const { resources } = await runProgram({ ...base, services: {}, registry });
+    const policy = resources.find(({ type, name }) => type.endsWith(":NetworkPolicy") && name.includes("registry"));
+    const objects = resources.filter(({ custom, name }) => custom && name.startsWith("harbor-"));
+    expect(objects.length).toBeGreaterThan(1);
+    for (const { name, dependencies } of objects) expect(dependencies, name).toContain(policy?.urn);
+  });
+
   it("can come from a repository, and is rejected with its key if unavailable", async () => {
     const directory = mkdtempSync(join(tmpdir(), "charts-"));
     execFileSync("tar", ["-czf", join(directory, "cache-1.0.0.tgz"), "-C", "test/fixtures", "cache-chart"]);

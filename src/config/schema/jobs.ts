@@ -23,7 +23,9 @@ export const jobSchema = mapping({
     .describe("Time zone of the schedule."),
   call: text("service/path, of a service of this stack", "metricsdemo/api/job/run/wakeUp", callPattern)
     .optional()
-    .describe("Service and path of a GET request; the job fails unless the response is 2xx."),
+    .describe(
+      "Service and path of a GET request; the job fails unless the response is 2xx. It is created once that service is ready.",
+    ),
   callTimeoutSeconds: integer(1, 3600, 10).default(10).describe("Timeout of a request."),
   callRetries: integer(0, 10, 3).default(3).describe("Maximum number of retries, with exponential backoff."),
   image: imageName.optional().describe("Image to run instead of a request."),

@@ -1,3 +1,4 @@
+import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { describe, expect, it, vi } from "vitest";
 import { Jobs, type JobsArgs } from "../../../components/jobs/jobs.ts";
@@ -22,6 +23,7 @@ function make({ preview = false, jobs = { wake, pi }, ...more }: More = {}): Pro
   return record(
     () => {
       const web = new pulumi.ComponentResource("test:index:Web", "web");
+      new k8s.core.v1.Pod("web-pod", { spec: { containers: [] } }, { parent: web });
       const parsed = Object.fromEntries(
         Object.entries(jobs).map(([name, job]) => [name, completeJob(jobSchema.parse(job))]),
       );
@@ -47,7 +49,13 @@ describe("jobs", () => {
     const output = vi.spyOn(console, "log").mockImplementation(() => undefined);
     const recording = await make({ preview });
     output.mockRestore();
-    expect(recording.names().slice(2).sort()).toEqual([
+    expect(
+      recording
+        .names()
+        .filter((name) => !name.includes("::web"))
+        .slice(1)
+        .sort(),
+    ).toEqual([
       "kubernetes:batch/v1:CronJob::wake-cronjob",
       "kubernetes:batch/v1:Job::pi-job",
       "kubernetes:core/v1:ConfigMap::wake-call",
@@ -62,8 +70,11 @@ describe("jobs", () => {
   });
 
   it("depend on the services that they call", async () => {
-    const recording = await make();
-    expect(recording.get("wake-cronjob").dependencies.length).toBeGreaterThan(0);
+    const recording = await make({ jobs: { wake, warm: { call: "web/warm" }, pi } });
+    const { urn } = recording.get("web-pod");
+    expect(recording.get("wake-cronjob").dependencies).toContain(urn);
+    expect(recording.get("warm-job").dependencies).toContain(urn);
+    expect(recording.get("pi-job").dependencies).not.toContain(urn);
   });
 
   it("have pods that meet Pod Security restricted, and a ServiceAccount without permissions", async () => {
