@@ -1,4 +1,3 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
 import {
   address,
@@ -71,13 +70,19 @@ describe.skipIf(!hasDashboardsPage)("dashboards in a browser:", () => {
     const page = await browser().open(`${address}ask`, size);
     await page.settled(60);
     const offered = `document.querySelector(".cm-tooltip-autocomplete")?.innerText ?? ""`;
-    // The editor only offers names after a keystroke, and on a busy machine it may not have had them at the last one.
+    // The editor only offers names after a keystroke, and retyping discards an answer that is under way: so it gets time.
     await eventually("names are offered", 60, async () => {
       await page.read(`document.querySelector(".cm-content").focus(); document.execCommand("selectAll")`);
       for (const letter of "kube_node_inf") await page.read(`document.execCommand("insertText", false, "${letter}")`);
-      await page.settled(60);
-      await sleep(2000);
-      return (await page.read<string>(offered)).includes("kube_node_info") || undefined;
+      const shown = async () => ({
+        typed: await page.read<string>(`document.querySelector(".cm-content").innerText`),
+        offered: await page.read<string>(offered),
+        errors: page.errors,
+      });
+      await expect
+        .poll(async () => JSON.stringify(await shown()), { timeout: 20_000, interval: 250 })
+        .toContain("kube_node_info");
+      return true;
     });
     await page.close();
   });
