@@ -9,7 +9,9 @@ const say = (line: string) => process.stderr.write(`${line}\n`);
 /** A host's state, without parts that depend on time or keys; a half-finished step shows in it. */
 const stateScript = `cd /etc/kubernetes
 find . -type f | grep -v -e '\\.old$' -e /quorum/encryption/ -e '/tmp/' | sort
-sha256sum manifests/*.yaml | grep -v -e keepalived
+sha256sum manifests/*.yaml | grep -v -e keepalived -e /etcd.yaml
+# kubeadm lists etcd's members in the order of their IDs, and a replacement has a new one.
+sed 's/.*--initial-cluster=//' manifests/etcd.yaml | tr , '\\n' | sort
 sha256sum quorum/*.applied
 [ ! -e quorum/join ] || echo joining
 ls quorum/held 2>/dev/null || true
