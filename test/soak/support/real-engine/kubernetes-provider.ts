@@ -17,7 +17,9 @@ interface KubeObject {
 type Properties = Record<string, unknown>;
 
 async function kubectl(args: readonly string[], input = ""): Promise<string> {
-  const ended = await runProcess(process.env["KUBECTL"] ?? "kubectl", args, { input });
+  // As a flag, a missing file is an error; as a variable, kubectl would ask its default address instead.
+  const target = ["--kubeconfig", process.env["KUBECONFIG"] ?? ""];
+  const ended = await runProcess(process.env["KUBECTL"] ?? "kubectl", [...target, ...args], { input });
   if (ended.code !== 0) throw new Error(ended.stderr.trim());
   return ended.stdout;
 }
