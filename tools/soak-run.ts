@@ -26,7 +26,7 @@ export function readResults(path: string): SoakResults {
 }
 
 /** These files run whole control planes on hosts of their own. On two cores, stack dev beside them starves etcd. */
-const withoutDev = new Set(
+export const withoutDev = new Set(
   [
     ...["certificates", "earlier-release", "host-life", "host-loss-replace-renew", "kills-of-host-steps", "layouts"],
     ...["one-and-two-hosts-lost", "recover", "recover-one", "resize", "resize-etcd", "upgrade", "year"],

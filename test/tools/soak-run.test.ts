@@ -1,8 +1,16 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { readResults, remainingFiles, runFiles, soakReport, type SoakResult } from "../../tools/soak-run.ts";
+import { packageRoot } from "../../src/system/paths.ts";
+import {
+  readResults,
+  remainingFiles,
+  runFiles,
+  soakReport,
+  type SoakResult,
+  withoutDev,
+} from "../../tools/soak-run.ts";
 
 const passed: SoakResult = { passed: 2, failed: 0, skipped: 0, failures: [], seconds: 61.4, commit: "0123abcd" };
 const failed: SoakResult = { ...passed, failed: 1, failures: ["  b > restores: timed out"] };
@@ -79,4 +87,8 @@ it.each([
 it.each(["{", '{ "a": { "passed": 1 } }'])("rejects the results %s with the fix", (text) => {
   writeFileSync(resultsPath(), text);
   expect(() => readResults(resultsPath())).toThrow(/has no valid results; start again with --restart/);
+});
+
+it("every file that runs without stack dev exists", () => {
+  expect([...withoutDev].filter((file) => !existsSync(join(packageRoot, file)))).toEqual([]);
 });
