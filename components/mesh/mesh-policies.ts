@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { MeshObject } from "../../src/plan/mesh/routes/index.ts";
+import { nameAfter } from "../platform/derive.ts";
 import { meshObjects } from "./mesh-objects.ts";
 
 export interface MeshPoliciesArgs {
@@ -44,8 +45,7 @@ export class MeshPolicies extends pulumi.ComponentResource {
     const allowing = meshObjects(name, allowed, namespace, { parent: this });
     // One resource represents all others, so that pods do not each depend on the policies of every service.
     const denying = meshObjects(name, denied, namespace, { parent: this, dependsOn: [...reach, ...allowing] });
-    const last = (denying.length > 0 ? denying : reach).map(({ urn }) => urn);
-    this.namespace = pulumi.all([namespace, pulumi.all(last)]).apply(([known]) => known);
+    this.namespace = nameAfter(namespace, denying.length > 0 ? denying : reach);
     this.registerOutputs({});
   }
 }
