@@ -74,15 +74,11 @@ describe.skipIf(!hasDashboardsPage)("dashboards in a browser:", () => {
     await eventually("names are offered", 60, async () => {
       await page.read(`document.querySelector(".cm-content").focus(); document.execCommand("selectAll")`);
       for (const letter of "kube_node_inf") await page.read(`document.execCommand("insertText", false, "${letter}")`);
-      const shown = async () => ({
-        typed: await page.read<string>(`document.querySelector(".cm-content").innerText`),
-        offered: await page.read<string>(offered),
-        errors: page.errors,
+      return eventually("the list has the name", 20, async () => {
+        const typed = await page.read<string>(`document.querySelector(".cm-content").innerText`);
+        expect(await page.read<string>(offered), JSON.stringify([typed, ...page.errors])).toContain("kube_node_info");
+        return true;
       });
-      await expect
-        .poll(async () => JSON.stringify(await shown()), { timeout: 20_000, interval: 250 })
-        .toContain("kube_node_info");
-      return true;
     });
     await page.close();
   });
