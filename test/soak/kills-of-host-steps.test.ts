@@ -11,7 +11,8 @@ const stateScript = `cd /etc/kubernetes
 find . -type f | grep -v -e '\\.old$' -e /quorum/encryption/ -e '/tmp/' | sort
 sha256sum manifests/*.yaml | grep -v -e keepalived -e /etcd.yaml
 # kubeadm lists etcd's members in the order of their IDs, and a replacement has a new one.
-sed 's/.*--initial-cluster=//' manifests/etcd.yaml | tr , '\\n' | sort
+sed 's/--initial-cluster=.*//' manifests/etcd.yaml
+sed -n 's/.*--initial-cluster=//p' manifests/etcd.yaml | tr , '\\n' | sort
 sha256sum quorum/*.applied
 [ ! -e quorum/join ] || echo joining
 ls quorum/held 2>/dev/null || true
