@@ -1,9 +1,10 @@
-import { readdirSync, rmSync } from "node:fs";
+import { existsSync, readdirSync, rmSync } from "node:fs";
 import { createServer } from "node:net";
 import { extname, join } from "node:path";
 import { attempt } from "../plan/util/index.ts";
 import { thisMachine, unsupportedReasons } from "../system/machine-facts.ts";
 import { timed } from "../system/phases.ts";
+import { pause, runProcess } from "../system/process.ts";
 import { chooseRelease } from "./choose-release.ts";
 import { balancerOf, loadBalancer } from "./cluster-project.ts";
 import { removeDocker } from "./docker.ts";
@@ -38,7 +39,7 @@ import {
   stopService,
   type ServiceState,
 } from "./background-service.ts";
-import { ensureParts, hasParts, hostParts } from "./toolchain/index.ts";
+import { binaryPath, ensureParts, hasParts, hostParts } from "./toolchain/index.ts";
 
 export interface LocalRequirements {
   readonly stack: string;
@@ -51,6 +52,7 @@ export interface LocalRequirements {
 }
 
 type Log = (line: string) => void;
+const bootSeconds = 120;
 const balancers = () => serviceNames().filter((name) => name === loadBalancer || name.startsWith(`${loadBalancer}-`));
 const ownCluster = "or use your own cluster: npx quorum start --context NAME";
 
@@ -99,14 +101,32 @@ export async function ensureLocal(needs: LocalRequirements, log: Log): Promise<{
   ]);
   raiseLimits();
   await timed("hosts", async () => {
+    let booted = false;
     for (const host of needs.hosts) {
       const started = await startHost(host, needs.hosts, network);
       noteOwner(host, needs.stack);
       if (started) log(`host ${host.name} (${host.address}) is up`);
       await refuseFirewall(host.name, network);
+      booted ||= started;
     }
+    if (booted) await waitForApi(needs.stack, log);
   });
   return { unavailable };
+}
+
+/**
+ * After a boot, the API server of an existing cluster first refuses connections, then denies even its administrator until it has
+ * read its roles. A timeout is no failure, as `up` may repair the cluster.
+ */
+async function waitForApi(stack: string, log: Log): Promise<void> {
+  const kubeconfig = join(stateDir, `${stack}.kubeconfig`);
+  if (!existsSync(kubeconfig)) return;
+  const ready = ["--kubeconfig", kubeconfig, "get", "--raw", "/readyz", "--request-timeout=5s"];
+  const ends = performance.now() + bootSeconds * 1000;
+  while ((await runProcess(binaryPath("kubernetes", "kubectl"), ready)).code !== 0) {
+    if (performance.now() > ends) return log(`the API server of stack ${stack} is not ready after ${bootSeconds} s`);
+    await pause(500);
+  }
 }
 
 /** Starts the local registry, and fills it. @returns the unavailable images */
