@@ -4,8 +4,10 @@ package main
 import (
 	"log"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/klog/v2"
 	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 	metrics "sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
 	"github.com/cert-manager/cert-manager/pkg/controller/cainjector"
@@ -17,7 +19,11 @@ func main() {
 	config := ctrl.GetConfigOrDie()
 	// Also the name of its field manager.
 	config.UserAgent = "cert-manager-cainjector"
-	manager, err := ctrl.NewManager(config, ctrl.Options{Metrics: metrics.Options{BindAddress: ":9402"}})
+	manager, err := ctrl.NewManager(config, ctrl.Options{
+		Metrics: metrics.Options{BindAddress: ":9402"},
+		// A cache of Secrets can lag behind the watch of their metadata, and a Secret that is not found is never read again.
+		Client: client.Options{Cache: &client.CacheOptions{DisableFor: []client.Object{&corev1.Secret{}}}},
+	})
 	if err != nil {
 		log.Fatal(err)
 	}
