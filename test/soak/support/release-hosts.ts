@@ -13,10 +13,16 @@ export { previousVersion };
 
 /** Hosts with the binaries of the previous release; those of the current one are available for an upgrade. */
 export async function hostsOfPrevious(options: OwnHostsOptions, log: (line: string) => void): Promise<OwnHosts> {
-  await ensurePrevious(log);
   const controlPlane = ofRelease(previousVersion, options.controlPlane);
   const sections = { ...options.sections, images: localImages() };
   const own = await OwnHosts.make({ ...options, controlPlane, sections }, log);
+  try {
+    // Only now does the registry run.
+    await ensurePrevious(log);
+  } catch (error) {
+    await own.remove();
+    throw error;
+  }
   for (const { name } of own.hosts) givePrevious(name);
   return own;
 }
