@@ -2,7 +2,6 @@
 export KUBECONFIG=/etc/kubernetes/admin.conf
 current() { [ "$(kubectl get node @host@ -o jsonpath='{.status.nodeInfo.kubeletVersion}' 2>/dev/null)" = v@version@ ]; }
 wait_for @nodeSeconds@ current || fail "node @host@ does not report kubelet version v@version@; check the kubelet's log on @address@"
-## A kubelet of another minor version may restart the API server, which rejects all requests until it has loaded the RBAC rules.
 ready() { [ "$(kubectl get node @host@ -o jsonpath='{.status.conditions[?(@.type=="Ready")].status}' 2>/dev/null)" = True ]; }
 wait_for @nodeSeconds@ ready || fail "node @host@ is not Ready at v@version@; check 'kubectl describe node @host@'"
 open() { kubectl uncordon @host@ >/dev/null 2>&1; }

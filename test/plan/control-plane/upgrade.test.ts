@@ -13,7 +13,7 @@ import { upgradeOf, upgradeOperation } from "../../../src/plan/control-plane/ope
 import { compareVersions, parseVersion } from "../../../src/plan/control-plane/layout/kubernetes-versions.ts";
 import { formatProblem } from "../../../src/plan/util/problems.ts";
 import { commandsOf } from "../../docs/commands.ts";
-import { BareHost } from "./bare-host.ts";
+import { BareHost, etcdctl } from "./bare-host.ts";
 import { members, settings } from "./settings.ts";
 import { packageRoot } from "../../../src/system/paths.ts";
 
@@ -264,6 +264,26 @@ describe("upgrade", () => {
     host.write("etc/kubernetes/manifests/etcd.yaml", manifest("3.6.8-0"));
     expect(host.run(shown.map(({ line }) => line).join("\n")).stderr).toBe("");
     expect(host.read("etc/kubernetes/manifests/etcd.yaml")).toBe(manifest("3.6.11-0"));
+    host.remove();
+  });
+
+  it.each([
+    ["its API server restarts for a moment", "[ $round -lt 5 ] || [ $round -gt 9 ]", [1, 2, 3], 29],
+    ["its API server never returns", "[ $round -lt 5 ]", [1, 2, 3], undefined],
+    ["a member is down", "true", [1, 2], undefined],
+  ])("after a kubelet's restart, leaves its host only when that stays healthy: %s", (_, ready, answering, rounds) => {
+    const { script = "" } = operation.steps.find(({ what }) => what.startsWith("restarts its kubelet")) ?? {};
+    const host = new BareHost();
+    host.write("rounds", "0");
+    host.write("etc/kubernetes/quorum/lock", "");
+    host.program("kubelet", "echo Kubernetes v1.37.2");
+    host.program("systemctl", "");
+    host.program("etcdctl", etcdctl({ voters: [1, 2, 3], answering }));
+    host.program("kubectl", `round=$(($(<${host.root}/rounds) + 1)); echo $round >${host.root}/rounds; ${ready}`);
+    const { stderr } = host.run(script.replace(/wait_for \d+ steady/, "wait_for 40 steady"));
+    expect(host.has("etc/kubernetes/quorum/upgraded.kubelet")).toBe(rounds !== undefined);
+    if (rounds === undefined) expect(stderr).toMatch(/^the control plane of h0 does not stay healthy/);
+    else expect(Number(host.read("rounds"))).toBe(rounds);
     host.remove();
   });
 

@@ -144,7 +144,20 @@ export function drainLine({ name }: Pick<PlannedHost, "name">): string {
   return `kubectl --kubeconfig ${adminKubeconfig} drain ${name} --ignore-daemonsets --delete-emptydir-data --timeout=${drainSeconds}s >&2 || fail "${name} could not be drained; its output is above, see docs/runbooks/drain-blocked.md"`;
 }
 
-export function kubeletScript(host: PlannedHost, to: string): string {
+/** Lines that wait until a host's etcd and API server have survived the restart of its kubelet. */
+export function steadyLines(plan: ControlPlanePlan, { name, address, role }: PlannedHost): string[] {
+  const checks = [
+    ...(plan.members.includes(name) ? ["whole"] : []),
+    ...(role === "control-plane" ? ["api_ready"] : []),
+  ];
+  if (checks.length === 0) return [];
+  const readyPath = healthPath("/readyz", hasOwnEvents(plan));
+  const values = { host: name, address, port: apiPort, readyPath, nodeSeconds, checks: checks.join(" && ") };
+  return [etcdFunctions, shellText("hosts/pods-steady.sh", values)];
+}
+
+/** @param afterwards lines that must succeed before the kubelet counts as upgraded */
+export function kubeletScript(host: PlannedHost, to: string, afterwards: readonly string[] = []): string {
   const stamp = `${upgraded}.kubelet`;
   return lines(
     prelude,
@@ -156,6 +169,7 @@ export function kubeletScript(host: PlannedHost, to: string): string {
     `[ "$have" = v${to} ] || fail "${host.name} has kubelet $have, but the upgrade needs v${to}; copy it to ${releaseDirectory(to)} on ${host.address}, or install its package"`,
     `systemctl daemon-reload >&2 || true`,
     `systemctl restart kubelet >&2 || fail "the kubelet of ${host.name} could not be restarted; restart it manually on ${host.address}"`,
+    ...afterwards,
     `echo ${to} | put ${stamp} 644`,
   );
 }

@@ -59,7 +59,7 @@ export function upgradeOperation(context: StepContext, upgrade: Upgrade): Operat
     members: (host) => scripts.membersScript(context, host, to),
     upgrade: (host) => scripts.upgradeScript(context, host, to),
     drain: scripts.drainScript,
-    kubelet: (host) => scripts.kubeletScript(host, to),
+    kubelet: (host) => scripts.kubeletScript(host, to, scripts.steadyLines(plan, host)),
     ready: (host) => scripts.readyScript(host, to),
     settle: () => scripts.settleScript(plan, to),
   };
