@@ -65,7 +65,7 @@ function routedServices(): Record<string, unknown> {
   );
   const base = stackSections("dev");
   const loki = { enabled: false };
-  const prometheus = { ...(base["monitoring"]?.["prometheus"] as object), storageGiB: 500, memoryMiB: 32_768 };
+  const prometheus = { ...(base["monitoring"]?.["prometheus"] as object), storageGiB: 1000, memoryMiB: 32_768 };
   const monitoring = { ...base["monitoring"], prometheus, loki };
   return { ...base, services, jobs: {}, mesh: { mode: "existing" }, monitoring };
 }

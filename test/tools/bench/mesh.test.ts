@@ -6,11 +6,17 @@ import { ticksOf } from "../../../tools/bench/container-cpu.ts";
 import { putLoad } from "../../../tools/bench/load.ts";
 import { quantile } from "../../../tools/bench/measure.ts";
 import { loadRows, sections } from "../../../tools/bench/mesh.ts";
+import { benchRoutes } from "../../../tools/bench/mesh-routes.ts";
 import { parseConfig } from "../../../src/config/parse.ts";
 import { runProcess } from "../../../src/system/process.ts";
 import { stackText } from "../../e2e/support/own-hosts-file.ts";
 
 describe("the mesh benchmark", () => {
+  it("plans 1,000 services, each with a policy and a route", () => {
+    const [objects] = /^\d+/.exec(benchRoutes(1)[0].remark) ?? [];
+    expect(Number(objects)).toBeGreaterThanOrEqual(2000);
+  }, 60_000);
+
   it("has a valid stack with identical caller and callee pairs inside and outside the mesh", () => {
     const versions = { "v0.1": { weight: 100 }, "v0.2": { weight: 0 } };
     const text = stackText({ name: "bench", hosts: { a: "10.210.0.91" }, sections: sections(versions) });
