@@ -14,15 +14,14 @@ const defaultRounds = 5;
  */
 export function benchRoutes(rounds = defaultRounds): Row[] {
   const sections = routedServices();
-  const seconds = Array.from({ length: rounds }, () => planOnce(sections));
-  const sorted = seconds.map(({ total }) => total).sort((a, b) => a - b);
-  const [first] = seconds;
+  const sorted = Array.from({ length: rounds }, () => planOnce(sections)).sort((a, b) => a.total - b.total);
+  const middle = sorted[Math.floor(sorted.length / 2)];
   return [
     {
       measurement: `mesh: plan ${size} services, 2 versions each`,
-      seconds: sorted[Math.floor(sorted.length / 2)],
-      range: [sorted[0] ?? 0, sorted.at(-1) ?? 0],
-      remark: `${first?.objects ?? 0} mesh objects; checks of the configuration ${(first?.checked ?? 0).toFixed(2)} s of it`,
+      seconds: middle?.total,
+      range: [sorted[0]?.total ?? 0, sorted.at(-1)?.total ?? 0],
+      remark: `${middle?.objects ?? 0} mesh objects; checks of the configuration ${(middle?.checked ?? 0).toFixed(2)} s of it`,
     },
   ];
 }
