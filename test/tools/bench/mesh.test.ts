@@ -13,7 +13,7 @@ import { stackText } from "../../e2e/support/own-hosts-file.ts";
 
 describe("the mesh benchmark", () => {
   it("plans 1,000 services, each with a policy and a route", () => {
-    const [objects] = /^\d+/.exec(benchRoutes(1)[0].remark) ?? [];
+    const [objects] = /^\d+/.exec(benchRoutes(1)[0]?.remark ?? "") ?? [];
     expect(Number(objects)).toBeGreaterThanOrEqual(2000);
   }, 60_000);
 
