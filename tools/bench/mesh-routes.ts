@@ -3,7 +3,8 @@ import { istioRoutes } from "../../src/plan/mesh/routes/index.ts";
 import { planTraffic } from "../../src/plan/mesh/index.ts";
 import { parseConfig } from "../../src/config/parse.ts";
 import { stackSections } from "../../test/support/stack-sections.ts";
-import type { Row } from "./table.ts";
+import { median } from "./measure.ts";
+import { type Row, spread } from "./table.ts";
 
 const size = 1000;
 const defaultRounds = 5;
@@ -14,14 +15,13 @@ const defaultRounds = 5;
  */
 export function benchRoutes(rounds = defaultRounds): Row[] {
   const sections = routedServices();
-  const sorted = Array.from({ length: rounds }, () => planOnce(sections)).sort((a, b) => a.total - b.total);
-  const middle = sorted[Math.floor(sorted.length / 2)];
+  const plans = Array.from({ length: rounds }, () => planOnce(sections));
+  const totals = plans.map(({ total }) => total);
+  const checks = median(plans.map(({ checked }) => checked)) ?? 0;
   return [
     {
-      measurement: `mesh: plan ${size} services, 2 versions each`,
-      seconds: middle?.total,
-      range: [sorted[0]?.total ?? 0, sorted.at(-1)?.total ?? 0],
-      remark: `${middle?.objects ?? 0} mesh objects; checks of the configuration ${(middle?.checked ?? 0).toFixed(2)} s of it`,
+      ...spread(`mesh: plan ${size} services, 2 versions each`, totals),
+      remark: `${plans[0]?.objects ?? 0} mesh objects; checks of the configuration ${checks.toFixed(2)} s of it`,
     },
   ];
 }
