@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { parseJson } from "../../src/plan/util/index.ts";
 import { inTemporaryDirectory } from "../../src/system/files.ts";
 import { run, runGit } from "../../src/system/run.ts";
-import { git, nextVersion, releaseCommit, tagOf } from "./version.ts";
+import { git, nextVersion, releaseCommit, releaseSubject } from "./version.ts";
 
 /** A commit since the last release. */
 export interface Commit {
@@ -81,8 +81,8 @@ export async function createRelease(
 ): Promise<void> {
   if ((await git(root, "status", "--porcelain", "--untracked-files=no")) !== "")
     throw new Error("there are uncommitted changes, which the release would not have; commit or stash them");
-  const tag = tagOf(version);
-  if ((await releaseCommit(root, version)) !== undefined)
+  const tag = `v${version}`;
+  if ((await git(root, "tag", "--list", tag)) !== "")
     throw new Error(`the tag ${tag} exists; delete it, or merge its release`);
   const tree = await treeOf(root, await build());
   const before = readPackage(root).version;
@@ -92,7 +92,7 @@ export async function createRelease(
     const [start, rest] = [text.slice(0, 600), text.slice(600)];
     writeFileSync(join(root, file), start.replaceAll(`"version": "${before}"`, `"version": "${version}"`) + rest);
   }
-  await runGit(root, ["commit", "--quiet", "--message", `chore(release): ${version}`, "--", ...manifests]);
+  await runGit(root, ["commit", "--quiet", "--message", releaseSubject(version), "--", ...manifests]);
   const built = await runGit(root, ["commit-tree", tree, "-p", "HEAD", "-m", `chore(release): build ${version}`]);
   await runGit(root, [
     "tag",

@@ -6,12 +6,14 @@ export async function git(root: string, ...args: string[]): Promise<string | und
   return code === 0 ? stdout.trim() : undefined;
 }
 
-/** The tag of a release. */
-export const tagOf = (version: string) => `v${version}`;
+/** The subject of the commit that sets a release's version. */
+export const releaseSubject = (version: string): string => `chore(release): ${version}`;
 
-/** The commit that a release was built from; undefined without its tag. */
-export const releaseCommit = (root: string, version: string): Promise<string | undefined> =>
-  git(root, "rev-parse", "--verify", "--quiet", `refs/tags/${tagOf(version)}^`);
+/** The commit that a release was built from, found by its subject: `git pull` does not fetch the tag, which is on no branch. */
+export async function releaseCommit(root: string, version: string): Promise<string | undefined> {
+  const commit = await git(root, "log", "-1", "--format=%H", "--basic-regexp", `--grep=^${releaseSubject(version)}$`);
+  return commit === "" ? undefined : commit;
+}
 
 /** The next version after a release: of a feature if there was one, else of a fix. Before 1.0.0 a breaking change counts as a feature. */
 export function nextVersion(version: string, change: "major" | "minor" | "patch"): string {

@@ -57,6 +57,28 @@ test("a package that is built between releases sorts after the last release and 
   expect(await buildVersion(root, "0.2.0")).toMatch(/^0\.2\.1-dev\.\d{14}$/);
 });
 
+test("a clone that pulled a release, and so lacks its tag, builds that version and continues from it", async () => {
+  const { root, commit } = await repository();
+  await commit("feat: before");
+  const clone = temporaryDirectory();
+  await run("git", ["clone", "--quiet", root, clone]);
+  const pull = () => run("git", ["pull", "--quiet", "--ff-only"], { cwd: clone });
+  await createRelease(root, await planRelease(root), build);
+  await pull();
+  expect(await run("git", ["tag"], { cwd: clone })).toBe("");
+  expect(await buildVersion(clone, "0.2.0")).toBe("0.2.0");
+  await commit("fix: after");
+  await pull();
+  expect(await planRelease(clone)).toEqual({ version: "0.2.1", notes: "## Fixes\n\n- after\n" });
+});
+
+test("a release is rejected if its tag exists", async () => {
+  const { root, git } = await repository();
+  await git("tag", "v0.2.0");
+  await expect(createRelease(root, { version: "0.2.0", notes: "" }, build)).rejects.toThrow("the tag v0.2.0 exists");
+  expect(await git("log", "--format=%s")).toBe("chore: begin\n");
+});
+
 test("a release is rejected with uncommitted changes", async () => {
   const { root } = await repository();
   writeFileSync(join(root, "package.json"), "{}");
