@@ -104,6 +104,21 @@ describe("recover killed by SIGKILL", () => {
     expect(await missingObjects(own, "keep", objects)).toEqual([]);
     console.log(`killed as it ${step}; the run after it took ${Math.round(seconds)} s`);
   });
+
+  test("in its final up: rerun, it completes that, and restores nothing again", async () => {
+    await own.ssh(host, breakLog);
+    await killAtOutput(["control-plane", "recover", "--from", snapshot, ...own.flags()], /^step control-plane-/m, 0);
+    await own.kubectl(["create", "configmap", "since", "--namespace", "keep"]);
+    const { stdout } = await own.operate("recover", "--from", snapshot);
+    expect(stdout).toMatch(/this one restores nothing[^]*\nstep control-plane-[^]*records that all hosts have joined/);
+    expect(await own.kubectl(["get", "configmaps", "--namespace", "keep"])).toContain("since");
+    expect((await own.tryOperate("recover", "--from", snapshot)).stderr).toContain("nothing to recover");
+  });
+
+  test("is not continued more than a week later", async () => {
+    await own.ssh(host, "touch -d '8 days ago' /etc/kubernetes/quorum/recoveries/joining");
+    expect((await own.tryOperate("recover", "--from", snapshot)).stderr).toContain("nothing to recover");
+  });
 });
 
 describe("a lost machine", () => {

@@ -6,7 +6,8 @@ id=$(cut -d" " -f1 @hostFolder@/recoveries/under-way 2>/dev/null)
 [ -z "$id" ] || { say recovery "$(cat @hostFolder@/recoveries/under-way)"; [ ! -e "@hostFolder@/recoveries/$id/restored" ] || say restored yes; say seen "$(cat "@hostFolder@/recoveries/$id/seen" 2>/dev/null)"; }
 say raised "$(cat @hostFolder@/recoveries/raised 2>/dev/null)"
 for file in /etc/kubernetes/manifests/*.yaml @hostFolder@/recoveries/"$id"/manifests/*.yaml; do [ ! -e "$file" ] || say pod "$(basename "$file" .yaml)"; done
-[ ! -e @hostFolder@/recoveries/joining ] || say joining yes
+# The file stays if a plain `up` completes the recovery, so it counts only for a week.
+[ -z "$(find @hostFolder@/recoveries/joining -mtime -7 2>/dev/null)" ] || say joining yes
 for file in @copies@/*.db; do [ ! -e "$file" ] || say copy "$(basename "$file" .db)"; done
 say kubeadm "$(kubeadm version -o short 2>/dev/null)"
 say kubelet "$(kubelet --version 2>/dev/null | cut -d" " -f2)"

@@ -91,9 +91,10 @@ async function repairMember(context: OperationContext, name: string, findings: r
 async function recoverQuorum(context: OperationContext, findings: readonly HostFindings[]): Promise<void> {
   const { plan, options, steps } = context;
   const lead = findings.find(({ host }) => host === plan.first.name);
-  if (lead?.etcd === "answers" && lead.joining && lead.recovery === undefined) {
-    if (options.show) printLine("the data is already restored; the other hosts rejoin with the next up");
-    else await joinOtherHosts(context);
+  const hasQuorum = membersOf(findings, plan.members).some(({ etcd }) => etcd === "answers");
+  if (hasQuorum && lead?.joining === true && lead.recovery === undefined) {
+    printLine("the data is already restored by an earlier run, so this one restores nothing; only up is left");
+    if (!options.show) await joinOtherHosts(context);
     return;
   }
   const from = options.from === undefined || options.from === "survivor" ? options.from : "snapshot";

@@ -35,6 +35,7 @@ export function stateOf(own: OwnHosts, host: string): Promise<string> {
     `ls /etc/kubernetes /etc/kubernetes/manifests /etc/kubernetes/pki /etc/kubernetes/pki/etcd | grep -v -e '\\.old$' -e '^tmp$'
 ls -d /var/lib/etcd/member
 [ ! -e /etc/kubernetes/quorum/recoveries/under-way ] || echo under way
+[ ! -e /etc/kubernetes/quorum/recoveries/joining ] || echo joining
 [ ! -e /etc/kubernetes/quorum/recoveries/fixing ] || echo fixing
 cat /etc/kubernetes/quorum/facts.applied`,
   );

@@ -57,7 +57,7 @@ export interface HostFindings {
   readonly versions: Readonly<Partial<Record<"kubeadm" | "kubelet" | "apiServer" | "etcd", string | undefined>>>;
   /** Releases whose binaries are staged, without a `v`, each with the etcd version that its kubeadm runs. */
   readonly releases: Readonly<Record<string, string>>;
-  /** Whether the last recovery ended before the other hosts had joined. */
+  /** Whether a recent recovery has restored the data, but has not finished its `up`, in which the other hosts join. */
   readonly joining: boolean;
   /** Progress of its join by `up`; undefined if it has not started, and on the host that bootstrapped the cluster. */
   readonly joined?: "begun" | "whole" | undefined;

@@ -6,7 +6,7 @@ import {
   type PlannedHost,
 } from "../layout/index.ts";
 import { endSeconds, etcdFunctions, manifests, recoveries, staticPodFunctions } from "../members/index.ts";
-import { forgetSteps, RecoveryScripts } from "./recover-scripts.ts";
+import { recordEnd, RecoveryScripts } from "./recover-scripts.ts";
 import { restoreScript } from "./restore-script.ts";
 import { lines, prelude } from "../../util/index.ts";
 
@@ -64,8 +64,7 @@ export class RecoverAllScripts extends RecoveryScripts {
       prelude,
       `ready() { kubectl --kubeconfig ${adminKubeconfig} --server "$1" get --raw /readyz/etcd >/dev/null 2>&1; }`,
       `for server in ${servers.join(" ")}; do wait_for ${nodeSeconds} ready "$server" || fail "the API server at $server cannot connect to etcd; check its log"; done`,
-      forgetSteps,
-      `rm -f ${recoveries}/under-way`,
+      recordEnd,
     );
   }
 

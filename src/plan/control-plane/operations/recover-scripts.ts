@@ -183,15 +183,7 @@ export class RecoveryScripts {
   }
 
   end(): string {
-    const { plan } = this.recovery.context;
-    return lines(
-      prelude,
-      etcdFunctions,
-      `standing`,
-      forgetSteps,
-      ...(plan.members.length > 1 ? [`: > ${recoveries}/joining`] : []),
-      `rm -f ${recoveries}/under-way`,
-    );
+    return lines(prelude, etcdFunctions, `standing`, recordEnd);
   }
 }
 
@@ -205,3 +197,6 @@ function unlessServing(script: string): string {
 
 /** Makes `up` rerun each of its steps, which only do what is missing. */
 export const forgetSteps = `rm -f /var/lib/quorum/steps/*.sha256`;
+
+/** Records that the data are restored, and that only `up` is left: a rerun continues there. */
+export const recordEnd = [forgetSteps, `: > ${recoveries}/joining`, `rm -f ${recoveries}/under-way`].join("\n");
