@@ -2,8 +2,12 @@ import { describe, expect, it } from "vitest";
 import { planControlPlane } from "../../src/plan/control-plane/control-plane.ts";
 import { effectOf } from "../../src/plan/control-plane/layout/failure-impact.ts";
 import { loadStack } from "../../src/engine/stack-file/load-stack.ts";
+import { killAtOutput } from "../e2e/support/kill-command.ts";
 import { type OwnHosts, withOwnHosts } from "../e2e/support/own-hosts.ts";
 import { eventually } from "../e2e/support/quorum.ts";
+import { temporaryDirectory } from "../support/temporary-files.ts";
+import { saveSnapshot } from "./support/broken-etcd.ts";
+import { createConfigMaps, missingObjects } from "./support/many-objects.ts";
 import { lonePrometheus } from "./support/small-sections.ts";
 
 /** Layouts that kubeadm alone does not support, on real hosts: each behaves as planned when a part of it fails. */
@@ -99,9 +103,31 @@ async function readsFromMemory(own: OwnHosts, seconds: number): Promise<boolean>
   return false;
 }
 
+/** Corrupts the log of every member, and restores them from a snapshot, with a kill in the final `up`. */
+async function recoversInPlace(own: OwnHosts, host: string): Promise<void> {
+  await createConfigMaps(own, "keep", 20);
+  const snapshot = await saveSnapshot(own, host, temporaryDirectory(), "keep.db");
+  await own.kubectl(["create", "configmap", "after-snapshot"]);
+  for (const member of planOf(own).etcd) {
+    await own.ssh(
+      member.host,
+      "for wal in /var/lib/*etcd*/member/wal/*.wal; do dd if=/dev/urandom of=$wal bs=4k seek=1 count=4 conv=notrunc; done",
+    );
+    await killAt(own, member.host, member.ports.client);
+  }
+  expect(await writes(own, 10)).toBe(false);
+  await killAtOutput(["control-plane", "recover", "--from", snapshot, ...own.flags()], /^step control-plane-/m, 0);
+  expect((await own.operate("recover", "--from", snapshot)).stdout).toContain("this one restores nothing");
+  expect(await missingObjects(own, "keep", 20)).toEqual([]);
+  expect(await own.kubectl(["get", "configmaps"])).not.toContain("after-snapshot");
+  expect(voters(await etcdctl(own, host, 2379, "member list"))).toBe(3);
+  expect(await writes(own, 30)).toBe(true);
+  expect((await own.tryOperate("recover")).stderr).toContain("nothing to recover");
+}
+
 describe("etcd on dedicated hosts", () => {
   it(
-    "is created, changed, replaced and lost as planned, with a single control-plane host",
+    "is created, changed, replaced, lost and recovered as planned, with a single control-plane host",
     async () => {
       const etcd = { role: "etcd" };
       const options = {
@@ -152,6 +178,9 @@ describe("etcd on dedicated hosts", () => {
         await own.start("d-43");
         expect(await writes(own, 120)).toBe(true);
         expect(await writer.lost()).toEqual([]);
+        await own.start("d-45");
+        await eventually("three healthy members", 120, () => etcdctl(own, "d-43", 2379, "endpoint health --cluster"));
+        await recoversInPlace(own, "d-43");
       });
     },
     20 * minutes,
@@ -160,7 +189,7 @@ describe("etcd on dedicated hosts", () => {
 
 describe("one host with a redundant control plane", () => {
   it(
-    "keeps accepting writes when a member, an API server or a leader's process is killed",
+    "keeps accepting writes when a member, an API server or a leader's process is killed, and is recovered in place",
     async () => {
       const options = {
         name: "d-one",
@@ -196,6 +225,7 @@ describe("one host with a redundant control plane", () => {
         own.change({ sections: watched });
         await own.up();
         await scraped(own);
+        await recoversInPlace(own, "d-41");
       });
     },
     15 * minutes,
