@@ -16,6 +16,14 @@ say etcdImage "$(sed -n 's|.*image: .*/etcd:||p' /etc/kubernetes/manifests/etcd.
 # shellcheck disable=SC2043
 for folder in @releases@; do [ ! -x "$folder/kubeadm" ] || [ ! -x "$folder/kubelet" ] || [ ! -x "$folder/kubectl" ] || say release "${folder##*/} $("$folder/kubeadm" config images list --kubernetes-version "${folder##*/}" 2>/dev/null | sed -n 's|.*/etcd:||p')"; done
 revision_of() { sed -n 's|.*"revision":\([0-9]*\).*|\1|p'; }
+# A starting etcd locks its file before it answers, and etcdutl would wait for that lock forever; a locked file is read from a copy.
+file_status() (
+  exec 7<"$1"
+  if flock -s -n 7; then etcd_utl snapshot status "$1" -w json; exit; fi
+  copy=@copies@/status.$$
+  trap 'rm -f "$copy"' EXIT
+  mkdir -p @copies@ && cp "$1" "$copy" && etcd_utl snapshot status "$copy" -w json
+)
 if status=$(etcd_ctl endpoint status -w json --command-timeout 5s 2>/dev/null) && [ -n "$status" ]; then
   if ! answers https://127.0.0.1:2379; then say etcd alone; elif holds_cluster; then say etcd answers; else say etcd anew; fi
   say alarm "$(echo "$status" | grep -o 'alarm:[A-Z]*' | cut -d: -f2 | sort -u | tr '\n' ' ')"
@@ -23,6 +31,6 @@ if status=$(etcd_ctl endpoint status -w json --command-timeout 5s 2>/dev/null) &
   say revision "$(echo "$status" | revision_of)"
 elif [ -e /var/lib/etcd/member/snap/db ]; then
   say etcd off
-  if status=$(etcd_utl snapshot status /var/lib/etcd/member/snap/db -w json 2>/dev/null); then say data sound; say revision "$(echo "$status" | revision_of)"; else say data broken; fi
+  if status=$(file_status /var/lib/etcd/member/snap/db 2>/dev/null); then say data sound; say revision "$(echo "$status" | revision_of)"; else say data broken; fi
 fi
 echo "host @host@"

@@ -54,6 +54,17 @@ describe("on a host without etcdctl", () => {
       revision: 41,
     });
   });
+
+  it("the file of an etcd that has locked it, but does not answer yet, is read without waiting for the lock", () => {
+    const file = "var/lib/etcd/member/snap/db";
+    host.containers(undefined);
+    host.write(file, '{"revision":17}');
+    // The real one would wait instead of failing.
+    host.program("etcdutl", 'flock --shared --nonblock "$3" cat "$3"');
+    const { stdout } = host.run(`exec 6</${file}; flock 6\n${findingsScript("h0")}\necho /var/lib/quorum/recovery/*`);
+    expect(parseFindings("h0", stdout)).toMatchObject({ etcd: "off", data: "sound", revision: 17 });
+    expect(stdout).toMatch(/recovery\/\*\n$/);
+  });
 });
 
 it("a program that reads standard input does not consume the script that is sent to a host", () => {
