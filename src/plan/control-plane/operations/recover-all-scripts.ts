@@ -5,7 +5,7 @@ import {
   waitForKubeadmLines,
   type PlannedHost,
 } from "../layout/index.ts";
-import { endSeconds, etcdFunctions, manifests, recoveries, staticPodFunctions } from "../members/index.ts";
+import { endSeconds, etcdFunctions, manifests, staticPodFunctions } from "../members/index.ts";
 import { recordEnd, RecoveryScripts } from "./recover-scripts.ts";
 import { restoreScript } from "./restore-script.ts";
 import { lines, prelude } from "../../util/index.ts";
