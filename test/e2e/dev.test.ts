@@ -23,14 +23,17 @@ test("npx quorum dev deploys a changed line automatically, survives a failed bui
   for (const stream of [child.stdout, child.stderr]) stream.on("data", (text: Buffer) => (output += text.toString()));
   const ended = new Promise((resolve) => child.on("exit", resolve));
   const hears = (words: RegExp) =>
-    eventually(String(words), 300, () => Promise.resolve(words.exec(output) ?? undefined));
+    eventually(String(words), 300, () => Promise.resolve(words.exec(output) ?? undefined)).catch((error: unknown) => {
+      throw new Error(output, { cause: error });
+    });
   const page = async () => (await fetch(appUrl)).text();
   try {
     await hears(/watching .*quorum-app/);
     const file = join(copy, "src", "index-page.ts");
     const code = readFileSync(file, "utf8");
     const marked = (mark: string) => writeFileSync(file, code.replace("<title>", `<title>${mark} `));
-    writeFileSync(file, "this is no code (");
+    // The registry outlives a run, and no earlier one may have built this content.
+    writeFileSync(file, `this is no code (${Date.now()}`);
     await hears(/building .* failed[^]*waiting for the next change/);
     marked("changed");
     const [line] = await hears(/metricsdemo.*: the change is running after [\d.]+ s/);

@@ -56,6 +56,9 @@ afterAll(async () => {
   await run("rm", ["-rf", directory]);
 });
 
+/** Standard error of the last build. */
+let said = "";
+
 /** Builds as the Pulumi CLI does. @returns the digest */
 async function build(text: string, platform: string, more: object = {}): Promise<string> {
   writeFileSync(join(ensureDir(join(directory, "shared")), "text"), text);
@@ -68,7 +71,8 @@ async function build(text: string, platform: string, more: object = {}): Promise
       ...more,
     },
   };
-  const { stdout } = await succeed(["build-image"], { ...env, [imageVariable]: JSON.stringify(image) });
+  const { stdout, stderr } = await succeed(["build-image"], { ...env, [imageVariable]: JSON.stringify(image) });
+  said = stderr;
   expect(stdout).toMatch(/^localhost:5000\/quorum\/buildkit@sha256:[0-9a-f]{64}\n$/);
   return stdout.trim().split("@")[1] ?? "";
 }
@@ -100,3 +104,13 @@ test("an image for one platform is loaded from that builder, and an empty builde
   const log = readFileSync(join(stateDir, "logs", "image-buildkit-image.log"), "utf8");
   expect(log).toMatch(/RUN --mount=type=ssh.*\n#\d+ CACHED/);
 });
+
+test.each(["linux/amd64", "linux/amd64,linux/arm64"])(
+  "an image for %s whose files keep changing is pushed",
+  async (platform) => {
+    const saves = setInterval(() => writeFileSync(join(directory, "app", "unused"), String(Date.now())), 100);
+    const digest = await build("changing", platform).finally(() => clearInterval(saves));
+    expect(said).toContain("files changed while");
+    expect((await repository.manifest("test"))?.descriptor.digest).toBe(digest);
+  },
+);

@@ -1,7 +1,7 @@
 import { imageVariable } from "../../../components/image/context-hash.ts";
-import { buildLocally } from "../../engine/images/docker-build.ts";
+import { buildAsNamed } from "../../engine/images/docker-build.ts";
 import { ImageProvider } from "../../engine/images/image.ts";
-import { contentReference, readJob, withoutTag } from "../../engine/images/image-job.ts";
+import { readJob, withoutTag } from "../../engine/images/image-job.ts";
 import { imageInputs } from "../../engine/runtime/registration.ts";
 import { workspace } from "../../engine/stack-file/load-stack.ts";
 import { dockerForBuilds } from "../../local/tools.ts";
@@ -20,8 +20,8 @@ export async function buildImage(argv: string[]): Promise<number> {
   const settings = { workspace, log: (line: string) => console.error(line), docker: dockerForBuilds };
   if (inputs["skipPush"] === true) {
     const job = readJob(image, workspace);
-    await buildLocally(job, settings);
-    printLine(contentReference(job));
+    await buildAsNamed(job, settings);
+    printLine(job.imageName);
   } else
     printLine(String((await new ImageProvider({ ...settings, preview: false }).make(image)).outputs["repoDigest"]));
   return 0;

@@ -15,7 +15,7 @@ import { secretMask } from "../../system/secret-values.ts";
 import { buildArguments, buildSecrets } from "./build-arguments.ts";
 import { buildMessage, isImmutable, pushMessage } from "./build-messages.ts";
 import { isolatedDockerConfig } from "./docker-settings.ts";
-import { contentReference, type ImageJob, withoutTag } from "./image-job.ts";
+import { contentReference, type ImageJob, isOutdated, withoutTag, withRandomTag } from "./image-job.ts";
 
 export interface DockerProgram {
   readonly path: string;
@@ -34,48 +34,76 @@ interface BuildSettings {
 /** Docker with the credentials and the log of one image. */
 interface Builder {
   /** Builds into the local Docker, or directly into the registry. */
-  build(destination: "load" | "push"): Promise<void>;
+  build(destination: "load" | "push", tags: readonly string[]): Promise<void>;
   push(name: string): Promise<ProcessResult>;
+  /** Moves a name of an image in the local Docker. */
+  rename(from: string, to: string): Promise<void>;
 }
 
-/** Builds an image into the local Docker, with its tag and its content tag. */
-export function buildLocally(job: ImageJob, settings: BuildSettings): Promise<void> {
-  return withBuilder(job, settings, (builder) => builder.build("load"));
+/** Builds an image into the local Docker, with the name that Pulumi's program has given to the pods. */
+export function buildAsNamed(job: ImageJob, settings: BuildSettings): Promise<void> {
+  return withBuilder(job, settings, (builder) => builder.build("load", [job.imageName]));
+}
+
+/** Builds an image into the local Docker. @returns its name with its content tag */
+export function buildLocally(job: ImageJob, settings: BuildSettings): Promise<string> {
+  return withBuilder(job, settings, async (builder) => contentReference(await load(job, builder, settings)));
 }
 
 /** Pushes the content tag first: pods use the digest, so the stack's tag may stay as it is in a registry with immutable tags. @returns the digest */
 export function buildAndPush(job: ImageJob, settings: BuildSettings): Promise<string> {
-  const { imageName, repository, reference, contextTag } = job;
+  const { imageName, repository, reference } = job;
   const keepsTag = () =>
     settings.log(
       `${imageName} stays as it is, as tags are immutable there; for bundle and supply-chain, set the build's digest`,
     );
   return withBuilder(job, settings, async (builder) => {
     let pushed: string | undefined;
+    let built: ImageJob;
     // Docker's classic image store holds one platform of an image.
     if (job.inputs.platform?.includes(",") === true) {
-      await builder.build("push");
-      const index = await repository.manifest(contextTag);
-      if (index !== undefined)
+      // Registries may neither move nor delete a wrong content tag, so it is only added after the build.
+      built = withRandomTag(job);
+      await builder.build("push", [contentReference(built)]);
+      const index = await repository.manifest(built.contextTag);
+      if (index !== undefined) {
+        if (isReusable(job, settings)) await repository.putFound(index, job.contextTag);
         await repository.putFound(index, reference.tag).catch((error: unknown) => {
           if (!isImmutable({ stdout: "", stderr: (error as Error).message })) throw error;
           keepsTag();
         });
+      }
     } else {
-      await builder.build("load");
-      const content = await builder.push(contentReference(job));
+      built = await load(job, builder, settings);
+      const content = await builder.push(contentReference(built));
       if (content.code !== 0) throw new Error(pushMessage(job, content));
       pushed = /digest: (sha256:[0-9a-f]{64})/.exec(content.stdout)?.[1];
       const named = await builder.push(imageName);
       if (named.code !== 0 && !isImmutable(named)) throw new Error(pushMessage(job, named));
       if (named.code !== 0) keepsTag();
     }
-    const after = await repository.find(contextTag);
+    const after = await repository.find(built.contextTag);
     const digest = after.state === "found" ? after.digest : pushed;
     if (digest === undefined)
       throw new Error(`${imageName} was pushed, but registry ${reference.registry} does not have it; check its log`);
     return digest;
   });
+}
+
+/** @returns the job with the content tag that the image has in the local Docker */
+async function load(job: ImageJob, builder: Builder, settings: BuildSettings): Promise<ImageJob> {
+  await builder.build("load", [job.imageName, contentReference(job)]);
+  if (isReusable(job, settings)) return job;
+  const built = withRandomTag(job);
+  await builder.rename(contentReference(job), contentReference(built));
+  return built;
+}
+
+/** With its content tag, an image of other files would be deployed whenever the files are as before the build. */
+function isReusable(job: ImageJob, { log }: BuildSettings): boolean {
+  if (!isOutdated(job)) return true;
+  log(`files changed while ${job.imageName} was built, so it may lack that change; the next run builds it again`);
+  return false;
 }
 
 async function withBuilder<Result>(
@@ -121,13 +149,12 @@ async function withBuilder<Result>(
         isolatedDockerConfig(directory, serverName(job.reference.registry), job.credentials, isPodman),
       );
     const result = await use({
-      build: async (destination) => {
+      build: async (destination, tags) => {
         if (isPodman && destination === "push")
           throw new Error(
             `${job.imageName} is for ${job.inputs.platform ?? ""}, but Podman pushes one platform here; use Docker, or set quorum:images.builds.<name>.platform`,
           );
         const found = withAppended(await withResolvedBase(job), directory);
-        const tags = [...(destination === "load" ? [job.imageName] : []), contentReference(job)];
         const build = await run(
           program,
           [
@@ -152,6 +179,16 @@ async function withBuilder<Result>(
         // Docker itself uses plain HTTP for loopback addresses.
         const isPlain = isPodman && registryUrl(job.reference.registry).startsWith("http:");
         return run(docker.path, ["push", ...(isPlain ? ["--tls-verify=false"] : []), name]);
+      },
+      rename: async (from, to) => {
+        for (const args of [
+          ["tag", from, to],
+          ["rmi", from],
+        ]) {
+          const { code, stderr } = await run(docker.path, args);
+          if (code !== 0)
+            throw new Error(`docker ${args.join(" ")} failed (${stderr.trim()}); run: docker rmi ${from}`);
+        }
       },
     });
     reportBuild(job, "done", "built");

@@ -1,3 +1,4 @@
+import { randomBytes } from "node:crypto";
 import { join, resolve } from "node:path";
 import type { BuildKitSettings } from "../../../components/image/app-image.ts";
 import { type BuildInputs, contentTag, isContextUrl, resolveContexts } from "../../../components/image/context-hash.ts";
@@ -75,6 +76,22 @@ export function contextsOf({
 }: BuildInputs): Pick<BuildInputs, "context" | "dockerfile">[] {
   const others = Object.values(additionalContexts).filter((source) => !isContextUrl(source));
   return [{ context, dockerfile }, ...others.map((each) => ({ context: each, dockerfile: join(each, "Dockerfile") }))];
+}
+
+/** The job with a tag that no content has, so that no later run reuses its image. */
+export const withRandomTag = (job: ImageJob): ImageJob => ({
+  ...job,
+  contextTag: `ctx-${randomBytes(20).toString("hex")}`,
+});
+
+/** Whether the build contexts have changed since the job was read: the builder may then have read either content. */
+export function isOutdated({ inputs, secretArgs, imageName, contextTag }: ImageJob): boolean {
+  try {
+    return contentTag(inputs, secretArgs, withoutTag(imageName)) !== contextTag;
+  } catch {
+    // A file or a whole context is gone.
+    return true;
+  }
 }
 
 /** The image's name with its content tag. */

@@ -89,12 +89,12 @@ export class ImageProvider {
 
   /** Without a registry: nodes load the image from the local Docker, with a hash of its content as the tag. */
   async #load(resource: ImageResource, job: ImageJob, cluster: ToolCluster): Promise<Outcome> {
-    const reference = contentReference(job);
-    if (this.#settings.preview) return this.#outcome(resource, reference, false);
+    const wanted = contentReference(job);
+    if (this.#settings.preview) return this.#outcome(resource, wanted, false);
     const { path, host } = await this.#settings.docker();
     const env: Record<string, string> = host === undefined ? {} : { DOCKER_HOST: host };
-    const isBuilt = (await runProcess(path, ["image", "inspect", reference], { env })).code === 0;
-    if (!isBuilt) await buildLocally(job, this.#settings);
+    const isBuilt = (await runProcess(path, ["image", "inspect", wanted], { env })).code === 0;
+    const reference = isBuilt ? wanted : await buildLocally(job, this.#settings);
     if (await loadImage(cluster, reference, host)) this.#settings.log(`${cluster.tool} has taken ${reference}`);
     return this.#outcome(resource, reference, !isBuilt);
   }

@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { appendFileSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
@@ -6,6 +6,7 @@ import { describe, expect, onTestFinished, test, vi } from "vitest";
 import type { Workspace } from "../../../src/system/files.ts";
 import { contextHash } from "../../../components/image/context-hash.ts";
 import { ImageProvider } from "../../../src/engine/images/image.ts";
+import { toolCluster } from "../../../src/local/tool-clusters.ts";
 import { type Registration, unknown } from "../../../src/engine/runtime/registration.ts";
 import { registration } from "../../support/engine-objects.ts";
 import { failureOf } from "../../support/failure.ts";
@@ -333,6 +334,53 @@ describe("an image", () => {
     [{ imageName: "x@sha256:1" }, /an image name for a push needs a tag and no digest/],
   ])("%j is rejected", async (inputs, message) => {
     expect(await failureOf(() => maker(checkout()).maker.make(image(nowhere, inputs)))).toMatch(message);
+  });
+});
+
+describe.each([
+  ["pushed", "linux/amd64", undefined],
+  ["pushed by the builder", "linux/amd64,linux/arm64", undefined],
+  ["loaded into the nodes", "linux/amd64", toolCluster("docker-desktop", {})],
+])("an image that is %s", (_title, platform, loadsInto) => {
+  test.each([
+    ["saved", "echo 2 >app/main.ts"],
+    ["deleted", "rm -r app"],
+  ])("is not reused if a file was %s during its build", async (_change, edit) => {
+    const workspace = checkout();
+    const tags = join(workspace.stateDir, "pushed");
+    const host = await registry((request, response) => {
+      if (request.method === "HEAD") return pushedTags(workspace)(request, response);
+      if (request.method === "PUT") appendFileSync(tags, `:${request.url?.split("/").at(-1)}\n`);
+      return Boolean(response.end(JSON.stringify({ schemaVersion: 2, mediaType: "index", manifests: [] })));
+    });
+    const store = `case "$1 $2 $3" in
+      "buildx version ") exit 0;;
+      "buildx build --push") echo "$5" >>${tags};;
+      "build --load --tag") echo "$6" >>.quorum/local;;
+      tag*) echo "$3" >>.quorum/local;;
+      rmi*) sed -i "\\|$2|d" .quorum/local;;
+      push*) grep -q "$2" .quorum/local || [ "\${2##*:}" = dev ] || exit 1;;
+      "image inspect"*) exec grep -qs "$3" ${workspace.stateDir}/local;;
+    esac; case "$*" in *"build --"*) eval "$EDIT"; exit 0;; esac`;
+    fakeProgram("kubectl", "");
+    const said: string[] = [];
+    const cli = () => Promise.resolve({ path: "docker", host: undefined });
+    const images = new ImageProvider({
+      workspace,
+      preview: false,
+      log: (line) => said.push(line),
+      docker: cli,
+      loadsInto,
+    });
+    for (const during of [edit, "", ""]) {
+      mkdirSync(join(workspace.root, "app"), { recursive: true });
+      writeFileSync(join(workspace.root, "app/Dockerfile"), "FROM scratch\n");
+      writeFileSync(join(workspace.root, "app/main.ts"), "1");
+      fakeProgram("docker", docker(workspace, `EDIT='${during}'\n${store}`));
+      await images.make(image(host, { build: { context: "app", platform } }));
+    }
+    expect(images.results.map(({ built }) => built)).toEqual([true, true, false]);
+    expect(said.filter((line) => line.startsWith("files changed while"))).toHaveLength(1);
   });
 });
 
