@@ -34,7 +34,8 @@ export const half = { "v0.1": { weight: 50 }, "v0.2": { weight: 50 } };
 
 /** The sections of a stack with the payment sample in a mesh: front calls svca, svca calls svcb, svcb calls msgd; stranger has no calls. */
 export function paySections({ versions = half, svcb = {}, external, asked, mesh, monitoring }: Wanted = {}): Map {
-  const common = { image: "app", replicas: 1, resources: { cpuMillis: 10, memoryMiB: 96 } };
+  // Requests come from a second Node.js process in the same container.
+  const common = { image: "app", replicas: 1, resources: { cpuMillis: 10, memoryMiB: 96, memoryLimitMiB: 192 } };
   return {
     images: appImages,
     storage: { provisioner: "local-path", retain: false },
