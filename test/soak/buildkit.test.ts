@@ -5,7 +5,7 @@ import { gunzipSync } from "node:zlib";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { imageVariable } from "../../components/image/context-hash.ts";
 import { goProgram } from "../../src/local/toolchain/index.ts";
-import { buildxProgram } from "../../src/local/tools.ts";
+import { buildxProgram, dockerForBuilds } from "../../src/local/tools.ts";
 import { Repository } from "../../src/oci/repository.ts";
 import { cacheDir, ensureDir, stateDir } from "../../src/system/paths.ts";
 import { run } from "../../src/system/run.ts";
@@ -56,11 +56,8 @@ afterAll(async () => {
   await run("rm", ["-rf", directory]);
 });
 
-/** Standard error of the last build. */
-let said = "";
-
-/** Builds as the Pulumi CLI does. @returns the digest */
-async function build(text: string, platform: string, more: object = {}): Promise<string> {
+/** Builds as the Pulumi CLI does. */
+function buildImage(text: string, platform: string, more: object = {}, inputs: object = {}) {
   writeFileSync(join(ensureDir(join(directory, "shared")), "text"), text);
   const image = {
     imageName: "localhost:5000/quorum/buildkit:test",
@@ -70,12 +67,17 @@ async function build(text: string, platform: string, more: object = {}): Promise
       additionalContexts: { shared: join(directory, "shared") },
       ...more,
     },
+    ...inputs,
   };
-  const { stdout, stderr } = await succeed(["build-image"], { ...env, [imageVariable]: JSON.stringify(image) });
-  said = stderr;
+  return succeed(["build-image"], { ...env, [imageVariable]: JSON.stringify(image) });
+}
+
+function digestOf({ stdout }: { stdout: string }): string {
   expect(stdout).toMatch(/^localhost:5000\/quorum\/buildkit@sha256:[0-9a-f]{64}\n$/);
   return stdout.trim().split("@")[1] ?? "";
 }
+
+const build = async (...args: Parameters<typeof buildImage>) => digestOf(await buildImage(...args));
 
 async function contentOf(digest = ""): Promise<string> {
   const [layer] = (await repository.manifest(digest))?.manifest.layers ?? [];
@@ -109,8 +111,18 @@ test.each(["linux/amd64", "linux/amd64,linux/arm64"])(
   "an image for %s whose files keep changing is pushed",
   async (platform) => {
     const saves = setInterval(() => writeFileSync(join(directory, "app", "unused"), String(Date.now())), 100);
-    const digest = await build("changing", platform).finally(() => clearInterval(saves));
-    expect(said).toContain("files changed while");
-    expect((await repository.manifest("test"))?.descriptor.digest).toBe(digest);
+    const result = await buildImage("changing", platform).finally(() => clearInterval(saves));
+    expect(result.stderr).toContain("files changed while");
+    expect((await repository.manifest("test"))?.descriptor.digest).toBe(digestOf(result));
   },
 );
+
+test("an image for the nodes of a laptop is in the local Docker under the program's name, and not in the registry", async () => {
+  const tag = `ctx-${Date.now()}`;
+  const imageName = `localhost:5000/quorum/buildkit:${tag}`;
+  const { stdout } = await buildImage("loaded", "linux/amd64", {}, { imageName, skipPush: true });
+  expect(stdout).toBe(`${imageName}\n`);
+  expect(await repository.manifest(tag)).toBeUndefined();
+  const { path, host = "" } = await dockerForBuilds();
+  expect(await run(path, ["rmi", imageName], { env: { DOCKER_HOST: host } })).toContain(`Untagged: ${imageName}`);
+});

@@ -15,7 +15,7 @@ import { secretMask } from "../../system/secret-values.ts";
 import { buildArguments, buildSecrets } from "./build-arguments.ts";
 import { buildMessage, isImmutable, pushMessage } from "./build-messages.ts";
 import { isolatedDockerConfig } from "./docker-settings.ts";
-import { contentReference, type ImageJob, isOutdated, withoutTag, withRandomTag } from "./image-job.ts";
+import { contentReference, type ImageJob, isReusable, randomTag, withoutTag } from "./image-job.ts";
 
 export interface DockerProgram {
   readonly path: string;
@@ -47,7 +47,7 @@ export function buildAsNamed(job: ImageJob, settings: BuildSettings): Promise<vo
 
 /** Builds an image into the local Docker. @returns its name with its content tag */
 export function buildLocally(job: ImageJob, settings: BuildSettings): Promise<string> {
-  return withBuilder(job, settings, async (builder) => contentReference(await load(job, builder, settings)));
+  return withBuilder(job, settings, async (builder) => contentReference(job, await load(job, builder, settings)));
 }
 
 /** Pushes the content tag first: pods use the digest, so the stack's tag may stay as it is in a registry with immutable tags. @returns the digest */
@@ -59,30 +59,30 @@ export function buildAndPush(job: ImageJob, settings: BuildSettings): Promise<st
     );
   return withBuilder(job, settings, async (builder) => {
     let pushed: string | undefined;
-    let built: ImageJob;
+    let tag: string;
     // Docker's classic image store holds one platform of an image.
     if (job.inputs.platform?.includes(",") === true) {
       // Registries may neither move nor delete a wrong content tag, so it is only added after the build.
-      built = withRandomTag(job);
-      await builder.build("push", [contentReference(built)]);
-      const index = await repository.manifest(built.contextTag);
+      tag = randomTag();
+      await builder.build("push", [contentReference(job, tag)]);
+      const index = await repository.manifest(tag);
       if (index !== undefined) {
-        if (isReusable(job, settings)) await repository.putFound(index, job.contextTag);
+        if (isReusable(job, settings.log)) await repository.putFound(index, job.contextTag);
         await repository.putFound(index, reference.tag).catch((error: unknown) => {
           if (!isImmutable({ stdout: "", stderr: (error as Error).message })) throw error;
           keepsTag();
         });
       }
     } else {
-      built = await load(job, builder, settings);
-      const content = await builder.push(contentReference(built));
+      tag = await load(job, builder, settings);
+      const content = await builder.push(contentReference(job, tag));
       if (content.code !== 0) throw new Error(pushMessage(job, content));
       pushed = /digest: (sha256:[0-9a-f]{64})/.exec(content.stdout)?.[1];
       const named = await builder.push(imageName);
       if (named.code !== 0 && !isImmutable(named)) throw new Error(pushMessage(job, named));
       if (named.code !== 0) keepsTag();
     }
-    const after = await repository.find(built.contextTag);
+    const after = await repository.find(tag);
     const digest = after.state === "found" ? after.digest : pushed;
     if (digest === undefined)
       throw new Error(`${imageName} was pushed, but registry ${reference.registry} does not have it; check its log`);
@@ -90,20 +90,13 @@ export function buildAndPush(job: ImageJob, settings: BuildSettings): Promise<st
   });
 }
 
-/** @returns the job with the content tag that the image has in the local Docker */
-async function load(job: ImageJob, builder: Builder, settings: BuildSettings): Promise<ImageJob> {
+/** @returns the image's tag in the local Docker; with its content tag, an image of other files would be reused */
+async function load(job: ImageJob, builder: Builder, { log }: BuildSettings): Promise<string> {
   await builder.build("load", [job.imageName, contentReference(job)]);
-  if (isReusable(job, settings)) return job;
-  const built = withRandomTag(job);
-  await builder.rename(contentReference(job), contentReference(built));
-  return built;
-}
-
-/** With its content tag, an image of other files would be deployed whenever the files are as before the build. */
-function isReusable(job: ImageJob, { log }: BuildSettings): boolean {
-  if (!isOutdated(job)) return true;
-  log(`files changed while ${job.imageName} was built, so it may lack that change; the next run builds it again`);
-  return false;
+  if (isReusable(job, log)) return job.contextTag;
+  const tag = randomTag();
+  await builder.rename(contentReference(job), contentReference(job, tag));
+  return tag;
 }
 
 async function withBuilder<Result>(

@@ -78,24 +78,25 @@ export function contextsOf({
   return [{ context, dockerfile }, ...others.map((each) => ({ context: each, dockerfile: join(each, "Dockerfile") }))];
 }
 
-/** The job with a tag that no content has, so that no later run reuses its image. */
-export const withRandomTag = (job: ImageJob): ImageJob => ({
-  ...job,
-  contextTag: `ctx-${randomBytes(20).toString("hex")}`,
-});
+/** A tag that no content has, so that no later run reuses its image. */
+export const randomTag = (): string => `ctx-${randomBytes(20).toString("hex")}`;
 
-/** Whether the build contexts have changed since the job was read: the builder may then have read either content. */
-export function isOutdated({ inputs, secretArgs, imageName, contextTag }: ImageJob): boolean {
+/** Whether the build contexts are still as when the job was read; if not, the builder may have read either content. */
+export function isReusable(
+  { inputs, secretArgs, imageName, contextTag }: ImageJob,
+  log: (line: string) => void,
+): boolean {
   try {
-    return contentTag(inputs, secretArgs, withoutTag(imageName)) !== contextTag;
+    if (contentTag(inputs, secretArgs, withoutTag(imageName)) === contextTag) return true;
   } catch {
     // A file or a whole context is gone.
-    return true;
   }
+  log(`files changed while ${imageName} was built, so it may lack that change; the next run builds it again`);
+  return false;
 }
 
-/** The image's name with its content tag. */
-export const contentReference = (job: ImageJob): string => `${withoutTag(job.imageName)}:${job.contextTag}`;
+/** The image's name with its content tag, or with another. */
+export const contentReference = (job: ImageJob, tag = job.contextTag): string => `${withoutTag(job.imageName)}:${tag}`;
 
 export function withoutTag(imageName: string): string {
   return imageName.replace(/:[^:/]*$/, "");

@@ -384,6 +384,17 @@ describe.each([
   });
 });
 
+test.each(["tag", "rmi"])("names the image to remove if docker %s fails after its files changed", async (command) => {
+  const workspace = checkout();
+  const host = await registry(pushedTags(workspace));
+  const script = `case "$1" in build) echo 2 >app/main.ts; exit 0;; tag|rmi) [ $1 != ${command} ] && exit 0; echo full >&2; exit 1;; esac`;
+  fakeProgram("docker", docker(workspace, script));
+  await expect(maker(workspace).maker.make(image(host))).rejects.toThrow(
+    new RegExp(`^docker ${command} .* failed \\(full\\); run: docker rmi \\S+:ctx-\\w+$`),
+  );
+  expect(read(workspace, "pushed")).toBe("");
+});
+
 describe("a build with BuildKit", () => {
   const withBuildx = (workspace: Workspace, extra = "") =>
     docker(workspace, `[ "$2" != version ] || exit 0\n[ "$1" != buildx ] || shift\n${extra}`);
