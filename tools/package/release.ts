@@ -84,15 +84,21 @@ export async function createRelease(
   const tag = `v${version}`;
   if ((await git(root, "tag", "--list", tag)) !== "")
     throw new Error(`the tag ${tag} exists; delete it, or merge its release`);
-  const tree = await treeOf(root, await build());
   const before = readPackage(root).version;
+  // Before the build, as the package has the pages too.
+  const pages = await setVersionInPages(root, before, version);
+  const directory = await build().catch(async (error: unknown) => {
+    await runGit(root, ["checkout", "--", ...manifests, ...pages]);
+    throw error;
+  });
+  const tree = await treeOf(root, directory);
   for (const file of manifests) {
     const text = readFileSync(join(root, file), "utf8");
     // In package-lock.json, the first two versions are the project's own.
     const [start, rest] = [text.slice(0, 600), text.slice(600)];
     writeFileSync(join(root, file), start.replaceAll(`"version": "${before}"`, `"version": "${version}"`) + rest);
   }
-  await runGit(root, ["commit", "--quiet", "--message", releaseSubject(version), "--", ...manifests]);
+  await runGit(root, ["commit", "--quiet", "--message", releaseSubject(version), "--", ...manifests, ...pages]);
   const built = await runGit(root, ["commit-tree", tree, "-p", "HEAD", "-m", `chore(release): build ${version}`]);
   await runGit(root, [
     "tag",
@@ -105,6 +111,18 @@ ${notes}`,
     tag,
     built.trim(),
   ]);
+}
+
+/** Updates the archive and the tag that the manual's commands install. @returns the changed pages */
+async function setVersionInPages(root: string, before: string, version: string): Promise<string[]> {
+  const [archive, tag] = [`-${before}.tgz`, `#v${before}`];
+  const found = await git(root, "grep", "-lF", "-e", archive, "-e", tag, "--", "README.md", "docs");
+  const pages = found?.split("\n") ?? [];
+  for (const page of pages) {
+    const text = readFileSync(join(root, page), "utf8");
+    writeFileSync(join(root, page), text.replaceAll(archive, `-${version}.tgz`).replaceAll(tag, `#v${version}`));
+  }
+  return pages;
 }
 
 /** Stores a directory and the checkout's workflows in Git, without a change of its index. */

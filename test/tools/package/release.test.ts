@@ -1,4 +1,4 @@
-import { readFileSync, writeFileSync } from "node:fs";
+import { copyFileSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { createRelease, planRelease } from "../../../tools/package/release.ts";
@@ -47,6 +47,24 @@ test("a release bumps the version according to its commits, and its tag has the 
 
   await commit("fix: keep the order");
   expect(await planRelease(root)).toEqual({ version: "0.2.1", notes: "## Fixes\n\n- keep the order\n" });
+});
+
+test("the manual and its copy in the package install the new release; a failed build leaves it as it was", async () => {
+  const { root, git, commit } = await repository();
+  const page = (version: string) => `npm i quorum-${version}.tgz\nnpm i github:you/quorum#v${version}\nFrom 0.1.0\n`;
+  writeFileSync(join(root, "README.md"), page("0.1.0"));
+  await git("add", ".");
+  await commit("fix: one");
+  const planned = await planRelease(root);
+  await expect(createRelease(root, planned, () => Promise.reject(new Error("no build")))).rejects.toThrow("no build");
+  expect(await git("status", "--porcelain")).toBe("");
+
+  await createRelease(root, planned, async () => {
+    const directory = await build();
+    copyFileSync(join(root, "README.md"), join(directory, "README.md"));
+    return directory;
+  });
+  for (const revision of ["HEAD", "v0.1.1"]) expect(await git("show", `${revision}:README.md`)).toBe(page("0.1.1"));
 });
 
 test("a package that is built between releases sorts after the last release and before the next", async () => {
