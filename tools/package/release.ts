@@ -87,11 +87,12 @@ export async function createRelease(
   const before = readPackage(root).version;
   // Before the build, as the package has the pages too.
   const pages = await setVersionInPages(root, before, version);
-  const directory = await build().catch(async (error: unknown) => {
-    await runGit(root, ["checkout", "--", ...manifests, ...pages]);
-    throw error;
-  });
-  const tree = await treeOf(root, directory);
+  const tree = await build()
+    .then((directory) => treeOf(root, directory))
+    .catch(async (error: unknown) => {
+      await runGit(root, ["checkout", "--", ...manifests, ...pages]);
+      throw error;
+    });
   for (const file of manifests) {
     const text = readFileSync(join(root, file), "utf8");
     // In package-lock.json, the first two versions are the project's own.

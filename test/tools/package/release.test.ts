@@ -58,6 +58,8 @@ test("the manual and its copy in the package install the new release; a failed b
   const planned = await planRelease(root);
   await expect(createRelease(root, planned, () => Promise.reject(new Error("no build")))).rejects.toThrow("no build");
   expect(await git("status", "--porcelain")).toBe("");
+  await expect(createRelease(root, planned, () => Promise.resolve(join(root, "missing")))).rejects.toThrow("git");
+  expect(await git("status", "--porcelain")).toBe("");
 
   await createRelease(root, planned, async () => {
     const directory = await build();
