@@ -11,8 +11,7 @@ import { missingInputs } from "./images/builds.ts";
 import { labelOf } from "./label-names.ts";
 import { isComposeName, isDockerfileName, ownFiles } from "./source-files.ts";
 import { loadProject } from "./compose/compose-parts.ts";
-import { withOwnApp } from "./compose/dockerfile-project.ts";
-import { exampleOf } from "./compose/env-examples.ts";
+import { withExample, withOwnApp } from "./compose/dockerfile-project.ts";
 import { findCompose, obviousFile } from "./compose/find-compose.ts";
 import { projectVariables } from "./compose/project-variables.ts";
 import { withStandIns } from "./compose/shell-secrets.ts";
@@ -89,16 +88,13 @@ function findSource(
       `--from is repeated, but ${other} is not a Compose file; only those are merged, so name each file, or only one source`,
     );
   const path = resolve(from);
-  const built = (context: string) => ({
-    kind: "dockerfile" as const,
-    name: labelOf(basename(context)),
-    files: envFiles.length === 0 ? withExample(filesIn(context)) : filesIn(context),
-    directory: inside(context),
-    envFiles: envFilesFrom(context),
-  });
+  const built = (context: string, more: Pick<Extract<Source, { kind: "dockerfile" }>, "dockerfile" | "notes"> = {}) => {
+    const own = { name: labelOf(basename(context)), files: filesIn(context), envFiles: envFilesFrom(context), ...more };
+    return { ...own, kind: "dockerfile" as const, files: withExample(own), directory: inside(context) };
+  };
   if (statSync(path).isFile() && isDockerfileName(path)) {
     const context = contextOf(path);
-    return { ...built(context), dockerfile: pathFrom(context, path), notes: reasons };
+    return built(context, { dockerfile: pathFrom(context, path), notes: reasons });
   }
   if (!statSync(path).isDirectory())
     return { kind: "manifests", name: labelOf(basename(path).replace(/\.\w+$/, "")), paths: [inside(path)] };
@@ -125,7 +121,7 @@ function findSource(
     const paths = attempt(() => manifestsNextToCode(path))?.map(inside);
     const note =
       "the manifests here have several variants, so only the Dockerfile is read; to use one, set --from to its directory";
-    if (paths === undefined) return { ...built(path), notes: [note] };
+    if (paths === undefined) return built(path, { notes: [note] });
     if (paths.length > 0) return { kind: "manifests", name, paths, context: inside(path) };
     return openObvious() ?? built(path);
   }
@@ -140,11 +136,6 @@ function findSource(
       ? "add a Dockerfile, or a Compose file that names an image"
       : `name a file, such as ${nested.map((file) => join(from, file)).join(" or ")}`;
   throw new Error(`--from is ${from}, but it has no Compose file, no manifests and no Dockerfile; ${fix}`);
-}
-
-function withExample(files: ProjectFiles): ProjectFiles {
-  const example = files.text(".env") === undefined ? exampleOf(".env", files) : undefined;
-  return example === undefined ? files : { ...files, examples: new Map([[".env", example]]) };
 }
 
 const pathFrom = (directory: string, path: string): string => relative(directory, path).replaceAll("\\", "/") || ".";

@@ -1,38 +1,12 @@
-import { mkdirSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
 import { expect, it } from "vitest";
-import { appOf, withCluster } from "../../../src/cli/new/new-stack.ts";
-import { openSource } from "../../../src/cli/new/sources.ts";
+import { withCluster } from "../../../src/cli/new/new-stack.ts";
 import { valueAt } from "../../../src/plan/util/index.ts";
-import { temporaryDirectory } from "../../support/temporary-files.ts";
-
-function imported(files: Readonly<Record<string, string>>, from = ".") {
-  const directory = join(temporaryDirectory(), "web");
-  for (const [path, text] of Object.entries(files)) {
-    mkdirSync(dirname(join(directory, path)), { recursive: true });
-    writeFileSync(join(directory, path), text);
-  }
-  const { remarks, ...app } = appOf(openSource(join(directory, from), directory), { images: new Map() });
-  return { ...app, said: remarks.map(({ text }) => text).join("\n") };
-}
+import { imported } from "./imported.ts";
 
 const Dockerfile = "FROM scratch\n";
 
-it.each([
-  ["docker run -p 5432:5432 postgres\ndocker run \\\n -dp 80:3000 web\nhttp://localhost:80", "", 3000],
-  ["Open http://localhost:8000 or http://127.0.0.1:8000/docs", "", 8000],
-  ["Open http://localhost:8000 or http://localhost:8001", "", undefined],
-  ["docker run -p 80:3000 web", "EXPOSE 81", 81],
-])("the README %j and %j give the port %s", (readme, instruction, port) => {
-  const { sections } = imported({ Dockerfile: Dockerfile + instruction, "README.md": readme });
-  expect(valueAt(sections, ["services", "web", "port"])).toBe(port);
-});
-
-it("names what the README and a nested Compose file add to a Dockerfile", () => {
-  const readme = "`docker run --rm -p 80:80 web`, or `docker run -d web --store local`";
-  const { said } = imported({ Dockerfile, "readme.md": readme, "docker/compose.dev.yml": "" });
-  expect(said).toContain("the README has docker run -d web --store local;");
-  expect(said).toContain("such as docker/compose.dev.yml");
+it("names a nested Compose file next to a Dockerfile", () => {
+  expect(imported({ Dockerfile, "docker/compose.dev.yml": "" }).said).toContain("such as docker/compose.dev.yml");
 });
 
 it("builds the only Dockerfile, whatever its name", () => {
@@ -328,11 +302,6 @@ it("code that insists on a .env gets one", () => {
   expect(sections).toHaveProperty(["services", "web", "config", "/.env"]);
 });
 
-it("names a linked page that runs the image with options", () => {
-  const { said } = imported({ Dockerfile, "README.md": "[Run](docs/run.md)", "docs/run.md": "docker run -v a:/a web" });
-  expect(said).toContain("docs/run.md has docker run with options;");
-});
-
 it.each([
   ["linux/x86_64", "linux/amd64"],
   ["linux/aarch64", "linux/arm64"],
@@ -413,11 +382,6 @@ it.each([
   [{ SERVER_PORT: "4001" }, ["4000:4000", "127.0.0.1:4001:4001"], 4000],
 ])("built code with %j and the ports %j has the main port %i", (environment, ports, port) => {
   expect(withServices({ web: { build: ".", environment, ports } }).sections).toHaveProperty("services.web.port", port);
-});
-
-it("names a docker run of the README that has a command substitution", () => {
-  const { said } = imported({ Dockerfile, "README.md": "docker run -v `pwd`:/files web /files" });
-  expect(said).toContain("the README has docker run -v `pwd`:/files web /files;");
 });
 
 it.each([

@@ -1,11 +1,14 @@
 import { dirname, join } from "node:path";
+import { list, withoutEmptyFields } from "../../../plan/util/index.ts";
 import type { ProjectFiles } from "../app.ts";
 import { publicImage, readBuild } from "../images/builds.ts";
+import { copiedEnv } from "../images/copied-env.ts";
 import { builtStage } from "../images/dockerfile.ts";
 import { isDatabasePort, isForPrograms } from "../images/image-ports.ts";
 import { readPorts } from "../network/ports.ts";
 import { isComposeName, ownFiles, readmeOf } from "../source-files.ts";
 import { type ComposeFile, isTypedMap, pairsOf, readComposeFile, type TypedMap } from "./compose-file.ts";
+import { type DocumentedRun, documentedRun } from "./docker-run.ts";
 import { exampleOf } from "./env-examples.ts";
 import { exampleNotes } from "./required-examples.ts";
 
@@ -24,6 +27,14 @@ interface Directory {
   readonly notes?: readonly string[];
 }
 
+/** The files with the example of a missing `.env`, unless the repository runs its Dockerfile without that file. */
+export function withExample({ name, files, envFiles, dockerfile = "Dockerfile" }: Directory): ProjectFiles {
+  const example = envFiles.length === 0 && files.text(".env") === undefined ? exampleOf(".env", files) : undefined;
+  const isUsed =
+    documentedRun(name, dockerfile, files)?.hasEnvFile !== false || copiedEnv({ build: { dockerfile } }, files);
+  return example !== undefined && isUsed ? { ...files, examples: new Map([[".env", example]]) } : files;
+}
+
 /**
  * The Compose file that runs a directory's Dockerfile.
  *
@@ -33,25 +44,30 @@ export function composeOfDockerfile(
   { name, files, envFiles, dockerfile, notes: others = [] }: Directory,
   lacksPort = false,
 ): ComposeFile {
-  const { keys, notes: ofPort } = portKeys(files, dockerfile, lacksPort);
-  const service = {
+  const run = documentedRun(name, dockerfile ?? "Dockerfile", files);
+  const { keys, notes: ofPort } = portKeys(files, { dockerfile, lacksPort, run });
+  const { page, environment = {}, volumes = [], command = [], skipped = [] } = run ?? {};
+  const ofFly = flySetting("destination", files);
+  const service = withoutEmptyFields({
     build: { context: ".", dockerfile },
     env_file: envFiles.map((path) => path.replaceAll("$", "$$$$")),
-    ...(envFiles.length === 0 && files.examples?.has(".env") === true && hostEnv),
+    ...(files.examples?.has(".env") === true && hostEnv),
     ...keys,
-  };
+    environment: { ...environment, ...keys.environment },
+    volumes: volumes.length === 0 && ofFly !== undefined ? [`data:${ofFly}`] : volumes,
+    command,
+  });
   const [compose] = ownFiles(files).filter(isComposeName);
-  const needsMore = (words: string) => /\s/.test(words.replace(plainOptions, "").trim());
-  const command = runCommands(readmeOf(files)).find(needsMore);
-  const page = readmeOf(files)
-    .match(/(?<=\]\((\.\/)?)\w[\w/-]*\.md/g)
-    ?.find((path) => runCommands(files.text(path) ?? "").some(needsMore));
-  const run =
-    command === undefined ? page && `${page} has docker run with options` : `the README has docker run${command}`;
+  const taken = Object.keys(withoutEmptyFields({ env: environment, volumes, args: command }));
   const notes = [
     ...others,
     ...exampleNotes(files.examples ?? new Map(), files),
-    run && `${run}; set what the app needs of that in args, env, config or volumes`,
+    taken.length > 0
+      ? `docker run in ${page ?? ""} gives the service its ${list(taken)}; check their values`
+      : undefined,
+    skipped.length > 0
+      ? `of docker run in ${page ?? ""}, ${skipped.join(", ")} is skipped; set what the app needs of that in args, env, config or volumes`
+      : undefined,
     ...ofPort,
     compose &&
       `only the Dockerfile is read; for a database and other services, set --from to a Compose file, such as ${compose}`,
@@ -69,21 +85,40 @@ const flySetting = (name: string, files: ProjectFiles): string | undefined =>
     ?.slice(1)
     .join("");
 
+interface PortSources {
+  readonly dockerfile?: string | undefined;
+  readonly lacksPort: boolean;
+  readonly run?: DocumentedRun | undefined;
+}
+
 /** The keys of a service for the port that the repository gives a Dockerfile. */
-function portKeys(files: ProjectFiles, dockerfile: string | undefined, lacksPort: boolean) {
-  const ofFly = flySetting("internal_port", files);
-  const documented = lacksPort && ofFly === undefined ? documentedPort(files) : undefined;
+function portKeys(files: ProjectFiles, { dockerfile = "Dockerfile", lacksPort, run }: PortSources) {
+  const text = files.text(dockerfile) ?? "";
+  const exposed = Object.keys(builtStage(text).config.ExposedPorts ?? {});
+  const settings = [...Object.values(run?.environment ?? {}), ...(run?.command ?? [])].join(" ").split(/\D+/);
+  const isOpen = (port: number) => lacksPort || exposed.includes(`${port}/tcp`) || settings.includes(String(port));
+  const published = run?.ports.filter(isOpen) ?? [];
+  const inUrls = (readmeOf(files).match(/(?<=\b(localhost|127\.0\.0\.1|0\.0\.0\.0):)\d+/g) ?? [])
+    .map(Number)
+    .filter((port) => !isDatabasePort(port) && (published.length > 0 ? published.includes(port) : isOpen(port)));
+  const only = (ports: readonly number[]) => (new Set(ports).size === 1 ? String(ports[0]) : undefined);
+  const ofFly = published.length > 0 ? undefined : flySetting("internal_port", files);
+  const documented = ofFly === undefined ? (only(published) ?? only(inUrls)) : undefined;
   // As on Heroku and Cloud Run, the platform chooses the port.
-  const takesPort = lacksPort && /^(CMD|ENTRYPOINT)\b.*\$\{?PORT\b/m.test(files.text(dockerfile ?? "Dockerfile") ?? "");
+  const takesPort = lacksPort && /^(CMD|ENTRYPOINT)\b.*\$\{?PORT\b/m.test(text);
   const port = ofFly ?? documented ?? (takesPort ? "8080" : undefined);
   const environment = takesPort || flySetting("PORT", files) === port ? { PORT: port } : {};
   const notes = [
-    ofFly &&
-      `the port ${ofFly} is that of fly.toml; its other settings, and secrets and databases at Fly.io, are not used`,
-    documented &&
-      `the image has no port, so it is ${documented}, as in the README; if that is wrong: set port and expose`,
-  ].filter((text) => text !== undefined);
-  return { keys: port === undefined ? {} : { expose: [port], environment }, notes };
+    ofFly && `the port ${ofFly} is that of fly.toml; its variables, and secrets and databases at Fly.io, are not used`,
+    lacksPort && documented !== undefined
+      ? `the image has no port, so it is ${documented}, as in the README; if that is wrong: set port and expose`
+      : undefined,
+  ].filter((note) => note !== undefined);
+  return {
+    keys:
+      port === undefined ? {} : { expose: [port, ...exposed.filter((other) => other !== `${port}/tcp`)], environment },
+    notes,
+  };
 }
 
 /** Adds the directory's Dockerfile to a Compose file that only runs what its code needs. */
@@ -118,7 +153,7 @@ export function withOwnApp(compose: ComposeFile, services: TypedMap, files: Proj
     ...(envFiles.length > 0 ? { ...hostEnv, env_file: envFiles } : hasEnv && hostEnv),
     networks: [...new Set(all.flatMap((keys) => pairsOf(keys["networks"] ?? "default").map(([name]) => name)))],
   };
-  const port = portKeys(files, undefined, exposed.length === 0);
+  const port = portKeys(files, { lacksPort: exposed.length === 0 });
   const command = flySetting("release_command", files)?.replaceAll("$", "$$$$");
   const after = command && { "app-release": { condition: "service_completed_successfully" } };
   const own = { app: { ...app, ...port.keys, depends_on: after }, "app-release": command && { ...app, command } };
@@ -133,26 +168,3 @@ export function withOwnApp(compose: ComposeFile, services: TypedMap, files: Proj
   const added = readComposeFile(JSON.stringify({ services: own }), join(dirname(compose.file), "Dockerfile"));
   return { ...compose, overrides: [...(compose.overrides ?? []), added], notes: [...(compose.notes ?? []), ...notes] };
 }
-
-/** The one port that the README publishes with `docker run`, or else the one in its local addresses. */
-function documentedPort(files: ProjectFiles): string | undefined {
-  const portsIn = (texts: readonly string[]) =>
-    readPorts(texts, undefined).filter(({ number }) => !isDatabasePort(number));
-  const published = portsIn(
-    runCommands(readmeOf(files))
-      .join("")
-      .match(/(?<= (-[dit]*p|--publish)[ =]"?)[\d.:]+/g) ?? [],
-  );
-  const inUrls = readmeOf(files).match(/(?<=\b(localhost|127\.0\.0\.1|0\.0\.0\.0):)\d+/g) ?? [];
-  const [port, another] = published.length > 0 ? published : portsIn(inUrls);
-  return another === undefined ? port?.number.toString() : undefined;
-}
-
-/** The options of `docker run` that need nothing in a stack file. */
-const plainOptions = / (-[dit]*p|--publish|--name|--restart)[ =]\S+| (-[dit]+|--rm|--detach)\b/g;
-
-/** What follows each `docker run` in a document. A backtick ends it, unless it starts a command substitution. */
-const runCommands = (text: string): string[] =>
-  (text.match(/(?<=\bdocker (container )?run) (?:(?<=[\s="])`\w[^`\r\n]*`|[^`\r\n])*/g) ?? []).map((words) =>
-    words.replace(/\s+/g, " "),
-  );

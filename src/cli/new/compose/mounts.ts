@@ -59,6 +59,8 @@ export function scratchOf(keys: TypedMap): string[] {
 /** Whether the mount is Docker's socket. */
 export const isSocket = ({ source, target }: Mount): boolean =>
   [source, target].some((path) => path?.endsWith("docker.sock") === true);
+/** Whether a path that may not exist is that of a file. */
+export const isFileName = (path: string): boolean => /(\w\.\w+|file|\/\.env)$/.test(path) && !path.endsWith(".d");
 export const isNamed = (source: string): boolean => /^[A-Za-z0-9][\w.-]*$/.test(source);
 export const isWithin = (path: string, directory: string): boolean =>
   path !== directory && `${path}/`.startsWith(`${directory.replace(/\/$/, "")}/`);

@@ -23,7 +23,7 @@ import { withDeclared } from "./declared.ts";
 import { type ExistingData, existingDataOf, hasFiles } from "./existing-data.ts";
 import { canCopy, copyContainers } from "./image-files.ts";
 import { isForData, isWritten, volumeFor } from "./settings.ts";
-import { isNamed, isSocket, isWithin, type Mount, mountsOf, scratchOf } from "../compose/mounts.ts";
+import { isFileName, isNamed, isSocket, isWithin, type Mount, mountsOf, scratchOf } from "../compose/mounts.ts";
 
 /** Where a service's files come from. */
 export interface Storage {
@@ -207,7 +207,7 @@ function isSkipped(
     return false;
   }
   // An empty read-only directory stays empty.
-  if (mount.readOnly && isEmpty(source, files) && !source.startsWith("/") && !isFile(target)) return true;
+  if (mount.readOnly && isEmpty(source, files) && !source.startsWith("/") && !isFileName(target)) return true;
   if (everywhere.test(source)) return true;
   if (ofHost.test(source)) {
     report(
@@ -269,7 +269,7 @@ function configOf(
     return text === undefined ? [] : [[source, target]];
   }
   if (text !== undefined) return [[source, target]];
-  if (names === undefined && isFile(target)) {
+  if (names === undefined && isFileName(target)) {
     report(
       at,
       `${source} is not a readable text file, so it is missing in {}; create it, then: config: { ${target}: { file: ... } }`,
@@ -291,7 +291,6 @@ function fileNameOf(name: string, at: readonly (string | number)[], report: Repo
   return path;
 }
 
-const isFile = (path: string) => /(\w\.\w+|file|\/\.env)$/.test(path) && !path.endsWith(".d");
 /** Undefined if there are too many. */
 function filesBelow(directory: string, files: ProjectFiles): string[] | undefined {
   const found: string[] = [];

@@ -1,0 +1,76 @@
+import { expect, it } from "vitest";
+import { valueAt } from "../../../src/plan/util/index.ts";
+import { imported } from "./imported.ts";
+
+const Dockerfile = "FROM scratch\nWORKDIR /srv\nCOPY . .\n";
+
+function documented(readme: string, files: Readonly<Record<string, string>> = {}) {
+  const { sections, said } = imported({ Dockerfile, "README.md": readme, ...files });
+  return { web: valueAt(sections, ["services", "web"]) as Record<string, unknown>, sections, said };
+}
+
+it.each([
+  ["docker run -p 5432:5432 postgres\ndocker run \\\n -dp 80:3000 web\nhttp://localhost:80", "", 3000],
+  ["Open http://localhost:8000 or http://127.0.0.1:8000/docs", "", 8000],
+  ["Open http://localhost:8000 or http://localhost:8001", "", undefined],
+  ["docker run -p 80:3000 web", "EXPOSE 81", 81],
+  ["docker run -p80:3000 -e PORT=3000 web", "EXPOSE 81", 3000],
+  ["Open http://0.0.0.0:8025, and send to localhost:5432", "EXPOSE 1025 8025", 8025],
+  ["docker run -p 1025:1025 -p 8025:8025 web\nhttp://localhost:8025", "EXPOSE 1025 8025", 8025],
+])("the README %j and %j give the port %s", (readme, instruction, port) => {
+  expect(documented(readme, { Dockerfile: Dockerfile + instruction }).web["port"]).toBe(port);
+});
+
+it("the documented command gives a service its variables, volumes and arguments", () => {
+  const { web, said } = documented(
+    [
+      "Try it: `docker run --rm web --help`",
+      "$ docker run -d --name web -u $(id -u):$(id -g) -p 80:4000 \\",
+      '  --env "STORE=disk and more" -e LOGIN_SECRET=your-secret -e SIGNING_KEY=$(openssl rand -hex 32) \\',
+      "  -v `pwd`:/files --mount type=volume,src=x,target=/state example/web:2 /files --all # serves all",
+    ].join("\n"),
+  );
+  expect(web).toMatchObject({
+    args: ["/files", "--all"],
+    env: { STORE: "disk and more" },
+    secrets: { generated: { LOGIN_SECRET: "web/login-secret", SIGNING_KEY: "web/signing-key" } },
+    volumes: { files: { mountPath: "/files" }, state: { mountPath: "/state" } },
+  });
+  expect(said).toContain("docker run in the README gives the service its env, volumes and args;");
+  expect(said).not.toContain("is skipped");
+});
+
+it.each([
+  ["-e ORIGIN=https://web.example.com web", "--env ORIGIN"],
+  ["-e MASTER_KEY=<value from a file> web", "--env MASTER_KEY"],
+  ['-e TOKEN="$TOKEN" -e REGION web', "--env TOKEN, --env REGION"],
+  ["-v ./web.toml:/etc/web.toml web", "--volume ./web.toml:/etc/web.toml"],
+  ["-v /certs:/certs:ro --link db web", "--volume /certs:/certs:ro, --link db"],
+  ["web [OPTIONS]", "[OPTIONS]"],
+])("what the reader must provide is named, not taken: %s", (words, skipped) => {
+  const { web, said } = documented(`docker run -p 80:80 ${words}`);
+  expect(["env", "secrets", "volumes", "config", "args"].filter((key) => key in web)).toEqual([]);
+  expect(said).toContain(`of docker run in the README, ${skipped} is skipped;`);
+});
+
+it.each([
+  ["docker run -p 80:80 web\ndocker run -p 80:80 -v $HOME/web:/srv/data/ web", {}, "/srv/data"],
+  ["[Run](docs/run.md)", { "docs/run.md": "docker run -v a:/a web" }, "/a"],
+  ["", { Dockerfile: `${Dockerfile}# docker run -d -v a:/a web` }, "/a"],
+  ["", { "fly.toml": '[[mounts]]\ndestination = "/a"' }, "/a"],
+  ["docker build -t shop .\ndocker run -v b:/b tool\ndocker run -v a:/a shop", {}, "/a"],
+  ["docker run -v b:/b redis\ndocker run -v a:/a renamed", {}, "/a"],
+  ["docker run -v b:/b tool\ndocker run -v a:/a other", {}, undefined],
+  ["docker run -p 80:80 -v $(pwd):/srv web", {}, undefined],
+])("%j with %j keeps the data in %s", (readme, files, path) => {
+  const { volumes = {} } = documented(readme, files).web as { volumes?: Record<string, { mountPath: string }> };
+  expect(Object.values(volumes).map(({ mountPath }) => mountPath)).toEqual(path === undefined ? [] : [path]);
+});
+
+it.each([
+  ["docker run -p 80:80 web", undefined],
+  ["docker run -p 80:80 --env-file .env web", "old"],
+  ["", "old"],
+])("with the README %j, the example's variable is %s", (readme, value) => {
+  expect(valueAt(documented(readme, { ".env.example": "BUCKET=old" }).web, ["env", "BUCKET"])).toBe(value);
+});

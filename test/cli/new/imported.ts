@@ -1,0 +1,16 @@
+import { mkdirSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { appOf } from "../../../src/cli/new/new-stack.ts";
+import { openSource } from "../../../src/cli/new/sources.ts";
+import { temporaryDirectory } from "../../support/temporary-files.ts";
+
+/** Converts a repository called web that has these files. */
+export function imported(files: Readonly<Record<string, string>>, from = ".") {
+  const directory = join(temporaryDirectory(), "web");
+  for (const [path, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(directory, path)), { recursive: true });
+    writeFileSync(join(directory, path), text);
+  }
+  const { remarks, ...app } = appOf(openSource(join(directory, from), directory), { images: new Map() });
+  return { ...app, said: remarks.map(({ text }) => text).join("\n") };
+}
