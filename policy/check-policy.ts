@@ -114,6 +114,8 @@ function withoutInherited(findings: readonly Finding[], { resources, facts }: Po
   return findings.filter((finding) => !inheriting.includes(finding.object) || userKey(finding, facts) !== undefined);
 }
 
+export const isProduction = (stack: string): boolean => stack.startsWith("prod");
+
 /** The enforcement level of a rule in a stack. */
 export function levelOf(
   rule: string,
@@ -121,7 +123,7 @@ export function levelOf(
   { stack }: Pick<PolicyFacts, "stack">,
 ): Enforcement {
   if ((mandatory as readonly string[]).includes(rule)) return "mandatory";
-  return enforcement ?? (stack.startsWith("prod") ? "mandatory" : "advisory");
+  return enforcement ?? (isProduction(stack) ? "mandatory" : "advisory");
 }
 
 export function refusals({ violations }: PolicyReport): Violation[] {

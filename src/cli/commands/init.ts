@@ -14,7 +14,7 @@ import { writeWorkflows } from "../init/workflows.ts";
 import { localCluster } from "../new/local-cluster.ts";
 import { composeNames } from "../new/compose/find-compose.ts";
 import { shellVariables } from "../new/compose/project-variables.ts";
-import { choiceNote, hasCompose, obviousIn, openSource } from "../new/sources.ts";
+import { candidatesIn, choiceNote, hasCompose, obviousIn, openSource } from "../new/sources.ts";
 import { type Options, readWords } from "../options/options.ts";
 import { workingDirectory } from "../options/user-path.ts";
 import { printLine } from "../output.ts";
@@ -28,17 +28,23 @@ export async function init(argv: string[]): Promise<number> {
     throw new Error(
       `init is for a directory in which quorum is installed, and ${project} is none; run npm install -D quorum-VERSION.tgz in your app's repository, or add a stack to a checkout with npx quorum new STACK`,
     );
-  const from = options.sources ?? findApp(project);
+  const from = options.sources ?? findApp(project, stack);
   // Fails before anything is written.
-  if (from !== undefined) openSource(from, project, shellVariables(), options["env-file"]);
+  if (from !== undefined) openSource(from, project, shellVariables(), options["env-file"], stack);
   for (const line of [...writeProject(project), ...(await keepOutOfGit(project))]) printLine(line);
 
   const stacks = readdirSync(project).filter((name) => /^Pulumi\..+\.yaml$/.test(name));
   if (words.length === 0 && stacks.length > 0)
     printLine(`kept ${list(stacks)}; add another stack with npx quorum new STACK`);
-  else if (from === undefined)
-    printLine(`no Compose file or Dockerfile was found; create a stack with npx quorum new ${stack} --from PATH`);
-  else {
+  else if (from === undefined) {
+    const top = nearestWith(project, [".git"]) ?? project;
+    const found = candidatesIn(top).map((file) => relative(project, join(top, file)));
+    const reason =
+      found.length === 0
+        ? "no Compose file or Dockerfile was found"
+        : `there are several apps or variants, such as ${list(found)}`;
+    printLine(`${reason}; create a stack with npx quorum new ${stack} --from PATH`);
+  } else {
     const flags = await flagsOfNew(project, [from].flat(), options);
     // A process of its own, as this one has found its project before the project existed.
     const command = [join(packageRoot, "src/cli/launch.js"), "new", stack, ...words.slice(1), ...flags];
@@ -53,7 +59,7 @@ export async function init(argv: string[]): Promise<number> {
 }
 
 /** The nearest directory of this repository with a Compose file or a Dockerfile; outside Git, this one or its parent. */
-function findApp(project: string): string | undefined {
+function findApp(project: string, stack: string): string | undefined {
   if (hasCompose(project, shellVariables())) return project;
   const found = nearestWith(project, [...composeNames, "Dockerfile"]);
   const repository = nearestWith(project, [".git"]);
@@ -61,7 +67,7 @@ function findApp(project: string): string | undefined {
   if (found !== undefined && !relative(top, found).startsWith("..")) return found;
   // Outside Git, the parent may have unrelated projects.
   const directory = repository ?? project;
-  const file = obviousIn(directory);
+  const file = obviousIn(directory, stack);
   if (file !== undefined) printLine(choiceNote(file));
   return file && join(directory, file);
 }

@@ -56,7 +56,7 @@ export async function newStack(argv: string[], findLocal = localCluster, read = 
   );
   const sources = options.sources ?? (shell["COMPOSE_FILE"] ? resolveUserPath(".") : undefined);
   if (sources === undefined && envFiles.length > 0) throw new Error("--env-file needs an app; add --from PATH");
-  const source = sources === undefined ? undefined : openSource(sources, workspace.root, shell, envFiles);
+  const source = sources === undefined ? undefined : openSource(sources, workspace.root, shell, envFiles, stack);
   const isNew = options.local === true;
   const cluster = await selectCluster(stack, options, findLocal);
   const [isShared, { platforms, hasOneNode, hasPrometheus }, volumes] = await Promise.all([

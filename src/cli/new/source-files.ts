@@ -6,7 +6,7 @@ export const isProgram = (path: string): boolean => /\.([cm]?[jt]sx?|py|php|rb|g
 
 /** Bounds the search in a large repository. */
 const maxPaths = 5000;
-const foreign = /^(\.(?!env).*|node_modules|vendor|venv|docs?|tests?)$/;
+const foreign = /^(\.(?!env|docker$).*|node_modules|vendor|venv|docs?|tests?)$/;
 
 /** Paths of a project's own files, the least nested first. */
 export function ownFiles(files: ProjectFiles, directories: readonly string[] = ["."]): string[] {

@@ -8,6 +8,7 @@ import { candidateNotes, exampleNotes, requiredExamples } from "./compose/requir
 import { type ComposeFile, parseCompose, readComposeFile, type TypedMap } from "./compose/compose-file.ts";
 import { manifestPaths, manifestsNextToCode } from "./manifests/manifest-paths.ts";
 import { missingInputs } from "./images/builds.ts";
+import { builtStage } from "./images/dockerfile.ts";
 import { labelOf } from "./label-names.ts";
 import { isComposeName, isDockerfileName, ownFiles } from "./source-files.ts";
 import { loadProject } from "./compose/compose-parts.ts";
@@ -51,6 +52,7 @@ export type Source =
  * @param root directory of the stack file
  * @param shell the variables of the user's shell
  * @param envFiles the values of `--env-file`
+ * @param stack its name, which selects among the variants of a Compose file
  * @throws if it does not exist or is none of these
  */
 export function openSource(
@@ -58,22 +60,25 @@ export function openSource(
   root: string,
   shell: Variables = {},
   envFiles: readonly string[] = [],
+  stack = "dev",
 ): Source {
   const missing = envFiles.find((path) => statSync(path, { throwIfNoEntry: false })?.isFile() !== true);
   if (missing !== undefined) throw new Error(`--env-file is ${missing}, but that file does not exist`);
-  const source = findSource(given, root, shell, envFiles);
+  const source = findSource(given, { root, shell, envFiles, stack });
   if (envFiles.length > 0 && !("files" in source))
     throw new Error("--env-file is for a Compose file or a Dockerfile, but --from has neither; remove it");
   return source;
 }
 
-function findSource(
-  given: string | readonly string[],
-  root: string,
-  shell: Variables,
-  envFiles: readonly string[],
-  reasons: readonly string[] = [],
-): Source {
+interface Reading {
+  readonly root: string;
+  readonly shell: Variables;
+  readonly envFiles: readonly string[];
+  readonly stack: string;
+}
+
+function findSource(given: string | readonly string[], reading: Reading, reasons: readonly string[] = []): Source {
+  const { root, shell, envFiles, stack } = reading;
   const envFilesFrom = (directory: string) => envFiles.map((file) => pathFrom(directory, file));
   const chosen = (first: string) => (envFiles.length === 0 ? {} : { envFiles: envFilesFrom(dirname(first)) });
   const all = [given].flat();
@@ -98,12 +103,11 @@ function findSource(
   }
   if (!statSync(path).isDirectory())
     return { kind: "manifests", name: labelOf(basename(path).replace(/\.\w+$/, "")), paths: [inside(path)] };
-  const { paths: found, notes } = findCompose(
-    from,
-    filesIn(path),
+  const { paths: found, notes } = findCompose(from, filesIn(path), {
     shell,
-    envFiles.length === 0 ? undefined : envFilesFrom(path),
-  );
+    stack,
+    envFiles: envFiles.length === 0 ? undefined : envFilesFrom(path),
+  });
   const [first, ...others] = found.map((file) => (isAbsolute(file) ? file : join(from, file)));
   if (first !== undefined) {
     // The .env that has COMPOSE_FILE takes precedence over the one next to the first file.
@@ -114,8 +118,8 @@ function findSource(
   const name = labelOf(basename(path));
   if (names.includes("Chart.yaml")) return { kind: "chart", name, path: inside(path) };
   const openObvious = () => {
-    const file = obviousIn(path);
-    return file === undefined ? undefined : findSource(join(from, file), root, shell, envFiles, [choiceNote(file)]);
+    const file = obviousIn(path, stack);
+    return file === undefined ? undefined : findSource(join(from, file), reading, [choiceNote(file)]);
   };
   if (names.includes("Dockerfile")) {
     const paths = attempt(() => manifestsNextToCode(path))?.map(inside);
@@ -129,8 +133,7 @@ function findSource(
   if (paths !== undefined) return { kind: "manifests", name, paths: paths.map(inside) };
   const obvious = openObvious();
   if (obvious !== undefined) return obvious;
-  const below = ownFiles(filesIn(path));
-  const nested = [...below.filter(isComposeName), ...below.filter(isDockerfileName)].slice(0, 3);
+  const nested = candidatesIn(path);
   const fix =
     nested.length === 0
       ? "add a Dockerfile, or a Compose file that names an image"
@@ -146,6 +149,9 @@ function contextOf(dockerfile: string): string {
   const top = nearestWith(best, [".git"]) ?? dirname(best);
   const missing = (context: string) =>
     missingInputs({ build: { dockerfile: pathFrom(context, dockerfile) } }, filesIn(context)).length;
+  // `COPY . .` finds files in a directory that is only for Docker too, but not the app's.
+  const copiesAll = builtStage(readTextFile(dockerfile)).inputs.some((source) => join(source, ".") === ".");
+  if (copiesAll && best !== top && /^\.?docker$/i.test(basename(best))) best = dirname(best);
   for (let below = best; below !== top; below = dirname(below))
     if (missing(dirname(below)) < missing(best)) best = dirname(below);
   return best;
@@ -153,9 +159,16 @@ function contextOf(dockerfile: string): string {
 
 /** Whether Compose finds a file in a directory. */
 export const hasCompose = (directory: string, shell: Variables): boolean =>
-  findCompose(directory, filesIn(directory), shell).paths.length > 0;
+  findCompose(directory, filesIn(directory), { shell, stack: "dev" }).paths.length > 0;
 
-export const obviousIn = (directory: string): string | undefined => obviousFile(filesIn(directory));
+export const obviousIn = (directory: string, stack: string): string | undefined =>
+  obviousFile(filesIn(directory), stack);
+
+/** Some of the Compose files and Dockerfiles below a directory. */
+export function candidatesIn(directory: string): string[] {
+  const below = ownFiles(filesIn(directory));
+  return [...below.filter(isComposeName), ...below.filter(isDockerfileName)].slice(0, 3);
+}
 
 export const choiceNote = (file: string): string =>
   `${file} is read, as there is no compose.yaml; set --from to use another file`;

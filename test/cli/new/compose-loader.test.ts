@@ -12,6 +12,7 @@ function imported(
   shell: Record<string, string> = {},
   from = ["."],
   envFiles: string[] = [],
+  stack = "dev",
 ) {
   const root = temporaryDirectory();
   for (const [path, text] of Object.entries(files)) writeFileSync(join(root, path), text);
@@ -21,6 +22,7 @@ function imported(
       root,
       shell,
       envFiles.map((path) => join(root, path)),
+      stack,
     ),
     { shell },
   );
@@ -79,13 +81,27 @@ describe("several files", () => {
 
 describe("a file for production", () => {
   const main = "services: { a: { image: x/a, command: [watch] }, mail: { image: x/mail } }";
+  const forProduction = (files: Record<string, string>) => imported(files, {}, ["."], [], "prod");
+
+  it.each([
+    ['ports: ["80:80"]', "own", "compose.prod.yaml is only read for a stack called prod"],
+    ["restart: always", "dev", "compose.dev.yaml overrides it"],
+  ])("is not read for another stack, whose default file has %s", (keys, mode, remark) => {
+    const { services, remarks } = imported({
+      "compose.yaml": `services: { a: { image: x/a, environment: { MODE: own }, ${keys} } }`,
+      "compose.dev.yaml": "services: { a: { environment: { MODE: dev } } }",
+      "compose.prod.yaml": "services: { a: { environment: { MODE: prod } } }",
+    });
+    expect(services["a"]).toMatchObject({ env: { MODE: mode } });
+    expect(JSON.stringify(remarks)).toContain(remark);
+  });
 
   it.each([
     ["{ a: { image: x/a } }", ["a"], "read instead of compose.yaml, so there is no mail"],
     ["{ a: { restart: always } }", ["a", "mail"], "compose.prod.yaml overrides it"],
     ["{ a: { image: x/a, depends_on: [mail] } }", ["a", "mail"], "compose.prod.yaml overrides it"],
   ])("with %s gives %j", (own, names, remark) => {
-    const { services, remarks } = imported({ "compose.yaml": main, "compose.prod.yaml": `services: ${own}` });
+    const { services, remarks } = forProduction({ "compose.yaml": main, "compose.prod.yaml": `services: ${own}` });
     expect(Object.keys(services)).toEqual(names);
     expect(JSON.stringify(remarks)).toContain(remark);
   });
@@ -97,7 +113,7 @@ describe("a file for production", () => {
         "compose.yaml": `services: { a: ${base} }`,
         "compose.prod.yaml": "services: { a: { image: x/b } }",
       };
-      expect(imported(files).services["a"]).toMatchObject({ image: "x/b:latest", env: { A: "one" } });
+      expect(forProduction(files).services["a"]).toMatchObject({ image: "x/b:latest", env: { A: "one" } });
     },
   );
 });

@@ -56,6 +56,11 @@ it.each([
   expect(sections["images"]).toMatchObject({ builds });
 });
 
+it("a Dockerfile in docker/ that copies everything gets the directory above", () => {
+  const { sections } = imported({ ".git/HEAD": "", "docker/Dockerfile": `${Dockerfile}COPY . .` });
+  expect(sections["images"]).toEqual({ builds: { web: { context: ".", dockerfile: "docker/Dockerfile" } } });
+});
+
 it("names the missing files of the stages that the image needs", () => {
   const stages = ["one", "two", "unused"].map((name) => `FROM gcc AS ${name}\nCOPY ${name}.c /\n`).join("");
   const { said } = imported({ Dockerfile: `${stages}FROM scratch\nCOPY --from=0 /a /\nCOPY --link --from=two /b /` });
@@ -191,7 +196,8 @@ it.each([
   [{ "ops/Dockerfile": Dockerfile }, "ops/Dockerfile"],
   [{ "Dockerfile.linux": Dockerfile, "Dockerfile.windows": Dockerfile }, "Dockerfile.linux"],
   [{ "Dockerfile.dev": Dockerfile, "Dockerfile.prod": Dockerfile }, "Dockerfile.prod"],
-  [{ "compose.local.yml": variant, "compose.prod.yml": variant }, "compose.prod.yml"],
+  [{ "compose.local.yml": variant, "compose.prod.yml": variant }, "compose.local.yml"],
+  [{ ".docker/Dockerfile": Dockerfile }, ".docker/Dockerfile"],
   [{ Dockerfile, "compose.local.yml": variant, "compose.prod.yml": "services: { web: {} }" }, "compose.local.yml"],
   [{ "ops/Dockerfile": Dockerfile, "ops/compose.yaml": variant }, "ops/compose.yaml"],
   [{ Dockerfile, "compose.test.yml": variant }, "only the Dockerfile"],

@@ -1,5 +1,6 @@
 import { existsSync } from "node:fs";
 import { delimiter, dirname, join, resolve } from "node:path";
+import { isProduction } from "../../../../policy/check-policy.ts";
 import { attempt, withoutKeys } from "../../../plan/util/index.ts";
 import { workingDirectory } from "../../options/user-path.ts";
 import { readTextFile } from "../../../config/text-file.ts";
@@ -18,7 +19,7 @@ const overrideNames = ["compose", "docker-compose"].flatMap((name) => [
 
 /**
  * The files that Compose reads in a directory: those of COMPOSE_FILE, else its default file and the override file.
- * Unlike in Compose, a file for production is preferred.
+ * Unlike in Compose, a stack for production prefers a file for that, and a default file that cannot run alone gets its variant.
  *
  * @param files those of this directory
  * @returns their paths from it, and notes on the files besides the default one
@@ -27,8 +28,11 @@ const overrideNames = ["compose", "docker-compose"].flatMap((name) => [
 export function findCompose(
   directory: string,
   files: ProjectFiles,
-  shell: Variables,
-  envFiles?: readonly string[],
+  {
+    shell,
+    envFiles,
+    stack,
+  }: { readonly shell: Variables; readonly envFiles?: readonly string[] | undefined; readonly stack: string },
 ): { readonly paths: readonly string[]; readonly notes: readonly string[] } {
   const [main, over] = [composeNames, overrideNames].map((names) =>
     names.find((name) => existsSync(join(directory, name))),
@@ -48,45 +52,59 @@ export function findCompose(
       notes: [`COMPOSE_FILE selects ${named.join(", ")}, as in Compose; set --from to use other files`],
     };
   if (main === undefined) return { paths: [], notes: [] };
-  const production = files.names(".")?.find((name) => /^(docker-)?compose[.-]prod(uction)?\.ya?ml$/.test(name));
-  if (production !== undefined) return withProduction(main, production, directory);
-  if (over === undefined) return { paths: [main], notes: [] };
-  return {
-    paths: [main, over],
-    notes: [`${over} overrides it, as in Compose; set --from to the file itself to ignore that`],
-  };
-}
-
-/**
- * A file for production has only the differences if it or the default one cannot run alone, or if only the default one publishes ports.
- * Otherwise it replaces the default one.
- */
-function withProduction(main: string, production: string, directory: string): ReturnType<typeof findCompose> {
-  const servicesOf = (name: string): TypedMap => {
-    const file = join(directory, name);
-    const { services } = parseCompose(readTextFile(file), file).content;
-    return isTypedMap(services) ? services : {};
-  };
-  const [defaults, services] = [servicesOf(main), servicesOf(production)];
-  const publishes = (all: TypedMap) => Object.values(all).some((keys) => isTypedMap(keys) && "ports" in keys);
+  const variant = ({ source }: RegExp) =>
+    files.names(".")?.find((name) => new RegExp(String.raw`^(docker-)?compose[.-]${source}\.ya?ml$`).test(name));
+  const [forProduction, forDevelopment] = [variant(production), variant(development)];
   const other = "set --from to use other files";
-  if (!runsAlone(services) || !runsAlone(defaults) || (publishes(defaults) && !publishes(services)))
-    return { paths: [main, production], notes: [`${production} overrides it, as it is for production; ${other}`] };
-  const omitted = Object.keys(defaults).filter((name) => !(name in services));
-  const without = omitted.length === 0 ? "" : `, so there is no ${omitted.join(", ")}`;
-  return { paths: [production], notes: [`this file for production is read instead of ${main}${without}; ${other}`] };
+  const overridden = (file: string) => ({
+    paths: [main, file],
+    notes: [`${file} overrides it, as it is for ${file === forProduction ? "production" : "development"}; ${other}`],
+  });
+  if (isProduction(stack) && forProduction !== undefined) {
+    const [defaults, services] = [servicesOf(main, directory), servicesOf(forProduction, directory)];
+    // It has only the differences if it or the default file cannot run alone, or if only the default one publishes ports.
+    if (!runsAlone(services) || !runsAlone(defaults) || (publishes(defaults) && !publishes(services)))
+      return overridden(forProduction);
+    const omitted = Object.keys(defaults).filter((name) => !(name in services));
+    const without = omitted.length === 0 ? "" : `, so there is no ${omitted.join(", ")}`;
+    return {
+      paths: [forProduction],
+      notes: [`this file for production is read instead of ${main}${without}; ${other}`],
+    };
+  }
+  const unread = forProduction === undefined ? [] : [`${forProduction} is only read for a stack called prod; ${other}`];
+  if (over !== undefined)
+    return {
+      paths: [main, over],
+      notes: [`${over} overrides it, as in Compose; set --from to the file itself to ignore that`, ...unread],
+    };
+  const rest = forDevelopment ?? forProduction;
+  const isBase = (services: TypedMap) => !runsAlone(services) || !publishes(services);
+  return rest !== undefined && isBase(servicesOf(main, directory))
+    ? overridden(rest)
+    : { paths: [main], notes: unread };
 }
 
-/** Names of variants, the best for a cluster first: for production, without a purpose, for development. */
-const variants = [
-  /\bprod(uction)?\b/,
-  /(^|\/)((docker-)?compose\.ya?ml|(Docker|Container)file(\.linux)?)$/,
-  /\b(local|dev(elopment)?)\b/,
-];
+const [production, development] = [/\bprod(uction)?\b/, /\b(local|dev(elopment)?)\b/];
+const withoutPurpose = /(^|\/)((docker-)?compose\.ya?ml|(Docker|Container)file(\.linux)?)$/;
+
+function servicesOf(name: string, directory: string): TypedMap {
+  const file = join(directory, name);
+  const { services } = parseCompose(readTextFile(file), file).content;
+  return isTypedMap(services) ? services : {};
+}
+
+const publishes = (services: TypedMap): boolean =>
+  Object.values(services).some((keys) => isTypedMap(keys) && "ports" in keys);
 
 /** The file that runs the app of a directory in which Compose finds none; undefined if that is the user's choice. */
-export function obviousFile(files: ProjectFiles): string | undefined {
+export function obviousFile(files: ProjectFiles, stack: string): string | undefined {
   const best = (paths: readonly string[]) => {
+    // An image for development often lacks the code, which only a Compose file mounts.
+    const variants =
+      isProduction(stack) || paths.some(isDockerfileName)
+        ? [production, withoutPurpose, development]
+        : [withoutPurpose, development, production];
     const [first, second] =
       variants.map((name) => paths.filter((path) => name.test(path))).find((some) => some.length > 0) ?? [];
     return second === undefined ? first : undefined;
