@@ -6,6 +6,7 @@ import { readTextFile } from "../../config/text-file.ts";
 import { contextsOf } from "../../engine/images/image-job.ts";
 import { list, mapOf, valueAt } from "../../plan/util/index.ts";
 import { runProcess } from "../../system/process.ts";
+import { builtStage } from "../new/images/dockerfile.ts";
 
 /** Appends lines to a file, with its own line endings. @returns a message, if there are any */
 function append(project: string, file: string, lines: readonly string[]): string[] {
@@ -73,9 +74,15 @@ export function keepOutOfBuilds(project: string, images: unknown): string[] {
 
 /** Warns of Dockerfiles that would install quorum with the app's packages. */
 export const installWarnings = (project: string, images: unknown): string[] =>
-  contextsIn(project, images).flatMap(({ below, text }) => (below === "" ? installWarning(text) : []));
+  contextsIn(project, images).flatMap(({ below, text }) =>
+    below === "" && copiesManifest(text) ? installWarning(text) : [],
+  );
 
 const installs = /^.*\b(npm\s+(ci|install|i)|pnpm\s+(install|i)|yarn)\b.*$/gm;
+
+/** Whether the package.json of the context's top gets into the build. */
+const copiesManifest = (dockerfile: string): boolean =>
+  builtStage(dockerfile).inputs.some((source) => /^(\.\/?)?(\*.*|package[^/]*)?$/.test(source));
 
 /** Whether a Node app's image gets its packages from this machine. */
 function copiesModules(project: string, dockerfile: string): boolean {
@@ -91,7 +98,7 @@ function installWarning(dockerfile: string): string[] {
     ?.some((line) => !/--omit[= ]dev|--prod|--only[= ]prod| -g | --global /.test(line));
   return all === true && !/NODE_ENV[= ]"?production/.test(dockerfile)
     ? [
-        "the Dockerfile installs devDependencies, so it now needs quorum's archive or Git; add --omit=dev there, or move quorum to deploy/ (docs/start/install.md)",
+        "the Dockerfile installs devDependencies, so it now needs quorum's archive or Git; move quorum to deploy/ (docs/start/install.md)",
       ]
     : [];
 }

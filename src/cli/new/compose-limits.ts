@@ -7,7 +7,7 @@ const at = (value: Typed | undefined, ...path: string[]): Typed | undefined =>
   path.reduce<Typed | undefined>((part, key) => (isTypedMap(part) ? part[key] : undefined), value);
 
 /** A stack's default memory limit, 1 GiB, which applies if Compose sets none. */
-export const defaultLimitMiB = 1024;
+const defaultLimitMiB = 1024;
 /** Memory per unit of heap, including the overhead of Java and Node. */
 const perHeap = 1.5;
 
@@ -39,14 +39,15 @@ export function resourcesOf(
 }
 
 /**
- * Whether a service runs Java, which derives the size of its heap from the memory limit.
+ * The memory of built Java without a size of its heap. It takes a quarter of the limit, and in Docker of the whole machine.
  *
  * @param strings its command and the values of its variables
  */
-export function hasDefaultHeap({ image }: ComposeService, strings: readonly string[]): boolean {
+export function memoryOfJava({ image }: ComposeService, strings: readonly string[]): number | undefined {
   const isJava =
     "JAVA_HOME" in variablesOf(image?.config.Env) || strings.some((text) => /(^|[\s/])java(\s|$)/.test(text));
-  return isJava && !strings.some((text) => /-Xmx|-XX:MaxRAM/.test(text));
+  const hasHeap = strings.some((text) => /-Xmx|-XX:MaxRAM/.test(text));
+  return image?.built !== undefined && isJava && !hasHeap ? 4 * defaultLimitMiB : undefined;
 }
 
 export function replicasOf(keys: TypedMap): number | undefined {

@@ -2,20 +2,21 @@ import { parseImage } from "../../plan/images/index.ts";
 import { withoutEmptyFields } from "../../plan/util/index.ts";
 import type { ComposeService, ProjectFiles, Report } from "./app.ts";
 import { publicImage } from "./images/builds.ts";
-import type { CallGraph } from "./network/call-graph.ts";
+import { type CallGraph, isOwnCode } from "./network/call-graph.ts";
 import { commandOf, withLabels, wordsWithLabels } from "./network/detected-calls.ts";
 import { stringsOf, type Typed, type TypedMap } from "./compose/compose-file.ts";
 import { homeOf } from "./home.ts";
 import { ownFieldsOf, reportDropped } from "./kernel.ts";
 import { variablesOf } from "./images/dockerfile.ts";
-import { portsOf } from "./images/image-ports.ts";
-import { memoryOfImage, outboundOfImage, publicImageFacts } from "./images/public-images.ts";
-import { defaultLimitMiB, hasDefaultHeap, resourcesOf } from "./compose-limits.ts";
+import { isForPrograms, portsOf } from "./images/image-ports.ts";
+import { memoryOfImage, publicImageFacts } from "./images/public-images.ts";
+import { memoryOfJava, resourcesOf } from "./compose-limits.ts";
 import { calleesOf } from "./network/callees.ts";
+import { outboundOf } from "./network/outbound.ts";
 import type { Port } from "./network/ports.ts";
 import type { ChosenUser } from "./images/image-users.ts";
 import type { SecretPlan, ServiceEnvironment } from "./secrets/plan-secrets.ts";
-import { isLogin } from "./secrets/secret-names.ts";
+import { isLogin, isOfConnection } from "./secrets/secret-names.ts";
 import { servicesAfter, servicesBefore } from "./one-off.ts";
 import { servedOf } from "./served.ts";
 import { isWithin } from "./compose/mounts.ts";
@@ -104,7 +105,10 @@ export function translateService(service: ComposeService, app: App): TranslatedS
       ([other, { generated: ofOther }]) => other !== name && Object.values(ofOther).includes(source),
     );
     const isForPeople =
-      isLogin(variable) || (/pass|pwd/i.test(variable) && !isShared && served["expose"] !== undefined);
+      isLogin(variable) ||
+      (/pass|pwd/i.test(variable) &&
+        !(isShared && isOfConnection(variable)) &&
+        (served["expose"] !== undefined || (built !== undefined && app.services.length === 1)));
     if (isForPeople && known?.internal !== true)
       app.report(
         ["services", name, "environment", variable],
@@ -114,20 +118,27 @@ export function translateService(service: ComposeService, app: App): TranslatedS
   }
   // The directory may also be set in a custom configuration file.
   const isPlaced = "PGDATA" in env || commandOf(service).some((word) => word.startsWith("config_file="));
-  const data = isPlaced ? { volumes } : forPostgres(publicImage(keys, app.files), volumes);
+  const data = isPlaced ? { volumes } : forPostgres(publicImage(keys, app.files), volumes, service.image?.volumes);
   reportData(service, { isPlaced, data, app });
   const calls = calleesOf(service, app);
+  const hasStore = app.services.some(
+    (item) => calls.includes(item.label) && isForPrograms(publicImage(item.keys, app.files)),
+  );
+  if (isOwnCode(service, app.files) && app.ports.has(name) && !hasStore && Object.keys(volumes).length === 0)
+    app.report(
+      ["services", name],
+      "unlike in Docker, files that {} writes are lost at each restart; for data such as SQLite's or uploads: volumes: { data: { mountPath: ..., storageGiB: 10 } }",
+      name,
+    );
   const { user } = app.users.get(name) ?? {};
   const { Env, Entrypoint, Cmd } = service.image?.built?.own ?? {};
   const ofImage = entrypoint === undefined ? [...(Entrypoint ?? []), ...(written ?? Cmd ?? [])] : [];
   const settings = [...Object.values({ ...variablesOf(Env), ...env }), ...ofImage, ...commandOf(service)];
-  const resources = resourcesOf(keys, settings, memoryOfImage(publicImage(keys, app.files)));
-  if (built !== undefined && resources["memoryLimitMiB"] === undefined && hasDefaultHeap(service, settings))
-    app.report(
-      ["services", name],
-      `unlike in Compose, the memory of {} is limited, and Java takes a quarter of that, ${defaultLimitMiB / 4} MiB, for its heap; for more: resources: { memoryLimitMiB: 4096 }`,
-      name,
-    );
+  const resources = resourcesOf(
+    keys,
+    settings,
+    memoryOfImage(publicImage(keys, app.files)) ?? memoryOfJava(service, settings),
+  );
   const shared = {
     image: built ?? withTag(image),
     command,
@@ -153,7 +164,7 @@ export function translateService(service: ComposeService, app: App): TranslatedS
     backoffLimit: isJob && calls.length > 0 ? patientRetries : undefined,
     resources: { ...(isJob && { memoryLimitMiB: foreignMemoryMiB }), ...resources },
     calls,
-    outbound: outboundOfImage(publicImage(keys, app.files)),
+    outbound: outboundOf(service, app),
     ...ownFieldsOf(service, app.storage.get(name), scriptVolumes({ config, secrets: secretFiles }, strings)),
     ...(app.raised.has(name) && { podSecurity: "baseline" }),
   };

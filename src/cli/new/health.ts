@@ -2,6 +2,7 @@ import { commandTimeoutSeconds } from "../../plan/services/index.ts";
 import type { ComposeService } from "./app.ts";
 import { isTypedMap, type Typed } from "./compose/compose-file.ts";
 import { secondsOf } from "./compose/durations.ts";
+import { expanded } from "./images/dockerfile.ts";
 import { withLocalhost } from "./network/own-names.ts";
 import { plainRequest } from "./plain-request.ts";
 
@@ -11,6 +12,9 @@ const ownChecks =
 
 /** Clients of Kafka connect to the name that it advertises, which only resolves to ready pods. */
 const byAdvertisedName = /\bkafka-(topics|broker-api-versions|metadata-quorum)\b/;
+
+/** A check that is turned off would make a pod ready before it listens. */
+const alwaysPasses = /^(sh -c )?((\/usr)?(\/bin\/)?true|exit 0)$/;
 
 /** Maximum that a stack file accepts. */
 const maxTimeoutSeconds = 300;
@@ -29,11 +33,13 @@ export interface Health {
  *
  * @param known whether the default probes fit the image
  * @param isByName whether the server only answers requests for localhost and its own names
+ * @param variables those of the container that are not secret
  */
 export function healthOf(
   { keys, hosts }: Pick<ComposeService, "keys" | "hosts">,
   known: boolean,
   isByName = false,
+  variables: Readonly<Record<string, string>> = {},
 ): Health {
   const none: Health = { probes: undefined, port: undefined };
   const check = keys["healthcheck"];
@@ -41,12 +47,22 @@ export function healthOf(
   const written = commandOf(check["test"]);
   if (written === undefined) return none;
   const text = written.join(" ");
-  if ((known && ownChecks.test(text)) || byAdvertisedName.test(text)) return none;
+  if (alwaysPasses.test(text) || (known && ownChecks.test(text)) || byAdvertisedName.test(text)) return none;
   const command = withLocalhost(written, { hosts });
   const start = secondsOf(check["start_period"]);
   const timeout = Math.min(secondsOf(check["timeout"]), maxTimeoutSeconds);
   const startupSeconds = start > 300 ? { startupSeconds: start } : {};
-  const request = isByName ? undefined : plainRequest(command);
+  const isPlain =
+    written[0] === "sh" &&
+    !text.includes("'") &&
+    [...text.matchAll(/\$\{?(\w+)/g)].every(([, name = ""]) => name in variables);
+  const filled = isPlain
+    ? withLocalhost(
+        written.map((word) => expanded(word, variables)),
+        { hosts },
+      )
+    : command;
+  const request = isByName ? undefined : plainRequest(filled);
   if (request === undefined) {
     const patience = timeout > commandTimeoutSeconds ? { timeoutSeconds: timeout } : {};
     // Each check starts a process, which can take seconds.

@@ -1,9 +1,10 @@
-import { join } from "node:path/posix";
+import { withoutKeys } from "../../plan/util/index.ts";
 import type { ComposeService } from "./app.ts";
 import { isTypedMap } from "./compose/compose-file.ts";
 import { probeTarget, type Health, healthOf } from "./health.ts";
 import { hasInContext, publicImage } from "./images/builds.ts";
-import { copiedPaths } from "./images/built-image.ts";
+import { copiedConfigs } from "./images/built-image.ts";
+import { variablesOf } from "./images/dockerfile.ts";
 import { isForPrograms, portsOf } from "./images/image-ports.ts";
 import { publicImageFacts } from "./images/public-images.ts";
 import { replicasOf } from "./compose-limits.ts";
@@ -37,6 +38,12 @@ export function servedOf(service: ComposeService, app: App): Record<string, unkn
     );
   }
   const { probes, port } = checkOf(service, known?.port !== undefined, app);
+  if (found !== undefined && app.builds.has(name) && checksHostHeader(service, app))
+    app.report(
+      ["services", name],
+      "as in Docker, {} may only answer requests for localhost and its own names; add the address of its load balancer or ingress to ALLOWED_HOSTS or config.hosts",
+      name,
+    );
   const { probes: defaults } = publicImageFacts(publicImage(keys, app.files));
   // `port` refers to the first entry of `ports` with its number, regardless of its protocol.
   const named = found !== undefined && others.some(({ number }) => number === main) ? [found, ...others] : others;
@@ -91,11 +98,28 @@ function checkOf(service: ComposeService, hasDefault: boolean, app: App): Health
   const { name, keys, image } = service;
   const check = isTypedMap(keys["healthcheck"]) ? keys["healthcheck"] : {};
   const isByName = checksHostHeader(service, app) || checksClient(service, app);
+  const { env, generated, kept } = app.secrets.services.get(name) ?? {};
+  const variables = {
+    ...withoutKeys(variablesOf(image?.config.Env), ...Object.keys({ ...generated, ...kept })),
+    ...env,
+  };
   const healthcheck = { ...image?.check, ...check };
-  const { probes, port } = healthOf({ ...service, keys: { healthcheck } }, hasDefault, isByName);
+  const { probes, port } = healthOf({ ...service, keys: { healthcheck } }, hasDefault, isByName, variables);
   if (check["test"] !== undefined) {
     // Unless another service waits for it, a wrong check goes unnoticed in Compose.
     const isAwaited = app.services.some((other) => conditionOf(other, name) === "service_healthy");
+    const settings = [...commandOf(service), ...Object.values(app.environments.get(name)?.values ?? {})];
+    const known = [...(app.ports.get(name) ?? []), ...(image?.ports ?? [])].map(({ number }) => number);
+    if (
+      !isAwaited &&
+      port !== undefined &&
+      !known.includes(port) &&
+      !settings.some((text) => text.includes(String(port)))
+    ) {
+      const text = `the health check of {} is skipped, as nothing else names its port ${port}; if it is right: probes: { port: ${port}, path: ... }`;
+      app.report(["services", name, "healthcheck"], text, name);
+      return { probes: undefined, port: undefined };
+    }
     if (probes !== undefined && keys["ports"] !== undefined && !isAwaited)
       app.report(
         ["services", name, "healthcheck"],
@@ -125,8 +149,7 @@ function checkOf(service: ComposeService, hasDefault: boolean, app: App): Health
 /** Whether a web server's configuration, mounted or copied, keeps a path for clients on loopback, which the kubelet is not. */
 function checksClient(service: ComposeService, { files }: App): boolean {
   const { strings = [] } = service;
-  const copied = copiedPaths(service)
-    .flatMap((path) => (files.names(path) ?? [""]).map((name) => join(path, name)))
-    .flatMap((path) => (path.endsWith(".conf") ? (files.text(path) ?? []) : []));
-  return [...strings, ...copied].some((text) => /\ballow\s+127\.0\.0\.1\b|\bRequire\s+(local|ip\s+127\.)/.test(text));
+  return [...strings, ...Object.values(copiedConfigs(service, files))].some((text) =>
+    /\ballow\s+127\.0\.0\.1\b|\bRequire\s+(local|ip\s+127\.)/.test(text),
+  );
 }

@@ -12,7 +12,7 @@ export function reportUnread(services: readonly ComposeService[], files: Project
   if (files.text("Dockerfile") !== undefined && !services.some(({ keys }) => isBuilt(keys)))
     report(
       [],
-      "no service builds the Dockerfile here, so the stack does not run this code; give a service build: . or set --from to the Dockerfile",
+      "no service of the stack builds the Dockerfile here, so it does not run this code; enable or add one with build: ., or set --from to the Dockerfile",
     );
   reportOtherFiles(services, files, report);
   const created = new Map(envFilesToCreate(services, files));

@@ -8,7 +8,7 @@ root-unknown: # a public image that starts as root runs as in Docker
   compose: { services: { notes: { image: example/notes:1, ports: ["8080:8080"] } } }
   images: { "example/notes:1": {} }
   stack: { services: { notes: { user: root, podSecurity: baseline } } }
-  says: /notes begins as root/
+  says: /first user of notes is root/
 
 user-by-name: # its UID is in the image's own /etc/passwd
   compose: { services: { api: { image: example/api:1 }, web: { image: example/web:1, depends_on: [api] } } }
@@ -34,7 +34,7 @@ own-build: # Docker would run it as root; it writes next to its program
     }
   images: { "python:3.13-slim": {} }
   stack: { services: { site: { user: root, podSecurity: baseline } } }
-  says: /site begins as root/
+  says: /first user of site is root/
 
 own-settings: # the Dockerfile's instructions apply to the configuration of its base
   compose: { services: { shop: { build: . } } }
@@ -699,7 +699,7 @@ built-before-docker:
 only-the-database:
   compose: { services: { db: { image: "redis:8" } } }
   files: { Dockerfile: "FROM scratch\n" }
-  says: /no service builds the Dockerfile/
+  says: /no service of the stack builds the Dockerfile/
 
 documented-example:
   compose: { services: { web: { image: "example/web:1", env_file: .env } } }

@@ -45,7 +45,15 @@ it("writes the sample app's stack, and never overwrites one", async () => {
     "quorum:controlPlane": { mode: "existing", context: "kind-x" },
     "quorum:platform": "shared",
     "quorum:images": { registry: "localhost:5001", builds: { app: { context: "app" } } },
-    "quorum:services": { app: { image: "app", port: 8080, expose: { port: 8080 }, user: "10001" } },
+    "quorum:services": {
+      app: {
+        image: "app",
+        port: 8080,
+        expose: { port: 8080 },
+        outbound: [80, 443].map((port) => ({ subnet: "0.0.0.0/0", port, reason: "as in Docker" })),
+        user: "10001",
+      },
+    },
     "quorum:monitoring": {
       prometheus: { memoryMiB: 256, storageGiB: 2 },
       kubeStateMetrics: { enabled: true, memoryMiB: 64 },

@@ -15,7 +15,7 @@ it.each([
   ["Open http://localhost:8000 or http://localhost:8001", "", undefined],
   ["docker run -p 80:3000 web", "EXPOSE 81", 81],
   ["docker run -p80:3000 -e PORT=3000 web", "EXPOSE 81", 3000],
-  ["Open http://0.0.0.0:8025, and send to localhost:5432", "EXPOSE 1025 8025", 8025],
+  ["Open http://0.0.0.0:8025, and send to localhost:1025", "EXPOSE 1025 8025", 8025],
   ["docker run -p 1025:1025 -p 8025:8025 web\nhttp://localhost:8025", "EXPOSE 1025 8025", 8025],
 ])("the README %j and %j give the port %s", (readme, instruction, port) => {
   expect(documented(readme, { Dockerfile: Dockerfile + instruction }).web["port"]).toBe(port);
@@ -46,6 +46,7 @@ it.each([
   ['-e TOKEN="$TOKEN" -e REGION web', "--env TOKEN, --env REGION"],
   ["-v ./web.toml:/etc/web.toml web", "--volume ./web.toml:/etc/web.toml"],
   ["-v /certs:/certs:ro --link db web", "--volume /certs:/certs:ro, --link db"],
+  ["web\ndocker run --env SIGNING_KEY=abc ...", "--env SIGNING_KEY"],
   ["web [OPTIONS]", "[OPTIONS]"],
 ])("what the reader must provide is named, not taken: %s", (words, skipped) => {
   const { web, said } = documented(`docker run -p 80:80 ${words}`);

@@ -5,12 +5,15 @@ import { openSource } from "../../../src/cli/new/sources.ts";
 import { temporaryDirectory } from "../../support/temporary-files.ts";
 
 /** Converts a repository called web that has these files. */
-export function imported(files: Readonly<Record<string, string>>, from = ".") {
+export function imported(files: Readonly<Record<string, string>>, from = ".", stack = "dev") {
   const directory = join(temporaryDirectory(), "web");
   for (const [path, text] of Object.entries(files)) {
     mkdirSync(dirname(join(directory, path)), { recursive: true });
     writeFileSync(join(directory, path), text);
   }
-  const { remarks, ...app } = appOf(openSource(join(directory, from), directory), { images: new Map() });
+  const { remarks, ...app } = appOf(openSource(join(directory, from), directory, {}, [], stack), {
+    images: new Map(),
+    stack,
+  });
   return { ...app, said: remarks.map(({ text }) => text).join("\n") };
 }

@@ -44,7 +44,7 @@ describe("a new stack", () => {
     ],
   ])("is generated from %s", (file, text, from, sections) => {
     const root = projectWith({ [file]: text });
-    expect(appOf(openSource(join(root, from), root), {}).sections).toEqual(sections);
+    expect(appOf(openSource(join(root, from), root), { stack: "prod" }).sections).toEqual(sections);
   });
 
   it.each([
@@ -136,7 +136,7 @@ describe("a Compose file", () => {
       },
       remarks: [
         expect.stringMatching(/^compose.override.yml overrides it/),
-        expect.stringMatching(/^unlike in Compose/),
+        expect.stringMatching(/^unlike in Docker/),
       ],
     });
     expect(servicesOf(files, "compose.yml").services).toMatchObject({ web: { args: ["serve"] } });

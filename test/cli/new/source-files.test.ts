@@ -391,15 +391,15 @@ it.each([
 });
 
 it.each([
-  ['ENTRYPOINT ["java", "Main"]', {}, true],
-  ["ENV JAVA_HOME=/opt/jdk\nCMD ./start", {}, true],
-  ["CMD java -Xmx600m Main", {}, false],
-  ["CMD java Main", { environment: { JAVA_TOOL_OPTIONS: "-XX:MaxRAMPercentage=70" } }, false],
-  ["CMD java Main", { mem_limit: "1g" }, false],
-  ["CMD ./start", {}, false],
-])("%j with %j gets a remark on its heap: %s", (instructions, keys, isNamed) => {
-  const { said } = withServices({ web: { build: ".", ...keys } }, { Dockerfile: Dockerfile + instructions });
-  expect(said.includes("256 MiB, for its heap")).toBe(isNamed);
+  ['ENTRYPOINT ["java", "Main"]', {}, 4096],
+  ["ENV JAVA_HOME=/opt/jdk\nCMD ./start", {}, 4096],
+  ["CMD java -Xmx600m Main", {}, undefined],
+  ["CMD java Main", { environment: { JAVA_TOOL_OPTIONS: "-XX:MaxRAMPercentage=70" } }, undefined],
+  ["CMD java Main", { mem_limit: "1g" }, 1024],
+  ["CMD ./start", {}, undefined],
+])("%j with %j has room for its heap with the limit %s", (instructions, keys, limit) => {
+  const { sections } = withServices({ web: { build: ".", ...keys } }, { Dockerfile: Dockerfile + instructions });
+  expect(valueAt(sections, ["services", "web", "resources", "memoryLimitMiB"])).toBe(limit);
 });
 
 it.each([

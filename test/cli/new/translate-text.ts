@@ -3,7 +3,7 @@ import { readComposeFile } from "../../../src/cli/new/compose/compose-file.ts";
 import { translateCompose } from "../../../src/cli/new/translate.ts";
 
 /**
- * Translates a Compose file whose project has these files. Returns its services and remarks, except the remarks that
+ * Translates a Compose file whose project has these files, for production, where built code gets no `outbound`. Returns its services and remarks, except the remarks that
  * most apps get.
  */
 export function translateText(text: string, texts: Readonly<Record<string, string>> = {}) {
@@ -18,14 +18,16 @@ export function translateText(text: string, texts: Readonly<Record<string, strin
         : [...new Set(inside.map((file) => file.slice(directory.length).split("/")[0] ?? ""))];
     },
   };
-  const { sections, remarks, ...others } = translateCompose(readComposeFile(text, "compose.yaml"), files);
+  const { sections, remarks, ...others } = translateCompose(readComposeFile(text, "compose.yaml"), files, {
+    stack: "prod",
+  });
   const [services, jobs] = [sections["services"], sections["jobs"]].map((one) => (one ?? {}) as Record<string, object>);
   return {
     services,
     jobs,
     remarks: remarks
       .map((remark) => remark.text)
-      .filter((one) => !/^(unlike in Compose|no port is known|with Compose .* a random port)/.test(one)),
+      .filter((one) => !/^(unlike in (Compose|Docker)|no port is known|with Compose .* a random port)/.test(one)),
     ...others,
   };
 }

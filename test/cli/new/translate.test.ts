@@ -497,7 +497,7 @@ it("a remark about several services is printed once, with their names", () => {
 it("blocked internet access is reported if a process might need it", () => {
   const remarks = (image: string) => translateService(`image: ${image}\nexpose: [80]`).remarks.map(({ text }) => text);
   expect(remarks("x/y:1")).toEqual([
-    expect.stringMatching(/services cannot connect to addresses outside the cluster.*outbound:/),
+    expect.stringMatching(/cannot connect to addresses outside the cluster.*outbound:/),
   ]);
   expect(remarks("postgres:18")).toEqual([]);
 });

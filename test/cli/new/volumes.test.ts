@@ -97,7 +97,7 @@ it.each([
   ["/tmp:/tmp", undefined],
   ["/dev/urandom:/dev/random:ro", undefined],
   ["${FOLDER}:${FOLDER}", "a volume of app has no path"],
-  ["./app.yml:/etc/app.yml", "./app.yml is not a readable text file"],
+  ["./app.yml:/etc/app.yml", "./app.yml does not exist, is binary or is too large"],
 ])("%s is not a volume", (volume, remark) => {
   const { services, remarks } = translateText(`services: { app: { image: "x/y:1", volumes: ["${volume}"] } }`);
   expect(services).toEqual({ app: { image: "x/y:1" } });
@@ -120,7 +120,7 @@ describe("a mounted directory of text files", () => {
         app: { image: "x/app:1", volumes: { [name]: { mountPath: place, storageGiB } } },
       });
       expect(remarks).toEqual([
-        `app/${name} starts empty; to copy its data: npx quorum fill --stack STACK app/${name} ./files`,
+        `app/${name} starts empty; to copy its data: npx quorum fill --stack prod app/${name} ./files`,
       ]);
     },
   );
@@ -161,7 +161,7 @@ it.each([
     text === undefined ? {} : { [file]: text },
   );
   expect(remarks).toEqual([
-    `${problem}; a file that the process writes needs a volume, such as volumes: { ${way} storageGiB: 1 } }`,
+    `${problem}; a file that the process writes must be in a volume, such as volumes: { ${way} storageGiB: 1 } }`,
   ]);
 });
 
@@ -176,27 +176,22 @@ volumes: { old: ${declared === "" ? "{}" : declared} }
   const target = "/var/lib/postgresql/data";
 
   it.each([
-    ["postgres:16", `./pg:${target}`, "", "npx quorum fill --stack STACK db/data ./pg"],
+    ["postgres:16", `./pg:${target}`, "", "npx quorum fill --stack prod db/data ./pg"],
     ["postgres:18", `./pg:${target}`, "", "PostgreSQL needs a dump of ./pg"],
-    ["postgres:18", "./pg:/var/lib/postgresql", "", "npx quorum fill --stack STACK db/postgresql ./pg"],
-    ["postgres:16", `old:${target}`, "{ external: true }", "npx quorum fill --stack STACK db/old docker:old"],
-    [
-      "postgres:16",
-      `old:${target}`,
-      "{ external: true, name: x_y }",
-      "npx quorum fill --stack STACK db/old docker:x_y",
-    ],
+    ["postgres:18", "./pg:/var/lib/postgresql", "", "npx quorum fill --stack prod db/postgresql ./pg"],
+    ["postgres:16", `old:${target}`, "{ external: true }", "npx quorum fill --stack prod db/old docker:old"],
+    ["postgres:16", `old:${target}`, "{ external: true, name: x_y }", "npx quorum fill --stack prod db/old docker:x_y"],
     [
       "x/postgres:16",
       `old:${target}`,
       "{ driver_opts: { type: none, o: bind, device: ./pg } }",
-      "npx quorum fill --stack STACK db/data ./pg",
+      "npx quorum fill --stack prod db/data ./pg",
     ],
     [
       "postgres:16",
       `old:${target}`,
       "{ driver_opts: { type: cifs, device: //nas/pg } }",
-      "to copy //nas/pg, mount it here, then: npx quorum fill --stack STACK db/old",
+      "to copy //nas/pg, mount it here, then: npx quorum fill --stack prod db/old",
     ],
   ])(
     "of %s in %s is reported with its destination, and the database keeps its password",

@@ -92,6 +92,19 @@ describe("init", () => {
     expect(shop.read("deploy/.quorum/secrets.dev.yaml")).toContain("from-the-shop-4711");
   });
 
+  test("names the files of several apps", async () => {
+    const shop = await repository("shop", { "api/Dockerfile": "FROM scratch", "web/Dockerfile": "FROM scratch" });
+    expect(await shop.shell(init)).toContain("several apps or variants, such as api/Dockerfile and web/Dockerfile;");
+  });
+
+  test.each([
+    ["package*.json", true],
+    ["ui/package.json", false],
+  ])("warns of a Dockerfile that installs the packages of %s: %s", async (manifest, isNamed) => {
+    const shop = await repository("shop", { Dockerfile: `FROM scratch\nCOPY ${manifest} .\nRUN npm ci\nEXPOSE 80` });
+    expect((await shop.shell(init)).includes("move quorum to deploy/")).toBe(isNamed);
+  });
+
   test("leaves another Pulumi project as it is", async () => {
     const files = { ...smallApp("hello", 8080), "Pulumi.yaml": "name: aws\nruntime: nodejs\n", "index.js": "" };
     const shop = await repository("shop", files);

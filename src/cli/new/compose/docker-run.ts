@@ -64,6 +64,10 @@ export function documentedRun(name: string, dockerfile: string, files: ProjectFi
     const isServer = options.some(([option]) => /^(publish|detach|[it]*d[it]*$)/.test(option));
     const hasArgs = isServer && !args.some((word) => toFillIn.test(word) || anExample.test(word));
     const variables = valuesOf(first, "env").filter(hasValue);
+    // Pages explain further variables with commands that end in `...`.
+    const further = [...all, ...commandsIn(text).filter(({ image }) => !/\w/.test(image))]
+      .flatMap((command) => valuesOf(command, "env").map(nameOfVariable))
+      .filter((variable) => !valuesOf(first, "env").map(nameOfVariable).includes(variable));
     return {
       page,
       ports: readPorts(valuesOf(first, "publish"), undefined).map(({ number }) => number),
@@ -75,8 +79,9 @@ export function documentedRun(name: string, dockerfile: string, files: ProjectFi
       skipped: [
         ...options
           .filter((option) => !isConverted(option))
-          .map(([option, value]) => `--${option} ${option === "env" ? value.replace(/=.*/s, "") : value}`.trim()),
+          .map(([option, value]) => `--${option} ${option === "env" ? nameOfVariable(value) : value}`.trim()),
         ...(hasArgs || args.length === 0 ? [] : [args.join(" ")]),
+        ...[...new Set(further)].map((variable) => `--env ${variable}`),
       ],
     };
   }
@@ -85,6 +90,8 @@ export function documentedRun(name: string, dockerfile: string, files: ProjectFi
 
 const valuesOf = ({ options }: Command, name: string): string[] =>
   options.flatMap(([option, value]) => (option === name ? value : []));
+
+const nameOfVariable = (pair: string): string => pair.replace(/=.*/s, "");
 
 /** The example of the app's own secret counts, as a random value replaces it. */
 function hasValue(variable: string): boolean {

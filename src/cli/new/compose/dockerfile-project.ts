@@ -98,12 +98,13 @@ function portKeys(files: ProjectFiles, { dockerfile = "Dockerfile", lacksPort, r
   const settings = [...Object.values(run?.environment ?? {}), ...(run?.command ?? [])].join(" ").split(/\D+/);
   const isOpen = (port: number) => lacksPort || exposed.includes(`${port}/tcp`) || settings.includes(String(port));
   const published = run?.ports.filter(isOpen) ?? [];
-  const inUrls = (readmeOf(files).match(/(?<=\b(localhost|127\.0\.0\.1|0\.0\.0\.0):)\d+/g) ?? [])
-    .map(Number)
-    .filter((port) => !isDatabasePort(port) && (published.length > 0 ? published.includes(port) : isOpen(port)));
+  const after = (start: string) =>
+    (readmeOf(files).match(new RegExp(String.raw`(?<=${start}(localhost|127\.0\.0\.1|0\.0\.0\.0):)\d+`, "g")) ?? [])
+      .map(Number)
+      .filter((port) => !isDatabasePort(port) && (published.length > 0 ? published.includes(port) : isOpen(port)));
   const only = (ports: readonly number[]) => (new Set(ports).size === 1 ? String(ports[0]) : undefined);
   const ofFly = published.length > 0 ? undefined : flySetting("internal_port", files);
-  const documented = ofFly === undefined ? (only(published) ?? only(inUrls)) : undefined;
+  const documented = ofFly === undefined ? (only(published) ?? only(after("http://")) ?? only(after(""))) : undefined;
   // As on Heroku and Cloud Run, the platform chooses the port.
   const takesPort = lacksPort && /^(CMD|ENTRYPOINT)\b.*\$\{?PORT\b/m.test(text);
   const port = ofFly ?? documented ?? (takesPort ? "8080" : undefined);

@@ -128,7 +128,7 @@ export function copiedTo(
 }
 
 /** The files and directories of the project that are copied into a service's image. */
-export function copiedPaths({ keys, image }: ComposeService): string[] {
+function copiedPaths({ keys, image }: ComposeService): string[] {
   const { context = "." } = readBuild(keys) ?? {};
   return (image?.built?.copies ?? [])
     .flatMap(({ sources, isFromContext }) => (isFromContext ? sources : []))
@@ -138,6 +138,14 @@ export function copiedPaths({ keys, image }: ComposeService): string[] {
 /** Contents of the files that a Dockerfile copies by name, such as the configuration of a proxy. */
 export const copiedStrings = (service: ComposeService, files: ProjectFiles): string[] =>
   copiedPaths(service).flatMap((path) => (/lock|package\.json/.test(basename(path)) ? [] : (files.text(path) ?? [])));
+
+/** The configuration files of web servers that are copied into a service's image, by their paths in the project. */
+export function copiedConfigs(service: ComposeService, files: ProjectFiles): Record<string, string> {
+  const paths = copiedPaths(service).flatMap((path) => (files.names(path) ?? [""]).map((name) => join(path, name)));
+  return Object.fromEntries(
+    paths.filter((path) => /\.conf(\.template)?$/.test(path)).map((path) => [path, files.text(path) ?? ""]),
+  );
+}
 
 /** Whether two services run the same image. */
 export const isSameImage = (item: TypedMap, other: TypedMap): boolean =>

@@ -156,7 +156,8 @@ function jsonWords(text: string): string[] | undefined {
   return [...text.matchAll(string)].map(([word]) => word.slice(1, -1).replace(/\\(["\\/])/g, "$1"));
 }
 
-function expanded(text: string, values: Strings): string {
+/** Substitutes variables as a Dockerfile does, and a shell in simple cases. */
+export function expanded(text: string, values: Strings): string {
   const variable = /(?<!\\)\$(?:(\w+)|\{(\w+)(?::?([-+])((?:[^{}]|\{[^{}]*\})*))?\})/g;
   return text.replace(variable, (_, plain?: string, braced?: string, operator?: string, other?: string) => {
     const value = values[plain ?? braced ?? ""] ?? "";

@@ -18,6 +18,8 @@ export interface ImageFacts {
   readonly hasFilesInTmp: boolean;
   /** File capabilities of its programs, which cannot be executed in a container that lacks them. */
   readonly capabilities: readonly string[];
+  /** Whether it lets a user run sudo. */
+  readonly hasSudo: boolean;
   /** Ports that its command and its variables tell it to listen on. */
   readonly listeners: readonly number[];
   readonly config: ImageConfig;
@@ -63,6 +65,7 @@ export function imageFacts(
       history.some(({ created_by: by = "" }) => copiesToTmp.test(by) || createsInTmp.test(by)) ||
       [...Object.keys(volumes ?? {}), variablesOf(env)["TMPDIR"] ?? ""].some((path) => /^\/tmp\/./.test(path)),
     capabilities: history.flatMap(({ created_by: by = "" }) => capabilitiesIn(by)),
+    hasSudo: history.some(({ created_by: by = "" }) => by.includes("/etc/sudoers")),
     listeners,
     config,
     files,

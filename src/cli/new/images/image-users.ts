@@ -56,6 +56,12 @@ export function userOfService(service: ComposeService, sources: UserSources): Ch
     return as(user ?? byDefault);
   }
   if (ownUser.some((variable) => variable in (environments.get(name)?.values ?? {}))) return as("root", true);
+  if (facts?.hasSudo === true && facts.user !== "root")
+    report(
+      ["services", name],
+      "sudo does not work in {}; if it starts with sudo: user: root and podSecurity: baseline",
+      name,
+    );
   if (facts?.user !== undefined && facts.user !== "root")
     return as(isSame(facts.user, known) && !jobs.has(name) ? byDefault : facts.user);
   if (known !== undefined) return as(byDefault);
@@ -70,7 +76,7 @@ export function userOfService(service: ComposeService, sources: UserSources): Ch
   }
   report(
     ["services", name, "image"],
-    "{} begins as root, as in Docker; for a program that does not need it: user: 10001 instead, without podSecurity",
+    "as in Docker, the first user of {} is root; for a program that does not need it: user: 10001 instead, without podSecurity",
     name,
   );
   return as("root", true);

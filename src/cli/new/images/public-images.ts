@@ -50,11 +50,3 @@ export function memoryOfImage(image: string | undefined): number | undefined {
   const program = basename(nameInTable(image ?? "")).replace(/-oss$/, "");
   return publicImageFacts(image).memoryMiB ?? publicImageFacts(program).memoryMiB;
 }
-
-/** `outbound` of a stack file. */
-export function outboundOfImage(image: string | undefined): object[] {
-  return (publicImageFacts(image).outbound ?? []).map((written) => {
-    const [port, protocol] = String(written).split("/");
-    return { subnet: "0.0.0.0/0", port: Number(port), ...(protocol !== undefined && { protocol }) };
-  });
-}

@@ -23,7 +23,9 @@ export function withUsedBuilds(sections: Sections, sources: ManifestSources): { 
   if (used.length === 0)
     return {
       sections: { ...sections, images },
-      notes: [`the Dockerfile is not built, as no container of the manifests runs an image called ${name}`],
+      notes: [
+        `the Dockerfile is not built, as no container of the manifests runs an image called ${name}; to run this code without the manifests, set --from to the Dockerfile`,
+      ],
     };
   const patched = used.filter(({ container }) => buildNamed(container.image ?? "", [name]) === undefined);
   if (patched.length === 0) return { sections, notes: [] };

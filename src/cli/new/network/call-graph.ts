@@ -102,7 +102,7 @@ export function withOpened(
   );
 }
 
-function networksOf({ networks, network_mode: mode }: TypedMap): string[] {
+export function networksOf({ networks, network_mode: mode }: TypedMap): string[] {
   if (mode !== undefined && mode !== null && mode !== "bridge") return [];
   const named = isTypedMap(networks) ? Object.keys(networks) : stringsOf(networks);
   return named.length === 0 ? ["default"] : named;

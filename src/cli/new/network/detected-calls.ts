@@ -18,7 +18,7 @@ export function dependenciesOf({ keys }: Pick<ComposeService, "keys">): string[]
   return [...(isTypedMap(depends) ? Object.keys(depends) : stringsOf(depends)), ...links];
 }
 
-/** All hostnames of a service in Compose, except those that are another service's name. */
+/** All hostnames of a service in Compose, except another service's name, and those that mean the own machine to a pod or a browser. */
 export function hostsOf(name: string, services: TypedMap): string[] {
   const keys = services[name];
   const networks = isTypedMap(keys) ? keys["networks"] : undefined;
@@ -29,7 +29,9 @@ export function hostsOf(name: string, services: TypedMap): string[] {
     .flatMap((other) => (isTypedMap(other) ? stringsOf(other["links"]) : []))
     .flatMap((link) => (link.startsWith(`${name}:`) ? [link.slice(name.length + 1)] : []));
   const others = [...(isTypedMap(keys) ? stringsOf(keys["container_name"]) : []), ...aliases, ...links];
-  return [...new Set([name, ...others.filter((other) => !Object.hasOwn(services, other))])];
+  return [
+    ...new Set([name, ...others.filter((other) => !Object.hasOwn(services, other) && !/(^|\.)localhost$/.test(other))]),
+  ];
 }
 
 /**
@@ -160,9 +162,12 @@ function withoutRanges(text: string): string {
   });
 }
 
-/** `db:5432`, `//db/shop`, `app@db`. */
+/** `db:5432`, `//db/shop`, `app@db`, and in connection strings `host=db` or `Server=db`. */
 const addressesOf = (host: string) =>
-  new RegExp(`(?<![\\w.-])${escaped(host)}(?=:\\d)|(?<=//|@)${escaped(host)}(?=[/?,;"'\\s]|$)`, "g");
+  new RegExp(
+    `(?<![\\w.-])${escaped(host)}(?=:\\d)|(?<=//|@|\\b(?:[Hh]ost|[Ss]erver|Data Source|ip)=)${escaped(host)}(?=[/?,;"'\\s]|$)`,
+    "g",
+  );
 
 export const escaped = (name: string) => name.replace(/[.*+?^${}()|[\]\\]/g, "\\$&");
 

@@ -70,7 +70,10 @@ function port(number: number, protocol: string | undefined, published: number | 
 const isLoopback = (host: string | undefined) => host !== undefined && /^(127\.|\[::1\]|::1$|localhost$)/.test(host);
 
 /** Longest range that is expanded: a Service lists each port. */
-const maxRange = 20;
+export const maxRange = 20;
+
+export const isLongRange = (text: string): boolean =>
+  [...text.matchAll(/(\d+)-(\d+)/g)].some(([, first, last]) => Number(last) - Number(first) >= maxRange);
 
 function range(text: string): number[] {
   const [first = 0, last = first] = text.split("-").map(Number);

@@ -1,13 +1,13 @@
 import type { ComposeService } from "../app.ts";
 import { isTypedMap, stringsOf } from "../compose/compose-file.ts";
 import { argumentsOf } from "../images/builds.ts";
-import { publicImageFacts } from "../images/public-images.ts";
+import { copiedConfigs } from "../images/built-image.ts";
 import { escaped, isCalled, stringsOfAll } from "./detected-calls.ts";
 import { isForPrograms } from "../images/image-ports.ts";
 import { mountsOf } from "../compose/mounts.ts";
 import { type CallGraph, isOwnCode } from "./call-graph.ts";
 import { reportNamesInCode } from "./names-in-code.ts";
-import { frontsOf, hostPorts, isForMachine, readPorts } from "./ports.ts";
+import { frontsOf, hostPorts, isForMachine, isLongRange, maxRange, readPorts } from "./ports.ts";
 import type { App } from "../compose-service.ts";
 
 /**
@@ -17,7 +17,6 @@ import type { App } from "../compose-service.ts";
  * @param named the connections that the settings show
  */
 export function reportNetwork(app: App, opened: readonly ComposeService[], named: CallGraph): void {
-  reportLimits(app);
   reportOwnCode(named, app);
   reportOpened(opened, app);
   reportDockerDns(app);
@@ -26,6 +25,7 @@ export function reportNetwork(app: App, opened: readonly ComposeService[], named
   reportAddresses(app);
   reportMachine(app);
   reportLocalUrls(app);
+  reportRanges(app);
   reportWithoutPort(app);
 }
 
@@ -80,6 +80,17 @@ function reportLocalUrls({ services, environments, report }: App): void {
 
 const localUrl = /\b(?:http|ws)(s)?:\/\/(?:localhost|127\.0\.0\.1)(?![\w.-])(?::(\d+))?/g;
 
+function reportRanges({ services, report }: App): void {
+  for (const { name, keys } of services)
+    for (const port of stringsOf(keys["ports"]))
+      if (isLongRange(port))
+        report(
+          ["services", name, "ports"],
+          `${name} only gets the first ${maxRange} ports of {}; add others to ports and expose`,
+          port,
+        );
+}
+
 function reportWithoutPort({ services, jobs, ports, report }: App): void {
   for (const { name } of services)
     if (!jobs.has(name) && !ports.has(name))
@@ -106,16 +117,6 @@ function reportOwnCode(named: CallGraph, { services, calls, jobs, ports, files, 
   }
 }
 
-/** Compose allows all services to access the internet; quorum requires a setting. */
-function reportLimits({ environments, report }: App): void {
-  const images = [...environments.values()].map(({ image }) => image);
-  if (images.some((image) => !isForPrograms(image) && publicImageFacts(image).outbound === undefined))
-    report(
-      ["services"],
-      "unlike in Compose, services cannot connect to addresses outside the cluster; to allow it: outbound: [{ subnet: 0.0.0.0/0, port: 443 }]",
-    );
-}
-
 /** Their clients find them without a setting, so every service that Compose allows to connect counts as a client. */
 function reportOpened(opened: readonly ComposeService[], { services, calls, files, report }: App): void {
   for (const { name } of opened)
@@ -131,12 +132,15 @@ const dockerDns = "127.0.0.11";
 const clusterDns = "kube-dns.kube-system.svc.cluster.local";
 
 /** Docker's DNS server also resolves short names for programs that do not use the search domains, such as nginx. */
-function reportDockerDns({ services, storage, calls, raised, namespace, report }: App): void {
-  for (const { name, keys } of services) {
-    const callee = services.find((service) => calls.get(name)?.has(service.name) === true);
+function reportDockerDns({ services, storage, calls, raised, namespace, files, report }: App): void {
+  for (const service of services) {
+    const { name, keys } = service;
+    const callee = services.find((item) => calls.get(name)?.has(item.name) === true);
     const other = callee?.label ?? "db";
     const namespaceName = raised.has(callee?.name ?? "") ? `${namespace}-baseline` : namespace;
-    const mounted = Object.entries(storage.get(name)?.strings ?? {}).filter(([, text]) => text.includes(dockerDns));
+    const mounted = Object.entries({ ...storage.get(name)?.strings, ...copiedConfigs(service, files) }).filter(
+      ([, text]) => text.includes(dockerDns),
+    );
     const index = mountsOf(keys).findIndex(({ target }) => mounted.some(([path]) => path.startsWith(target)));
     for (const [path] of mounted)
       report(

@@ -1,6 +1,6 @@
 import type { ServiceEnvironment } from "./plan-secrets.ts";
 import { isDatabase, type SecretClassifier, type SecretSources } from "./secret-classifier.ts";
-import { isDatabaseVariable, isMark } from "./secret-names.ts";
+import { isDatabaseVariable, isMark, isOfConnection } from "./secret-names.ts";
 import { wordEnd } from "./spans.ts";
 
 /** A variable, or the commands of a service, with a secret value in it. */
@@ -20,8 +20,6 @@ interface Holder {
 /** Identifies the secret that a variable or `command` of a service means by a value. */
 export type GroupOf = (value: string, service: string, name: string) => string;
 
-const ofConnection =
-  /(^|[_.])(db|pg|s3|aws|mq|es)|db([_.]|$)|database|datasource|jdbc|sql|postgres|maria|mongo|redis|valkey|cache|amqp|rabbit|broker|queue|minio|storage|elastic|access_?key/i;
 const ofLogin = /admin|superuser|dashboard|login|initial|first/i;
 
 /**
@@ -83,7 +81,7 @@ function roleOf(
     (other) => other.service !== service && hasWord(name, other.service) && !(name in other.values),
   );
   const hasAccessKey = /secret_?key$/i.test(name) && name.replace(/secret(?=_?key$)/i, "ACCESS") in values;
-  if (ofConnection.test(name) || isForOther || hasAccessKey) return "client";
+  if (isOfConnection(name) || isForOther || hasAccessKey) return "client";
   if (!/pass|pw/i.test(name)) return "key";
   return ofLogin.test(name) ? "login" : "client";
 }

@@ -12,6 +12,8 @@ const ofOthers = /api_?key|access_?key|client_?secret|smtp|mail|webhook|oauth|oi
 /** Variables that set the initial passwords of known databases. */
 const ofDatabase =
   /^(postgres|pg|sa_|mssql|mysql|mariadb|mongo|redis|valkey|rabbitmq|elastic|clickhouse|minio|neo4j|couchdb)/i;
+const ofConnection =
+  /(^|[_.])(db|pg|s3|aws|mq|es)|db([_.]|$)|database|datasource|jdbc|sql|postgres|maria|mongo|redis|valkey|cache|amqp|rabbit|broker|queue|minio|storage|elastic|access_?key/i;
 
 export const isSecret = (name: string, value: string): boolean =>
   secretName.test(name) && !noSecret.test(name) && !setting.test(value) && !quantity.test(`${name}=${value}`);
@@ -22,6 +24,9 @@ export const isOwnSecret = (name: string): boolean => isSecret(name, "") && !ofO
 /** Whether a variable has a user's login credentials. */
 export const isLogin = (name: string): boolean =>
   /(admin|superuser|www_user|dashboard|login).*(pass|token)/i.test(name);
+
+/** Whether a variable is for connecting to a database, a queue or a store. */
+export const isOfConnection = (name: string): boolean => ofConnection.test(name);
 
 export const isDatabaseVariable = (name: string): boolean => ofDatabase.test(name);
 

@@ -223,7 +223,7 @@ function isSkipped(
     const what = isCopied ? "its files" : `only ${copied.join(", ")}`;
     const copy = copies.some(({ isAppended }) => isAppended === true)
       ? `its build copies ${what} to ${target}, except for those in .dockerignore, which must list secrets`
-      : `the Dockerfile copies ${what} to ${target}`;
+      : `the Dockerfile copies ${what} to ${target}, except for those in .dockerignore`;
     report(at, `${source} is not mounted in {}; ${copy}; ${notKept}`, name);
     if (isShared(source))
       report(
@@ -265,14 +265,18 @@ function configOf(
   const names = files.names(source);
   if (names === undefined && isWritten(mount, text)) {
     const state = text === undefined ? `${source} is missing in {}` : `{} cannot write ${target}, which is read-only`;
-    report(at, `${state}; a file that the process writes needs a volume, such as ${volumeFor(target)}`, name);
+    report(
+      at,
+      `${state}; a file that the process writes must be in a volume, such as ${volumeFor(target, service)}`,
+      name,
+    );
     return text === undefined ? [] : [[source, target]];
   }
   if (text !== undefined) return [[source, target]];
   if (names === undefined && isFileName(target)) {
     report(
       at,
-      `${source} is not a readable text file, so it is missing in {}; create it, then: config: { ${target}: { file: ... } }`,
+      `${source} does not exist, is binary or is too large, so {} does not get it; if it is needed: copy it in the Dockerfile, or config: { ${target}: { file: ... } }`,
       name,
     );
     return [];

@@ -51,11 +51,22 @@ export function existingDataOf(
   });
 }
 
-/** Mounts a new PostgreSQL volume where its version expects it. */
-export function forPostgres(image: string | undefined, volumes: Storage["volumes"]): PostgresVolumes {
+/**
+ * Mounts a new PostgreSQL volume where its version expects it.
+ *
+ * @param declared the volumes of the image, which tell that if its tag does not
+ */
+export function forPostgres(
+  image: string | undefined,
+  volumes: Storage["volumes"],
+  declared: readonly string[] = [],
+): PostgresVolumes {
   const { tag = "latest" } = parseImage(image ?? "") ?? {};
   const ofOthers = similarKnownImage(image) === "postgres" ? `own/postgres:${tag}` : "";
-  const needs = postgresRequirements(image ?? "") ?? postgresRequirements(ofOthers);
+  const needs =
+    postgresRequirements(image ?? "") ??
+    postgresRequirements(ofOthers) ??
+    (declared.includes(postgresData) ? "folder" : undefined);
   const [name, volume] = Object.entries(volumes).find(([, { mountPath }]) => mountPath === postgresData) ?? [];
   const isKept =
     name !== undefined || Object.values(volumes).some(({ mountPath }) => isWithin(postgresData, mountPath));

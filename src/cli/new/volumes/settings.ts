@@ -38,10 +38,10 @@ export function isWritten({ source = "", readOnly }: Mount, text: string | undef
   );
 }
 
-/** A volume for a file, in stack file syntax; a single file cannot be a volume. */
-export function volumeFor(file: string): string {
+/** A volume for a file, in stack file syntax; a single file cannot be a volume, and none may hide settings or code. */
+export function volumeFor(file: string, { image }: ComposeService): string {
   const directory = dirname(file);
-  const isFree = directory !== "/" && !settings.test(directory);
+  const isFree = directory !== "/" && !settings.test(directory) && directory !== image?.config.WorkingDir;
   const mountPath = isFree ? directory : `/${basename(file).replace(/\..*$/, "")}`;
   return `volumes: { ${labelOf(basename(mountPath), 30)}: { mountPath: ${mountPath}, storageGiB: 1 } }`;
 }

@@ -26,6 +26,9 @@ config:
       volumes: { media: { mountPath: /srv/media, persistentVolumeClaim: { claimName: proxy-media } } }
       after: [db, cache]
       calls: [proxy, db, cache]
+      outbound:
+        - { subnet: 0.0.0.0/0, port: 80, reason: as in Docker }
+        - { subnet: 0.0.0.0/0, port: 443, reason: as in Docker }
     worker:
       image: web
       replicas: 2
@@ -35,6 +38,9 @@ config:
       after: [db, cache]
       resources: { cpuLimitMillis: 500, memoryMiB: 128, memoryLimitMiB: 512 }
       calls: [proxy, web, db, cache]
+      outbound:
+        - { subnet: 0.0.0.0/0, port: 80, reason: as in Docker }
+        - { subnet: 0.0.0.0/0, port: 443, reason: as in Docker }
     db:
       image: postgres:18
       env: { POSTGRES_USER: shop }
@@ -53,4 +59,7 @@ config:
       backoffLimit: 6
       resources: { memoryLimitMiB: 1024 }
       calls: [db, cache]
+      outbound:
+        - { subnet: 0.0.0.0/0, port: 80, reason: as in Docker }
+        - { subnet: 0.0.0.0/0, port: 443, reason: as in Docker }
   quorum:security: { generatedSecrets: { db: {}, web: { keys: [session-secret] } } }

@@ -1,0 +1,42 @@
+import { isProduction } from "../../../../policy/check-policy.ts";
+import type { ComposeService } from "../app.ts";
+import type { App } from "../compose-service.ts";
+import { isTypedMap } from "../compose/compose-file.ts";
+import { publicImage } from "../images/builds.ts";
+import { isForPrograms } from "../images/image-ports.ts";
+import { publicImageFacts } from "../images/public-images.ts";
+import { isOwnCode, networksOf } from "./call-graph.ts";
+
+const subnet = "0.0.0.0/0";
+
+/**
+ * `outbound` of a service or a job. Built code can have any URL, as it can have the name of any service. In a stack for production, where the
+ * policy is mandatory, the exception is left to the user.
+ */
+export function outboundOf(service: ComposeService, { content, files, stack, report }: App): object[] {
+  const { name, keys } = service;
+  const declared = isTypedMap(content["networks"]) ? content["networks"] : {};
+  const networks = networksOf(keys).map((network) => declared[network]);
+  const isInternal = networks.length > 0 && networks.every((item) => isTypedMap(item) && item["internal"] === "true");
+  if (isInternal || keys["network_mode"] === "none") return [];
+  if (isOwnCode(service, files) && !isProduction(stack)) {
+    report(
+      ["services", name],
+      "as in Docker, {} can connect to ports 80 and 443 outside the cluster; remove outbound if that is not needed, or add other ports",
+      name,
+    );
+    return [80, 443].map((port) => ({ subnet, port, reason: "as in Docker" }));
+  }
+  const image = publicImage(keys, files);
+  const { outbound = [] } = publicImageFacts(image);
+  if (outbound.length === 0 && !isForPrograms(image))
+    report(
+      ["services", name],
+      `unlike in Docker, {} cannot connect to addresses outside the cluster; to allow it: outbound: [{ subnet: ${subnet}, port: 443 }]`,
+      name,
+    );
+  return outbound.map((written) => {
+    const [port, protocol] = String(written).split("/");
+    return { subnet, port: Number(port), ...(protocol !== undefined && { protocol }) };
+  });
+}
