@@ -23,7 +23,10 @@ export async function keepOutOfGit(project: string): Promise<string[]> {
   const written = existsSync(file) ? readFileSync(file, "utf8").split(/\r?\n/) : [];
   const missing: string[] = [];
   for (const line of [".quorum/", "node_modules/"].filter((name) => !written.includes(name))) {
-    const found = await runProcess("git", ["check-ignore", "--quiet", line], { cwd: project }).catch(() => undefined);
+    // For a path that ends in a slash, Git takes an empty line with a carriage return as a match.
+    const found = await runProcess("git", ["check-ignore", "--quiet", `${line}file`], { cwd: project }).catch(
+      () => undefined,
+    );
     if (found?.code !== 0) missing.push(line);
   }
   return append(project, file, missing);

@@ -33,11 +33,11 @@ const rendered = (directory: string) =>
 
 describe("init", () => {
   test("keeps a CommonJS app's files, can be repeated, and the stack renders from any directory", async () => {
-    const own = { "index.ts": "throw new Error();\n", "src/a.js": "", ".gitignore": "dist\r\ncoverage" };
+    const own = { "index.ts": "throw new Error();\n", "src/a.js": "", ".gitignore": "dist\r\n\r\ncoverage" };
     const shop = await repository("My Shop", { ...smallApp("hello", 8080), ...own });
     await shop.shell(`${init} && git add -A && git commit --quiet -m deploy && ${init}`);
     expect(await shop.shell("git status --porcelain")).toBe("");
-    expect(shop.read(".gitignore")).toMatch(/^dist\r\ncoverage\r\n\.quorum\/\r\n/);
+    expect(shop.read(".gitignore")).toMatch(/^dist\r\n\r\ncoverage\r\n\.quorum\/\r\n/);
     expect(shop.read("Pulumi.yaml")).toMatch(/^name: my-shop\n.*main: quorum\.cjs\n/s);
     await shop.shell("cd src && node $QUORUM render --out ../../out");
     expect(Object.values(rendered(join(shop.directory, "../out"))).join()).toMatch(
