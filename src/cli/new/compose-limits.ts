@@ -7,7 +7,7 @@ const at = (value: Typed | undefined, ...path: string[]): Typed | undefined =>
   path.reduce<Typed | undefined>((part, key) => (isTypedMap(part) ? part[key] : undefined), value);
 
 /** A stack's default memory limit, 1 GiB, which applies if Compose sets none. */
-const defaultLimitMiB = 1024;
+export const defaultLimitMiB = 1024;
 /** Memory per unit of heap, including the overhead of Java and Node. */
 const perHeap = 1.5;
 

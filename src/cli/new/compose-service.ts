@@ -2,13 +2,13 @@ import { parseImage } from "../../plan/images/index.ts";
 import { withoutEmptyFields } from "../../plan/util/index.ts";
 import type { ComposeService, ProjectFiles, Report } from "./app.ts";
 import { publicImage } from "./images/builds.ts";
-import { type CallGraph, isOwnCode } from "./network/call-graph.ts";
+import type { CallGraph } from "./network/call-graph.ts";
 import { commandOf, withLabels, wordsWithLabels } from "./network/detected-calls.ts";
 import { stringsOf, type Typed, type TypedMap } from "./compose/compose-file.ts";
 import { homeOf } from "./home.ts";
 import { ownFieldsOf, reportDropped } from "./kernel.ts";
 import { variablesOf } from "./images/dockerfile.ts";
-import { isForPrograms, portsOf } from "./images/image-ports.ts";
+import { portsOf } from "./images/image-ports.ts";
 import { memoryOfImage, publicImageFacts } from "./images/public-images.ts";
 import { memoryOfJava, resourcesOf } from "./compose-limits.ts";
 import { calleesOf } from "./network/callees.ts";
@@ -16,11 +16,12 @@ import { outboundOf } from "./network/outbound.ts";
 import type { Port } from "./network/ports.ts";
 import type { ChosenUser } from "./images/image-users.ts";
 import type { SecretPlan, ServiceEnvironment } from "./secrets/plan-secrets.ts";
+import { reportLimits } from "./own-limits.ts";
 import { isLogin, isOfConnection } from "./secrets/secret-names.ts";
 import { servicesAfter, servicesBefore } from "./one-off.ts";
 import { servedOf } from "./served.ts";
 import { isWithin } from "./compose/mounts.ts";
-import { forPostgres, reportData } from "./volumes/existing-data.ts";
+import { forOldMysql, forPostgres, reportData } from "./volumes/existing-data.ts";
 import type { Storage } from "./volumes/compose-volumes.ts";
 import { mountedFilesOf, scriptVolumes } from "./volumes/mounted-files.ts";
 import { writableOf } from "./writable.ts";
@@ -121,15 +122,6 @@ export function translateService(service: ComposeService, app: App): TranslatedS
   const data = isPlaced ? { volumes } : forPostgres(publicImage(keys, app.files), volumes, service.image?.volumes);
   reportData(service, { isPlaced, data, app });
   const calls = calleesOf(service, app);
-  const hasStore = app.services.some(
-    (item) => calls.includes(item.label) && isForPrograms(publicImage(item.keys, app.files)),
-  );
-  if (isOwnCode(service, app.files) && app.ports.has(name) && !hasStore && Object.keys(volumes).length === 0)
-    app.report(
-      ["services", name],
-      "unlike in Docker, files that {} writes are lost at each restart; for data such as SQLite's or uploads: volumes: { data: { mountPath: ..., storageGiB: 10 } }",
-      name,
-    );
   const { user } = app.users.get(name) ?? {};
   const { Env, Entrypoint, Cmd } = service.image?.built?.own ?? {};
   const ofImage = entrypoint === undefined ? [...(Entrypoint ?? []), ...(written ?? Cmd ?? [])] : [];
@@ -139,10 +131,11 @@ export function translateService(service: ComposeService, app: App): TranslatedS
     settings,
     memoryOfImage(publicImage(keys, app.files)) ?? memoryOfJava(service, settings),
   );
+  reportLimits(service, resources, app);
   const shared = {
     image: built ?? withTag(image),
     command,
-    args,
+    args: forOldMysql(publicImage(keys, app.files), { command, args }, data.volumes),
     env: { ...homeOf(service, app), ...env, ...data.env },
     secrets: withoutEmptyFields({
       env: Object.fromEntries(Object.keys(kept).map((key) => [key, unset])),

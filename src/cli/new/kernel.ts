@@ -33,9 +33,6 @@ const privileged: Readonly<Record<string, string>> = {
   pids_limit: "podPidsLimit of the node's kubelet",
 };
 
-const installs =
-  /\b(apk add|(apt|apt-get|yum|dnf)( -\S+)* install|(npm|pnpm|yarn|pip3?|bundle|composer) (install|ci))\b/;
-
 /** Converts the settings that map to Kubernetes' own fields. */
 export function ownFieldsOf(
   { label, keys, image }: ComposeService,
@@ -122,13 +119,6 @@ export function reportDropped({ name, keys, image }: ComposeService, report: Rep
       `${lost.join(", ")} of ${name} is skipped; if it needs it: ${add} and ${onHost}`,
     );
   }
-  const { Entrypoint, Cmd } = image?.built?.own ?? {};
-  if (installs.test([keys["entrypoint"] ?? Entrypoint, keys["command"] ?? Cmd].flatMap(stringsOf).join(" ")))
-    report(
-      ["services", name, "command"],
-      "{} installs packages when it starts, which requires internet access; build an image with them",
-      name,
-    );
   if (isGpu(keys))
     report(
       ["services", name, "deploy"],

@@ -1,6 +1,7 @@
 import { withoutKeys } from "../../plan/util/index.ts";
 import type { ComposeService } from "./app.ts";
 import { isTypedMap } from "./compose/compose-file.ts";
+import { djangoOf } from "./django.ts";
 import { probeTarget, type Health, healthOf } from "./health.ts";
 import { hasInContext, publicImage } from "./images/builds.ts";
 import { copiedConfigs } from "./images/built-image.ts";
@@ -38,10 +39,10 @@ export function servedOf(service: ComposeService, app: App): Record<string, unkn
     );
   }
   const { probes, port } = checkOf(service, known?.port !== undefined, app);
-  if (found !== undefined && app.builds.has(name) && checksHostHeader(service, app))
+  if (found !== undefined && checksHostHeader(service, app) && djangoOf(service, app.files)?.allowsAnyHost === false)
     app.report(
       ["services", name],
-      "as in Docker, {} may only answer requests for localhost and its own names; add the address of its load balancer or ingress to ALLOWED_HOSTS or config.hosts",
+      "as in Docker, Django in {} only answers requests for its ALLOWED_HOSTS; add the address of its load balancer or ingress there",
       name,
     );
   const { probes: defaults } = publicImageFacts(publicImage(keys, app.files));

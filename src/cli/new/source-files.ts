@@ -4,6 +4,9 @@ import type { ProjectFiles } from "./app.ts";
 /** Whether a file is source code, by its name. */
 export const isProgram = (path: string): boolean => /\.([cm]?[jt]sx?|py|php|rb|go|java|html?|css|lua|pl)$/i.test(path);
 
+/** The text of a configuration file without the lines that are comments. */
+export const withoutComments = (text: string): string => text.replace(/^\s*(#|;|\/\/).*$/gm, "");
+
 /** Bounds the search in a large repository. */
 const maxPaths = 5000;
 const foreign = /^(\.(?!env|docker$).*|node_modules|vendor|venv|docs?|tests?)$/;

@@ -18,6 +18,7 @@ import { codeKeysOf, withMountedCode } from "./images/mounted-code.ts";
 import { forContainer } from "./own-environment.ts";
 import { urlsInCode, withNamesOfCode } from "./network/names-in-code.ts";
 import { withoutDockerProvider } from "./network/traefik.ts";
+import { withoutComments } from "./source-files.ts";
 import { reportUnread } from "./unread.ts";
 import type { ImageToRead } from "./images/read-images.ts";
 import { raisedServices, userOfService } from "./images/image-users.ts";
@@ -31,6 +32,7 @@ import { type Remark, remarksOn } from "./remarks.ts";
 import { isMark, isSecret, withoutMarks } from "./secrets/secret-names.ts";
 import { type App, translateService } from "./compose-service.ts";
 import { declaredStrings } from "./volumes/mounted-files.ts";
+import { withDataDirectories } from "./volumes/data-directories.ts";
 import { projectName } from "./volumes/docker-volumes.ts";
 import { storageOf } from "./volumes/compose-volumes.ts";
 
@@ -76,8 +78,6 @@ export interface Translation {
   };
 }
 
-const comment = /^\s*(#|;|\/\/).*$/gm;
-
 /** Converts a Compose file's services to a stack's services and jobs. */
 export function translateCompose(compose: ComposeFile, files: ProjectFiles, responses: UserInput = {}): Translation {
   const { directory = "", shell = {}, namespace = "apps", images, stack = "STACK" } = responses;
@@ -100,9 +100,9 @@ export function translateCompose(compose: ComposeFile, files: ProjectFiles, resp
       } = service.keys;
       const own = { ...service, keys: { ...service.keys, ...(build !== undefined && { build }) } };
       const keys = withArguments(withoutRemoteBuild(own, report), variables);
-      return withMountedCode(
-        withCopiedEnv({ ...service, keys, image: imageOfService(keys, files, images) }, files),
-        files,
+      return [withCopiedEnv, withMountedCode, withDataDirectories].reduce<ComposeService>(
+        (result, complete) => complete(result, files),
+        { ...service, keys, image: imageOfService(keys, files, images) },
       );
     },
   );
@@ -123,7 +123,7 @@ export function translateCompose(compose: ComposeFile, files: ProjectFiles, resp
   });
   const services = taken.map((service) => {
     const strings = Object.values(storage.get(service.name)?.strings ?? {});
-    return { ...service, strings: strings.map((text) => text.replace(comment, "")) };
+    return { ...service, strings: strings.map(withoutComments) };
   });
   const environments = new Map(
     services.map((service) => [
@@ -236,7 +236,7 @@ function secretSources(
     ),
     fixed: [
       ...services.flatMap(({ keys, strings }) => [...strings, ...Object.values(argumentsOf(keys))]),
-      ...services.map((service) => envInImage(service, files).replace(comment, "")),
+      ...services.map((service) => withoutComments(envInImage(service, files))),
       ...urlsInCode(services, files),
       ...declaredStrings(content, files, variables),
       ...checks.flatMap(({ path }) => path ?? []),

@@ -52,7 +52,7 @@ it.each([
 
 it.each([
   [{ web }, {}, "files that web writes are lost at each restart"],
-  [{ web }, { "manage.py": "" }, "web may only answer requests for localhost"],
+  [{ web }, { "manage.py": "", "shop/settings.py": "ALLOWED_HOSTS = []" }, "Django in web only answers"],
   [{ web }, { Dockerfile: `${Dockerfile}RUN echo 'me ALL=ALL' >> /etc/sudoers\nUSER 7` }, "sudo does not work in web"],
   [{ web }, { "site.conf": "resolver 127.0.0.11;" }, "site.conf has Docker's DNS server"],
   [{ web: { ...web, ports: ["5000-5020:5000-5020/udp"] } }, {}, "web only gets the first 20 ports"],
@@ -60,6 +60,65 @@ it.each([
 ])("%j with %j differs from Docker, and is told so", (services, files, remark) => {
   expect(converted({ services }, files).said).toContain(remark);
   expect(converted({ services: { web, db: { image: "postgres:18" } } }).said).not.toContain(remark);
+});
+
+it("names the limit of memory, unless Compose has one", () => {
+  expect(converted({ services: { web } }).said).toContain("the memory of web is limited to 1024 MiB");
+  expect(converted({ services: { web: { ...web, mem_limit: "2g" } } }).said).not.toContain("the memory of web");
+});
+
+const django = (settings: string) => ({ "site/manage.py": "", "site/shop/settings/base.py": settings });
+const mounted = { ...web, volumes: [".:/srv"] };
+
+it.each([
+  [mounted, { "upload/.gitignore": "*", "lib/.keep": "", "data/cities.csv": "" }, ["/srv/upload"]],
+  [mounted, django('MEDIA_ROOT = BASE_DIR / "files"'), ["/srv/site/files"]],
+  [mounted, django("MEDIA_ROOT = os.path.join(BASE_DIR, 'files')"), ["/srv/site/files"]],
+  [{ ...web, volumes: [".:/srv", "own:/srv/upload"] }, { "upload/.keep": "" }, ["/srv/upload"]],
+  [mounted, { Dockerfile: `${Dockerfile}RUN true`, "upload/.keep": "", "upload/a.png": "" }, ["/srv/upload"]],
+  [web, { "upload/.keep": "" }, []],
+  [web, { Dockerfile: `${Dockerfile}ENV STORE=sqlite:////data/web.db` }, ["/data"]],
+  [web, { Dockerfile: `${Dockerfile}ENV STORE=/data\nCOPY cities /data` }, []],
+  [web, { Dockerfile: `${Dockerfile}ENV STORE=/srv/data` }, []],
+])("%j with %j keeps the data in %j", (keys, files, paths) => {
+  const { volumes = {} } = converted({ services: { web: keys } }, files).web as { volumes?: object };
+  expect(Object.values(volumes).map(({ mountPath }) => mountPath)).toEqual(paths);
+});
+
+it("services that had the same mounted code share its uploads", () => {
+  const { web: second } = converted({ services: { first: mounted, web: mounted } }, { "upload/.keep": "" });
+  expect(second["volumes"]).toEqual({
+    upload: { mountPath: "/srv/upload", persistentVolumeClaim: { claimName: "first-upload" } },
+  });
+});
+
+it("a published image gets the code of its working directory, and can install its packages", () => {
+  const keys = { image: "node:24", working_dir: "/srv", volumes: ["./code:/srv"], command: "sh -c 'npm i && node .'" };
+  expect(converted({ services: { web: keys } }, { "code/index.js": "" }).web).toMatchObject({
+    config: { "/srv/index.js": { file: "code/index.js" } },
+    outbound: [{ port: 80 }, { port: 443 }],
+  });
+});
+
+it("a comment in a copied file gives no port", () => {
+  const services = { web: { build: "." }, proxy: { build: "proxy" } };
+  const files = { "proxy/Dockerfile": "FROM scratch\nCOPY site.conf /", "proxy/site.conf": "# server web:8001;" };
+  expect(converted({ services }, files).web).not.toHaveProperty("port");
+});
+
+it.each([
+  ["user root;", "root"],
+  ["user nginx;", "101:101"],
+])("a built nginx with %j runs as %s", (line, user) => {
+  const files = { Dockerfile: "FROM nginx\nCOPY nginx.conf /etc/nginx/", "nginx.conf": line };
+  expect(converted({ services: { web } }, files).web["user"]).toBe(user);
+});
+
+it.each([
+  ["mysql:5.7", ["--skip-name-resolve", "--ignore-db-dir=lost+found"]],
+  ["mysql:8.4", ["--skip-name-resolve"]],
+])("%s starts on a new disk with %j", (image, args) => {
+  expect(converted({ services: { web: { image, command: "--skip-name-resolve" } } }).web["args"]).toEqual(args);
 });
 
 it("a login that has the password of a database is named", () => {

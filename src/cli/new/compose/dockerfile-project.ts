@@ -110,7 +110,8 @@ function portKeys(files: ProjectFiles, { dockerfile = "Dockerfile", lacksPort, r
   const port = ofFly ?? documented ?? (takesPort ? "8080" : undefined);
   const environment = takesPort || flySetting("PORT", files) === port ? { PORT: port } : {};
   const notes = [
-    ofFly && `the port ${ofFly} is that of fly.toml; its variables, and secrets and databases at Fly.io, are not used`,
+    ofFly &&
+      `the port ${ofFly} is that of fly.toml; its other settings, and secrets and databases at Fly.io, are not used`,
     lacksPort && documented !== undefined
       ? `the image has no port, so it is ${documented}, as in the README; if that is wrong: set port and expose`
       : undefined,

@@ -1,7 +1,7 @@
 import { basename } from "node:path/posix";
 import { nameInTable } from "../../../plan/images/index.ts";
 import { userOf } from "../../../plan/services/index.ts";
-import type { ComposeService, Report } from "../app.ts";
+import type { ComposeService, ProjectFiles, Report } from "../app.ts";
 import { stringsOf } from "../compose/compose-file.ts";
 import { isSocket, isWithin, mountsOf } from "../compose/mounts.ts";
 import { ownFieldsOf } from "../kernel.ts";
@@ -9,6 +9,7 @@ import type { Storage } from "../volumes/compose-volumes.ts";
 import type { GraphSources } from "../network/call-graph.ts";
 import { commandOf } from "../network/detected-calls.ts";
 import { isBuilt, publicImage } from "./builds.ts";
+import { copiedConfigs } from "./built-image.ts";
 import { userNumber } from "./image-facts.ts";
 import { isForPrograms, portsOf } from "./image-ports.ts";
 import { publicImageFacts } from "./public-images.ts";
@@ -37,7 +38,10 @@ export function userOfService(service: ComposeService, sources: UserSources): Ch
   const as = (user: string | undefined, isRootOfHost = false): ChosenUser => ({ user, isRootOfHost });
   const [written = ""] = stringsOf(keys["user"]);
   const image = publicImage(keys, files);
-  const isVouched = facts?.user !== "root" || isForPrograms(image) || startsOwnProgram(service, image);
+  const isVouched =
+    facts?.user !== "root" ||
+    isForPrograms(image) ||
+    (startsOwnProgram(service, image) && !asksForRoot(service, files));
   const known = isVouched ? portsOf(image)?.user : undefined;
   // The stack has a default only for services with a known public image.
   const byDefault = isBuilt(keys) ? known : undefined;
@@ -95,6 +99,12 @@ function startsOwnProgram({ keys, image: facts }: ComposeService, image: string 
     /^apache2/.test(program) ||
     basename(program).startsWith(basename(nameInTable(image ?? "")));
   return isOwn && !paths.some((path) => path.startsWith("/docker-entrypoint."));
+}
+
+/** Whether the configuration of nginx lets its workers run as root, as for a socket of another service. */
+function asksForRoot(service: ComposeService, files: ProjectFiles): boolean {
+  const texts = [...(service.strings ?? []), ...Object.values(copiedConfigs(service, files))];
+  return texts.some((text) => /^\s*user\s+root\b.*;/m.test(text));
 }
 
 function reportUnknown({ name }: ComposeService, user: string, report: Report): void {

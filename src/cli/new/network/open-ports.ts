@@ -7,6 +7,7 @@ import { addressedPorts, commandOf, type Environments, impliedPort, isCalled } f
 import { healthOf } from "../health.ts";
 import { isForPrograms, portsOf, portByName, similarKnownImage } from "../images/image-ports.ts";
 import { publicImageFacts } from "../images/public-images.ts";
+import { withoutComments } from "../source-files.ts";
 import { listenersOf } from "./listeners.ts";
 import { frontsOf, isPublished, type Port, readPorts } from "./ports.ts";
 import { routedPort } from "./traefik.ts";
@@ -19,7 +20,7 @@ export function portsOfAll(
 ): Map<string, readonly Port[]> {
   const withCopied = services.map((item) => ({
     ...item,
-    strings: [...(item.strings ?? []), ...copiedStrings(item, files)],
+    strings: [...(item.strings ?? []), ...copiedStrings(item, files).map(withoutComments)],
   }));
   const hasOwnCode = services.some((item) => isOwnCode(item, files));
   const fronts = frontsOf(withCopied);

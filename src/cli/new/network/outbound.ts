@@ -1,13 +1,15 @@
 import { isProduction } from "../../../../policy/check-policy.ts";
 import type { ComposeService } from "../app.ts";
 import type { App } from "../compose-service.ts";
-import { isTypedMap } from "../compose/compose-file.ts";
+import { isTypedMap, stringsOf } from "../compose/compose-file.ts";
 import { publicImage } from "../images/builds.ts";
 import { isForPrograms } from "../images/image-ports.ts";
 import { publicImageFacts } from "../images/public-images.ts";
 import { isOwnCode, networksOf } from "./call-graph.ts";
 
 const subnet = "0.0.0.0/0";
+const installs =
+  /\b(apk add|(apt|apt-get|yum|dnf)( -\S+)* install|(npm|pnpm|yarn|pip3?|bundle|composer) (install|ci|i))\b/;
 
 /**
  * `outbound` of a service or a job. Built code can have any URL, as it can have the name of any service. In a stack for production, where the
@@ -19,7 +21,17 @@ export function outboundOf(service: ComposeService, { content, files, stack, rep
   const networks = networksOf(keys).map((network) => declared[network]);
   const isInternal = networks.length > 0 && networks.every((item) => isTypedMap(item) && item["internal"] === "true");
   if (isInternal || keys["network_mode"] === "none") return [];
-  if (isOwnCode(service, files) && !isProduction(stack)) {
+  const { Entrypoint, Cmd } = service.image?.built?.own ?? {};
+  const isInstalling = installs.test(
+    [keys["entrypoint"] ?? Entrypoint, keys["command"] ?? Cmd].flatMap(stringsOf).join(" "),
+  );
+  if (isInstalling)
+    report(
+      ["services", name, "command"],
+      "{} installs packages when it starts, which requires internet access; build an image with them",
+      name,
+    );
+  if ((isInstalling || isOwnCode(service, files)) && !isProduction(stack)) {
     report(
       ["services", name],
       "as in Docker, {} can connect to ports 80 and 443 outside the cluster; remove outbound if that is not needed, or add other ports",

@@ -1,5 +1,11 @@
 import { join, resolve } from "node:path/posix";
-import { parseImage, postgresData, postgresHome, postgresRequirements } from "../../../plan/images/index.ts";
+import {
+  databaseServer,
+  parseImage,
+  postgresData,
+  postgresHome,
+  postgresRequirements,
+} from "../../../plan/images/index.ts";
 import { projectRoot } from "../../../system/paths.ts";
 import type { ComposeService, ProjectFiles } from "../app.ts";
 import { type ExternalVolume, isNamed, isWithin, type Mount } from "../compose/mounts.ts";
@@ -73,6 +79,21 @@ export function forPostgres(
   if (needs === "folder" && isKept) return { volumes, env: { PGDATA: `${postgresData}/pgdata` } };
   if (name === undefined || needs === undefined) return { volumes };
   return { volumes: { ...volumes, [name]: { ...volume, mountPath: postgresHome } } };
+}
+
+/** The arguments with which MySQL 5 accepts a new volume that has lost+found. */
+export function forOldMysql(
+  image: string | undefined,
+  {
+    command,
+    args = [],
+  }: { readonly command: readonly string[] | undefined; readonly args: readonly string[] | undefined },
+  volumes: Storage["volumes"],
+): readonly string[] {
+  const server = databaseServer({ image: image ?? "", command, args });
+  const isNeeded =
+    server?.engine === "mysql" && server.major === 5 && server.isCertain && Object.keys(volumes).length > 0;
+  return isNeeded ? [...args, "--ignore-db-dir=lost+found"] : args;
 }
 
 /** Destination of the files that Docker has at `target`; undefined if the PostgreSQL version cannot use an older version's files. */

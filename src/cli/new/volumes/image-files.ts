@@ -8,9 +8,9 @@ import type { StackVolume } from "./compose-claims.ts";
 export const canCopy = (service: ComposeService, files: ProjectFiles): boolean =>
   service.image?.built?.hasShell === true && isOwnCode(service, files);
 
-/** Only root can keep the owners of files, and set the times of the volume's directory. */
+/** Programs take a volume with lost+found for one with data. Only root can keep the owners of files, and the times of the volume's directory. */
 const script =
-  'for d; do ls -A "/new$d" | grep -qv lost+found || [ ! -d "$d" ] || cp -a "$d/." "/new$d" || cp -Rf "$d/." "/new$d" || exit; done';
+  'for d; do rmdir "/new$d/lost+found" 2>/dev/null; ls -A "/new$d" | grep -qv lost+found || [ ! -d "$d" ] || cp -a "$d/." "/new$d" || cp -Rf "$d/." "/new$d" || exit; done';
 
 /** The init container that copies an image's files to its empty volumes, as Docker does, except for directories of the host. */
 export function copyContainers(mounts: readonly Mount[], volumes: Readonly<Record<string, StackVolume>>): object[] {

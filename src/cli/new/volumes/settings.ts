@@ -6,6 +6,7 @@ import { dataOf } from "../images/image-ports.ts";
 import { commandOf } from "../network/detected-calls.ts";
 import type { ComposeService, ProjectFiles } from "../app.ts";
 import { labelOf } from "../label-names.ts";
+import { isProgram } from "../source-files.ts";
 
 /** Directories that programs read their settings from, and document roots of web servers. */
 const settings =
@@ -22,6 +23,7 @@ export function isForData(service: ComposeService, mount: Mount, files: ProjectF
   const data = known.length > 0 ? known : (service.image?.volumes ?? []);
   if (data.some((path) => path === target || isWithin(target, path) || isWithin(path, target))) return true;
   if (written.test(target)) return true;
+  if (target === service.keys["working_dir"] && (files.names(source) ?? []).some(isProgram)) return false;
   if (settings.test(target) || (service.keys["build"] !== undefined && /\/conf(\/|$)/.test(target))) return false;
   // A path that the command or the health check uses as a configuration file or directory is only read.
   const { healthcheck: check } = service.keys;

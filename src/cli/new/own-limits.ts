@@ -1,0 +1,28 @@
+import type { ComposeService } from "./app.ts";
+import { defaultLimitMiB } from "./compose-limits.ts";
+import type { App } from "./compose-service.ts";
+import { publicImage } from "./images/builds.ts";
+import { isForPrograms, portsOf } from "./images/image-ports.ts";
+import { isOwnCode } from "./network/call-graph.ts";
+
+/** Reports the limits of a pod that built code may exceed, although nothing in its repository says so. Known web servers do not. */
+export function reportLimits(service: ComposeService, resources: Readonly<Record<string, unknown>>, app: App): void {
+  const { name, keys } = service;
+  const { services, calls, storage, ports, files, report } = app;
+  if (!isOwnCode(service, files) || portsOf(publicImage(keys, files)) !== undefined) return;
+  if (resources["memoryLimitMiB"] === undefined)
+    report(
+      ["services", name],
+      `unlike in Docker, the memory of {} is limited to ${defaultLimitMiB} MiB; for more: resources: { memoryLimitMiB: 4096 }`,
+      name,
+    );
+  const hasStore = services.some(
+    (item) => calls.get(name)?.has(item.name) === true && isForPrograms(publicImage(item.keys, files)),
+  );
+  if (ports.has(name) && !hasStore && Object.keys(storage.get(name)?.volumes ?? {}).length === 0)
+    report(
+      ["services", name],
+      "unlike in Docker, files that {} writes are lost at each restart; for data such as SQLite's or uploads: volumes: { data: { mountPath: ..., storageGiB: 10 } }",
+      name,
+    );
+}
