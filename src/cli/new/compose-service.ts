@@ -8,7 +8,7 @@ import { stringsOf, type Typed, type TypedMap } from "./compose/compose-file.ts"
 import { homeOf } from "./home.ts";
 import { ownFieldsOf, reportDropped } from "./kernel.ts";
 import { variablesOf } from "./images/dockerfile.ts";
-import { portsOf } from "./images/image-ports.ts";
+import { isForPrograms, portsOf } from "./images/image-ports.ts";
 import { memoryOfImage, publicImageFacts } from "./images/public-images.ts";
 import { memoryOfJava, resourcesOf } from "./compose-limits.ts";
 import { calleesOf } from "./network/callees.ts";
@@ -21,7 +21,7 @@ import { isLogin, isOfConnection } from "./secrets/secret-names.ts";
 import { servicesAfter, servicesBefore } from "./one-off.ts";
 import { servedOf } from "./served.ts";
 import { isWithin } from "./compose/mounts.ts";
-import { forOldMysql, forPostgres, reportData } from "./volumes/existing-data.ts";
+import { belowMount, forOldMysql, forPostgres, reportData } from "./volumes/existing-data.ts";
 import type { Storage } from "./volumes/compose-volumes.ts";
 import { mountedFilesOf, scriptVolumes } from "./volumes/mounted-files.ts";
 import { writableOf } from "./writable.ts";
@@ -119,7 +119,9 @@ export function translateService(service: ComposeService, app: App): TranslatedS
   }
   // The directory may also be set in a custom configuration file.
   const isPlaced = "PGDATA" in env || commandOf(service).some((word) => word.startsWith("config_file="));
-  const data = isPlaced ? { volumes } : forPostgres(publicImage(keys, app.files), volumes, service.image?.volumes);
+  const data = isPlaced
+    ? belowMount(env["PGDATA"], volumes, isForPrograms(publicImage(keys, app.files)))
+    : forPostgres(publicImage(keys, app.files), volumes, service.image?.volumes);
   reportData(service, { isPlaced, data, app });
   const calls = calleesOf(service, app);
   const { user } = app.users.get(name) ?? {};

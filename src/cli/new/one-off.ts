@@ -2,9 +2,10 @@ import type { ComposeService } from "./app.ts";
 import { isTypedMap, type TypedMap } from "./compose/compose-file.ts";
 import type { App } from "./compose-service.ts";
 import { publicImage } from "./images/builds.ts";
+import { copiedStrings } from "./images/built-image.ts";
 import { isForPrograms } from "./images/image-ports.ts";
 import { isOwnCode } from "./network/call-graph.ts";
-import { commandOf, dependenciesOf } from "./network/detected-calls.ts";
+import { commandOf, dependenciesOf, namesOther } from "./network/detected-calls.ts";
 
 /**
  * The services that wait for one to finish. That is the only sign of a job in Compose: servers also have `restart: "no"`, and steps
@@ -20,10 +21,20 @@ export function conditionOf({ keys: { depends_on: depends } }: ComposeService, n
 }
 
 /**
- * `after` of a service: those whose health it waits for, and the databases that built code can call. These start much later than in
- * Compose, and code may go on after a failed connection or migration.
+ * `after` of a service: those whose health it waits for, and for built code its other dependencies and the databases that it can call. These
+ * start much later than in Compose, and code may go on after a failed connection or migration.
  */
-export function servicesBefore(service: ComposeService, { services, jobs, calls, storage, files }: App): string[] {
+export function servicesBefore(service: ComposeService, app: App): string[] {
+  const { services, jobs, calls, storage, ports, environments, files } = app;
+  // One that has the service's address may not start without it.
+  const isDependency = (item: ComposeService) =>
+    dependenciesOf(service).includes(item.name) &&
+    ports.has(item.name) &&
+    !namesOther(
+      { ...item, strings: [...(item.strings ?? []), ...copiedStrings(item, files)] },
+      service,
+      environments.get(item.name),
+    );
   const isAwaited = ({ name, keys }: ComposeService) =>
     conditionOf(service, name) === "service_healthy" ||
     (calls.get(service.name)?.has(name) === true &&
@@ -34,7 +45,12 @@ export function servicesBefore(service: ComposeService, { services, jobs, calls,
   const needsClaim = ({ name }: ComposeService) =>
     Object.values(storage.get(name)?.volumes ?? {}).some((volume) => volume.persistentVolumeClaim !== undefined);
   return services
-    .filter((item) => isAwaited(item) && !jobs.has(item.name) && !needsClaim(item))
+    .filter(
+      (item) =>
+        (isAwaited(item) || (isOwnCode(service, files) && isDependency(item))) &&
+        !jobs.has(item.name) &&
+        !needsClaim(item),
+    )
     .map(({ label }) => label);
 }
 

@@ -1,6 +1,13 @@
 import { mapValues, withoutEmptyFields } from "../../plan/util/index.ts";
 import type { ComposeService, ProjectFiles } from "./app.ts";
-import { argumentsOf, buildsOf, publicImage, withArguments, withoutRemoteBuild } from "./images/builds.ts";
+import {
+  argumentsOf,
+  buildsOf,
+  publicImage,
+  withArguments,
+  withDockerfileName,
+  withoutRemoteBuild,
+} from "./images/builds.ts";
 import { type BuildToRead, imageOfService, requiredBuilds, requiredImages } from "./images/built-image.ts";
 import { commandOf, dependenciesOf, hostsOf } from "./network/detected-calls.ts";
 import { calledIn, callGraph, withOpened, withoutClients } from "./network/call-graph.ts";
@@ -99,7 +106,7 @@ export function translateCompose(compose: ComposeFile, files: ProjectFiles, resp
           ?.keys["build"],
       } = service.keys;
       const own = { ...service, keys: { ...service.keys, ...(build !== undefined && { build }) } };
-      const keys = withArguments(withoutRemoteBuild(own, report), variables);
+      const keys = withDockerfileName(withArguments(withoutRemoteBuild(own, report), variables), files);
       return [withCopiedEnv, withMountedCode, withDataDirectories].reduce<ComposeService>(
         (result, complete) => complete(result, files),
         { ...service, keys, image: imageOfService(keys, files, images) },

@@ -14,11 +14,23 @@ export function writableOf(service: ComposeService, app: App): readonly string[]
   const isJob = app.jobs.has(name);
   const isRoot = app.users.get(name)?.user === "root";
   const other = isRoot || known !== undefined ? [] : (publicImageFacts(image).writable ?? []);
-  const own = [...scratchOf(keys), ...configured(service, app), ...other];
+  const { volumes = {}, config = {} } = app.storage.get(name) ?? {};
+  // Their files are mounted one by one, next to those of the image, which a mounted directory hides.
+  const hidden = mountsOf(keys)
+    .map(({ target }) => target)
+    .filter(
+      (target) =>
+        /(?<!initdb|entrypoint)\.d$|\/sites-enabled$/.test(target) &&
+        Object.keys(config).some((path) => isWithin(path, target)),
+    );
+  const own = [...scratchOf(keys), ...configured(service, app), ...other, ...hidden];
   // The stack has no defaults for a built image.
   const lacksDefaults = isBuilt(keys) && !isRoot && (known?.writable ?? known?.data) !== undefined;
   if (own.length === 0 && !isJob && !lacksDefaults) return undefined;
-  const mounted = mountsOf(keys).flatMap(({ target, isTmpfs }) => (isTmpfs ? [] : [target]));
+  const mounted = [
+    ...mountsOf(keys).flatMap(({ target, isTmpfs }) => (isTmpfs || hidden.includes(target) ? [] : [target])),
+    ...Object.values(volumes).map(({ mountPath }) => mountPath),
+  ];
   const isKept =
     known?.data !== undefined && mounted.some((target) => target === known.data || isWithin(target, known.data ?? ""));
   // They replace the defaults of a known image.

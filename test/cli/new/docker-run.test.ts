@@ -63,6 +63,7 @@ it.each([
   ["docker run -v b:/b redis\ndocker run -v a:/a renamed", {}, "/a"],
   ["docker run -v b:/b tool\ndocker run -v a:/a other", {}, undefined],
   ["docker run -p 80:80 -v $(pwd):/srv web", {}, undefined],
+  ["docker run -p 80:80 -v $(pwd):/work web", { Dockerfile: `${Dockerfile}WORKDIR /work` }, "/work"],
 ])("%j with %j keeps the data in %s", (readme, files, path) => {
   const { volumes = {} } = documented(readme, files).web as { volumes?: Record<string, { mountPath: string }> };
   expect(Object.values(volumes).map(({ mountPath }) => mountPath)).toEqual(path === undefined ? [] : [path]);

@@ -51,7 +51,7 @@ it.each([
 });
 
 it.each([
-  [{ web }, {}, "files that web writes are lost at each restart"],
+  [{ web }, {}, "files written by web are lost at each restart"],
   [{ web }, { "manage.py": "", "shop/settings.py": "ALLOWED_HOSTS = []" }, "Django in web only answers"],
   [{ web }, { Dockerfile: `${Dockerfile}RUN echo 'me ALL=ALL' >> /etc/sudoers\nUSER 7` }, "sudo does not work in web"],
   [{ web }, { "site.conf": "resolver 127.0.0.11;" }, "site.conf has Docker's DNS server"],
@@ -119,6 +119,44 @@ it.each([
   ["mysql:8.4", ["--skip-name-resolve"]],
 ])("%s starts on a new disk with %j", (image, args) => {
   expect(converted({ services: { web: { image, command: "--skip-name-resolve" } } }).web["args"]).toEqual(args);
+});
+
+it.each([
+  [{}, ["api"]],
+  [{ UPSTREAM: "web:4000" }, undefined],
+])("built code that depends on a service with %j starts after %j", (environment, after) => {
+  const services = { web: { ...web, depends_on: ["api"] }, api: { image: "example/api", expose: [81], environment } };
+  expect(converted({ services }).web["after"]).toEqual(after);
+});
+
+it("a variable of the image gets a service's new name", () => {
+  const services = { web, the_api: { image: "example/api" } };
+  const files = { Dockerfile: `${Dockerfile}ENV API=the_api:81 MODE=fast` };
+  expect(converted({ services }, files).web["env"]).toEqual({ API: "the-api:81" });
+});
+
+it("a dockerfile in lower case is read", () => {
+  const { web: built } = converted(
+    { services: { web: { build: "ui" } } },
+    { "ui/dockerfile": "FROM scratch\nEXPOSE 81" },
+  );
+  expect(built["port"]).toBe(81);
+});
+
+it("a mounted directory of settings hides those of the image", () => {
+  const services = { web: { image: "nginx:1.29", volumes: ["./sites:/etc/nginx/conf.d:ro"] } };
+  expect(converted({ services }, { "sites/shop.conf": "server {}" }).web["writable"]).toContain("/etc/nginx/conf.d");
+});
+
+it("PostgreSQL gets a directory of the volume that PGDATA names", () => {
+  const services = { web: { image: "postgres:17", environment: { PGDATA: "/pg" }, volumes: ["pg:/pg"] } };
+  expect(converted({ services }).web["env"]).toEqual({ PGDATA: "/pg/pgdata" });
+});
+
+it("mounted sources in the working directory are code, however deep", () => {
+  const services = { web: { ...web, volumes: ["./src:/srv/src"] } };
+  const files = { Dockerfile: "FROM scratch\nWORKDIR /srv", "src/main/java/Main.java": "" };
+  expect(converted({ services }, files).web).not.toHaveProperty("volumes");
 });
 
 it("a login that has the password of a database is named", () => {

@@ -104,7 +104,8 @@ function composeVolume(option: string, dockerfile: string, files: ProjectFiles):
   const [, source = "", target, mode = ""] = /^(?:(.*):)?(\/[\w./-]*[\w-])\/?(:[a-zA-Z,]+)?$/.exec(option) ?? [];
   if (target === undefined) return undefined;
   const { config, copies } = builtStage(dockerfile);
-  const isCode = target === config.WorkingDir || copies.some(({ destination }) => destination === target);
+  const isCode =
+    copies.length === 0 ? target === config.WorkingDir : copies.some(({ destination }) => destination === target);
   const isInRepository = /^\.(\/|$)/.test(source) && (join(source, ".") === "." ? isCode : exists(join(source), files));
   if (isInRepository) return `${source}:${target}${mode}`;
   return isFileName(target) || /\bro\b/.test(mode) ? undefined : `${labelOf(basename(target))}:${target}`;

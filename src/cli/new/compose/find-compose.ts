@@ -72,7 +72,12 @@ export function findCompose(
       notes: [`this file for production is read instead of ${main}${without}; ${other}`],
     };
   }
-  const unread = forProduction === undefined ? [] : [`${forProduction} is only read for a stack called prod; ${other}`];
+  const unread =
+    forProduction === undefined
+      ? []
+      : [
+          `${forProduction} is only read for a stack called prod, so check that expose publishes no server for development; ${other}`,
+        ];
   if (over !== undefined)
     return {
       paths: [main, over],

@@ -65,6 +65,14 @@ export function withArguments(keys: TypedMap, variables: Readonly<Record<string,
   return { ...keys, build: { ...build, args: Object.fromEntries(args) as TypedMap } };
 }
 
+/** Without a Dockerfile, Docker also takes the name in lower case. */
+export function withDockerfileName(keys: TypedMap, files: ProjectFiles): TypedMap {
+  const { context = ".", dockerfile } = readBuild(keys) ?? { dockerfile: "" };
+  const names = dockerfile === undefined ? (files.names(context) ?? []) : [];
+  if (names.includes("Dockerfile") || !names.includes("dockerfile")) return keys;
+  return { ...keys, build: { ...(isTypedMap(keys["build"]) && keys["build"]), context, dockerfile: "dockerfile" } };
+}
+
 export function readBuild({ build }: TypedMap): Build | undefined {
   if (build === undefined || build === null) return undefined;
   if (!isTypedMap(build))

@@ -9,7 +9,7 @@ import { isWithin, type Mount, mountsOf } from "../compose/mounts.ts";
 import { labelOf } from "../label-names.ts";
 import { isOwnCode } from "../network/call-graph.ts";
 import { isSecret } from "../secrets/secret-names.ts";
-import { isProgram } from "../source-files.ts";
+import { isProgram, ownFiles } from "../source-files.ts";
 import { isEmpty } from "../volumes/compose-claims.ts";
 import { readBuild } from "./builds.ts";
 import { copiedTo } from "./built-image.ts";
@@ -30,7 +30,13 @@ export function withMountedCode(service: ComposeService, files: ProjectFiles): C
   const { context = "." } = readBuild(keys) ?? {};
   const isData = (path: string) => image.volumes.some((volume) => volume === path || isWithin(path, volume));
   const code = mountedDirectories(keys, files).filter(({ source, target }) => {
-    const signs = [target === image.config.WorkingDir, files.names(source)?.some(isProgram) === true];
+    const signs = [
+      target === image.config.WorkingDir,
+      (isWithin(target, image.config.WorkingDir ?? "/") && image.config.WorkingDir !== undefined
+        ? ownFiles(files, [source])
+        : (files.names(source) ?? [])
+      ).some(isProgram),
+    ];
     return !relative(source, context).startsWith("..") || (isData(target) ? signs.every(Boolean) : signs.some(Boolean));
   });
   if (code.length === 0) return service;

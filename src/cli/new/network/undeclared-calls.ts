@@ -34,7 +34,12 @@ function reportNames({ services, environments, report }: App): void {
   const strings = stringsOfAll(services, environments);
   for (const { name, label, keys, hosts } of services)
     for (const host of hosts)
-      if (host !== name && host !== keys["container_name"] && !strings.some((text) => text.includes(host)))
+      if (
+        host !== name &&
+        host !== label &&
+        host !== keys["container_name"] &&
+        !strings.some((text) => text.includes(host))
+      )
         report(
           ["services", name],
           `{} is not a hostname of ${name} here; if an image uses it, set the name ${label} in env, and add ${label} to its calls`,

@@ -171,7 +171,7 @@ function reportReplaced(generated: readonly Generated[], report: Report): void {
     )
       report(
         ["services", service, "environment", name],
-        "random values replace those of {}; move a key of an external service from secrets.generated to secrets.env",
+        "random values replace those of {}; move one that an external service or your code has from secrets.generated to secrets.env",
         name,
       );
 }

@@ -5,6 +5,7 @@ import type { ComposeService, ProjectFiles, Report } from "../app.ts";
 import { copiedTo } from "../images/built-image.ts";
 import { publicImage, readBuild } from "../images/builds.ts";
 import { dataOf } from "../images/image-ports.ts";
+import { publicImageFacts } from "../images/public-images.ts";
 import { fromStack } from "../compose/compose-paths.ts";
 import { envText } from "../compose/env-examples.ts";
 import { replicasOf } from "../compose-limits.ts";
@@ -101,7 +102,9 @@ export function storageOf(services: readonly ComposeService[], context: VolumeCo
 function volumesOfImage({ keys, image: facts }: ComposeService, files: ProjectFiles): readonly string[] {
   const image = publicImage(keys, files);
   // The base of a built image may not have been read.
-  if (facts !== undefined && (facts.built === undefined || facts.volumes.length > 0)) return facts.volumes;
+  if (facts !== undefined && facts.volumes.length > 0) return facts.volumes;
+  // SQL Server declares none, and its container outlasts a restart only in Docker.
+  if (facts !== undefined && facts.built === undefined) return publicImageFacts(image).data ?? [];
   return postgresRequirements(image ?? "") === "folder" ? [postgresData] : dataOf(image);
 }
 

@@ -81,6 +81,18 @@ export function forPostgres(
   return { volumes: { ...volumes, [name]: { ...volume, mountPath: postgresHome } } };
 }
 
+/** Moves a PGDATA that is the mount of a new volume, whose owner is root, to a directory of it. */
+export function belowMount(
+  directory: string | undefined,
+  volumes: Storage["volumes"],
+  isServer: boolean,
+): PostgresVolumes {
+  const volume = Object.values(volumes).find(
+    ({ mountPath, nfs }) => mountPath === directory?.replace(/\/$/, "") && nfs === undefined,
+  );
+  return volume === undefined || !isServer ? { volumes } : { volumes, env: { PGDATA: `${volume.mountPath}/pgdata` } };
+}
+
 /** The arguments with which MySQL 5 accepts a new volume that has lost+found. */
 export function forOldMysql(
   image: string | undefined,
