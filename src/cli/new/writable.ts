@@ -15,14 +15,11 @@ export function writableOf(service: ComposeService, app: App): readonly string[]
   const isRoot = app.users.get(name)?.user === "root";
   const other = isRoot || known !== undefined ? [] : (publicImageFacts(image).writable ?? []);
   const { volumes = {}, config = {} } = app.storage.get(name) ?? {};
-  // Their files are mounted one by one, next to those of the image, which a mounted directory hides.
+  // Files are mounted one by one, in a directory that has those of the image, and that only root can write.
   const hidden = mountsOf(keys)
     .map(({ target }) => target)
-    .filter(
-      (target) =>
-        /(?<!initdb|entrypoint)\.d$|\/sites-enabled$/.test(target) &&
-        Object.keys(config).some((path) => isWithin(path, target)),
-    );
+    .filter((target) => /(?<!initdb|entrypoint)\.d$|\/sites-enabled$/.test(target) || target === keys["working_dir"])
+    .filter((target) => Object.keys(config).some((path) => isWithin(path, target)));
   const own = [...scratchOf(keys), ...configured(service, app), ...other, ...hidden];
   // The stack has no defaults for a built image.
   const lacksDefaults = isBuilt(keys) && !isRoot && (known?.writable ?? known?.data) !== undefined;

@@ -97,6 +97,7 @@ it("a published image gets the code of its working directory, and can install it
   expect(converted({ services: { web: keys } }, { "code/index.js": "" }).web).toMatchObject({
     config: { "/srv/index.js": { file: "code/index.js" } },
     outbound: [{ port: 80 }, { port: 443 }],
+    writable: ["/", "/srv"],
   });
 });
 
