@@ -107,7 +107,9 @@ function skippedLine(remaining: readonly string[]): string {
 export const placeholderProviders: ResourceProviders = {
   image: ({ name, inputs }) => {
     const baseImageName = withoutTag(String(inputs["imageName"]));
-    return Promise.resolve({ id: name, outputs: { baseImageName, repoDigest: `${baseImageName}@${zeroDigest}` } });
+    const repoDigest = `${baseImageName}@${zeroDigest}`;
+    // A command returns the reference as its output.
+    return Promise.resolve({ id: name, outputs: { baseImageName, repoDigest, stdout: repoDigest } });
   },
   hostStep: ({ name }) => Promise.resolve({ id: name, outputs: { stdout: `unset:${name}`, stderr: "" } }),
 };

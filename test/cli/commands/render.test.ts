@@ -52,3 +52,22 @@ test("a render for review has numbered files in one directory, and an index", as
   const text = readFileSync(join(directory, "out", marker), "utf8");
   expect(text).toBe(`${JSON.stringify({ stack: "x", files, protected: kept, retained: kept }, null, 2)}\n`);
 });
+
+test("an image that a command builds has the same placeholder as any other", async () => {
+  const directory = temporaryDirectory();
+  const file = join(directory, "stack.yaml");
+  const config = {
+    "quorum:controlPlane": { mode: "existing", context: "my-eks" },
+    "quorum:platform": "shared",
+    "quorum:images": { registry: "registry.example.com", builds: { shop: { context: "app", append: ["USER 7"] } } },
+    "quorum:services": { web: { image: "shop" } },
+  };
+  writeFileSync(file, JSON.stringify({ config }));
+  vi.spyOn(process.stdout, "write").mockReturnValue(true);
+  const out = join(directory, "out");
+  await render(["--stack", "x", "--config-file", file, "--out", out]).finally(() => vi.restoreAllMocks());
+  const deployment = readdirSync(out).find((name) => name.endsWith("deployment-apps-web.yaml")) ?? "";
+  expect(readFileSync(join(out, deployment), "utf8")).toMatch(
+    /image: "?registry.example.com\/quorum\/shop\S*@sha256:0{64}/,
+  );
+});
