@@ -1,7 +1,8 @@
 import { withoutEmptyFields } from "../../plan/util/index.ts";
-import type { ComposeService } from "./app.ts";
+import type { ComposeService, ProjectFiles } from "./app.ts";
 import { isTypedMap, type Typed, type TypedMap } from "./compose/compose-file.ts";
 import { variablesOf } from "./images/dockerfile.ts";
+import { mountedDirectories } from "./images/mounted-code.ts";
 
 const at = (value: Typed | undefined, ...path: string[]): Typed | undefined =>
   path.reduce<Typed | undefined>((part, key) => (isTypedMap(part) ? part[key] : undefined), value);
@@ -39,15 +40,21 @@ export function resourcesOf(
 }
 
 /**
- * The memory of built Java without a size of its heap. It takes a quarter of the limit, and in Docker of the whole machine.
+ * The memory of built code that needs more than the default. Java without a size takes a quarter of the limit for its heap, and Node with mounted code is a
+ * server for development, which bundles that code.
  *
  * @param strings its command and the values of its variables
  */
-export function memoryOfJava({ image }: ComposeService, strings: readonly string[]): number | undefined {
-  const isJava =
-    "JAVA_HOME" in variablesOf(image?.config.Env) || strings.some((text) => /(^|[\s/])java(\s|$)/.test(text));
-  const hasHeap = strings.some((text) => /-Xmx|-XX:MaxRAM/.test(text));
-  return image?.built !== undefined && isJava && !hasHeap ? 4 * defaultLimitMiB : undefined;
+export function memoryOfCode(
+  { image, keys }: ComposeService,
+  strings: readonly string[],
+  files: ProjectFiles,
+): number | undefined {
+  const variables = variablesOf(image?.config.Env);
+  const isJava = "JAVA_HOME" in variables || strings.some((text) => /(^|[\s/])java(\s|$)/.test(text));
+  const hasHeap = strings.some((text) => /-Xmx|-XX:MaxRAM|--max-old-space-size/.test(text));
+  const bundles = "NODE_VERSION" in variables && mountedDirectories(keys, files).length > 0;
+  return image?.built !== undefined && (isJava || bundles) && !hasHeap ? 4 * defaultLimitMiB : undefined;
 }
 
 export function replicasOf(keys: TypedMap): number | undefined {

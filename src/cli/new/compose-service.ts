@@ -10,7 +10,7 @@ import { ownFieldsOf, reportDropped } from "./kernel.ts";
 import { variablesOf } from "./images/dockerfile.ts";
 import { isForPrograms, portsOf } from "./images/image-ports.ts";
 import { memoryOfImage, publicImageFacts } from "./images/public-images.ts";
-import { memoryOfJava, resourcesOf } from "./compose-limits.ts";
+import { memoryOfCode, resourcesOf } from "./compose-limits.ts";
 import { calleesOf } from "./network/callees.ts";
 import { outboundOf } from "./network/outbound.ts";
 import type { Port } from "./network/ports.ts";
@@ -131,8 +131,10 @@ export function translateService(service: ComposeService, app: App): TranslatedS
   const resources = resourcesOf(
     keys,
     settings,
-    memoryOfImage(publicImage(keys, app.files)) ?? memoryOfJava(service, settings),
+    memoryOfImage(publicImage(keys, app.files)) ?? memoryOfCode(service, settings, app.files),
   );
+  // Ruby rejects an empty directory as /tmp, as everyone can write to it and it lacks the sticky bit.
+  const isRuby = "RUBY_VERSION" in variablesOf(service.image?.config.Env);
   reportLimits(service, resources, app);
   const shared = {
     image: built ?? withTag(image),
@@ -150,7 +152,7 @@ export function translateService(service: ComposeService, app: App): TranslatedS
     tmp:
       Object.values(data.volumes).some(({ mountPath }) => isWithin(mountPath, "/tmp")) ||
       (keys["read_only"] !== "true" &&
-        (service.image?.hasFilesInTmp === true || publicImageFacts(image).tmp !== undefined))
+        (service.image?.hasFilesInTmp === true || isRuby || publicImageFacts(image).tmp !== undefined))
         ? "image"
         : undefined,
     user,

@@ -22,7 +22,7 @@ export function reportLimits(service: ComposeService, resources: Readonly<Record
   if (ports.has(name) && !hasStore && Object.keys(storage.get(name)?.volumes ?? {}).length === 0)
     report(
       ["services", name],
-      "unlike in Docker, files written by {} are lost at each restart; for data such as SQLite's or uploads: volumes: { data: { mountPath: ..., storageGiB: 10 } }",
+      "unlike in Docker, files written by {} are lost at each restart; keep data such as SQLite's or uploads in a directory without code: volumes: { data: { mountPath: ..., storageGiB: 10 } }",
       name,
     );
 }

@@ -106,9 +106,17 @@ function checkOf(service: ComposeService, hasDefault: boolean, app: App): Health
   };
   const healthcheck = { ...image?.check, ...check };
   const { probes, port } = healthOf({ ...service, keys: { healthcheck } }, hasDefault, isByName, variables);
+  // Unless another service waits for it, a wrong check goes unnoticed in Docker.
+  const isAwaited = app.services.some((other) => conditionOf(other, name) === "service_healthy");
+  const reportGate = (): void => {
+    if (probes !== undefined && !isAwaited && app.ports.has(name))
+      app.report(
+        ["services", name, "healthcheck"],
+        "unlike in Docker, a failing health check stops requests to {}; if its path needs a login, or its command fails: correct or remove probes",
+        name,
+      );
+  };
   if (check["test"] !== undefined) {
-    // Unless another service waits for it, a wrong check goes unnoticed in Compose.
-    const isAwaited = app.services.some((other) => conditionOf(other, name) === "service_healthy");
     const settings = [...commandOf(service), ...Object.values(app.environments.get(name)?.values ?? {})];
     const known = [...(app.ports.get(name) ?? []), ...(image?.ports ?? [])].map(({ number }) => number);
     if (
@@ -121,12 +129,7 @@ function checkOf(service: ComposeService, hasDefault: boolean, app: App): Health
       app.report(["services", name, "healthcheck"], text, name);
       return { probes: undefined, port: undefined };
     }
-    if (probes !== undefined && keys["ports"] !== undefined && !isAwaited)
-      app.report(
-        ["services", name, "healthcheck"],
-        "unlike in Compose, a failing health check stops requests to {}; if docker ps shows unhealthy: correct or remove probes",
-        name,
-      );
+    if (keys["ports"] !== undefined || app.builds.has(name)) reportGate();
     const { command } = probeTarget(probes);
     if (command === undefined) return { probes, port };
     return { probes: { ...probeTarget(probes), command: app.secrets.inCheck(name, command) }, port };
@@ -144,7 +147,9 @@ function checkOf(service: ComposeService, hasDefault: boolean, app: App): Health
   );
   // It checks the image's server, which a worker with the same image does not run.
   const applies = isOpen || (port === undefined && commandOf(service).length === 0);
-  return applies && !isOff ? { probes, port } : { probes: undefined, port: undefined };
+  if (!applies || isOff) return { probes: undefined, port: undefined };
+  if (image?.built?.own.Healthcheck !== undefined) reportGate();
+  return { probes, port };
 }
 
 /** Whether a web server's configuration, mounted or copied, keeps a path for clients on loopback, which the kubelet is not. */

@@ -47,6 +47,7 @@ it.each([
   ["-v ./web.toml:/etc/web.toml web", "--volume ./web.toml:/etc/web.toml"],
   ["-v /certs:/certs:ro --link db web", "--volume /certs:/certs:ro, --link db"],
   ["web\ndocker run --env SIGNING_KEY=abc ...", "--env SIGNING_KEY"],
+  ["-v ./a.ini:/data/a.ini web -config /data/a.ini", "--volume ./a.ini:/data/a.ini, -config /data/a.ini"],
   ["web [OPTIONS]", "[OPTIONS]"],
 ])("what the reader must provide is named, not taken: %s", (words, skipped) => {
   const { web, said } = documented(`docker run -p 80:80 ${words}`);
@@ -58,6 +59,8 @@ it.each([
   ["docker run -p 80:80 web\ndocker run -p 80:80 -v $HOME/web:/srv/data/ web", {}, "/srv/data"],
   ["[Run](docs/run.md)", { "docs/run.md": "docker run -v a:/a web" }, "/a"],
   ["", { Dockerfile: `${Dockerfile}# docker run -d -v a:/a web` }, "/a"],
+  ["", { "DOCKER.md": "docker run -v a:/a web" }, "/a"],
+  ["docker run -p 80:80 web\ndocker run -p 80:80 -v ./certs:/certs web --cert /certs/a.pem", {}, undefined],
   ["", { "fly.toml": '[[mounts]]\ndestination = "/a"' }, "/a"],
   ["docker build -t shop .\ndocker run -v b:/b tool\ndocker run -v a:/a shop", {}, "/a"],
   ["docker run -v b:/b redis\ndocker run -v a:/a renamed", {}, "/a"],

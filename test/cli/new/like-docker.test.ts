@@ -11,7 +11,7 @@ function converted(compose: object, files: Readonly<Record<string, string>> = {}
 }
 
 it.each([
-  ["dev", web, [80, 443], "as in Docker, web can connect to ports 80 and 443"],
+  ["dev", web, [80, 443], "web can connect only to ports 80 and 443"],
   ["dev", { ...web, networks: ["closed", "open"] }, [80, 443], "web can connect"],
   ["dev", { ...web, networks: ["closed"] }, undefined, ""],
   ["dev", { image: "example/web" }, undefined, "web cannot connect"],
@@ -158,6 +158,35 @@ it("mounted sources in the working directory are code, however deep", () => {
   const services = { web: { ...web, volumes: ["./src:/srv/src"] } };
   const files = { Dockerfile: "FROM scratch\nWORKDIR /srv", "src/main/java/Main.java": "" };
   expect(converted({ services }, files).web).not.toHaveProperty("volumes");
+});
+
+it("the health check of a Dockerfile is named, as Docker serves without it", () => {
+  const files = { Dockerfile: `${Dockerfile}HEALTHCHECK CMD curl -f localhost:4000/users` };
+  expect(converted({ services: { web } }, files).said).toContain("a failing health check stops requests to web");
+});
+
+it.each([
+  ["caddy:2", ":5002 {\n}", 5002],
+  ["nginx:1.29", "server {\n  listen 5002;\n}", 5002],
+  ["nginx:1.29", "server {\n  listen 5002;\n  listen [::]:80;\n}", 80],
+  ["nginx:1.29", "proxy_pass http://api:5002;", 80],
+])("%s with %j is probed on port %i", (image, text, port) => {
+  const keys = { image, ports: ["5002:5002", "80:80"], volumes: ["./site.conf:/etc/site.conf"] };
+  expect(converted({ services: { web: keys } }, { "site.conf": text }).web["port"]).toBe(port);
+});
+
+it("Ruby keeps the /tmp of its image", () => {
+  expect(converted({ services: { web } }, { Dockerfile: `${Dockerfile}ENV RUBY_VERSION=3.4` }).web["tmp"]).toBe(
+    "image",
+  );
+});
+
+it.each([
+  [mounted, 4096],
+  [web, undefined],
+])("Node with %j has the memory limit %s", (keys, limit) => {
+  const app = converted({ services: { web: keys } }, { Dockerfile: `${Dockerfile}ENV NODE_VERSION=24` });
+  expect(valueAt(app.web, ["resources", "memoryLimitMiB"])).toBe(limit);
 });
 
 it("a login that has the password of a database is named", () => {

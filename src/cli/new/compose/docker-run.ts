@@ -43,14 +43,17 @@ const toFillIn = /[$<>]|^\[.*\]$|\.\.\.|…/;
 const anExample = /your|example\.|path\/to|xxx|\.docker\.internal/i;
 
 /**
- * The first `docker run` of a Dockerfile's image: in the README, a page that it links to, or the Dockerfile's comments.
+ * The first `docker run` of a Dockerfile's image: in the README, a page that it links to or that is about Docker, or the Dockerfile's comments.
  *
  * @param name that of the repository
  */
 export function documentedRun(name: string, dockerfile: string, files: ProjectFiles): DocumentedRun | undefined {
   const readme = readmeOf(files);
   const linked = readme.match(/(?<=\]\((\.\/)?)\w[\w/-]*\.md/g) ?? [];
-  const pages = [...linked, dockerfile].map((path) => ({ page: path, text: files.text(path) ?? "" }));
+  const named = [".", "docs", "docker"].flatMap((directory) =>
+    (files.names(directory) ?? []).map((file) => join(directory, file)).filter((path) => /docker.*\.md$/i.test(path)),
+  );
+  const pages = [...linked, ...named, dockerfile].map((path) => ({ page: path, text: files.text(path) ?? "" }));
   for (const { page, text } of [{ page: "the README", text: readme }, ...pages]) {
     const all = ownCommands(text, name);
     const first = all.find((command) => valuesOf(command, "publish").length > 0) ?? all[0];
@@ -62,7 +65,12 @@ export function documentedRun(name: string, dockerfile: string, files: ProjectFi
     const { options, args } = first;
     // Other commands print a help or open a shell.
     const isServer = options.some(([option]) => /^(publish|detach|[it]*d[it]*$)/.test(option));
-    const hasArgs = isServer && !args.some((word) => toFillIn.test(word) || anExample.test(word));
+    const missing = valuesOf(first, "volume").flatMap((value) =>
+      volumeOf(value) === undefined ? (value.split(":")[1] ?? []) : [],
+    );
+    const isOpen = (word: string) =>
+      toFillIn.test(word) || anExample.test(word) || missing.some((path) => word.includes(path));
+    const hasArgs = isServer && !args.some(isOpen);
     const variables = valuesOf(first, "env").filter(hasValue);
     // Pages explain further variables with commands that end in `...`.
     const further = [...all, ...commandsIn(text).filter(({ image }) => !/\w/.test(image))]
@@ -74,7 +82,10 @@ export function documentedRun(name: string, dockerfile: string, files: ProjectFi
       hasEnvFile: valuesOf(first, "env-file").length > 0,
       environment: Object.fromEntries(variables.map((pair) => pair.split(/=(.*)/s, 2) as [string, string])),
       // A first command for trying the app often keeps no data.
-      volumes: [first, ...all].map(volumesOf).find((some) => some.length > 0) ?? [],
+      volumes:
+        [first, ...all.filter((other) => other.args.join() === args.join())]
+          .map(volumesOf)
+          .find((some) => some.length > 0) ?? [],
       command: hasArgs ? args : [],
       skipped: [
         ...options

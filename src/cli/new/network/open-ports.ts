@@ -1,5 +1,5 @@
 import type { ComposeService, ProjectFiles } from "../app.ts";
-import { copiedStrings, isSameImage } from "../images/built-image.ts";
+import { copiedConfigs, copiedStrings, isSameImage } from "../images/built-image.ts";
 import { pairsOf } from "../compose/compose-file.ts";
 import { isOwnCode } from "./call-graph.ts";
 import { publicImage } from "../images/builds.ts";
@@ -66,7 +66,10 @@ export function portsOfAll(
     );
     const tcp = own.filter(({ protocol }) => protocol === "TCP");
     const ofCode = built && tcp.find(({ number, published }) => set.includes(number) && published !== undefined);
-    const open = defaults ?? own.find(isWebPort) ?? certain ?? ofCode ?? tcp[0] ?? own[0];
+    // A web server's own configuration may leave its usual port closed.
+    const sites = (known?.port ?? publicImageFacts(image).port) === 80 ? sitePorts(service, files) : [];
+    const ofSite = sites.includes(80) ? undefined : all.find(({ number }) => sites.includes(number));
+    const open = ofSite ?? defaults ?? own.find(isWebPort) ?? certain ?? ofCode ?? tcp[0] ?? own[0];
     const configured = known?.internal === true && !listening.includes(known.port ?? 0) ? listening[0] : undefined;
     const stated =
       (built?.hasPorts === true ? undefined : known?.port) ??
@@ -141,4 +144,15 @@ function mentionsPort(service: ComposeService, port: number, environments: Envir
   const values = environments.get(service.name)?.values ?? {};
   const strings = [...commandOf(service), ...Object.values(values)];
   return strings.some((word) => new RegExp(`(^|[\\s=])${port}$`).test(word));
+}
+
+/** Ports in the mounted or copied configuration of a web server: `listen 8080`, `Listen 8080`, or Caddy's `:8080 {`. */
+function sitePorts(service: ComposeService, files: ProjectFiles): number[] {
+  const texts = [
+    ...(service.strings ?? []),
+    ...copiedStrings(service, files),
+    ...Object.values(copiedConfigs(service, files)),
+  ];
+  const site = /^\s*listen\s+(?:\S*:)?(\d+)\b|^\S*:(\d+)(?=[\s,].*\{\s*$|\s*\{\s*$)/gim;
+  return texts.flatMap((text) => [...text.matchAll(site)].map(([, first, second]) => Number(first ?? second)));
 }

@@ -34,7 +34,7 @@ export function outboundOf(service: ComposeService, { content, files, stack, rep
   if ((isInstalling || isOwnCode(service, files)) && !isProduction(stack)) {
     report(
       ["services", name],
-      "as in Docker, {} can connect to ports 80 and 443 outside the cluster; remove outbound if that is not needed, or add other ports",
+      "outside the cluster, {} can connect only to ports 80 and 443; add other ports to outbound, or remove it if it is not needed",
       name,
     );
     return [80, 443].map((port) => ({ subnet, port, reason: "as in Docker" }));
