@@ -8,6 +8,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { gunzipSync } from "node:zlib";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { debianLayer } from "../../src/local/debian-layer.ts";
+import { gateway } from "../e2e/support/restic-server.ts";
 import { machineAuthorities } from "../../src/local/image-recipes.ts";
 import { archiveOf } from "../../src/local/local-images.ts";
 import { machinePlatform } from "../../src/roots/platform.ts";
@@ -194,7 +195,7 @@ const sinatra: FrameworkApp = {
   base: () =>
     putBase("ruby:3.1-slim", ["ruby-bundler", "ruby-sinatra", "ruby-pg", "puma"], {
       Cmd: ["irb"],
-      Env: ["LANG=C.UTF-8"],
+      Env: ["LANG=C.UTF-8", "RUBY_VERSION=3.1"],
     }),
   files: {
     Gemfile: 'gem "sinatra"\ngem "pg"\ngem "puma"\n',
@@ -202,7 +203,9 @@ const sinatra: FrameworkApp = {
     "config.ru": 'require "./app"\nrun Sinatra::Application\n',
     "app.rb": `require "sinatra"
 require "pg"
+require "tmpdir"
 before("/notes") do
+  halt 500 unless Dir.tmpdir == "/tmp"
   @db = PG.connect(ENV.fetch("DATABASE_URL"))
   @db.exec("CREATE TABLE IF NOT EXISTS notes (text text)")
 end
@@ -307,7 +310,7 @@ const repositories = new Map<string, UserRepository>();
 
 beforeAll(async () => {
   const archive = await packageArchive();
-  for (const { name, generate = "" } of [...apps, { name: "flask", generate: "" }]) {
+  for (const { name, generate = "" } of [...apps, ...["flask", "documented"].map((name) => ({ name, generate: "" }))]) {
     const user = new UserRepository(name);
     repositories.set(name, user);
     await user.shell(`git init --quiet\n${generate}\nnpm install -D ${archive}`);
@@ -362,4 +365,33 @@ test("flask is built with a secret, which is in no layer, history, log or state"
   const layersWith = (text: string) => contents.filter((content) => content.includes(text)).length;
   expect(layersWith("def format_notes")).toBe(1);
   expect(layersWith(token)).toBe(0);
+});
+
+test("a Dockerfile runs as its README says, keeps its file in a new pod, and reaches only web ports outside", async () => {
+  const servers = [80, 9477].map((port) =>
+    createServer((_, response) => response.end("rates")).listen(port, gateway()),
+  );
+  onTestFinished(() => servers.forEach((server) => server.close()));
+  const files = {
+    "README.md": "docker run -d -p 9476:9476 -e HEADING=notes: -v $HOME/notes:/srv/notes documented 9476",
+    Dockerfile: 'FROM node:24-slim\nRUN mkdir /srv/notes\nCOPY main.cjs /srv/\nENTRYPOINT ["node", "/srv/main.cjs"]\n',
+    "main.cjs": `const fs = require("fs");
+require("http").createServer(async (request, response) => {
+  const [, path, port] = request.url.split("/");
+  if (path === "outside") {
+    const answer = fetch("http://${gateway()}:" + port, { signal: AbortSignal.timeout(5000) });
+    return response.end(await answer.then((one) => one.text(), () => "blocked"));
+  }
+  const text = new URLSearchParams(await require("stream/consumers").text(request)).get("text");
+  fs.appendFileSync("/srv/notes/all", text ?? "");
+  response.end(process.env.HEADING + fs.readFileSync("/srv/notes/all"));
+}).listen(process.argv[2]);
+`,
+  };
+  await expectToRun({ name: "documented", port: 9476, files });
+
+  const ask = async (path: string) => (await fetch(`http://localhost:9476/${path}`)).text();
+  expect([await ask("outside/80"), await ask("outside/9477")]).toEqual(["rates", "blocked"]);
+  await kubectl(["delete", "pods", "-n", "documented-dev-baseline", "-l", "app=documented"]);
+  await answerAt("http://localhost:9476/notes", "notes:first");
 });
