@@ -7,6 +7,7 @@
 # A row also holds for the same name in another registry.
 ghcr.io/immich-app/postgres: { port: 5432, user: "999:999", data: [/var/lib/postgresql] }
 cassandra: { port: 9042, user: "999:999", data: [/var/lib/cassandra], internal: true, memoryMiB: 4096 }
+cockroachdb/cockroach: { internal: true }
 influxdb: { port: 8086, user: "1000:1000", data: [/var/lib/influxdb2, /etc/influxdb2] }
 mcr.microsoft.com/mssql/server:
   { port: 1433, data: [/var/opt/mssql], memoryMiB: 2000, internal: true, capabilities: [NET_BIND_SERVICE] }

@@ -7,6 +7,7 @@ import { contextsOf } from "../../engine/images/image-job.ts";
 import { list, mapOf, valueAt } from "../../plan/util/index.ts";
 import { runProcess } from "../../system/process.ts";
 import { builtStage } from "../new/images/dockerfile.ts";
+import { envFileNames } from "../new/images/mounted-code.ts";
 
 /** Appends lines to a file, with its own line endings. @returns a message, if there are any */
 function append(project: string, file: string, lines: readonly string[]): string[] {
@@ -66,8 +67,10 @@ export function keepOutOfBuilds(project: string, images: unknown): string[] {
     ];
     const ofProject = below === "" ? own : [...own, "package*.json", "quorum-*.tgz"].map((name) => `${below}/${name}`);
     // The authors of the Dockerfile did not expect its whole context to be copied.
-    const hasSecrets = isAppended && existsSync(join(context, ".env")) && !text.includes(".env");
-    const lines = [...(below.startsWith("..") ? [] : ofProject), ...(hasSecrets ? [".env"] : [])].filter(
+    const secrets = envFileNames.filter(
+      (name) => isAppended && existsSync(join(context, name)) && !text.includes(name),
+    );
+    const lines = [...(below.startsWith("..") ? [] : ofProject), ...secrets].filter(
       (line) => !rules.ignores(line.replace("*", "x").replace("?", "m")),
     );
     const ignoreFile = [`${dockerfile}.dockerignore`].find(existsSync) ?? join(context, ".dockerignore");

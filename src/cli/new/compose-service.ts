@@ -162,7 +162,11 @@ export function translateService(service: ComposeService, app: App): TranslatedS
     resources: { ...(isJob && { memoryLimitMiB: foreignMemoryMiB }), ...resources },
     calls,
     outbound: outboundOf(service, app),
-    ...ownFieldsOf(service, app.storage.get(name), scriptVolumes({ config, secrets: secretFiles }, strings)),
+    ...ownFieldsOf(
+      service,
+      app.storage.get(name),
+      scriptVolumes({ config, secrets: secretFiles }, strings, built !== undefined && user === "root"),
+    ),
     ...(app.raised.has(name) && { podSecurity: "baseline" }),
   };
   const { image: first, ...rest } = shared;

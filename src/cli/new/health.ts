@@ -19,7 +19,8 @@ const alwaysPasses = /^(sh -c )?((\/usr)?(\/bin\/)?true|exit 0)$/;
 /** Maximum that a stack file accepts. */
 const maxTimeoutSeconds = 300;
 
-const maxPeriodSeconds = 300;
+/** A pod that has failed one check gets no requests until the next. */
+const maxPeriodSeconds = 60;
 const defaultPeriodSeconds = 5;
 
 export interface Health {

@@ -1,5 +1,6 @@
 import { isToolContext } from "../../local/tool-clusters.ts";
 import { mapOf, mapValues, withoutEmptyFields } from "../../plan/util/index.ts";
+import { documentedRun } from "./compose/docker-run.ts";
 import { composeOfDockerfile } from "./compose/dockerfile-project.ts";
 import { mapWorkloads, withOwnDisk, withSmallRequests } from "./own-disk.ts";
 import type { Remark } from "./remarks.ts";
@@ -63,6 +64,8 @@ export function appOf(source: Source | undefined, responses: UserInput): Transla
     translateCompose(composeOfDockerfile(source, lacksPort), files, { ...responses, directory });
   const first = translate(false);
   const app = first.open.ports.length > 0 ? translate(true) : first;
+  // The documented command may keep the app from other machines.
+  if (documentedRun(source.name, source.dockerfile ?? "Dockerfile", files)?.isLocal === true) return app;
   const sections = mapWorkloads(app.sections, (item) =>
     "port" in item ? { ...item, expose: { port: item.port } } : item,
   );

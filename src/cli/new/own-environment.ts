@@ -37,7 +37,10 @@ export function forContainer(
   // Variables override the addresses of the code's own .env that are wrong here.
   for (const [key, value] of Object.entries(inFile))
     if (withLabels(values[key] ?? "", key, services) === value) delete values[key];
-  // So do they for the image's variables with another name of a service.
+  // The server of Next.js would only listen on the pod's address, which a forwarded port does not use.
+  if (!ofImage.includes("HOSTNAME") && dockerfileOf(service.keys, files).includes(".next/standalone"))
+    values["HOSTNAME"] ??= "0.0.0.0";
+  // The image's own variables may have another name of a service.
   for (const [key, value] of Object.entries(variablesOf(service.image?.built?.own.Env)))
     if (withLabels(value, key, services) !== value) values[key] ??= value;
   return { ...environment, values };

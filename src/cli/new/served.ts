@@ -14,6 +14,9 @@ import type { Port } from "./network/ports.ts";
 import { conditionOf } from "./one-off.ts";
 import type { App } from "./compose-service.ts";
 
+/** Delve, JDWP, debugpy and Node's inspector run any client's code. */
+const debuggerPorts = [2345, 5005, 5678, 9229];
+
 /** A service's ports and probes. */
 export function servedOf(service: ComposeService, app: App): Record<string, unknown> {
   const { name, keys } = service;
@@ -22,7 +25,15 @@ export function servedOf(service: ComposeService, app: App): Record<string, unkn
   const [found, ...others] = app.ports.get(name) ?? [];
   const main = found?.number;
   const published = isInternal ? undefined : found?.published;
-  const additional = isInternal ? [] : others.filter((port) => port.published !== undefined);
+  const isDebugger = ({ number }: Port) => app.builds.has(name) && debuggerPorts.includes(number);
+  const open = isInternal ? [] : others.filter((port) => port.published !== undefined);
+  const additional = open.filter((port) => !isDebugger(port));
+  for (const { number } of open.filter(isDebugger))
+    app.report(
+      ["services", name, "ports"],
+      `port {} of ${name} is usually a debugger's, so it stays in the cluster; for another use: expose.ports`,
+      String(number),
+    );
   if (published === undefined)
     for (const { number, protocol } of additional)
       app.report(
@@ -34,7 +45,7 @@ export function servedOf(service: ComposeService, app: App): Record<string, unkn
     const all = [published, ...additional.map((port) => port.published)].join(", ");
     app.report(
       ["services", name, "ports"],
-      `the load balancer of {}, which may be public, has the ports ${all}; remove one for development, such as a debugger's, from expose; port must be the app's`,
+      `the load balancer of {}, which may be public, has the ports ${all}; remove one for development from expose; port must be the app's`,
       name,
     );
   }

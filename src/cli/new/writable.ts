@@ -2,6 +2,7 @@ import { nameInTable } from "../../plan/images/index.ts";
 import type { ComposeService } from "./app.ts";
 import { isWithin, mountsOf, scratchOf } from "./compose/mounts.ts";
 import { dockerfileOf, isBuilt, publicImage } from "./images/builds.ts";
+import { copiedTo } from "./images/built-image.ts";
 import { portsOf } from "./images/image-ports.ts";
 import { publicImageFacts } from "./images/public-images.ts";
 import type { App } from "./compose-service.ts";
@@ -19,7 +20,8 @@ export function writableOf(service: ComposeService, app: App): readonly string[]
   const hidden = mountsOf(keys)
     .map(({ target }) => target)
     .filter((target) => /(?<!initdb|entrypoint)\.d$|\/sites-enabled$/.test(target) || target === keys["working_dir"])
-    .filter((target) => Object.keys(config).some((path) => isWithin(path, target)));
+    .filter((target) => Object.keys(config).some((path) => isWithin(path, target)))
+    .filter((target) => copiedTo(target, service, app.files).length === 0);
   const own = [...scratchOf(keys), ...configured(service, app), ...other, ...hidden];
   // The stack has no defaults for a built image.
   const lacksDefaults = isBuilt(keys) && !isRoot && (known?.writable ?? known?.data) !== undefined;

@@ -742,3 +742,17 @@ code-in-declared-volume: # and a user that is an empty argument
   files: { Dockerfile: "FROM scratch\nARG AS\nUSER ${AS}\nWORKDIR /data\nVOLUME /data\n", tasks/main.py: pass }
   stack:
     { images: { builds: { web: { append: [COPY tasks /data] } } }, services: { web: { user: root, volumes: null } } }
+
+fpm-with-another-port:
+  images:
+    php:8.4-fpm: { ExposedPorts: { 9000/tcp: {} } }
+  files:
+    Dockerfile: "FROM php:8.4-fpm"
+    site.conf: "fastcgi_pass code:9000;"
+  compose:
+    services:
+      code: { build: ., ports: ["5173:5173"] }
+      site: { image: "nginx:1.29", ports: ["80:80"], volumes: ["./site.conf:/etc/nginx/conf.d/default.conf"] }
+  stack:
+    services:
+      code: { port: 9000 }

@@ -40,6 +40,12 @@ it("the documented command gives a service its variables, volumes and arguments"
   expect(said).not.toContain("is skipped");
 });
 
+it("a port on loopback is not exposed", () => {
+  const { web, said } = documented("docker run -p 127.0.0.1:80:4000 web");
+  expect([web["port"], web["expose"]]).toEqual([4000, undefined]);
+  expect(said).toContain("only the local machine can connect to web");
+});
+
 it.each([
   ["-e ORIGIN=https://web.example.com web", "--env ORIGIN"],
   ["-e MASTER_KEY=<value from a file> web", "--env MASTER_KEY"],
@@ -59,6 +65,7 @@ it.each([
   ["docker run -p 80:80 web\ndocker run -p 80:80 -v $HOME/web:/srv/data/ web", {}, "/srv/data"],
   ["[Run](docs/run.md)", { "docs/run.md": "docker run -v a:/a web" }, "/a"],
   ["", { Dockerfile: `${Dockerfile}# docker run -d -v a:/a web` }, "/a"],
+  ["docker run -p 80:80 \\ # for browsers\n -v a:/a web", {}, "/a"],
   ["", { "DOCKER.md": "docker run -v a:/a web" }, "/a"],
   ["docker run -p 80:80 web\ndocker run -p 80:80 -v ./certs:/certs web --cert /certs/a.pem", {}, undefined],
   ["", { "fly.toml": '[[mounts]]\ndestination = "/a"' }, "/a"],

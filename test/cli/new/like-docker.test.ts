@@ -14,6 +14,8 @@ it.each([
   ["dev", web, [80, 443], "web can connect only to ports 80 and 443"],
   ["dev", { ...web, networks: ["closed", "open"] }, [80, 443], "web can connect"],
   ["dev", { ...web, networks: ["closed"] }, undefined, ""],
+  ["dev", { ...web, environment: { SMTP_HOST: "smtp.example.org", SMTP_PORT: "587" } }, [80, 443, 587], "443 and 587"],
+  ["dev", { ...web, environment: { DB_HOST: "db", DB_PORT: "5432" } }, [80, 443], ""],
   ["dev", { image: "example/web" }, undefined, "web cannot connect"],
   ["prod-eu", web, undefined, "web cannot connect"],
 ])("in stack %s, %j can connect to the ports %j of the internet", (stack, keys, ports, remark) => {
@@ -187,6 +189,36 @@ it.each([
 ])("Node with %j has the memory limit %s", (keys, limit) => {
   const app = converted({ services: { web: keys } }, { Dockerfile: `${Dockerfile}ENV NODE_VERSION=24` });
   expect(valueAt(app.web, ["resources", "memoryLimitMiB"])).toBe(limit);
+});
+
+it("code with a working directory stays visible, and its workers can read its env files", () => {
+  const files = { ".env": "MODE=fast", ".env.local": "API_TOKEN=from-the-shop" };
+  const app = converted({ services: { web: { ...mounted, working_dir: "/srv" } } }, files);
+  expect(app.web).not.toHaveProperty("writable");
+  expect(app.web).toHaveProperty(["secrets", "files", "/srv/.env.local"]);
+  expect(app.web["pod"]).toEqual({ volumes: [{ name: "secrets-files", secret: { defaultMode: 0o444 } }] });
+  expect(app.said).toContain("/srv/.env of web is read-only");
+});
+
+it("a debugger gets no load balancer", () => {
+  const app = converted({ services: { web: { ...web, ports: ["80:4000", "9229:9229"] } } });
+  expect(app.web["expose"]).toEqual({ port: 80 });
+  expect(app.said).toContain("port 9229 of web is usually a debugger's");
+});
+
+it("a service's hostname is one of its names", () => {
+  const services = { web: { ...web, environment: { PGHOST: "db" } }, store: { image: "postgres:18", hostname: "db" } };
+  expect(converted({ services }).web["env"]).toEqual({ PGHOST: "store" });
+});
+
+it("Next.js listens on loopback too", () => {
+  const files = { Dockerfile: `${Dockerfile}COPY .next/standalone .` };
+  expect(converted({ services: { web } }, files).web["env"]).toEqual({ HOSTNAME: "0.0.0.0" });
+});
+
+it("a prefix makes no secret of an address", () => {
+  const environment = { SECRET_HOST: "0.0.0.0", TOKEN_ISSUER: "shop" };
+  expect(converted({ services: { web: { ...web, environment } } }).web["env"]).toEqual(environment);
 });
 
 it("a login that has the password of a database is named", () => {

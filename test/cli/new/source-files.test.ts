@@ -121,8 +121,8 @@ it.each([
 });
 
 it("names all ports of built code that a load balancer gets, if there are several", () => {
-  const { said } = withServices({ web: { build: ".", ports: ["80:4000", "5005:5005", "127.0.0.1:6060:6060"] } });
-  expect(said).toContain("which may be public, has the ports 80, 5005;");
+  const { said } = withServices({ web: { build: ".", ports: ["80:4000", "5000:5000", "127.0.0.1:6060:6060"] } });
+  expect(said).toContain("which may be public, has the ports 80, 5000;");
 });
 
 const withCode = { Dockerfile: `${Dockerfile}WORKDIR /srv\nCOPY . .` };

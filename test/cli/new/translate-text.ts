@@ -27,7 +27,7 @@ export function translateText(text: string, texts: Readonly<Record<string, strin
     jobs,
     remarks: remarks
       .map((remark) => remark.text)
-      .filter((one) => !/^(unlike in (Compose|Docker)|no port is known|with Compose .* a random port)/.test(one)),
+      .filter((one) => !/^(unlike in (Compose|Docker)|no port is known|in Docker .* a random port)/.test(one)),
     ...others,
   };
 }

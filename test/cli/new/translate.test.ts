@@ -373,7 +373,7 @@ describe("ports", () => {
   db: { image: "postgres:18", ports: ["127.0.0.1:5432:5432"] }
 `);
     expect(remarks).toEqual([
-      expect.stringMatching(/^with Compose only the local machine can connect to web, .*ingress:/),
+      expect.stringMatching(/^in Docker only the local machine can connect to web, .*ingress:/),
       expect.stringMatching(/^no setting names db, so all services/),
     ]);
   });

@@ -4,7 +4,7 @@ import { exists } from "../images/builds.ts";
 import { builtStage } from "../images/dockerfile.ts";
 import { isForPrograms, portsOf } from "../images/image-ports.ts";
 import { labelOf } from "../label-names.ts";
-import { readPorts } from "../network/ports.ts";
+import { isForMachine, readPorts } from "../network/ports.ts";
 import { isOwnSecret } from "../secrets/secret-names.ts";
 import { readmeOf } from "../source-files.ts";
 import { isFileName } from "./mounts.ts";
@@ -16,6 +16,8 @@ export interface DocumentedRun {
   readonly page: string;
   /** The published ports of the container. */
   readonly ports: readonly number[];
+  /** Whether they are only published on loopback. */
+  readonly isLocal: boolean;
   readonly hasEnvFile: boolean;
   readonly environment: Readonly<Record<string, string>>;
   /** In the format of Compose. */
@@ -79,6 +81,7 @@ export function documentedRun(name: string, dockerfile: string, files: ProjectFi
     return {
       page,
       ports: readPorts(valuesOf(first, "publish"), undefined).map(({ number }) => number),
+      isLocal: isForMachine(valuesOf(first, "publish")),
       hasEnvFile: valuesOf(first, "env-file").length > 0,
       environment: Object.fromEntries(variables.map((pair) => pair.split(/=(.*)/s, 2) as [string, string])),
       // A first command for trying the app often keeps no data.
@@ -134,7 +137,7 @@ function ownCommands(text: string, name: string): Command[] {
 /** Each `docker run` of a page. A backtick ends it, unless it starts a command substitution. */
 function commandsIn(text: string): Command[] {
   const lines = text
-    .replace(/\\[ \t]*\r?\n/g, " ")
+    .replace(/\\[ \t]*(#.*)?\r?\n/g, " ")
     .match(/(?<=(^|[`$#>&]|sudo) *docker (container )?run) (?:(?<=[\s="])`\w[^`\r\n]*`|[^`\r\n])*/gm);
   return (lines ?? []).map((line) =>
     parseCommand(

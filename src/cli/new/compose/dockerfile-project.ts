@@ -56,6 +56,7 @@ export function composeOfDockerfile(
     environment: { ...environment, ...keys.environment },
     volumes: volumes.length === 0 && ofFly !== undefined ? [`data:${ofFly}`] : volumes,
     command,
+    ports: run?.isLocal === true ? run.ports.map((port) => `127.0.0.1::${port}`) : [],
   });
   const [compose] = ownFiles(files).filter(isComposeName);
   const taken = Object.keys(withoutEmptyFields({ env: environment, volumes, args: command }));

@@ -16,6 +16,9 @@ import { copiedTo } from "./built-image.ts";
 
 type Directory = Mount & { readonly source: string };
 
+/** Files among code that have the secrets of its developer. */
+export const envFileNames = [".env", ".env.local"];
+
 /** The directories of the project with files that are mounted into a built service. */
 export function mountedDirectories(keys: TypedMap, files: ProjectFiles): Directory[] {
   return (readBuild(keys) === undefined ? [] : mountsOf(keys)).flatMap(({ source = "", ...mount }) =>
@@ -41,8 +44,10 @@ export function withMountedCode(service: ComposeService, files: ProjectFiles): C
   });
   if (code.length === 0) return service;
   const envFiles = code
-    .filter(({ source }) => hasOtherValues(join(source, ".env"), keys, files))
-    .map(({ source, target }) => ({ source: `${source}/.env`, target: join(target, ".env"), read_only: "true" }))
+    .flatMap(({ source, target }) =>
+      envFileNames.map((name) => ({ source: `${source}/${name}`, target: join(target, name), read_only: "true" })),
+    )
+    .filter(({ source }) => hasOtherValues(join(source), keys, files))
     .filter(({ target }) => !mountsOf(keys).some((mount) => mount.target === target));
   const added = code
     .filter(({ source, target }) => !copiedTo(target, service, files, true).includes(join(source, ".")))

@@ -28,7 +28,11 @@ export function hostsOf(name: string, services: TypedMap): string[] {
   const links = Object.values(services)
     .flatMap((other) => (isTypedMap(other) ? stringsOf(other["links"]) : []))
     .flatMap((link) => (link.startsWith(`${name}:`) ? [link.slice(name.length + 1)] : []));
-  const others = [...(isTypedMap(keys) ? stringsOf(keys["container_name"]) : []), ...aliases, ...links];
+  // A hostname with a domain is meant for browsers too.
+  const own = isTypedMap(keys)
+    ? [...stringsOf(keys["container_name"]), ...stringsOf(keys["hostname"]).filter((host) => !host.includes("."))]
+    : [];
+  const others = [...own, ...aliases, ...links];
   return [
     ...new Set([name, ...others.filter((other) => !Object.hasOwn(services, other) && !/(^|\.)localhost$/.test(other))]),
   ];

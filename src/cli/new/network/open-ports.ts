@@ -69,7 +69,12 @@ export function portsOfAll(
     // A web server's own configuration may leave its usual port closed.
     const sites = (known?.port ?? publicImageFacts(image).port) === 80 ? sitePorts(service, files) : [];
     const ofSite = sites.includes(80) ? undefined : all.find(({ number }) => sites.includes(number));
-    const open = ofSite ?? defaults ?? own.find(isWebPort) ?? certain ?? ofCode ?? tcp[0] ?? own[0];
+    // The server of a base image, such as PHP-FPM, runs unless something replaces its command.
+    const ofBase =
+      built?.hasPorts === false && !hasCommand
+        ? all.find(({ number }) => addressed.includes(number) && ofImage.some((port) => port.number === number))
+        : undefined;
+    const open = ofSite ?? defaults ?? own.find(isWebPort) ?? certain ?? ofCode ?? ofBase ?? tcp[0] ?? own[0];
     const configured = known?.internal === true && !listening.includes(known.port ?? 0) ? listening[0] : undefined;
     const stated =
       (built?.hasPorts === true ? undefined : known?.port) ??

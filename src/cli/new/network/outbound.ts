@@ -1,4 +1,5 @@
 import { isProduction } from "../../../../policy/check-policy.ts";
+import { list } from "../../../plan/util/index.ts";
 import type { ComposeService } from "../app.ts";
 import type { App } from "../compose-service.ts";
 import { isTypedMap, stringsOf } from "../compose/compose-file.ts";
@@ -15,7 +16,7 @@ const installs =
  * `outbound` of a service or a job. Built code can have any URL, as it can have the name of any service. In a stack for production, where the
  * policy is mandatory, the exception is left to the user.
  */
-export function outboundOf(service: ComposeService, { content, files, stack, report }: App): object[] {
+export function outboundOf(service: ComposeService, { content, environments, files, stack, report }: App): object[] {
   const { name, keys } = service;
   const declared = isTypedMap(content["networks"]) ? content["networks"] : {};
   const networks = networksOf(keys).map((network) => declared[network]);
@@ -32,12 +33,13 @@ export function outboundOf(service: ComposeService, { content, files, stack, rep
       name,
     );
   if ((isInstalling || isOwnCode(service, files)) && !isProduction(stack)) {
+    const ports = [...new Set([80, 443, ...externalPorts(environments.get(name)?.values ?? {})])];
     report(
       ["services", name],
-      "outside the cluster, {} can connect only to ports 80 and 443; add other ports to outbound, or remove it if it is not needed",
+      `outside the cluster, {} can connect only to ports ${list(ports.map(String))}; add other ports to outbound, or remove it if it is not needed`,
       name,
     );
-    return [80, 443].map((port) => ({ subnet, port, reason: "as in Docker" }));
+    return ports.map((port) => ({ subnet, port, reason: "as in Docker" }));
   }
   const image = publicImage(keys, files);
   const { outbound = [] } = publicImageFacts(image);
@@ -52,3 +54,11 @@ export function outboundOf(service: ComposeService, { content, files, stack, rep
     return { subnet, port: Number(port), ...(protocol !== undefined && { protocol }) };
   });
 }
+
+/** The ports next to hosts with a domain, as in SMTP_HOST and SMTP_PORT. */
+const externalPorts = (values: Readonly<Record<string, string>>): number[] =>
+  Object.entries(values).flatMap(([name, host]) => {
+    const port =
+      /^[\w.-]+\.(?!internal$|local)[a-z]{2,}$/.test(host) && values[name.replace(/_(HOST|SERVER)$/, "_PORT")];
+    return /^[1-9]\d{1,3}$/.test(String(port)) ? [Number(port)] : [];
+  });

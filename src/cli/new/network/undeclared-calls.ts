@@ -35,9 +35,7 @@ function reportNames({ services, environments, report }: App): void {
   for (const { name, label, keys, hosts } of services)
     for (const host of hosts)
       if (
-        host !== name &&
-        host !== label &&
-        host !== keys["container_name"] &&
+        ![name, label, keys["container_name"], keys["hostname"]].includes(host) &&
         !strings.some((text) => text.includes(host))
       )
         report(
@@ -168,7 +166,7 @@ function reportMachine({ services, environments, ports, report }: App): void {
     if (isClosed && !isForPrograms(image) && !isCalled(service, fronts, environments))
       report(
         ["services", name, "ports"],
-        `with Compose ${reason}, so it is not available outside the cluster; for users: expose: { port: 80 } or ingress: { hostname: ... }`,
+        `in Docker ${reason}, so it is not available outside the cluster; for users: expose: { port: 80 } or ingress: { hostname: ... }`,
         name,
       );
   }

@@ -275,6 +275,12 @@ function configOf(
     );
     return text === undefined ? [] : [[source, target]];
   }
+  if (text !== undefined && target.endsWith("/.env") && service.image?.built !== undefined)
+    report(
+      at,
+      `${target} of {} is read-only; set what a script would write there, such as a key, in env or secrets`,
+      name,
+    );
   if (text !== undefined) return [[source, target]];
   if (names === undefined && isFileName(target)) {
     report(

@@ -50,16 +50,28 @@ function emptyEnv({ keys, image }: ComposeService, files: ProjectFiles): Record<
  * unless they are executable, so those do not count.
  *
  * @param strings contents of the files that `config` only names
+ * @param isRoot whether built code starts as root: as in Docker, the users that it switches to can then read its secret files
  */
-export function scriptVolumes({ config, secrets }: MountedFiles, strings: Readonly<Record<string, string>>): object[] {
+export function scriptVolumes(
+  { config, secrets }: MountedFiles,
+  strings: Readonly<Record<string, string>>,
+  isRoot: boolean,
+): object[] {
   const hasScript = (files: MountedFiles["config"]) =>
     Object.entries(files).some(
       ([path, file]) =>
         (typeof file === "string" ? file : (strings[path] ?? "")).startsWith("#!") && !path.includes("-initdb.d/"),
     );
+  const mode = hasScript(secrets)
+    ? isRoot
+      ? 0o555
+      : 0o550
+    : isRoot && Object.keys(secrets).length > 0
+      ? 0o444
+      : undefined;
   return [
     ...(hasScript(config) ? [{ name: "config-files", configMap: { defaultMode: 0o755 } }] : []),
-    ...(hasScript(secrets) ? [{ name: "secrets-files", secret: { defaultMode: 0o550 } }] : []),
+    ...(mode === undefined ? [] : [{ name: "secrets-files", secret: { defaultMode: mode } }]),
   ];
 }
 
