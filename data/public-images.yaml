@@ -169,7 +169,7 @@ searxng/searxng: { user: root, data: [/etc/searxng], outbound: [80, 443] }
 dgtlmoon/changedetection.io: { user: any, data: [/datastore], outbound: [80, 443] }
 flaresolverr/flaresolverr: { port: 8191, user: "1000:1000", outbound: [80, 443] }
 ollama/ollama: { port: 11434, data: [/root/.ollama], outbound: [443], memoryMiB: 8192 }
-ghcr.io/open-webui/open-webui: { port: 8080, user: root, data: [/app/backend], memoryMiB: 2048 }
+ghcr.io/open-webui/open-webui: { port: 8080, user: root, data: [/app/backend/data], memoryMiB: 2048 }
 ghcr.io/danny-avila/librechat: { user: any, data: [/app/uploads], writable: [/app/logs] }
 twentycrm/twenty: { port: 3000 }
 elasticsearch: { memoryMiB: 2048 }

@@ -139,7 +139,11 @@ export function translateService(service: ComposeService, app: App): TranslatedS
   const shared = {
     image: built ?? withTag(image),
     command,
-    args: forOldMysql(publicImage(keys, app.files), { command, args }, data.volumes),
+    // Arguments would replace the command of a Dockerfile.
+    args:
+      args === undefined && Cmd !== undefined
+        ? args
+        : forOldMysql(publicImage(keys, app.files), { command, args }, data.volumes),
     env: { ...homeOf(service, app), ...env, ...data.env },
     secrets: withoutEmptyFields({
       env: Object.fromEntries(Object.keys(kept).map((key) => [key, unset])),

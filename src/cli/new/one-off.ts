@@ -3,7 +3,7 @@ import { isTypedMap, type TypedMap } from "./compose/compose-file.ts";
 import type { App } from "./compose-service.ts";
 import { publicImage } from "./images/builds.ts";
 import { copiedStrings } from "./images/built-image.ts";
-import { isForPrograms } from "./images/image-ports.ts";
+import { isForPrograms, portsOf } from "./images/image-ports.ts";
 import { isOwnCode } from "./network/call-graph.ts";
 import { commandOf, dependenciesOf, namesOther } from "./network/detected-calls.ts";
 
@@ -26,10 +26,11 @@ export function conditionOf({ keys: { depends_on: depends } }: ComposeService, n
  */
 export function servicesBefore(service: ComposeService, app: App): string[] {
   const { services, jobs, calls, storage, ports, environments, files } = app;
-  // One that has the service's address may not start without it.
+  // A web server, or another one with the service's address, may not start without it.
   const isDependency = (item: ComposeService) =>
     dependenciesOf(service).includes(item.name) &&
     ports.has(item.name) &&
+    portsOf(publicImage(item.keys, files))?.internal !== false &&
     !namesOther(
       { ...item, strings: [...(item.strings ?? []), ...copiedStrings(item, files)] },
       service,

@@ -10,7 +10,7 @@ import { manifestPaths, manifestsNextToCode } from "./manifests/manifest-paths.t
 import { missingInputs } from "./images/builds.ts";
 import { builtStage } from "./images/dockerfile.ts";
 import { labelOf } from "./label-names.ts";
-import { isComposeName, isDockerfileName, ownFiles } from "./source-files.ts";
+import { isComposeName, isDockerfileName, isProgram, ownFiles } from "./source-files.ts";
 import { loadProject } from "./compose/compose-parts.ts";
 import { withExample, withOwnApp } from "./compose/dockerfile-project.ts";
 import { findCompose, obviousFile } from "./compose/find-compose.ts";
@@ -151,7 +151,8 @@ function contextOf(dockerfile: string): string {
     missingInputs({ build: { dockerfile: pathFrom(context, dockerfile) } }, filesIn(context)).length;
   // `COPY . .` finds files in a directory that is only for Docker too, but not the app's.
   const copiesAll = builtStage(readTextFile(dockerfile)).inputs.some((source) => join(source, ".") === ".");
-  if (copiesAll && best !== top && /^\.?docker$/i.test(basename(best))) best = dirname(best);
+  if (copiesAll && best !== top && !ownFiles(filesIn(best)).some(isProgram) && /^\.?docker$/i.test(basename(best)))
+    best = dirname(best);
   for (let below = best; below !== top; below = dirname(below))
     if (missing(dirname(below)) < missing(best)) best = dirname(below);
   return best;

@@ -107,18 +107,19 @@ export function translateCompose(compose: ComposeFile, files: ProjectFiles, resp
       } = service.keys;
       const own = { ...service, keys: { ...service.keys, ...(build !== undefined && { build }) } };
       const keys = withDockerfileName(withArguments(withoutRemoteBuild(own, report), variables), files);
-      return [withCopiedEnv, withMountedCode, withDataDirectories].reduce<ComposeService>(
-        (result, complete) => complete(result, files),
-        { ...service, keys, image: imageOfService(keys, files, images) },
+      return withMountedCode(
+        withCopiedEnv({ ...service, keys, image: imageOfService(keys, files, images) }, files),
+        files,
       );
     },
   );
-  const taken = withoutDockerProvider(withNamesOfCode(listed, files), report);
-  reportUnread(taken, files, report);
   const jobs = new Set([
-    ...taken.map(({ name }) => name).filter((name) => waitingFor(name, taken).length > 0),
+    ...listed.map(({ name }) => name).filter((name) => waitingFor(name, listed).length > 0),
     ...(responses.jobs ?? []),
   ]);
+  const withVolumes = listed.map((service) => (jobs.has(service.name) ? service : withDataDirectories(service, files)));
+  const taken = withoutDockerProvider(withNamesOfCode(withVolumes, files), report);
+  reportUnread(taken, files, report);
   const storage = storageOf(taken, {
     files,
     directory,

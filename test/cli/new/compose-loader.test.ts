@@ -84,16 +84,26 @@ describe("a file for production", () => {
   const forProduction = (files: Record<string, string>) => imported(files, {}, ["."], [], "prod");
 
   it.each([
-    ['ports: ["80:80"]', "own", "compose.prod.yaml is only read for a stack called prod"],
+    ['ports: ["80:80"]', "own", "compose.prod.yaml is not read for the stack dev"],
     ["restart: always", "dev", "compose.dev.yaml overrides it"],
   ])("is not read for another stack, whose default file has %s", (keys, mode, remark) => {
     const { services, remarks } = imported({
       "compose.yaml": `services: { a: { image: x/a, environment: { MODE: own }, ${keys} } }`,
-      "compose.dev.yaml": "services: { a: { environment: { MODE: dev } } }",
+      "compose.dev.yaml": "services: { a: { environment: { MODE: dev }, ports: [81] } }",
       "compose.prod.yaml": "services: { a: { environment: { MODE: prod } } }",
     });
     expect(services["a"]).toMatchObject({ env: { MODE: mode } });
     expect(JSON.stringify(remarks)).toContain(remark);
+  });
+
+  it.each(["prod", "staging"])("and none for development is read for the stack %s", (stack) => {
+    const files = {
+      "compose.yaml": main,
+      "compose.dev.yaml": "services: { a: { ports: [81] }, tool: { image: x/t } }",
+    };
+    expect(Object.keys(imported(files, {}, ["."], [], stack).services)).toEqual(["a", "mail"]);
+    const alone = { ...files, "compose.prod.yaml": "services: { a: { image: x/a } }" };
+    expect(Object.keys(imported(alone, {}, ["."], [], stack).services)).toEqual(["a"]);
   });
 
   it.each([
@@ -116,6 +126,15 @@ describe("a file for production", () => {
       expect(forProduction(files).services["a"]).toMatchObject({ image: "x/b:latest", env: { A: "one" } });
     },
   );
+});
+
+it("an env file of the user replaces the variables of the README", () => {
+  const files = {
+    Dockerfile: "FROM scratch",
+    "README.md": "docker run -p 80:80 -e MODE=demo web",
+    "live.env": "MODE=live",
+  };
+  expect(Object.values(imported(files, {}, ["."], ["live.env"]).services)).toMatchObject([{ env: { MODE: "live" } }]);
 });
 
 describe("the example of an env file", () => {

@@ -40,6 +40,32 @@ it("the documented command gives a service its variables, volumes and arguments"
   expect(said).not.toContain("is skipped");
 });
 
+it.each([
+  "docker run -it -p 80:80 -e A=b web /bin/bash",
+  "docker run -it -p 80:80 --entrypoint sh web -l",
+  "docker run -p 80:80 web ; docker logs -f web",
+  "docker run -p 80:80 ^\r\n web",
+  "> docker run -p 80:80 web and open it",
+  "docker run --rm -e MODE=test web npm test",
+  "docker build -f Dockerfile.dev -t web-dev .\ndocker run -p 81:81 web-dev npm run dev",
+  "docker run -p 80:80 web --debug\ndocker run -p 80:80 web",
+  "docker run -d -p 127.0.0.1:6333:6333 -v a:/a example/search ./search",
+])("%j does not change the server", (readme) => {
+  const files = { Dockerfile: `${Dockerfile}EXPOSE 80` };
+  expect(documented(readme, files).web).toEqual(documented("", files).web);
+});
+
+it("arguments that need a file of the reader are skipped", () => {
+  expect(documented("docker run -p 80:80 -v /tls:/certs web --key=/certs/a.key").web).not.toHaveProperty("args");
+  expect(documented("docker run -p 80:80 -v a:/a web --db=/a/web.db").web["args"]).toEqual(["--db=/a/web.db"]);
+});
+
+it("no volume hides a directory of the repository", () => {
+  expect(documented("docker run -p 80:80 -v /etc/web:/srv/conf web", { "conf/a.ini": "" }).web).not.toHaveProperty(
+    "volumes",
+  );
+});
+
 it("a port on loopback is not exposed", () => {
   const { web, said } = documented("docker run -p 127.0.0.1:80:4000 web");
   expect([web["port"], web["expose"]]).toEqual([4000, undefined]);
@@ -54,6 +80,8 @@ it.each([
   ["-v /certs:/certs:ro --link db web", "--volume /certs:/certs:ro, --link db"],
   ["web\ndocker run --env SIGNING_KEY=abc ...", "--env SIGNING_KEY"],
   ["-v ./a.ini:/data/a.ini web -config /data/a.ini", "--volume ./a.ini:/data/a.ini, -config /data/a.ini"],
+  ["-v /path/to/web:/srv web", "--volume /path/to/web:/srv"],
+  ["-e SEED=$(openssl rand -hex 8) web", "--env SEED"],
   ["web [OPTIONS]", "[OPTIONS]"],
 ])("what the reader must provide is named, not taken: %s", (words, skipped) => {
   const { web, said } = documented(`docker run -p 80:80 ${words}`);

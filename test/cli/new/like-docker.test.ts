@@ -79,6 +79,12 @@ it.each([
   [{ ...web, volumes: [".:/srv", "own:/srv/upload"] }, { "upload/.keep": "" }, ["/srv/upload"]],
   [mounted, { Dockerfile: `${Dockerfile}RUN true`, "upload/.keep": "", "upload/a.png": "" }, ["/srv/upload"]],
   [web, { "upload/.keep": "" }, []],
+  [{ ...mounted, scale: 2 }, { "upload/.keep": "" }, []],
+  [
+    { ...web, volumes: ["./data:/srv/data"] },
+    { Dockerfile: "FROM scratch\nWORKDIR /srv", "data/2024/a.html": "" },
+    ["/srv/data"],
+  ],
   [web, { Dockerfile: `${Dockerfile}ENV STORE=sqlite:////data/web.db` }, ["/data"]],
   [web, { Dockerfile: `${Dockerfile}ENV STORE=/data\nCOPY cities /data` }, []],
   [web, { Dockerfile: `${Dockerfile}ENV STORE=/srv/data` }, []],
@@ -119,6 +125,7 @@ it.each([
 
 it.each([
   ["mysql:5.7", ["--skip-name-resolve", "--ignore-db-dir=lost+found"]],
+  ["mysql:5.5", ["--skip-name-resolve"]],
   ["mysql:8.4", ["--skip-name-resolve"]],
 ])("%s starts on a new disk with %j", (image, args) => {
   expect(converted({ services: { web: { image, command: "--skip-name-resolve" } } }).web["args"]).toEqual(args);
@@ -218,7 +225,41 @@ it("Next.js listens on loopback too", () => {
 
 it("a prefix makes no secret of an address", () => {
   const environment = { SECRET_HOST: "0.0.0.0", TOKEN_ISSUER: "shop" };
-  expect(converted({ services: { web: { ...web, environment } } }).web["env"]).toEqual(environment);
+  expect(
+    converted({ services: { web: { ...web, environment: { ...environment, JWT_SECRET_EMAIL: "sesame" } } } }).web[
+      "env"
+    ],
+  ).toEqual(environment);
+});
+
+it("a job creates the claim that it shares with a service that waits for it, and gets none for uploads", () => {
+  const migrate = { build: ".", volumes: [".:/srv", "static:/static"] };
+  const waiting = { ...web, ...migrate, depends_on: { migrate: { condition: "service_completed_successfully" } } };
+  expect(converted({ services: { web: waiting, migrate } }, { "upload/.keep": "" }).web["volumes"]).toEqual({
+    static: { mountPath: "/static", persistentVolumeClaim: { claimName: "migrate-static" } },
+    upload: { mountPath: "/srv/upload", storageGiB: 10 },
+  });
+});
+
+it("data among code do not share a database's volume of the same name", () => {
+  const db = { image: "postgres:17", volumes: ["data:/var/lib/postgresql/data"] };
+  const files = { Dockerfile: `${Dockerfile}RUN true`, "data/.keep": "", "data/seed.json": "{}" };
+  expect(JSON.stringify(converted({ services: { db, web: mounted } }, files).web)).not.toContain("db-data");
+});
+
+it("code does not wait for the web server in front of it", () => {
+  const services = { web: { ...web, depends_on: ["site"] }, site: { image: "nginx:1.29" } };
+  expect(converted({ services }).web).not.toHaveProperty("after");
+});
+
+it("an internal site leaves the published port as the main one", () => {
+  const keys = {
+    image: "nginx:1.29",
+    ports: ["80:80"],
+    expose: [8080],
+    volumes: ["./a.conf:/etc/nginx/conf.d/a.conf"],
+  };
+  expect(converted({ services: { web: keys } }, { "a.conf": "listen 8080;" }).web["expose"]).toEqual({ port: 80 });
 });
 
 it("a login that has the password of a database is named", () => {

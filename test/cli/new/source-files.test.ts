@@ -57,7 +57,12 @@ it.each([
 });
 
 it("a Dockerfile in docker/ that copies everything gets the directory above", () => {
-  const { sections } = imported({ ".git/HEAD": "", "docker/Dockerfile": `${Dockerfile}COPY . .` });
+  const files = { ".git/HEAD": "", "docker/Dockerfile": `${Dockerfile}COPY . .` };
+  expect(imported({ ...files, "docker/main.js": "" }).sections).toHaveProperty(
+    "images.builds.docker.context",
+    "docker",
+  );
+  const { sections } = imported(files);
   expect(sections["images"]).toEqual({ builds: { web: { context: ".", dockerfile: "docker/Dockerfile" } } });
 });
 
@@ -198,6 +203,7 @@ it.each([
   [{ "Dockerfile.dev": Dockerfile, "Dockerfile.prod": Dockerfile }, "Dockerfile.prod"],
   [{ "compose.local.yml": variant, "compose.prod.yml": variant }, "compose.local.yml"],
   [{ ".docker/Dockerfile": Dockerfile }, ".docker/Dockerfile"],
+  [{ ".docker/php/Dockerfile": Dockerfile, "api/Dockerfile": Dockerfile }, "api/Dockerfile"],
   [{ Dockerfile, "compose.local.yml": variant, "compose.prod.yml": "services: { web: {} }" }, "compose.local.yml"],
   [{ "ops/Dockerfile": Dockerfile, "ops/compose.yaml": variant }, "ops/compose.yaml"],
   [{ Dockerfile, "compose.test.yml": variant }, "only the Dockerfile"],

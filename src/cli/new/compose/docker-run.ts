@@ -1,4 +1,4 @@
-import { basename, join } from "node:path/posix";
+import { basename, join, relative } from "node:path/posix";
 import type { ProjectFiles } from "../app.ts";
 import { exists } from "../images/builds.ts";
 import { builtStage } from "../images/dockerfile.ts";
@@ -7,8 +7,9 @@ import { labelOf } from "../label-names.ts";
 import { isForMachine, readPorts } from "../network/ports.ts";
 import { isOwnSecret } from "../secrets/secret-names.ts";
 import { readmeOf } from "../source-files.ts";
-import { isFileName } from "./mounts.ts";
-import { wordsOf } from "./words.ts";
+import { isEmpty } from "../volumes/compose-claims.ts";
+import { isFileName, isWithin } from "./mounts.ts";
+import { type Command, commandsIn, valuesOf } from "./run-commands.ts";
 
 /** How a repository says that its Dockerfile is run. */
 export interface DocumentedRun {
@@ -27,22 +28,13 @@ export interface DocumentedRun {
   readonly skipped: readonly string[];
 }
 
-interface Command {
-  /** By their long names. */
-  readonly options: readonly (readonly [name: string, value: string])[];
-  readonly image: string;
-  readonly args: readonly string[];
-}
-
-/** @see https://docs.docker.com/reference/cli/docker/container/run/ */
-const longNames: Readonly<Record<string, string>> = { p: "publish", e: "env", v: "volume", u: "user" };
-const withoutValue = /^--(rm|detach|init|interactive|tty|publish-all|privileged|read-only|no-healthcheck)$|^-[ditP]+$/;
 /** Options that need nothing in a stack file, or that `ports` and `hasEnvFile` stand for. */
 const needless = /^(rm|detach|init|interactive|tty|publish(-all)?|name|restart|pull|user|platform|env-file|[ditP]+)$/;
 
 /** A value that only the reader has. */
 const toFillIn = /[$<>]|^\[.*\]$|\.\.\.|…/;
 const anExample = /your|example\.|path\/to|xxx|\.docker\.internal/i;
+const ofReader = /\.(key|pem|crt|conf|cfg|ini|toml|ya?ml)$/;
 
 /**
  * The first `docker run` of a Dockerfile's image: in the README, a page that it links to or that is about Docker, or the Dockerfile's comments.
@@ -57,22 +49,22 @@ export function documentedRun(name: string, dockerfile: string, files: ProjectFi
   );
   const pages = [...linked, ...named, dockerfile].map((path) => ({ page: path, text: files.text(path) ?? "" }));
   for (const { page, text } of [{ page: "the README", text: readme }, ...pages]) {
-    const all = ownCommands(text, name);
-    const first = all.find((command) => valuesOf(command, "publish").length > 0) ?? all[0];
+    const all = ownCommands(text, name, dockerfile, files).filter(startsServer);
+    const published = all.filter((command) => valuesOf(command, "publish").length > 0);
+    const first = published.find(({ args }) => args.length === 0) ?? published[0] ?? all[0];
     if (first === undefined) continue;
     const volumeOf = (value: string) => composeVolume(value, files.text(dockerfile) ?? "", files);
     const volumesOf = (command: Command) => valuesOf(command, "volume").flatMap((value) => volumeOf(value) ?? []);
     const isConverted = ([option, value]: Command["options"][number]) =>
       option === "env" ? hasValue(value) : option === "volume" ? volumeOf(value) !== undefined : needless.test(option);
     const { options, args } = first;
-    // Other commands print a help or open a shell.
-    const isServer = options.some(([option]) => /^(publish|detach|[it]*d[it]*$)/.test(option));
-    const missing = valuesOf(first, "volume").flatMap((value) =>
-      volumeOf(value) === undefined ? (value.split(":")[1] ?? []) : [],
-    );
-    const isOpen = (word: string) =>
-      toFillIn.test(word) || anExample.test(word) || missing.some((path) => word.includes(path));
-    const hasArgs = isServer && !args.some(isOpen);
+    // The reader's own files are missing in a new volume too.
+    const lacksFile = (word: string) =>
+      valuesOf(first, "volume").some(
+        (value) =>
+          word.includes(value.split(":")[1] ?? value) && (volumeOf(value) === undefined || ofReader.test(word)),
+      );
+    const hasArgs = !args.some((word) => toFillIn.test(word) || anExample.test(word) || lacksFile(word));
     const variables = valuesOf(first, "env").filter(hasValue);
     // Pages explain further variables with commands that end in `...`.
     const further = [...all, ...commandsIn(text).filter(({ image }) => !/\w/.test(image))]
@@ -94,16 +86,13 @@ export function documentedRun(name: string, dockerfile: string, files: ProjectFi
         ...options
           .filter((option) => !isConverted(option))
           .map(([option, value]) => `--${option} ${option === "env" ? nameOfVariable(value) : value}`.trim()),
-        ...(hasArgs || args.length === 0 ? [] : [args.join(" ")]),
+        ...(hasArgs ? [] : [args.join(" ")]),
         ...[...new Set(further)].map((variable) => `--env ${variable}`),
       ],
     };
   }
   return undefined;
 }
-
-const valuesOf = ({ options }: Command, name: string): string[] =>
-  options.flatMap(([option, value]) => (option === name ? value : []));
 
 const nameOfVariable = (pair: string): string => pair.replace(/=.*/s, "");
 
@@ -122,51 +111,42 @@ function composeVolume(option: string, dockerfile: string, files: ProjectFiles):
     copies.length === 0 ? target === config.WorkingDir : copies.some(({ destination }) => destination === target);
   const isInRepository = /^\.(\/|$)/.test(source) && (join(source, ".") === "." ? isCode : exists(join(source), files));
   if (isInRepository) return `${source}:${target}${mode}`;
-  return isFileName(target) || /\bro\b/.test(mode) ? undefined : `${labelOf(basename(target))}:${target}`;
-}
-
-/** The commands for an image that has the repository's name, or that the page builds; else for the only image that is not a known one. */
-function ownCommands(text: string, name: string): Command[] {
-  const nameOf = (image: string) => labelOf(basename(image).replace(/[:@].*/, ""));
-  const built = text.match(/(?<=\bdocker (buildx )?build .*(-t|--tag)[ =]"?)[\w./:-]+/g) ?? [];
-  const all = commandsIn(text).filter(({ image }) => /\w/.test(image) && !isForPrograms(image) && !portsOf(image));
-  const own = all.filter(({ image }) => [name, ...built.map(nameOf)].includes(nameOf(image)));
-  return own.length > 0 || new Set(all.map(({ image }) => nameOf(image))).size > 1 ? own : all;
-}
-
-/** Each `docker run` of a page. A backtick ends it, unless it starts a command substitution. */
-function commandsIn(text: string): Command[] {
-  const lines = text
-    .replace(/\\[ \t]*(#.*)?\r?\n/g, " ")
-    .match(/(?<=(^|[`$#>&]|sudo) *docker (container )?run) (?:(?<=[\s="])`\w[^`\r\n]*`|[^`\r\n])*/gm);
-  return (lines ?? []).map((line) =>
-    parseCommand(
-      line
-        .replace(/\$\(pwd\)|`pwd`|\$\{pwd\}|\$pwd\b|%cd%/gi, ".")
-        .replace(/\$\(openssl rand [^)]*\)/g, "random")
-        .replace(/\$\([^)]*\)|`[^`]*`|<[^<>]*>/g, "$$VALUE")
-        .replace(/\s(#|&&|\||>).*|;\s*$/, ""),
-    ),
+  const hidesFiles = copies.some(({ sources, destination, isFromContext }) =>
+    isWithin(target, destination)
+      ? isFromContext && sources.some((path) => !isEmpty(join(path, relative(destination, target)), files))
+      : destination === target || isWithin(destination, target),
   );
+  return hidesFiles || isFileName(target) || /\bro\b/.test(mode) ? undefined : `${labelOf(basename(target))}:${target}`;
 }
 
-function parseCommand(line: string): Command {
-  const words = wordsOf(line) ?? [];
-  const options: [string, string][] = [];
-  while (words[0]?.startsWith("-") === true) {
-    const word = words.shift() ?? "";
-    if (withoutValue.test(word)) {
-      options.push([word.replace(/^-+/, ""), ""]);
-      continue;
-    }
-    // `--env=A=b`, `-dp 80:80`, `-p80:80`
-    const [, long, short = "", attached] = /^(?:--([\w-]+)|-[dit]*(.))=?(.*)/s.exec(word) ?? [];
-    const [option, value] = [long ?? longNames[short] ?? short, attached || (words.shift() ?? "")];
-    const field = (names: string) => new RegExp(`(?:^|,)(?:${names})=([^,]*)`).exec(value)?.[1] ?? "";
-    options.push(
-      option === "mount" ? ["volume", `${field("source|src")}:${field("target|dst|destination")}`] : [option, value],
-    );
-  }
-  const [image = "", ...args] = words;
-  return { options, image, args };
+/** Other commands run tests, print a help or open a shell. */
+function startsServer(command: Command): boolean {
+  const { options, args } = command;
+  const isOpen = options.some(([option]) => /^(publish|detach|[it]*d[it]*$)/.test(option));
+  const isShell = valuesOf(command, "entrypoint").length > 0 || /^(\S*\/)?(ba|a|z)?sh$/.test(args[0] ?? "");
+  return !isShell && (isOpen || args.length === 0);
+}
+
+/** The commands for an image that has the repository's name, or that the page builds from the Dockerfile; else for the only one that may be it. */
+function ownCommands(text: string, name: string, dockerfile: string, files: ProjectFiles): Command[] {
+  const nameOf = (image: string) => labelOf(basename(image).replace(/[:@].*/, ""));
+  const builds = (text.match(/\bdocker (buildx )?build .*/g) ?? []).map((line) => ({
+    tag: /\s(?:-t|--tag)[ =]"?([\w./:-]+)/.exec(line)?.[1] ?? "",
+    isOther:
+      line.includes("--target") ||
+      join(/\s(?:-f|--file)[ =]"?([\w./-]+)/.exec(line)?.[1] ?? dockerfile) !== join(dockerfile),
+  }));
+  const isOther = (image: string) =>
+    builds.some((build) => build.tag === image) && builds.every((build) => build.tag !== image || build.isOther);
+  const all = commandsIn(text).filter(
+    ({ image }) => /\w/.test(image) && !isForPrograms(image) && !portsOf(image) && !isOther(image),
+  );
+  const own = all.filter(
+    ({ image }) => nameOf(image) === name || builds.some(({ tag }) => tag !== "" && nameOf(tag) === nameOf(image)),
+  );
+  if (own.length > 0 || new Set(all.map(({ image }) => nameOf(image))).size > 1) return own;
+  const exposed = Object.keys(builtStage(files.text(dockerfile) ?? "").config.ExposedPorts ?? {});
+  const hasPort = (command: Command) =>
+    readPorts(valuesOf(command, "publish"), undefined).some(({ number }) => exposed.includes(`${number}/tcp`));
+  return exposed.length === 0 || all.some(hasPort) ? all : [];
 }

@@ -44,7 +44,9 @@ export function composeOfDockerfile(
   { name, files, envFiles, dockerfile, notes: others = [] }: Directory,
   lacksPort = false,
 ): ComposeFile {
-  const run = documentedRun(name, dockerfile ?? "Dockerfile", files);
+  const documented = documentedRun(name, dockerfile ?? "Dockerfile", files);
+  // The user's own variables replace those of a document.
+  const run = documented && envFiles.length > 0 ? { ...documented, environment: {} } : documented;
   const { keys, notes: ofPort } = portKeys(files, { dockerfile, lacksPort, run });
   const { page, environment = {}, volumes = [], command = [], skipped = [] } = run ?? {};
   const ofFly = flySetting("destination", files);

@@ -1,6 +1,5 @@
 import { existsSync } from "node:fs";
 import { delimiter, dirname, join, resolve } from "node:path";
-import { isProduction } from "../../../../policy/check-policy.ts";
 import { attempt, withoutKeys } from "../../../plan/util/index.ts";
 import { workingDirectory } from "../../options/user-path.ts";
 import { readTextFile } from "../../../config/text-file.ts";
@@ -19,7 +18,7 @@ const overrideNames = ["compose", "docker-compose"].flatMap((name) => [
 
 /**
  * The files that Compose reads in a directory: those of COMPOSE_FILE, else its default file and the override file.
- * Unlike in Compose, a stack for production prefers a file for that, and a default file that cannot run alone gets its variant.
+ * Unlike in Compose, a default file that cannot run alone gets its variant, and only a stack for development does not prefer a file for production.
  *
  * @param files those of this directory
  * @returns their paths from it, and notes on the files besides the default one
@@ -60,35 +59,35 @@ export function findCompose(
     paths: [main, file],
     notes: [`${file} overrides it, as it is for ${file === forProduction ? "production" : "development"}; ${other}`],
   });
-  if (isProduction(stack) && forProduction !== undefined) {
-    const [defaults, services] = [servicesOf(main, directory), servicesOf(forProduction, directory)];
-    // It has only the differences if it or the default file cannot run alone, or if only the default one publishes ports.
-    if (!runsAlone(services) || !runsAlone(defaults) || (publishes(defaults) && !publishes(services)))
-      return overridden(forProduction);
-    const omitted = Object.keys(defaults).filter((name) => !(name in services));
-    const without = omitted.length === 0 ? "" : `, so there is no ${omitted.join(", ")}`;
-    return {
-      paths: [forProduction],
-      notes: [`this file for production is read instead of ${main}${without}; ${other}`],
-    };
+  const overrides = over === undefined ? [] : [over];
+  const ofCompose = overrides.map(
+    (file) => `${file} overrides it, as in Compose; set --from to the file itself to ignore that`,
+  );
+  if (forProduction === undefined && forDevelopment === undefined)
+    return { paths: [main, ...overrides], notes: ofCompose };
+  const defaults = servicesOf(main, directory);
+  const isBase =
+    over === undefined && Object.keys(defaults).length > 0 && !(runsAlone(defaults) && publishes(defaults));
+  if (isDevelopment(stack) && isBase && forDevelopment !== undefined) {
+    const services = servicesOf(forDevelopment, directory);
+    if (Object.keys(services).some((name) => name in defaults) && (publishes(services) || !runsAlone(defaults)))
+      return overridden(forDevelopment);
   }
-  const unread =
-    forProduction === undefined
-      ? []
-      : [
-          `${forProduction} is only read for a stack called prod, so check that expose publishes no server for development; ${other}`,
-        ];
-  if (over !== undefined)
-    return {
-      paths: [main, over],
-      notes: [`${over} overrides it, as in Compose; set --from to the file itself to ignore that`, ...unread],
-    };
-  const rest = forDevelopment ?? forProduction;
-  const isBase = (services: TypedMap) => !runsAlone(services) || !publishes(services);
-  return rest !== undefined && isBase(servicesOf(main, directory))
-    ? overridden(rest)
-    : { paths: [main], notes: unread };
+  if (forProduction === undefined) return { paths: [main, ...overrides], notes: ofCompose };
+  if (isDevelopment(stack) && !isBase) {
+    const unread = `${forProduction} is not read for the stack ${stack}, so check that expose publishes no server for development; ${other}`;
+    return { paths: [main, ...overrides], notes: [...ofCompose, unread] };
+  }
+  const services = servicesOf(forProduction, directory);
+  // It has only the differences if it or the default file cannot run alone, or if only the default one publishes ports.
+  if (!runsAlone(services) || !runsAlone(defaults) || (publishes(defaults) && !publishes(services)))
+    return overridden(forProduction);
+  const omitted = Object.keys(defaults).filter((name) => !(name in services));
+  const without = omitted.length === 0 ? "" : `, so there is no ${omitted.join(", ")}`;
+  return { paths: [forProduction], notes: [`this file for production is read instead of ${main}${without}; ${other}`] };
 }
+
+const isDevelopment = (stack: string): boolean => /^(dev|local)/.test(stack);
 
 const [production, development] = [/\bprod(uction)?\b/, /\b(local|dev(elopment)?)\b/];
 const withoutPurpose = /(^|\/)((docker-)?compose\.ya?ml|(Docker|Container)file(\.linux)?)$/;
@@ -107,14 +106,17 @@ export function obviousFile(files: ProjectFiles, stack: string): string | undefi
   const best = (paths: readonly string[]) => {
     // An image for development often lacks the code, which only a Compose file mounts.
     const variants =
-      isProduction(stack) || paths.some(isDockerfileName)
+      !isDevelopment(stack) || paths.some(isDockerfileName)
         ? [production, withoutPurpose, development]
         : [withoutPurpose, development, production];
     const [first, second] =
       variants.map((name) => paths.filter((path) => name.test(path))).find((some) => some.length > 0) ?? [];
     return second === undefined ? first : undefined;
   };
-  const all = ownFiles(files);
+  const found = ownFiles(files).filter((path) => isComposeName(path) || isDockerfileName(path));
+  // That directory may only have helpers.
+  const outside = found.filter((path) => !path.startsWith(".docker/"));
+  const all = outside.length > 0 ? outside : found;
   const complete = all.filter(isComposeName).filter((path) => {
     const services = attempt(() => parseCompose(files.text(path) ?? "", path).content["services"]);
     return isTypedMap(services) && runsAlone(services);

@@ -1,4 +1,4 @@
-import { join, relative } from "node:path/posix";
+import { basename, join, relative } from "node:path/posix";
 import type { ComposeService, ProjectFiles } from "../app.ts";
 import { envFilesOf } from "../compose/compose-environment.ts";
 import { pairsOf, type TypedMap } from "../compose/compose-file.ts";
@@ -9,7 +9,7 @@ import { isWithin, type Mount, mountsOf } from "../compose/mounts.ts";
 import { labelOf } from "../label-names.ts";
 import { isOwnCode } from "../network/call-graph.ts";
 import { isSecret } from "../secrets/secret-names.ts";
-import { isProgram, ownFiles } from "../source-files.ts";
+import { isProgram } from "../source-files.ts";
 import { isEmpty } from "../volumes/compose-claims.ts";
 import { readBuild } from "./builds.ts";
 import { copiedTo } from "./built-image.ts";
@@ -35,10 +35,7 @@ export function withMountedCode(service: ComposeService, files: ProjectFiles): C
   const code = mountedDirectories(keys, files).filter(({ source, target }) => {
     const signs = [
       target === image.config.WorkingDir,
-      (isWithin(target, image.config.WorkingDir ?? "/") && image.config.WorkingDir !== undefined
-        ? ownFiles(files, [source])
-        : (files.names(source) ?? [])
-      ).some(isProgram),
+      basename(source) === "src" || files.names(source)?.some(isProgram) === true,
     ];
     return !relative(source, context).startsWith("..") || (isData(target) ? signs.every(Boolean) : signs.some(Boolean));
   });

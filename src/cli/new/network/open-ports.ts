@@ -68,7 +68,13 @@ export function portsOfAll(
     const ofCode = built && tcp.find(({ number, published }) => set.includes(number) && published !== undefined);
     // A web server's own configuration may leave its usual port closed.
     const sites = (known?.port ?? publicImageFacts(image).port) === 80 ? sitePorts(service, files) : [];
-    const ofSite = sites.includes(80) ? undefined : all.find(({ number }) => sites.includes(number));
+    const ofSite = sites.includes(80)
+      ? undefined
+      : all.find(
+          ({ number, published }) =>
+            sites.includes(number) &&
+            (published !== undefined || written.every((port) => port.published === undefined)),
+        );
     // The server of a base image, such as PHP-FPM, runs unless something replaces its command.
     const ofBase =
       built?.hasPorts === false && !hasCommand

@@ -3,7 +3,7 @@ import { parseJson } from "../../../plan/util/index.ts";
 const secretName =
   /pass(word|wd|phrase)?(?![a-z])|(^|_)(pwd?|salt)$|secret|token|credential|erlang_cookie|(^|_)(api|access|private|encryption|master|app|auth)?_?key$/i;
 const noSecret =
-  /_(file|path|url|uri|ttl|expir\w*|length|min|max|enabled|type|name|id|algorithm|host(name)?|email|user|issuer|audience)$|^allow_|public/i;
+  /_(file|path|url|uri|ttl|expir\w*|length|min|max|enabled|type|name|id|algorithm|host(name)?|issuer|audience)$|^allow_|public/i;
 /** Switches, short numbers and paths are settings, regardless of the variable's name. */
 const setting = /^(true|false|yes|no|on|off|\d{1,3}|\/.*)$/i;
 /** A number or a duration under a name that goes on after the secret, such as `TOKEN_LIFETIME=15m`. */

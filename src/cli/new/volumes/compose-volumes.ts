@@ -104,7 +104,8 @@ function volumesOfImage({ keys, image: facts }: ComposeService, files: ProjectFi
   // The base of a built image may not have been read.
   if (facts !== undefined && facts.volumes.length > 0) return facts.volumes;
   // SQL Server declares none, and its container outlasts a restart only in Docker.
-  if (facts !== undefined && facts.built === undefined) return publicImageFacts(image).data ?? [];
+  const { internal = false, data = [] } = publicImageFacts(image);
+  if (facts !== undefined && facts.built === undefined) return internal ? data : [];
   return postgresRequirements(image ?? "") === "folder" ? [postgresData] : dataOf(image);
 }
 

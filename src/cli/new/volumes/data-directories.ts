@@ -1,5 +1,6 @@
 import { basename, dirname, join, relative } from "node:path/posix";
 import type { ComposeService, ProjectFiles } from "../app.ts";
+import { replicasOf } from "../compose-limits.ts";
 import { isWithin, mountsOf } from "../compose/mounts.ts";
 import { djangoOf } from "../django.ts";
 import { copiedTo } from "../images/built-image.ts";
@@ -15,11 +16,11 @@ const forData = /^(uploads?|media|storage|data)$/;
 
 /**
  * Adds the mounts for data that Docker keeps without one: among mounted code, which here comes from the image, and in the container's own
- * `/data`, which here does not outlast a restart.
+ * `/data`, which here does not outlast a restart. Replicas cannot share a volume.
  */
 export function withDataDirectories(service: ComposeService, files: ProjectFiles): ComposeService {
   const { keys, image } = service;
-  if (image?.built === undefined || !isOwnCode(service, files)) return service;
+  if (image?.built === undefined || !isOwnCode(service, files) || replicasOf(keys) !== undefined) return service;
   const code = mountedDirectories(keys, files).filter(
     ({ source, target, readOnly }) => !readOnly && copiedTo(target, service, files).includes(join(source, ".")),
   );
@@ -32,14 +33,18 @@ export function withDataDirectories(service: ComposeService, files: ProjectFiles
     return [...new Set([...found, ...below])].flatMap((path) => {
       const mount = { source: `./${path}`, target: join(target, relative(source, path)) };
       // Only a named volume starts with the image's files.
-      return isEmpty(path, files) ? mount : canCopy(service, files) ? { ...mount, source: labelOf(path) } : [];
+      return isEmpty(path, files)
+        ? mount
+        : canCopy(service, files)
+          ? { ...mount, source: `${labelOf(path)}.among-code` }
+          : [];
     });
   });
   const { Env, Entrypoint, Cmd } = image.built.own;
   const settings = [...Object.values(variablesOf(Env)), ...(Entrypoint ?? []), ...(Cmd ?? [])];
   const usesData = settings.some((text) => /(^|[\s=:])\/+data(\/|\s|$)/.test(text));
   const isOfImage = image.config.WorkingDir === "/data" || copiedTo("/data", service, files).length > 0;
-  const inContainer = usesData && !isOfImage ? [{ source: `${service.label}-data`, target: "/data" }] : [];
+  const inContainer = usesData && !isOfImage ? [{ target: "/data" }] : [];
   const kept = [...image.volumes, ...mountsOf(keys).map(({ target }) => target)];
   const added = [...amongCode, ...inContainer].filter(
     ({ target }) => !kept.some((path) => path === target || isWithin(path, target)),

@@ -93,7 +93,7 @@ export function belowMount(
   return volume === undefined || !isServer ? { volumes } : { volumes, env: { PGDATA: `${volume.mountPath}/pgdata` } };
 }
 
-/** The arguments with which MySQL 5 accepts a new volume that has lost+found. */
+/** The arguments with which MySQL 5.6 and 5.7 accept a new volume that has lost+found. */
 export function forOldMysql(
   image: string | undefined,
   {
@@ -104,7 +104,10 @@ export function forOldMysql(
 ): readonly string[] {
   const server = databaseServer({ image: image ?? "", command, args });
   const isNeeded =
-    server?.engine === "mysql" && server.major === 5 && server.isCertain && Object.keys(volumes).length > 0;
+    server?.engine === "mysql" &&
+    /:5(\.[67]|-|@|$)/.test(image ?? "") &&
+    server.isCertain &&
+    Object.keys(volumes).length > 0;
   return isNeeded ? [...args, "--ignore-db-dir=lost+found"] : args;
 }
 
