@@ -94,6 +94,7 @@ it.each([
   ["[Run](docs/run.md)", { "docs/run.md": "docker run -v a:/a web" }, "/a"],
   ["", { Dockerfile: `${Dockerfile}# docker run -d -v a:/a web` }, "/a"],
   ["docker run -p 80:80 \\ # for browsers\n -v a:/a web", {}, "/a"],
+  ["docker run -p 80:80 `#optional` \\\n -v a:/a web", {}, "/a"],
   ["", { "DOCKER.md": "docker run -v a:/a web" }, "/a"],
   ["docker run -p 80:80 web\ndocker run -p 80:80 -v ./certs:/certs web --cert /certs/a.pem", {}, undefined],
   ["", { "fly.toml": '[[mounts]]\ndestination = "/a"' }, "/a"],

@@ -69,7 +69,7 @@ export function documentedRun(name: string, dockerfile: string, files: ProjectFi
     // Pages explain further variables with commands that end in `...`.
     const further = [...all, ...commandsIn(text).filter(({ image }) => !/\w/.test(image))]
       .flatMap((command) => valuesOf(command, "env").map(nameOfVariable))
-      .filter((variable) => !valuesOf(first, "env").map(nameOfVariable).includes(variable));
+      .filter((variable) => variable !== "" && !valuesOf(first, "env").map(nameOfVariable).includes(variable));
     return {
       page,
       ports: readPorts(valuesOf(first, "publish"), undefined).map(({ number }) => number),

@@ -19,6 +19,7 @@ export const valuesOf = ({ options }: Command, name: string): string[] =>
 /** Each `docker run` of a page. A backtick ends it, unless it starts a command substitution. */
 export function commandsIn(text: string): Command[] {
   const lines = text
+    .replace(/ `#[^`\n]*`/g, "")
     .replace(/[\\^][ \t]*(#.*)?\r?\n/g, " ")
     .match(/(?<=(^|[`$#&]|sudo) *docker (container )?run) (?:(?<=[\s="])`\w[^`\r\n]*`|[^`\r\n])*/gm);
   return (lines ?? []).map((line) =>
