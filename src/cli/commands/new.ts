@@ -28,9 +28,9 @@ import { installedPackage } from "../../system/package-manager.ts";
 import { packageRoot, projectRoot } from "../../system/paths.ts";
 import { labelOf } from "../new/label-names.ts";
 import { stackFile } from "../../engine/stack-file/read-stack.ts";
-import { readKubeconfig, toolCluster } from "../../local/tool-clusters.ts";
+import { isToolContext, readKubeconfig, toolCluster } from "../../local/tool-clusters.ts";
 import { imageReference } from "../../plan/images/index.ts";
-import { count, list, withoutKeys } from "../../plan/util/index.ts";
+import { count, list, mapOf, withoutKeys } from "../../plan/util/index.ts";
 import { printLine } from "../output.ts";
 import { inspectStack } from "./inspect.ts";
 
@@ -138,6 +138,15 @@ export async function newStack(argv: string[], findLocal = localCluster, read = 
     !app.remarks.some((remark) => remark.text.includes(fill))
   )
     printLine(`volumes start empty; to copy existing data: ${fill} SERVICE/VOLUME DIRECTORY`);
+  const exposed = Object.entries(mapOf(sections["services"])).flatMap(([name, service]) =>
+    "expose" in mapOf(service) ? name : [],
+  );
+  if (exposed.length > 0 && !isNew && cluster.isLocal !== true && !isToolContext(cluster.context))
+    printLine(
+      inLines(
+        `expose gives ${list(exposed)} a load balancer, which in a cloud is public; remove it from those that are only for developers`,
+      ),
+    );
   for (const note of monitoringNotes(app.sections, hasPrometheus, isNew)) printLine(inLines(note));
   saveSecrets(stack, secrets);
   if (isNew)

@@ -6,7 +6,7 @@ import { ownFiles } from "./source-files.ts";
 /** What the settings of a Django project say that neither its Dockerfile nor its Compose file does. */
 export interface DjangoProject {
   readonly allowsAnyHost: boolean;
-  /** The directory for uploads, from the Compose file's. */
+  /** The directory for uploads: from the Compose file's, or an absolute one in the container. */
   readonly uploads: string | undefined;
 }
 
@@ -22,8 +22,9 @@ export function djangoOf({ keys }: Pick<ComposeService, "keys">, files: ProjectF
   if (script === undefined || settings === "") return undefined;
   // `BASE_DIR / "media"` or `os.path.join(BASE_DIR, "media")`
   const [, media] = /^MEDIA_ROOT\s*=[^\n"']*\bBASE_DIR\s*[/,]\s*["']([\w/-]+)["']\)*\s*$/m.exec(settings) ?? [];
+  const [, absolute] = /^MEDIA_ROOT\s*=\s*["']((?:\/[\w-]+)+)\/?["']\s*$/m.exec(settings) ?? [];
   return {
     allowsAnyHost: /^ALLOWED_HOSTS\b.*["']\*["']/m.test(settings),
-    uploads: media && join(dirname(script), media, "."),
+    uploads: absolute ?? (media && join(dirname(script), media, ".")),
   };
 }

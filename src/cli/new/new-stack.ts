@@ -64,17 +64,19 @@ export function appOf(source: Source | undefined, responses: UserInput): Transla
     translateCompose(composeOfDockerfile(source, lacksPort), files, { ...responses, directory });
   const first = translate(false);
   const app = first.open.ports.length > 0 ? translate(true) : first;
-  // The documented command may keep the app from other machines.
-  if (documentedRun(source.name, source.dockerfile ?? "Dockerfile", files)?.isLocal === true) return app;
+  const { isLocal = false, ports: published = [] } =
+    documentedRun(source.name, source.dockerfile ?? "Dockerfile", files) ?? {};
+  if (isLocal) return app;
+  const othersOf = (service: object, isPublished: boolean) =>
+    Object.values(mapOf(mapOf(service)["ports"])).filter(
+      (other) => other !== mapOf(service)["port"] && published.includes(Number(other)) === isPublished,
+    );
   const sections = mapWorkloads(app.sections, (item) =>
-    "port" in item ? { ...item, expose: { port: item.port } } : item,
+    "port" in item ? { ...item, expose: withoutEmptyFields({ port: item.port, ports: othersOf(item, true) }) } : item,
   );
   const remarks = Object.values(mapOf(sections["services"])).flatMap((service) => {
-    const { port, ports } = mapOf(service);
-    const others = Object.values(mapOf(ports))
-      .filter((other) => other !== port)
-      .map(String);
-    const text = `only port ${String(port)} of the image is available outside the cluster; if users need ${others.join(" or ")}: add it to expose.ports`;
+    const others = othersOf(mapOf(service), false).map(String);
+    const text = `the image's port ${others.join(" or ")} is not available outside the cluster; if users need it: add it to expose.ports`;
     return others.length === 0 ? [] : { line: 1, text };
   });
   return { ...app, sections, remarks: [...app.remarks, ...remarks] };

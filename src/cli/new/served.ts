@@ -102,7 +102,9 @@ function checksHostHeader(service: ComposeService, { environments, files }: App)
     /(ALLOWED|TRUSTED)_?(HOSTS?|DOMAINS)$/i.test(name),
   );
   if (lists.length > 0) return lists.some(([, hosts]) => !hosts.split(/[\s,"'[\]]+/).includes("*"));
-  return hasInContext(["manage.py", "config.ru"], service.keys, files);
+  return (
+    hasInContext(["manage.py", "config.ru"], service.keys, files) || djangoOf(service, files)?.allowsAnyHost === false
+  );
 }
 
 /** The health check of the image, with the keys that the Compose file sets. */

@@ -207,7 +207,7 @@ function openCompose(
   const { content } = loaded;
   if (Object.keys(content["services"] ?? {}).length === 0)
     throw new Error(
-      `${first} has no services, so it is not a Compose file; set another with --from, or indent a file of Compose 1 below services:`,
+      `${first} has no key services; set another file with --from, or indent a file of Compose 1 below services:`,
     );
   const compose = withOwnApp(written, content["services"] as TypedMap, files);
   const project = compose === written ? loaded : loadProject(compose, files, variables);

@@ -67,6 +67,16 @@ it("writes the sample app's stack, and never overwrites one", async () => {
   expect(readFileSync(file, "utf8")).toBe(before);
 });
 
+it.each([
+  ["my-eks", true],
+  ["kind-x", false],
+])("says on %s that a load balancer may be public: %s", async (context, isSaid) => {
+  const write = vi.spyOn(process.stdout, "write").mockReturnValue(true);
+  onTestFinished(() => write.mockRestore());
+  await newStack([stack, "--from", "app", "--context", context, "--registry", "localhost:5001"]);
+  expect(write.mock.calls.join().includes("expose gives app a load balancer")).toBe(isSaid);
+});
+
 it("chooses Grafana if its image can be pulled, and the stack then builds nothing of quorum's", async () => {
   const registry = await FakeRegistry.start();
   onTestFinished(() => registry.stop());

@@ -66,6 +66,10 @@ it("no volume hides a directory of the repository", () => {
   );
 });
 
+it("each port that the command publishes is exposed", () => {
+  expect(documented("docker run -p 8080:8080 -p 8081:8081 web").web["expose"]).toEqual({ port: 8080, ports: [8081] });
+});
+
 it("a port on loopback is not exposed", () => {
   const { web, said } = documented("docker run -p 127.0.0.1:80:4000 web");
   expect([web["port"], web["expose"]]).toEqual([4000, undefined]);

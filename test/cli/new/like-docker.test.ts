@@ -54,7 +54,7 @@ it.each([
 
 it.each([
   [{ web }, {}, "files written by web are lost at each restart"],
-  [{ web }, { "manage.py": "", "shop/settings.py": "ALLOWED_HOSTS = []" }, "Django in web only answers"],
+  [{ web }, { "app/manage.py": "", "app/shop/settings.py": "ALLOWED_HOSTS = []" }, "Django in web only answers"],
   [{ web }, { Dockerfile: `${Dockerfile}RUN echo 'me ALL=ALL' >> /etc/sudoers\nUSER 7` }, "sudo does not work in web"],
   [{ web }, { "site.conf": "resolver 127.0.0.11;" }, "site.conf has Docker's DNS server"],
   [{ web: { ...web, ports: ["5000-5020:5000-5020/udp"] } }, {}, "web only gets the first 20 ports"],
@@ -79,6 +79,8 @@ it.each([
   [{ ...web, volumes: [".:/srv", "own:/srv/upload"] }, { "upload/.keep": "" }, ["/srv/upload"]],
   [mounted, { Dockerfile: `${Dockerfile}RUN true`, "upload/.keep": "", "upload/a.png": "" }, ["/srv/upload"]],
   [web, { "upload/.keep": "" }, []],
+  [web, django("MEDIA_ROOT = '/vol/web/media'"), ["/vol/web/media"]],
+  [{ ...web, volumes: ["all:/vol/web"] }, django("MEDIA_ROOT = '/vol/web/media'"), ["/vol/web"]],
   [{ ...mounted, scale: 2 }, { "upload/.keep": "" }, []],
   [
     { ...web, volumes: ["./data:/srv/data"] },

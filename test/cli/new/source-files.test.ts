@@ -348,8 +348,10 @@ it.each([
 });
 
 it("names the ports of a Dockerfile that are not exposed", () => {
-  expect(imported({ Dockerfile: `${Dockerfile}EXPOSE 2525 8000` }).said).toMatch(/only port 2525 .* need 8000: add/);
-  expect(imported({ Dockerfile: `${Dockerfile}EXPOSE 8000` }).said).not.toContain("only port");
+  expect(imported({ Dockerfile: `${Dockerfile}EXPOSE 2525 8000` }).said).toMatch(
+    /port 8000 is not available outside .* expose.ports/,
+  );
+  expect(imported({ Dockerfile: `${Dockerfile}EXPOSE 8000` }).said).not.toContain("is not available");
 });
 
 it("names variables and build arguments with the local URL of a published port", () => {

@@ -35,7 +35,7 @@ export function readComposeFile(written: string, file: string): ComposeFile {
   const compose = parseCompose(written, file);
   if (!isTypedMap(compose.content["services"]) && compose.content["include"] === undefined)
     throw new Error(
-      `${file} has no services, so it is not a Compose file; set another with --from, or indent a file of Compose 1 below services:`,
+      `${file} has no key services; set another file with --from, or indent a file of Compose 1 below services:`,
     );
   return compose;
 }

@@ -107,7 +107,10 @@ function portKeys(files: ProjectFiles, { dockerfile = "Dockerfile", lacksPort, r
       .filter((port) => !isDatabasePort(port) && (published.length > 0 ? published.includes(port) : isOpen(port)));
   const only = (ports: readonly number[]) => (new Set(ports).size === 1 ? String(ports[0]) : undefined);
   const ofFly = published.length > 0 ? undefined : flySetting("internal_port", files);
-  const documented = ofFly === undefined ? (only(published) ?? only(after("http://")) ?? only(after(""))) : undefined;
+  const documented =
+    ofFly === undefined
+      ? (only(published) ?? only(after("http://")) ?? only(after("")) ?? published[0]?.toString())
+      : undefined;
   // As on Heroku and Cloud Run, the platform chooses the port.
   const takesPort = lacksPort && /^(CMD|ENTRYPOINT)\b.*\$\{?PORT\b/m.test(text);
   const port = ofFly ?? documented ?? (takesPort ? "8080" : undefined);
@@ -121,7 +124,12 @@ function portKeys(files: ProjectFiles, { dockerfile = "Dockerfile", lacksPort, r
   ].filter((note) => note !== undefined);
   return {
     keys:
-      port === undefined ? {} : { expose: [port, ...exposed.filter((other) => other !== `${port}/tcp`)], environment },
+      port === undefined
+        ? {}
+        : {
+            expose: [...new Set([`${port}/tcp`, ...published.map((other) => `${other}/tcp`), ...exposed])],
+            environment,
+          },
     notes,
   };
 }

@@ -99,7 +99,7 @@ function reportWithoutPort({ services, jobs, ports, report }: App): void {
     if (!jobs.has(name) && !ports.has(name))
       report(
         ["services", name],
-        "no port is known for {}; if it listens: set port, and add it to calls of its clients; if it runs once and ends: move it to quorum:jobs",
+        "no port is known for {}; if it listens: set port, and expose or the calls of its clients; if it runs once and ends: move it to quorum:jobs",
         name,
       );
 }

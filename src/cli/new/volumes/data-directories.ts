@@ -16,40 +16,48 @@ const forData = /^(uploads?|media|storage|data)$/;
 
 /**
  * Adds the mounts for data that Docker keeps without one: among mounted code, which here comes from the image, and in the container's own
- * `/data`, which here does not outlast a restart. Replicas cannot share a volume.
+ * directories, which here do not outlast a restart. Replicas cannot share a volume.
  */
 export function withDataDirectories(service: ComposeService, files: ProjectFiles): ComposeService {
   const { keys, image } = service;
   if (image?.built === undefined || !isOwnCode(service, files) || replicasOf(keys) !== undefined) return service;
-  const code = mountedDirectories(keys, files).filter(
-    ({ source, target, readOnly }) => !readOnly && copiedTo(target, service, files).includes(join(source, ".")),
-  );
-  const uploads = code.length === 0 ? undefined : djangoOf(service, files)?.uploads;
-  const amongCode = code.flatMap(({ source, target }) => {
-    const found = (files.names(source) ?? [])
-      .map((name) => join(source, name))
-      .filter((path) => forData.test(basename(path)) && files.names(path)?.some((name) => placeholder.test(name)));
-    const below = uploads !== undefined && !relative(source, dirname(uploads)).startsWith("..") ? [uploads] : [];
-    return [...new Set([...found, ...below])].flatMap((path) => {
-      const mount = { source: `./${path}`, target: join(target, relative(source, path)) };
-      // Only a named volume starts with the image's files.
-      return isEmpty(path, files)
-        ? mount
-        : canCopy(service, files)
-          ? { ...mount, source: `${labelOf(path)}.among-code` }
-          : [];
-    });
-  });
-  const { Env, Entrypoint, Cmd } = image.built.own;
-  const settings = [...Object.values(variablesOf(Env)), ...(Entrypoint ?? []), ...(Cmd ?? [])];
-  const usesData = settings.some((text) => /(^|[\s=:])\/+data(\/|\s|$)/.test(text));
-  const isOfImage = image.config.WorkingDir === "/data" || copiedTo("/data", service, files).length > 0;
-  const inContainer = usesData && !isOfImage ? [{ target: "/data" }] : [];
+  const { uploads } = djangoOf(service, files) ?? {};
   const kept = [...image.volumes, ...mountsOf(keys).map(({ target }) => target)];
-  const added = [...amongCode, ...inContainer].filter(
-    ({ target }) => !kept.some((path) => path === target || isWithin(path, target)),
-  );
+  const isKept = (directory: string) => kept.some((path) => path === directory || isWithin(path, directory));
+  const own = [...(usesData(service, files) ? ["/data"] : []), ...(uploads?.startsWith("/") === true ? [uploads] : [])]
+    .filter((target) => !kept.some((path) => isWithin(target, path)))
+    .map((target) => ({ target }));
+  const added = [...amongCode(service, uploads, files), ...own].filter(({ target }) => !isKept(target));
   return added.length === 0
     ? service
     : { ...service, keys: { ...keys, volumes: [keys["volumes"] ?? [], added].flat() } };
+}
+
+function amongCode(
+  service: ComposeService,
+  uploads: string | undefined,
+  files: ProjectFiles,
+): { source: string; target: string }[] {
+  return mountedDirectories(service.keys, files)
+    .filter(({ source, target, readOnly }) => !readOnly && copiedTo(target, service, files).includes(join(source, ".")))
+    .flatMap(({ source, target }) => {
+      const found = (files.names(source) ?? [])
+        .map((name) => join(source, name))
+        .filter((path) => forData.test(basename(path)) && files.names(path)?.some((name) => placeholder.test(name)));
+      const isBelow = uploads?.startsWith("/") === false && !relative(source, dirname(uploads)).startsWith("..");
+      return [...new Set([...found, ...(isBelow ? [uploads] : [])])].flatMap((path) => {
+        const mount = { source: `./${path}`, target: join(target, relative(source, path)) };
+        if (isEmpty(path, files)) return mount;
+        // Only a named volume starts with the image's files.
+        return canCopy(service, files) ? { ...mount, source: `${labelOf(path)}.among-code` } : [];
+      });
+    });
+}
+
+/** Whether the settings of a Dockerfile name /data, to which it copies nothing. */
+function usesData(service: ComposeService, files: ProjectFiles): boolean {
+  const { Env, Entrypoint, Cmd, WorkingDir } = service.image?.built?.own ?? {};
+  const settings = [...Object.values(variablesOf(Env)), ...(Entrypoint ?? []), ...(Cmd ?? [])];
+  const isNamed = settings.some((text) => /(^|[\s=:])\/+data(\/|\s|$)/.test(text));
+  return isNamed && WorkingDir !== "/data" && copiedTo("/data", service, files).length === 0;
 }

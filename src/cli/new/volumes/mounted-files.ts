@@ -46,7 +46,7 @@ function emptyEnv({ keys, image }: ComposeService, files: ProjectFiles): Record<
 }
 
 /**
- * Entries of `pod.volumes` that make mounted scripts executable. The images of databases read their initial scripts into their own shell
+ * Entries of `pod.volumes` that set the modes of mounted files: scripts are executable. The images of databases read their initial scripts into their own shell
  * unless they are executable, so those do not count.
  *
  * @param strings contents of the files that `config` only names
@@ -62,16 +62,11 @@ export function scriptVolumes(
       ([path, file]) =>
         (typeof file === "string" ? file : (strings[path] ?? "")).startsWith("#!") && !path.includes("-initdb.d/"),
     );
-  const mode = hasScript(secrets)
-    ? isRoot
-      ? 0o555
-      : 0o550
-    : isRoot && Object.keys(secrets).length > 0
-      ? 0o444
-      : undefined;
+  const mode = (hasScript(secrets) ? 0o555 : 0o444) & (isRoot ? 0o777 : 0o770);
+  const isDefault = mode === 0o440 || Object.keys(secrets).length === 0;
   return [
     ...(hasScript(config) ? [{ name: "config-files", configMap: { defaultMode: 0o755 } }] : []),
-    ...(mode === undefined ? [] : [{ name: "secrets-files", secret: { defaultMode: mode } }]),
+    ...(isDefault ? [] : [{ name: "secrets-files", secret: { defaultMode: mode } }]),
   ];
 }
 
