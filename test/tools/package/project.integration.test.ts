@@ -59,7 +59,7 @@ describe("init", () => {
     shop.write({
       "deploy/Pulumi.dev.yaml": shop
         .read("deploy/Pulumi.dev.yaml")
-        .replace("image: shop,", "image: shop, env: { MODE: fast },"),
+        .replace(/( +)image: shop\n/, "$&$1env: { MODE: fast }\n"),
     });
     expect(await shop.shell("node $QUORUM diff --base HEAD")).toContain("MODE");
   });
