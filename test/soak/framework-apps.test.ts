@@ -310,7 +310,7 @@ const repositories = new Map<string, UserRepository>();
 
 beforeAll(async () => {
   const archive = await packageArchive();
-  for (const { name, generate = "" } of [...apps, ...["flask", "documented"].map((name) => ({ name, generate: "" }))]) {
+  for (const { name, generate = "" } of [...apps, ...["flask", "documented", "mounted"].map((name) => ({ name, generate: "" }))]) {
     const user = new UserRepository(name);
     repositories.set(name, user);
     await user.shell(`git init --quiet\n${generate}\nnpm install -D ${archive}`);
@@ -394,4 +394,33 @@ require("http").createServer(async (request, response) => {
   expect([await ask("outside/80"), await ask("outside/9477")]).toEqual(["rates", "blocked"]);
   await kubectl(["delete", "pods", "-n", "documented-dev-baseline", "-l", "app=documented"]);
   await answerAt("http://localhost:9476/notes", "notes:first");
+});
+
+test("a published image runs mounted code, and reads what a job before it wrote to their volume", async () => {
+  const files = {
+    "code/main.cjs": `const fs = require("fs");
+require("http").createServer(async (request, response) => {
+  const text = new URLSearchParams(await require("stream/consumers").text(request)).get("text");
+  fs.appendFileSync("notes", text ?? "");
+  response.end(fs.readFileSync("/static/heading", "utf8") + fs.readFileSync("notes"));
+}).listen(3000);
+`,
+    "compose.yaml": `services:
+  mounted:
+    image: node:24-slim
+    user: "1000"
+    working_dir: /srv/code
+    command: node main.cjs
+    ports: ["9478:3000"]
+    volumes: ["./code:/srv/code", "static:/static"]
+    depends_on: { prepare: { condition: service_completed_successfully } }
+  prepare:
+    image: node:24-slim
+    user: "1000"
+    command: [sh, -c, "printf notes: >/static/heading"]
+    volumes: ["static:/static"]
+volumes: { static: null }
+`,
+  };
+  await expectToRun({ name: "mounted", port: 9478, files });
 });
