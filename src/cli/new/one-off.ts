@@ -1,24 +1,12 @@
 import type { ComposeService } from "./app.ts";
-import { isTypedMap, type TypedMap } from "./compose/compose-file.ts";
+import type { TypedMap } from "./compose/compose-file.ts";
+import { conditionOf, waitingFor } from "./compose/conditions.ts";
 import type { App } from "./compose-service.ts";
 import { publicImage } from "./images/builds.ts";
 import { copiedStrings } from "./images/built-image.ts";
 import { isForPrograms, portsOf } from "./images/image-ports.ts";
 import { isOwnCode } from "./network/call-graph.ts";
 import { commandOf, dependenciesOf, namesOther } from "./network/detected-calls.ts";
-
-/**
- * The services that wait for one to finish. That is the only sign of a job in Compose: servers also have `restart: "no"`, and steps
- * that end also have `on-failure`.
- */
-export function waitingFor(name: string, all: readonly ComposeService[]): ComposeService[] {
-  return all.filter((service) => conditionOf(service, name) === "service_completed_successfully");
-}
-
-export function conditionOf({ keys: { depends_on: depends } }: ComposeService, name: string): unknown {
-  const dependency = isTypedMap(depends) ? depends[name] : undefined;
-  return isTypedMap(dependency) ? dependency["condition"] : undefined;
-}
 
 /**
  * `after` of a service: those whose health it waits for, and for built code its other dependencies and the databases that it can call. These

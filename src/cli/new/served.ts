@@ -11,7 +11,7 @@ import { publicImageFacts } from "./images/public-images.ts";
 import { replicasOf } from "./compose-limits.ts";
 import { commandOf } from "./network/detected-calls.ts";
 import type { Port } from "./network/ports.ts";
-import { conditionOf } from "./one-off.ts";
+import { conditionOf } from "./compose/conditions.ts";
 import type { App } from "./compose-service.ts";
 
 /** Delve, JDWP, debugpy and Node's inspector run any client's code. */

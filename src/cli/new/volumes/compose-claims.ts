@@ -3,7 +3,7 @@ import type { ComposeService, ProjectFiles, Report } from "../app.ts";
 import type { Typed } from "../compose/compose-file.ts";
 import { isNamed, isWithin, type Mount } from "../compose/mounts.ts";
 import { labelOf } from "../label-names.ts";
-import { waitingFor } from "../one-off.ts";
+import { waitingFor } from "../compose/conditions.ts";
 import type { DockerVolumes } from "./docker-volumes.ts";
 
 /** A volume in the stack file's format. */
