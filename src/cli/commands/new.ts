@@ -14,7 +14,7 @@ import { readImages } from "../new/images/read-images.ts";
 import { withLikes } from "../new/like.ts";
 import { withFittedEntries } from "../new/manifests/cluster-objects.ts";
 import { localCluster, newLocalCluster } from "../new/local-cluster.ts";
-import { appOf, type ClusterChoice, withCluster } from "../new/new-stack.ts";
+import { appOf, type ClusterChoice, isOnThisMachine, withCluster } from "../new/new-stack.ts";
 import { inLines } from "../new/remarks.ts";
 import { openSource, type Source } from "../new/sources.ts";
 import { stackText } from "../new/stack-file-text.ts";
@@ -28,7 +28,7 @@ import { installedPackage } from "../../system/package-manager.ts";
 import { packageRoot, projectRoot } from "../../system/paths.ts";
 import { labelOf } from "../new/label-names.ts";
 import { stackFile } from "../../engine/stack-file/read-stack.ts";
-import { isToolContext, readKubeconfig, toolCluster } from "../../local/tool-clusters.ts";
+import { readKubeconfig, toolCluster } from "../../local/tool-clusters.ts";
 import { imageReference } from "../../plan/images/index.ts";
 import { count, list, mapOf, withoutKeys } from "../../plan/util/index.ts";
 import { printLine } from "../output.ts";
@@ -141,7 +141,7 @@ export async function newStack(argv: string[], findLocal = localCluster, read = 
   const exposed = Object.entries(mapOf(sections["services"])).flatMap(([name, service]) =>
     "expose" in mapOf(service) ? name : [],
   );
-  if (exposed.length > 0 && !isNew && cluster.isLocal !== true && !isToolContext(cluster.context))
+  if (exposed.length > 0 && !isOnThisMachine(cluster))
     printLine(
       inLines(
         `expose gives ${list(exposed)} a load balancer, which in a cloud is public; remove it from those that are only for developers`,

@@ -1,5 +1,6 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join, relative, sep } from "node:path";
+import { isProduction } from "../../../policy/check-policy.ts";
 import { stringify } from "yaml";
 import { isEphemeral } from "../../config/ephemeral.ts";
 import { readStackSource } from "../../engine/stack-file/read-stack.ts";
@@ -97,7 +98,7 @@ function findStacks(root: string): Pick<Repository, "stacks" | "template"> {
     return local !== true && !isToolContext(String(context));
   });
   const rank = (stack: string) =>
-    stack.startsWith("prod") ? 1 : -firstStages.toReversed().findIndex((start) => stack.startsWith(start)) - 1;
+    isProduction(stack) ? 1 : -firstStages.toReversed().findIndex((start) => stack.startsWith(start)) - 1;
   const stacks = remote
     .flatMap(({ stack, values }) => (isEphemeral(values) ? [] : stack))
     .sort((a, b) => rank(a) - rank(b));

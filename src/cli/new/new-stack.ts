@@ -1,6 +1,5 @@
 import { isToolContext } from "../../local/tool-clusters.ts";
 import { mapOf, mapValues, withoutEmptyFields } from "../../plan/util/index.ts";
-import { documentedRun } from "./compose/docker-run.ts";
 import { composeOfDockerfile } from "./compose/dockerfile-project.ts";
 import { mapWorkloads, withOwnDisk, withSmallRequests } from "./own-disk.ts";
 import type { Remark } from "./remarks.ts";
@@ -64,8 +63,7 @@ export function appOf(source: Source | undefined, responses: UserInput): Transla
     translateCompose(composeOfDockerfile(source, lacksPort), files, { ...responses, directory });
   const first = translate(false);
   const app = first.open.ports.length > 0 ? translate(true) : first;
-  const { isLocal = false, ports: published = [] } =
-    documentedRun(source.name, source.dockerfile ?? "Dockerfile", files) ?? {};
+  const { isLocal = false, ports: published = [] } = source.run ?? {};
   if (isLocal) return app;
   const othersOf = (service: object, isPublished: boolean) =>
     Object.values(mapOf(mapOf(service)["ports"])).filter(
@@ -97,11 +95,14 @@ export function withCluster(sections: Readonly<Record<string, unknown>>, choice:
   };
 }
 
+export const isOnThisMachine = ({ isLocal, controlPlane, context }: ClusterChoice): boolean =>
+  isLocal === true || controlPlane !== undefined || isToolContext(context);
+
 /** Builds name the platform of ARM nodes, for when there is no cluster record. Nodes on this machine differ from one developer to the next. */
 function withPlatform(images: Readonly<Record<string, unknown>>, choice: ClusterChoice): object {
-  const { platforms: [platform = "linux/amd64", another] = [], isLocal, context } = choice;
-  const isOwn = isLocal === true || choice.controlPlane !== undefined || isToolContext(context);
-  if (isOwn || platform === "linux/amd64" || another !== undefined || images["builds"] === undefined) return images;
+  const { platforms: [platform = "linux/amd64", another] = [] } = choice;
+  if (isOnThisMachine(choice) || platform === "linux/amd64" || another !== undefined || images["builds"] === undefined)
+    return images;
   const builds = mapValues(mapOf(images["builds"]), (build) => {
     const keys = mapOf(build);
     return "platforms" in keys ? keys : { ...keys, platform: keys["platform"] ?? platform };

@@ -4,7 +4,7 @@ import { isTypedMap } from "./compose/compose-file.ts";
 import { djangoOf } from "./django.ts";
 import { probeTarget, type Health, healthOf } from "./health.ts";
 import { hasInContext, publicImage } from "./images/builds.ts";
-import { copiedConfigs } from "./images/built-image.ts";
+import { configTexts } from "./images/built-image.ts";
 import { variablesOf } from "./images/dockerfile.ts";
 import { isForPrograms, portsOf } from "./images/image-ports.ts";
 import { publicImageFacts } from "./images/public-images.ts";
@@ -49,8 +49,10 @@ export function servedOf(service: ComposeService, app: App): Record<string, unkn
       name,
     );
   }
-  const { probes, port } = checkOf(service, known?.port !== undefined, app);
-  if (found !== undefined && checksHostHeader(service, app) && djangoOf(service, app.files)?.allowsAnyHost === false)
+  const hasHostList = djangoOf(service, app.files)?.allowsAnyHost === false;
+  const checksHost = checksHostHeader(service, hasHostList, app);
+  const { probes, port } = checkOf(service, known?.port !== undefined, checksHost, app);
+  if (found !== undefined && checksHost && hasHostList)
     app.report(
       ["services", name],
       "as in Docker, Django in {} only answers requests for its ALLOWED_HOSTS; add the address of its load balancer or ingress there",
@@ -97,21 +99,19 @@ function exposedPort({ number, protocol, published }: Port): unknown {
  * Whether a server rejects requests for unknown hosts, as Django and Rails do: the kubelet's probes use the pod's IP address, not
  * localhost.
  */
-function checksHostHeader(service: ComposeService, { environments, files }: App): boolean {
+function checksHostHeader(service: ComposeService, hasHostList: boolean, { environments, files }: App): boolean {
   const lists = Object.entries(environments.get(service.name)?.values ?? {}).filter(([name]) =>
     /(ALLOWED|TRUSTED)_?(HOSTS?|DOMAINS)$/i.test(name),
   );
   if (lists.length > 0) return lists.some(([, hosts]) => !hosts.split(/[\s,"'[\]]+/).includes("*"));
-  return (
-    hasInContext(["manage.py", "config.ru"], service.keys, files) || djangoOf(service, files)?.allowsAnyHost === false
-  );
+  return hasInContext(["manage.py", "config.ru"], service.keys, files) || hasHostList;
 }
 
 /** The health check of the image, with the keys that the Compose file sets. */
-function checkOf(service: ComposeService, hasDefault: boolean, app: App): Health {
+function checkOf(service: ComposeService, hasDefault: boolean, checksHost: boolean, app: App): Health {
   const { name, keys, image } = service;
   const check = isTypedMap(keys["healthcheck"]) ? keys["healthcheck"] : {};
-  const isByName = checksHostHeader(service, app) || checksClient(service, app);
+  const isByName = checksHost || checksClient(service, app);
   const { env, generated, kept } = app.secrets.services.get(name) ?? {};
   const variables = {
     ...withoutKeys(variablesOf(image?.config.Env), ...Object.keys({ ...generated, ...kept })),
@@ -167,8 +167,7 @@ function checkOf(service: ComposeService, hasDefault: boolean, app: App): Health
 
 /** Whether a web server's configuration, mounted or copied, keeps a path for clients on loopback, which the kubelet is not. */
 function checksClient(service: ComposeService, { files }: App): boolean {
-  const { strings = [] } = service;
-  return [...strings, ...Object.values(copiedConfigs(service, files))].some((text) =>
+  return configTexts(service, files).some((text) =>
     /\ballow\s+127\.0\.0\.1\b|\bRequire\s+(local|ip\s+127\.)/.test(text),
   );
 }

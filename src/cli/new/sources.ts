@@ -12,6 +12,7 @@ import { builtStage } from "./images/dockerfile.ts";
 import { labelOf } from "./label-names.ts";
 import { isComposeName, isDockerfileName, isProgram, ownFiles } from "./source-files.ts";
 import { loadProject } from "./compose/compose-parts.ts";
+import { type DocumentedRun, documentedRun } from "./compose/docker-run.ts";
 import { withExample, withOwnApp } from "./compose/dockerfile-project.ts";
 import { findCompose, obviousFile } from "./compose/find-compose.ts";
 import { projectVariables } from "./compose/project-variables.ts";
@@ -41,6 +42,7 @@ export type Source =
       readonly directory: string;
       readonly envFiles: readonly string[];
       readonly dockerfile?: string;
+      readonly run: DocumentedRun | undefined;
       readonly notes?: readonly string[];
     };
 
@@ -94,7 +96,9 @@ function findSource(given: string | readonly string[], reading: Reading, reasons
     );
   const path = resolve(from);
   const built = (context: string, more: Pick<Extract<Source, { kind: "dockerfile" }>, "dockerfile" | "notes"> = {}) => {
-    const own = { name: labelOf(basename(context)), files: filesIn(context), envFiles: envFilesFrom(context), ...more };
+    const [name, files] = [labelOf(basename(context)), filesIn(context)];
+    const run = documentedRun(name, more.dockerfile ?? "Dockerfile", files);
+    const own = { name, files, run, envFiles: envFilesFrom(context), ...more };
     return { ...own, kind: "dockerfile" as const, files: withExample(own), directory: inside(context) };
   };
   if (statSync(path).isFile() && isDockerfileName(path)) {

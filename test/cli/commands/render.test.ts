@@ -32,40 +32,35 @@ test.each([
   expect(written.stderr).toBe(`stack x on context my-eks\n${objects === 0 ? "" : warning}`);
 });
 
-test("a render for review has numbered files in one directory, and an index", async () => {
+/** Renders a stack with these sections. @returns the directory of its files */
+async function rendered(images: object = {}, sections: object = {}): Promise<string> {
   const directory = temporaryDirectory();
-  const file = join(directory, "stack.yaml");
+  const [file, out] = [join(directory, "stack.yaml"), join(directory, "out")];
   const config = {
     "quorum:controlPlane": { mode: "existing", context: "my-eks" },
     "quorum:platform": "shared",
-    "quorum:images": { registry: "registry.example.com" },
+    "quorum:images": { registry: "registry.example.com", ...images },
+    ...sections,
   };
   writeFileSync(file, JSON.stringify({ config }));
   vi.spyOn(process.stdout, "write").mockReturnValue(true);
-  await render(["--stack", "x", "--config-file", file, "--out", join(directory, "out")]).finally(() =>
-    vi.restoreAllMocks(),
-  );
-  const [marker = "", ...files] = readdirSync(join(directory, "out")).sort();
+  await render(["--stack", "x", "--config-file", file, "--out", out]).finally(() => vi.restoreAllMocks());
+  return out;
+}
+
+test("a render for review has numbered files in one directory, and an index", async () => {
+  const out = await rendered();
+  const [marker = "", ...files] = readdirSync(out).sort();
   expect(marker).toBe(".quorum-render");
   expect(files.slice(0, 2)).toEqual(["001-namespace-apps.yaml", "002-namespace-monitoring.yaml"]);
   const kept = ["/Namespace||monitoring"];
-  const text = readFileSync(join(directory, "out", marker), "utf8");
+  const text = readFileSync(join(out, marker), "utf8");
   expect(text).toBe(`${JSON.stringify({ stack: "x", files, protected: kept, retained: kept }, null, 2)}\n`);
 });
 
 test("an image that a command builds has the same placeholder as any other", async () => {
-  const directory = temporaryDirectory();
-  const file = join(directory, "stack.yaml");
-  const config = {
-    "quorum:controlPlane": { mode: "existing", context: "my-eks" },
-    "quorum:platform": "shared",
-    "quorum:images": { registry: "registry.example.com", builds: { shop: { context: "app", append: ["USER 7"] } } },
-    "quorum:services": { web: { image: "shop" } },
-  };
-  writeFileSync(file, JSON.stringify({ config }));
-  vi.spyOn(process.stdout, "write").mockReturnValue(true);
-  const out = join(directory, "out");
-  await render(["--stack", "x", "--config-file", file, "--out", out]).finally(() => vi.restoreAllMocks());
+  const builds = { shop: { context: "app", append: ["USER 7"] } };
+  const out = await rendered({ builds }, { "quorum:services": { web: { image: "shop" } } });
   const deployment = readdirSync(out).find((name) => name.endsWith("deployment-apps-web.yaml")) ?? "";
   expect(readFileSync(join(out, deployment), "utf8")).toMatch(
     /image: "?registry.example.com\/quorum\/shop\S*@sha256:0{64}/,

@@ -8,7 +8,7 @@ import { isDatabasePort, isForPrograms } from "../images/image-ports.ts";
 import { readPorts } from "../network/ports.ts";
 import { isComposeName, ownFiles, readmeOf } from "../source-files.ts";
 import { type ComposeFile, isTypedMap, pairsOf, readComposeFile, type TypedMap } from "./compose-file.ts";
-import { type DocumentedRun, documentedRun } from "./docker-run.ts";
+import type { DocumentedRun } from "./docker-run.ts";
 import { exampleOf } from "./env-examples.ts";
 import { exampleNotes } from "./required-examples.ts";
 
@@ -23,15 +23,15 @@ interface Directory {
   readonly envFiles: readonly string[];
   /** @default Dockerfile */
   readonly dockerfile?: string;
+  readonly run: DocumentedRun | undefined;
   /** On other sources in the directory. */
   readonly notes?: readonly string[];
 }
 
 /** The files with the example of a missing `.env`, unless the repository runs its Dockerfile without that file. */
-export function withExample({ name, files, envFiles, dockerfile = "Dockerfile" }: Directory): ProjectFiles {
+export function withExample({ files, envFiles, dockerfile, run }: Directory): ProjectFiles {
   const example = envFiles.length === 0 && files.text(".env") === undefined ? exampleOf(".env", files) : undefined;
-  const isUsed =
-    documentedRun(name, dockerfile, files)?.hasEnvFile !== false || copiedEnv({ build: { dockerfile } }, files);
+  const isUsed = run?.hasEnvFile !== false || copiedEnv({ build: { dockerfile: dockerfile ?? "Dockerfile" } }, files);
   return example !== undefined && isUsed ? { ...files, examples: new Map([[".env", example]]) } : files;
 }
 
@@ -41,10 +41,9 @@ export function withExample({ name, files, envFiles, dockerfile = "Dockerfile" }
  * @param lacksPort whether the image has none
  */
 export function composeOfDockerfile(
-  { name, files, envFiles, dockerfile, notes: others = [] }: Directory,
+  { name, files, envFiles, dockerfile, run: documented, notes: others = [] }: Directory,
   lacksPort = false,
 ): ComposeFile {
-  const documented = documentedRun(name, dockerfile ?? "Dockerfile", files);
   // The user's own variables replace those of a document.
   const run = documented && envFiles.length > 0 ? { ...documented, environment: {} } : documented;
   const { keys, notes: ofPort } = portKeys(files, { dockerfile, lacksPort, run });

@@ -147,6 +147,12 @@ export function copiedConfigs(service: ComposeService, files: ProjectFiles): Rec
   );
 }
 
+/** The texts of a service's mounted files, and of the configuration files that are copied. */
+export const configTexts = (service: ComposeService, files: ProjectFiles): string[] => [
+  ...(service.strings ?? []),
+  ...Object.values(copiedConfigs(service, files)),
+];
+
 /** Whether two services run the same image. */
 export const isSameImage = (item: TypedMap, other: TypedMap): boolean =>
   JSON.stringify(readBuild(item) ?? item["image"]) === JSON.stringify(readBuild(other) ?? other["image"]);

@@ -9,7 +9,7 @@ import type { Storage } from "../volumes/compose-volumes.ts";
 import type { GraphSources } from "../network/call-graph.ts";
 import { commandOf } from "../network/detected-calls.ts";
 import { isBuilt, publicImage } from "./builds.ts";
-import { copiedConfigs } from "./built-image.ts";
+import { configTexts } from "./built-image.ts";
 import { userNumber } from "./image-facts.ts";
 import { isForPrograms, portsOf } from "./image-ports.ts";
 import { publicImageFacts } from "./public-images.ts";
@@ -103,8 +103,7 @@ function startsOwnProgram({ keys, image: facts }: ComposeService, image: string 
 
 /** Whether the configuration of nginx lets its workers run as root, as for a socket of another service. */
 function asksForRoot(service: ComposeService, files: ProjectFiles): boolean {
-  const texts = [...(service.strings ?? []), ...Object.values(copiedConfigs(service, files))];
-  return texts.some((text) => /^\s*user\s+root\b.*;/m.test(text));
+  return configTexts(service, files).some((text) => /^\s*user\s+root\b.*;/m.test(text));
 }
 
 function reportUnknown({ name }: ComposeService, user: string, report: Report): void {

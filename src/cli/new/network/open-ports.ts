@@ -1,5 +1,5 @@
 import type { ComposeService, ProjectFiles } from "../app.ts";
-import { copiedConfigs, copiedStrings, isSameImage } from "../images/built-image.ts";
+import { configTexts, copiedStrings, isSameImage } from "../images/built-image.ts";
 import { pairsOf } from "../compose/compose-file.ts";
 import { isOwnCode } from "./call-graph.ts";
 import { publicImage } from "../images/builds.ts";
@@ -159,11 +159,7 @@ function mentionsPort(service: ComposeService, port: number, environments: Envir
 
 /** Ports in the mounted or copied configuration of a web server: `listen 8080`, `Listen 8080`, or Caddy's `:8080 {`. */
 function sitePorts(service: ComposeService, files: ProjectFiles): number[] {
-  const texts = [
-    ...(service.strings ?? []),
-    ...copiedStrings(service, files),
-    ...Object.values(copiedConfigs(service, files)),
-  ];
+  const texts = [...configTexts(service, files), ...copiedStrings(service, files)];
   const site = /^\s*listen\s+(?:\S*:)?(\d+)\b|^\S*:(\d+)(?=[\s,].*\{\s*$|\s*\{\s*$)/gim;
   return texts.flatMap((text) => [...text.matchAll(site)].map(([, first, second]) => Number(first ?? second)));
 }
