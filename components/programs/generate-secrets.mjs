@@ -5,9 +5,10 @@ import { readFileSync } from "node:fs";
 const alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
 const attempts = 5;
 
-/** Uniformly distributed letters and digits. */
+/** Uniformly distributed letters and digits. It has both cases and a digit, as SQL Server and others require. */
 export function randomText(length) {
-  return Array.from({ length }, () => alphabet[randomInt(alphabet.length)]).join("");
+  const text = Array.from({ length }, () => alphabet[randomInt(alphabet.length)]).join("");
+  return [/[A-Z]/, /[a-z]/, /\d/].every((kind) => kind.test(text)) ? text : randomText(length);
 }
 
 /**

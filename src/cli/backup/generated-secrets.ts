@@ -1,4 +1,4 @@
-import { randomInt } from "node:crypto";
+import { randomText } from "../../../components/programs/generate-secrets.mjs";
 import type { Config } from "../../config/parse.ts";
 import type { DatabaseEngine } from "../../plan/images/index.ts";
 import { boundedName, generatedLabel, type GeneratedSecretSettings, volumeBackups } from "../../plan/platform/index.ts";
@@ -28,13 +28,7 @@ export interface SecretRun {
   readonly log: (line: string) => void;
 }
 
-const alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
 const pollMilliseconds = 500;
-
-/** Uniformly distributed random letters and digits. */
-function randomText(length: number): string {
-  return Array.from({ length }, () => alphabet[randomInt(alphabet.length)]).join("");
-}
 
 export function secretRunOf(config: Config, kubectl: KubectlCaller, { stack, timeoutSeconds }: Options): SecretRun {
   const engines = volumeBackups(config.services).flatMap(({ service, dump }) =>

@@ -202,6 +202,10 @@ describe("the generator program", () => {
     await expect(run()).rejects.toThrow("reading shop-database: status 403: secrets is forbidden");
   });
 
+  it("gives the shortest value both cases and a digit", () => {
+    for (let round = 0; round < 1000; round++) expect(randomText(16)).toMatch(/^(?=.*[A-Z])(?=.*[a-z])(?=.*\d).{16}$/);
+  });
+
   it("picks letters and digits uniformly", () => {
     const text = randomText(62_000);
     const counts = [...Map.groupBy(text, (letter) => letter).values()].map((each) => each.length);
