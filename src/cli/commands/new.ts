@@ -104,16 +104,13 @@ export async function newStack(argv: string[], findLocal = localCluster, read = 
     }),
     secrets: app.secrets,
   });
-  const { sections, notes } = await withFittedEntries(written);
+  const { sections, notes } = await withFittedEntries({ edition: newestEdition, ...written });
   const isBuilt = Object.hasOwn(sections["images"] ?? {}, "builds");
   if (isBuilt && !cluster.hasRegistry)
     throw new Error(
       "images are built for this stack, but no registry is set; add --registry HOST, from which the cluster's nodes can pull, such as localhost:5001",
     );
-  const text = stackText([`yaml-language-server: $schema=${schemaPath()}`], {
-    edition: newestEdition,
-    ...sections,
-  });
+  const text = stackText([`yaml-language-server: $schema=${schemaPath()}`], sections);
   writeFileSync(file, text, { flag: "wx" });
   printLine(`${file} is written, with ${count(text.split("\n").length - 1, "line")}`);
   for (const note of [...images.problems, ...notes]) printLine(inLines(note));

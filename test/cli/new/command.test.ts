@@ -165,6 +165,16 @@ it("uses the checkout's local cluster and registry, and reports it", async () =>
   });
 });
 
+it("writes manifests into a stack with its own local cluster", async () => {
+  const manifest = join(temporaryDirectory(), "settings.yaml");
+  writeFileSync(manifest, "apiVersion: v1\nkind: ConfigMap\nmetadata: { name: settings }\n");
+  expect(await newStack([stack, "--from", manifest, "--local"])).toBe(0);
+  expect(written()).toMatchObject({
+    "quorum:controlPlane": { local: true },
+    "quorum:manifests": { settings: expect.stringContaining("settings.yaml") },
+  });
+});
+
 it("gets its own namespaces if other stacks use the default ones", async () => {
   fakeProgram("kubectl", '[[ "$*" == "--context kind-x get namespaces apps monitoring"* ]] && echo namespace/apps');
   await newStack([stack, ...cluster]);
