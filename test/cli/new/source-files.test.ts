@@ -421,3 +421,19 @@ it.each([
   expect(valueAt(sections, ["services", "web", "pod", "initContainers"]) !== undefined).toBe(path !== undefined);
   expect(said).toContain(remark);
 });
+
+const pod = "apiVersion: v1\nkind: Pod\nmetadata: { name: web }\nspec: { containers: [{ name: web, image: web }] }\n";
+
+it.each([
+  [".drone.yml", "kind: pipeline\ntype: docker\n"],
+  ["catalog-info.yaml", "apiVersion: backstage.io/v1alpha1\nkind: Component\n"],
+  ["kind.yaml", "apiVersion: kind.x-k8s.io/v1alpha4\nkind: Cluster\n"],
+])("%s next to a Dockerfile is not a manifest", (name, text) => {
+  expect(Object.keys(imported({ Dockerfile, [name]: text }).sections)).toEqual(["images", "services"]);
+  expect(imported({ Dockerfile, [name]: text, "pod.yaml": pod }).sections["manifests"]).toEqual({ web: "pod.yaml" });
+});
+
+it("builds the Dockerfile if the manifests next to it have no pods", () => {
+  const files = { Dockerfile, "app.yaml": "apiVersion: argoproj.io/v1alpha1\nkind: Application\n" };
+  expect(Object.keys(imported(files).sections)).toEqual(["images", "services"]);
+});

@@ -1,5 +1,7 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { join, relative } from "node:path";
+import { podsOf } from "../../../plan/calls/index.ts";
+import type { ChartObject } from "../../../plan/objects/index.ts";
 import { attempt, parseYamlStream } from "../../../plan/util/index.ts";
 import { readTextFile } from "../../../config/text-file.ts";
 import { isKustomization } from "../../../program/manifest-files.ts";
@@ -32,16 +34,21 @@ export function manifestPaths(directory: string): string[] | undefined {
 
 /** The manifests in a source directory, or in a subdirectory with a conventional name. */
 export function manifestsNextToCode(directory: string): string[] {
-  const manifests = manifestFiles(directory);
+  const manifests = runnable(directory);
   if (manifests.length > 0) return manifests;
   const locations = conventional.map((name) => join(directory, name)).filter(existsSync);
   // The project itself may be in deploy/, with its packages and its state below.
   const isProject = (path: string) => ["Pulumi.yaml", "node_modules"].some((name) => existsSync(join(path, name)));
   return (
-    locations
-      .map((path) => (isProject(path) ? manifestFiles(path) : manifestPaths(path)))
-      .find((paths) => paths?.length) ?? []
+    locations.map((path) => (isProject(path) ? runnable(path) : manifestPaths(path))).find((paths) => paths?.length) ??
+    []
   );
+}
+
+/** The manifests among other files. Many tools have settings in the same format, so they only count if they have pods. */
+function runnable(directory: string): string[] {
+  const manifests = manifestFiles(directory).filter((path) => objectsIn(path).some((item) => "apiVersion" in item));
+  return manifests.flatMap(objectsIn).some(podsOf) ? manifests : [];
 }
 
 function manifestFiles(directory: string): string[] {
@@ -53,14 +60,17 @@ function manifestFiles(directory: string): string[] {
 
 const isYaml = (path: string) => /\.(ya?ml|json)$/i.test(path);
 
-function hasObjects(path: string): boolean {
-  // It may be a template, or a file that is not for Kubernetes.
-  return attempt(() => parseYamlStream(readTextFile(path), path).some(isObject)) ?? false;
-}
+/** None if it is a template, or a file that is not for Kubernetes. */
+const objectsIn = (path: string): ChartObject[] =>
+  attempt(() => parseYamlStream(readTextFile(path), path).filter(isObject)) ?? [];
 
-function isObject(document: unknown): boolean {
+const hasObjects = (path: string): boolean => objectsIn(path).length > 0;
+
+const ofTools = /^(skaffold|kustomize|backstage\.io|kind\.x-k8s\.io|k3d\.io|eksctl\.io)/;
+
+function isObject(document: unknown): document is ChartObject {
   const { apiVersion = "", kind } = (document ?? {}) as { readonly apiVersion?: unknown; readonly kind?: unknown };
-  return typeof kind === "string" && !/^(skaffold|kustomize)/.test(String(apiVersion));
+  return typeof kind === "string" && !ofTools.test(String(apiVersion));
 }
 
 const subdirectories = (directory: string): string[] =>
