@@ -17,7 +17,7 @@ import type { Port } from "./network/ports.ts";
 import type { ChosenUser } from "./images/image-users.ts";
 import type { SecretPlan, ServiceEnvironment } from "./secrets/plan-secrets.ts";
 import { reportLimits } from "./own-limits.ts";
-import { isLogin, isOfConnection } from "./secrets/secret-names.ts";
+import { reportLogins } from "./secrets/logins.ts";
 import { servicesAfter, servicesBefore } from "./one-off.ts";
 import { servedOf } from "./served.ts";
 import { isWithin } from "./compose/mounts.ts";
@@ -98,25 +98,7 @@ export function translateService(service: ComposeService, app: App): TranslatedS
     Object.fromEntries(Object.entries(strings).map(([key, text]) => [key, withLabels(text, key, app.services)]));
   const [env, kept, generated = {}] = [here(environments?.env), here(environments?.kept), environments?.generated];
   reportDropped(service, app.report);
-  for (const [variable, source] of Object.entries(generated)) {
-    const [secret = "", key = ""] = source.split("/");
-    const read = `kubectl get secret ${secret} -n ${app.namespace} -o jsonpath='{.data.${key}}' | base64 -d`;
-    // A password that no other service has is one for people.
-    const isShared = [...app.secrets.services].some(
-      ([other, { generated: ofOther }]) => other !== name && Object.values(ofOther).includes(source),
-    );
-    const isForPeople =
-      isLogin(variable) ||
-      (/pass|pwd/i.test(variable) &&
-        !(isShared && isOfConnection(variable)) &&
-        (served["expose"] !== undefined || (built !== undefined && app.services.length === 1)));
-    if (isForPeople && known?.internal !== true)
-      app.report(
-        ["services", name, "environment", variable],
-        `${variable} of {} is generated; to sign in, read it with: ${read}`,
-        name,
-      );
-  }
+  reportLogins(service, served["expose"] !== undefined, app);
   // The directory may also be set in a custom configuration file.
   const isPlaced = "PGDATA" in env || commandOf(service).some((word) => word.startsWith("config_file="));
   const data = isPlaced

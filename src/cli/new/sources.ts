@@ -5,7 +5,7 @@ import { attempt, parseYamlStream, UnreadableBytes } from "../../plan/util/index
 import { nearestWith } from "../../system/package-manager.ts";
 import type { ProjectFiles } from "./app.ts";
 import { candidateNotes, exampleNotes, requiredExamples } from "./compose/required-examples.ts";
-import { type ComposeFile, parseCompose, readComposeFile, type TypedMap } from "./compose/compose-file.ts";
+import { type ComposeFile, noServices, parseCompose, readComposeFile, type TypedMap } from "./compose/compose-file.ts";
 import { manifestPaths, manifestsNextToCode } from "./manifests/manifest-paths.ts";
 import { missingInputs } from "./images/builds.ts";
 import { builtStage } from "./images/dockerfile.ts";
@@ -209,10 +209,7 @@ function openCompose(
   const { variables } = projectVariables(files, withStandIns(shell), written.envFiles);
   const loaded = loadProject(written, files, variables);
   const { content } = loaded;
-  if (Object.keys(content["services"] ?? {}).length === 0)
-    throw new Error(
-      `${first} has no key services; set another file with --from, or indent a file of Compose 1 below services:`,
-    );
+  if (Object.keys(content["services"] ?? {}).length === 0) throw noServices(first);
   const compose = withOwnApp(written, content["services"] as TypedMap, files);
   const project = compose === written ? loaded : loadProject(compose, files, variables);
   const examples = requiredExamples(project, compose.envFiles ?? [".env"], files);

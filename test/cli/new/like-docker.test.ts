@@ -273,3 +273,46 @@ it("a login that has the password of a database is named", () => {
   });
   expect(said.match(/\w+(?= of web is generated; to sign in)/g)).toEqual(["UI_PASSWORD"]);
 });
+
+it.each([
+  [
+    ["the_db", "5432"],
+    ["the-db", "5432"],
+  ],
+  [
+    ["sh", "-c", "nc -z the_db 5432"],
+    ["sh", "-c", "nc -z the-db 5432"],
+  ],
+])("the host of the command %j, which is followed by its port, gets the service's new name", (command, args) => {
+  const services = { web: { image: "example/web", command }, the_db: { image: "postgres:18", ports: ["5432:5432"] } };
+  expect(converted({ services }).web).toMatchObject({ args, calls: ["the-db"] });
+});
+
+it.each([
+  [{ image: "grafana/grafana" }, true],
+  [{ image: "grafana/grafana", depends_on: ["db", "web"] }, false],
+  [{ image: "grafana/grafana", networks: ["other"] }, false],
+  [{ image: "nginx:1.29" }, false],
+])("%j is told that it cannot call all on its network: %s", (tool, isTold) => {
+  const { said } = converted({ services: { web: { ...web, depends_on: ["db"] }, db: { image: "postgres:18" }, tool } });
+  expect(said.includes("tool can connect only to the services in calls")).toBe(isTold);
+});
+
+it("says how to read the generated key of an API, and the password of MinIO's console", () => {
+  const { said } = converted({
+    services: {
+      web: { ...web, environment: { API_KEY: "sesame", S3_SECRET_KEY: "open-up-now", JWT_SECRET: "sign-it" } },
+      store: { image: "minio/minio", ports: ["9001:9001"], environment: { MINIO_ROOT_PASSWORD: "open-up-now" } },
+    },
+  });
+  expect(said.match(/\w+(?= of \w+ is generated; to sign in)/g)?.sort()).toEqual(["API_KEY", "MINIO_ROOT_PASSWORD"]);
+});
+
+it.each([
+  ["7", true],
+  ["root", false],
+])("a script of the user %s that checks its volume is told of the owner: %s", (user, isTold) => {
+  const files = { Dockerfile: `FROM scratch\nCOPY run.sh /\nUSER ${user}`, "run.sh": "#!/bin/sh\nchmod 700 /data" };
+  const { said } = converted({ services: { web: { ...web, volumes: ["data:/data"] } } }, files);
+  expect(said.includes("root owns the top directory of a volume of web")).toBe(isTold);
+});

@@ -33,12 +33,12 @@ export interface ComposeFile {
 /** @throws UnreadableText, or an Error if there are no services */
 export function readComposeFile(written: string, file: string): ComposeFile {
   const compose = parseCompose(written, file);
-  if (!isTypedMap(compose.content["services"]) && compose.content["include"] === undefined)
-    throw new Error(
-      `${file} has no key services; set another file with --from, or indent a file of Compose 1 below services:`,
-    );
+  if (!isTypedMap(compose.content["services"]) && compose.content["include"] === undefined) throw noServices(file);
   return compose;
 }
+
+export const noServices = (file: string): Error =>
+  new Error(`${file} has no services; set another file with --from, or indent a file of Compose 1 below services:`);
 
 /** Parses a partial Compose file, which can have any content. @throws UnreadableText */
 export function parseCompose(written: string, file: string): ComposeFile {

@@ -9,6 +9,9 @@ export type Environments = ReadonlyMap<string, ServiceEnvironment>;
 /** Variables whose value is a host, or several. */
 const hostVariable = /host|server|addr|url|uri|endpoint|node|seed/i;
 const hostOption = /^(-h|--?[\w-]*host)$/;
+/** As in `-h db` or `nc db 5432`. */
+const isHostAt = (words: readonly string[], index: number): boolean =>
+  hostOption.test(words[index - 1] ?? "") || /^\d{2,5}$/.test(words[index + 1] ?? "");
 const separators = /([,;\s]+)/;
 
 /** Names of a service's dependencies and links, from Compose's own keys. */
@@ -61,7 +64,7 @@ export function namesOther(
   return other.hosts.some(
     (host) =>
       Object.entries(environment?.values ?? {}).some(([key, value]) => names(value, host, hostVariable.test(key))) ||
-      words.some((word, index) => names(word, host, hostOption.test(words[index - 1] ?? ""))) ||
+      words.some((word, index) => names(word, host, isHostAt(words, index))) ||
       (service.strings ?? []).some((text) => names(text, host, false)) ||
       new RegExp(`(^|\\s)(-h ?|--host[ =])${escaped(host)}(?![\\w.-])`).test(words.join(" ")),
   );
@@ -120,7 +123,7 @@ export function withLabels(text: string, variable: string, services: readonly Co
 
 /** Replaces Compose hostnames in a command's arguments with the stack's names. */
 export function wordsWithLabels(words: readonly string[], services: readonly ComposeService[]): string[] {
-  return words.map((word, index) => renamed(word, hostOption.test(words[index - 1] ?? ""), services));
+  return words.map((word, index) => renamed(word, isHostAt(words, index), services));
 }
 
 /** Hostnames in a file that do not resolve in the stack, each with the stack's own. */
@@ -166,10 +169,10 @@ function withoutRanges(text: string): string {
   });
 }
 
-/** `db:5432`, `//db/shop`, `app@db`, and in connection strings `host=db` or `Server=db`. */
+/** `db:5432`, `db 5432`, `//db/shop`, `app@db`, and in connection strings `host=db` or `Server=db`. */
 const addressesOf = (host: string) =>
   new RegExp(
-    `(?<![\\w.-])${escaped(host)}(?=:\\d)|(?<=//|@|\\b(?:[Hh]ost|[Ss]erver|Data Source|ip)=)${escaped(host)}(?=[/?,;"'\\s]|$)`,
+    `(?<![\\w.-])${escaped(host)}(?=:\\d| \\d{4,5}\\b)|(?<=//|@|\\b(?:[Hh]ost|[Ss]erver|Data Source|ip)=)${escaped(host)}(?=[/?,;"'\\s]|$)`,
     "g",
   );
 

@@ -1,11 +1,11 @@
 import type { ComposeService } from "../app.ts";
 import { isTypedMap, stringsOf } from "../compose/compose-file.ts";
-import { argumentsOf } from "../images/builds.ts";
+import { argumentsOf, publicImage } from "../images/builds.ts";
 import { copiedConfigs } from "../images/built-image.ts";
 import { escaped, isCalled, stringsOfAll } from "./detected-calls.ts";
-import { isForPrograms } from "../images/image-ports.ts";
+import { isForPrograms, portsOf } from "../images/image-ports.ts";
 import { mountsOf } from "../compose/mounts.ts";
-import { type CallGraph, isOwnCode } from "./call-graph.ts";
+import { type CallGraph, isOwnCode, sharesNetwork } from "./call-graph.ts";
 import { reportNamesInCode } from "./names-in-code.ts";
 import { frontsOf, hostPorts, isForMachine, isLongRange, maxRange, readPorts } from "./ports.ts";
 import type { App } from "../compose-service.ts";
@@ -19,6 +19,7 @@ import type { App } from "../compose-service.ts";
 export function reportNetwork(app: App, opened: readonly ComposeService[], named: CallGraph): void {
   reportOwnCode(named, app);
   reportOpened(opened, app);
+  reportClosed(app);
   reportDockerDns(app);
   reportNames(app);
   reportNamesInCode(app);
@@ -131,6 +132,28 @@ function reportOpened(opened: readonly ComposeService[], { services, calls, file
       );
 }
 
+/** Tools such as Grafana and Adminer get the addresses of their servers in the browser, so no setting shows them. */
+function reportClosed({ services, calls, jobs, ports, files, report }: App): void {
+  for (const service of services) {
+    const { name, keys } = service;
+    const image = publicImage(keys, files);
+    const closed = services.filter(
+      (item) =>
+        item !== service &&
+        ports.has(item.name) &&
+        !jobs.has(item.name) &&
+        calls.get(name)?.has(item.name) !== true &&
+        sharesNetwork(item, service),
+    );
+    if (closed.length > 0 && !jobs.has(name) && !isForPrograms(image) && portsOf(image) === undefined)
+      report(
+        ["services", name],
+        "unlike in Docker, {} can connect only to the services in calls; add any whose address you enter in a browser, such as a data source",
+        name,
+      );
+  }
+}
+
 const dockerDns = "127.0.0.11";
 const clusterDns = "kube-dns.kube-system.svc.cluster.local";
 
@@ -166,7 +189,7 @@ function reportMachine({ services, environments, ports, report }: App): void {
     if (isClosed && !isForPrograms(image) && !isCalled(service, fronts, environments))
       report(
         ["services", name, "ports"],
-        `in Docker ${reason}, so it is not available outside the cluster; for users: expose: { port: 80 } or ingress: { hostname: ... }`,
+        `in Docker ${reason}, so it is not available outside the cluster; to reach it from this machine: npx quorum open ${service.label}; for users: expose: { port: ${ports.get(name)?.[0]?.number ?? 80} } or ingress: { hostname: ... }`,
         name,
       );
   }
