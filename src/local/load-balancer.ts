@@ -158,6 +158,8 @@ async function reconcile(): Promise<void> {
       const known = listeners.get(port);
       if (known === undefined) listen(port, nodePort);
       else known.nodePort = nodePort;
+      // Another process may have the port.
+      served &&= known?.server.listening === true;
     }
     if (served && service.status?.loadBalancer?.ingress?.[0]?.ip !== loopback) {
       const path = `/api/v1/namespaces/${service.metadata.namespace}/services/${service.metadata.name}/status`;

@@ -28,6 +28,11 @@ describe("a stack's local requirements", () => {
     expect(portsOf({ registry })).toContain(8443);
   });
 
+  it("are rejected if a service exposes the port of the local registry", () => {
+    const services = { web: { image: "app", port: 5000, expose: { port: 5000 } } };
+    expect(() => portsOf({ services, jobs: {} })).toThrow(/exposes port 5000, .* set expose.port to another/);
+  });
+
   it("are rejected for a stack with remote hosts", () => {
     expect(() => localRequirements(parseConfig(runnableSections("prod")), "prod")).toThrow(
       /^quorum:controlPlane\.local of stack prod is not true, .*; use a stack that has, such as --stack dev$/,

@@ -244,7 +244,8 @@ ${database}`,
 /** It needs a package from a private index. */
 const flask = (index: string): FrameworkApp => ({
   name: "flask",
-  port: 9475,
+  // The local registry has the port that Compose publishes.
+  port: 5001,
   base: python,
   files: {
     "requirements.txt": "Flask==3.*\ngunicorn==23.*\npsycopg[binary]==3.*\n",
@@ -275,7 +276,7 @@ CMD ["gunicorn", "--bind", "0.0.0.0:5000", "app:app"]
     "compose.yaml": `services:
   flask:
     build: { context: ., network: host, secrets: [index_token] }
-    ports: ["9475:5000"]
+    ports: ["5000:5000"]
     environment: { DATABASE_URL: "postgresql://postgres:example@db/postgres" }
 ${database}secrets:
   index_token: { environment: INDEX_TOKEN }
@@ -310,7 +311,10 @@ const repositories = new Map<string, UserRepository>();
 
 beforeAll(async () => {
   const archive = await packageArchive();
-  for (const { name, generate = "" } of [...apps, ...["flask", "documented", "mounted"].map((name) => ({ name, generate: "" }))]) {
+  for (const { name, generate = "" } of [
+    ...apps,
+    ...["flask", "documented", "mounted"].map((name) => ({ name, generate: "" })),
+  ]) {
     const user = new UserRepository(name);
     repositories.set(name, user);
     await user.shell(`git init --quiet\n${generate}\nnpm install -D ${archive}`);

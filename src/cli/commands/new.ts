@@ -13,7 +13,7 @@ import { dockerBuild, dockerImage, dockerVolumes } from "../new/docker-command.t
 import { readImages } from "../new/images/read-images.ts";
 import { withLikes } from "../new/like.ts";
 import { withFittedEntries } from "../new/manifests/cluster-objects.ts";
-import { localCluster, newLocalCluster } from "../new/local-cluster.ts";
+import { localCluster, newLocalCluster, withoutRegistryPort } from "../new/local-cluster.ts";
 import { appOf, type ClusterChoice, isOnThisMachine, withCluster } from "../new/new-stack.ts";
 import { inLines } from "../new/remarks.ts";
 import { openSource, type Source } from "../new/sources.ts";
@@ -93,8 +93,9 @@ export async function newStack(argv: string[], findLocal = localCluster, read = 
   }
   const app = await translateWithPrompts(source, { ...known, images: facts });
   const digestOf = (image: string) => images.digests.get(image) ?? images.digests.get(image.replace(/:latest$/, ""));
+  const placed = cluster.isLocal === true ? withoutRegistryPort(app.sections) : { sections: app.sections, notes: [] };
   const { sections: written, secrets } = withLikes({
-    sections: withCluster(withDigests(app.sections, digestOf), {
+    sections: withCluster(withDigests(placed.sections, digestOf), {
       ...cluster,
       apart,
       hasOneNode,
@@ -113,7 +114,7 @@ export async function newStack(argv: string[], findLocal = localCluster, read = 
   const text = stackText([`yaml-language-server: $schema=${schemaPath()}`], sections);
   writeFileSync(file, text, { flag: "wx" });
   printLine(`${file} is written, with ${count(text.split("\n").length - 1, "line")}`);
-  for (const note of [...images.problems, ...notes]) printLine(inLines(note));
+  for (const note of [...images.problems, ...placed.notes, ...notes]) printLine(inLines(note));
   const from = source?.kind === "compose" ? source.compose.file : (options.from ?? "");
   for (const { file: path = from, line, text: remark } of app.remarks)
     printLine(
@@ -144,6 +145,8 @@ export async function newStack(argv: string[], findLocal = localCluster, read = 
         `expose gives ${list(exposed)} a load balancer, which in a cloud is public; remove it from those that are only for developers`,
       ),
     );
+  if (cluster.isLocal === true && text.includes("outbound:"))
+    printLine("pods of the local cluster cannot connect outside this machine, so outbound only has effect on another");
   for (const note of monitoringNotes(app.sections, hasPrometheus, isNew)) printLine(inLines(note));
   saveSecrets(stack, secrets);
   if (isNew)
