@@ -123,6 +123,7 @@ const checks: readonly Check[] = [
       images: imageSources(context),
       generated: context.read.security?.generatedSecrets,
       services,
+      declared: namesIn(context.raw["services"]),
     }),
   (_, context) => podFieldProblems(context.raw, { images: imageSources(context), mesh: context.read.mesh }),
   ({ services }) => envAndMountProblems("services", services),

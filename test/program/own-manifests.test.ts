@@ -209,6 +209,12 @@ it("a service is created after those that it names, which must exist and not wai
   await expect(run(["db"], ["api"])).rejects.toThrow("(api → db → api); remove an entry of after");
 });
 
+it("a service that others wait for has only its own problem reported", async () => {
+  const services = { api: { image: "app", after: ["db"] }, db: { image: "app", port: "none" } };
+  const jobs = { migrate: { image: "app", before: ["db"] } };
+  await expect(runProgram({ ...base, services, jobs })).rejects.toThrow(/^(?![^]*no such service)[^]*services.db.port/);
+});
+
 it("a service can have annotations for its ServiceAccount, or an existing one with its token", async () => {
   const plain = { image: "app", scrape: false };
   const annotations = { "eks.amazonaws.com/role-arn": "arn:aws:iam::1:role/web" };

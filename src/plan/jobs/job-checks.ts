@@ -50,19 +50,21 @@ export interface JobContext {
   readonly generated: GeneratedSecrets | undefined;
   /** Services that jobs can call. @default none */
   readonly services?: Readonly<Record<string, PortedService & StartedServices[string]>> | undefined;
+  /** The names of all services, also of invalid ones. @default those of `services` */
+  readonly declared?: readonly string[];
 }
 
 /** All problems in jobs. The existence of their callees is checked with the other connections. */
 export function jobProblems(
   jobs: Readonly<Record<string, CheckedJob>>,
   given: GivenKeys,
-  { images, generated, services = {} }: JobContext,
+  { images, generated, services = {}, declared = Object.keys(services) }: JobContext,
 ): Problem[] {
   const each = Object.entries(jobs).flatMap(([name, job]) => {
     const key = `quorum:jobs.${name}`;
     const keys = given[name] ?? [];
     return [
-      ...orderProblems(key, job, services),
+      ...orderProblems(key, job, declared),
       ...kindProblems(key, job, keys),
       ...scheduleProblems(key, job, keys),
       ...deadlineProblems(key, job),
@@ -78,16 +80,12 @@ export function jobProblems(
     ];
   });
   const unknown = Object.entries(services).flatMap(([name, { after = [] }]) =>
-    unknownServices(`quorum:services.${name}.after`, after, services),
+    unknownServices(`quorum:services.${name}.after`, after, declared),
   );
   return [...each, ...unknown, ...cycleProblems(jobs, services)];
 }
 
-function orderProblems(
-  key: string,
-  { before = [], schedule }: CheckedJob,
-  services: Readonly<Record<string, unknown>>,
-): Problem[] {
+function orderProblems(key: string, { before = [], schedule }: CheckedJob, services: readonly string[]): Problem[] {
   if (before.length > 0 && schedule !== undefined)
     return [
       problemAt(`${key}.before`, {
@@ -99,10 +97,10 @@ function orderProblems(
   return unknownServices(`${key}.before`, before, services);
 }
 
-function unknownServices(key: string, names: readonly string[], services: object): Problem[] {
+function unknownServices(key: string, names: readonly string[], services: readonly string[]): Problem[] {
   return names.flatMap((service, index) => {
-    if (Object.hasOwn(services, service)) return [];
-    const fix = suggestion(service, Object.keys(services), "declare it in quorum:services");
+    if (services.includes(service)) return [];
+    const fix = suggestion(service, services, "declare it in quorum:services");
     return [problemAt(`${key}.${index}`, { value: `"${service}"`, rule: "there is no such service", fix })];
   });
 }
