@@ -58,6 +58,12 @@ export function servedOf(service: ComposeService, app: App): Record<string, unkn
       "as in Docker, Django in {} only answers requests for its ALLOWED_HOSTS; add the address of its load balancer or ingress there",
       name,
     );
+  if (found?.isUncertain === true && probes === undefined && commandOf(service).length === 0)
+    app.report(
+      ["services", name],
+      "only EXPOSE names the port of {}, so it has no probes; if it is right, remove probes: false, else correct port",
+      name,
+    );
   const { probes: defaults } = publicImageFacts(publicImage(keys, app.files));
   // `port` refers to the first entry of `ports` with its number, regardless of its protocol.
   const named = found !== undefined && others.some(({ number }) => number === main) ? [found, ...others] : others;

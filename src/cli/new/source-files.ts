@@ -23,7 +23,7 @@ export function ownFiles(files: ProjectFiles, directories: readonly string[] = [
   return found;
 }
 
-export const isComposeName = (path: string): boolean => /(^|\/)(docker-)?compose([.-][\w.-]+)?\.ya?ml$/.test(path);
+export const isComposeName = (path: string): boolean => /(^|\/)(docker-)?compose([.-][\w.-]+)?\.ya?ml$/i.test(path);
 export const isDockerfileName = (path: string): boolean =>
   /(^|[/\\.])(Docker|Container)file([.-](?!.*(dockerignore|ya?ml)$)[\w.-]+)?$/i.test(path);
 

@@ -24,7 +24,7 @@ import { envFilesToCreate, envInImage, withCopiedEnv } from "./images/copied-env
 import { portsOf } from "./images/image-ports.ts";
 import { codeKeysOf, withMountedCode } from "./images/mounted-code.ts";
 import { forContainer } from "./own-environment.ts";
-import { urlsInCode, withNamesOfCode } from "./network/names-in-code.ts";
+import { loginsInCode, withNamesOfCode } from "./network/names-in-code.ts";
 import { withoutDockerProvider } from "./network/traefik.ts";
 import { withoutComments } from "./source-files.ts";
 import { reportUnread } from "./unread.ts";
@@ -246,7 +246,7 @@ function secretSources(
     fixed: [
       ...services.flatMap(({ keys, strings }) => [...strings, ...Object.values(argumentsOf(keys))]),
       ...services.map((service) => withoutComments(envInImage(service, files))),
-      ...urlsInCode(services, files),
+      ...loginsInCode(services, files),
       ...declaredStrings(content, files, variables),
       ...checks.flatMap(({ path }) => path ?? []),
     ],

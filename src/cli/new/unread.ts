@@ -17,9 +17,15 @@ export function reportUnread(services: readonly ComposeService[], files: Project
   reportOtherFiles(services, files, report);
   const created = new Map(envFilesToCreate(services, files));
   for (const { name, keys } of services) {
-    const { context } = readBuild(keys) ?? {};
+    const { context, dockerfile = "Dockerfile" } = readBuild(keys) ?? {};
     if (context === undefined) continue;
     const at = ["services", name, "build"];
+    if (!exists(join(context, dockerfile), files))
+      report(
+        at,
+        "{} does not exist; create it before up, or correct the build's dockerfile",
+        join(context, dockerfile),
+      );
     for (const path of missingInputs(keys, files).filter((item) => !created.has(item)))
       report(at, "a Dockerfile copies {}, which does not exist; create or build it before up", path);
     const env = join(context, ".env");

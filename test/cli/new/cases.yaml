@@ -756,3 +756,8 @@ fpm-with-another-port:
   stack:
     services:
       code: { port: 9000 }
+
+volume-of-settings: # a claim would hide the image's files
+  compose: { services: { keeper: { image: example/keeper:1 } } }
+  images: { "example/keeper:1": { Volumes: { /opt/keeper/conf: {}, /opt/keeper/data: {} } } }
+  stack: { services: { keeper: { volumes: { data: { mountPath: /opt/keeper/data }, conf: null } } } }

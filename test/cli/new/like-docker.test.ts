@@ -316,3 +316,58 @@ it.each([
   const { said } = converted({ services: { web: { ...web, volumes: ["data:/data"] } } }, files);
   expect(said.includes("root owns the top directory of a volume of web")).toBe(isTold);
 });
+
+it.each([
+  [{}, false],
+  [{ depends_on: ["poller"] }, undefined],
+  [{ environment: { POLLER: "http://poller:3000" } }, undefined],
+])("a port of EXPOSE, with %j in another service, has the probes %s", (keys, probes) => {
+  const services = { web: { ...web, ...keys }, poller: { build: "poller" } };
+  const { sections, said } = imported({
+    Dockerfile,
+    "poller/Dockerfile": "FROM scratch\nEXPOSE 3000",
+    "compose.yaml": JSON.stringify({ services }),
+  });
+  expect(valueAt(sections, ["services", "poller", "probes"])).toBe(probes);
+  expect(said.includes("only EXPOSE names the port of poller")).toBe(probes === false);
+});
+
+it.each([
+  ["Model.cs", 'UseMySQL("Server=db; User ID=shop; Password=hunter22");', "env"],
+  ["db.php", '$servername = "db";\n$password = "hunter22";', "env"],
+  ["db.php", 'new mysqli("db", "shop", "hunter22");', "env"],
+  ["db.js", 'connect({\n  host: "db",\n  password: "hunter22",\n});', "env"],
+  ["db.js", 'connect({\n  host: "db",\n  password: process.env.MYSQL_PASSWORD ?? "hunter22",\n});', "generated"],
+  ["seed.js", 'addUser({ password: "hunter22" });', "generated"],
+])("with %s, which has %j, the database's password is in secrets.%s", (file, text, key) => {
+  const environment = { MYSQL_PASSWORD: "hunter22" };
+  const app = converted(
+    { services: { web: { ...web, environment }, db: { image: "mysql:9", environment } } },
+    { [file]: text },
+  );
+  expect(Object.keys(app.web["secrets"] as object)).toEqual([key]);
+});
+
+it("says how to read the password of a database for its administration tool", () => {
+  const environment = { POSTGRES_PASSWORD: "hunter22" };
+  const services = { web: { ...web, environment }, db: { image: "postgres:18", environment } };
+  const remark = "POSTGRES_PASSWORD of db is generated; to sign in";
+  expect(converted({ services }).said).not.toContain(remark);
+  expect(converted({ services: { ...services, tool: { image: "adminer" } } }).said).toContain(remark);
+});
+
+it.each([
+  [{ volumes: ["./settings.json:/srv/settings.json"] }, "web:/srv/settings.json is read-only"],
+  [{ build: { context: ".", dockerfile: "ops\\Dockerfile" } }, "ops/Dockerfile does not exist"],
+  [{ environment: ["ddl.auto = update"] }, '"ddl.auto " is skipped, as the name has a space'],
+])("%j is reported", (keys, remark) => {
+  expect(converted({ services: { web: { ...web, ...keys } } }, { "settings.json": '{ "a": 1 }' }).said).toContain(
+    remark,
+  );
+});
+
+it("names the full hostnames for a web server that has Docker's DNS server", () => {
+  const services = { web, db: { image: "postgres:18" }, shop: { image: "example/shop", ports: [3000] } };
+  const { said } = converted({ services }, { "site.conf": "resolver 127.0.0.11;\nset $to http://shop:3000;" });
+  expect(said).toMatch(/write kube-dns\S+; for shop: shop.apps.svc.cluster.local$/m);
+});

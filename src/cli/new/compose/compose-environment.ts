@@ -50,6 +50,14 @@ export function environmentOf(
   const before = new Map(pairsOf(raw["environment"]));
   const scope = Object.assign({}, ...envFiles.map((file) => file.values), variables) as typeof variables;
   for (const [key, found] of own) {
+    if (/\s/.test(key)) {
+      report(
+        ["services", name, "environment", key],
+        "{} is skipped, as the name has a space; if it is needed: env",
+        `"${key}"`,
+      );
+      continue;
+    }
     if (found === undefined) {
       report(
         ["services", name, "environment", key],

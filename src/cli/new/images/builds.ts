@@ -79,7 +79,7 @@ export function readBuild({ build }: TypedMap): Build | undefined {
     return { context: stringsOf(build)[0] ?? ".", dockerfile: undefined, args: {}, target: undefined };
   return {
     context: stringsOf(build["context"])[0] ?? ".",
-    dockerfile: stringsOf(build["dockerfile"])[0],
+    dockerfile: stringsOf(build["dockerfile"])[0]?.replaceAll("\\", "/"),
     args: Object.fromEntries(pairsOf(build["args"]).map(([key, value]) => [key, value ?? ""])),
     target: stringsOf(build["target"])[0],
   };

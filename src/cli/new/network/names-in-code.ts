@@ -4,7 +4,7 @@ import type { App } from "../compose-service.ts";
 import { readEnvFile } from "../compose/env-file.ts";
 import { readBuild } from "../images/builds.ts";
 import { labelOf } from "../label-names.ts";
-import { isComposeName, ownFiles } from "../source-files.ts";
+import { isComposeName, ownFiles, withoutComments } from "../source-files.ts";
 import { escaped, hasAddress } from "./detected-calls.ts";
 
 interface BuiltFile {
@@ -56,16 +56,26 @@ function withoutOverridden({ path, text }: BuiltFile, { services, environments }
   return { path, text: lines.join("\n") };
 }
 
-function fileWith(host: string, texts: readonly BuiltFile[]): string | undefined {
-  const setting = new RegExp(`(host|hostname|server)\\W{1,6}${escaped(host)}(?![\\w./-])`, "i");
-  return texts.find(({ text }) => text.includes(host) && (hasAddress(text, host) || setting.test(text)))?.path;
+const fileWith = (host: string, texts: readonly BuiltFile[]): string | undefined =>
+  texts.find(({ text }) => hasHost(text, host))?.path;
+
+function hasHost(text: string, host: string): boolean {
+  const setting = new RegExp(`(host|hostname|server(name)?|connect|mysqli)\\W{1,6}${escaped(host)}(?![\\w./-])`, "i");
+  return text.includes(host) && (hasAddress(text, host) || setting.test(text));
 }
 
-/** The URLs of services with a password that the built code has. Env files do not count, as variables take precedence over them. */
-export function urlsInCode(services: readonly ComposeService[], files: ProjectFiles): string[] {
-  const hosts = services.flatMap((service) => service.hosts).map(escaped);
-  const url = new RegExp(`\\b\\w+://[^\\s:@/]*:[^\\s@/]+@(${hosts.join("|")})(?![\\w.-])`, "g");
-  return builtFiles(services, files).flatMap(({ path, text }) => (isEnvFile(path) ? [] : (text.match(url) ?? [])));
+/**
+ * The lines in which built code may have the password of a service, from the files that have its address. Env files and the defaults of
+ * variables do not count, as the stack's variables take precedence.
+ */
+export function loginsInCode(services: readonly ComposeService[], files: ProjectFiles): string[] {
+  const hosts = services.flatMap((service) => service.hosts);
+  return builtFiles(services, files)
+    .filter(({ path, text }) => !isEnvFile(path) && hosts.some((host) => hasHost(text, host)))
+    .flatMap(({ text }) => withoutComments(text).split("\n"))
+    .filter(
+      (line) => /:\/\/\S*:\S+@/.test(line) || (/pass|pwd|connect|mysqli|PDO/i.test(line) && !/env|\$\{/i.test(line)),
+    );
 }
 
 function builtFiles(services: readonly ComposeService[], files: ProjectFiles): BuiltFile[] {

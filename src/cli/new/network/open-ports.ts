@@ -91,8 +91,7 @@ export function portsOfAll(
     const implied = impliedPort(service, withCopied, environments);
     const other = stated ?? declared[0]?.number ?? portByName(image) ?? implied;
     const isUncertain =
-      hasCommand &&
-      (built !== undefined || alike.length > 1) &&
+      (built === undefined ? hasCommand && alike.length > 1 : hasCommand || (!isServer && services.length > 1)) &&
       declared.length > 0 &&
       (given[name] ?? open ?? stated ?? implied) === undefined;
     const number = given[name] ?? configured ?? open?.number ?? other;

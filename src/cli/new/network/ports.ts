@@ -7,7 +7,7 @@ export interface Port {
   readonly protocol: "TCP" | "UDP";
   /** Port for clients outside the app. Undefined if it is only available on this machine, or not published. */
   readonly published?: number | undefined;
-  /** Whether only the image declares it, although the service runs another command. */
+  /** Whether only the image declares it, although the service runs another command, or none calls it. */
   readonly isUncertain?: boolean;
 }
 

@@ -158,21 +158,24 @@ const dockerDns = "127.0.0.11";
 const clusterDns = "kube-dns.kube-system.svc.cluster.local";
 
 /** Docker's DNS server also resolves short names for programs that do not use the search domains, such as nginx. */
-function reportDockerDns({ services, storage, calls, raised, namespace, files, report }: App): void {
+function reportDockerDns({ services, storage, raised, namespace, files, report }: App): void {
   for (const service of services) {
     const { name, keys } = service;
-    const callee = services.find((item) => calls.get(name)?.has(item.name) === true);
-    const other = callee?.label ?? "db";
-    const namespaceName = raised.has(callee?.name ?? "") ? `${namespace}-baseline` : namespace;
     const mounted = Object.entries({ ...storage.get(name)?.strings, ...copiedConfigs(service, files) }).filter(
       ([, text]) => text.includes(dockerDns),
     );
     const index = mountsOf(keys).findIndex(({ target }) => mounted.some(([path]) => path.startsWith(target)));
-    for (const [path] of mounted)
+    for (const [path, text] of mounted) {
+      const named = services.filter((item) => item !== service && item.hosts.some((host) => text.includes(host)));
+      const fullNames = named.map(
+        (item) =>
+          `; for ${item.name}: ${item.label}.${namespace}${raised.has(item.name) ? "-baseline" : ""}.svc.cluster.local`,
+      );
       report(
         ["services", name, "volumes", index],
-        `${path} has Docker's DNS server ${dockerDns}; write ${clusterDns}, and ${other}.${namespaceName}.svc.cluster.local for ${other}`,
+        `${path} has Docker's DNS server ${dockerDns}; write ${clusterDns}${fullNames.join("")}`,
       );
+    }
   }
 }
 

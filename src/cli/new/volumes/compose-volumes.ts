@@ -9,6 +9,8 @@ import { publicImageFacts } from "../images/public-images.ts";
 import { fromStack } from "../compose/compose-paths.ts";
 import { envText } from "../compose/env-examples.ts";
 import { replicasOf } from "../compose-limits.ts";
+import { isProgram } from "../source-files.ts";
+import { isOwnCode } from "../network/call-graph.ts";
 import { lostHosts } from "../network/detected-calls.ts";
 import {
   claimsOf,
@@ -120,6 +122,9 @@ function nestedMounts(declared: readonly string[], volumes: Storage["volumes"]):
   );
 }
 
+/** A claim would hide the image's settings, which the container runtime copies to a volume of its own. */
+const hasSettings = (path: string): boolean => path.endsWith("/conf");
+
 /** Volumes that only the image of a service declares: Docker keeps them when it recreates the container. */
 function mountsOfImage(service: ComposeService, { files, isJob, isRead }: VolumeContext): Mount[] {
   const { keys } = service;
@@ -136,7 +141,7 @@ function mountsOfImage(service: ComposeService, { files, isJob, isRead }: Volume
     mountsOf(keys).some(({ target }) => target === path) ||
     scratch.some((item) => item === path || isWithin(path, item));
   return (main.length > 0 ? main : declared)
-    .filter((path) => !isMounted(path))
+    .filter((path) => !isMounted(path) && !hasSettings(path))
     .map((target) => ({ source: undefined, target, readOnly: false, isTmpfs: false, isOfImage: true }));
 }
 
@@ -276,11 +281,17 @@ function configOf(
     );
     return text === undefined ? [] : [[source, target]];
   }
-  if (text !== undefined && target.endsWith("/.env") && service.image?.built !== undefined)
+  if (text !== undefined && isOwnCode(service, files) && target.endsWith("/.env"))
     report(
       at,
       `${target} of {} is read-only; set what a script would write there, such as a key, in env or secrets`,
       name,
+    );
+  else if (text !== undefined && isOwnCode(service, files) && !mount.readOnly && !isProgram(source))
+    report(
+      at,
+      "unlike in Docker, {} is read-only; a file that the app changes must be in a volume",
+      `${name}:${target}`,
     );
   if (text !== undefined) return [[source, target]];
   if (names === undefined && isFileName(target)) {
