@@ -85,7 +85,7 @@ export function translateService(service: ComposeService, app: App): TranslatedS
   const { volumes = {}, strings = {} } = app.storage.get(name) ?? {};
   const words = (value: Typed | undefined) => {
     const written = wordsOf(value);
-    return written && wordsWithLabels(app.secrets.inArguments(name, written), app.services);
+    return written && wordsWithLabels(app.secrets.inArguments(name, written), service, app.services);
   };
   const { config, secrets: secretFiles } = mountedFilesOf(service, app);
   const [entrypoint, written] = [words(keys["entrypoint"]), words(keys["command"])];

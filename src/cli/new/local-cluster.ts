@@ -59,7 +59,7 @@ export function withoutRegistryPort(sections: Sections): { readonly sections: Se
   return {
     sections: { ...sections, services: { ...mapOf(sections["services"]), [name]: { ...keys, ...changed } } },
     notes: [
-      `${registry} is the local cluster's registry, so ${name} is at localhost:${port}; change that address in code for browsers`,
+      `${registry} is the local cluster's registry, so ${name} is at localhost:${port}; change settings and code that give browsers the old address`,
     ],
   };
 }

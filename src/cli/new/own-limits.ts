@@ -5,6 +5,7 @@ import { publicImage } from "./images/builds.ts";
 import { copiedStrings } from "./images/built-image.ts";
 import { isForPrograms, portsOf } from "./images/image-ports.ts";
 import { isOwnCode } from "./network/call-graph.ts";
+import { withoutComments } from "./source-files.ts";
 
 /** Reports the limits of a pod that built code may exceed, although nothing in its repository says so. Known web servers do not. */
 export function reportLimits(service: ComposeService, resources: Readonly<Record<string, unknown>>, app: App): void {
@@ -18,7 +19,9 @@ export function reportLimits(service: ComposeService, resources: Readonly<Record
       name,
     );
   const hasVolumes = Object.keys(storage.get(name)?.volumes ?? {}).length > 0;
-  const scripts = copiedStrings(service, files).filter((text) => text.startsWith("#!"));
+  const scripts = copiedStrings(service, files)
+    .filter((text) => text.startsWith("#!"))
+    .map(withoutComments);
   if (hasVolumes && users.get(name)?.user !== "root" && scripts.some((text) => /\b(chmod|chown|stat) /.test(text)))
     report(
       ["services", name, "volumes"],

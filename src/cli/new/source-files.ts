@@ -2,7 +2,8 @@ import { join } from "node:path/posix";
 import type { ProjectFiles } from "./app.ts";
 
 /** Whether a file is source code, by its name. */
-export const isProgram = (path: string): boolean => /\.([cm]?[jt]sx?|py|php|rb|go|java|html?|css|lua|pl)$/i.test(path);
+export const isProgram = (path: string): boolean =>
+  /\.([cm]?[jt]sx?|py|php|rb|go|java|cs|html?|css|lua|pl)$/i.test(path);
 
 /** The text of a configuration file without the lines that are comments. */
 export const withoutComments = (text: string): string => text.replace(/^\s*(#|;|\/\/).*$/gm, "");

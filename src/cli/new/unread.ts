@@ -20,7 +20,8 @@ export function reportUnread(services: readonly ComposeService[], files: Project
     const { context, dockerfile = "Dockerfile" } = readBuild(keys) ?? {};
     if (context === undefined) continue;
     const at = ["services", name, "build"];
-    if (!exists(join(context, dockerfile), files))
+    const isInline = isTypedMap(keys["build"]) && "dockerfile_inline" in keys["build"];
+    if (!isInline && !dockerfile.startsWith("/") && exists(context, files) && !exists(join(context, dockerfile), files))
       report(
         at,
         "{} does not exist; create it before up, or correct the build's dockerfile",

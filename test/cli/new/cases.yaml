@@ -757,7 +757,7 @@ fpm-with-another-port:
     services:
       code: { port: 9000 }
 
-volume-of-settings: # a claim would hide the image's files
+volume-of-settings: # its claim may hide files of the image
   compose: { services: { keeper: { image: example/keeper:1 } } }
   images: { "example/keeper:1": { Volumes: { /opt/keeper/conf: {}, /opt/keeper/data: {} } } }
-  stack: { services: { keeper: { volumes: { data: { mountPath: /opt/keeper/data }, conf: null } } } }
+  says: /keeper:.opt.keeper.conf starts empty/

@@ -290,12 +290,11 @@ it.each([
 
 it.each([
   [{ image: "grafana/grafana" }, true],
-  [{ image: "grafana/grafana", depends_on: ["db", "web"] }, false],
-  [{ image: "grafana/grafana", networks: ["other"] }, false],
+  [{ image: "grafana/grafana", depends_on: ["db"] }, false],
   [{ image: "nginx:1.29" }, false],
-])("%j is told that it cannot call all on its network: %s", (tool, isTold) => {
+])("%j is told that it cannot call its data sources: %s", (tool, isTold) => {
   const { said } = converted({ services: { web: { ...web, depends_on: ["db"] }, db: { image: "postgres:18" }, tool } });
-  expect(said.includes("tool can connect only to the services in calls")).toBe(isTold);
+  expect(said.includes("tool cannot connect to other services")).toBe(isTold);
 });
 
 it("says how to read the generated key of an API, and the password of MinIO's console", () => {
@@ -338,8 +337,11 @@ it.each([
   ["db.php", 'new mysqli("db", "shop", "hunter22");', "env"],
   ["db.js", 'connect({\n  host: "db",\n  password: "hunter22",\n});', "env"],
   ["db.js", 'connect({\n  host: "db",\n  password: process.env.MYSQL_PASSWORD ?? "hunter22",\n});', "generated"],
+  ["db.js", 'connect({ host: "db", database: "hunter22", password });\nlog("password", "hunter22");', "generated"],
+  ["db.test.js", 'connect({ host: "db", password: "hunter22" });', "generated"],
+  ["min.js", `http://db:3306 ${'{u:"https://e.org/1",k:1},'.repeat(5000)}`, "generated"],
   ["seed.js", 'addUser({ password: "hunter22" });', "generated"],
-])("with %s, which has %j, the database's password is in secrets.%s", (file, text, key) => {
+])("with %s, case %#, the database's password is kept or generated", (file, text, key) => {
   const environment = { MYSQL_PASSWORD: "hunter22" };
   const app = converted(
     { services: { web: { ...web, environment }, db: { image: "mysql:9", environment } } },
@@ -359,7 +361,7 @@ it("says how to read the password of a database for its administration tool", ()
 it.each([
   [{ volumes: ["./settings.json:/srv/settings.json"] }, "web:/srv/settings.json is read-only"],
   [{ build: { context: ".", dockerfile: "ops\\Dockerfile" } }, "ops/Dockerfile does not exist"],
-  [{ environment: ["ddl.auto = update"] }, '"ddl.auto " is skipped, as the name has a space'],
+  [{ environment: ["ddl.auto = update"] }, "ddl.auto is skipped, as a space follows it"],
 ])("%j is reported", (keys, remark) => {
   expect(converted({ services: { web: { ...web, ...keys } } }, { "settings.json": '{ "a": 1 }' }).said).toContain(
     remark,
@@ -371,3 +373,21 @@ it("names the full hostnames for a web server that has Docker's DNS server", () 
   const { said } = converted({ services }, { "site.conf": "resolver 127.0.0.11;\nset $to http://shop:3000;" });
   expect(said).toMatch(/write kube-dns\S+; for shop: shop.apps.svc.cluster.local$/m);
 });
+
+it.each([[["python", "-m", "echo_server", "8080"]], [["echo_server", "8080"]], [["sh", "-c", "./echo_server 8080"]]])(
+  "the program of %j keeps the name of its service",
+  (command) => {
+    const { sections } = imported({
+      "compose.yaml": JSON.stringify({ services: { echo_server: { image: "example/echo", command } } }),
+    });
+    expect(valueAt(sections, ["services", "echo-server", "args"])).toEqual(command);
+  },
+);
+
+it.each(["HEALTHCHECK CMD curl -f http://localhost:3000/up", "CMD serve --port 3000"])(
+  "%s confirms the port of EXPOSE",
+  (line) => {
+    const services = { web: { build: "." }, db: { image: "postgres:18" } };
+    expect(converted({ services }, { Dockerfile: `${Dockerfile}EXPOSE 3000\n${line}` }).web["probes"]).not.toBe(false);
+  },
+);

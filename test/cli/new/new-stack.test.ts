@@ -71,7 +71,10 @@ describe("a new stack", () => {
   });
 
   it.each(["x", "x/k8s"])("has the manifests and the image of a Dockerfile next to them, in %s", (place) => {
-    const root = projectWith({ "x/Dockerfile": "FROM node\n", [`${place}/a.yaml`]: "apiVersion: v1\nkind: Pod\n" });
+    const root = projectWith({
+      "x/Dockerfile": "FROM node\n",
+      [`${place}/a.yaml`]: "apiVersion: v1\nkind: Pod\nspec: { containers: [] }\n",
+    });
     expect(appOf(openSource(join(root, "x"), root), {}).sections).toEqual({
       images: { builds: { x: { context: "x" } } },
       manifests: { x: place === "x" ? "x/a.yaml" : "x/k8s" },

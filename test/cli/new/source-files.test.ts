@@ -437,3 +437,10 @@ it("builds the Dockerfile if the manifests next to it have no pods", () => {
   const files = { Dockerfile, "app.yaml": "apiVersion: argoproj.io/v1alpha1\nkind: Application\n" };
   expect(Object.keys(imported(files).sections)).toEqual(["images", "services"]);
 });
+
+it.each([
+  "v1\nkind: List\nitems: [{ spec: { containers: [] } }]",
+  "argoproj.io/v1alpha1\nkind: Rollout\nspec: { template: { spec: { containers: [] } } }",
+])("any manifest with containers counts next to a Dockerfile: %j", (text) =>
+  expect(imported({ Dockerfile, "app.yaml": `apiVersion: ${text}` }).sections).toHaveProperty("manifests"),
+);

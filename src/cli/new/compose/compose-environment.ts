@@ -51,10 +51,12 @@ export function environmentOf(
   const scope = Object.assign({}, ...envFiles.map((file) => file.values), variables) as typeof variables;
   for (const [key, found] of own) {
     if (/\s/.test(key)) {
+      // The rest may be a secret.
+      const [start] = key.trim().split(/\s/);
       report(
         ["services", name, "environment", key],
-        "{} is skipped, as the name has a space; if it is needed: env",
-        `"${key}"`,
+        "{} is skipped, as a space follows it; if it is needed: env",
+        start,
       );
       continue;
     }

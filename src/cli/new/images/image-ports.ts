@@ -66,3 +66,7 @@ export function isForPrograms(image: string | undefined): boolean {
     publicImageFacts(image).internal === true
   );
 }
+
+/** Whether people use an image to look into the app's databases or metrics. */
+export const isDataTool = (image = ""): boolean =>
+  /adminer|phpmyadmin|pgadmin|redisinsight|metabase|grafana\/grafana/.test(image);

@@ -1,6 +1,5 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { join, relative } from "node:path";
-import { podsOf } from "../../../plan/calls/index.ts";
 import type { ChartObject } from "../../../plan/objects/index.ts";
 import { attempt, parseYamlStream } from "../../../plan/util/index.ts";
 import { readTextFile } from "../../../config/text-file.ts";
@@ -45,10 +44,10 @@ export function manifestsNextToCode(directory: string): string[] {
   );
 }
 
-/** The manifests among other files. Many tools have settings in the same format, so they only count if they have pods. */
+/** The manifests among other files. Many tools have settings in the same format, so they only count if they have containers. */
 function runnable(directory: string): string[] {
   const manifests = manifestFiles(directory).filter((path) => objectsIn(path).some((item) => "apiVersion" in item));
-  return manifests.flatMap(objectsIn).some(podsOf) ? manifests : [];
+  return JSON.stringify(manifests.map(objectsIn)).includes('"containers":') ? manifests : [];
 }
 
 function manifestFiles(directory: string): string[] {

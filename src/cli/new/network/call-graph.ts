@@ -91,14 +91,16 @@ export function withOpened(
       // A job starts after its callees, so these must not wait for it.
       const isLater = (item: ComposeService) =>
         jobs.has(name) && (dependenciesOf(item).length > 0 || isOwnCode(item, files));
-      const reached = allowed.filter((item) => item !== service && !isLater(item) && sharesNetwork(item, service));
+      const reached = allowed.filter(
+        (item) =>
+          item !== service &&
+          !isLater(item) &&
+          networksOf(item.keys).some((network) => networksOf(keys).includes(network)),
+      );
       return [name, new Set([...(graph.get(name) ?? []), ...reached.map((item) => item.name)])];
     }),
   );
 }
-
-export const sharesNetwork = (item: ComposeService, other: ComposeService): boolean =>
-  networksOf(item.keys).some((network) => networksOf(other.keys).includes(network));
 
 export function networksOf({ networks, network_mode: mode }: TypedMap): string[] {
   if (mode !== undefined && mode !== null && mode !== "bridge") return [];

@@ -9,9 +9,7 @@ export type Environments = ReadonlyMap<string, ServiceEnvironment>;
 /** Variables whose value is a host, or several. */
 const hostVariable = /host|server|addr|url|uri|endpoint|node|seed/i;
 const hostOption = /^(-h|--?[\w-]*host)$/;
-/** As in `-h db` or `nc db 5432`. */
-const isHostAt = (words: readonly string[], index: number): boolean =>
-  hostOption.test(words[index - 1] ?? "") || /^\d{2,5}$/.test(words[index + 1] ?? "");
+const isPort = (word = ""): boolean => /^\d{2,5}$/.test(word);
 const separators = /([,;\s]+)/;
 
 /** Names of a service's dependencies and links, from Compose's own keys. */
@@ -64,7 +62,9 @@ export function namesOther(
   return other.hosts.some(
     (host) =>
       Object.entries(environment?.values ?? {}).some(([key, value]) => names(value, host, hostVariable.test(key))) ||
-      words.some((word, index) => names(word, host, isHostAt(words, index))) ||
+      words.some((word, index) =>
+        names(word, host, hostOption.test(words[index - 1] ?? "") || isPort(words[index + 1])),
+      ) ||
       (service.strings ?? []).some((text) => names(text, host, false)) ||
       new RegExp(`(^|\\s)(-h ?|--host[ =])${escaped(host)}(?![\\w.-])`).test(words.join(" ")),
   );
@@ -121,9 +121,16 @@ export function withLabels(text: string, variable: string, services: readonly Co
   return renamed(text, hostVariable.test(variable), services);
 }
 
-/** Replaces Compose hostnames in a command's arguments with the stack's names. */
-export function wordsWithLabels(words: readonly string[], services: readonly ComposeService[]): string[] {
-  return words.map((word, index) => renamed(word, isHostAt(words, index), services));
+/** Replaces Compose hostnames in a command's arguments with the stack's names. The service's own name before a port may be its program. */
+export function wordsWithLabels(
+  words: readonly string[],
+  own: ComposeService,
+  services: readonly ComposeService[],
+): string[] {
+  return words.map((word, index) => {
+    const isAddress = isPort(words[index + 1]) && !own.hosts.includes(word) && !/\s/.test(word);
+    return renamed(word, isAddress || hostOption.test(words[index - 1] ?? ""), services);
+  });
 }
 
 /** Hostnames in a file that do not resolve in the stack, each with the stack's own. */
@@ -169,10 +176,10 @@ function withoutRanges(text: string): string {
   });
 }
 
-/** `db:5432`, `db 5432`, `//db/shop`, `app@db`, and in connection strings `host=db` or `Server=db`. */
+/** `db:5432`, `nc db`, `//db/shop`, `app@db`, and in connection strings `host=db` or `Server=db`. */
 const addressesOf = (host: string) =>
   new RegExp(
-    `(?<![\\w.-])${escaped(host)}(?=:\\d| \\d{4,5}\\b)|(?<=//|@|\\b(?:[Hh]ost|[Ss]erver|Data Source|ip)=)${escaped(host)}(?=[/?,;"'\\s]|$)`,
+    `(?<![\\w.-])${escaped(host)}(?=:\\d)|(?<=//|@|\\bnc (?:-\\w+ )*|\\b(?:[Hh]ost|[Ss]erver|Data Source|ip)=)${escaped(host)}(?=[/?,;"'\\s]|$)`,
     "g",
   );
 

@@ -1,10 +1,11 @@
 import { relative } from "node:path/posix";
 import type { ComposeService, ProjectFiles } from "../app.ts";
 import type { App } from "../compose-service.ts";
+import { pairsOf } from "../compose/compose-file.ts";
 import { readEnvFile } from "../compose/env-file.ts";
 import { readBuild } from "../images/builds.ts";
 import { labelOf } from "../label-names.ts";
-import { isComposeName, ownFiles, withoutComments } from "../source-files.ts";
+import { isComposeName, isProgram, ownFiles, withoutComments } from "../source-files.ts";
 import { escaped, hasAddress } from "./detected-calls.ts";
 
 interface BuiltFile {
@@ -60,22 +61,42 @@ const fileWith = (host: string, texts: readonly BuiltFile[]): string | undefined
   texts.find(({ text }) => hasHost(text, host))?.path;
 
 function hasHost(text: string, host: string): boolean {
-  const setting = new RegExp(`(host|hostname|server(name)?|connect|mysqli)\\W{1,6}${escaped(host)}(?![\\w./-])`, "i");
+  const setting = new RegExp(
+    `((host|hostname|server(name)?)\\W{1,6}|(connect|mysqli)\\(\\s*["'])${escaped(host)}(?![\\w./-])`,
+    "i",
+  );
   return text.includes(host) && (hasAddress(text, host) || setting.test(text));
 }
 
+const quoted = String.raw`["'][^"'\n]*["']\s*,\s*`;
+/** `password: "a"`, `;Password=a`, and PHP's `mysqli("db", "shop", "a")`. */
+const literalPassword = new RegExp(
+  String.raw`(?<=(?:pass(?:word|wd)?|pwd)["']?\s?(?:=>|[=:])\s?["']|(?:connect|mysqli|PDO)\(\s?${quoted}${quoted}["'])[^"']+|(?<=;\s?(?:password|pwd)=)[^;"'\s]+`,
+  "gi",
+);
+/** Longer lines are minified or data. */
+const maxLine = 500;
+
 /**
- * The lines in which built code may have the password of a service, from the files that have its address. Env files and the defaults of
- * variables do not count, as the stack's variables take precedence.
+ * The passwords that built code has next to the address of a service, as URLs or as `password=…`. Env files and the defaults of variables do
+ * not count, as the stack's variables take precedence.
  */
 export function loginsInCode(services: readonly ComposeService[], files: ProjectFiles): string[] {
   const hosts = services.flatMap((service) => service.hosts);
-  return builtFiles(services, files)
-    .filter(({ path, text }) => !isEnvFile(path) && hosts.some((host) => hasHost(text, host)))
-    .flatMap(({ text }) => withoutComments(text).split("\n"))
-    .filter(
-      (line) => /:\/\/\S*:\S+@/.test(line) || (/pass|pwd|connect|mysqli|PDO/i.test(line) && !/env|\$\{/i.test(line)),
+  const url = new RegExp(`\\b\\w+://[^\\s:@/]*:[^\\s@/]+@(${hosts.map(escaped).join("|")})(?![\\w.-])`, "g");
+  const overridesJson = services.some(({ keys }) =>
+    pairsOf(keys["environment"]).some(([name]) => name.startsWith("ConnectionStrings")),
+  );
+  const isRead = (path: string) =>
+    (path.endsWith(".json") ? !overridesJson : isProgram(path)) && !/[._](test|spec)\./.test(path);
+  return builtFiles(services, files).flatMap(({ path, text }) => {
+    if (isEnvFile(path)) return [];
+    const lines = isRead(path) && hosts.some((host) => hasHost(text, host)) ? withoutComments(text).split("\n") : [];
+    const literals = lines.flatMap((line) =>
+      line.length > maxLine || /env/i.test(line) ? [] : (line.match(literalPassword) ?? []),
     );
+    return [...(text.match(url) ?? []), ...literals.map((value) => `password=${value}`)];
+  });
 }
 
 function builtFiles(services: readonly ComposeService[], files: ProjectFiles): BuiltFile[] {

@@ -90,8 +90,11 @@ export function portsOfAll(
       (isMain ? (listening[0] ?? (built?.hasPorts === true ? undefined : publicImageFacts(image).port)) : undefined);
     const implied = impliedPort(service, withCopied, environments);
     const other = stated ?? declared[0]?.number ?? portByName(image) ?? implied;
+    // Clients often have an EXPOSE from a template.
+    const isUnused =
+      !isServer && services.length > 1 && service.image?.listeners.length === 0 && built?.own.Healthcheck === undefined;
     const isUncertain =
-      (built === undefined ? hasCommand && alike.length > 1 : hasCommand || (!isServer && services.length > 1)) &&
+      (built === undefined ? hasCommand && alike.length > 1 : hasCommand || isUnused) &&
       declared.length > 0 &&
       (given[name] ?? open ?? stated ?? implied) === undefined;
     const number = given[name] ?? configured ?? open?.number ?? other;

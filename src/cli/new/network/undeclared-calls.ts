@@ -2,10 +2,10 @@ import type { ComposeService } from "../app.ts";
 import { isTypedMap, stringsOf } from "../compose/compose-file.ts";
 import { argumentsOf, publicImage } from "../images/builds.ts";
 import { copiedConfigs } from "../images/built-image.ts";
-import { escaped, isCalled, stringsOfAll } from "./detected-calls.ts";
-import { isForPrograms, portsOf } from "../images/image-ports.ts";
+import { escaped, hasAddress, isCalled, stringsOfAll } from "./detected-calls.ts";
+import { isDataTool, isForPrograms } from "../images/image-ports.ts";
 import { mountsOf } from "../compose/mounts.ts";
-import { type CallGraph, isOwnCode, sharesNetwork } from "./call-graph.ts";
+import { type CallGraph, isOwnCode } from "./call-graph.ts";
 import { reportNamesInCode } from "./names-in-code.ts";
 import { frontsOf, hostPorts, isForMachine, isLongRange, maxRange, readPorts } from "./ports.ts";
 import type { App } from "../compose-service.ts";
@@ -19,7 +19,7 @@ import type { App } from "../compose-service.ts";
 export function reportNetwork(app: App, opened: readonly ComposeService[], named: CallGraph): void {
   reportOwnCode(named, app);
   reportOpened(opened, app);
-  reportClosed(app);
+  reportTools(app);
   reportDockerDns(app);
   reportNames(app);
   reportNamesInCode(app);
@@ -132,26 +132,15 @@ function reportOpened(opened: readonly ComposeService[], { services, calls, file
       );
 }
 
-/** Tools such as Grafana and Adminer get the addresses of their servers in the browser, so no setting shows them. */
-function reportClosed({ services, calls, jobs, ports, files, report }: App): void {
-  for (const service of services) {
-    const { name, keys } = service;
-    const image = publicImage(keys, files);
-    const closed = services.filter(
-      (item) =>
-        item !== service &&
-        ports.has(item.name) &&
-        !jobs.has(item.name) &&
-        calls.get(name)?.has(item.name) !== true &&
-        sharesNetwork(item, service),
-    );
-    if (closed.length > 0 && !jobs.has(name) && !isForPrograms(image) && portsOf(image) === undefined)
+/** No setting shows the servers of a tool that gets their addresses in the browser. */
+function reportTools({ services, calls, files, report }: App): void {
+  for (const { name, keys } of services)
+    if (services.length > 1 && calls.get(name)?.size === 0 && isDataTool(publicImage(keys, files)))
       report(
         ["services", name],
-        "unlike in Docker, {} can connect only to the services in calls; add any whose address you enter in a browser, such as a data source",
+        "unlike in Docker, {} cannot connect to other services; add its data sources to calls",
         name,
       );
-  }
 }
 
 const dockerDns = "127.0.0.11";
@@ -166,7 +155,13 @@ function reportDockerDns({ services, storage, raised, namespace, files, report }
     );
     const index = mountsOf(keys).findIndex(({ target }) => mounted.some(([path]) => path.startsWith(target)));
     for (const [path, text] of mounted) {
-      const named = services.filter((item) => item !== service && item.hosts.some((host) => text.includes(host)));
+      const named = services.filter(
+        (item) =>
+          item !== service &&
+          item.hosts.some(
+            (host) => hasAddress(text, host) || new RegExp(`\\bset \\$\\w+ "?${escaped(host)}\\b`).test(text),
+          ),
+      );
       const fullNames = named.map(
         (item) =>
           `; for ${item.name}: ${item.label}.${namespace}${raised.has(item.name) ? "-baseline" : ""}.svc.cluster.local`,

@@ -1,16 +1,14 @@
 import type { ComposeService } from "../app.ts";
 import type { App } from "../compose-service.ts";
 import { publicImage } from "../images/builds.ts";
-import { portsOf } from "../images/image-ports.ts";
+import { isDataTool, portsOf } from "../images/image-ports.ts";
 import { isLogin, isOfConnection } from "./secret-names.ts";
 
 /** Says how to read the generated values that people or their own programs sign in with. */
 export function reportLogins({ name, keys }: ComposeService, isExposed: boolean, app: App): void {
   const { services, secrets, builds, files, namespace, report } = app;
   const isDatabase = portsOf(publicImage(keys, files))?.internal === true;
-  const isAdministered = services.some((item) =>
-    /adminer|phpmyadmin|pgadmin/.test(publicImage(item.keys, files) ?? ""),
-  );
+  const isAdministered = services.some((item) => isDataTool(publicImage(item.keys, files)));
   if (isDatabase && !isAdministered) return;
   const hasUsers = isDatabase || isExposed || (builds.has(name) && services.length === 1);
   for (const [variable, source] of Object.entries(secrets.services.get(name)?.generated ?? {})) {

@@ -122,9 +122,6 @@ function nestedMounts(declared: readonly string[], volumes: Storage["volumes"]):
   );
 }
 
-/** A claim would hide the image's settings, which the container runtime copies to a volume of its own. */
-const hasSettings = (path: string): boolean => path.endsWith("/conf");
-
 /** Volumes that only the image of a service declares: Docker keeps them when it recreates the container. */
 function mountsOfImage(service: ComposeService, { files, isJob, isRead }: VolumeContext): Mount[] {
   const { keys } = service;
@@ -141,7 +138,7 @@ function mountsOfImage(service: ComposeService, { files, isJob, isRead }: Volume
     mountsOf(keys).some(({ target }) => target === path) ||
     scratch.some((item) => item === path || isWithin(path, item));
   return (main.length > 0 ? main : declared)
-    .filter((path) => !isMounted(path) && !hasSettings(path))
+    .filter((path) => !isMounted(path))
     .map((target) => ({ source: undefined, target, readOnly: false, isTmpfs: false, isOfImage: true }));
 }
 
@@ -173,6 +170,12 @@ function isSkipped(
       `${name}:${target}`,
     );
   if (mount.isOfImage === true) {
+    if (target.endsWith("/conf") && !canCopy(service, files))
+      report(
+        at,
+        "unlike in Docker, {} starts empty; if the image has settings there: remove that volume",
+        `${name}:${target}`,
+      );
     if (copied.length === 0) return false;
     // A directory that only comes with its parent has the first data, but one that COPY names has code, which each image must replace.
     const isCode = copies.some(({ destination }) => destination === target || isWithin(destination, target));
