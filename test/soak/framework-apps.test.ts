@@ -313,7 +313,7 @@ beforeAll(async () => {
   const archive = await packageArchive();
   for (const { name, generate = "" } of [
     ...apps,
-    ...["flask", "documented", "mounted"].map((name) => ({ name, generate: "" })),
+    ...["flask", "documented", "mounted", "sqlite"].map((name) => ({ name, generate: "" })),
   ]) {
     const user = new UserRepository(name);
     repositories.set(name, user);
@@ -427,4 +427,32 @@ volumes: { static: null }
 `,
   };
   await expectToRun({ name: "mounted", port: 9478, files });
+});
+
+test("SQLite among mounted code keeps its rows in a new pod, behind a socket in a shared /tmp", async () => {
+  const files = {
+    Dockerfile: 'FROM node:24-slim\nWORKDIR /srv\nRUN true\nCOPY *.cjs *.db ./\nCMD ["node", "main.cjs"]\n',
+    "notes.db": "",
+    "main.cjs": `const db = new (require("node:sqlite").DatabaseSync)("notes.db");
+db.exec("PRAGMA journal_mode = WAL; CREATE TABLE IF NOT EXISTS notes (text)");
+require("fs").rmSync("/tmp/app.sock", { force: true });
+require("http").createServer(async (request, response) => {
+  const text = new URLSearchParams(await require("stream/consumers").text(request)).get("text");
+  if (text) db.prepare("INSERT INTO notes VALUES (?)").run(text);
+  response.end("notes:" + db.prepare("SELECT text FROM notes").all().map((row) => row.text));
+}).listen("/tmp/app.sock");
+`,
+    "proxy.cjs": `const net = require("net");
+net.createServer((client) => require("stream").pipeline(client, net.connect("/tmp/app.sock"), client, () => {})).listen(3000, "proxy");
+`,
+    "compose.yaml": `services:
+  app: { build: ., volumes: [".:/srv", "socket:/tmp"] }
+  proxy: { build: ., command: [node, proxy.cjs, --bind, proxy], ports: ["9479:3000"], volumes: ["socket:/tmp"] }
+volumes: { socket: null }
+`,
+  };
+  await expectToRun({ name: "sqlite", port: 9479, files });
+
+  await kubectl(["delete", "pods", "-n", "sqlite-dev-baseline", "-l", "app=app"]);
+  await answerAt("http://localhost:9479/notes", "notes:first");
 });

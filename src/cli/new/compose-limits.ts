@@ -1,6 +1,8 @@
+import { join } from "node:path/posix";
 import { withoutEmptyFields } from "../../plan/util/index.ts";
 import type { ComposeService, ProjectFiles } from "./app.ts";
 import { isTypedMap, type Typed, type TypedMap } from "./compose/compose-file.ts";
+import { readBuild } from "./images/builds.ts";
 import { variablesOf } from "./images/dockerfile.ts";
 import { mountedDirectories } from "./images/mounted-code.ts";
 
@@ -40,8 +42,8 @@ export function resourcesOf(
 }
 
 /**
- * The memory of built code that needs more than the default. Java without a size takes a quarter of the limit for its heap, and Node with mounted code is a
- * server for development, which bundles that code.
+ * The memory of built code that needs more than the default. Java without a size takes a quarter of the limit for its heap, Node with mounted code is a
+ * server for development, which bundles that code, and PyTorch and TensorFlow load models.
  *
  * @param strings its command and the values of its variables
  */
@@ -54,7 +56,9 @@ export function memoryOfCode(
   const isJava = "JAVA_HOME" in variables || strings.some((text) => /(^|[\s/])java(\s|$)/.test(text));
   const hasHeap = strings.some((text) => /-Xmx|-XX:MaxRAM|--max-old-space-size/.test(text));
   const bundles = "NODE_VERSION" in variables && mountedDirectories(keys, files).length > 0;
-  return image?.built !== undefined && (isJava || bundles) && !hasHeap ? 4 * defaultLimitMiB : undefined;
+  const requirements = files.text(join(readBuild(keys)?.context ?? ".", "requirements.txt")) ?? "";
+  const hasModels = /^(torch|tensorflow|(tf-)?keras|(sentence-)?transformers)\b/m.test(requirements);
+  return image?.built !== undefined && (isJava || bundles || hasModels) && !hasHeap ? 4 * defaultLimitMiB : undefined;
 }
 
 export function replicasOf(keys: TypedMap): number | undefined {

@@ -11,6 +11,7 @@ import { variablesOf } from "./images/dockerfile.ts";
 import { isForPrograms, portsOf } from "./images/image-ports.ts";
 import { memoryOfImage, publicImageFacts } from "./images/public-images.ts";
 import { memoryOfCode, resourcesOf } from "./compose-limits.ts";
+import { isSelfAddressed } from "./network/own-names.ts";
 import { calleesOf } from "./network/callees.ts";
 import { outboundOf } from "./network/outbound.ts";
 import type { Port } from "./network/ports.ts";
@@ -20,7 +21,6 @@ import { reportLimits } from "./own-limits.ts";
 import { reportLogins } from "./secrets/logins.ts";
 import { servicesAfter, servicesBefore } from "./one-off.ts";
 import { servedOf } from "./served.ts";
-import { isWithin } from "./compose/mounts.ts";
 import { belowMount, forOldMysql, forPostgres, reportData } from "./volumes/existing-data.ts";
 import type { Storage } from "./volumes/compose-volumes.ts";
 import { mountedFilesOf, scriptVolumes } from "./volumes/mounted-files.ts";
@@ -136,7 +136,7 @@ export function translateService(service: ComposeService, app: App): TranslatedS
     volumes: { ...data.volumes, ...sharedMemoryOf(keys) },
     writable: writableOf(service, app),
     tmp:
-      Object.values(data.volumes).some(({ mountPath }) => isWithin(mountPath, "/tmp")) ||
+      Object.values(data.volumes).some(({ mountPath }) => /^\/tmp(\/|$)/.test(mountPath)) ||
       (keys["read_only"] !== "true" &&
         (service.image?.hasFilesInTmp === true || isRuby || publicImageFacts(image).tmp !== undefined))
         ? "image"
@@ -149,7 +149,7 @@ export function translateService(service: ComposeService, app: App): TranslatedS
     calls,
     outbound: outboundOf(service, app),
     ...ownFieldsOf(
-      service,
+      { ...service, isSelfAddressed: isSelfAddressed(service, app.environments.get(name)) },
       app.storage.get(name),
       scriptVolumes({ config, secrets: secretFiles }, strings, built !== undefined && user === "root"),
     ),

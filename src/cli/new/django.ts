@@ -1,13 +1,15 @@
 import { dirname, join } from "node:path/posix";
 import type { ComposeService, ProjectFiles } from "./app.ts";
 import { readBuild } from "./images/builds.ts";
-import { ownFiles } from "./source-files.ts";
+import { ownFiles, withoutComments } from "./source-files.ts";
 
 /** What the settings of a Django project say that neither its Dockerfile nor its Compose file does. */
 export interface DjangoProject {
   readonly allowsAnyHost: boolean;
   /** The directory for uploads: from the Compose file's, or an absolute one in the container. */
   readonly uploads: string | undefined;
+  /** The file of SQLite, from the Compose file's directory. */
+  readonly database: string | undefined;
 }
 
 /** Undefined if the build context of a service has no such project. */
@@ -23,7 +25,9 @@ export function djangoOf({ keys }: Pick<ComposeService, "keys">, files: ProjectF
   // `BASE_DIR / "media"` or `os.path.join(BASE_DIR, "media")`
   const [, media] = /^MEDIA_ROOT\s*=[^\n"']*\bBASE_DIR\s*[/,]\s*["']([\w/-]+)["']\)*\s*$/m.exec(settings) ?? [];
   const [, absolute] = /^MEDIA_ROOT\s*=\s*["']((?:\/[\w-]+)+)\/?["']\s*$/m.exec(settings) ?? [];
+  const [, database] = /\bBASE_DIR\s*[/,]\s*["']([\w/-]+\.sqlite3)["']/.exec(withoutComments(settings)) ?? [];
   return {
+    database: database && join(dirname(script), database),
     allowsAnyHost: /^ALLOWED_HOSTS\b.*["']\*["']/m.test(settings),
     uploads: absolute ?? (media && join(dirname(script), media, ".")),
   };

@@ -35,7 +35,7 @@ const privileged: Readonly<Record<string, string>> = {
 
 /** Converts the settings that map to Kubernetes' own fields. */
 export function ownFieldsOf(
-  { label, keys, image }: ComposeService,
+  { label, keys, image, isSelfAddressed }: ComposeService & { readonly isSelfAddressed?: boolean },
   { volumes = {}, nested = [], initContainers }: Partial<Pick<Storage, "volumes" | "nested" | "initContainers">> = {},
   podVolumes: readonly object[] = [],
 ): Record<string, unknown> {
@@ -54,7 +54,9 @@ export function ownFieldsOf(
     podSecurity: capabilities.every((name) => name === "NET_BIND_SERVICE") ? undefined : "baseline",
     gracePeriodSeconds: grace > 30 ? grace : undefined,
     pod: withoutEmptyFields({
-      hostname: Object.keys(volumes).length === 0 ? undefined : hostnameOf(label, keys),
+      hostname:
+        (Object.keys(volumes).length === 0 ? undefined : hostnameOf(label, keys)) ??
+        (isSelfAddressed === true ? label : undefined),
       hostAliases: hosts,
       initContainers,
       volumes: podVolumes,

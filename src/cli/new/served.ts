@@ -34,6 +34,12 @@ export function servedOf(service: ComposeService, app: App): Record<string, unkn
       `port {} of ${name} is usually a debugger's, so it stays in the cluster; for another use: expose.ports`,
       String(number),
     );
+  for (const { number } of isInternal ? others.filter((port) => port.published !== undefined) : [])
+    app.report(
+      ["services", name, "ports"],
+      "the ports of databases and brokers stay in the cluster; for a console such as that at {}: kubectl port-forward",
+      `${service.label}:${number}`,
+    );
   if (published === undefined)
     for (const { number, protocol } of additional)
       app.report(

@@ -41,6 +41,7 @@ import { isMark, isSecret, withoutMarks } from "./secrets/secret-names.ts";
 import { type App, translateService } from "./compose-service.ts";
 import { declaredStrings } from "./volumes/mounted-files.ts";
 import { withDataDirectories } from "./volumes/data-directories.ts";
+import { withSqlite } from "./volumes/sqlite.ts";
 import { projectName } from "./volumes/docker-volumes.ts";
 import { storageOf } from "./volumes/compose-volumes.ts";
 
@@ -119,7 +120,7 @@ export function translateCompose(compose: ComposeFile, files: ProjectFiles, resp
     ...(responses.jobs ?? []),
   ]);
   const withVolumes = listed.map((service) => (jobs.has(service.name) ? service : withDataDirectories(service, files)));
-  const taken = withoutDockerProvider(withNamesOfCode(withVolumes, files), report);
+  const taken = withoutDockerProvider(withNamesOfCode(withSqlite(withVolumes, files, report), files), report);
   reportUnread(taken, files, report);
   const storage = storageOf(taken, {
     files,

@@ -11,7 +11,7 @@ function converted(compose: object, files: Readonly<Record<string, string>> = {}
 }
 
 it.each([
-  ["dev", web, [80, 443], "web can connect only to ports 80 and 443"],
+  ["dev", web, [80, 443], "web can connect only to TCP ports 80 and 443"],
   ["dev", { ...web, networks: ["closed", "open"] }, [80, 443], "web can connect"],
   ["dev", { ...web, networks: ["closed"] }, undefined, ""],
   ["dev", { ...web, environment: { SMTP_HOST: "smtp.example.org", SMTP_PORT: "587" } }, [80, 443, 587], "443 and 587"],
@@ -391,3 +391,34 @@ it.each(["HEALTHCHECK CMD curl -f http://localhost:3000/up", "CMD serve --port 3
     expect(converted({ services }, { Dockerfile: `${Dockerfile}EXPOSE 3000\n${line}` }).web["probes"]).not.toBe(false);
   },
 );
+
+it.each([
+  [{ KAFKA_LISTENERS: "A://0.0.0.0:1,B://web:29092" }, undefined, "web"],
+  [{}, "serve --bind web:4000", "web"],
+  [{ KAFKA_ADVERTISED_LISTENERS: "B://web:29092", KAFKA_LISTENERS: "B://:29092" }, undefined, undefined],
+  [{ SELF: "http://web:4000" }, undefined, undefined],
+])("with %j and the command %s, the pod's hostname is %s", (environment, command, hostname) => {
+  const app = converted({ services: { web: { image: "example/web", environment, command } } });
+  expect(valueAt(app.web, ["pod", "hostname"])).toBe(hostname);
+});
+
+it("the sections of .NET are separated by underscores", () => {
+  const app = converted({ services: { web: { ...web, environment: ["Logging:Level:Default=Debug"] } } });
+  expect(app.web["env"]).toEqual({ Logging__Level__Default: "Debug" });
+});
+
+it("a volume at /tmp stays if services share it", () => {
+  const keys = { ...web, volumes: ["socket:/tmp"] };
+  expect(converted({ services: { web: keys } }).web).not.toHaveProperty("volumes");
+  expect(
+    converted({ services: { web: keys, proxy: { image: "nginx:1.29", volumes: keys.volumes } } }).web,
+  ).toMatchObject({
+    tmp: "image",
+    volumes: { socket: { mountPath: "/tmp" } },
+  });
+});
+
+it("code with PyTorch gets more memory", () => {
+  const app = converted({ services: { web } }, { "requirements.txt": "flask\ntorch==2.5.0\n" });
+  expect(app.web["resources"]).toMatchObject({ memoryLimitMiB: 4096 });
+});

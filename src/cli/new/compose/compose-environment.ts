@@ -21,7 +21,9 @@ export function environmentOf(
   const forCompose = new Set<string>();
   const services = written["services"] as TypedMap;
   const interpolated = new Set(referencesIn(services, {}).map((reference) => reference.name));
-  const own = pairsOf(keys["environment"]).map(([key, value]) => [key, value ?? valueOf(variables, key)] as const);
+  const own = pairsOf(keys["environment"]).map(
+    ([key, value]) => [withoutColons(key), value ?? valueOf(variables, key)] as const,
+  );
   const outer = {
     ...Object.fromEntries(own.flatMap(([key, value]) => (value === undefined ? [] : [[key, value]]))),
     ...variables,
@@ -47,7 +49,7 @@ export function environmentOf(
   const inFile = dotenvOf(keys, files);
   for (const [key, mark] of Object.entries(generated)) if (inFile[key] === "") values[key] ??= mark;
   const raw = isTypedMap(services[name]) ? services[name] : {};
-  const before = new Map(pairsOf(raw["environment"]));
+  const before = new Map(pairsOf(raw["environment"]).map(([key, value]) => [withoutColons(key), value]));
   const scope = Object.assign({}, ...envFiles.map((file) => file.values), variables) as typeof variables;
   for (const [key, found] of own) {
     if (/\s/.test(key)) {
@@ -89,6 +91,9 @@ export function environmentOf(
   const origins = new Map([...references].map(([key, direct]) => [key, withSources(direct)]));
   return { service: name, image: publicImage(keys, files), values, given, forCompose, origins };
 }
+
+/** A stack allows no colon in a name, and .NET reads two underscores as one. */
+const withoutColons = (name: string): string => (/^[\w:]+$/.test(name) ? name.replaceAll(":", "__") : name);
 
 /** The values of the `.env` that is mounted or copied into a service. */
 export function dotenvOf(keys: TypedMap, files: ProjectFiles): Readonly<Record<string, string>> {

@@ -30,6 +30,8 @@ export interface ImageFacts {
     readonly base: string | undefined;
     readonly own: ImageConfig;
     readonly copies: readonly Copy[];
+    /** Instructions that the stack's build adds after its copies. */
+    readonly steps?: readonly string[];
     /** Users that it creates without an ID. */
     readonly assumed: readonly string[];
     readonly hasPorts: boolean;

@@ -94,5 +94,5 @@ export function codeKeysOf(
       const words = paths.some((path) => /\s/.test(path)) ? [JSON.stringify(paths)] : paths;
       return ["COPY", ...(outside === undefined ? [] : [`--from=${outside}`]), ...owner, ...words].join(" ");
     });
-  return { append, contexts };
+  return { append: [...append, ...(image?.built?.steps ?? [])], contexts };
 }

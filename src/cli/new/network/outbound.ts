@@ -36,7 +36,7 @@ export function outboundOf(service: ComposeService, { content, environments, fil
     const ports = [...new Set([80, 443, ...externalPorts(environments.get(name)?.values ?? {})])];
     report(
       ["services", name],
-      `outside the cluster, {} can connect only to ports ${list(ports.map(String))}; add other ports to outbound, or remove it if it is not needed`,
+      `outside the cluster, {} can connect only to TCP ports ${list(ports.map(String))}; add other ports to outbound, or remove it if it is not needed`,
       name,
     );
     return ports.map((port) => ({ subnet, port, reason: "as in Docker" }));

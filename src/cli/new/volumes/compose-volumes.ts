@@ -152,7 +152,9 @@ function isSkipped(
   const { name, keys } = service;
   const { source, target, isTmpfs } = mount;
   const at = ["services", name, "volumes", index];
-  if (isTmpfs || needless.test(target)) return true;
+  // Services may find each other's sockets in /tmp.
+  const isForOthers = target === "/tmp" && source !== undefined && isNamed(source) && isShared(source);
+  if (isTmpfs || (needless.test(target) && !isForOthers)) return true;
   if (!target.startsWith("/")) {
     report(at, "a volume of {} has no path, as its variables are not set; set them in .env", name);
     return true;

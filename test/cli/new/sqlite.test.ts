@@ -1,0 +1,43 @@
+import { expect, it } from "vitest";
+import { valueAt } from "../../../src/plan/util/index.ts";
+import { imported } from "./imported.ts";
+
+const Dockerfile = "FROM scratch\nWORKDIR /srv\nRUN true\nCOPY . .\n";
+const web = { build: ".", ports: ["80:4000"], volumes: [".:/srv"] };
+
+function linksOf(services: object, files: Readonly<Record<string, string>>) {
+  const { sections } = imported({ Dockerfile, "compose.yaml": JSON.stringify({ services }), ...files });
+  const append = (valueAt(sections, ["images", "builds", "web", "append"]) ?? []) as string[];
+  return { sections, links: append.flatMap((line) => /ln -s (.*)/.exec(line)?.[1] ?? []) };
+}
+
+it.each([
+  [{ "shop/notes.db": "" }, "/sqlite/notes.db /srv/shop/notes.db"],
+  [{ "main.py": 'create_engine("sqlite:///./notes.db")' }, "/sqlite/notes.db /srv/notes.db"],
+  [
+    { "site/manage.py": "", "site/a/settings.py": "'NAME': BASE_DIR / 'db.sqlite3'" },
+    "/sqlite/db.sqlite3 /srv/site/db.sqlite3",
+  ],
+])("the database of %j is a link into a volume", (files, link) => {
+  const { sections, links } = linksOf({ web }, files);
+  expect(links).toEqual([link]);
+  expect(sections).toHaveProperty("services.web.volumes.sqlite-among-code.mountPath", "/sqlite");
+});
+
+it("services with the same code share it", () => {
+  const { sections } = linksOf({ web, worker: { ...web, ports: [], command: "work" } }, { "notes.db": "" });
+  expect(sections).toHaveProperty(
+    "services.worker.volumes.sqlite-among-code.persistentVolumeClaim.claimName",
+    "web-sqlite-among-code",
+  );
+});
+
+it.each([
+  ["next to a server", { web, db: { image: "postgres:18" } }, {}],
+  ["without a mount", { web: { build: "." } }, {}],
+  ["in a volume of its own", { web: { ...web, volumes: [".:/srv", "data:/srv/data"] } }, {}],
+  ["of replicas", { web: { ...web, scale: "2" } }, {}],
+  ["of another user", { web }, { Dockerfile: `${Dockerfile}USER 7` }],
+])("a database %s stays where it is", (_, services, files) => {
+  expect(linksOf(services, { "data/notes.db": "", "Thumbs.db": "", ...files }).links).toEqual([]);
+});
