@@ -6,7 +6,7 @@ export const isProgram = (path: string): boolean =>
   /\.([cm]?[jt]sx?|py|php|rb|go|java|cs|html?|css|lua|pl)$/i.test(path);
 
 /** The text of a configuration file without the lines that are comments. */
-export const withoutComments = (text: string): string => text.replace(/^\s*(#|;|\/\/).*$/gm, "");
+export const withoutComments = (text: string): string => text.replace(/^[ \t]*(#|;|\/\/).*$/gm, "");
 
 /** Bounds the search in a large repository. */
 const maxPaths = 5000;

@@ -12,32 +12,42 @@ function linksOf(services: object, files: Readonly<Record<string, string>>) {
 }
 
 it.each([
-  [{ "shop/notes.db": "" }, "/sqlite/notes.db /srv/shop/notes.db"],
+  [{ "shop/notes.db": "" }, "/sqlite/shop/notes.db /srv/shop/notes.db"],
   [{ "main.py": 'create_engine("sqlite:///./notes.db")' }, "/sqlite/notes.db /srv/notes.db"],
   [
     { "site/manage.py": "", "site/a/settings.py": "'NAME': BASE_DIR / 'db.sqlite3'" },
-    "/sqlite/db.sqlite3 /srv/site/db.sqlite3",
+    "/sqlite/site/db.sqlite3 /srv/site/db.sqlite3",
   ],
 ])("the database of %j is a link into a volume", (files, link) => {
   const { sections, links } = linksOf({ web }, files);
   expect(links).toEqual([link]);
-  expect(sections).toHaveProperty("services.web.volumes.sqlite-among-code.mountPath", "/sqlite");
+  expect(sections).toHaveProperty("services.web.volumes.sqlite.mountPath", "/sqlite");
 });
 
 it("services with the same code share it", () => {
   const { sections } = linksOf({ web, worker: { ...web, ports: [], command: "work" } }, { "notes.db": "" });
-  expect(sections).toHaveProperty(
-    "services.worker.volumes.sqlite-among-code.persistentVolumeClaim.claimName",
-    "web-sqlite-among-code",
-  );
+  expect(sections).toHaveProperty("services.worker.volumes.sqlite.persistentVolumeClaim.claimName", "web-sqlite");
 });
 
 it.each([
   ["next to a server", { web, db: { image: "postgres:18" } }, {}],
   ["without a mount", { web: { build: "." } }, {}],
   ["in a volume of its own", { web: { ...web, volumes: [".:/srv", "data:/srv/data"] } }, {}],
+  ["next to a mount at /sqlite", { web: { ...web, volumes: [".:/srv", "old:/sqlite"] } }, {}],
+  ["that is text", { web }, { "data/notes.db": "$TTL 3600" }],
+  [
+    "of a partial URL",
+    { web },
+    { "data/notes.db": "-", "a.py": 'f"sqlite:///./db/{name}.db"\n# "sqlite:///./old.db"' },
+  ],
   ["of replicas", { web: { ...web, scale: "2" } }, {}],
   ["of another user", { web }, { Dockerfile: `${Dockerfile}USER 7` }],
 ])("a database %s stays where it is", (_, services, files) => {
   expect(linksOf(services, { "data/notes.db": "", "Thumbs.db": "", ...files }).links).toEqual([]);
+});
+
+it("a worker that waits for the server does not own their volume", () => {
+  const worker = { ...web, ports: [], depends_on: { web: { condition: "service_healthy" } } };
+  const { sections } = linksOf({ worker, web }, { "notes.db": "" });
+  expect(sections).toHaveProperty("services.worker.after", ["web"]);
 });

@@ -179,7 +179,7 @@ function withoutRanges(text: string): string {
 /** `db:5432`, `nc db`, `//db/shop`, `app@db`, and in connection strings `host=db` or `Server=db`. */
 const addressesOf = (host: string) =>
   new RegExp(
-    `(?<![\\w.-])${escaped(host)}(?=:\\d)|(?<=//|@|\\bnc (?:-\\w+ )*|\\b(?:[Hh]ost|[Ss]erver|Data Source|ip)=)${escaped(host)}(?=[/?,;"'\\s]|$)`,
+    `(?<![\\w.-])${escaped(host)}(?=:\\d)|(?<=//|@|\\b(?:nc|netcat|wait-for) (?:-\\w+ (?:\\d+ )?)*|\\b(?:[Hh]ost|[Ss]erver|Data Source|ip)=)${escaped(host)}(?=[/?,;"'\\s]|$)`,
     "g",
   );
 

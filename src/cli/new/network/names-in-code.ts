@@ -62,18 +62,14 @@ const fileWith = (host: string, texts: readonly BuiltFile[]): string | undefined
 
 function hasHost(text: string, host: string): boolean {
   const setting = new RegExp(
-    `((host|hostname|server(name)?)\\W{1,6}|(connect|mysqli)\\(\\s*["'])${escaped(host)}(?![\\w./-])`,
+    `((host|hostname|server(name)?)\\W{1,6}|(connect|mysqli)\\(+\\s*["'])${escaped(host)}(?![\\w./-])`,
     "i",
   );
   return text.includes(host) && (hasAddress(text, host) || setting.test(text));
 }
 
-const quoted = String.raw`["'][^"'\n]*["']\s*,\s*`;
-/** `password: "a"`, `;Password=a`, and PHP's `mysqli("db", "shop", "a")`. */
-const literalPassword = new RegExp(
-  String.raw`(?<=(?:pass(?:word|wd)?|pwd)["']?\s?(?:=>|[=:])\s?["']|(?:connect|mysqli|PDO)\(\s?${quoted}${quoted}["'])[^"']+|(?<=;\s?(?:password|pwd)=)[^;"'\s]+`,
-  "gi",
-);
+/** Quoted values that are no keys, and what follows `password=` or `password:`. */
+const literal = /(?<=["'])[^"'\s]+(?=["'](?!\s?(:|=>|\])))|(?<=(pass(word)?|pwd)(=|: ))[^;&"'\s]+/gi;
 /** Longer lines are minified or data. */
 const maxLine = 500;
 
@@ -84,19 +80,22 @@ const maxLine = 500;
 export function loginsInCode(services: readonly ComposeService[], files: ProjectFiles): string[] {
   const hosts = services.flatMap((service) => service.hosts);
   const url = new RegExp(`\\b\\w+://[^\\s:@/]*:[^\\s@/]+@(${hosts.map(escaped).join("|")})(?![\\w.-])`, "g");
-  const overridesJson = services.some(({ keys }) =>
-    pairsOf(keys["environment"]).some(([name]) => name.startsWith("ConnectionStrings")),
+  const isOverridden = services.some(({ keys }) =>
+    pairsOf(keys["environment"]).some((pair) => /^(SPRING_|ConnectionStrings).*(password|pwd)=/i.test(pair.join("="))),
   );
-  const isRead = (path: string) =>
-    (path.endsWith(".json") ? !overridesJson : isProgram(path)) && !/[._](test|spec)\./.test(path);
-  return builtFiles(services, files).flatMap(({ path, text }) => {
-    if (isEnvFile(path)) return [];
-    const lines = isRead(path) && hosts.some((host) => hasHost(text, host)) ? withoutComments(text).split("\n") : [];
-    const literals = lines.flatMap((line) =>
-      line.length > maxLine || /env/i.test(line) ? [] : (line.match(literalPassword) ?? []),
-    );
-    return [...(text.match(url) ?? []), ...literals.map((value) => `password=${value}`)];
-  });
+  const isRead = ({ path, text }: BuiltFile) =>
+    (/\.(json|properties|ya?ml|ini)$/.test(path) ? !isOverridden && !/^kind:/m.test(text) : isProgram(path)) &&
+    !/[._](test|spec)\./.test(path) &&
+    hosts.some((host) => hasHost(text, host));
+  const isLiteral = (line: string) =>
+    line.length <= maxLine && /pass|pwd|connect\w*\(|mysqli|PDO/i.test(line) && !/env|default=|\$\{/i.test(line);
+  return builtFiles(services, files)
+    .filter(({ path }) => !isEnvFile(path))
+    .flatMap((file) => {
+      const lines = isRead(file) ? withoutComments(file.text).split("\n").filter(isLiteral) : [];
+      const values = lines.flatMap((line) => line.match(literal) ?? []);
+      return [...(file.text.match(url) ?? []), ...values.map((value) => `password=${value}`)];
+    });
 }
 
 function builtFiles(services: readonly ComposeService[], files: ProjectFiles): BuiltFile[] {

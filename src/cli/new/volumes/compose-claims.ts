@@ -3,7 +3,7 @@ import type { ComposeService, ProjectFiles, Report } from "../app.ts";
 import type { Typed } from "../compose/compose-file.ts";
 import { isNamed, isWithin, type Mount } from "../compose/mounts.ts";
 import { labelOf } from "../label-names.ts";
-import { waitingFor } from "../compose/conditions.ts";
+import { conditionOf, waitingFor } from "../compose/conditions.ts";
 import type { DockerVolumes } from "./docker-volumes.ts";
 
 /** A volume in the stack file's format. */
@@ -62,14 +62,16 @@ export function claimsOf(all: readonly Data[]): SharedVolume[] {
   const bySource = Map.groupBy(all, keyOf);
   const taken = new Set<string>();
   return [...bySource.values()].flatMap((users) => {
-    // A claim is created with its first user, so that is a job if another user waits for it.
+    // A claim is created with its first user, so that is a job or a server if another user waits for it.
     const isAwaited = ({ service }: Data) =>
       waitingFor(
         service.name,
         users.map((user) => user.service),
       ).length > 0;
+    const isDependency = ({ service }: Data) =>
+      users.some((user) => conditionOf(user.service, service.name) === "service_healthy");
     const outer = users.filter((user) => !isInside(user));
-    const first = outer.find(isAwaited) ?? outer[0];
+    const first = outer.find(isAwaited) ?? outer.find(isDependency) ?? outer[0];
     if (first === undefined) return [];
     const { source, target, isOfImage = false } = first.mount;
     const last = (path = "") => path.split("/").at(-1) || "data";

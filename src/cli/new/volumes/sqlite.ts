@@ -1,4 +1,4 @@
-import { basename, dirname, join, relative } from "node:path/posix";
+import { dirname, join, relative } from "node:path/posix";
 import type { ComposeService, ProjectFiles, Report } from "../app.ts";
 import { replicasOf } from "../compose-limits.ts";
 import { isWithin, mountsOf } from "../compose/mounts.ts";
@@ -6,11 +6,13 @@ import { djangoOf } from "../django.ts";
 import { publicImage } from "../images/builds.ts";
 import { copiedTo } from "../images/built-image.ts";
 import { mountedDirectories } from "../images/mounted-code.ts";
-import { labelOf } from "../label-names.ts";
-import { ownFiles } from "../source-files.ts";
+import { ownFiles, withoutComments } from "../source-files.ts";
 import { canCopy } from "./image-files.ts";
 
 const directory = "/sqlite";
+/** More are a collection of data, and each takes a layer. */
+const maxDatabases = 10;
+const relativeUrl = /(?<=sqlite(\+\w+)?:\/\/\/\.\/)[\w./-]*\w(?=["'?])/g;
 /** Next to one of these, SQLite is for tests or for running without Docker. */
 const servers = /postgres|postgis|pgvector|timescale|mysql|mariadb|mongo|mssql/;
 
@@ -27,27 +29,28 @@ export function withSqlite(
   return services.map((service) => {
     const { name, keys, image } = service;
     const isRoot = image?.user === "root" && keys["user"] === undefined;
-    if (image?.built === undefined || !isRoot || !canCopy(service, files) || replicasOf(keys) !== undefined)
+    const isFree = !mountsOf(keys).some(({ target }) => `${target}/`.startsWith(`${directory}/`));
+    if (image?.built === undefined || !isRoot || !isFree || !canCopy(service, files) || replicasOf(keys) !== undefined)
       return service;
-    const code = mountedDirectories(keys, files).filter(
-      ({ source, target, readOnly }) => !readOnly && copiedTo(target, service, files).includes(join(source, ".")),
-    );
-    const [found] = code
+    const found = mountedDirectories(keys, files)
+      .filter(
+        ({ source, target, readOnly }) => !readOnly && copiedTo(target, service, files).includes(join(source, ".")),
+      )
       .map((mount) => ({ ...mount, paths: databasesIn(mount, service, files) }))
-      .filter(({ paths }) => paths.length > 0);
+      .find(({ paths }) => paths.length > 0 && paths.length <= maxDatabases);
     if (found === undefined) return service;
-    const { source, paths } = found;
-    for (const path of paths)
+    const { source, target, paths } = found;
+    const steps = paths.map((path) => {
       report(
         ["services", name, "volumes"],
-        `a volume at ${directory} keeps {}, which is a link to it; it starts with the image's file`,
+        `the build links {} into a volume at ${directory}, which gets the image's file only once; to copy yours: npx quorum fill`,
         path,
       );
-    const steps = paths.map(
-      (path) =>
-        `RUN mkdir -p ${directory} ${dirname(path)} && for f in ${path} ${path}-wal; do [ ! -f $f ] || mv $f ${directory}; done && ln -s ${directory}/${basename(path)} ${path}`,
-    );
-    const volume = { source: `${labelOf(`sqlite-${source}`)}.among-code`, target: directory };
+      const kept = join(directory, relative(target, path));
+      // The server's workers may run as another user.
+      return `RUN mkdir -p ${dirname(kept)} ${dirname(path)} && for s in "" -wal; do [ ! -f ${path}$s ] || mv ${path}$s ${kept}$s; done && chmod -R a+rwX ${directory} && ln -s ${kept} ${path}`;
+    });
+    const volume = { source: `sqlite.${join(source, ".").replace(/\W+/g, "-")}`, target: directory };
     return {
       ...service,
       keys: { ...keys, volumes: [keys["volumes"] ?? [], volume].flat() },
@@ -62,26 +65,26 @@ function databasesIn(
   service: ComposeService,
   files: ProjectFiles,
 ): string[] {
+  const { volumes = [], config } = service.image ?? {};
   const own = ownFiles(files, [source]);
-  const existing = own.filter((path) => /(?<!Thumbs)\.(db|sqlite3?)$/.test(path));
-  const ofCode = own.flatMap((path) =>
-    path.endsWith(".py") ? (files.text(path)?.match(/(?<=sqlite(\+\w+)?:\/\/\/\.\/)[\w./-]+/g) ?? []) : [],
+  // Zone files and NeDB's stores are text.
+  const existing = own.filter(
+    (path) => /(?<!Thumbs)\.(db|sqlite3?)$/.test(path) && /^($|SQLite format 3)/.test(files.text(path) ?? ""),
   );
-  const others = mountsOf(service.keys)
-    .map((mount) => mount.target)
-    .filter((path) => isWithin(path, target));
+  const ofCode = own
+    .filter((path) => path.endsWith(".py"))
+    .flatMap((path) => withoutComments(files.text(path) ?? "").match(relativeUrl) ?? []);
   const paths = [
-    ...[...existing, djangoOf(service, files)?.database ?? []]
-      .flat()
-      .map((path) => join(target, relative(source, path))),
-    ...ofCode.map((path) => join(service.image?.config.WorkingDir ?? "/", path)),
-  ].filter(
-    (path) =>
-      /^[\w./-]{1,150}$/.test(path) &&
-      isWithin(path, target) &&
-      ![...others, ...(service.image?.volumes ?? []).filter((item) => isWithin(item, target))].some(
-        (item) => item === path || isWithin(path, item),
-      ),
+    ...[existing, djangoOf(service, files)?.database ?? []].flat().map((path) => join(target, relative(source, path))),
+    ...ofCode.map((path) => join(config?.WorkingDir ?? "/", path)),
+  ];
+  const kept = [...mountsOf(service.keys).map((mount) => mount.target), ...volumes].filter((path) =>
+    isWithin(path, target),
   );
-  return [...new Map(paths.map((path) => [basename(path), path])).values()];
+  return [...new Set(paths)].filter(
+    (path) =>
+      /^[\w./-]{1,120}$/.test(path) &&
+      isWithin(path, target) &&
+      !kept.some((item) => item === path || isWithin(path, item)),
+  );
 }
