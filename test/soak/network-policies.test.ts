@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { OwnStack } from "../e2e/support/own-stack.ts";
 import { connectFrom } from "../e2e/support/pod-network.ts";
-import { eventually, pods } from "../e2e/support/quorum.ts";
+import { eventually, pods, tryKubectl } from "../e2e/support/quorum.ts";
 
 const stack = new OwnStack("callers");
 const service = {
@@ -30,4 +30,12 @@ test("a call that is removed from the stack file is denied seconds after `up`, a
   await eventually("the call is refused", 5, async () => !(await reaches()) || undefined);
   await stack.up(services(["back"]));
   await eventually("the call passes", 5, async () => (await reaches()) || undefined);
+});
+
+test("a pod reaches its own Service only if it calls itself", async () => {
+  const request = ["wget", "-S", "-T", "2", "-O", "-", "http://front:8080/"];
+  const answer = async () => (await tryKubectl(["exec", "-n", stack.apps, "deploy/front", "--", ...request])).stderr;
+  expect(await answer()).toContain("timed out");
+  await stack.up(services(["front"]));
+  await eventually("the call passes", 10, async () => (await answer()).includes("HTTP/1.") || undefined);
 });

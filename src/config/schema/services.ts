@@ -261,7 +261,7 @@ export const serviceSchema = mapping({
   calls: list(call(label("the name of a service", "svcb", serviceNameLength)), "service names")
     .default([])
     .describe(
-      "Allowed outgoing connections: services, Services of quorum:manifests and quorum:charts, Services of other namespaces such as `redis.data:6379`, and hosts of quorum:mesh.external. NetworkPolicies deny all others, and in a mesh both proxies do. With its own name, the pods of a StatefulSet can connect to each other.",
+      "Allowed outgoing connections: services, Services of quorum:manifests and quorum:charts, Services of other namespaces such as `redis.data:6379`, and hosts of quorum:mesh.external. NetworkPolicies deny all others, and in a mesh both proxies do. With its own name, its pods can connect to each other, and so to their own Service.",
     ),
   after: list(label("the name of a service", "db", serviceNameLength), "service names")
     .optional()

@@ -27,13 +27,6 @@ describe("connection settings are rejected for", () => {
       ],
     ],
     [
-      "a call to itself",
-      one({ calls: ["shop"] }),
-      [
-        'quorum:services.shop.calls.0 is "shop", but only pods of a StatefulSet connect to each other, and a pod can always connect to itself; remove it',
-      ],
-    ],
-    [
       "calls into namespaces of the stack, and keys without effect",
       {
         ...one({
