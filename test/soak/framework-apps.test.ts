@@ -447,7 +447,7 @@ net.createServer((client) => require("stream").pipeline(client, net.connect("/tm
 `,
     "compose.yaml": `services:
   app: { build: ., volumes: [".:/srv", "socket:/tmp"] }
-  proxy: { build: ., command: [node, proxy.cjs, --bind, proxy], ports: ["9479:3000"], volumes: ["socket:/tmp"] }
+  proxy: { build: ., command: [node, proxy.cjs, "proxy:3000"], ports: ["9479:3000"], volumes: ["socket:/tmp"] }
 volumes: { socket: null }
 `,
   };

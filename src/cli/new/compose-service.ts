@@ -21,7 +21,7 @@ import { reportLimits } from "./own-limits.ts";
 import { reportLogins } from "./secrets/logins.ts";
 import { servicesAfter, servicesBefore } from "./one-off.ts";
 import { servedOf } from "./served.ts";
-import { belowMount, forOldMysql, forPostgres, reportData } from "./volumes/existing-data.ts";
+import { belowMount, forOldMysql, forPostgres, ownDataDirectory, reportData } from "./volumes/existing-data.ts";
 import type { Storage } from "./volumes/compose-volumes.ts";
 import { mountedFilesOf, scriptVolumes } from "./volumes/mounted-files.ts";
 import { writableOf } from "./writable.ts";
@@ -96,7 +96,8 @@ export function translateService(service: ComposeService, app: App): TranslatedS
   const environments = app.secrets.services.get(name);
   const here = (strings: Readonly<Record<string, string>> = {}) =>
     Object.fromEntries(Object.entries(strings).map(([key, text]) => [key, withLabels(text, key, app.services)]));
-  const [env, kept, generated = {}] = [here(environments?.env), here(environments?.kept), environments?.generated];
+  const env = { ...ownDataDirectory(service), ...here(environments?.env) };
+  const [kept, generated = {}] = [here(environments?.kept), environments?.generated];
   reportDropped(service, app.report);
   reportLogins(service, served["expose"] !== undefined, app);
   // The directory may also be set in a custom configuration file.

@@ -63,15 +63,21 @@ export function appOf(source: Source | undefined, responses: UserInput): Transla
     translateCompose(composeOfDockerfile(source, lacksPort), files, { ...responses, directory });
   const first = translate(false);
   const app = first.open.ports.length > 0 ? translate(true) : first;
-  const { isLocal = false, ports: published = [] } = source.run ?? {};
+  const { isLocal = false, ports: documented = [] } = source.run ?? {};
   if (isLocal) return app;
+  const find = (port: unknown) => documented.find(({ number }) => number === port);
   const othersOf = (service: object, isPublished: boolean) =>
     Object.values(mapOf(mapOf(service)["ports"])).filter(
-      (other) => other !== mapOf(service)["port"] && published.includes(Number(other)) === isPublished,
+      (other) => other !== mapOf(service)["port"] && (find(other) !== undefined) === isPublished,
     );
-  const sections = mapWorkloads(app.sections, (item) =>
-    "port" in item ? { ...item, expose: withoutEmptyFields({ port: item.port, ports: othersOf(item, true) }) } : item,
-  );
+  const sections = mapWorkloads(app.sections, (item) => {
+    if (!("port" in item)) return item;
+    const ports = othersOf(item, true);
+    const { published = item.port } = find(item.port) ?? {};
+    // A Service has each number once.
+    const port = Object.values(mapOf(mapOf(item)["ports"])).includes(published) ? item.port : published;
+    return { ...item, expose: withoutEmptyFields({ port, ports }) };
+  });
   const remarks = Object.values(mapOf(sections["services"])).flatMap((service) => {
     const others = othersOf(mapOf(service), false).map(String);
     const text = `the image's port ${others.join(" or ")} is not available outside the cluster; if users need it: add it to expose.ports`;

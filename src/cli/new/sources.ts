@@ -10,7 +10,7 @@ import { manifestPaths, manifestsNextToCode } from "./manifests/manifest-paths.t
 import { missingInputs } from "./images/builds.ts";
 import { builtStage } from "./images/dockerfile.ts";
 import { labelOf } from "./label-names.ts";
-import { isComposeName, isDockerfileName, isProgram, ownFiles } from "./source-files.ts";
+import { isComposeName, isDockerfileName, isProgram, ownFiles, readmeOf } from "./source-files.ts";
 import { loadProject } from "./compose/compose-parts.ts";
 import { type DocumentedRun, documentedRun } from "./compose/docker-run.ts";
 import { withExample, withOwnApp } from "./compose/dockerfile-project.ts";
@@ -147,10 +147,12 @@ function findSource(given: string | readonly string[], reading: Reading, reasons
 
 const pathFrom = (directory: string, path: string): string => relative(directory, path).replaceAll("\\", "/") || ".";
 
-/** The nearest directory that has the most of what a Dockerfile copies: within its repository, or outside Git up to its parent. */
+/** The README's context of a Dockerfile, else the nearest directory that has the most of what it copies: within its repository, or outside Git up to its parent. */
 function contextOf(dockerfile: string): string {
   let best = dirname(dockerfile);
   const top = nearestWith(best, [".git"]) ?? dirname(best);
+  const builds = readmeOf(filesIn(top)).match(/\bdocker (buildx )?build .* \.(?=[\s`]|$)/gm) ?? [];
+  if (best !== top && builds.some((line) => line.includes(pathFrom(top, dockerfile)))) return top;
   const missing = (context: string) =>
     missingInputs({ build: { dockerfile: pathFrom(context, dockerfile) } }, filesIn(context)).length;
   // `COPY . .` finds files in a directory that is only for Docker too, but not the app's.

@@ -99,7 +99,8 @@ export function translateCompose(compose: ComposeFile, files: ProjectFiles, resp
     report,
   });
   const { content, variables, profiles, unset } = project;
-  const listed = takenServices(content["services"] as TypedMap, { profiles, compose, report }).map(
+  const prefix = projectName(content, directory, variables);
+  const listed = takenServices(content["services"] as TypedMap, { profiles, compose, project: prefix, report }).map(
     (service, _, all) => {
       // Another service may build the image that this one names.
       const {
@@ -128,7 +129,7 @@ export function translateCompose(compose: ComposeFile, files: ProjectFiles, resp
     declared: content["volumes"],
     isJob: ({ name }) => jobs.has(name),
     isRead: images !== undefined,
-    docker: { project: projectName(content, directory, variables), volumes: responses.dockerVolumes ?? new Set() },
+    docker: { project: prefix, volumes: responses.dockerVolumes ?? new Set() },
     report,
   });
   const services = taken.map((service) => {
@@ -259,8 +260,14 @@ function takenServices(
   {
     profiles,
     compose,
+    project,
     report,
-  }: { readonly profiles: readonly string[]; readonly compose: ComposeFile; readonly report: App["report"] },
+  }: {
+    readonly profiles: readonly string[];
+    readonly compose: ComposeFile;
+    readonly project: string;
+    readonly report: App["report"];
+  },
 ): ComposeService[] {
   const taken = new Set<string>();
   return Object.entries(services).flatMap(([name, keys]) => {
@@ -290,7 +297,7 @@ function takenServices(
     let label = labelOf(name);
     while (taken.has(label)) label += "-2";
     taken.add(label);
-    return [{ name, label, keys, hosts: hostsOf(name, services) }];
+    return [{ name, label, keys, hosts: hostsOf(name, services, project) }];
   });
 }
 

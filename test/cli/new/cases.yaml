@@ -761,3 +761,8 @@ volume-of-settings: # its claim may hide files of the image
   compose: { services: { keeper: { image: example/keeper:1 } } }
   images: { "example/keeper:1": { Volumes: { /opt/keeper/conf: {}, /opt/keeper/data: {} } } }
   says: /keeper:.opt.keeper.conf starts empty/
+
+data-of-image: # its PGDATA is not that of the official image
+  compose: { services: { db: { image: example/postgis:1, volumes: ["db:/data"] } }, volumes: { db: null } }
+  images: { "example/postgis:1": { Env: [PGDATA=/data], Volumes: { /data: {} }, ExposedPorts: { 5432/tcp: {} } } }
+  stack: { services: { db: { env: { PGDATA: /data/pgdata }, volumes: { db: { mountPath: /data } } } } }

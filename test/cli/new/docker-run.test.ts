@@ -119,3 +119,20 @@ it.each([
 ])("with the README %j, the example's variable is %s", (readme, value) => {
   expect(valueAt(documented(readme, { ".env.example": "BUCKET=old" }).web, ["env", "BUCKET"])).toBe(value);
 });
+
+it("the load balancer has the port that the command publishes", () => {
+  expect(documented("docker run -p 8000:81 web").web).toMatchObject({ port: 81, expose: { port: 8000 } });
+});
+
+it("a published port that EXPOSE lacks is named", () => {
+  const { said } = documented("docker run -p 443:443 web", { Dockerfile: `${Dockerfile}EXPOSE 8000` });
+  expect(said).toContain("docker run in the README publishes 443, unlike EXPOSE");
+});
+
+it.each([
+  ["docker build -t web -f server/Dockerfile .", "."],
+  ["cd server && docker build -t web .", "server"],
+])("%s has the context %s", (readme, context) => {
+  const { sections } = imported({ "server/Dockerfile": Dockerfile, "README.md": readme }, "server/Dockerfile");
+  expect(Object.values(valueAt(sections, ["images", "builds"]) as object)).toMatchObject([{ context }]);
+});

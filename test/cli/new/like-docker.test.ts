@@ -399,8 +399,8 @@ it.each(["HEALTHCHECK CMD curl -f http://localhost:3000/up", "CMD serve --port 3
 it.each([
   [{ KAFKA_LISTENERS: "A://0.0.0.0:1,B://web:29092" }, undefined, "web"],
   [{}, "serve --bind web:4000", "web"],
-  [{ KAFKA_ADVERTISED_LISTENERS: "B://web:29092", KAFKA_LISTENERS: "B://:29092" }, undefined, undefined],
-  [{ SELF: "http://web:4000" }, undefined, undefined],
+  [{ KAFKA_ADVERTISED_LISTENERS: "B://web:29092", KAFKA_LISTENERS: "B://:29092" }, undefined, "web"],
+  [{ SELF: "http://localhost:4000", NAME: "web" }, undefined, undefined],
 ])("with %j and the command %s, the pod's hostname is %s", (environment, command, hostname) => {
   const app = converted({ services: { web: { image: "example/web", environment, command } } });
   expect(valueAt(app.web, ["pod", "hostname"])).toBe(hostname);
@@ -425,4 +425,26 @@ it("a volume at /tmp stays if services share it", () => {
 it("code with PyTorch gets more memory", () => {
   const app = converted({ services: { web } }, { "requirements.txt": "flask\ntorch==2.5.0\n" });
   expect(app.web["resources"]).toMatchObject({ memoryLimitMiB: 4096 });
+});
+
+it("the default name of a container is a hostname of its service", () => {
+  const proxy = {
+    image: "nginx:1.29",
+    environment: { TO: "http://shop_web_1:4000" },
+    volumes: ["./a.conf:/etc/a.conf"],
+  };
+  const { sections, said } = imported({
+    Dockerfile,
+    "a.conf": "server shop-api-1:3000;",
+    "compose.yaml": JSON.stringify({
+      name: "shop",
+      services: { web: { image: "example/web" }, api: { image: "example/api" }, proxy },
+    }),
+  });
+  expect(valueAt(sections, ["services", "proxy"])).toMatchObject({
+    env: { TO: "http://web:4000" },
+    calls: ["web", "api"],
+  });
+  expect(said).toContain("a.conf contains shop-api-1, whose name is api here");
+  expect(said).not.toContain("is not a hostname");
 });

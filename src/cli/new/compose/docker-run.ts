@@ -4,7 +4,7 @@ import { exists } from "../images/builds.ts";
 import { builtStage } from "../images/dockerfile.ts";
 import { isForPrograms, portsOf } from "../images/image-ports.ts";
 import { labelOf } from "../label-names.ts";
-import { isForMachine, readPorts } from "../network/ports.ts";
+import { isForMachine, type Port, readPorts } from "../network/ports.ts";
 import { isOwnSecret } from "../secrets/secret-names.ts";
 import { readmeOf } from "../source-files.ts";
 import { isEmpty } from "../volumes/compose-claims.ts";
@@ -16,7 +16,7 @@ export interface DocumentedRun {
   /** Where it says so. */
   readonly page: string;
   /** The published ports of the container. */
-  readonly ports: readonly number[];
+  readonly ports: readonly Port[];
   /** Whether they are only published on loopback. */
   readonly isLocal: boolean;
   readonly hasEnvFile: boolean;
@@ -72,7 +72,7 @@ export function documentedRun(name: string, dockerfile: string, files: ProjectFi
       .filter((variable) => variable !== "" && !valuesOf(first, "env").map(nameOfVariable).includes(variable));
     return {
       page,
-      ports: readPorts(valuesOf(first, "publish"), undefined).map(({ number }) => number),
+      ports: readPorts(valuesOf(first, "publish"), undefined),
       isLocal: isForMachine(valuesOf(first, "publish")),
       hasEnvFile: valuesOf(first, "env-file").length > 0,
       environment: Object.fromEntries(variables.map((pair) => pair.split(/=(.*)/s, 2) as [string, string])),

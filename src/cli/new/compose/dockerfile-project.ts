@@ -57,7 +57,7 @@ export function composeOfDockerfile(
     environment: { ...environment, ...keys.environment },
     volumes: volumes.length === 0 && ofFly !== undefined ? [`data:${ofFly}`] : volumes,
     command,
-    ports: run?.isLocal === true ? run.ports.map((port) => `127.0.0.1::${port}`) : [],
+    ports: run?.isLocal === true ? run.ports.map(({ number }) => `127.0.0.1::${number}`) : [],
   });
   const [compose] = ownFiles(files).filter(isComposeName);
   const taken = Object.keys(withoutEmptyFields({ env: environment, volumes, args: command }));
@@ -99,7 +99,9 @@ function portKeys(files: ProjectFiles, { dockerfile = "Dockerfile", lacksPort, r
   const exposed = Object.keys(builtStage(text).config.ExposedPorts ?? {});
   const settings = [...Object.values(run?.environment ?? {}), ...(run?.command ?? [])].join(" ").split(/\D+/);
   const isOpen = (port: number) => lacksPort || exposed.includes(`${port}/tcp`) || settings.includes(String(port));
-  const published = run?.ports.filter(isOpen) ?? [];
+  const documentedPorts = run?.ports.map(({ number }) => number) ?? [];
+  const published = documentedPorts.filter(isOpen);
+  const others = documentedPorts.filter((port) => !isOpen(port));
   const after = (start: string) =>
     (readmeOf(files).match(new RegExp(String.raw`(?<=${start}(localhost|127\.0\.0\.1|0\.0\.0\.0):)\d+`, "g")) ?? [])
       .map(Number)
@@ -115,6 +117,9 @@ function portKeys(files: ProjectFiles, { dockerfile = "Dockerfile", lacksPort, r
   const port = ofFly ?? documented ?? (takesPort ? "8080" : undefined);
   const environment = takesPort || flySetting("PORT", files) === port ? { PORT: port } : {};
   const notes = [
+    others.length > 0 && exposed.length > 0
+      ? `docker run in ${run?.page ?? ""} publishes ${list(others.map(String))}, unlike EXPOSE; if the app listens there: set port and expose`
+      : undefined,
     ofFly &&
       `the port ${ofFly} is that of fly.toml; its other settings, and secrets and databases at Fly.io, are not used`,
     lacksPort && documented !== undefined

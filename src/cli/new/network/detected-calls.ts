@@ -20,7 +20,7 @@ export function dependenciesOf({ keys }: Pick<ComposeService, "keys">): string[]
 }
 
 /** All hostnames of a service in Compose, except another service's name, and those that mean the own machine to a pod or a browser. */
-export function hostsOf(name: string, services: TypedMap): string[] {
+export function hostsOf(name: string, services: TypedMap, project: string): string[] {
   const keys = services[name];
   const networks = isTypedMap(keys) ? keys["networks"] : undefined;
   const aliases = isTypedMap(networks)
@@ -33,7 +33,9 @@ export function hostsOf(name: string, services: TypedMap): string[] {
   const own = isTypedMap(keys)
     ? [...stringsOf(keys["container_name"]), ...stringsOf(keys["hostname"]).filter((host) => !host.includes("."))]
     : [];
-  const others = [...own, ...aliases, ...links];
+  const byDefault =
+    isTypedMap(keys) && "container_name" in keys ? [] : [`${project}-${name}-1`, `${project}_${name}_1`];
+  const others = [...own, ...aliases, ...links, ...byDefault];
   return [
     ...new Set([name, ...others.filter((other) => !Object.hasOwn(services, other) && !/(^|\.)localhost$/.test(other))]),
   ];

@@ -1,17 +1,15 @@
 import type { ComposeService } from "../app.ts";
 import { replicasOf } from "../compose-limits.ts";
 import type { ServiceEnvironment } from "../secrets/plan-secrets.ts";
-import { commandOf, escaped } from "./detected-calls.ts";
+import { commandOf, escaped, hasAddress } from "./detected-calls.ts";
 
-/** Whether a service listens at its own name, as Kafka does. That is the address of its Service, unless it is the pod's hostname. */
+/** Whether a service has its own address, as Kafka does. Unless that is the pod's hostname, it can neither listen at it nor call it. */
 export function isSelfAddressed(service: ComposeService, environment: ServiceEnvironment | undefined): boolean {
-  const variables = Object.entries(environment?.values ?? {}).map((pair) => pair.join("="));
-  const names = service.hosts.map(escaped).join("|");
-  const listener = new RegExp(`(?<!advertised?[._-]?)(listen|bind)[\\w.-]*[= ](\\S*[/,=])?(${names})(?![\\w.-])`, "i");
-  return (
-    replicasOf(service.keys) === undefined &&
-    [...variables, commandOf(service).join(" ")].some((text) => listener.test(text))
-  );
+  const strings = [...Object.values(environment?.values ?? {}), ...commandOf(service)];
+  // Databases often share an env file with their clients.
+  const isDatabase = /postgres|mysql|mariadb|redis/.test(environment?.image ?? "");
+  const isNamed = service.hosts.some((host) => strings.some((text) => hasAddress(text, host)));
+  return isNamed && !isDatabase && replicasOf(service.keys) === undefined;
 }
 
 /**

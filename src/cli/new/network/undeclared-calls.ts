@@ -37,6 +37,8 @@ function reportNames({ services, environments, report }: App): void {
     for (const host of hosts)
       if (
         ![name, label, keys["container_name"], keys["hostname"]].includes(host) &&
+        !host.endsWith(`${name}-1`) &&
+        !host.endsWith(`${name}_1`) &&
         !strings.some((text) => text.includes(host))
       )
         report(

@@ -18,7 +18,11 @@ export function reportLogins({ name, keys }: ComposeService, isExposed: boolean,
     // MinIO has a console, for the same password as that of its clients.
     const isOfConsole = isDatabase || (!builds.has(name) && variable === "MINIO_ROOT_PASSWORD");
     const isForClients = isShared && isOfConnection(variable) && !isOfConsole;
-    if (!isLogin(variable) && !(hasUsers && /pass|pwd|^api_?(key|token)s?$/i.test(variable) && !isForClients)) continue;
+    if (
+      !isLogin(variable) &&
+      !(hasUsers && /pass|pwd|^(api_?keys?|(api_?|auth_|access_)?token)$/i.test(variable) && !isForClients)
+    )
+      continue;
     const [secret = "", key = ""] = source.split("/");
     const read = `kubectl get secret ${secret} -n ${namespace} -o jsonpath='{.data.${key}}' | base64 -d`;
     report(

@@ -9,6 +9,7 @@ import {
 import { projectRoot } from "../../../system/paths.ts";
 import type { ComposeService, ProjectFiles } from "../app.ts";
 import { type ExternalVolume, isNamed, isWithin, type Mount } from "../compose/mounts.ts";
+import { variablesOf } from "../images/dockerfile.ts";
 import { similarKnownImage } from "../images/image-ports.ts";
 import { type SharedVolume, type Data, isEmpty } from "./compose-claims.ts";
 import type { App } from "../compose-service.ts";
@@ -79,6 +80,12 @@ export function forPostgres(
   if (needs === "folder" && isKept) return { volumes, env: { PGDATA: `${postgresData}/pgdata` } };
   if (name === undefined || needs === undefined) return { volumes };
   return { volumes: { ...volumes, [name]: { ...volume, mountPath: postgresHome } } };
+}
+
+/** The PGDATA of an image with another layout than the official one, which the checks of a stack expect. */
+export function ownDataDirectory({ image }: ComposeService): Record<string, string> {
+  const { PGDATA } = variablesOf(image?.config.Env);
+  return PGDATA === undefined || isWithin(PGDATA, postgresHome) ? {} : { PGDATA };
 }
 
 /** Moves a PGDATA that is the mount of a new volume, whose owner is root, to a directory of it. */
