@@ -43,7 +43,7 @@ export function inheritFrom(key: string, given: unknown, services: Mapping, inhe
   });
   if (!isMapping(other)) return refuse("it must be the name of another service; declare it, or use another");
   if (typeof other["like"] === "string") return refuse(`that one has like: ${other["like"]} itself; use the same here`);
-  const base = withAbsolutePaths(other, like);
+  const base = withAbsolutePaths(withoutOwnCall(other, like, own["before"]), like);
   const env = { ...mapOf(base["env"]), ...mapOf(own["env"]) };
   const plain = { ...pick(base, (name) => taken.includes(name)), ...own, ...withoutEmptyFields({ env }) };
   const access = accessOf({ base, like, own, isJob: key.startsWith("quorum:jobs.") });
@@ -55,6 +55,13 @@ export function inheritFrom(key: string, given: unknown, services: Mapping, inhe
 
 const pick = (from: unknown, isRequested: (name: string, value: unknown) => boolean): Mapping =>
   Object.fromEntries(Object.entries(mapOf(from)).filter(([name, value]) => isRequested(name, value)));
+
+/** A job that runs before a service cannot call it, as the service itself may. */
+function withoutOwnCall(service: Mapping, name: string, before: unknown): Mapping {
+  const { calls } = service;
+  const isEarlier = Array.isArray(before) && before.includes(name);
+  return isEarlier && Array.isArray(calls) ? { ...service, calls: calls.filter((call) => call !== name) } : service;
+}
 
 /** Keeps the files at the paths that they have in the base service, where the process expects them. */
 function withAbsolutePaths(service: Mapping, name: string): Mapping {

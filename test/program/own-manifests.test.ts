@@ -209,6 +209,12 @@ it("a service is created after those that it names, which must exist and not wai
   await expect(run(["db"], ["api"])).rejects.toThrow("(api → db → api); remove an entry of after");
 });
 
+it("a service can call itself, and a job like it still runs before it", async () => {
+  const services = { api: { image: "app", port: 80, calls: ["api"] } };
+  const recording = await runProgram({ ...base, services, jobs: { migrate: { like: "api", before: ["api"] } } });
+  expect(recording.get("api-deployment").dependencies).toContain(recording.get("migrate-job").urn);
+});
+
 it("a service that others wait for has only its own problem reported", async () => {
   const services = { api: { image: "app", after: ["db"] }, db: { image: "app", port: "none" } };
   const jobs = { migrate: { image: "app", before: ["db"] } };

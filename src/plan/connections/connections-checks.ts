@@ -4,6 +4,7 @@ import {
   callProblems,
   clusterNetwork,
   isAppNamespaceRole,
+  isLimited,
   type OutboundSettings,
   type Peer,
   undeclared,
@@ -32,9 +33,14 @@ interface ManifestCaller extends JobConnections {
   readonly calledFrom?: readonly Client[] | undefined;
 }
 
+type CheckedService = ServiceConnections & { readonly kind: "Deployment" | "StatefulSet" | "DaemonSet" };
+type CheckedSettings = Omit<ConnectionSettings, "services"> & {
+  readonly services: Readonly<Record<string, CheckedService>>;
+};
+
 /** All contradictions in a configuration's network access settings. Types are already checked. */
 export function connectionProblems(
-  settings: ConnectionSettings,
+  settings: CheckedSettings,
   { declared, external = [], additions = [] }: ConnectionContext,
 ): Problem[] {
   const callable = { declared, external, namespaces: settings.namespaces, unread: additions.length > 0 };
@@ -46,9 +52,10 @@ export function connectionProblems(
       ...clientProblems(item.key, "calledFrom" in item ? item.calledFrom : undefined, settings.namespaces),
       ...outboundProblems(item.key, item.outbound, network.inside),
     ]),
-    ...Object.entries(settings.services).flatMap(([name, item]) =>
-      namespaceProblems(name, item, settings.ingress.controller),
-    ),
+    ...Object.entries(settings.services).flatMap(([name, item]) => [
+      ...selfProblems(name, item),
+      ...namespaceProblems(name, item, settings.ingress.controller),
+    ]),
     ...Object.entries(settings.jobs).flatMap(([name, item]) => jobCallProblems(name, item, declared)),
     ...repositoryProblems(settings.backup?.outbound.subnet, network.inside),
     ...nameProblems(Object.keys(settings.jobs), declared, parties),
@@ -73,6 +80,16 @@ function jobCallProblems(name: string, { call, calls }: JobConnections, declared
           }),
         ]),
   ];
+}
+
+function selfProblems(name: string, { calls, kind }: CheckedService): Problem[] {
+  const index = calls.findIndex((call) => calleeOf(call) === name && isLimited(call));
+  if (index < 0 || kind === "StatefulSet") return [];
+  return oneProblem(`quorum:services.${name}.calls.${index}`, {
+    value: `"${name}"`,
+    rule: "requests between the pods of one service cannot be limited",
+    fix: "write only its name",
+  });
 }
 
 function namespaceProblems(

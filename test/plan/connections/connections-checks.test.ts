@@ -27,6 +27,13 @@ describe("connection settings are rejected for", () => {
       ],
     ],
     [
+      "a limited call to itself",
+      one({ calls: [{ service: "shop", methods: ["GET"] }] }),
+      [
+        'quorum:services.shop.calls.0 is "shop", but requests between the pods of one service cannot be limited; write only its name',
+      ],
+    ],
+    [
       "calls into namespaces of the stack, and keys without effect",
       {
         ...one({
