@@ -65,17 +65,23 @@ export function appOf(source: Source | undefined, responses: UserInput): Transla
   const app = first.open.ports.length > 0 ? translate(true) : first;
   const { isLocal = false, ports: documented = [] } = source.run ?? {};
   if (isLocal) return app;
-  const find = (port: unknown) => documented.find(({ number }) => number === port);
+  const find = (port: unknown) => documented.find(({ number, protocol }) => number === port && protocol === "TCP");
   const othersOf = (service: object, isPublished: boolean) =>
     Object.values(mapOf(mapOf(service)["ports"])).filter(
       (other) => other !== mapOf(service)["port"] && (find(other) !== undefined) === isPublished,
     );
   const sections = mapWorkloads(app.sections, (item) => {
     if (!("port" in item)) return item;
-    const ports = othersOf(item, true);
-    const { published = item.port } = find(item.port) ?? {};
-    // A Service has each number once.
-    const port = Object.values(mapOf(mapOf(item)["ports"])).includes(published) ? item.port : published;
+    const numbers = [item.port, ...Object.values(mapOf(mapOf(item)["ports"]))];
+    const outside = (port: unknown) => {
+      const { published = port } = find(port) ?? {};
+      // A Service has each number once.
+      return numbers.includes(published) ? port : published;
+    };
+    const ports = othersOf(item, true).map((port) =>
+      outside(port) === port ? port : { port: outside(port), targetPort: port },
+    );
+    const port = outside(item.port);
     return { ...item, expose: withoutEmptyFields({ port, ports }) };
   });
   const remarks = Object.values(mapOf(sections["services"])).flatMap((service) => {

@@ -151,10 +151,13 @@ const pathFrom = (directory: string, path: string): string => relative(directory
 function contextOf(dockerfile: string): string {
   let best = dirname(dockerfile);
   const top = nearestWith(best, [".git"]) ?? dirname(best);
-  const builds = readmeOf(filesIn(top)).match(/\bdocker (buildx )?build .* \.(?=[\s`]|$)/gm) ?? [];
-  if (best !== top && builds.some((line) => line.includes(pathFrom(top, dockerfile)))) return top;
   const missing = (context: string) =>
     missingInputs({ build: { dockerfile: pathFrom(context, dockerfile) } }, filesIn(context)).length;
+  const builds = readmeOf(filesIn(top)).matchAll(
+    /\bdocker (?:buildx )?build[^&;|`\n]* (?:-f|--file)[ =](\S+)[^&;|`\n]* \.(?=[\s`]|$)/g,
+  );
+  const isDocumented = [...builds].some(([, file = ""]) => resolve(top, file) === dockerfile);
+  if (isDocumented && missing(top) <= missing(best)) return top;
   // `COPY . .` finds files in a directory that is only for Docker too, but not the app's.
   const copiesAll = builtStage(readTextFile(dockerfile)).inputs.some((source) => join(source, ".") === ".");
   if (copiesAll && best !== top && !ownFiles(filesIn(best)).some(isProgram) && /^\.?docker$/i.test(basename(best)))

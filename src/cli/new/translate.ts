@@ -24,7 +24,7 @@ import { envFilesToCreate, envInImage, withCopiedEnv } from "./images/copied-env
 import { portsOf } from "./images/image-ports.ts";
 import { codeKeysOf, withMountedCode } from "./images/mounted-code.ts";
 import { forContainer } from "./own-environment.ts";
-import { loginsInCode, withNamesOfCode } from "./network/names-in-code.ts";
+import { withNamesOfCode } from "./network/names-in-code.ts";
 import { withoutDockerProvider } from "./network/traefik.ts";
 import { withoutComments } from "./source-files.ts";
 import { reportUnread } from "./unread.ts";
@@ -35,6 +35,7 @@ import { portsOfAll } from "./network/open-ports.ts";
 import { reportNetwork } from "./network/undeclared-calls.ts";
 import { wordEnd } from "./secrets/spans.ts";
 import type { SecretSources } from "./secrets/secret-classifier.ts";
+import { loginsInCode } from "./secrets/logins-in-code.ts";
 import { planSecrets } from "./secrets/plan-secrets.ts";
 import { type Remark, remarksOn } from "./remarks.ts";
 import { isMark, isSecret, withoutMarks } from "./secrets/secret-names.ts";

@@ -122,6 +122,10 @@ it.each([
 
 it("the load balancer has the port that the command publishes", () => {
   expect(documented("docker run -p 8000:81 web").web).toMatchObject({ port: 81, expose: { port: 8000 } });
+  expect(documented("docker run -p 8080:80 -p 8443:443 web").web["expose"]).toEqual({
+    port: 8080,
+    ports: [{ port: 8443, targetPort: 443 }],
+  });
 });
 
 it("a published port that EXPOSE lacks is named", () => {
@@ -131,6 +135,8 @@ it("a published port that EXPOSE lacks is named", () => {
 
 it.each([
   ["docker build -t web -f server/Dockerfile .", "."],
+  ["docker build -f apps/server/Dockerfile .", "server"],
+  ["docker build -f server/Dockerfile server && docker build -t all .", "server"],
   ["cd server && docker build -t web .", "server"],
 ])("%s has the context %s", (readme, context) => {
   const { sections } = imported({ "server/Dockerfile": Dockerfile, "README.md": readme }, "server/Dockerfile");

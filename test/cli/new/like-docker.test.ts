@@ -338,6 +338,8 @@ it.each([
   ["db.js", 'connect({\n  host: "db",\n  password: "hunter22",\n});', "env"],
   ["db.js", 'connect({\n  host: "db",\n  password: process.env.MYSQL_PASSWORD ?? "hunter22",\n});', "generated"],
   ["db.php", "define('DB_HOST', 'db');\ndefine('DB_PASSWORD', 'hunter22');", "env"],
+  ["db.php", '["host" => "db", "password"  => "hunter22"]', "env"],
+  ["db.py", 'connect(host="db", user="hunter22", password=PASSWORD)', "generated"],
   ["db.go", 'dsn := "host=db user=shop password=hunter22"', "env"],
   ["application.properties", "url=jdbc:mysql://db:3306/shop\npassword=hunter22", "env"],
   ["app.yaml", "kind: ConfigMap\ndata:\n  host: db\n  password: hunter22", "generated"],
@@ -399,6 +401,7 @@ it.each(["HEALTHCHECK CMD curl -f http://localhost:3000/up", "CMD serve --port 3
 it.each([
   [{ KAFKA_LISTENERS: "A://0.0.0.0:1,B://web:29092" }, undefined, "web"],
   [{}, "serve --bind web:4000", "web"],
+  [{}, "mongod --bind_ip localhost,web", "web"],
   [{ KAFKA_ADVERTISED_LISTENERS: "B://web:29092", KAFKA_LISTENERS: "B://:29092" }, undefined, "web"],
   [{ SELF: "http://localhost:4000", NAME: "web" }, undefined, undefined],
 ])("with %j and the command %s, the pod's hostname is %s", (environment, command, hostname) => {
@@ -447,4 +450,10 @@ it("the default name of a container is a hostname of its service", () => {
   });
   expect(said).toContain("a.conf contains shop-api-1, whose name is api here");
   expect(said).not.toContain("is not a hostname");
+});
+
+it("a default name in a script is reported, and does not rename its service", () => {
+  const app = converted({ name: "shop", services: { web } }, { "bench.sh": "ab http://shop-web-1:4000/" });
+  expect(app.web).toHaveProperty("port", 4000);
+  expect(app.said).toContain("bench.sh contains shop-web-1");
 });

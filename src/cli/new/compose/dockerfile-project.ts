@@ -101,7 +101,7 @@ function portKeys(files: ProjectFiles, { dockerfile = "Dockerfile", lacksPort, r
   const isOpen = (port: number) => lacksPort || exposed.includes(`${port}/tcp`) || settings.includes(String(port));
   const documentedPorts = run?.ports.map(({ number }) => number) ?? [];
   const published = documentedPorts.filter(isOpen);
-  const others = documentedPorts.filter((port) => !isOpen(port));
+  const others = documentedPorts.filter((port) => !isOpen(port) && !exposed.includes(`${port}/udp`));
   const after = (start: string) =>
     (readmeOf(files).match(new RegExp(String.raw`(?<=${start}(localhost|127\.0\.0\.1|0\.0\.0\.0):)\d+`, "g")) ?? [])
       .map(Number)

@@ -1,4 +1,5 @@
 import type { ComposeService } from "../app.ts";
+import { replicasOf } from "../compose-limits.ts";
 import { isTypedMap, stringsOf, type TypedMap } from "../compose/compose-file.ts";
 import type { ServiceEnvironment } from "../secrets/plan-secrets.ts";
 import { wordsOf } from "../compose/words.ts";
@@ -33,13 +34,22 @@ export function hostsOf(name: string, services: TypedMap, project: string): stri
   const own = isTypedMap(keys)
     ? [...stringsOf(keys["container_name"]), ...stringsOf(keys["hostname"]).filter((host) => !host.includes("."))]
     : [];
-  const byDefault =
-    isTypedMap(keys) && "container_name" in keys ? [] : [`${project}-${name}-1`, `${project}_${name}_1`];
+  const given = Object.values(services).flatMap((other) =>
+    isTypedMap(other) ? stringsOf(other["container_name"]) : [],
+  );
+  const isSingle = isTypedMap(keys) && !("container_name" in keys) && replicasOf(keys) === undefined;
+  const byDefault = isSingle
+    ? [`${project}-${name}-1`, `${project}_${name}_1`].filter((host) => !given.includes(host))
+    : [];
   const others = [...own, ...aliases, ...links, ...byDefault];
   return [
     ...new Set([name, ...others.filter((other) => !Object.hasOwn(services, other) && !/(^|\.)localhost$/.test(other))]),
   ];
 }
+
+/** Whether Compose has made a hostname from those of the project and the service. */
+export const isDefaultName = (host: string, service: string): boolean =>
+  host.endsWith(`-${service}-1`) || host.endsWith(`_${service}_1`);
 
 /**
  * Whether a service calls another. Compose allows all connections, quorum only declared ones, which many files only

@@ -1,15 +1,21 @@
 import type { ComposeService } from "../app.ts";
 import { replicasOf } from "../compose-limits.ts";
+import { isForPrograms } from "../images/image-ports.ts";
 import type { ServiceEnvironment } from "../secrets/plan-secrets.ts";
 import { commandOf, escaped, hasAddress } from "./detected-calls.ts";
 
 /** Whether a service has its own address, as Kafka does. Unless that is the pod's hostname, it can neither listen at it nor call it. */
 export function isSelfAddressed(service: ComposeService, environment: ServiceEnvironment | undefined): boolean {
-  const strings = [...Object.values(environment?.values ?? {}), ...commandOf(service)];
+  const variables = Object.entries(environment?.values ?? {}).map((pair) => pair.join("="));
+  const strings = [...variables, commandOf(service).join(" ")];
   // Databases often share an env file with their clients.
-  const isDatabase = /postgres|mysql|mariadb|redis/.test(environment?.image ?? "");
-  const isNamed = service.hosts.some((host) => strings.some((text) => hasAddress(text, host)));
-  return isNamed && !isDatabase && replicasOf(service.keys) === undefined;
+  const isDatabase = isForPrograms(environment?.image) && !/kafka/.test(environment?.image ?? "");
+  const isUsed = (host: string, text: string) =>
+    new RegExp(`(listen|bind)[\\w.-]*[= ](\\S*[/,=])?${escaped(host)}(?![\\w.-])`, "i").test(text) ||
+    (!isDatabase && hasAddress(text, host));
+  return (
+    replicasOf(service.keys) === undefined && service.hosts.some((host) => strings.some((text) => isUsed(host, text)))
+  );
 }
 
 /**

@@ -2,7 +2,7 @@ import type { ComposeService } from "../app.ts";
 import { isTypedMap, stringsOf } from "../compose/compose-file.ts";
 import { argumentsOf, publicImage } from "../images/builds.ts";
 import { copiedConfigs } from "../images/built-image.ts";
-import { escaped, hasAddress, isCalled, stringsOfAll } from "./detected-calls.ts";
+import { escaped, hasAddress, isCalled, isDefaultName, stringsOfAll } from "./detected-calls.ts";
 import { isDataTool, isForPrograms } from "../images/image-ports.ts";
 import { mountsOf } from "../compose/mounts.ts";
 import { type CallGraph, isOwnCode } from "./call-graph.ts";
@@ -37,8 +37,7 @@ function reportNames({ services, environments, report }: App): void {
     for (const host of hosts)
       if (
         ![name, label, keys["container_name"], keys["hostname"]].includes(host) &&
-        !host.endsWith(`${name}-1`) &&
-        !host.endsWith(`${name}_1`) &&
+        !isDefaultName(host, name) &&
         !strings.some((text) => text.includes(host))
       )
         report(

@@ -85,7 +85,9 @@ export function forPostgres(
 /** The PGDATA of an image with another layout than the official one, which the checks of a stack expect. */
 export function ownDataDirectory({ image }: ComposeService): Record<string, string> {
   const { PGDATA } = variablesOf(image?.config.Env);
-  return PGDATA === undefined || isWithin(PGDATA, postgresHome) ? {} : { PGDATA };
+  // In a Dockerfile, it may have variables of a base image that could not be read.
+  const isUnsure = image?.built !== undefined && image.config.Env?.some((pair) => pair.startsWith("PATH=")) !== true;
+  return PGDATA === undefined || isUnsure || isWithin(PGDATA, postgresHome) ? {} : { PGDATA };
 }
 
 /** Moves a PGDATA that is the mount of a new volume, whose owner is root, to a directory of it. */
