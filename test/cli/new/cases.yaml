@@ -673,19 +673,25 @@ files-of-new-volume: # the init container sees the image's directory
     Deployment/web:
       spec: { template: { spec: { initContainers: [{ volumeMounts: [{ mountPath: /new/static }] }] } } }
 
-start-order: # files mounts a claim that is only created with web
+start-order: # a claim is created with the first service that web waits for; thumbs borrows it
   compose:
     services:
       web:
         build: .
         volumes: ["media:/media"]
-        depends_on: { db: {}, mail: {}, auth: { condition: service_healthy }, files: { condition: service_healthy } }
+        depends_on:
+          db: {}
+          mail: {}
+          auth: { condition: service_healthy }
+          files: { condition: service_healthy }
+          thumbs: { condition: service_healthy }
       db: { image: "redis:8" }
       mail: { image: "example/mail:1" }
       auth: { image: "example/auth:1" }
       files: { image: "example/files:1", volumes: ["media:/media"] }
+      thumbs: { image: "example/thumbs:1", volumes: ["media:/media"] }
   files: { Dockerfile: "FROM scratch\n" }
-  stack: { services: { web: { after: [db, auth] } } }
+  stack: { services: { web: { after: [db, auth, files] } } }
 
 random-port:
   compose: { services: { web: { image: "example/web:1", ports: [80] } } }
