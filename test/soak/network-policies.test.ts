@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { OwnStack } from "../e2e/support/own-stack.ts";
 import { connectFrom } from "../e2e/support/pod-network.ts";
-import { eventually, pods, tryKubectl } from "../e2e/support/quorum.ts";
+import { eventually, kubectl, pods } from "../e2e/support/quorum.ts";
 
 const stack = new OwnStack("callers");
 const service = {
@@ -33,9 +33,12 @@ test("a call that is removed from the stack file is denied seconds after `up`, a
 });
 
 test("a pod reaches its own Service only if it calls itself", async () => {
-  const request = ["wget", "-S", "-T", "2", "-O", "-", "http://front:8080/"];
-  const answer = async () => (await tryKubectl(["exec", "-n", stack.apps, "deploy/front", "--", ...request])).stderr;
-  expect(await answer()).toContain("timed out");
+  const ip = await kubectl(["get", "service", "front", "-n", stack.apps, "-o", "jsonpath={.spec.clusterIP}"]);
+  const reachesItself = async () => {
+    const [front = expect.unreachable()] = await pods("front", stack.apps);
+    return (await connectFrom(front.uid, [{ ip, port: 8080 }], 1500))[0] === true;
+  };
+  expect(await reachesItself()).toBe(false);
   await stack.up(services(["front"]));
-  await eventually("the call passes", 10, async () => (await answer()).includes("HTTP/1.") || undefined);
+  await eventually("the call passes", 5, async () => (await reachesItself()) || undefined);
 });

@@ -61,11 +61,6 @@ export function memoryOfCode(
   return image?.built !== undefined && (isJava || bundles || hasModels) && !hasHeap ? 4 * defaultLimitMiB : undefined;
 }
 
-export function replicasOf(keys: TypedMap): number | undefined {
-  const replicas = Number(at(keys, "deploy", "replicas") ?? keys["scale"] ?? 1);
-  return replicas > 1 ? replicas : undefined;
-}
-
 /** `512m`, `1.5gb` or bytes. For Docker, 0 means no limit. */
 function memoryMiB(size: Typed | undefined): number | undefined {
   if (typeof size !== "string") return undefined;

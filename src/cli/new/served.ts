@@ -8,7 +8,7 @@ import { configTexts } from "./images/built-image.ts";
 import { variablesOf } from "./images/dockerfile.ts";
 import { isForPrograms, portsOf } from "./images/image-ports.ts";
 import { publicImageFacts } from "./images/public-images.ts";
-import { replicasOf } from "./compose-limits.ts";
+import { replicasOf } from "./compose/replicas.ts";
 import { commandOf } from "./network/detected-calls.ts";
 import type { Port } from "./network/ports.ts";
 import { conditionOf } from "./compose/conditions.ts";

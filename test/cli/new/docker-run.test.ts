@@ -131,6 +131,8 @@ it("the load balancer has the port that the command publishes", () => {
 it("a published port that EXPOSE lacks is named", () => {
   const { said } = documented("docker run -p 443:443 web", { Dockerfile: `${Dockerfile}EXPOSE 8000` });
   expect(said).toContain("docker run in the README publishes 443, unlike EXPOSE");
+  const comment = `${Dockerfile}EXPOSE 8000\n# docker run -p 443:443 503621f4f7bd`;
+  expect(documented("", { Dockerfile: comment }).said).toContain("docker run in Dockerfile publishes 443");
 });
 
 it.each([

@@ -34,7 +34,7 @@ it.each([
   ["without a mount", { web: { build: "." } }, {}],
   ["in a volume of its own", { web: { ...web, volumes: [".:/srv", "data:/srv/data"] } }, {}],
   ["next to a mount at /sqlite", { web: { ...web, volumes: [".:/srv", "old:/sqlite"] } }, {}],
-  ["that is text", { web }, { "data/notes.db": "$TTL 3600" }],
+  ["in another format", { web }, { "data/notes.db": "$TTL 3600" }],
   [
     "of a partial URL",
     { web },

@@ -253,7 +253,7 @@ describe("a service is reachable", () => {
         calls: ["my-db", "my-cache"],
       },
     });
-    expect(remarks).toEqual(["./site.conf contains my_db, whose name is my-db here; change it in the file"]);
+    expect(remarks).toEqual(["site.conf contains my_db, whose name is my-db here; change it in the file"]);
   });
 
   it("or a remark warns that an image might use the old name", () => {

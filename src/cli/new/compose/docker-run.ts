@@ -144,6 +144,7 @@ function ownCommands(text: string, name: string, dockerfile: string, files: Proj
   const own = all.filter(
     ({ image }) => nameOf(image) === name || builds.some(({ tag }) => tag !== "" && nameOf(tag) === nameOf(image)),
   );
+  if (text === files.text(dockerfile) && all.length === 1) return all;
   if (own.length > 0 || new Set(all.map(({ image }) => nameOf(image))).size > 1) return own;
   const exposed = Object.keys(builtStage(files.text(dockerfile) ?? "").config.ExposedPorts ?? {});
   const hasPort = (command: Command) =>

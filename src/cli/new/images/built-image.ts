@@ -147,7 +147,7 @@ export function copiedConfigs(service: ComposeService, files: ProjectFiles): Rec
   );
 }
 
-/** The texts of a service's mounted files, and of the configuration files that are copied. */
+/** The contents of a service's mounted files, and of the configuration files that are copied. */
 export const configTexts = (service: ComposeService, files: ProjectFiles): string[] => [
   ...(service.strings ?? []),
   ...Object.values(copiedConfigs(service, files)),

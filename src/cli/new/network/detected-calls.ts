@@ -1,5 +1,5 @@
 import type { ComposeService } from "../app.ts";
-import { replicasOf } from "../compose-limits.ts";
+import { replicasOf } from "../compose/replicas.ts";
 import { isTypedMap, stringsOf, type TypedMap } from "../compose/compose-file.ts";
 import type { ServiceEnvironment } from "../secrets/plan-secrets.ts";
 import { wordsOf } from "../compose/words.ts";

@@ -1,5 +1,5 @@
 import type { ComposeService } from "../app.ts";
-import { replicasOf } from "../compose-limits.ts";
+import { replicasOf } from "../compose/replicas.ts";
 import { isForPrograms } from "../images/image-ports.ts";
 import type { ServiceEnvironment } from "../secrets/plan-secrets.ts";
 import { commandOf, escaped, hasAddress } from "./detected-calls.ts";

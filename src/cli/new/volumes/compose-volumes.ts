@@ -8,7 +8,7 @@ import { dataOf } from "../images/image-ports.ts";
 import { publicImageFacts } from "../images/public-images.ts";
 import { fromStack } from "../compose/compose-paths.ts";
 import { envText } from "../compose/env-examples.ts";
-import { replicasOf } from "../compose-limits.ts";
+import { replicasOf } from "../compose/replicas.ts";
 import { isProgram } from "../source-files.ts";
 import { isOwnCode } from "../network/call-graph.ts";
 import { lostHosts } from "../network/detected-calls.ts";
@@ -76,7 +76,7 @@ export function storageOf(services: readonly ComposeService[], context: VolumeCo
         for (const [host, other] of lostHosts(files.text(file) ?? "", services))
           report(
             ["services", service.name, "volumes", index],
-            `${file} contains ${host}, whose name is ${other} here; change it in the file`,
+            `${join(file)} contains ${host}, whose name is ${other} here; change it in the file`,
           );
       return found ?? [];
     }),

@@ -1,6 +1,6 @@
 import { basename, dirname, join, relative } from "node:path/posix";
 import type { ComposeService, ProjectFiles } from "../app.ts";
-import { replicasOf } from "../compose-limits.ts";
+import { replicasOf } from "../compose/replicas.ts";
 import { isWithin, mountsOf } from "../compose/mounts.ts";
 import { djangoOf } from "../django.ts";
 import { copiedTo } from "../images/built-image.ts";

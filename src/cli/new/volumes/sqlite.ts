@@ -1,6 +1,6 @@
 import { dirname, join, relative } from "node:path/posix";
 import type { ComposeService, ProjectFiles, Report } from "../app.ts";
-import { replicasOf } from "../compose-limits.ts";
+import { replicasOf } from "../compose/replicas.ts";
 import { isWithin, mountsOf } from "../compose/mounts.ts";
 import { djangoOf } from "../django.ts";
 import { publicImage } from "../images/builds.ts";
@@ -67,7 +67,7 @@ function databasesIn(
 ): string[] {
   const { volumes = [], config } = service.image ?? {};
   const own = ownFiles(files, [source]);
-  // Zone files and NeDB's stores are text.
+  // Zone files and NeDB's stores have such names too.
   const existing = own.filter(
     (path) => /(?<!Thumbs)\.(db|sqlite3?)$/.test(path) && /^($|SQLite format 3)/.test(files.text(path) ?? ""),
   );
