@@ -1,11 +1,13 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test, vi } from "vitest";
-import { deliver } from "../../../src/cli/ci/deliver.ts";
-import * as commands from "../../../src/cli/ci/run-quorum.ts";
 import { temporaryDirectory } from "../../support/temporary-files.ts";
 
 vi.mock(import("../../../src/cli/ci/run-quorum.ts"), { spy: true });
+// An earlier file of this worker may have loaded the command without the mock.
+vi.resetModules();
+const commands = await import("../../../src/cli/ci/run-quorum.ts");
+const { deliver } = await import("../../../src/cli/ci/deliver.ts");
 
 const images = { web: `registry.example.com/quorum/web:1@sha256:${"a".repeat(64)}` };
 

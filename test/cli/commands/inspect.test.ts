@@ -2,7 +2,6 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it, vi } from "vitest";
 import { stringify } from "yaml";
-import { inspect } from "../../../src/cli/commands/inspect.ts";
 import { failureOf } from "../../support/failure.ts";
 import { temporaryDirectory } from "../../support/temporary-files.ts";
 
@@ -14,6 +13,9 @@ vi.mock("../../../src/program/cluster/cluster-reads.ts", () => ({
     return answer === undefined ? Promise.reject(new Error(`you may not read ${path}`)) : Promise.resolve(answer);
   },
 }));
+// An earlier file of this worker may have loaded the command without the mock.
+vi.resetModules();
+const { inspect } = await import("../../../src/cli/commands/inspect.ts");
 
 const version = { "/version": { gitVersion: "v1.36.2" } };
 const classes = (...names: string[]) => ({
