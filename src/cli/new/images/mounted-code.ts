@@ -26,6 +26,12 @@ export function mountedDirectories(keys: TypedMap, files: ProjectFiles): Directo
   );
 }
 
+/** The mounted directories that a service can write to in Docker, and that here come from its image. */
+export const writableCode = (service: ComposeService, files: ProjectFiles): Directory[] =>
+  mountedDirectories(service.keys, files).filter(
+    ({ source, target, readOnly }) => !readOnly && copiedTo(target, service, files).includes(join(source, ".")),
+  );
+
 /** A service whose image also gets the code that only a mount provides, and whose `.env` among the code is mounted by itself. */
 export function withMountedCode(service: ComposeService, files: ProjectFiles): ComposeService {
   const { keys, image } = service;

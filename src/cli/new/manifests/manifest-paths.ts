@@ -46,8 +46,11 @@ export function manifestsNextToCode(directory: string): string[] {
 
 /** The manifests among other files. Many tools have settings in the same format, so they only count if they have containers. */
 function runnable(directory: string): string[] {
-  const manifests = manifestFiles(directory).filter((path) => objectsIn(path).some((item) => "apiVersion" in item));
-  return JSON.stringify(manifests.map(objectsIn)).includes('"containers":') ? manifests : [];
+  const manifests = manifestFiles(directory)
+    .map((path) => ({ path, objects: objectsIn(path) }))
+    .filter(({ objects }) => objects.some((item) => "apiVersion" in item));
+  const hasContainers = manifests.some(({ objects }) => JSON.stringify(objects).includes('"containers":'));
+  return hasContainers ? manifests.map(({ path }) => path) : [];
 }
 
 function manifestFiles(directory: string): string[] {

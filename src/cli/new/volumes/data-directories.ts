@@ -5,7 +5,7 @@ import { isWithin, mountsOf } from "../compose/mounts.ts";
 import { djangoOf } from "../django.ts";
 import { copiedTo } from "../images/built-image.ts";
 import { variablesOf } from "../images/dockerfile.ts";
-import { mountedDirectories } from "../images/mounted-code.ts";
+import { writableCode } from "../images/mounted-code.ts";
 import { labelOf } from "../label-names.ts";
 import { isOwnCode } from "../network/call-graph.ts";
 import { isEmpty, placeholder } from "./compose-claims.ts";
@@ -38,20 +38,18 @@ function amongCode(
   uploads: string | undefined,
   files: ProjectFiles,
 ): { source: string; target: string }[] {
-  return mountedDirectories(service.keys, files)
-    .filter(({ source, target, readOnly }) => !readOnly && copiedTo(target, service, files).includes(join(source, ".")))
-    .flatMap(({ source, target }) => {
-      const found = (files.names(source) ?? [])
-        .map((name) => join(source, name))
-        .filter((path) => forData.test(basename(path)) && files.names(path)?.some((name) => placeholder.test(name)));
-      const isBelow = uploads?.startsWith("/") === false && !relative(source, dirname(uploads)).startsWith("..");
-      return [...new Set([...found, ...(isBelow ? [uploads] : [])])].flatMap((path) => {
-        const mount = { source: `./${path}`, target: join(target, relative(source, path)) };
-        if (isEmpty(path, files)) return mount;
-        // Only a named volume starts with the image's files.
-        return canCopy(service, files) ? { ...mount, source: `${labelOf(path)}.among-code` } : [];
-      });
+  return writableCode(service, files).flatMap(({ source, target }) => {
+    const found = (files.names(source) ?? [])
+      .map((name) => join(source, name))
+      .filter((path) => forData.test(basename(path)) && files.names(path)?.some((name) => placeholder.test(name)));
+    const isBelow = uploads?.startsWith("/") === false && !relative(source, dirname(uploads)).startsWith("..");
+    return [...new Set([...found, ...(isBelow ? [uploads] : [])])].flatMap((path) => {
+      const mount = { source: `./${path}`, target: join(target, relative(source, path)) };
+      if (isEmpty(path, files)) return mount;
+      // Only a named volume starts with the image's files.
+      return canCopy(service, files) ? { ...mount, source: `${labelOf(path)}.among-code` } : [];
     });
+  });
 }
 
 /** Whether the settings of a Dockerfile name /data, to which it copies nothing. */

@@ -4,8 +4,7 @@ import { replicasOf } from "../compose/replicas.ts";
 import { isWithin, mountsOf } from "../compose/mounts.ts";
 import { djangoOf } from "../django.ts";
 import { publicImage } from "../images/builds.ts";
-import { copiedTo } from "../images/built-image.ts";
-import { mountedDirectories } from "../images/mounted-code.ts";
+import { writableCode } from "../images/mounted-code.ts";
 import { ownFiles, withoutComments } from "../source-files.ts";
 import { canCopy } from "./image-files.ts";
 
@@ -32,10 +31,7 @@ export function withSqlite(
     const isFree = !mountsOf(keys).some(({ target }) => `${target}/`.startsWith(`${directory}/`));
     if (image?.built === undefined || !isRoot || !isFree || !canCopy(service, files) || replicasOf(keys) !== undefined)
       return service;
-    const found = mountedDirectories(keys, files)
-      .filter(
-        ({ source, target, readOnly }) => !readOnly && copiedTo(target, service, files).includes(join(source, ".")),
-      )
+    const found = writableCode(service, files)
       .map((mount) => ({ ...mount, paths: databasesIn(mount, service, files) }))
       .find(({ paths }) => paths.length > 0 && paths.length <= maxDatabases);
     if (found === undefined) return service;
