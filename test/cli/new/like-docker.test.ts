@@ -275,15 +275,14 @@ it("a login that has the password of a database is named", () => {
 });
 
 it.each([
-  [
-    ["the_db", "5432"],
-    ["the-db", "5432"],
-  ],
-  [
-    ["sh", "-c", "nc -z the_db 5432"],
-    ["sh", "-c", "nc -z the-db 5432"],
-  ],
-])("the host of the command %j, which is followed by its port, gets the service's new name", (command, args) => {
+  [["HOST", "5432"]],
+  [["sh", "-c", "nc -z HOST 5432"]],
+  [["sh", "-c", "redis-server --replicaof HOST 5432; echo the_db"]],
+  [["sh", "-c", "until pg_isready -h HOST -d the_db; do sleep 10; done"]],
+  [["sh", "-c", 'psql --host "HOST" the_db']],
+  [["mysql", "-hHOST", "the_db"]],
+])("the host of the command %j gets the service's new name", (words) => {
+  const [command, args] = ["the_db", "the-db"].map((host) => words.map((word) => word.replace("HOST", host)));
   const services = { web: { image: "example/web", command }, the_db: { image: "postgres:18", ports: ["5432:5432"] } };
   expect(converted({ services }).web).toMatchObject({ args, calls: ["the-db"] });
 });

@@ -12,6 +12,8 @@ const hostVariable = /host|server|addr|url|uri|endpoint|node|seed/i;
 const hostOption = /^(-h|--?[\w-]*host)$/;
 const isPort = (word = ""): boolean => /^\d{2,5}$/.test(word);
 const separators = /([,;\s]+)/;
+/** A word of a shell's script. */
+const inScript = /[^\s;&|()"']+/g;
 
 /** Names of a service's dependencies and links, from Compose's own keys. */
 export function dependenciesOf({ keys }: Pick<ComposeService, "keys">): string[] {
@@ -70,15 +72,15 @@ export function namesOther(
   other: ComposeService,
   environment: ServiceEnvironment | undefined,
 ): boolean {
-  const words = commandOf(service);
+  const command = commandOf(service).join(" ");
+  const words = command.match(inScript) ?? [];
   return other.hosts.some(
     (host) =>
       Object.entries(environment?.values ?? {}).some(([key, value]) => names(value, host, hostVariable.test(key))) ||
       words.some((word, index) =>
         names(word, host, hostOption.test(words[index - 1] ?? "") || isPort(words[index + 1])),
       ) ||
-      (service.strings ?? []).some((text) => names(text, host, false)) ||
-      new RegExp(`(^|\\s)(-h ?|--host[ =])${escaped(host)}(?![\\w.-])`).test(words.join(" ")),
+      [command, ...(service.strings ?? [])].some((text) => names(text, host, false)),
   );
 }
 
@@ -133,16 +135,24 @@ export function withLabels(text: string, variable: string, services: readonly Co
   return renamed(text, hostVariable.test(variable), services);
 }
 
-/** Replaces Compose hostnames in a command's arguments with the stack's names. The service's own name before a port may be its program. */
+/**
+ * Replaces Compose hostnames with the stack's names, in a command's arguments and in a shell's script among them. The service's own name before
+ * a port may be its program.
+ */
 export function wordsWithLabels(
   words: readonly string[],
   own: ComposeService,
   services: readonly ComposeService[],
 ): string[] {
-  return words.map((word, index) => {
-    const isAddress = isPort(words[index + 1]) && !own.hosts.includes(word) && !/\s/.test(word);
-    return renamed(word, isAddress || hostOption.test(words[index - 1] ?? ""), services);
-  });
+  const all = words.flatMap((text) => text.match(inScript) ?? []);
+  let index = -1;
+  return words.map((text) =>
+    renamed(text, false, services).replace(inScript, (word) => {
+      index++;
+      const isAddress = isPort(all[index + 1]) && !own.hosts.includes(word);
+      return renamed(word, isAddress || hostOption.test(all[index - 1] ?? ""), services);
+    }),
+  );
 }
 
 /** Hostnames in a file that do not resolve in the stack, each with the stack's own. */
@@ -188,10 +198,10 @@ function withoutRanges(text: string): string {
   });
 }
 
-/** `db:5432`, `nc db`, `//db/shop`, `app@db`, and in connection strings `host=db` or `Server=db`. */
+/** `db:5432`, `nc db`, `-hdb`, `//db/shop`, `app@db`, and in connection strings `host=db` or `Server=db`. */
 const addressesOf = (host: string) =>
   new RegExp(
-    `(?<![\\w.-])${escaped(host)}(?=:\\d)|(?<=//|@|\\b(?:nc|netcat|wait-for) (?:-\\w+ (?:\\d+ )?)*|\\b(?:[Hh]ost|[Ss]erver|Data Source|ip)=)${escaped(host)}(?=[/?,;"'\\s]|$)`,
+    `(?<![\\w.-])${escaped(host)}(?=:\\d)|(?<=//|@|(?:^|\\s)-h|\\b(?:nc|netcat|wait-for) (?:-\\w+ (?:\\d+ )?)*|\\b(?:[Hh]ost|[Ss]erver|Data Source|ip)=)${escaped(host)}(?=[/?,;"'\\s]|$)`,
     "g",
   );
 
