@@ -1,3 +1,5 @@
+import { once } from "node:events";
+import { createServer } from "node:net";
 import { describe, expect, test } from "vitest";
 import { localRelease } from "../../src/local/local-kubernetes.ts";
 import { parseReference } from "../../src/oci/reference.ts";
@@ -130,7 +132,7 @@ describe("npm start", () => {
     expect(await podIds()).toEqual(before);
   });
 
-  test("a new Service does not take the loopback port of an older one", async () => {
+  test("a new Service gets no address for the loopback port of an older one, or of another process", async () => {
     const create = (name: string, port: number) =>
       kubectl(["create", "service", "loadbalancer", name, "--namespace", "default", `--tcp=${port}`]);
     const addressOf = (name: string) =>
@@ -143,18 +145,32 @@ describe("npm start", () => {
         "-o",
         "jsonpath={.status.loadBalancer.ingress[0].ip}",
       ]);
+    const taken = await freePort();
+    const other = createServer().listen(taken, "127.0.0.1");
+    await once(other, "listening");
     try {
       await create("same-port", Number(new URL(prometheusUrl).port));
+      await create("taken-port", taken);
       await create("unused-port", await freePort());
       await eventually(
         "the later Service has an address",
         60,
         async () => (await addressOf("unused-port")) || undefined,
       );
-      expect(await addressOf("same-port")).toBe("");
+      expect([await addressOf("same-port"), await addressOf("taken-port")]).toEqual(["", ""]);
       expect(await query("vector(1)")).toBe(1);
     } finally {
-      await kubectl(["delete", "service", "same-port", "unused-port", "--namespace", "default", "--ignore-not-found"]);
+      other.close();
+      await kubectl([
+        "delete",
+        "service",
+        "same-port",
+        "taken-port",
+        "unused-port",
+        "--namespace",
+        "default",
+        "--ignore-not-found",
+      ]);
     }
   });
 

@@ -6,6 +6,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { readFileSync, writeFileSync } from "node:fs";
 import { gunzipSync } from "node:zlib";
+import { DatabaseSync } from "node:sqlite";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { debianLayer } from "../../src/local/debian-layer.ts";
 import { gateway } from "../e2e/support/restic-server.ts";
@@ -429,7 +430,7 @@ volumes: { static: null }
   await expectToRun({ name: "mounted", port: 9478, files });
 });
 
-test("SQLite among mounted code keeps its rows in a new pod, behind a socket in a shared /tmp", async () => {
+test("SQLite among mounted code keeps its rows in a new pod and takes those of fill, behind a socket in a shared /tmp", async () => {
   const files = {
     Dockerfile: 'FROM node:24-slim\nWORKDIR /srv\nRUN true\nCOPY *.cjs *.db ./\nCMD ["node", "main.cjs"]\n',
     "notes.db": "",
@@ -451,8 +452,15 @@ net.createServer((client) => require("stream").pipeline(client, net.connect("/tm
 volumes: { socket: null }
 `,
   };
-  await expectToRun({ name: "sqlite", port: 9479, files });
+  const { user } = await expectToRun({ name: "sqlite", port: 9479, files });
 
   await kubectl(["delete", "pods", "-n", "sqlite-dev-baseline", "-l", "app=app"]);
   await answerAt("http://localhost:9479/notes", "notes:first");
+
+  user.write({ "saved/notes.db": "" });
+  const saved = new DatabaseSync(join(user.directory, "saved/notes.db"));
+  saved.exec("CREATE TABLE notes (text); INSERT INTO notes VALUES ('saved')");
+  saved.close();
+  await user.shell("npx --no quorum fill app/sqlite saved --overwrite --yes");
+  await answerAt("http://localhost:9479/notes", "notes:saved");
 });

@@ -14,7 +14,7 @@ const sections = {
   images: appImages,
   services: {
     web: { ...app, ingress: { hostname: "web.example.com", tls: {} } },
-    front: { ...app, calls: ["web"], ingress: { hostname: "front.example.com" } },
+    front: { ...app, calls: ["web", "front"], ingress: { hostname: "front.example.com" } },
     stranger: app,
   },
   jobs: {
@@ -72,6 +72,11 @@ describe("a stack that installs Istio", () => {
     expect(await called("front", "http://web:8080/health")).toBe("200");
     expect(await called("stranger", "http://web:8080/health")).not.toBe("200");
     expect(await curl(`http://${await addressOf("apps", "app=web")}:8080/health`)).toBe("000");
+  });
+
+  test("lets a pod reach its own Service only if it calls itself", async () => {
+    expect(await called("front", "http://front:8080/health")).toBe("200");
+    expect(await called("stranger", "http://stranger:8080/health")).not.toBe("200");
   });
 
   test("completes a Job whose pod has a proxy", async () => {
