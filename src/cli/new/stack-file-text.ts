@@ -3,6 +3,11 @@ import { stringify } from "yaml";
 /** Maximum line length for a mapping or list in flow style. */
 const lineLength = 110;
 
+/** YAML 1.1 takes some of them for line breaks. */
+const unicodeSpaces = /[\x85\xa0\u2028\u2029\ufeff]/g;
+/** Strings that the Pulumi CLI's parser, Go's yaml.v3, only reads in quotes: `:9001`, a URL with a query, and its own forms of numbers. */
+const notPlain = new RegExp(String.raw`^:|\?|^<<$|^[-+.]?\d[\d._]*([eE][-+\d_]+|[BOX]\w+)$|${unicodeSpaces.source}`);
+
 /**
  * The content of a stack's file.
  *
@@ -41,7 +46,8 @@ function lines(text: string, indent: string): string[] {
 
 /** Sections and their entries have separate lines, so that each change has its own line in a diff. */
 function oneLine(value: unknown, depth: number, before = 2 * depth): [string] | undefined {
-  if (typeof value === "string" && /\n/.test(value) && /\S/.test(value)) return undefined;
+  if (typeof value === "string" && /\n/.test(value) && /\S/.test(value) && value.search(unicodeSpaces) < 0)
+    return undefined;
   if (typeof value !== "object" || value === null) return [flow(value)];
   const text = flow(value);
   const fits = before + text.length < lineLength && !JSON.stringify(value).includes("\\n");
@@ -57,6 +63,11 @@ function flow(value: unknown): string {
     const fields = Object.entries(value).map(([key, item]) => `${flow(key)}: ${flow(item)}`);
     return fields.length === 0 ? "{}" : `{ ${fields.join(", ")} }`;
   }
+  if (typeof value === "string" && notPlain.test(value))
+    return JSON.stringify(value).replace(
+      unicodeSpaces,
+      (sign) => `\\u${sign.charCodeAt(0).toString(16).padStart(4, "0")}`,
+    );
   // The Pulumi CLI parses some unquoted strings as dates or numbers, unlike newer YAML parsers.
   return stringify([value], { compat: "yaml-1.1", collectionStyle: "flow", lineWidth: 0 }).trim().slice(1, -1).trim();
 }

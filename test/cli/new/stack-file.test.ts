@@ -12,3 +12,14 @@ it("a multi-line string round-trips, by itself and in a list", () => {
     }),
   );
 });
+
+it.each([
+  [":9001", '":9001"'],
+  ["postgres://db/shop?schema=public", '"postgres://db/shop?schema=public"'],
+  ["0X1f", '"0X1f"'],
+  ["a\u00a0", '"a\\u00a0"'],
+  ["a\n\u2028", '"a\\n\\u2028"'],
+  ["db:5432", "db:5432"],
+])("%j is written as %s, which the Pulumi CLI reads too", (value, written) => {
+  expect(stackText([], { services: { web: { env: { A: value } } } })).toContain(` ${written}`);
+});
