@@ -1,4 +1,4 @@
-import { mkdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { withDigests } from "../../../src/cli/new/digests.ts";
@@ -220,4 +220,16 @@ describe("third-party images", () => {
     expect(images).toEqual({ builds: { app: {} }, digests: "allowed" });
     expect(services).toEqual(sections.services);
   });
+});
+
+it("the search for manifests skips broken links and installed packages", () => {
+  const job = 'apiVersion: v1\nkind: Pod\nspec: { "containers": [] }\n';
+  const root = projectWith({
+    "shop/Dockerfile": "FROM scratch\n",
+    "shop/k8s/a.yaml": job,
+    "site/node_modules/a/a.yaml": job,
+  });
+  for (const directory of ["shop", "site"]) symlinkSync("missing", join(root, directory, "result"));
+  expect(openSource(join(root, "shop"), root)).toMatchObject({ kind: "manifests", paths: ["shop/k8s"] });
+  expect(() => openSource(join(root, "site"), root)).toThrow("it has no Compose file, no manifests and no Dockerfile");
 });

@@ -16,8 +16,7 @@ const conventional = ["k8s", ".k8s", "kubernetes", "kube", "manifests", "deploy"
  */
 export function manifestPaths(directory: string): string[] | undefined {
   if (isKustomization(directory)) return [directory];
-  const names = readdirSync(directory).sort();
-  const files = names.map((name) => join(directory, name)).filter((path) => statSync(path).isFile() && isYaml(path));
+  const files = yamlFiles(directory);
   const manifests = files.filter(hasObjects);
   if (manifests.length > 0) {
     const isAlone = manifests.length === files.length && !hasYamlBelow(directory);
@@ -53,12 +52,13 @@ function runnable(directory: string): string[] {
   return hasContainers ? manifests.map(({ path }) => path) : [];
 }
 
-function manifestFiles(directory: string): string[] {
-  const files = readdirSync(directory)
+const yamlFiles = (directory: string): string[] =>
+  readdirSync(directory)
     .sort()
-    .map((name) => join(directory, name));
-  return files.filter((path) => statSync(path).isFile() && isYaml(path) && hasObjects(path));
-}
+    .map((name) => join(directory, name))
+    .filter((path) => isYaml(path) && statSync(path, { throwIfNoEntry: false })?.isFile() === true);
+
+const manifestFiles = (directory: string): string[] => yamlFiles(directory).filter(hasObjects);
 
 const isYaml = (path: string) => /\.(ya?ml|json)$/i.test(path);
 
@@ -75,10 +75,11 @@ function isObject(document: unknown): document is ChartObject {
   return typeof kind === "string" && !ofTools.test(String(apiVersion));
 }
 
+/** Those at any depth, except for installed packages. */
 const subdirectories = (directory: string): string[] =>
-  readdirSync(directory, { recursive: true, withFileTypes: true })
-    .filter((entry) => entry.isDirectory())
-    .map((entry) => join(entry.parentPath, entry.name));
+  readdirSync(directory, { withFileTypes: true })
+    .filter((entry) => entry.isDirectory() && !/^(node_modules|\.git|\.?venv)$/.test(entry.name))
+    .flatMap(({ name }) => [join(directory, name), ...subdirectories(join(directory, name))]);
 
 const hasYamlBelow = (directory: string): boolean =>
   readdirSync(directory, { recursive: true, withFileTypes: true }).some(
