@@ -1,16 +1,11 @@
-import { join } from "node:path/posix";
 import { withoutEmptyFields } from "../../plan/util/index.ts";
-import type { ComposeService, ProjectFiles } from "./app.ts";
 import { isTypedMap, type Typed, type TypedMap } from "./compose/compose-file.ts";
-import { readBuild } from "./images/builds.ts";
-import { variablesOf } from "./images/dockerfile.ts";
-import { mountedDirectories } from "./images/mounted-code.ts";
 
 const at = (value: Typed | undefined, ...path: string[]): Typed | undefined =>
   path.reduce<Typed | undefined>((part, key) => (isTypedMap(part) ? part[key] : undefined), value);
 
 /** A stack's default memory limit, 1 GiB, which applies if Compose sets none. */
-export const defaultLimitMiB = 1024;
+const defaultLimitMiB = 1024;
 /** Memory per unit of heap, including the overhead of Java and Node. */
 const perHeap = 1.5;
 
@@ -21,7 +16,7 @@ const perHeap = 1.5;
 export function resourcesOf(
   keys: TypedMap,
   strings: readonly string[] = [],
-  imageMemoryMiB?: number,
+  imageMemoryMiB = 0,
 ): Record<string, unknown> {
   const limits = at(keys, "deploy", "resources", "limits");
   const set = at(keys, "deploy", "resources", "reservations");
@@ -30,35 +25,18 @@ export function resourcesOf(
   const cpuLimit = cpuMillis(at(limits, "cpus")) ?? cpuMillis(keys["cpus"]);
   const heaps = strings.flatMap((text) => [...text.matchAll(/-Xmx(\d+[kmg]?)\b|--max-old-space-size=(\d+)/gi)]);
   const heap = Math.max(0, ...heaps.map(([, java, node]) => memoryMiB(java ?? `${node ?? ""}m`) ?? 0)) * perHeap;
-  const needed = Math.max(Math.ceil(heap), imageMemoryMiB ?? 0);
+  const needed = Math.max(Math.ceil(heap), imageMemoryMiB);
+  const request = memoryMiB(at(set, "memory") ?? keys["mem_reservation"]);
   const memoryLimit =
-    memoryMiB(at(limits, "memory")) ?? memoryMiB(keys["mem_limit"]) ?? (needed > defaultLimitMiB ? needed : undefined);
+    memoryMiB(at(limits, "memory")) ??
+    memoryMiB(keys["mem_limit"]) ??
+    (needed > defaultLimitMiB ? Math.max(needed, request ?? 0) : undefined);
   return withoutEmptyFields({
     cpuMillis: cpuMillis(at(set, "cpus")),
     cpuLimitMillis: cpuLimit,
-    memoryMiB: memoryMiB(at(set, "memory") ?? keys["mem_reservation"]) ?? (memoryLimit && Math.min(memoryLimit, 128)),
+    memoryMiB: request ?? (memoryLimit && Math.min(memoryLimit, 128)),
     memoryLimitMiB: memoryLimit,
   });
-}
-
-/**
- * The memory of built code that needs more than the default. Java without a size takes a quarter of the limit for its heap, Node with mounted code is a
- * server for development, which bundles that code, and PyTorch and TensorFlow load models.
- *
- * @param strings its command and the values of its variables
- */
-export function memoryOfCode(
-  { image, keys }: ComposeService,
-  strings: readonly string[],
-  files: ProjectFiles,
-): number | undefined {
-  const variables = variablesOf(image?.config.Env);
-  const isJava = "JAVA_HOME" in variables || strings.some((text) => /(^|[\s/])java(\s|$)/.test(text));
-  const hasHeap = strings.some((text) => /-Xmx|-XX:MaxRAM|--max-old-space-size/.test(text));
-  const bundles = "NODE_VERSION" in variables && mountedDirectories(keys, files).length > 0;
-  const requirements = files.text(join(readBuild(keys)?.context ?? ".", "requirements.txt")) ?? "";
-  const hasModels = /^(torch|tensorflow|(tf-)?keras|(sentence-)?transformers)\b/m.test(requirements);
-  return image?.built !== undefined && (isJava || bundles || hasModels) && !hasHeap ? 4 * defaultLimitMiB : undefined;
 }
 
 /** `512m`, `1.5gb` or bytes. For Docker, 0 means no limit. */

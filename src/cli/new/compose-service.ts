@@ -2,7 +2,7 @@ import { parseImage } from "../../plan/images/index.ts";
 import { withoutEmptyFields } from "../../plan/util/index.ts";
 import type { ComposeService, ProjectFiles, Report } from "./app.ts";
 import { publicImage } from "./images/builds.ts";
-import type { CallGraph } from "./network/call-graph.ts";
+import { type CallGraph, isOwnCode } from "./network/call-graph.ts";
 import { commandOf, withLabels, wordsWithLabels } from "./network/detected-calls.ts";
 import { stringsOf, type Typed, type TypedMap } from "./compose/compose-file.ts";
 import { homeOf } from "./home.ts";
@@ -10,14 +10,14 @@ import { ownFieldsOf, reportDropped } from "./kernel.ts";
 import { variablesOf } from "./images/dockerfile.ts";
 import { isForPrograms, portsOf } from "./images/image-ports.ts";
 import { memoryOfImage, publicImageFacts } from "./images/public-images.ts";
-import { memoryOfCode, resourcesOf } from "./compose-limits.ts";
+import { resourcesOf } from "./compose-limits.ts";
 import { isSelfAddressed } from "./network/own-names.ts";
 import { calleesOf } from "./network/callees.ts";
 import { outboundOf } from "./network/outbound.ts";
 import type { Port } from "./network/ports.ts";
 import type { ChosenUser } from "./images/image-users.ts";
 import type { SecretPlan, ServiceEnvironment } from "./secrets/plan-secrets.ts";
-import { reportLimits } from "./own-limits.ts";
+import { reportOwnFiles } from "./volumes/own-files.ts";
 import { reportLogins } from "./secrets/logins.ts";
 import { servicesAfter, servicesBefore } from "./one-off.ts";
 import { servedOf } from "./served.ts";
@@ -66,6 +66,8 @@ export interface TranslatedService {
 const unset = { secure: "unset" };
 /** Memory limit of an unknown image. For jobs the stack has no such default. */
 const foreignMemoryMiB = 1024;
+/** Memory limit of the user's own code, which has none in Docker, and whose needs no file shows. Known web servers need less. */
+const ownMemoryMiB = 4096;
 /** Retries of a job whose database is still being created: with backoff they take about five minutes. */
 const patientRetries = 6;
 
@@ -111,14 +113,12 @@ export function translateService(service: ComposeService, app: App): TranslatedS
   const { Env, Entrypoint, Cmd } = service.image?.built?.own ?? {};
   const ofImage = entrypoint === undefined ? [...(Entrypoint ?? []), ...(written ?? Cmd ?? [])] : [];
   const settings = [...Object.values({ ...variablesOf(Env), ...env }), ...ofImage, ...commandOf(service)];
-  const resources = resourcesOf(
-    keys,
-    settings,
-    memoryOfImage(publicImage(keys, app.files)) ?? memoryOfCode(service, settings, app.files),
-  );
+  const isOpenEnded = isOwnCode(service, app.files) && known === undefined;
+  const needed = Math.max(memoryOfImage(publicImage(keys, app.files)) ?? 0, isOpenEnded ? ownMemoryMiB : 0);
+  const resources = resourcesOf(keys, settings, needed);
   // Ruby rejects an empty directory as /tmp, as everyone can write to it and it lacks the sticky bit.
   const isRuby = "RUBY_VERSION" in variablesOf(service.image?.config.Env);
-  reportLimits(service, resources, app);
+  if (isOpenEnded) reportOwnFiles(service, app);
   const shared = {
     image: built ?? withTag(image),
     command,

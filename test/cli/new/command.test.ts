@@ -15,6 +15,7 @@ import { imageCatalog } from "../../../src/config/catalog.ts";
 import * as terminal from "../../../src/cli/options/prompt.ts";
 import { Repository } from "../../../src/oci/repository.ts";
 import { imageReference } from "../../../src/plan/images/index.ts";
+import { resources } from "./translate-text.ts";
 
 /** Images of other registries are unknown here: no test connects to one. */
 const read: typeof readImages = (expected, sources) => {
@@ -52,6 +53,7 @@ it("writes the sample app's stack, and never overwrites one", async () => {
         expose: { port: 8080 },
         outbound: [80, 443].map((port) => ({ subnet: "0.0.0.0/0", port, reason: "as in Docker" })),
         user: "10001",
+        resources,
       },
     },
     "quorum:monitoring": {

@@ -64,11 +64,6 @@ it.each([
   expect(converted({ services: { web, db: { image: "postgres:18" } } }).said).not.toContain(remark);
 });
 
-it("names the limit of memory, unless Compose has one", () => {
-  expect(converted({ services: { web } }).said).toContain("the memory of web is limited to 1024 MiB");
-  expect(converted({ services: { web: { ...web, mem_limit: "2g" } } }).said).not.toContain("the memory of web");
-});
-
 const django = (settings: string) => ({ "site/manage.py": "", "site/shop/settings/base.py": settings });
 const mounted = { ...web, volumes: [".:/srv"] };
 
@@ -190,14 +185,6 @@ it("Ruby keeps the /tmp of its image", () => {
   expect(converted({ services: { web } }, { Dockerfile: `${Dockerfile}ENV RUBY_VERSION=3.4` }).web["tmp"]).toBe(
     "image",
   );
-});
-
-it.each([
-  [mounted, 4096],
-  [web, undefined],
-])("Node with %j has the memory limit %s", (keys, limit) => {
-  const app = converted({ services: { web: keys } }, { Dockerfile: `${Dockerfile}ENV NODE_VERSION=24` });
-  expect(valueAt(app.web, ["resources", "memoryLimitMiB"])).toBe(limit);
 });
 
 it("code with a working directory stays visible, and its workers can read its env files", () => {
@@ -422,11 +409,6 @@ it("a volume at /tmp stays if services share it", () => {
     tmp: "image",
     volumes: { socket: { mountPath: "/tmp" } },
   });
-});
-
-it("code with PyTorch gets more memory", () => {
-  const app = converted({ services: { web } }, { "requirements.txt": "flask\ntorch==2.5.0\n" });
-  expect(app.web["resources"]).toMatchObject({ memoryLimitMiB: 4096 });
 });
 
 it("the default name of a container is a hostname of its service", () => {

@@ -6,6 +6,7 @@ import { appOf, withCluster } from "../../../src/cli/new/new-stack.ts";
 import { openSource } from "../../../src/cli/new/sources.ts";
 import { stackText } from "../../../src/cli/new/stack-file-text.ts";
 import { temporaryDirectory } from "../../support/temporary-files.ts";
+import { resources } from "./translate-text.ts";
 
 const digest = `sha256:${"a".repeat(64)}`;
 
@@ -33,14 +34,14 @@ describe("a new stack", () => {
       "shop",
       {
         images: { builds: { shop: { context: "shop" } } },
-        services: { shop: { image: "shop", port: 3000, expose: { port: 3000 } } },
+        services: { shop: { image: "shop", port: 3000, expose: { port: 3000 }, resources } },
       },
     ],
     [
       "shop/compose.yml",
       "services: { a: { build: src } }",
       "shop",
-      { images: { builds: { a: { context: "shop/src" } } }, services: { a: { image: "a" } } },
+      { images: { builds: { a: { context: "shop/src" } } }, services: { a: { image: "a", resources } } },
     ],
   ])("is generated from %s", (file, text, from, sections) => {
     const root = projectWith({ [file]: text });

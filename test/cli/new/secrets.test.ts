@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { readComposeFile } from "../../../src/cli/new/compose/compose-file.ts";
 import { translateCompose } from "../../../src/cli/new/translate.ts";
-import { translateText } from "./translate-text.ts";
+import { resources, translateText } from "./translate-text.ts";
 
 it("an empty password stays empty, except for a database that does not start without one", () => {
   const { services } = translateText(
@@ -257,7 +257,7 @@ it("a secret build argument goes into the secrets file", () => {
     'services: { web: { build: { context: ., args: { NPM_TOKEN: "${TOKEN}", MODE: fast } } } }',
     { ".env": "TOKEN=letters" },
   );
-  expect(services).toEqual({ web: { image: "web" } });
+  expect(services).toEqual({ web: { image: "web", resources } });
   expect(secrets).toEqual({ "images.builds.web.args.NPM_TOKEN": "letters" });
 });
 

@@ -86,10 +86,14 @@ it.each([[[]], [""], [[""]]])("the entrypoint %j removes that of the image", (en
 });
 
 it.each([
-  ["ENV OPTS=-Xmx2g", {}, 3072],
-  ["ENV OPTS=-Xmx2g", { environment: { OPTS: "-Xmx1g" } }, 1536],
-  ["CMD java -Xmx2g Main", {}, 3072],
-  ["CMD java -Xmx2g Main", { command: "tidy" }, undefined],
+  ["CMD ./start", {}, 4096],
+  ["CMD ./start", { mem_limit: "1g" }, 1024],
+  ["CMD ./start", { mem_reservation: "6g" }, 6144],
+  ["FROM nginx:1.29", {}, undefined],
+  ["ENV OPTS=-Xmx8g", {}, 12_288],
+  ["ENV OPTS=-Xmx8g", { environment: { OPTS: "-Xmx4g" } }, 6144],
+  ["CMD java -Xmx8g Main", {}, 12_288],
+  ["CMD java -Xmx8g Main", { command: "tidy" }, 4096],
 ])("%s with %j gives the memory limit %s", (instruction, keys, limit) => {
   const { sections } = withServices({ web: { build: ".", ...keys } }, { Dockerfile: Dockerfile + instruction });
   expect(valueAt(sections, ["services", "web", "resources", "memoryLimitMiB"])).toBe(limit);
@@ -396,18 +400,6 @@ it.each([
   [{ SERVER_PORT: "4001" }, ["4000:4000", "127.0.0.1:4001:4001"], 4000],
 ])("built code with %j and the ports %j has the main port %i", (environment, ports, port) => {
   expect(withServices({ web: { build: ".", environment, ports } }).sections).toHaveProperty("services.web.port", port);
-});
-
-it.each([
-  ['ENTRYPOINT ["java", "Main"]', {}, 4096],
-  ["ENV JAVA_HOME=/opt/jdk\nCMD ./start", {}, 4096],
-  ["CMD java -Xmx600m Main", {}, undefined],
-  ["CMD java Main", { environment: { JAVA_TOOL_OPTIONS: "-XX:MaxRAMPercentage=70" } }, undefined],
-  ["CMD java Main", { mem_limit: "1g" }, 1024],
-  ["CMD ./start", {}, undefined],
-])("%j with %j has room for its heap with the limit %s", (instructions, keys, limit) => {
-  const { sections } = withServices({ web: { build: ".", ...keys } }, { Dockerfile: Dockerfile + instructions });
-  expect(valueAt(sections, ["services", "web", "resources", "memoryLimitMiB"])).toBe(limit);
 });
 
 it.each([

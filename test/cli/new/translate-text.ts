@@ -31,3 +31,6 @@ export function translateText(text: string, texts: Readonly<Record<string, strin
     ...others,
   };
 }
+
+/** Those of a service that is built from the user's code. */
+export const resources = { memoryMiB: 128, memoryLimitMiB: 4096 };

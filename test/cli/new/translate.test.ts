@@ -7,7 +7,7 @@ import { readComposeFile } from "../../../src/cli/new/compose/compose-file.ts";
 import { withCluster } from "../../../src/cli/new/new-stack.ts";
 import { stackText } from "../../../src/cli/new/stack-file-text.ts";
 import { type UserInput, translateCompose } from "../../../src/cli/new/translate.ts";
-import { translateText } from "./translate-text.ts";
+import { resources, translateText } from "./translate-text.ts";
 
 const nothing = { text: () => undefined, names: () => undefined };
 
@@ -191,7 +191,7 @@ describe("a process runs as the user", () => {
     ["FROM x\nUSER someone\n", undefined],
   ])("that its Dockerfile specifies: %j", (dockerfile, user) => {
     const { services } = translateText("services:\n  web: { build: . }\n", { Dockerfile: dockerfile });
-    expect(services).toEqual({ web: { image: "web", ...(user !== undefined && { user }) } });
+    expect(services).toEqual({ web: { image: "web", resources, ...(user !== undefined && { user }) } });
   });
 
   it.each([
@@ -208,7 +208,7 @@ describe("a process runs as the user", () => {
     const { services } = translateText("services:\n  web: { build: { context: ., target: web } }\n", {
       Dockerfile: dockerfile,
     });
-    expect(services).toEqual({ web: { image: "web", user: "5" } });
+    expect(services).toEqual({ web: { image: "web", resources, user: "5" } });
   });
 
   it.each([

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { translateText } from "./translate-text.ts";
+import { resources, translateText } from "./translate-text.ts";
 
 const storageGiB = 10;
 
@@ -74,7 +74,7 @@ describe("the files of a directory", () => {
     const text = 'services: { web: { build: ., volumes: ["./conf:/app/conf", ".:/app", /app/modules] } }';
     const { services } = translateText(text, { Dockerfile: dockerfile, "conf/a.yml": "a" });
     const volumes = { modules: { mountPath: "/app/modules", storageGiB } };
-    expect(services).toEqual({ web: { image: "web", ...(config && { config, volumes }) } });
+    expect(services).toEqual({ web: { image: "web", resources, ...(config && { config, volumes }) } });
   });
 });
 

@@ -25,6 +25,7 @@ config:
         generated: { SESSION_SECRET: web/session-secret, DB_PASSWORD: db/password }
       volumes: { media: { mountPath: /srv/media, persistentVolumeClaim: { claimName: proxy-media } } }
       after: [db, cache]
+      resources: { memoryMiB: 128, memoryLimitMiB: 4096 }
       calls: [proxy, db, cache]
       outbound:
         - { subnet: 0.0.0.0/0, port: 80, reason: as in Docker }
@@ -57,7 +58,7 @@ config:
       writable: [/]
       before: [web]
       backoffLimit: 6
-      resources: { memoryLimitMiB: 1024 }
+      resources: { memoryLimitMiB: 4096, memoryMiB: 128 }
       calls: [db, cache]
       outbound:
         - { subnet: 0.0.0.0/0, port: 80, reason: as in Docker }
