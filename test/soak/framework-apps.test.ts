@@ -314,7 +314,7 @@ beforeAll(async () => {
   const archive = await packageArchive();
   for (const { name, generate = "" } of [
     ...apps,
-    ...["flask", "documented", "mounted", "sqlite"].map((name) => ({ name, generate: "" })),
+    ...["flask", "documented", "mounted", "sqlite", "parts"].map((name) => ({ name, generate: "" })),
   ]) {
     const user = new UserRepository(name);
     repositories.set(name, user);
@@ -325,7 +325,7 @@ beforeAll(async () => {
 afterAll(() => repositories.forEach((user) => user.remove()));
 
 /** Deploys the app from its own repository, and writes and reads a row through it. */
-async function expectToRun({ name, port, base, files }: FrameworkApp, env = {}) {
+async function expectToRun({ name, port, base, files }: FrameworkApp, env = {}, flags = "") {
   await Promise.all([ensureOfficialImages(["postgres"], console.log), base?.()]);
   const user = repositories.get(name) ?? expect.unreachable();
   user.env = env;
@@ -338,7 +338,7 @@ async function expectToRun({ name, port, base, files }: FrameworkApp, env = {}) 
     ]);
   }, 600_000);
   user.write(files);
-  const output = await user.shell("exec 2>&1; npx --no quorum init; npx --no quorum up");
+  const output = await user.shell(`exec 2>&1; npx --no quorum init ${flags}; npx --no quorum up`);
   console.log(output);
 
   const url = `http://localhost:${port}/notes`;
@@ -463,4 +463,23 @@ volumes: { socket: null }
   saved.close();
   await user.shell("npx --no quorum fill app/sqlite saved --overwrite --yes");
   await answerAt("http://localhost:9479/notes", "notes:saved");
+});
+
+test("two Dockerfiles with one port, and no Compose file, run as services that call each other", async () => {
+  const Dockerfile = 'FROM node:24-slim\nCOPY main.cjs /\nUSER node\nEXPOSE 9480\nCMD ["node", "/main.cjs"]\n';
+  const files = {
+    "site/Dockerfile": Dockerfile,
+    "site/main.cjs": `const net = require("net");
+net.createServer((client) => require("stream").pipeline(client, net.connect(9480, "api"), client, () => {})).listen(9480);
+`,
+    "api/Dockerfile": Dockerfile,
+    "api/main.cjs": `let notes = "notes:";
+require("http").createServer(async (request, response) => {
+  notes += new URLSearchParams(await require("stream/consumers").text(request)).get("text") ?? "";
+  response.end(notes);
+}).listen(9480);
+`,
+  };
+  await expectToRun({ name: "parts", port: 9480, files }, {}, "--from site --from api");
+  await answerAt("http://localhost:9481/notes", "notes:first");
 });

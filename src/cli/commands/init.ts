@@ -15,6 +15,7 @@ import { localCluster } from "../new/local-cluster.ts";
 import { composeNames } from "../new/compose/find-compose.ts";
 import { shellVariables } from "../new/compose/project-variables.ts";
 import { candidatesIn, choiceNote, hasCompose, obviousIn, openSource } from "../new/sources.ts";
+import { isDockerfileName } from "../new/source-files.ts";
 import { type Options, readWords } from "../options/options.ts";
 import { workingDirectory } from "../options/user-path.ts";
 import { printLine } from "../output.ts";
@@ -43,7 +44,9 @@ export async function init(argv: string[]): Promise<number> {
       found.length === 0
         ? "no Compose file or Dockerfile was found"
         : `there are several apps or variants, such as ${list(found)}`;
-    printLine(`${reason}; create a stack with npx quorum new ${stack} --from PATH`);
+    const together =
+      found.length > 1 && found.every(isDockerfileName) ? "; repeat --from for each part of one app" : "";
+    printLine(`${reason}; create a stack with npx quorum new ${stack} --from PATH${together}`);
   } else {
     const flags = await flagsOfNew(project, [from].flat(), options);
     // A process of its own, as this one has found its project before the project existed.

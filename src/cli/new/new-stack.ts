@@ -1,7 +1,7 @@
 import { isToolContext } from "../../local/tool-clusters.ts";
 import { mapOf, mapValues, withoutEmptyFields } from "../../plan/util/index.ts";
-import { composeOfDockerfile } from "./compose/dockerfile-project.ts";
-import { mapWorkloads, withOwnDisk, withSmallRequests } from "./own-disk.ts";
+import { translateDockerfiles } from "./dockerfiles.ts";
+import { withOwnDisk, withSmallRequests } from "./own-disk.ts";
 import type { Remark } from "./remarks.ts";
 import type { Source } from "./sources.ts";
 import { type UserInput, translateCompose, type Translation } from "./translate.ts";
@@ -58,38 +58,7 @@ export function appOf(source: Source | undefined, responses: UserInput): Transla
   if (source.kind === "chart") return { ...nothing, sections: { charts: { [source.name]: { chart: source.path } } } };
   if (source.kind === "compose")
     return translateCompose(source.compose, source.files, { ...responses, directory: source.directory });
-  const { files, directory } = source;
-  const translate = (lacksPort: boolean) =>
-    translateCompose(composeOfDockerfile(source, lacksPort), files, { ...responses, directory });
-  const first = translate(false);
-  const app = first.open.ports.length > 0 ? translate(true) : first;
-  const { isLocal = false, ports: documented = [] } = source.run ?? {};
-  if (isLocal) return app;
-  const find = (port: unknown) => documented.find(({ number, protocol }) => number === port && protocol === "TCP");
-  const othersOf = (service: object, isPublished: boolean) =>
-    Object.values(mapOf(mapOf(service)["ports"])).filter(
-      (other) => other !== mapOf(service)["port"] && (find(other) !== undefined) === isPublished,
-    );
-  const sections = mapWorkloads(app.sections, (item) => {
-    if (!("port" in item)) return item;
-    const numbers = [item.port, ...Object.values(mapOf(mapOf(item)["ports"]))];
-    const outside = (port: unknown) => {
-      const { published = port } = find(port) ?? {};
-      // A Service has each number once.
-      return numbers.includes(published) ? port : published;
-    };
-    const ports = othersOf(item, true).map((port) =>
-      outside(port) === port ? port : { port: outside(port), targetPort: port },
-    );
-    const port = outside(item.port);
-    return { ...item, expose: withoutEmptyFields({ port, ports }) };
-  });
-  const remarks = Object.values(mapOf(sections["services"])).flatMap((service) => {
-    const others = othersOf(mapOf(service), false).map(String);
-    const text = `the image's port ${others.join(" or ")} is not available outside the cluster; if users need it: add it to expose.ports`;
-    return others.length === 0 ? [] : { line: 1, text };
-  });
-  return { ...app, sections, remarks: [...app.remarks, ...remarks] };
+  return translateDockerfiles(source, responses);
 }
 
 /** Adds the cluster. In one that exists, the stack creates nothing outside its own namespaces, as it may be shared. */

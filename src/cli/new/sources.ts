@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { basename, dirname, isAbsolute, join, relative, resolve } from "node:path";
 import { readTextFile } from "../../config/text-file.ts";
-import { attempt, parseYamlStream, UnreadableBytes } from "../../plan/util/index.ts";
+import { attempt, list, parseYamlStream, UnreadableBytes } from "../../plan/util/index.ts";
 import { nearestWith } from "../../system/package-manager.ts";
 import type { ProjectFiles } from "./app.ts";
 import { candidateNotes, exampleNotes, requiredExamples } from "./compose/required-examples.ts";
@@ -9,12 +9,14 @@ import { type ComposeFile, noServices, parseCompose, readComposeFile, type Typed
 import { manifestPaths, manifestsNextToCode } from "./manifests/manifest-paths.ts";
 import { missingInputs } from "./images/builds.ts";
 import { builtStage } from "./images/dockerfile.ts";
+import type { Dockerfiles } from "./dockerfiles.ts";
 import { labelOf } from "./label-names.ts";
 import { isComposeName, isDockerfileName, isProgram, ownFiles, readmeOf } from "./source-files.ts";
 import { loadProject } from "./compose/compose-parts.ts";
-import { type DocumentedRun, documentedRun } from "./compose/docker-run.ts";
+import { documentedRun } from "./compose/docker-run.ts";
 import { withExample, withOwnApp } from "./compose/dockerfile-project.ts";
 import { findCompose, obviousFile } from "./compose/find-compose.ts";
+import { within } from "./compose/moved-paths.ts";
 import { projectVariables } from "./compose/project-variables.ts";
 import { withStandIns } from "./compose/shell-secrets.ts";
 import type { Variables } from "./compose/variables.ts";
@@ -35,22 +37,13 @@ export type Source =
       readonly context?: string;
     }
   | { readonly kind: "chart"; readonly name: string; readonly path: string }
-  | {
-      readonly kind: "dockerfile";
-      readonly name: string;
-      readonly files: ProjectFiles;
-      readonly directory: string;
-      readonly envFiles: readonly string[];
-      readonly dockerfile?: string;
-      readonly run: DocumentedRun | undefined;
-      readonly notes?: readonly string[];
-    };
+  | ({ readonly kind: "dockerfile" } & Dockerfiles);
 
 /**
  * Detects the type of `--from`: a Compose file, Kubernetes manifests, a kustomization, a chart, or a directory with one of them or with a
  * Dockerfile.
  *
- * @param given its value, or several Compose files that override each other
+ * @param given its value, or several: Compose files that override each other, or Dockerfiles
  * @param root directory of the stack file
  * @param shell the variables of the user's shell
  * @param envFiles the values of `--env-file`
@@ -90,16 +83,14 @@ function findSource(given: string | readonly string[], reading: Reading, reasons
   const [from = ".", second] = all;
   const other = all.find((path) => statSync(path).isDirectory() || isDockerfileName(path) || isManifest(path));
   if (other === undefined) return openCompose(all, inside, shell, { notes: reasons, ...chosen(from) });
-  if (second !== undefined)
-    throw new Error(
-      `--from is repeated, but ${other} is not a Compose file; only those are merged, so name each file, or only one source`,
-    );
+  if (second !== undefined) return openSeveral(all, reading);
   const path = resolve(from);
-  const built = (context: string, more: Pick<Extract<Source, { kind: "dockerfile" }>, "dockerfile" | "notes"> = {}) => {
-    const [name, files] = [labelOf(basename(context)), filesIn(context)];
-    const run = documentedRun(name, more.dockerfile ?? "Dockerfile", files);
-    const own = { name, files, run, envFiles: envFilesFrom(context), ...more };
-    return { ...own, kind: "dockerfile" as const, files: withExample(own), directory: inside(context) };
+  const built = (context: string, more: { readonly dockerfile?: string; readonly notes?: readonly string[] } = {}) => {
+    const [name, own] = [labelOf(basename(context)), filesIn(context)];
+    const run = documentedRun(name, more.dockerfile ?? "Dockerfile", own);
+    const part = { name, files: own, run, envFiles: envFilesFrom(context), path: ".", ...more };
+    const files = withExample(part);
+    return { kind: "dockerfile" as const, files, directory: inside(context), parts: [{ ...part, files }] };
   };
   if (statSync(path).isFile() && isDockerfileName(path)) {
     const context = contextOf(path);
@@ -143,6 +134,41 @@ function findSource(given: string | readonly string[], reading: Reading, reasons
       ? "add a Dockerfile, or a Compose file that names an image"
       : `name a file, such as ${nested.map((file) => join(from, file)).join(" or ")}`;
   throw new Error(`--from is ${from}, but it has no Compose file, no manifests and no Dockerfile; ${fix}`);
+}
+
+/** Several Dockerfiles. Those with one context are named by their files, as in `Dockerfile.api`, and its documents are about its `Dockerfile`. */
+function openSeveral(paths: readonly string[], reading: Reading): Source {
+  const opened = paths.map((from) => {
+    const source = statSync(from).isDirectory() || isDockerfileName(from) ? findSource(from, reading) : undefined;
+    const [part] = source?.kind === "dockerfile" ? source.parts : [];
+    if (source?.kind !== "dockerfile" || part === undefined)
+      throw new Error(
+        `--from is ${list(paths)}, but several must all be Compose files or all Dockerfiles; name each file, or only one source`,
+      );
+    return { ...part, context: resolve(reading.root, source.directory), from };
+  });
+  const found = opened.map((part) => {
+    const { context, dockerfile = "Dockerfile", files } = part;
+    if (dockerfile === "Dockerfile" || opened.every((other) => other === part || other.context !== context))
+      return part;
+    const own = basename(dockerfile).replace(/\.?(Docker|Container)file[.-]?/i, "");
+    const name = labelOf(own || basename(resolve(context, dockerfile, "..")));
+    const text = (path: string) => (/^(readme(\.\w+)?|fly\.toml)$/i.test(path) ? undefined : files.text(path));
+    return { ...part, name, run: undefined, files: { ...files, text } };
+  });
+  for (const [name, [first, second]] of Map.groupBy(found, (part) => part.name))
+    if (first !== undefined && second !== undefined)
+      throw new Error(
+        `--from is ${first.from} and ${second.from}, but both would be the service ${name}; remove one, or list them in a Compose file`,
+      );
+  let top = found[0]?.context ?? reading.root;
+  while (found.some(({ context }) => pathFrom(top, context).startsWith(".."))) top = dirname(top);
+  const parts = found.map((part) => ({ ...part, path: pathFrom(top, part.context) }));
+  const examples = parts.flatMap(({ path, files }) =>
+    [...(files.examples ?? [])].map(([file, example]) => [within(path, file), within(path, example)] as const),
+  );
+  const files = { ...filesIn(top), examples: new Map(examples) };
+  return { kind: "dockerfile", files, directory: pathFrom(reading.root, top), parts };
 }
 
 const pathFrom = (directory: string, path: string): string => relative(directory, path).replaceAll("\\", "/") || ".";

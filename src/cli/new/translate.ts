@@ -32,6 +32,7 @@ import type { ImageToRead } from "./images/read-images.ts";
 import { raisedServices, userOfService } from "./images/image-users.ts";
 import { labelOf } from "./label-names.ts";
 import { portsOfAll } from "./network/open-ports.ts";
+import type { Port } from "./network/ports.ts";
 import { reportNetwork } from "./network/undeclared-calls.ts";
 import { wordEnd } from "./secrets/spans.ts";
 import type { SecretSources } from "./secrets/secret-classifier.ts";
@@ -79,6 +80,8 @@ export interface Translation {
   readonly secrets: Readonly<Record<string, string>>;
   /** Files that builds need, each with the example to copy; from the Compose file's directory. */
   readonly copies?: readonly (readonly [path: string, example: string])[];
+  /** Ports of each service that has one; the main one is the first. */
+  readonly ports?: Readonly<Record<string, readonly Port[]>>;
   /** Missing values: `images` are read from registries, the user is prompted for the others. */
   readonly open: {
     readonly variables: readonly string[];
@@ -221,6 +224,7 @@ export function translateCompose(compose: ComposeFile, files: ProjectFiles, resp
     sections,
     remarks: withNames(remarks(project.sources)),
     secrets: mapValues(values, (text) => withSecrets(text, shell)),
+    ports: Object.fromEntries(ports),
     copies: envFilesToCreate(services, files),
     open: {
       variables: unset,

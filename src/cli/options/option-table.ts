@@ -133,7 +133,7 @@ export const optionTable = {
     value: "PATH",
     isPath: true,
     help: {
-      "": "a Compose file (repeat it to merge several), manifests, a kustomization, a chart, or a directory with them or with a Dockerfile",
+      "": "a Compose file or a Dockerfile (repeat it for several), manifests, a kustomization, a chart, or a directory with one of them",
       backup:
         "with restore and list: STACK or STACK/SERVICE/VOLUME, whose backups are read; with drill etcd: the archive to test on this machine",
       "control-plane": "with recover: survivor, or an etcd snapshot or archive to restore",

@@ -70,7 +70,9 @@ describe("several files", () => {
   });
 
   it("must all be Compose files", () => {
-    expect(() => imported(files, {}, ["base.yaml", "."])).toThrow(/--from is repeated, but .* is not a Compose file/);
+    expect(() => imported(files, {}, ["base.yaml", "."])).toThrow(
+      /several must all be Compose files or all Dockerfiles/,
+    );
   });
 
   it("and profiles are given by repeating their option", () => {

@@ -5,13 +5,18 @@ import { openSource } from "../../../src/cli/new/sources.ts";
 import { temporaryDirectory } from "../../support/temporary-files.ts";
 
 /** Converts a repository called web that has these files. */
-export function imported(files: Readonly<Record<string, string>>, from = ".", stack = "dev") {
+export function imported(
+  files: Readonly<Record<string, string>>,
+  from: string | readonly string[] = ".",
+  stack = "dev",
+) {
   const directory = join(temporaryDirectory(), "web");
   for (const [path, text] of Object.entries(files)) {
     mkdirSync(dirname(join(directory, path)), { recursive: true });
     writeFileSync(join(directory, path), text);
   }
-  const { remarks, ...app } = appOf(openSource(join(directory, from), directory, {}, [], stack), {
+  const paths = [from].flat().map((path) => join(directory, path));
+  const { remarks, ...app } = appOf(openSource(paths, directory, {}, [], stack), {
     images: new Map(),
     stack,
   });

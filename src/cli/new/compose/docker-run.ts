@@ -15,7 +15,7 @@ import { type Command, commandsIn, valuesOf } from "./run-commands.ts";
 export interface DocumentedRun {
   /** Where it says so. */
   readonly page: string;
-  /** The published ports of the container. */
+  /** The published ports of the container; those on loopback only if all are. */
   readonly ports: readonly Port[];
   /** Whether they are only published on loopback. */
   readonly isLocal: boolean;
@@ -70,10 +70,14 @@ export function documentedRun(name: string, dockerfile: string, files: ProjectFi
     const further = [...all, ...commandsIn(text).filter(({ image }) => !/\w/.test(image))]
       .flatMap((command) => valuesOf(command, "env").map(nameOfVariable))
       .filter((variable) => variable !== "" && !valuesOf(first, "env").map(nameOfVariable).includes(variable));
+    const isLocal = isForMachine(valuesOf(first, "publish"));
     return {
       page,
-      ports: readPorts(valuesOf(first, "publish"), undefined),
-      isLocal: isForMachine(valuesOf(first, "publish")),
+      ports: readPorts(
+        valuesOf(first, "publish").filter((port) => isLocal || !isForMachine([port])),
+        undefined,
+      ),
+      isLocal,
       hasEnvFile: valuesOf(first, "env-file").length > 0,
       environment: Object.fromEntries(variables.map((pair) => pair.split(/=(.*)/s, 2) as [string, string])),
       // A first command for trying the app often keeps no data.

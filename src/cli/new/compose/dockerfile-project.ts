@@ -5,18 +5,19 @@ import { publicImage, readBuild } from "../images/builds.ts";
 import { copiedEnv } from "../images/copied-env.ts";
 import { builtStage } from "../images/dockerfile.ts";
 import { isDatabasePort, isForPrograms } from "../images/image-ports.ts";
-import { readPorts } from "../network/ports.ts";
+import { type Port, readPorts } from "../network/ports.ts";
 import { isComposeName, ownFiles, readmeOf } from "../source-files.ts";
 import { type ComposeFile, isTypedMap, pairsOf, readComposeFile, type TypedMap } from "./compose-file.ts";
 import type { DocumentedRun } from "./docker-run.ts";
 import { exampleOf } from "./env-examples.ts";
 import { exampleNotes } from "./required-examples.ts";
+import type { Variables } from "./variables.ts";
 
 /** Marks a service whose env file was not written for a container. */
 export const hostEnvKey = "x-quorum-host-env";
 const hostEnv = { env_file: [".env"], [hostEnvKey]: "true" };
 
-interface Directory {
+export interface Directory {
   readonly name: string;
   readonly files: ProjectFiles;
   /** As for `docker run --env-file`. */
@@ -36,28 +37,25 @@ export function withExample({ files, envFiles, dockerfile, run }: Directory): Pr
 }
 
 /**
- * The Compose file that runs a directory's Dockerfile.
+ * The keys of the service that runs a directory's Dockerfile, except for ports.
  *
- * @param lacksPort whether the image has none
+ * @param isAlone whether it is the only one; else its volumes have no names, which others could have too
  */
-export function composeOfDockerfile(
-  { name, files, envFiles, dockerfile, run: documented, notes: others = [] }: Directory,
-  lacksPort = false,
-): ComposeFile {
+export function serviceOfDockerfile(
+  { files, envFiles, dockerfile, run: documented, notes: others = [] }: Directory,
+  isAlone: boolean,
+): { readonly keys: { readonly environment: Variables }; readonly notes: readonly string[] } {
   // The user's own variables replace those of a document.
   const run = documented && envFiles.length > 0 ? { ...documented, environment: {} } : documented;
-  const { keys, notes: ofPort } = portKeys(files, { dockerfile, lacksPort, run });
   const { page, environment = {}, volumes = [], command = [], skipped = [] } = run ?? {};
   const ofFly = flySetting("destination", files);
-  const service = withoutEmptyFields({
+  const mounts = volumes.length === 0 && ofFly !== undefined ? [`data:${ofFly}`] : volumes;
+  const keys = withoutEmptyFields({
     build: { context: ".", dockerfile },
     env_file: envFiles.map((path) => path.replaceAll("$", "$$$$")),
     ...(files.examples?.has(".env") === true && hostEnv),
-    ...keys,
-    environment: { ...environment, ...keys.environment },
-    volumes: volumes.length === 0 && ofFly !== undefined ? [`data:${ofFly}`] : volumes,
+    volumes: mounts.map((mount) => (isAlone ? mount : mount.replace(/^[\w-]+:([^:]+).*/, "$1"))),
     command,
-    ports: run?.isLocal === true ? run.ports.map(({ number }) => `127.0.0.1::${number}`) : [],
   });
   const [compose] = ownFiles(files).filter(isComposeName);
   const taken = Object.keys(withoutEmptyFields({ env: environment, volumes, args: command }));
@@ -70,14 +68,13 @@ export function composeOfDockerfile(
     skipped.length > 0
       ? `of docker run in ${page ?? ""}, ${skipped.join(", ")} is skipped; set what the app needs of that in args, env, config or volumes`
       : undefined,
-    ...ofPort,
     compose &&
       `only the Dockerfile is read; for a database and other services, set --from to a Compose file, such as ${compose}`,
     envFiles.length === 0 && files.text(".env") !== undefined
       ? ".env is not read; if the app needs its variables: set env, or remove the stack file and add --env-file FILE"
       : undefined,
   ].filter((text) => text !== undefined);
-  return { ...readComposeFile(JSON.stringify({ services: { [name]: service } }), "Dockerfile"), notes };
+  return { keys: { ...keys, environment }, notes };
 }
 
 /** Fly.io runs the same Dockerfile. See https://fly.io/docs/reference/configuration/ */
@@ -87,21 +84,31 @@ const flySetting = (name: string, files: ProjectFiles): string | undefined =>
     ?.slice(1)
     .join("");
 
-interface PortSources {
-  readonly dockerfile?: string | undefined;
-  readonly lacksPort: boolean;
-  readonly run?: DocumentedRun | undefined;
+interface DocumentedPorts {
+  readonly port: number | undefined;
+  /** Those of `docker run` on which the image may listen. */
+  readonly published: readonly Port[];
+  readonly environment: Variables;
+  readonly notes: readonly string[];
 }
 
-/** The keys of a service for the port that the repository gives a Dockerfile. */
-function portKeys(files: ProjectFiles, { dockerfile = "Dockerfile", lacksPort, run }: PortSources) {
+/** The ports that a repository gives its Dockerfile. */
+export function documentedPorts(
+  { files, dockerfile = "Dockerfile", run }: Pick<Directory, "files" | "dockerfile" | "run">,
+  ofImage: readonly Port[],
+): DocumentedPorts {
   const text = files.text(dockerfile) ?? "";
   const exposed = Object.keys(builtStage(text).config.ExposedPorts ?? {});
+  const lacksPort = ofImage.length === 0;
   const settings = [...Object.values(run?.environment ?? {}), ...(run?.command ?? [])].join(" ").split(/\D+/);
-  const isOpen = (port: number) => lacksPort || exposed.includes(`${port}/tcp`) || settings.includes(String(port));
-  const documentedPorts = run?.ports.map(({ number }) => number) ?? [];
-  const published = documentedPorts.filter(isOpen);
-  const others = documentedPorts.filter((port) => !isOpen(port) && !exposed.includes(`${port}/udp`));
+  const isOpen = (port: number) =>
+    lacksPort ||
+    exposed.includes(`${port}/tcp`) ||
+    ofImage.some(({ number, protocol }) => number === port && protocol === "TCP") ||
+    settings.includes(String(port));
+  const ofRun = run?.ports.map(({ number }) => number) ?? [];
+  const published = ofRun.filter(isOpen);
+  const others = ofRun.filter((port) => !isOpen(port) && !exposed.includes(`${port}/udp`));
   const after = (start: string) =>
     (readmeOf(files).match(new RegExp(String.raw`(?<=${start}(localhost|127\.0\.0\.1|0\.0\.0\.0):)\d+`, "g")) ?? [])
       .map(Number)
@@ -110,14 +117,17 @@ function portKeys(files: ProjectFiles, { dockerfile = "Dockerfile", lacksPort, r
   const ofFly = published.length > 0 ? undefined : flySetting("internal_port", files);
   const documented =
     ofFly === undefined
-      ? (only(published) ?? only(after("http://")) ?? only(after("")) ?? published[0]?.toString())
+      ? (only(published) ??
+        only(after("http://")) ??
+        only(after("")) ??
+        (published.includes(80) ? 80 : published[0])?.toString())
       : undefined;
   // As on Heroku and Cloud Run, the platform chooses the port.
   const takesPort = lacksPort && /^(CMD|ENTRYPOINT)\b.*\$\{?PORT\b/m.test(text);
   const port = ofFly ?? documented ?? (takesPort ? "8080" : undefined);
-  const environment = takesPort || flySetting("PORT", files) === port ? { PORT: port } : {};
+  const environment = port !== undefined && (takesPort || flySetting("PORT", files) === port) ? { PORT: port } : {};
   const notes = [
-    others.length > 0 && exposed.length > 0
+    others.length > 0
       ? `docker run in ${run?.page ?? ""} publishes ${list(others.map(String))}, unlike EXPOSE; if the app listens there: set port and expose`
       : undefined,
     ofFly &&
@@ -126,23 +136,16 @@ function portKeys(files: ProjectFiles, { dockerfile = "Dockerfile", lacksPort, r
       ? `the image has no port, so it is ${documented}, as in the README; if that is wrong: set port and expose`
       : undefined,
   ].filter((note) => note !== undefined);
-  return {
-    keys:
-      port === undefined
-        ? {}
-        : {
-            expose: [...new Set([`${port}/tcp`, ...published.map((other) => `${other}/tcp`), ...exposed])],
-            environment,
-          },
-    notes,
-  };
+  const open = run?.ports.filter(({ number, protocol }) => published.includes(number) && protocol === "TCP") ?? [];
+  return { port: port === undefined ? undefined : Number(port), published: open, environment, notes };
 }
 
 /** Adds the directory's Dockerfile to a Compose file that only runs what its code needs. */
 export function withOwnApp(compose: ComposeFile, services: TypedMap, files: ProjectFiles): ComposeFile {
   const text = files.text("Dockerfile");
   const { base, config, inputs } = builtStage(text ?? "");
-  const exposed = readPorts(Object.keys(config.ExposedPorts ?? {}), undefined).map(({ number }) => number);
+  const ofImage = readPorts(Object.keys(config.ExposedPorts ?? {}), undefined);
+  const exposed = ofImage.map(({ number }) => number);
   const all = Object.values(services).filter(isTypedMap);
   const others = all.filter((keys) => !isForPrograms(publicImage(keys, files)));
   // A published image of this Dockerfile would have its port.
@@ -170,12 +173,13 @@ export function withOwnApp(compose: ComposeFile, services: TypedMap, files: Proj
     ...(envFiles.length > 0 ? { ...hostEnv, env_file: envFiles } : hasEnv && hostEnv),
     networks: [...new Set(all.flatMap((keys) => pairsOf(keys["networks"] ?? "default").map(([name]) => name)))],
   };
-  const port = portKeys(files, { lacksPort: exposed.length === 0 });
+  const { port, environment, notes: ofPort } = documentedPorts({ files, run: undefined }, ofImage);
+  const served = port === undefined ? {} : { expose: [port, ...Object.keys(config.ExposedPorts ?? {})], environment };
   const command = flySetting("release_command", files)?.replaceAll("$", "$$$$");
   const after = command && { "app-release": { condition: "service_completed_successfully" } };
-  const own = { app: { ...app, ...port.keys, depends_on: after }, "app-release": command && { ...app, command } };
+  const own = { app: { ...app, ...served, depends_on: after }, "app-release": command && { ...app, command } };
   const notes = [
-    ...port.notes,
+    ...ofPort,
     ...(command === undefined ? [] : ["the release_command of fly.toml runs as the job app-release"]),
     "no service builds the Dockerfile, so it is added as app, only inside the cluster; for users: expose: { port: 80 } or ingress: { hostname: ... }",
     ...("env_file" in app

@@ -16,12 +16,14 @@ const withoutValue = /^--(rm|detach|init|interactive|tty|publish-all|privileged|
 export const valuesOf = ({ options }: Command, name: string): string[] =>
   options.flatMap(([option, value]) => (option === name ? value : []));
 
-/** Each `docker run` of a page. A backtick ends it, unless it starts a command substitution. */
+/** Each `docker run` of a page. In a sentence, only one with ports that ends its line. A backtick ends it, unless it starts a command substitution. */
 export function commandsIn(text: string): Command[] {
   const lines = text
     .replace(/ `#[^`\n]*`/g, "")
     .replace(/[\\^][ \t]*(#.*)?\r?\n/g, " ")
-    .match(/(?<=(^|[`$#&]|sudo) *docker (container )?run) (?:(?<=[\s="])`\w[^`\r\n]*`|[^`\r\n])*/gm);
+    .match(
+      /(?<=(^|[`$#&]|sudo) *docker (container )?run|\sdocker run(?=( -[dit]+| --rm)*( -p \S+)+ \S+ *\r?$)) (?:(?<=[\s="])`\w[^`\r\n]*`|[^`\r\n])*/gm,
+    );
   return (lines ?? []).map((line) =>
     parseCommand(
       line
