@@ -3,6 +3,8 @@ import type { ImageFacts } from "./images/image-facts.ts";
 
 /** Files next to a Compose file, by their paths as written in it. */
 export interface ProjectFiles {
+  /** Its absolute path. @default the working directory */
+  readonly directory?: string;
   /** Content of a file; undefined for a directory, a missing file or a binary one. */
   readonly text: (path: string) => string | undefined;
   /** Names in a directory; undefined if it is not one. */

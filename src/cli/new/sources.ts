@@ -269,6 +269,7 @@ function filesIn(directory: string): ProjectFiles {
     return existsSync(file) ? { file, stats: statSync(file) } : undefined;
   };
   return {
+    directory: resolve(directory).replaceAll("\\", "/"),
     text: (path) => {
       const found = find(path);
       if (found?.stats.isFile() !== true || found.stats.size > largestText) return undefined;

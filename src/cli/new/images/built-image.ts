@@ -1,6 +1,7 @@
 import { basename, join, relative } from "node:path/posix";
 import type { ComposeService, ProjectFiles } from "../app.ts";
 import { isTypedMap, stringsOf, type TypedMap } from "../compose/compose-file.ts";
+import { between } from "../compose/compose-paths.ts";
 import { isWithin } from "../compose/mounts.ts";
 import { isSecret } from "../secrets/secret-names.ts";
 import { placeholder } from "../volumes/compose-claims.ts";
@@ -118,11 +119,11 @@ export function copiedTo(
 ): string[] {
   const { context = "." } = readBuild(keys) ?? {};
   return (image?.built?.copies ?? []).flatMap(({ sources, destination, isFromContext }) => {
-    const paths = isFromContext ? sources.map((source) => join(context, source, ".")) : sources;
+    const paths = isFromContext ? sources.map((source) => between(".", join(context, source), files)) : sources;
     if (destination === path || (!isExact && isWithin(destination, path))) return paths;
     if (!isWithin(path, destination) || !isFromContext) return [];
     return paths
-      .map((source) => join(source, relative(destination, path)))
+      .map((source) => between(".", join(source, relative(destination, path)), files))
       .filter((source) => files.names(source)?.some((name) => !placeholder.test(name)));
   });
 }

@@ -1,8 +1,8 @@
-import { basename, join, relative } from "node:path/posix";
+import { basename, join } from "node:path/posix";
 import type { ComposeService, ProjectFiles } from "../app.ts";
 import { envFilesOf } from "../compose/compose-environment.ts";
 import { pairsOf, type TypedMap } from "../compose/compose-file.ts";
-import { fromStack } from "../compose/compose-paths.ts";
+import { between, fromStack } from "../compose/compose-paths.ts";
 import { envText } from "../compose/env-examples.ts";
 import { readEnvFile } from "../compose/env-file.ts";
 import { isWithin, type Mount, mountsOf } from "../compose/mounts.ts";
@@ -29,7 +29,8 @@ export function mountedDirectories(keys: TypedMap, files: ProjectFiles): Directo
 /** The mounted directories that a service can write to in Docker, and that here come from its image. */
 export const writableCode = (service: ComposeService, files: ProjectFiles): Directory[] =>
   mountedDirectories(service.keys, files).filter(
-    ({ source, target, readOnly }) => !readOnly && copiedTo(target, service, files).includes(join(source, ".")),
+    ({ source, target, readOnly }) =>
+      !readOnly && copiedTo(target, service, files).includes(between(".", source, files)),
   );
 
 /** A service whose image also gets the code that only a mount provides, and whose `.env` among the code is mounted by itself. */
@@ -43,7 +44,9 @@ export function withMountedCode(service: ComposeService, files: ProjectFiles): C
       target === image.config.WorkingDir,
       basename(source) === "src" || files.names(source)?.some(isProgram) === true,
     ];
-    return !relative(source, context).startsWith("..") || (isData(target) ? signs.every(Boolean) : signs.some(Boolean));
+    return (
+      !between(source, context, files).startsWith("..") || (isData(target) ? signs.every(Boolean) : signs.some(Boolean))
+    );
   });
   if (code.length === 0) return service;
   const envFiles = code
@@ -53,9 +56,9 @@ export function withMountedCode(service: ComposeService, files: ProjectFiles): C
     .filter(({ source }) => hasOtherValues(join(source), keys, files))
     .filter(({ target }) => !mountsOf(keys).some((mount) => mount.target === target));
   const added = code
-    .filter(({ source, target }) => !copiedTo(target, service, files, true).includes(join(source, ".")))
+    .filter(({ source, target }) => !copiedTo(target, service, files, true).includes(between(".", source, files)))
     .map(({ source, target }) => ({
-      sources: [relative(context, source) || "."],
+      sources: [between(context, source, files)],
       destination: target,
       isFromContext: true,
       isAppended: true,

@@ -1,6 +1,6 @@
-import { relative } from "node:path/posix";
 import type { ComposeService, ProjectFiles } from "../app.ts";
 import type { App } from "../compose-service.ts";
+import { between } from "../compose/compose-paths.ts";
 import { readEnvFile } from "../compose/env-file.ts";
 import { readBuild } from "../images/builds.ts";
 import { labelOf } from "../label-names.ts";
@@ -45,10 +45,10 @@ export function reportNamesInCode(app: App): void {
 }
 
 /** An env file without the lines for which each service that is built with it has a variable. */
-function withoutOverridden({ path, text }: BuiltFile, { services, environments }: App): BuiltFile {
+function withoutOverridden({ path, text }: BuiltFile, { services, environments, files }: App): BuiltFile {
   const readers = services.filter(({ keys }) => {
     const context = readBuild(keys)?.context;
-    return context !== undefined && !relative(context, path).startsWith("../");
+    return context !== undefined && !between(context, path, files).startsWith("../");
   });
   const isOverridden = (line: string): boolean =>
     Object.keys(readEnvFile(line).values).some((key) =>

@@ -6,7 +6,7 @@ import { copiedTo } from "../images/built-image.ts";
 import { publicImage, readBuild } from "../images/builds.ts";
 import { dataOf } from "../images/image-ports.ts";
 import { publicImageFacts } from "../images/public-images.ts";
-import { fromStack } from "../compose/compose-paths.ts";
+import { between, fromStack } from "../compose/compose-paths.ts";
 import { envText } from "../compose/env-examples.ts";
 import { replicasOf } from "../compose/replicas.ts";
 import { isProgram } from "../source-files.ts";
@@ -232,7 +232,7 @@ function isSkipped(
     return true;
   }
   // Developers mount sources over those in the image to work on them.
-  const isCopied = copied.includes(join(source, "."));
+  const isCopied = copied.includes(between(".", source, files));
   if (files.text(source) === undefined && !source.startsWith("/") && copied.length > 0) {
     const what = isCopied ? "its files" : `only ${copied.join(", ")}`;
     const copy = copies.some(({ isAppended }) => isAppended === true)
