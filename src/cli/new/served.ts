@@ -1,4 +1,4 @@
-import { withoutKeys } from "../../plan/util/index.ts";
+import { list, withoutKeys } from "../../plan/util/index.ts";
 import type { ComposeService } from "./app.ts";
 import { isTypedMap } from "./compose/compose-file.ts";
 import { djangoOf } from "./django.ts";
@@ -10,6 +10,7 @@ import { isForPrograms, portsOf } from "./images/image-ports.ts";
 import { publicImageFacts } from "./images/public-images.ts";
 import { replicasOf } from "./compose/replicas.ts";
 import { commandOf } from "./network/detected-calls.ts";
+import { sitePorts } from "./network/open-ports.ts";
 import type { Port } from "./network/ports.ts";
 import { conditionOf } from "./compose/conditions.ts";
 import type { App } from "./compose-service.ts";
@@ -69,6 +70,13 @@ export function servedOf(service: ComposeService, app: App): Record<string, unkn
       ["services", name],
       "only EXPOSE names the port of {}, so it has no probes; if it is right, remove probes: false, else correct port",
       name,
+    );
+  const sites = sitePorts(service, app.files);
+  if (main !== undefined && sites.length > 0 && !sites.includes(main))
+    app.report(
+      ["services", name],
+      `the configuration of ${name} listens on {}, not on its port ${main}; if nothing does, it is never ready: set port`,
+      list([...new Set(sites)].map(String)),
     );
   const { probes: defaults } = publicImageFacts(publicImage(keys, app.files));
   // `port` refers to the first entry of `ports` with its number, regardless of its protocol.
@@ -137,7 +145,7 @@ function checkOf(service: ComposeService, hasDefault: boolean, checksHost: boole
     if (probes !== undefined && !isAwaited && app.ports.has(name))
       app.report(
         ["services", name, "healthcheck"],
-        "unlike in Docker, a failing health check stops requests to {}; if its path needs a login, or its command fails: correct or remove probes",
+        "unlike in Docker, {} does not start while its health check fails; if its path is missing or needs a login, or its command fails: correct or remove probes",
         name,
       );
   };

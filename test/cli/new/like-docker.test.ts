@@ -168,7 +168,7 @@ it("mounted sources in the working directory are code, however deep", () => {
 
 it("the health check of a Dockerfile is named, as Docker serves without it", () => {
   const files = { Dockerfile: `${Dockerfile}HEALTHCHECK CMD curl -f localhost:4000/users` };
-  expect(converted({ services: { web } }, files).said).toContain("a failing health check stops requests to web");
+  expect(converted({ services: { web } }, files).said).toContain("web does not start while its health check fails");
 });
 
 it.each([
@@ -267,6 +267,7 @@ it.each([
   [["sh", "-c", "redis-server --replicaof HOST 5432; echo the_db"]],
   [["sh", "-c", "until pg_isready -h HOST -d the_db; do sleep 10; done"]],
   [["sh", "-c", 'psql --host "HOST" the_db']],
+  [["sh", "-c", "x=`pg_isready -h HOST>/dev/null`"]],
   [["mysql", "-hHOST", "the_db"]],
 ])("the host of the command %j gets the service's new name", (words) => {
   const [command, args] = ["the_db", "the-db"].map((host) => words.map((word) => word.replace("HOST", host)));
@@ -437,4 +438,44 @@ it("a default name in a script is reported, and does not rename its service", ()
   const app = converted({ name: "shop", services: { web } }, { "bench.sh": "ab http://shop-web-1:4000/" });
   expect(app.web).toHaveProperty("port", 4000);
   expect(app.said).toContain("bench.sh contains shop-web-1");
+});
+
+it.each([
+  ["listen 81;", true],
+  ["listen 81;\nlisten 80;", false],
+  ["listen ${PORT};", false],
+])("nginx with %j and a published port 80 is told that nothing may listen there: %s", (site, isTold) => {
+  const files = { Dockerfile: "FROM nginx:1.29\nCOPY default.conf /etc/nginx/conf.d/\n", "default.conf": site };
+  const app = converted({ services: { web: { build: ".", ports: ["80:80"] } } }, files);
+  expect(app.said.includes("the configuration of web listens on 81, not on its port 80")).toBe(isTold);
+});
+
+it.each([
+  ["postgresql://shop@dpg-hosted-a/shop", true],
+  ["mongodb+srv://shop@cluster.example.net/shop", true],
+  ["jdbc:postgresql://the_db:5432/shop", false],
+  ["postgres://shop@localhost/shop", false],
+  ["postgres://shop@THE_DB/shop", false],
+  ["https://example.net/shop", false],
+])("the server of %s is named as missing in the stack: %s", (url, isNamed) => {
+  const { said } = converted({
+    services: { web: { ...web, environment: { STORE: url } }, the_db: { image: "postgres:18" } },
+  });
+  expect(said.includes("this stack lacks the server in STORE of web")).toBe(isNamed);
+});
+
+it.each([
+  ["COPY backend/app /srv/app", "./app", undefined],
+  ["COPY backend/app /srv/app", "../backend/app", undefined],
+  ["COPY . /srv/other", "./app", ["COPY backend/app /srv/app"]],
+])("with a context above the Compose file, %j and a mount of %s get the instructions %j", (copy, source, append) => {
+  const services = { web: { build: "..", volumes: [`${source}:/srv/app`] } };
+  const files = {
+    Dockerfile: `FROM scratch\n${copy}\n`,
+    "backend/app/main.py": "",
+    "backend/compose.yaml": JSON.stringify({ services }),
+  };
+  const { sections, said } = imported(files, "backend");
+  expect(valueAt(sections, ["images", "builds", "web", "append"])).toEqual(append);
+  expect(said).toContain("copies its files to /srv/app");
 });

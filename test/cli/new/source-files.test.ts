@@ -370,8 +370,8 @@ it("names variables and build arguments with the local URL of a published port",
 it("names a health check that has no effect in Compose", () => {
   const web = { build: ".", ports: ["80:80"], healthcheck: { test: "curl -f http://localhost/up" } };
   const worker = { build: ".", depends_on: { web: { condition: "service_healthy" } } };
-  expect(withServices({ web }).said).toContain("a failing health check stops requests to web;");
-  expect(withServices({ web, worker }).said).not.toContain("a failing health check");
+  expect(withServices({ web }).said).toContain("web does not start while its health check fails");
+  expect(withServices({ web, worker }).said).not.toContain("while its health check fails");
 });
 
 it("the name that a build gives its image adds no capabilities", () => {

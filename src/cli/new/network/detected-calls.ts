@@ -13,7 +13,7 @@ const hostOption = /^(-h|--?[\w-]*host)$/;
 const isPort = (word = ""): boolean => /^\d{2,5}$/.test(word);
 const separators = /([,;\s]+)/;
 /** A word of a shell's script. */
-const inScript = /[^\s;&|()"']+/g;
+const inScript = /[^\s;&|()<>"'`]+/g;
 
 /** Names of a service's dependencies and links, from Compose's own keys. */
 export function dependenciesOf({ keys }: Pick<ComposeService, "keys">): string[] {

@@ -67,7 +67,7 @@ export function portsOfAll(
     const tcp = own.filter(({ protocol }) => protocol === "TCP");
     const ofCode = built && tcp.find(({ number, published }) => set.includes(number) && published !== undefined);
     // A web server's own configuration may leave its usual port closed.
-    const sites = (known?.port ?? publicImageFacts(image).port) === 80 ? sitePorts(service, files) : [];
+    const sites = sitePorts(service, files);
     const ofSite = sites.includes(80)
       ? undefined
       : all.find(
@@ -160,7 +160,9 @@ function mentionsPort(service: ComposeService, port: number, environments: Envir
 }
 
 /** Ports in the mounted or copied configuration of a web server: `listen 8080`, `Listen 8080`, or Caddy's `:8080 {`. */
-function sitePorts(service: ComposeService, files: ProjectFiles): number[] {
+export function sitePorts(service: ComposeService, files: ProjectFiles): number[] {
+  const image = publicImage(service.keys, files);
+  if ((portsOf(image)?.port ?? publicImageFacts(image).port) !== 80) return [];
   const texts = [...configTexts(service, files), ...copiedStrings(service, files)];
   const site = /^\s*listen\s+(?:\S*:)?(\d+)\b|^\S*:(\d+)(?=[\s,].*\{\s*$|\s*\{\s*$)/gim;
   return texts.flatMap((text) => [...text.matchAll(site)].map(([, first, second]) => Number(first ?? second)));

@@ -16,8 +16,10 @@ const installs =
  * `outbound` of a service or a job. Built code can have any URL, as it can have the name of any service. In a stack for production, where the
  * policy is mandatory, the exception is left to the user.
  */
-export function outboundOf(service: ComposeService, { content, environments, files, stack, report }: App): object[] {
+export function outboundOf(service: ComposeService, app: App): object[] {
+  const { content, environments, files, stack, report } = app;
   const { name, keys } = service;
+  reportOtherServers(service, app);
   const declared = isTypedMap(content["networks"]) ? content["networks"] : {};
   const networks = networksOf(keys).map((network) => declared[network]);
   const isInternal = networks.length > 0 && networks.every((item) => isTypedMap(item) && item["internal"] === "true");
@@ -53,6 +55,22 @@ export function outboundOf(service: ComposeService, { content, environments, fil
     const [port, protocol] = String(written).split("/");
     return { subnet, port: Number(port), ...(protocol !== undefined && { protocol }) };
   });
+}
+
+const serverUrl = /^(?:jdbc:)?(?:postgres|mysql|mariadb|mongodb|redis|amqp)[\w+]*:\/\/(?:[^/]*@)?([\w.-]+)[^@]*$/;
+
+/** Reports the URLs of databases and brokers that the stack does not have. */
+function reportOtherServers({ name }: ComposeService, { services, environments, report }: App): void {
+  const own = ["localhost", "127.0.0.1", "0.0.0.0", ...services.flatMap(({ hosts, label }) => [...hosts, label])];
+  for (const [key, value] of Object.entries(environments.get(name)?.values ?? {})) {
+    const [, host] = serverUrl.exec(value) ?? [];
+    if (host !== undefined && !own.some((item) => item.toLowerCase() === host.toLowerCase()))
+      report(
+        ["services", name],
+        "this stack lacks the server in {}; if it exists elsewhere: allow its port in outbound; else set another, or remove the variable",
+        `${key} of ${name}`,
+      );
+  }
 }
 
 /** The ports next to hosts with a domain, as in SMTP_HOST and SMTP_PORT. */
