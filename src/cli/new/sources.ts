@@ -87,7 +87,9 @@ function findSource(given: string | readonly string[], reading: Reading, reasons
   const path = resolve(from);
   const built = (context: string, more: { readonly dockerfile?: string; readonly notes?: readonly string[] } = {}) => {
     const [name, own] = [labelOf(basename(context)), filesIn(context)];
-    const run = documentedRun(name, more.dockerfile ?? "Dockerfile", own);
+    const documented = documentedRun(name, more.dockerfile ?? "Dockerfile", own);
+    // The user's own variables replace those of a document.
+    const run = documented && envFiles.length > 0 ? { ...documented, environment: {} } : documented;
     const part = { name, files: own, run, envFiles: envFilesFrom(context), path: ".", ...more };
     const files = withExample(part);
     return { kind: "dockerfile" as const, files, directory: inside(context), parts: [{ ...part, files }] };

@@ -234,3 +234,13 @@ it("the search for manifests skips broken links and installed packages", () => {
   expect(openSource(join(root, "shop"), root)).toMatchObject({ kind: "manifests", paths: ["shop/k8s"] });
   expect(() => openSource(join(root, "site"), root)).toThrow("it has no Compose file, no manifests and no Dockerfile");
 });
+
+it("a port that only the README's variable sets does not count if --env-file replaces that", () => {
+  const root = projectWith({
+    "web/Dockerfile": "FROM scratch\nEXPOSE 81\n",
+    "web/README.md": "docker run -p 80:3000 -e PORT=3000 web",
+    "own.env": "MODE=plain\n",
+  });
+  const { sections } = appOf(openSource(join(root, "web"), root, {}, [join(root, "own.env")]), {});
+  expect(sections["services"]).toMatchObject({ web: { port: 81, env: { MODE: "plain" } } });
+});

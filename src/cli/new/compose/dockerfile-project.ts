@@ -42,11 +42,9 @@ export function withExample({ files, envFiles, dockerfile, run }: Directory): Pr
  * @param isAlone whether it is the only one; else its volumes have no names, which others could have too
  */
 export function serviceOfDockerfile(
-  { files, envFiles, dockerfile, run: documented, notes: others = [] }: Directory,
+  { files, envFiles, dockerfile, run, notes: others = [] }: Directory,
   isAlone: boolean,
 ): { readonly keys: { readonly environment: Variables }; readonly notes: readonly string[] } {
-  // The user's own variables replace those of a document.
-  const run = documented && envFiles.length > 0 ? { ...documented, environment: {} } : documented;
   const { page, environment = {}, volumes = [], command = [], skipped = [] } = run ?? {};
   const ofFly = flySetting("destination", files);
   const mounts = volumes.length === 0 && ofFly !== undefined ? [`data:${ofFly}`] : volumes;
