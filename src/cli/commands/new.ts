@@ -13,7 +13,8 @@ import { dockerBuild, dockerImage, dockerVolumes } from "../new/docker-command.t
 import { readImages } from "../new/images/read-images.ts";
 import { withLikes } from "../new/like.ts";
 import { withFittedEntries } from "../new/manifests/cluster-objects.ts";
-import { localCluster, newLocalCluster, withoutRegistryPort } from "../new/local-cluster.ts";
+import { localCluster, newLocalCluster } from "../new/local-cluster.ts";
+import { withFreePorts } from "../new/network/free-ports.ts";
 import { appOf, type ClusterChoice, isOnThisMachine, withCluster } from "../new/new-stack.ts";
 import { inLines } from "../new/remarks.ts";
 import { openSource, type Source } from "../new/sources.ts";
@@ -93,7 +94,7 @@ export async function newStack(argv: string[], findLocal = localCluster, read = 
   }
   const app = await translateWithPrompts(source, { ...known, images: facts });
   const digestOf = (image: string) => images.digests.get(image) ?? images.digests.get(image.replace(/:latest$/, ""));
-  const placed = cluster.isLocal === true ? withoutRegistryPort(app.sections) : { sections: app.sections, notes: [] };
+  const placed = withFreePorts(app.sections, cluster.isLocal === true);
   const { sections: written, secrets } = withLikes({
     sections: withCluster(withDigests(placed.sections, digestOf), {
       ...cluster,

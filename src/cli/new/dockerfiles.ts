@@ -26,7 +26,6 @@ export function translateDockerfiles({ files, directory, parts }: Dockerfiles, r
   const translate = (services: object, notes: readonly string[] = [], ports = responses.ports ?? {}): Translation =>
     translateCompose({ ...composeOf(services), notes }, files, { ...responses, directory, ports });
   const isAlone = parts.length === 1;
-  const taken = new Set<number>();
   const all = parts.map((part) => {
     const { name, path } = part;
     const { keys, notes } = serviceOfDockerfile(part, isAlone);
@@ -38,7 +37,7 @@ export function translateDockerfiles({ files, directory, parts }: Dockerfiles, r
       environment,
       notes: ofPorts,
       ...ports
-    } = publishedPorts(part, { ofImage, given: responses.ports?.[name], taken });
+    } = publishedPorts(part, ofImage, responses.ports?.[name]);
     return {
       service: placed({ ...ports, environment: { ...keys.environment, ...environment } }),
       notes: [...notes, ...ofPorts].map((note) => (isAlone ? note : `${name}: ${note}`)),
@@ -55,14 +54,6 @@ export function translateDockerfiles({ files, directory, parts }: Dockerfiles, r
 const composeOf = (services: object): ComposeFile => readComposeFile(JSON.stringify({ services }), "Dockerfile");
 const written = ({ number, protocol }: Port): string => (protocol === "UDP" ? `${number}/UDP` : String(number));
 
-interface PortSources {
-  readonly ofImage: readonly Port[];
-  /** The user's answer. */
-  readonly given: number | undefined;
-  /** The ports outside the cluster so far; those of this Dockerfile are added. */
-  readonly taken: Set<number>;
-}
-
 interface PublishedPorts {
   readonly main?: number;
   readonly ports?: readonly string[];
@@ -71,8 +62,12 @@ interface PublishedPorts {
   readonly notes: readonly string[];
 }
 
-/** Compose's keys that publish the main port and those of `docker run`. */
-function publishedPorts(part: Directory, { ofImage, given, taken }: PortSources): PublishedPorts {
+/**
+ * Compose's keys that publish the main port and those of `docker run`.
+ *
+ * @param given the user's answer
+ */
+function publishedPorts(part: Directory, ofImage: readonly Port[], given: number | undefined): PublishedPorts {
   const { files, dockerfile = "Dockerfile", run } = part;
   const {
     port: documented,
@@ -87,19 +82,10 @@ function publishedPorts(part: Directory, { ofImage, given, taken }: PortSources)
   const open = new Map([main, ...ofRun].map((port) => [written(port), port]));
   const closed = ofImage.map(written).filter((port) => !open.has(port));
   const own = [...open.values(), ...ofImage].map(({ number }) => number);
-  const ports = [...open].map(([port, { number, published = number }]) => {
-    if (run?.isLocal === true) return `127.0.0.1::${port}`;
-    // A Service has each number once.
-    const wanted = own.includes(published) ? number : published;
-    let free = wanted;
-    while (taken.has(free)) free++;
-    taken.add(free);
-    if (free !== wanted)
-      notes.push(
-        `port ${wanted} is taken, so it is ${free} outside the cluster; change code that gives browsers the old one`,
-      );
-    return `${free}:${port}`;
-  });
+  // A Service has each number once.
+  const ports = [...open].map(([port, { number, published = number }]) =>
+    run?.isLocal === true ? `127.0.0.1::${port}` : `${own.includes(published) ? number : published}:${port}`,
+  );
   if (isDatabase)
     notes.push("the ports of databases and brokers stay in the cluster; for users: expose: { port: ... }");
   else if (closed.length > 0 && run?.isLocal !== true)

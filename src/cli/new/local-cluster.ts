@@ -6,12 +6,10 @@ import { balancerOf, clusterStateDir } from "../../local/cluster-project.ts";
 import { registryPort } from "../../local/local-registry.ts";
 import { readKubeconfig } from "../../local/tool-clusters.ts";
 import { catalogRelease } from "../../plan/images/index.ts";
-import { attempt, mapOf } from "../../plan/util/index.ts";
+import { attempt } from "../../plan/util/index.ts";
 import { projectRoot, stateDir } from "../../system/paths.ts";
 import { labelOf } from "./label-names.ts";
 import type { ClusterChoice } from "./new-stack.ts";
-
-type Sections = Readonly<Record<string, unknown>>;
 
 const registry = `localhost:${registryPort}`;
 
@@ -32,36 +30,6 @@ export async function localCluster(): Promise<(ClusterChoice & { readonly stack:
   const kubeconfig = isOwn ? relative(projectRoot, file) : file;
   const name = isOwn ? stack : `${stack} of ${dirname(directory)}`;
   return { stack: name, context, kubeconfig, registry, mirror: registry, isLocal: true };
-}
-
-/** Moves what a service exposes at the registry's port, which is Flask's default, to the next free one. */
-export function withoutRegistryPort(sections: Sections): { readonly sections: Sections; readonly notes: string[] } {
-  const portOf = (entry: unknown) => Number(mapOf(entry)["port"] ?? entry);
-  const othersOf = (expose: unknown) => (mapOf(expose)["ports"] ?? []) as readonly unknown[];
-  const services = Object.entries(mapOf(sections["services"])).map(([name, keys]) => [name, mapOf(keys)] as const);
-  const exposedBy = ({ expose }: Sections) => (expose === undefined ? [] : [expose, ...othersOf(expose)].map(portOf));
-  const [name, keys] = services.find(([, item]) => exposedBy(item).includes(registryPort)) ?? [];
-  if (name === undefined || keys === undefined) return { sections, notes: [] };
-  const taken = services.flatMap(([, item]) => [...exposedBy(item), ...Object.values(mapOf(item["ports"]))]);
-  let port = registryPort + 1;
-  while (taken.includes(port)) port++;
-  const expose = mapOf(keys["expose"]);
-  const move = (entry: unknown) => ({ targetPort: registryPort, ...mapOf(entry), port });
-  const changed =
-    expose["port"] === registryPort
-      ? { servicePort: keys["servicePort"] ?? registryPort, expose: { ...expose, port } }
-      : {
-          expose: {
-            ...expose,
-            ports: othersOf(expose).map((item) => (portOf(item) === registryPort ? move(item) : item)),
-          },
-        };
-  return {
-    sections: { ...sections, services: { ...mapOf(sections["services"]), [name]: { ...keys, ...changed } } },
-    notes: [
-      `${registry} is the local cluster's registry, so ${name} is at localhost:${port}; change settings and code that give browsers the old address`,
-    ],
-  };
 }
 
 /** A cluster of one host on this machine, which `start` creates. */

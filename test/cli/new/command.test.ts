@@ -79,6 +79,19 @@ it.each([
   expect(write.mock.calls.join().includes("expose gives app a load balancer")).toBe(isSaid);
 });
 
+it("the second of two Dockerfiles with one port is exposed at the next", async () => {
+  const directory = temporaryDirectory();
+  const from = ["api", "admin"].flatMap((name) => {
+    writeFileSync(join(directory, `Dockerfile.${name}`), "FROM scratch\nEXPOSE 3000\n");
+    return ["--from", join(directory, `Dockerfile.${name}`)];
+  });
+  await newStack([stack, ...from, "--context", "my-eks", "--registry", "localhost:5001"]);
+  expect(written()["quorum:services"]).toMatchObject({
+    api: { expose: { port: 3000 } },
+    admin: { expose: { port: 3001 } },
+  });
+});
+
 it("chooses Grafana if its image can be pulled, and the stack then builds nothing of quorum's", async () => {
   const registry = await FakeRegistry.start();
   onTestFinished(() => registry.stop());

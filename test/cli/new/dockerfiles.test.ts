@@ -28,22 +28,21 @@ it("several directories become services that call each other, each with its own 
   expect(said).toContain("api: .env does not exist, so .env.example is read");
 });
 
-it("Dockerfiles of one directory are named by their files, and get different ports outside", () => {
+it("Dockerfiles of one directory are named by their files", () => {
   const files = {
     "Dockerfile.api": exposing(3000),
     "admin.Dockerfile": exposing(3000),
     "cron/Dockerfile": "FROM scratch\n",
     "Dockerfile.worker": "FROM scratch\n",
   };
-  const { sections, open, said } = imported(
+  const { sections, open } = imported(
     { ...files, "README.md": "Open http://localhost:3000" },
     Object.keys(files),
   );
   expect(sections["services"]).toMatchObject({
     api: { port: 3000, expose: { port: 3000 } },
-    admin: { port: 3000, servicePort: 3000, expose: { port: 3001 } },
+    admin: { port: 3000, expose: { port: 3000 } },
   });
-  expect(said).toContain("admin: port 3000 is taken, so it is 3001 outside the cluster");
   expect(open.ports).toEqual(["cron", "worker"]);
 });
 
