@@ -119,6 +119,8 @@ export interface MountArgs {
 export interface WorkloadExposureArgs extends ExposureArgs {
   /** Additional ports for clients outside the cluster. @default none */
   readonly ports?: readonly ExposedPort[] | undefined;
+  /** Whether the load balancer has its own Service, without the workload's other ports. @default only if `servicePort` differs */
+  readonly ownService?: boolean | undefined;
 }
 
 export interface WorkloadArgs {

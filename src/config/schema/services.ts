@@ -51,6 +51,11 @@ const exposeOfService = mapping({
     .describe(
       'Additional ports for clients outside the cluster: `[443, "53/UDP"]`, or `{ port: 222, targetPort: 22 }` for another port of the container.',
     ),
+  ownService: flag()
+    .optional()
+    .describe(
+      "Whether the load balancer has its own Service, `NAME-outside`, with only the exposed ports. Otherwise it also listens on the service's other `ports`, which only the NetworkPolicy closes. A change replaces it. Default: false, unless `servicePort` differs.",
+    ),
 });
 
 /** An external destination that a service connects to. */

@@ -82,7 +82,13 @@ export interface ExposedPort {
 /** Settings of a service that determine where its Service listens. */
 export interface ReachedService extends PortedService {
   readonly servicePort?: number | undefined;
-  readonly expose?: { readonly port: number; readonly ports?: readonly ExposedPort[] | undefined } | undefined;
+  readonly expose?:
+    | {
+        readonly port: number;
+        readonly ports?: readonly ExposedPort[] | undefined;
+        readonly ownService?: boolean | undefined;
+      }
+    | undefined;
 }
 
 /** `ports` of a service with those that only `expose.ports` lists. */
@@ -111,7 +117,7 @@ export function servicePortOf(service: ReachedService): number {
   return port;
 }
 
-/** Whether clients outside the cluster connect to a Service of their own, because its port differs from the one inside. */
+/** Whether clients outside the cluster connect to a Service of their own, as they must if its port differs from the one inside. */
 export function hasOutsideService({ expose, servicePort }: Omit<ReachedService, keyof PortedService>): boolean {
-  return expose !== undefined && servicePort !== undefined && servicePort !== expose.port;
+  return expose !== undefined && (expose.ownService === true || (servicePort ?? expose.port) !== expose.port);
 }

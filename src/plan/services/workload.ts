@@ -127,7 +127,7 @@ export function workloadNames(name: string) {
     secretFiles: `${name}-files`,
     /** Service that gives each pod of a StatefulSet its own DNS name. */
     peers: `${name}-peers`,
-    /** Service of type LoadBalancer, where `servicePort` differs from `expose.port`. */
+    /** Service of type LoadBalancer, if it is not the one inside the cluster. */
     outside: `${name}-outside`,
     /** A Deployment's claim; those of a StatefulSet are `<volume>-<service>-<number>`. */
     claim: (volume: string) => `${name}-${volume}`,

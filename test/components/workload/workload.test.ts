@@ -106,6 +106,17 @@ describe("Workload", () => {
     expect(same.names()).not.toContain("kubernetes:core/v1:Service::shop-outside");
   });
 
+  it("keeps its other ports off a load balancer that has its own Service", async () => {
+    const { service, recording } = await specs({
+      ports: { smtp: { port: 25 } },
+      expose: { port: 81, ownService: true },
+    });
+    expect(service.spec).toMatchObject({ type: "ClusterIP", ports: [{ port: 81 }, { port: 25 }] });
+    expect(recording.get("shop-outside").inputs).toMatchObject({
+      spec: { type: "LoadBalancer", ports: [{ port: 81 }] },
+    });
+  });
+
   it("can opt out of scraping", async () => {
     expect((await specs({ scrape: false })).service.metadata.labels).not.toHaveProperty("apptype");
     expect((await specs({ type: "batch" })).service.metadata.labels).toMatchObject({ apptype: "batch" });
